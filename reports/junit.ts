@@ -1,5 +1,5 @@
 import { decideCheckOutcome } from '../harness/base/result/outcome.ts';
-import type { Result, ScenarioResult } from '../harness/base/result.ts';
+import type { Result, ScenarioResult, SkippedScenario } from '../harness/base/result.ts';
 import { escapeXml } from '../harness/base/util/escape.ts';
 import { isOptionalLiveRepeat } from '../harness/judge/scoring/summary.ts';
 import { formatCheckDetails, formatVerdictLabel, listReportedChecks, type ReportedCheck } from './checks.ts';
@@ -36,11 +36,12 @@ function renderDocument(result: Result): string {
   const suites = result.scenarios.map((scenario) =>
     renderSuite(result, scenario, checks.get(scenario) ?? []),
   );
+  suites.push(...(result.skipped ?? []).map(renderSkippedSuite));
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="flatline">\n${suites.join('')}</testsuites>\n`;
 }
 
 function renderSuite(result: Result, scenario: ScenarioResult, checks: readonly ReportedCheck[]): string {
-  const { id, title, cluster, project, length, trialCount } = scenario;
+  const { title, cluster, length, trialCount } = scenario;
   const ran = buildCompletionCase(scenario, formatRunHeadline(result));
   const isSkipped = ran.outcome?.tag === 'error' && isOptionalLiveRepeat(scenario, result.scenarios);
   const cases = [
@@ -58,13 +59,34 @@ function renderSuite(result: Result, scenario: ScenarioResult, checks: readonly 
     time: ((length * trialCount.completed) / 1000).toFixed(3),
     timestamp: result.startedAt.replace(/\.\d+Z$/, ''),
   };
-  // CI servers treat everything before the last dot of a class name as a package.
-  const name = project === undefined ? id : id.slice(`${project}.`.length);
-  const classname = [project ?? cluster, name].map((part) => part.replaceAll('.', '-')).join('.');
+  const classname = formatClassName(scenario, cluster);
   const body = cases.map((testCase) =>
     renderElement('testcase', { classname, name: testCase.name }, renderOutcome(testCase)),
   );
   return `${renderElement('testsuite', attributes, `\n${body.join('')}`)}`;
+}
+
+/** Renders a skipped scenario under the names that it has when it runs. Only real systems skip scenarios. */
+function renderSkippedSuite(scenario: SkippedScenario): string {
+  const { title, reason } = scenario;
+  const attributes = {
+    name: `${title} (real)`,
+    tests: '1',
+    failures: '0',
+    errors: '0',
+    skipped: '1',
+    time: '0.000',
+  };
+  const name = 'completed';
+  const outcome = renderOutcome({ name, outcome: { tag: 'skipped', message: reason, text: reason } });
+  const testCase = renderElement('testcase', { classname: formatClassName(scenario, 'real'), name }, outcome);
+  return renderElement('testsuite', attributes, `\n${testCase}`);
+}
+
+function formatClassName({ id, project }: Pick<ScenarioResult, 'id' | 'project'>, cluster: string): string {
+  const name = project === undefined ? id : id.slice(`${project}.`.length);
+  // CI servers treat everything before the last dot of a class name as a package.
+  return [project ?? cluster, name].map((part) => part.replaceAll('.', '-')).join('.');
 }
 
 /**

@@ -318,6 +318,7 @@ export interface ScenarioBody {
   readonly $schema?: string | undefined;
   readonly name?: string | undefined;
   readonly description: string;
+  readonly hint?: string | undefined;
   readonly topology:
     | { readonly shape: 'star'; readonly senders: number }
     | { readonly shape: 'all-to-all'; readonly nodes: number }

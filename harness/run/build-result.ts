@@ -36,7 +36,7 @@ export function buildResult(
   ending: Ending,
   folder: string,
 ): Result {
-  const { id, flatline, startedAt, machine, shard, inconclusive } = manifest;
+  const { id, flatline, startedAt, machine, shard, inconclusive, skipped } = manifest;
   const findings = deriveFindings({ ...scores, ...ending, inconclusive, ...(shard && { shard }) });
   return {
     schema: RESULT_SCHEMA,
@@ -52,6 +52,7 @@ export function buildResult(
     harnessMemory: Math.round(process.resourceUsage().maxRSS / 1024),
     metrics: [...perCandidateMetrics, ...scenarioMetrics].map(pickMetricInfo),
     ...scores,
+    ...(skipped && { skipped }),
   };
 }
 

@@ -1,8 +1,10 @@
 /** Decides the exit code of a run. */
+
 import { decideCheckOutcome } from '../base/result/outcome.ts';
 import type { Result } from '../base/result.ts';
 import { EXIT_CODES, type ExitCode, FlatlineError } from '../base/util/errors.ts';
 import { isOptionalLiveRepeat } from '../judge/scoring/summary.ts';
+import { createAllSkippedError } from './scenario/inapplicable.ts';
 
 /**
  * Returns the exit code of a run. If the run has several problems, the first in this list decides: an error,
@@ -21,8 +23,16 @@ export function decideExitCode(result: Result, failure: FlatlineError | undefine
   return failed.length > 0 ? EXIT_CODES.inconclusive : EXIT_CODES.ok;
 }
 
+/** Returns the error that a scored run ends with: all its scenarios were skipped, or a detector threw. */
+export function findRunError(result: Result): FlatlineError | undefined {
+  const { scenarios, skipped, shard } = result;
+  // Other shards may have run the remaining scenarios.
+  if (skipped && scenarios.length === 0 && !shard) return createAllSkippedError(skipped);
+  return findDetectorError(result);
+}
+
 /** Returns an error for the first detector that threw, or undefined if none did. */
-export function findDetectorError({ scenarios }: Result): FlatlineError | undefined {
+function findDetectorError({ scenarios }: Result): FlatlineError | undefined {
   for (const { title, rows } of scenarios) {
     const broken = rows.find(({ error }) => error !== undefined);
     if (!broken) continue;

@@ -23,7 +23,7 @@ import { ScenarioTraceReader, ScenarioTraceWriter, scenarioTracePath } from '../
 import type { RecordedTrial } from '../trace/trace.ts';
 import { buildResult } from './build-result.ts';
 import { runTrialsInRounds } from './cluster/trials.ts';
-import { decideExitCode, findDetectorError } from './exit-code.ts';
+import { decideExitCode, findRunError } from './exit-code.ts';
 import { measureOverhead } from './measure-overhead.ts';
 import { findRunsToMerge, loadRecordedScenarios, NO_RESULT_MESSAGE, type RunToMerge } from './recover.ts';
 import type { RunOutcome } from './request.ts';
@@ -57,6 +57,8 @@ interface MergedScenario {
 export async function mergeRuns({ folders, out, name, stop, say }: MergeRequest): Promise<RunOutcome> {
   const parts = findRunsToMerge(folders);
   const groups = groupParts(parts);
+  const skippedInParts = parts.flatMap((part) => part.manifest.skipped ?? []);
+  const skipped = [...new Map(skippedInParts.map((scenario) => [scenario.id, scenario])).values()];
   const merged = withUniqueIds(groups.flatMap(mergeScenarios));
   const traces = groups
     .flatMap(([first]) => first.manifest.traces ?? [])
@@ -73,6 +75,7 @@ export async function mergeRuns({ folders, out, name, stop, say }: MergeRequest)
     inconclusive,
     scenarios: merged.map((scenario) => scenario.manifest),
     ...(traces.length > 0 && { traces }),
+    ...(skipped.length > 0 && { skipped }),
   };
   try {
     writeManifest(run.folder, manifest);
@@ -88,7 +91,7 @@ export async function mergeRuns({ folders, out, name, stop, say }: MergeRequest)
     );
     const scored = [...scenarios, ...traces.flatMap((trace) => findReplayResults(parts, trace))];
     const result = buildResult(manifest, { scenarios: scored, pooled }, mergeEndings(parts), run.folder);
-    const failure = failedPartError(result) ?? findDetectorError(result);
+    const failure = failedPartError(result) ?? findRunError(result);
     const measured = await measureOverhead(
       result,
       merged.map(({ planned }) => planned),
@@ -103,11 +106,12 @@ export async function mergeRuns({ folders, out, name, stop, say }: MergeRequest)
 }
 
 /**
- * Combines the trials of each scenario across the runs of a group. Omits scenarios without any recorded
- * trial.
+ * Combines the trials of each scenario across the runs of a group. Omits scenarios that were skipped or
+ * have no recorded trial.
  */
 function mergeScenarios(group: RunGroup): MergedScenario[] {
   return group[0].manifest.scenarios.flatMap((manifest, i): MergedScenario[] => {
+    if (group.some((part) => part.manifest.skipped?.some(({ id }) => id === manifest.id))) return [];
     const recordedParts = group.flatMap((part) => {
       const partScenario = part.manifest.scenarios[i]!;
       const [planned] = loadRecordedScenarios(part.folder, [partScenario]);

@@ -20,6 +20,7 @@ import {
   findNewestRunId,
   findUnscoredRun,
   MANIFEST_FILE,
+  omitSkippedScenarios,
   type RunManifest,
   readManifest,
   type ScenarioManifest,
@@ -49,7 +50,10 @@ export async function recoverRun(
   if (!unscored) return undefined;
   const { folder, manifest } = unscored;
   const scored: ScoredScenario[] = [];
-  for (const scenario of [...manifest.scenarios, ...(manifest.traces ?? [])]) {
+  for (const scenario of [
+    ...omitSkippedScenarios(manifest.scenarios, manifest),
+    ...(manifest.traces ?? []),
+  ]) {
     const saved = loadSavedScenarioScore(folder, scenario.id);
     if (saved) scored.push(saved);
     if (saved || !('checks' in scenario)) continue;
@@ -84,10 +88,11 @@ export function findLastKilledRun(out: string): string | undefined {
 }
 
 /** Whether all planned trials and traces have results, as when a run was killed after its last trial. */
-function hasAllResults({ scenarios, traces = [] }: RunManifest, results: readonly ScenarioResult[]): boolean {
+function hasAllResults(manifest: RunManifest, results: readonly ScenarioResult[]): boolean {
+  const { scenarios, traces = [] } = manifest;
   const resultsById = new Map(results.map((result) => [result.id, result]));
   return (
-    scenarios.every(({ id, trials }) => {
+    omitSkippedScenarios(scenarios, manifest).every(({ id, trials }) => {
       const { state, trialCount, cutShort } = resultsById.get(id) ?? {};
       const isOver = state === 'complete' && (cutShort || trialCount?.completed === trials.length);
       return isOver || trials.length === 0;

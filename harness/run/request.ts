@@ -4,7 +4,7 @@ import type { MeasuredOverhead } from '../base/measured.ts';
 import type { ClusterKind, PlannedScenario, Shard } from '../base/model.ts';
 import type { Progress } from '../base/progress.ts';
 import type { InconclusivePolicy } from '../base/result/checks.ts';
-import type { Result } from '../base/result.ts';
+import type { Result, SkippedScenario } from '../base/result.ts';
 import type { ExitCode, FlatlineError } from '../base/util/errors.ts';
 import type { RemoteWorkers } from '../base/workers/work.ts';
 import type { RunFolder } from '../trace/run-folder.ts';
@@ -16,6 +16,8 @@ export interface RunRequest {
   readonly scenarios: readonly PlannedScenario[];
   /** Recorded traces, which are replayed and scored before the scenarios run. */
   readonly traces?: readonly PlannedTraceReplay[];
+  /** The scenarios that planning left out, because they cannot apply. */
+  readonly skipped?: readonly SkippedScenario[];
   readonly shard?: Shard | undefined;
   /** How to treat inconclusive checks. */
   readonly inconclusive: InconclusivePolicy;

@@ -17,12 +17,15 @@ import { filterScenariosByCluster, type RunRequest } from './request.ts';
  */
 export type ScoreCache = Map<string, ScoredScenario>;
 
+type SkipHandler = (scenario: PlannedScenario, reason: string) => void;
+
 /** Simulated scenarios run first, because they reveal problems soonest. */
 const CLUSTER_ORDER: readonly ClusterKind[] = ['simulated', 'live', 'real'];
 
 /**
  * Runs the trials of all scenarios, batch by batch, until one batch fails or the user stops the run.
  * @param scoreCache receives the scores of simulated scenarios
+ * @param onSkip called when a trial finds that its scenario cannot apply
  * @returns the error that ended the run, if any
  */
 export async function runScenarios(
@@ -30,12 +33,13 @@ export async function runScenarios(
   installed: InstalledPrograms,
   folder: string,
   scoreCache: ScoreCache,
+  onSkip?: SkipHandler,
 ): Promise<FlatlineError | undefined> {
   const { unsaved, stop } = request;
   for (const batch of groupIntoBatches(request)) {
     if (stop.aborted) return undefined;
     const running = await openScenarios(batch, request, folder);
-    const failure = await runBatch(batch, running, request, installed, folder);
+    const failure = await runBatch(batch, running, request, installed, folder, onSkip);
     const [finishError] = running.flatMap((scenario) => scenario.finish() ?? []);
     if (unsaved) stop.throwIfAborted();
     // After running out of memory, do not score now, because that would need even more memory. `flatline
@@ -82,11 +86,15 @@ async function runBatch(
   { workers, keepLogs, stop, progress }: RunRequest,
   installed: InstalledPrograms,
   folder: string,
+  onSkip: SkipHandler | undefined,
 ): Promise<FlatlineError | undefined> {
   const { cluster, jobs } = batch[0]!;
   let hasBegun = false;
   const trials: RunTrialsRequest = {
-    scenarios: running.map((scenario) => scenario.request()),
+    scenarios: running.map((scenario, i) => ({
+      ...scenario.request(),
+      ...(onSkip && { skip: (reason: string) => onSkip(batch[i]!, reason) }),
+    })),
     jobs,
     workers,
     stop,

@@ -2,6 +2,7 @@
  * Manages a run's files on disk: the directory `<out>/runs/<id>/` with its manifest, traces and result, and
  * the link `<out>/latest`.
  */
+
 import { createHash, randomBytes } from 'node:crypto';
 import {
   existsSync,
@@ -28,6 +29,7 @@ import {
   type Shard,
 } from '../base/model.ts';
 import type { InconclusivePolicy } from '../base/result/checks.ts';
+import type { SkippedScenario } from '../base/result.ts';
 import { FlatlineError, getErrorMessage, writeFailedError } from '../base/util/errors.ts';
 import { quoteShellArgument } from '../base/util/escape.ts';
 import { ensureFolder, writeFilesAtomically } from '../base/util/files.ts';
@@ -308,6 +310,8 @@ export interface RunManifest {
   readonly scenarios: readonly ScenarioManifest[];
   /** All recorded traces of the run, including those of other shards. */
   readonly traces?: readonly TraceManifest[];
+  /** The scenarios that cannot apply. One that a trial found out about is also in `scenarios`. */
+  readonly skipped?: readonly SkippedScenario[];
   /** The files that custom reporters wrote, relative to the run directory. */
   readonly reports?: readonly string[];
 }
@@ -337,6 +341,7 @@ interface TraceManifest extends ScenarioIdentity {
 interface RunInput {
   readonly scenarios: readonly PlannedScenario[];
   readonly traces?: readonly TraceManifest[];
+  readonly skipped?: readonly SkippedScenario[];
   readonly shard?: Shard | undefined;
   readonly inconclusive: InconclusivePolicy;
 }
@@ -344,7 +349,7 @@ interface RunInput {
 export function createManifest(
   id: string,
   startedAt: Date,
-  { scenarios, traces = [], shard, inconclusive }: RunInput,
+  { scenarios, traces = [], skipped, shard, inconclusive }: RunInput,
 ): RunManifest {
   return {
     id,
@@ -356,6 +361,7 @@ export function createManifest(
     inconclusive,
     ...(shard && { shard }),
     scenarios: scenarios.map(buildScenarioManifest),
+    ...(skipped && { skipped }),
     ...(traces.length > 0 && {
       traces: traces.map((trace) => ({
         ...pickScenarioIdentity(trace),
@@ -364,6 +370,26 @@ export function createManifest(
       })),
     }),
   };
+}
+
+/** Returns the manifest with one more skipped scenario. If several trials give a reason, the first counts. */
+export function addSkippedScenario(
+  manifest: RunManifest,
+  { id, title, name, project }: ScenarioIdentity,
+  reason: string,
+): RunManifest {
+  const { skipped = [] } = manifest;
+  if (skipped.some((other) => other.id === id)) return manifest;
+  const scenario = { id, title, ...(project !== undefined && { project }), name, reason };
+  return { ...manifest, skipped: [...skipped, scenario] };
+}
+
+/** Returns the scenarios that the run did not skip. A skipped scenario may have a trace, but no results. */
+export function omitSkippedScenarios<T extends Pick<ScenarioIdentity, 'id'>>(
+  scenarios: readonly T[],
+  { skipped = [] }: Pick<RunManifest, 'skipped'>,
+): T[] {
+  return scenarios.filter(({ id }) => !skipped.some((other) => other.id === id));
 }
 
 function buildScenarioManifest(planned: PlannedScenario): ScenarioManifest {

@@ -24,5 +24,5 @@ export interface FindingStatement {
 /** The parts of a run's result that are needed to describe its findings. */
 export type ResultWithFindings = Pick<
   Result,
-  'findings' | 'scenarios' | 'tookMs' | 'simulationSpeed' | 'shard'
+  'findings' | 'scenarios' | 'tookMs' | 'simulationSpeed' | 'shard' | 'skipped'
 >;

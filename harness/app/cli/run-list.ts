@@ -46,7 +46,7 @@ function formatHeartbeatCount(heartbeats: number): string {
 /** Formats one line per scenario, followed by the totals for each kind of cluster. */
 export function formatRunListText(selected: SelectedRunPlan): string {
   const entries = listAll(selected);
-  const width = Math.max(0, ...entries.map(({ title }) => title.length));
+  const width = Math.max(0, ...[...entries, ...(selected.skipped ?? [])].map(({ title }) => title.length));
   const lines = entries.map(
     ({ title, cluster, seed, trials, trialCount, length, heartbeats, candidates }) => {
       const configurations = pluralize(candidates, 'configuration');
@@ -76,7 +76,10 @@ export function formatRunListText(selected: SelectedRunPlan): string {
     );
   const lengthened = describeLengthenedCrashes(selected.scenarios);
   if (lengthened !== undefined) totals.push(lengthened);
-  return [...lines, '', ...(totals.length > 0 ? totals : ['no trials'])].join('\n');
+  const skipped = (selected.skipped ?? []).map(
+    ({ title, reason }) => `${title.padEnd(width)}  skipped: ${reason}`,
+  );
+  return [...lines, ...skipped, '', ...(totals.length > 0 ? totals : ['no trials'])].join('\n');
 }
 
 function listAll({ scenarios, traces }: SelectedRunPlan): ListedScenario[] {

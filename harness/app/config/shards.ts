@@ -6,10 +6,8 @@ import type { PlannedTraceReplay } from '../../run/recorded.ts';
 import type { SelectedRunPlan } from './select.ts';
 
 /** Returns the plan with only the trials of the given shard. A trace is never split across shards. */
-export function selectShard(
-  { scenarios, traces }: SelectedRunPlan,
-  { index, count }: Shard,
-): SelectedRunPlan {
+export function selectShard(plan: SelectedRunPlan, { index, count }: Shard): SelectedRunPlan {
+  const { scenarios, traces } = plan;
   const trialJobs = scenarios.flatMap(({ id, cluster, trials, planOf }): ShardJob[] => {
     // All trials of a scenario have the same length, so the first trial gives the cost of each.
     const cost = estimateCost(planOf(trials[0]!), cluster);
@@ -22,6 +20,7 @@ export function selectShard(
   for (const { id, trialIndex } of assignJobsToShards([...trialJobs, ...replays], count)[index - 1]!)
     trialsById.set(id, (trialsById.get(id) ?? new Set()).add(trialIndex));
   return {
+    ...plan,
     scenarios: scenarios.map((scenario) => ({
       ...scenario,
       trials: scenario.trials.filter((trialIndex) => trialsById.get(scenario.id)?.has(trialIndex)),

@@ -17,6 +17,11 @@ export interface ValidationProblem {
    * `message` if the reference came from the command line and not from a scenario file.
    */
   readonly error?: ErrorDetails;
+  /**
+   * Set if the scenario is well written, but cannot apply to the subject. If all its problems are of this
+   * kind, a run of a real system skips the scenario, with `message` as the reason.
+   */
+  readonly inapplicable?: true;
 }
 
 /** Formats a path of keys and indexes, as in `phases[1].faults[0].node`. */

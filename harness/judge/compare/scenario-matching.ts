@@ -1,4 +1,6 @@
 /** Matches the scenarios of two sides, including scenarios from sweeps of the heartbeat interval. */
+
+import type { SkippedScenario } from '../../base/result.ts';
 import type { ComparisonSideScenario } from './result.ts';
 
 type Match = readonly [a: ComparisonSideScenario, b: ComparisonSideScenario];
@@ -34,4 +36,9 @@ export function matchScenarios(
 /** Returns a scenario's title without the sweep suffix: `gc-pause` for `gc-pause, every 250 ms`. */
 export function stripSweepSuffix({ name, sweep }: Pick<ComparisonSideScenario, 'name' | 'sweep'>): string {
   return sweep ? name.replace(/^(.*), every [^,]+/, '$1') : name;
+}
+
+/** Whether a side's scenario is the skipped one, with any of the seeds of `--repeat-each`. */
+export function isSkippedScenario({ name }: ComparisonSideScenario, { title }: SkippedScenario): boolean {
+  return name === title || name.startsWith(`${title}, seed `);
 }

@@ -35,6 +35,11 @@ export interface RunTrialsRequest {
      */
     record(trial: RecordedTrial, followedUp?: unknown): readonly RecordedTrial[];
     /**
+     * Skips the whole scenario, because a trial found that it cannot apply to the subject. The trials that
+     * were recorded are not scored.
+     */
+    skip?(reason: string): void;
+    /**
      * Lets remote workers record and aggregate whole groups of trials, which leaves this process little work
      * per trial.
      */

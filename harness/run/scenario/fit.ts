@@ -2,14 +2,15 @@
  * Adapts a scenario to real systems: to their number of nodes, and to the time that they need to detect a
  * crash.
  */
+
 import { getCrashedNode } from '../../base/effects.ts';
 import type { FaultSpec, Ms, Scenario, ScenarioBody, ScenarioTimes } from '../../base/model.ts';
-import { FlatlineError } from '../../base/util/errors.ts';
 import { faults as builtIn } from '../../catalogue/faults/index.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
 import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
 import { findLongestDetectionLimit } from '../../judge/scoring/checks/thresholds.ts';
 import { expandScenarioFaults, type FaultDefinitionsByName } from './fault-events.ts';
+import { InapplicableScenarioError } from './inapplicable.ts';
 import { planPhases } from './plan.ts';
 
 /**
@@ -50,14 +51,12 @@ export function fitScenarioToSystems(
 ): SystemFittedScenario {
   const needed = findHighestNodeNumber(body);
   if (needed > members)
-    throw new FlatlineError(
-      'unsupported',
-      `this scenario needs ${needed} nodes, but ${title} has ${members}`,
-      {
-        where: 'flag --system',
-        fix: `choose another scenario, such as crash, or write one that uses only n1 to n${members}`,
-      },
-    );
+    throw new InapplicableScenarioError({
+      code: 'unsupported',
+      message: `this scenario needs ${needed} nodes, but ${title} has ${members}`,
+      where: 'flag --system',
+      fix: `choose another scenario, such as crash, or write one that uses only n1 to n${members}`,
+    });
   const { heartbeat } = patterns[0]!;
   const interval = Math.max(...patterns.map((pattern) => pattern.heartbeat!.interval));
   const shortest = body.stretch === false ? undefined : findShortestFault(body, customFaults);

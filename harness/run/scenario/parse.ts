@@ -10,6 +10,7 @@ import {
 import { combineProblemsIntoError } from '../../base/util/source-file.ts';
 import type { FaultDefinitionsByName } from './fault-events.ts';
 import { readScenario } from './find.ts';
+import { InapplicableScenarioError } from './inapplicable.ts';
 import { resolveCustomFaults } from './own-faults.ts';
 import { patchSchemaErrors, replaceInvalidFaults } from './repair.ts';
 import { type ScenarioInput, scenarioSchemaWithCustomFaults } from './schema.ts';
@@ -88,5 +89,8 @@ export function rejectScenarioProblems(
     path.some((_, i) => invalidEntries.has(formatKeyPath(path.slice(0, i + 1))));
   const independent = laterProblems.filter(({ path }) => !isInInvalidEntry(source.written(path)));
   const problems = [...parsed.problems, ...independent];
-  if (problems.length > 0) throw combineProblemsIntoError(source, problems);
+  if (problems.length === 0) return;
+  const error = combineProblemsIntoError(source, problems);
+  if (!problems.every(({ inapplicable }) => inapplicable)) throw error;
+  throw new InapplicableScenarioError(error, [...new Set(problems.map(({ message }) => message))].join('; '));
 }

@@ -22,7 +22,8 @@ import type { ProvisionedPrograms } from './provision.ts';
 import { startInSandbox } from './sandbox.ts';
 
 /**
- * Runs the trials of all scenarios against real systems.
+ * Runs the trials of all scenarios against real systems. A trial that throws an error with the code
+ * `unsupported` skips its scenario.
  * @returns The fatal error that ended the run early, if any. The failure of a single trial is reported with
  * that trial.
  */
@@ -45,7 +46,8 @@ export async function runRealSystemTrials(
   const reaper = await startOrphanReaper();
   await Promise.all(
     scenarios.map((planned) => {
-      const { id, trials, planOf, look, record } = planned;
+      const { id, trials, planOf, look, record, skip } = planned;
+      let isSkipped = false;
       const runOne = async (plan: TrialPlan, folder: string): Promise<void> => {
         const name = describeTrialForProgress(planned, plan);
         // A system's data directories can be large, and are not needed after the trial.
@@ -60,6 +62,12 @@ export async function runRealSystemTrials(
           );
         } catch (error) {
           const flatlineError = asFlatlineError(error, runFolder);
+          if (skip && flatlineError.code === 'unsupported') {
+            isSkipped = true;
+            skip(flatlineError.message);
+            progress.ended(name, 'interrupted');
+            return;
+          }
           const isFatal = flatlineError.exit !== EXIT_CODES.invalid;
           progress.ended(name, 'failed', isFatal ? undefined : getErrorMessage(error));
           if (!isFatal) return;
@@ -71,14 +79,14 @@ export async function runRealSystemTrials(
       return runTrialsInRounds(
         trials,
         look,
-        () => stop.aborted,
+        () => stop.aborted || isSkipped,
         async (round) => {
           const firstTrialStarted = Promise.withResolvers<void>();
           const plans = round.map(planOf);
           const running = plans.filter(usesRealSystem).map(async (plan) => {
             const folder = liveTrialFolder(runFolder, id, plan.trialIndex);
             await slots.use(1, async () => {
-              if (stop.aborted) return;
+              if (stop.aborted || isSkipped) return;
               hasBegun = true;
               firstTrialStarted.resolve();
               await runOne(plan, folder);

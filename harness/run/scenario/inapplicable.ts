@@ -1,0 +1,35 @@
+/** The errors for scenarios that cannot apply to the system under test. */
+import type { SkippedScenario } from '../../base/result.ts';
+import { type ErrorDetails, FlatlineError } from '../../base/util/errors.ts';
+import { formatOmittedCount, MAX_LISTED_PROBLEMS } from '../../base/util/text.ts';
+
+/**
+ * Says, while a scenario is loaded, that it cannot apply to the subject. A run of a real system skips the
+ * scenario, unless it is the only one. A step that collects problems sets `ValidationProblem.inapplicable`
+ * instead, and a trial that has started calls `skip` of its `RunTrialsRequest`.
+ */
+export class InapplicableScenarioError extends FlatlineError {
+  readonly #reason: string;
+
+  /** @param reason the text that reports show for the skipped scenario */
+  constructor({ code, message, where, fix }: ErrorDetails, reason: string = message) {
+    super(code, message, { where, fix });
+    this.#reason = reason;
+  }
+
+  get reason(): string {
+    return this.#reason;
+  }
+}
+
+/** Returns the error of a run that tested nothing, because it skipped all its scenarios. */
+export function createAllSkippedError(skipped: readonly SkippedScenario[]): FlatlineError {
+  const lines = [
+    'no scenario applies to this system:',
+    ...skipped.slice(0, MAX_LISTED_PROBLEMS).map(({ title, reason }) => `  ${title}: ${reason}`),
+    ...formatOmittedCount(skipped.length, 'scenario'),
+  ];
+  return new FlatlineError('unsupported', lines.join('\n'), {
+    fix: 'choose other scenarios; see `flatline list scenarios`',
+  });
+}
