@@ -75,8 +75,19 @@ test.each([
   [isolation('n1'), 'isolated'],
   [[{ fault: 'pause', effect: { kind: 'paused', node: 'n1' } }], 'paused'],
   [isolation('n1').slice(0, 1), 'other'],
+  [[...isolation('n1'), crash('n1')], 'killed'],
 ])('%j is %s', (events, kind) => {
   expect(failoversAfter([[events, 10_000, 20_000]])).toMatchObject([{ kind }]);
+});
+
+test('a kill on a link that has just become lossy is a kill, and is timed by itself', () => {
+  const links = [{ from: 'n1', to: 'n2' }];
+  const loss = { fault: 'loss', effect: { kind: 'impairment', links, impairment: { loss: 0.1 } } };
+  const all = failoversAfter([
+    [[loss], 10_000, 30_000],
+    [[crash('n1')], 10_080, 20_080],
+  ]);
+  expect(all).toMatchObject([{ kind: 'killed', fault: 'crash', node: 'n1', at: 10_080, healed: 10_000 }]);
 });
 
 test('if nobody takes over before the node is back, nobody knows how long it would have taken', () => {

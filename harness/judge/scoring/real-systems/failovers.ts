@@ -7,8 +7,9 @@ import {
   getNodeWithKilledProcess,
   getPartitionedLinks,
   getStalledNode,
+  targetsLinks,
 } from '../../../base/effects.ts';
-import type { FaultEvent, Ms } from '../../../base/model.ts';
+import type { FaultEffect, FaultEvent, Ms } from '../../../base/model.ts';
 import type { Failover, MedianFailover, MedianWriteOutage } from '../../../base/result/failovers.ts';
 import type { Figures } from '../../../base/result/row.ts';
 import { findMax, findMin } from '../../../base/stats/arrays.ts';
@@ -82,7 +83,8 @@ function groupSimultaneousFaults({ plan, faultRecords }: RecordedTrial): Simulta
     if (last && record.began[0] < last[0]!.began[0] + interval) last.push(record);
     else groups.push([record]);
   }
-  return groups.map((records) => ({
+  const significant = groups.map((records) => omitDegradedLinks(records, plan.faultEvents));
+  return significant.map((records) => ({
     at: records[0]!.began[0],
     healed: findMax(
       records.map(({ ended, faultLateness }) =>
@@ -94,17 +96,36 @@ function groupSimultaneousFaults({ plan, faultRecords }: RecordedTrial): Simulta
 }
 
 /**
+ * Leaves out the loss or delay that begins together with a fault of a node, so that times count from the
+ * node's fault.
+ */
+function omitDegradedLinks(
+  records: readonly ActualFaultTiming[],
+  events: readonly FaultEvent[],
+): readonly ActualFaultTiming[] {
+  const getEffect = ({ faultEvent }: ActualFaultTiming): FaultEffect => events[faultEvent]!.effect;
+  if (!records.map(getEffect).some(strikesNode)) return records;
+  return records.filter((record) => {
+    const effect = getEffect(record);
+    return !targetsLinks(effect) || getPartitionedLinks(effect).length > 0;
+  });
+}
+
+function strikesNode(effect: FaultEffect): boolean {
+  return (getCrashedNode(effect) ?? getNodeWithKilledProcess(effect) ?? getStalledNode(effect)) !== undefined;
+}
+
+/**
  * Classifies a group of faults for reports, for example as a pause or an isolation, and finds the affected
  * node.
  */
 function classifyFault(events: readonly FaultEvent[], nodeCount: number): Pick<Failover, 'kind' | 'node'> {
   const effects = events.map(({ effect }) => effect);
-  const first = effects[0]!;
   const struck = effects.flatMap((effect) => getCrashedNode(effect) ?? getStalledNode(effect) ?? []);
   const node = new Set(struck).size === 1 ? { node: struck[0]! } : {};
-  const wayDown = getCrashKind(first);
+  const wayDown = effects.map(getCrashKind).find((kind) => kind !== undefined);
   if (wayDown) return { kind: wayDown, ...node };
-  const lacking = getNodeWithKilledProcess(first);
+  const lacking = effects.map(getNodeWithKilledProcess).find((name) => name !== undefined);
   if (lacking !== undefined) return { kind: 'process', node: lacking };
   if (struck.length > 0) return { kind: 'paused', ...node };
   const partitionedLinks = effects.flatMap((effect) => getPartitionedLinks(effect));
