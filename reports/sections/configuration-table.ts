@@ -37,13 +37,15 @@ import {
   formatRoundedNumber,
 } from '../quantities.ts';
 import { formatMedianDetectionTime, formatMedianDowntime } from '../text.ts';
+import { buildSystemOverheadTable } from './system-overhead.ts';
 
 const ALL_OPTIMAL_NOTE = 'Every row is Pareto-optimal: no other configuration is better in every respect.';
 const KNOWN_TO_ALL_NOTE = '“Known to all nodes” is the p50 time until every node has detected a crash.';
 
 /**
  * Builds the table of detection time, false positives and traffic per configuration. If the scenarios differ
- * only in cluster size, a second table shows how the values scale.
+ * only in cluster size, a second table shows how the values scale. The overhead of real systems has a table of
+ * its own.
  * @param place Where readers can find the configurations that the table omits, as in "in the report".
  */
 export function buildConfigurationTables(group: ScenarioGroup, place = 'in the report'): TableBlock[] {
@@ -99,11 +101,11 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the r
       defineNumberColumn('missed crashes', ({ unnoticed }) => (unnoticed === 0 ? '–' : String(unnoticed))),
       defineNumberColumn(
         shown.some(({ traffic }) => traffic) ? 'wire traffic per node' : 'payload per node',
-        formatNodeTraffic,
+        (configuration) => (configuration.processes ? '–' : formatNodeTraffic(configuration)),
         'Bytes per second. On the wire, they include TCP and IP headers, handshakes and ACKs.',
       ),
-      defineNumberColumn('msg/s per node', ({ traffic }) =>
-        traffic?.per === 'node' ? formatRoundedNumber(traffic.messages) : '–',
+      defineNumberColumn('msg/s per node', ({ traffic, processes }) =>
+        traffic?.per === 'node' && !processes ? formatRoundedNumber(traffic.messages) : '–',
       ),
       {
         ...defineTextColumn<ConfigurationSummary>('mostly in', (configuration) =>
@@ -128,7 +130,7 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the r
       ],
     },
   );
-  return [table, ...buildScalingTable(shown, group)];
+  return [table, ...buildSystemOverheadTable(shown), ...buildScalingTable(shown, group)];
 }
 
 /**

@@ -144,15 +144,24 @@ export interface Figures {
    */
   readonly perHour: Estimate;
   /**
-   * The heartbeat traffic. Absent if none was counted, as for real systems and traces, and in results from
-   * flatline 0.3.0 and earlier.
+   * The heartbeat traffic, or all traffic of a real system. Absent if none was counted, as for models and
+   * traces, and in results from flatline 0.3.0 and earlier.
    */
   readonly traffic?: Traffic;
+  /** The CPU time and memory of a node. Set only for real systems. */
+  readonly processes?: {
+    /** The mean CPU utilization of a node, as a share of one core. */
+    readonly cpuShare: number;
+    /** The peak resident memory of any node. */
+    readonly megabytes: number;
+    /** The measured time, summed over nodes. Used as the weight when scenarios are pooled. */
+    readonly seconds: number;
+  };
   /** Values that describe the cluster as a whole. Set only for protocols and real systems. */
   readonly cluster?: {
     /** The median time from a crash until all nodes had detected it. */
     readonly knownToAll: Ms | null;
-    /** The bytes that a node sends per second; null if unknown, as for real systems. */
+    /** The bytes that a node sends per second; null if unknown, as for models. */
     readonly traffic: number | null;
   };
   /** The effect of faults on writes. Set only for real systems that a client can write to. */

@@ -87,7 +87,8 @@ export function sumAdjacentBlockPairs(amounts: readonly number[]): number[] {
  */
 const studentQuantileCache = new Map<number, number>();
 
-function studentQuantile(degreesOfFreedom: number): number {
+/** Returns the quantile of Student's t distribution for a two-sided 95% confidence interval. */
+export function studentQuantile(degreesOfFreedom: number): number {
   const quantile =
     studentQuantileCache.get(degreesOfFreedom) ??
     jstat.jStat.studentt.inv(1 - CI_TAIL_PROBABILITY, degreesOfFreedom);

@@ -156,3 +156,41 @@ describe('another interval', () => {
     expect(verdictOn('false_positive_rate', quiet, { ...noisy, ...shorter })).toBe('worse');
   });
 });
+
+describe('the traffic of a real system', () => {
+  const inTrials = (value: number, margin: number) => ({
+    value,
+    low: value - margin,
+    high: value + margin,
+  });
+  const inOneTrial = (value: number) => ({ value, low: null, high: null });
+
+  function verdicts(a: object, b: object, others: object = {}): string[] {
+    const [sideA, sideB] = [a, b].map((estimate): ComparisonSide => {
+      const made = buildComparisonSide({ system: {} }, { cluster: 'real' });
+      const scenario = made.scenarios[0]!;
+      const row = scenario.rows[0]!;
+      const observed = { ...row.trials!, observed: scenario.trials };
+      const rows = [{ ...row, trials: observed, metrics: { bytes_sent: estimate, ...others } as never }];
+      return { ...made, scenarios: [{ ...scenario, rows }] };
+    });
+    const { comparisons } = compareSides(sideA!, sideB!, DEFAULT_TEST_COMPARE_OPTIONS).scenarios[0]!.rows[0]!;
+    return comparisons.filter(({ metric }) => metric === 'bytes_sent').map(({ verdict }) => verdict);
+  }
+
+  test.each([
+    ['doubles', inTrials(100, 5), inTrials(200, 10), ['worse']],
+    ['stays the same', inTrials(100, 2), inTrials(101, 2), ['no difference']],
+    ['differs as much as its trials do', inTrials(100, 40), inTrials(150, 40), ['inconclusive']],
+    ['doubles in a single trial', inOneTrial(100), inOneTrial(200), ['inconclusive']],
+    ['is a model’s in an earlier version', { value: 191 }, { value: 191 }, []],
+    ['is missing in an earlier version', { value: null }, inTrials(100, 5), []],
+  ])('%s', (_, a, b, expected) => {
+    expect(verdicts(a, b)).toEqual(expected);
+  });
+
+  test('is no regression if it includes the writes of flatline’s client', () => {
+    const writes = { writes_lost: { value: 0 } };
+    expect(verdicts(inTrials(100, 5), inTrials(200, 10), writes)).toEqual(['inconclusive']);
+  });
+});

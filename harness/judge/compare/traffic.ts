@@ -1,4 +1,6 @@
 /** Compares the network traffic of two sides, and reports the traffic metrics that a side did not measure. */
+import type { Estimate } from '../../base/stats/intervals.ts';
+import { moverRatioTest, type NonNullEstimate } from '../../base/stats/paired-tests.ts';
 import { perCandidateMetrics } from '../scoring/metrics.ts';
 import { canAffectTraffic } from './heartbeat-changes.ts';
 import { isIdenticalInSimulation, type UnjudgedComparison } from './measures.ts';
@@ -42,6 +44,10 @@ export function measureRowTraffic(
   return TRAFFIC_METRICS.flatMap((metric): UnjudgedComparison[] => {
     const { label, unit } = getMetricInfo(metric);
     const common = { metric, label, unit, margin: 'rate', test: null } as const;
+    if (pair.a.cluster === 'real' || pair.b.cluster === 'real') {
+      const measured = measureSystemTraffic(metric, rowA, rowB);
+      return measured ? [{ ...common, ...measured }] : [];
+    }
     const countedA = rowA.metrics[metric]?.value ?? null;
     const countedB = rowB.metrics[metric]?.value ?? null;
     const a = countedA ?? deriveTraffic(metric, pair, 'a');
@@ -66,6 +72,42 @@ export function measureRowTraffic(
       },
     ];
   });
+}
+
+/**
+ * Compares the traffic of a real system. It includes reconnects and retransmissions, which vary between equal
+ * runs, so a verdict needs several trials on each side. Returns undefined if a side did not measure it.
+ */
+function measureSystemTraffic(
+  metric: TrafficMetric,
+  rowA: ComparisonSideRow,
+  rowB: ComparisonSideRow,
+): Omit<UnjudgedComparison, 'metric' | 'label' | 'unit' | 'margin'> | undefined {
+  const a = rowA.metrics[metric];
+  const b = rowB.metrics[metric];
+  if (!isMeasuredInTrials(a) || !isMeasuredInTrials(b)) return undefined;
+  const hasIntervals = a.high !== null && b.high !== null;
+  const values = {
+    a: a.value,
+    b: b.value,
+    ratio: a.value === b.value ? 1 : b.value / a.value,
+    identical: false,
+    evidence: hasIntervals ? 'the variation between trials' : 'a single trial on at least one side',
+  };
+  if (!hasIntervals) return { ...values, test: null };
+  if (a.value === 0 && b.value === 0) return { ...values, test: null, repeatable: true };
+  const test = moverRatioTest(a, b);
+  const hasWrites = [rowA, rowB].some(({ metrics }) =>
+    ['write_outages', 'writes_lost'].some((id) => typeof metrics[id]?.value === 'number'),
+  );
+  if (!hasWrites) return { ...values, test };
+  const why = 'the traffic includes the writes of flatline’s client, whose rate depends on the host';
+  return { ...values, test, withheld: { verdicts: ['better', 'worse'], why } };
+}
+
+/** Earlier versions stored the traffic of a system's model, which has no confidence bounds. */
+function isMeasuredInTrials(estimate: Estimate | undefined): estimate is NonNullEstimate {
+  return typeof estimate?.value === 'number' && estimate.high !== undefined;
 }
 
 /**

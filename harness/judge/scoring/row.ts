@@ -136,8 +136,7 @@ function computeFigures(
     ...(isCluster && {
       cluster: {
         knownToAll: getTime('full_detection_p50'),
-        // A model does not send the real system's messages, so its traffic is unknown.
-        traffic: row.modelOf === undefined ? traffic : null,
+        traffic,
       },
     }),
     phases: phases.flatMap(({ phase, metrics: { detection_time_p50: median } }) =>
@@ -216,7 +215,9 @@ function keepVisibleSteps(curve: readonly DetectionCurveStep[]): Row['detection'
   });
 }
 
-function computeTrafficRates({ traffic, upSeconds }: ClusterEvidence): Required<Row>['traffic'] {
+function computeTrafficRates({ traffic, upSeconds, perTrial }: ClusterEvidence): Required<Row>['traffic'] {
+  // The kinds of a real system's messages are unknown.
+  if (perTrial) return {};
   const rates = Object.entries(traffic).map(([kind, { messages, bytes }]) => [
     kind,
     { messages: messages / upSeconds, bytes: bytes / upSeconds },

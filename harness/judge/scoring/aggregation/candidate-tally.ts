@@ -21,6 +21,7 @@ import { type ClusterEvidence, mergeClusterEvidence } from '../cluster.ts';
 import { LongestFalsePositiveTally } from '../longest.ts';
 import { perCandidateMetrics } from '../metrics.ts';
 import { LatenessTally } from '../overhead/lateness.ts';
+import { summarizeProcessUsage } from '../overhead/process-usage.ts';
 import { computeTrafficRates, TrafficTally } from '../overhead/traffic.ts';
 import { addFiguresToRow, buildDetectorErrorRow, buildRowWithoutFigures, computeRowMetrics } from '../row.ts';
 import type { CandidateTrialScore, ThrownDetectorFailure } from '../trial.ts';
@@ -128,7 +129,11 @@ export class CandidateTally extends CompositeTally<CandidateTotals> {
     all.expectations.forEach((tally, i) => void tally.add(expected[i]));
     all.lateness.join(lateness);
     all.traffic.add(trial);
-    if (cluster) this.#cluster = mergeClusterEvidence(this.#cluster, cluster);
+    if (cluster) {
+      // A model has no traffic, because it does not send the real system's messages.
+      const traffic = this.#candidate.modelOf === undefined ? cluster.traffic : {};
+      this.#cluster = mergeClusterEvidence(this.#cluster, { ...cluster, traffic });
+    }
     if (this.failed) return;
     all.longest.add(trial, longest);
     this.#liveOnly += disagreement.liveOnly;
@@ -216,10 +221,10 @@ export class CandidateTally extends CompositeTally<CandidateTotals> {
       evidence.crashes,
       evidence.outages,
     );
-    // A model's row gets no traffic, because the model does not send the real system's messages.
-    const isModel = this.#candidate.modelOf !== undefined;
-    const traffic = isModel ? undefined : computeTrafficRates(evidence.cluster ?? evidence.heartbeats);
-    return { ...row, figures: { ...row.figures, ...(traffic && { traffic }) }, ...(longest && { longest }) };
+    const traffic = computeTrafficRates(evidence.cluster ?? evidence.heartbeats);
+    const processes = summarizeProcessUsage(evidence.cluster?.usage);
+    const figures = { ...row.figures, ...(traffic && { traffic }), ...(processes && { processes }) };
+    return { ...row, figures, ...(longest && { longest }) };
   }
 
   /**

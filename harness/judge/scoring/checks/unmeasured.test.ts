@@ -66,7 +66,7 @@ describe('a threshold that the subject has no metric for', () => {
     ['writes of a system without a client', WRITES, { ...pattern, lacksClient: true }, []],
     ['writes of a system whose client never wrote', WRITES, pattern, ['fail']],
     ['disagreement without a pattern', DISAGREEMENT, undefined, ['inconclusive']],
-    ['traffic of a system', { bytes_sent: '< 1MB/s' }, pattern, ['fail']],
+    ['memory per peer of a system', { state_bytes: '< 1MB' }, pattern, ['fail']],
   ])('%s: fails in a scenario file, but not always in a configuration', (_, body, subject, expected) => {
     expect(verdicts(body, subject, false)).toEqual(['fail']);
     expect(verdicts(body, subject, true)).toEqual(expected);

@@ -46,14 +46,9 @@ export const explainIfNotSimulatedPattern: MetricPrecondition = (subject) =>
     ? undefined
     : `this metric needs a simulated run; run with --simulate, or ${MOVE_HINT} is simulated`);
 
-export const explainIfTrafficUnmeasured: MetricPrecondition = ({ candidate }) =>
-  candidate.pattern?.isProduct
-    ? `flatline does not measure a real system’s traffic, and the model’s traffic is not a substitute; ${MOVE_HINT} has no system`
-    : undefined;
-
 export const explainIfStateSizeUnmeasured: MetricPrecondition = ({ candidate }) => {
   if (candidate.pattern?.isProduct)
-    return `flatline cannot measure the memory of a real system; ${MOVE_HINT} has no system`;
+    return `flatline cannot measure the memory per peer of a real system; ${MOVE_HINT} has no system`;
   if (candidate.pattern?.counts !== undefined)
     return 'this protocol does not use a detector, so there is no per-peer state to measure; select other configurations with a tag, such as {detector:phi}';
   if (isExternalProgram(candidate.file))

@@ -20,6 +20,14 @@ import type { NodeHistory, OpinionChange, RecordedTrial } from '../../../trace/t
 import type { ObserverPeerPair } from '../pairs.ts';
 import { getActualScoredSpans, getPlannedScoredSpans } from '../truth.ts';
 import { LatenessTally } from './lateness.ts';
+import {
+  addProcessUsage,
+  computeCpuUtilization,
+  computePeakMemory,
+  listFirstAndLastSamples,
+  measureProcessUsage,
+  type ProcessUsage,
+} from './process-usage.ts';
 import { computeTrafficPerNode, type SentTraffic, TrafficTally } from './traffic.ts';
 
 export interface ScenarioMetric extends MetricInfo {
@@ -88,7 +96,7 @@ export const scenarioMetrics: readonly ScenarioMetric[] = [
     label: 'sender memory',
     unit: 'MB',
     definition: 'Peak resident memory of a process that only sends.',
-    compute: ({ senders }) => peakMemory(senders),
+    compute: ({ senders }) => computePeakMemory(senders),
   },
   {
     ...scenario,
@@ -96,7 +104,7 @@ export const scenarioMetrics: readonly ScenarioMetric[] = [
     label: 'observer memory',
     unit: 'MB',
     definition: 'Peak resident memory of an observer.',
-    compute: ({ observers }) => peakMemory(observers),
+    compute: ({ observers }) => computePeakMemory(observers),
   },
   {
     ...scenario,
@@ -164,13 +172,8 @@ export interface ScenarioOverhead {
   readonly lagging: Ms;
 }
 
-interface Usage {
-  cpuUs: number;
-  /** The wall-clock time over which `cpuUs` was measured, summed over all processes. */
-  elapsed: Ms;
+interface Usage extends ProcessUsage {
   heartbeats: number;
-  /** The peak resident memory of any single process. */
-  memoryKb: number;
 }
 
 const emptyOverheadTotals = () => ({
@@ -241,35 +244,16 @@ export class OverheadTally extends CompositeTally<ReturnType<typeof emptyOverhea
  * Adds a node's CPU time between the first and the last usage sample of each incarnation, and the heartbeats
  * that the node handled in that time.
  */
-function addUsage(
-  trial: RecordedTrial,
-  { id, lives, usage }: NodeHistory,
-  into: Usage,
-  observes: boolean,
-): void {
-  for (const { rssKb } of usage) into.memoryKb = Math.max(into.memoryKb, rssKb);
-  for (const { incarnation } of lives) {
-    const readings = usage.filter((reading) => reading.incarnation === incarnation);
-    const first = readings[0];
-    const last = readings.at(-1);
-    if (!first || !last || first === last) continue;
-    into.cpuUs += last.cpuUs - first.cpuUs;
-    into.elapsed += last.at - first.at;
-    for (const times of observes ? listArrivalTimes(trial, id) : listSendTimes(trial, id))
+function addUsage(trial: RecordedTrial, node: NodeHistory, into: Usage, observes: boolean): void {
+  Object.assign(into, addProcessUsage(into, measureProcessUsage([node])));
+  for (const [first, last] of listFirstAndLastSamples(node)) {
+    for (const times of observes ? listArrivalTimes(trial, node.id) : listSendTimes(trial, node.id))
       into.heartbeats += times.filter((at) => at > first.at && at <= last.at).length;
   }
 }
 
 function cpuPerHeartbeat({ cpuUs, heartbeats }: Usage): Estimate {
   return heartbeats === 0 ? EMPTY_ESTIMATE : { value: cpuUs / heartbeats, n: heartbeats };
-}
-
-function computeCpuUtilization({ cpuUs, elapsed }: Usage): Estimate {
-  return elapsed === 0 ? EMPTY_ESTIMATE : { value: cpuUs / 1000 / elapsed };
-}
-
-function peakMemory({ memoryKb }: Usage): Estimate {
-  return memoryKb === 0 ? EMPTY_ESTIMATE : { value: memoryKb / 1024 };
 }
 
 function listSendTimes({ observations, unheard }: RecordedTrial, node: NodeId): Float64Array[] {

@@ -7,7 +7,13 @@ import {
 } from '../../../dev/testing/literal-trials.ts';
 import type { ClusterEvidence } from '../cluster.ts';
 import { poolTraffic } from '../figures.ts';
-import { computeTrafficPerNode, computeTrafficRates, getTrialTraffic, TrafficTally } from './traffic.ts';
+import {
+  computeTrafficPerNode,
+  computeTrafficRates,
+  estimateTrafficPerNode,
+  getTrialTraffic,
+  TrafficTally,
+} from './traffic.ts';
 
 const cluster = (traffic: ClusterEvidence['traffic'], upSeconds: number) =>
   ({ traffic, upSeconds }) as ClusterEvidence;
@@ -58,7 +64,7 @@ describe('without a pattern', () => {
   });
 });
 
-test('a pattern has traffic per node, and a real system has none', () => {
+test('a pattern has traffic per node, and a model has none', () => {
   const traffic = {
     ping: { messages: 8, bytes: 800, wireBytes: 4000 },
     application: { messages: 500, bytes: 70_000, wireBytes: 286_000 },
@@ -72,6 +78,44 @@ test('a pattern has traffic per node, and a real system has none', () => {
   });
   expect(computeTrafficRates(cluster({}, 8))).toBeUndefined();
   expect(computeTrafficPerNode(cluster({}, 8), 'wireBytes')).toEqual({ value: null });
+});
+
+describe('the traffic of a real system', () => {
+  const sent = (messages: number, upSeconds: number) => ({
+    traffic: { system: { messages, bytes: 0, wireBytes: 0 } },
+    upSeconds,
+  });
+  /** Estimates the message rate of trials of 10 s each. */
+  const estimate = (...counts: number[]) =>
+    estimateTrafficPerNode(
+      {
+        ...sent(
+          counts.reduce((a, b) => a + b),
+          10 * counts.length,
+        ),
+        perTrial: counts.map((messages) => sent(messages, 10)),
+      },
+      'messages',
+    );
+
+  test('has no confidence interval after one trial', () => {
+    expect(estimate(1000)).toEqual({ value: 100, low: null, high: null, n: 1 });
+  });
+
+  test('has the interval of Student’s t over its trials', () => {
+    // 4.303 × 10 / √3
+    expect(estimate(900, 1000, 1100)).toEqual({
+      value: 100,
+      low: expect.closeTo(75.16, 2),
+      high: expect.closeTo(124.84, 2),
+      n: 3,
+    });
+  });
+
+  test('stays uncertain if trials with few messages agree', () => {
+    // 1.96 × 0.8 / √16
+    expect(estimate(8, 8)).toMatchObject({ value: 0.8, high: expect.closeTo(1.192, 3) });
+  });
 });
 
 test('recorded wire bytes count, and a trace without them has those of its mean message', () => {

@@ -5,8 +5,14 @@
 
 import type { Traffic } from '../../../base/result/row.ts';
 import { EMPTY_ESTIMATE } from '../../../base/result/values.ts';
-import { sum } from '../../../base/stats/arrays.ts';
-import type { Estimate } from '../../../base/stats/intervals.ts';
+import { sum, sumBy } from '../../../base/stats/arrays.ts';
+import {
+  CI_TAIL_PROBABILITY,
+  type Estimate,
+  normalQuantile,
+  UNBOUNDED_INTERVAL,
+} from '../../../base/stats/intervals.ts';
+import { studentQuantile } from '../../../base/stats/rates.ts';
 import { CompositeTally } from '../../../base/stats/tally.ts';
 import { computeWireCost } from '../../../base/wire.ts';
 import { APPLICATION_MESSAGE_KIND } from '../../../catalogue/patterns/define.ts';
@@ -14,7 +20,7 @@ import { totalSpanDuration } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 
 export interface SentTraffic {
-  /** The messages and bytes sent, by kind of message. Empty if nothing was counted, as with a real system. */
+  /** The messages and bytes sent, by kind of message. Empty if nothing was counted, as with a model. */
   readonly traffic: RecordedTrial['traffic'];
   /** The uptime of the sending nodes in seconds, summed over those nodes. */
   readonly upSeconds: number;
@@ -23,6 +29,8 @@ export interface SentTraffic {
    * with a protocol.
    */
   readonly linkSeconds?: number;
+  /** The traffic of each trial. Set only for real systems. */
+  readonly perTrial?: readonly SentTraffic[] | undefined;
 }
 
 /**
@@ -39,6 +47,28 @@ export function computeTrafficPerNode(
   );
   if (!amounts.every((amount) => amount !== undefined)) return EMPTY_ESTIMATE;
   return { value: sum(amounts) / sent.upSeconds };
+}
+
+/**
+ * Returns the traffic per node and second. For a real system, `n` is the number of trials, and several trials
+ * give a confidence interval.
+ */
+export function estimateTrafficPerNode(
+  sent: SentTraffic | undefined,
+  what: 'messages' | 'bytes' | 'wireBytes',
+): Estimate {
+  const { value } = computeTrafficPerNode(sent, what);
+  if (value === null || !sent?.perTrial) return { value };
+  const rates = sent.perTrial.flatMap((trial) => computeTrafficPerNode(trial, what).value ?? []);
+  const n = rates.length;
+  if (n < 2) return { value, ...UNBOUNDED_INTERVAL, n };
+  const variance = sumBy(rates, (rate) => (rate - value) ** 2) / (n - 1);
+  const betweenTrials = studentQuantile(n - 1) * Math.sqrt(variance / n);
+  // Trials with few messages can agree by chance, so the interval is at least that of a Poisson count.
+  const messages = sumBy(Object.values(sent.traffic), (counts) => counts.messages);
+  const ofCount = (normalQuantile(1 - CI_TAIL_PROBABILITY) * value) / Math.sqrt(Math.max(1, messages));
+  const margin = Math.max(betweenTrials, ofCount);
+  return { value, low: Math.max(0, value - margin), high: value + margin, n };
 }
 
 /**

@@ -21,6 +21,7 @@ import {
   RECORD_KIND,
 } from '../../../trace/journal.ts';
 import type { NamespaceNetwork } from './network.ts';
+import { NodeMeter } from './node-meter.ts';
 
 /**
  * How long a node may take to start. The timeout is long because Java can take minutes to start on a busy
@@ -37,6 +38,8 @@ const MAX_QUOTED_LINE_CHARS = 300;
  * can keep the pipes open forever.
  */
 const OUTPUT_DRAIN_TIMEOUT_MS: Ms = 500;
+/** How often traffic, CPU time and memory are recorded. */
+const SAMPLE_PERIOD_MS: Ms = 1000;
 
 interface NodeManagerOptions {
   /** The node IDs, in order. Node numbers start at 1. */
@@ -67,6 +70,7 @@ export class SystemNodeManager {
   readonly #stopping = new WeakSet<ChildProcess>();
   readonly #processes = new Map<number, StartedProcess[]>();
   readonly #journals = new Map<number, JournalWriter>();
+  readonly #meters = new Map<number, NodeMeter>();
   readonly #incarnations = new Map<number, number>();
   /**
    * For each observer, the peers that its log says it does not trust. This is kept in memory, because log
@@ -86,6 +90,8 @@ export class SystemNodeManager {
   #leader: number | undefined;
   #controller: number | undefined;
   #clock: Clock | undefined;
+  /** Undefined unless the nodes are being measured. */
+  #cancelNextSample: (() => void) | undefined;
   #fail: (error: unknown) => void = () => undefined;
   /**
    * Rejects when a process exits unexpectedly, or when a log or journal cannot be written. Never resolves.
@@ -124,6 +130,24 @@ export class SystemNodeManager {
     if (server !== undefined) this.#journal(server, { kind: RECORD_KIND.serves, at: this.#now() });
   }
 
+  /** Records the traffic, CPU time and memory of the running nodes periodically, up to the time `end`. */
+  measureUntil(end: Ms): void {
+    const now = this.#now();
+    try {
+      for (const [member, journal] of this.#journals) {
+        const meter = this.#meters.get(member)!;
+        journal.write(meter.sampleUsage(now));
+        journal.write(meter.sampleTraffic(now));
+      }
+    } catch (error) {
+      this.#fail(error);
+    }
+    if (now < end) {
+      const next = Math.min(end, now + SAMPLE_PERIOD_MS);
+      this.#cancelNextSample = this.#clock!.at(next, () => this.measureUntil(end));
+    } else this.#cancelNextSample = undefined;
+  }
+
   /** The number of the current leader, or undefined if the leader is unknown or down. */
   get leader(): number | undefined {
     return this.#leader !== undefined && this.#journals.has(this.#leader) ? this.#leader : undefined;
@@ -148,9 +172,13 @@ export class SystemNodeManager {
 
   /**
    * Called when the trial ends. For each node whose failure detection is still suspended, records that period
-   * in the node's journal.
+   * in the node's journal. Takes the last sample of traffic, CPU time and memory.
    */
   end(): void {
+    if (this.#cancelNextSample) {
+      this.#cancelNextSample();
+      this.measureUntil(0);
+    }
     for (const member of this.#blindSince.keys()) this.#endBlindPeriod(member);
   }
 
@@ -226,6 +254,7 @@ export class SystemNodeManager {
     for (const child of children) this.#stopping.add(child);
     this.#endBlindPeriod(member);
     const journal = this.#journals.get(member);
+    if (this.#cancelNextSample) journal?.write(this.#meters.get(member)!.sampleTraffic(this.#now()));
     this.#journals.delete(member);
     return journal && { children, journal };
   }
@@ -393,6 +422,7 @@ export class SystemNodeManager {
     const name = `${this.all[member - 1]!.name}.${incarnation}.journal`;
     const journal = new JournalWriter(join(this.#setup.folder, name));
     this.#journals.set(member, journal);
+    this.#meters.set(member, new NodeMeter(this.#setup.network, member, this.#meters.get(member)));
     const at = this.#now();
     journal.write({ kind: RECORD_KIND.began, at });
     for (const { number } of this.all)

@@ -18,6 +18,9 @@ import { PacketRelay, RELAY_ROUTING_TABLE_ID } from './relay.ts';
 import { requireSandbox } from './sandbox.ts';
 
 const ROUTER = '10.0.0.254';
+/** Both ends of a node's veth pair know each other's MAC address, so that no ARP counts as its traffic. */
+const ROUTER_MAC = '02:00:00:00:01:01';
+const NODE_MAC = '02:00:00:00:01:02';
 const MAX_NODES = 250;
 
 /** A directed link, given as a pair of node numbers. */
@@ -81,10 +84,11 @@ export class NamespaceNetwork {
       'link set lo up',
       ...numbers.flatMap((i) => [
         `netns add m${i}`,
-        `link add v${i} type veth peer name eth0 netns m${i}`,
+        `link add v${i} address ${ROUTER_MAC} type veth peer name eth0 address ${NODE_MAC} netns m${i}`,
         `addr add ${ROUTER}/32 dev v${i}`,
         `link set v${i} up`,
         `route add ${formatNodeAddress(i)}/32 dev v${i}`,
+        `neigh add ${formatNodeAddress(i)} lladdr ${NODE_MAC} dev v${i} nud permanent`,
       ]),
     ]);
     await Promise.all(
@@ -94,6 +98,7 @@ export class NamespaceNetwork {
           'link set eth0 up',
           `addr add ${formatNodeAddress(i)}/32 dev eth0`,
           `route add default via ${ROUTER} dev eth0 onlink`,
+          `neigh add ${ROUTER} lladdr ${ROUTER_MAC} dev eth0 nud permanent`,
         ]),
       ),
     );
@@ -108,6 +113,11 @@ export class NamespaceNetwork {
 
   address(member: number): string {
     return formatNodeAddress(member);
+  }
+
+  /** Returns the name of the router's device that receives everything a node sends. */
+  routerDevice(member: number): string {
+    return `v${member}`;
   }
 
   /**

@@ -33,5 +33,16 @@ test.skipIf(problem)(
     expect(checks.map(({ verdict }) => verdict)).toEqual(['pass', 'fail']);
     // Three pairs of nodes are observed for 2 s each.
     expect(blind!.phases[0]!.metrics['observed_time']!.value! * 3600).toBeCloseTo(6, 3);
+    // Three of the four nodes send their name, 2 bytes in a UDP packet of 30, at most every 50 ms.
+    const { traffic, processes } = healthy!.figures;
+    expect(traffic!.messages).toBeGreaterThan(0);
+    expect(traffic!.messages).toBeLessThan(16);
+    expect(traffic!.wireBytes / traffic!.messages).toBeCloseTo(30, 0);
+    expect(traffic!.bytes / traffic!.messages).toBeCloseTo(2, 0);
+    expect(healthy!.metrics['wire_bytes_sent']).toMatchObject({ value: traffic!.wireBytes, n: 1 });
+    expect(processes!.cpuShare).toBeGreaterThan(0);
+    expect(processes!.megabytes).toBeGreaterThan(10);
+    const model = rows.find(({ modelOf }) => modelOf !== undefined)!;
+    expect(model.metrics['bytes_sent']).toEqual({ value: null });
   },
 );

@@ -89,6 +89,7 @@ export async function runTrialInSandbox({
     const origin = process.hrtime.bigint() + BigInt(START_DELAY_MS * 1e6);
     clock = new LiveClock(origin);
     members.go(clock, server);
+    members.measureUntil(plan.end);
     clients.go(origin);
     clock.at(0, started);
     await clients.findLeader();

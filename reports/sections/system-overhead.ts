@@ -1,0 +1,37 @@
+/** The table of the traffic, CPU time and memory that were measured on real systems. */
+import type { ConfigurationSummary } from '../../harness/judge/scoring/summary.ts';
+import { buildTable, defineNumberColumn, defineTextColumn, type TableBlock } from '../model.ts';
+import { formatByteRate, formatRoundedNumber } from '../quantities.ts';
+
+const SCOPE_NOTE = 'Overhead covers everything that a node does, not only heartbeats.';
+const CLIENT_NOTE = 'It includes handling the writes of flatline’s client.';
+
+/** Returns no table unless the processes of a configuration were measured. */
+export function buildSystemOverheadTable(configurations: readonly ConfigurationSummary[]): TableBlock[] {
+  const measured = configurations.filter(({ processes }) => processes);
+  if (measured.length === 0) return [];
+  const hasClient = measured.some(({ rows }) =>
+    rows.some(({ row }) => row.figures.writes || typeof row.metrics['writes_lost']?.value === 'number'),
+  );
+  const table = buildTable<ConfigurationSummary>(
+    measured,
+    [
+      defineTextColumn('overhead per node', ({ name }) => name),
+      defineNumberColumn('on the wire', ({ traffic }) => (traffic ? formatByteRate(traffic.wireBytes) : '–')),
+      defineNumberColumn('payload', ({ traffic }) => (traffic ? formatByteRate(traffic.bytes) : '–')),
+      defineNumberColumn('msg/s', ({ traffic }) => (traffic ? formatRoundedNumber(traffic.messages) : '–')),
+      defineNumberColumn(
+        'CPU',
+        ({ processes }) => `${formatRoundedNumber(100 * processes!.cpuShare)}%`,
+        'Mean CPU utilization of a node, as a share of one core.',
+      ),
+      defineNumberColumn(
+        'peak memory',
+        ({ processes }) => `${formatRoundedNumber(processes!.megabytes)} MB`,
+        'Peak resident memory of any node.',
+      ),
+    ],
+    { notes: [hasClient ? `${SCOPE_NOTE} ${CLIENT_NOTE}` : SCOPE_NOTE], settingOf: ({ label }) => label },
+  );
+  return [table];
+}
