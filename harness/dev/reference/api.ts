@@ -23,6 +23,8 @@ const GROUPS: Readonly<Record<string, string>> = {
   'Fault types': 'faults DefinedFault FaultContext FaultSettings TimedEffect',
   'Protocol types': 'Pattern PatternNode Handlers',
   'System types': 'systems System setting logLines SystemClient Endpoint Member Ask Say',
+  'Connection types':
+    'ConnectionModule ConnectionSettings ConnectionFunction ConnectionContext ConnectionCommand ConnectionRole',
   'Reporter types':
     'Reporter Report RenderOptions Result ScenarioResult Row Estimate MetricInfo Traffic MeasuredOverhead',
   'Units and statistics':

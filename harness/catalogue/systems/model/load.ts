@@ -9,6 +9,8 @@ import {
 } from '../../../base/util/modules.ts';
 import { explainSchemaIssues, formatKeyPath, type ValidationProblem } from '../../../base/util/problems.ts';
 import { didYouMean } from '../../../base/util/suggest.ts';
+import { getConnectionExports, hasConnectionRole } from '../connection/describe.ts';
+import { loadConnectionSystem, looksLikeConnectionFile } from '../connection/load.ts';
 import { systems } from '../index.ts';
 import { buildFirstNodeProcesses, listInstallSources } from '../run/shared/processes.ts';
 import {
@@ -74,15 +76,24 @@ export async function loadSystemOrProblem(
     kind: 'system',
     helper: 'defineSystem',
     isValid: isSystem,
-    load: async (path) => {
-      const { default: system } = await importUserModule(path);
-      if (isSystem(system as System)) assertValidSystem(system as System);
-      return system;
-    },
+    load: importSystemFile,
   });
   if ('message' in imported) return imported;
   const baseName = basename(file, extname(file));
   return { name: baseName, system: { ...imported.value, title: imported.value.title || baseName } };
+}
+
+/** Returns the connection system that a file describes, or else its default export. */
+async function importSystemFile(path: string): Promise<unknown> {
+  const connectionSystem = looksLikeConnectionFile(path) ? await loadConnectionSystem(path) : undefined;
+  if (connectionSystem) return connectionSystem;
+  const module = await importUserModule(path);
+  const system = module.default as System | undefined;
+  if (isSystem(system)) assertValidSystem(system);
+  else if (hasConnectionRole(getConnectionExports(module))) return loadConnectionSystem(path);
+  else if (system === undefined)
+    throw new TypeError('it exports neither settings, server and client, nor a default defineSystem({ … })');
+  return system;
 }
 
 function isSystem(value: Partial<System> | undefined): value is System {

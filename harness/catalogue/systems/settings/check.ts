@@ -24,6 +24,7 @@ export function parseAndValidateValue(
   { code, where, fix }: ErrorContext,
   bare = getImplicitUnit(system.settings[name]!) ?? 'ms',
 ): number {
+  if (system.settings[name]!.boolean) return parseBooleanSetting(name, text, { code, where });
   const value = parseSettingValue(text.replace(/^(["'])(.*)\1$/, '$2'), bare);
   const written = redactValueForDisplay(text);
   const actualSuffix = written === undefined ? '' : `, not ${written}`;
@@ -49,6 +50,13 @@ export function parseAndValidateValue(
   throw new FlatlineError(code, `${name} ${problem.message.replace(/, not .*$/, '')}${actualSuffix}`, {
     where,
   });
+}
+
+/** Also accepts 0 and 1, which is how results store the value. */
+function parseBooleanSetting(name: string, text: string, { code, where }: ErrorContext): number {
+  if (text === 'true' || text === '1') return 1;
+  if (text === 'false' || text === '0') return 0;
+  throw new FlatlineError(code, `${name} must be true or false`, { where });
 }
 
 /** Throws if the system rejects this combination of values. */

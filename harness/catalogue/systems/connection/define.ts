@@ -1,0 +1,107 @@
+/**
+ * Types of a connection system: a module that exports a server and a client, which watch each other with
+ * their own heartbeat.
+ */
+import type { Ms } from '../../../base/model.ts';
+
+export const CONNECTION_ROLES = ['server', 'client'] as const;
+
+/** One end of a connection. The export `watchers` lists the ends that must detect a dead peer. */
+export type ConnectionRole = (typeof CONNECTION_ROLES)[number];
+
+/**
+ * The export `settings` of a connection system. `--system` can override its numbers and booleans.
+ *
+ * @example
+ * export const settings = { interval: 2000, timeout: 2000, compress: false } satisfies ConnectionSettings;
+ */
+export interface ConnectionSettings {
+  /** The time between heartbeats, in milliseconds. */
+  readonly interval: Ms;
+  /** How late a heartbeat may be, in milliseconds. */
+  readonly timeout: Ms;
+  readonly [name: string]: unknown;
+}
+
+/** The first argument of `server` and `client`: an address, and two functions to report connections. */
+export interface ConnectionContext {
+  /** The host on which the server listens, or to which the client connects. */
+  readonly host: string;
+  /** The port on which the server listens, or to which the client connects. */
+  readonly port: number;
+  /**
+   * Reports that a connection is ready. Call it after the handshake of the protocol.
+   * @param connection any value that identifies the connection, such as its socket
+   * @param send sends a message of the application. Scenarios with traffic need it.
+   */
+  readonly up: (connection: unknown, send?: (text: string) => unknown) => void;
+  /** Reports that this end has given up a connection. Does nothing unless the connection is up. */
+  readonly down: (connection: unknown, reason?: unknown) => void;
+}
+
+/**
+ * The export `server` or `client` of a connection system. Each runs in its own process. The server returns
+ * once it listens, and the client reconnects by itself.
+ *
+ * @example
+ * export const client: ConnectionFunction = ({ host, port, up, down }) => {
+ *   const socket = io(`http://${host}:${port}`, { transports: ['websocket'] });
+ *   socket.on('connect', () => up(socket, (text) => socket.send(text)));
+ *   socket.on('disconnect', (reason) => down(socket, reason));
+ * };
+ */
+export type ConnectionFunction<Settings = ConnectionSettings> = (
+  context: ConnectionContext,
+  settings: Settings,
+) => unknown;
+
+/**
+ * The export `server` or `client` as a program in any language. Such a role cannot stall, step its wall clock
+ * or send traffic, and its bytes, CPU time and memory are not measured.
+ *
+ * @example
+ * export const client: ConnectionCommand = {
+ *   command: 'python3 -u client.py {host} {port} {interval:s}',
+ *   up: /^connected/,
+ *   down: /^connection lost/,
+ * };
+ */
+export interface ConnectionCommand {
+  /**
+   * A shell command, or a program and its arguments. It runs in the directory of the file. `{host}`, `{port}`
+   * and the name of a setting in braces are replaced by their values; `{interval:s}` gives seconds.
+   */
+  readonly command: string | readonly string[];
+  /**
+   * Matches the line of stdout or stderr that reports a ready connection. A group `(?<peer>…)` tells several
+   * connections apart. Only a server that is not among the `watchers` may omit `up` and `down`.
+   */
+  readonly up?: RegExp;
+  /** Matches the line that reports a lost connection. With `'exit'`, the program exits and is restarted. */
+  readonly down?: RegExp | 'exit';
+}
+
+/** The exports of a connection system's file. */
+export interface ConnectionModule {
+  readonly settings: ConnectionSettings;
+  readonly server: ConnectionFunction | ConnectionCommand;
+  readonly client: ConnectionFunction | ConnectionCommand;
+  /** The ends that must detect a dead peer (default: both). */
+  readonly watchers?: readonly ConnectionRole[];
+  /** The number of clients (default: 1). */
+  readonly clients?: number;
+}
+
+/** How a role runs, and which faults can be injected into its process. */
+export interface RoleDescription {
+  readonly kind: 'function' | 'command';
+  /** Empty for a command, because these faults need code inside the process. */
+  readonly capabilities: readonly ('stall' | 'wall-clock' | 'traffic')[];
+}
+
+/** What a `System` knows about the file of a connection system. */
+export interface ConnectionDescription {
+  readonly watchers: readonly ConnectionRole[];
+  readonly clients: number;
+  readonly roles: Readonly<Record<ConnectionRole, RoleDescription>>;
+}

@@ -1,0 +1,111 @@
+/** Validates the exports of a connection system, and describes them as plain data. */
+import { inspect } from 'node:util';
+import {
+  CONNECTION_ROLES,
+  type ConnectionCommand,
+  type ConnectionDescription,
+  type ConnectionRole,
+  type RoleDescription,
+} from './define.ts';
+
+/** Each client is a process in every trial, and trials run side by side. A judgement call. */
+const MAX_CLIENTS = 16;
+
+type Exports = Readonly<Record<string, unknown>>;
+
+export interface ConnectionFileDescription {
+  /** The settings that `--system` can override. */
+  readonly defaults: Readonly<Record<string, number | boolean>>;
+  readonly connection: ConnectionDescription;
+}
+
+/** Returns the named exports of an ES module, or `module.exports` of a CommonJS module. */
+export function getConnectionExports(module: Exports): Exports {
+  const fallback = module['default'];
+  return { ...(isObject(fallback) ? fallback : {}), ...module };
+}
+
+/** Returns whether a module is meant to be a connection system, even if it is not a valid one. */
+export function hasConnectionRole(exports: Exports): boolean {
+  return CONNECTION_ROLES.some((role) => exports[role] !== undefined);
+}
+
+/** Throws a `TypeError` that names the first invalid export. */
+export function describeConnectionFile(exports: Exports): ConnectionFileDescription {
+  const watchers = readWatchers(exports['watchers'] ?? CONNECTION_ROLES);
+  const roles = {
+    server: describeRole('server', exports['server'], watchers.includes('server')),
+    client: describeRole('client', exports['client'], true),
+  };
+  return {
+    defaults: readDefaults(exports['settings']),
+    connection: { watchers, clients: readClientCount(exports['clients'] ?? 1), roles },
+  };
+}
+
+function readDefaults(settings: unknown): ConnectionFileDescription['defaults'] {
+  if (!isObject(settings))
+    throw new TypeError(
+      'it needs settings, as in: export const settings = { interval: 2000, timeout: 2000 }',
+    );
+  for (const name of ['interval', 'timeout']) {
+    const value = settings[name];
+    if (!(typeof value === 'number' && Number.isFinite(value) && value > 0))
+      throw new TypeError(
+        `settings.${name} must be a number of milliseconds greater than 0, not ${inspect(value)}`,
+      );
+  }
+  return Object.fromEntries(
+    Object.entries(settings).filter(
+      (entry): entry is [string, number | boolean] =>
+        typeof entry[1] === 'boolean' || Number.isFinite(entry[1]),
+    ),
+  );
+}
+
+function readWatchers(watchers: unknown): ConnectionRole[] {
+  const listed: unknown[] = Array.isArray(watchers) ? watchers : [];
+  const roles = CONNECTION_ROLES.filter((role) => listed.includes(role));
+  if (roles.length > 0 && roles.length === new Set(listed).size) return roles;
+  throw new TypeError(
+    `watchers must be ['client'], ['server'] or ['client', 'server'], not ${inspect(watchers)}`,
+  );
+}
+
+function readClientCount(clients: unknown): number {
+  if (typeof clients === 'number' && Number.isInteger(clients) && clients >= 1 && clients <= MAX_CLIENTS)
+    return clients;
+  throw new TypeError(`clients must be an integer from 1 to ${MAX_CLIENTS}, not ${inspect(clients)}`);
+}
+
+function describeRole(role: ConnectionRole, exported: unknown, mustReport: boolean): RoleDescription {
+  if (typeof exported === 'function')
+    return { kind: 'function', capabilities: ['stall', 'wall-clock', 'traffic'] };
+  if (exported === undefined)
+    throw new TypeError(
+      `it needs a ${role}, as in: export function ${role}({ host, port, up, down }, settings) { … }`,
+    );
+  if (!isObject(exported))
+    throw new TypeError(`${role} must be a function or { command, up, down }, not ${inspect(exported)}`);
+  assertValidCommand(role, exported, mustReport);
+  return { kind: 'command', capabilities: [] };
+}
+
+function assertValidCommand(
+  role: ConnectionRole,
+  { command, up, down }: Partial<Record<keyof ConnectionCommand, unknown>>,
+  mustReport: boolean,
+): void {
+  const words: unknown[] = [command].flat();
+  if (!words[0] || words.some((word) => typeof word !== 'string'))
+    throw new TypeError(`${role}.command must be a string or an array of strings, not ${inspect(command)}`);
+  if (!mustReport && up === undefined && down === undefined) return;
+  if (!(up instanceof RegExp))
+    throw new TypeError(`${role}.up must be a regular expression such as /connected/, not ${inspect(up)}`);
+  if (!(down instanceof RegExp) && down !== 'exit')
+    throw new TypeError(`${role}.down must be a regular expression or 'exit', not ${inspect(down)}`);
+}
+
+function isObject(value: unknown): value is Exports {
+  return typeof value === 'object' && value !== null;
+}

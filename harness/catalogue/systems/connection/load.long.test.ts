@@ -1,0 +1,108 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { findSurvivingProcesses } from '../../../dev/testing/processes.ts';
+import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
+import { getDefaultSettingValues } from '../model/define.ts';
+import { loadSystem } from '../model/load.ts';
+import { hasModel } from '../model/missing.ts';
+import { parseSystemSpec } from '../model/parse-spec.ts';
+
+const VALID_EXPORTS = {
+  settings: "{ interval: 2000, timeout: 500, retries: 3, careful: true, path: '/chat' }",
+  server: '() => {}',
+  client: '() => {}',
+};
+
+/** Writes `chat.mjs` with valid exports, apart from `changes`, and returns its directory. */
+function writeSystem(changes = {}, preamble = '') {
+  const folder = createTestFolder();
+  const lines = Object.entries({ ...VALID_EXPORTS, ...changes })
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => `export const ${name} = ${value};`);
+  writeTestFiles(folder, { 'chat.mjs': [preamble, ...lines].join('\n') });
+  return folder;
+}
+
+test('loads settings, server and client as a system without a model', async () => {
+  const { name, system } = await loadSystem('./chat.mjs', writeSystem());
+  const role = { kind: 'function', capabilities: ['stall', 'wall-clock', 'traffic'] };
+  expect([name, system.title, hasModel(system)]).toEqual(['chat', 'chat', false]);
+  expect(getDefaultSettingValues(system)).toEqual({ interval: 2000, timeout: 500, retries: 3, careful: 1 });
+  expect(system.connection).toEqual({
+    watchers: ['server', 'client'],
+    clients: 1,
+    roles: { server: role, client: role },
+  });
+});
+
+test('reads watchers, the number of clients, and commands', async () => {
+  const folder = writeSystem({ watchers: "['client']", clients: '3', server: "{ command: 'redis-server' }" });
+  expect((await loadSystem('./chat.mjs', folder)).system.connection).toMatchObject({
+    watchers: ['client'],
+    clients: 3,
+    roles: { server: { kind: 'command', capabilities: [] } },
+  });
+});
+
+test.each([
+  ['chat.cjs', 'module.exports = { settings: { interval: 7, timeout: 9 }, server() {}, client() {} };'],
+  ['chat.mjs', 'export default { settings: { interval: 7, timeout: 9 }, server() {}, client() {} };'],
+])('loads %s, which exports one object', async (file, text) => {
+  const folder = createTestFolder();
+  writeTestFiles(folder, { [file]: text });
+  const { system } = await loadSystem(`./${file}`, folder);
+  expect(getDefaultSettingValues(system)).toEqual({ interval: 7, timeout: 9 });
+});
+
+test('overrides durations, numbers and booleans', async () => {
+  const folder = writeSystem();
+  const { values } = await parseSystemSpec('./chat.mjs:timeout=1.5s,retries=5,careful=false', folder);
+  expect(values).toEqual({ timeout: 1500, retries: 5, careful: 0 });
+  await expect(parseSystemSpec('./chat.mjs:careful=2', folder)).rejects.toMatchObject({
+    code: 'invalid-value',
+  });
+});
+
+test('runs the module in another process, which then ends', async () => {
+  const preamble = `import { writeFileSync } from 'node:fs';
+    writeFileSync(new URL('pid', import.meta.url), String(process.pid));
+    process.send('ready');
+    setInterval(() => console.log('still here'), 10);`;
+  const folder = writeSystem({}, preamble);
+  await loadSystem('./chat.mjs', folder);
+  const pid = Number(readFileSync(join(folder, 'pid'), 'utf8'));
+  expect(pid).not.toBe(process.pid);
+  expect(await findSurvivingProcesses([{ pid, command: 'reader' }])).toEqual([]);
+});
+
+test.each([
+  [{ settings: undefined }, 'export const settings'],
+  [{ client: undefined }, 'export function client'],
+  [{ server: undefined, client: undefined }, 'settings, server and client'],
+  [{ settings: "{ interval: '2s', timeout: 500 }" }, 'settings.interval'],
+  [{ settings: '{ interval: 2000, timeout: 0 }' }, 'settings.timeout'],
+  [{ watchers: "['client', 'broker']" }, 'watchers'],
+  [{ watchers: '[]' }, 'watchers'],
+  [{ clients: '0' }, 'clients'],
+  [{ server: "'node server.js'" }, 'server must be'],
+  [{ server: "{ command: 'broker' }" }, 'server.up'],
+  [{ client: '{ up: /a/, down: /b/ }' }, 'client.command'],
+  [{ client: "{ command: 'chat', up: /a/, down: 'b' }" }, 'client.down'],
+])('rejects %o', async (changes, part) => {
+  await expect(loadSystem('./chat.mjs', writeSystem(changes))).rejects.toMatchObject({
+    code: 'invalid-file',
+    message: expect.stringContaining(part),
+  });
+});
+
+test.each([
+  ["throw new Error('no token');", { where: expect.stringMatching(/chat\.mjs:1:7$/) }],
+  ["import 'not-installed';", { fix: expect.stringContaining('npm install not-installed') }],
+  ['process.exit(0);', { message: expect.stringContaining('ended the process') }],
+])('explains why a module that starts with %s does not load', async (preamble, details) => {
+  await expect(loadSystem('./chat.mjs', writeSystem({}, preamble))).rejects.toMatchObject({
+    code: 'invalid-file',
+    ...details,
+  });
+});

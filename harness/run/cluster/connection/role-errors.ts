@@ -1,0 +1,42 @@
+/** Explains why the process of a role failed, and points to the user's code. */
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, isAbsolute, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { FlatlineError } from '../../../base/util/errors.ts';
+import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
+
+const MAX_LOG_TAIL_CHARACTERS = 500;
+const HOST_FOLDER = dirname(fileURLToPath(import.meta.url));
+const STACK_FRAME = /^ {4}at (?:async )?(?:.*? \()?(.+?)(:\d+:\d+)\)?$/gm;
+
+interface FailedRole {
+  readonly file: string;
+  readonly role: ConnectionRole;
+  readonly logPath: string;
+}
+
+export function roleThrewError(
+  { file, role }: FailedRole,
+  { message, stack }: { readonly message: string; readonly stack: string },
+): FlatlineError {
+  return new FlatlineError('detector-failed', `the ${role} failed: ${message}`, {
+    where: findUserFrame(stack, file) ?? file,
+  });
+}
+
+export function roleExitedError({ file, role, logPath }: FailedRole, exitReason: string): FlatlineError {
+  const log = existsSync(logPath) ? readFileSync(logPath, 'utf8') : '';
+  const tail = log.trim().slice(-MAX_LOG_TAIL_CHARACTERS);
+  const message = `the ${role} exited unexpectedly (${exitReason})${tail && `: ${tail}`}`;
+  return new FlatlineError('detector-failed', message, { where: file });
+}
+
+/** Returns the innermost `path:line:column` that belongs neither to Node.js, a package nor the host. */
+function findUserFrame(stack: string, file: string): string | undefined {
+  for (const [, location = '', position] of stack.matchAll(STACK_FRAME)) {
+    const path = location.startsWith('file:') ? fileURLToPath(location) : location;
+    const isLibrary = path.includes(`${sep}node_modules${sep}`) || dirname(path) === HOST_FOLDER;
+    if (path === file || (isAbsolute(path) && !isLibrary)) return `${path}${position}`;
+  }
+  return undefined;
+}

@@ -1,0 +1,152 @@
+/** The entry point of a role's process. It runs the user's server or client, and carries out orders. */
+import { dirname } from 'node:path';
+import { setImmediate as nextCheckPhase } from 'node:timers/promises';
+import { getErrorMessage } from '../../../base/util/errors.ts';
+import { importUserModule } from '../../../base/util/modules.ts';
+import { killProcessGroup } from '../../../base/util/process-group.ts';
+import type {
+  ConnectionContext,
+  ConnectionModule,
+  ConnectionRole,
+  ConnectionSettings,
+} from '../../../catalogue/systems/connection/define.ts';
+import { getConnectionExports } from '../../../catalogue/systems/connection/describe.ts';
+import { RoleCommand } from './role-command.ts';
+import { ReportedConnections } from './role-connections.ts';
+import { EventLoopLagMeter } from './role-lag.ts';
+import { ListenerWatch } from './role-listening.ts';
+import type {
+  MessageFromRole,
+  MessageToRole,
+  RoleAddress,
+  RoleCounters,
+  RoleOrder,
+} from './role-messages.ts';
+import { SocketMeter } from './role-sockets.ts';
+import { installSteppableDate } from './role-wall-clock.ts';
+
+/** Deep enough to reach the user's frame below those of a library. */
+const MAX_STACK_FRAMES = 50;
+
+interface LoadedRole {
+  readonly file: string;
+  readonly role: ConnectionRole;
+  readonly definition: ConnectionModule[ConnectionRole];
+  readonly settings: ConnectionSettings;
+}
+
+const stepWallClock = installSteppableDate();
+const lag = new EventLoopLagMeter();
+// Lag counts from the first socket, because a role may import its library when it starts.
+const sockets = new SocketMeter(() => lag.start());
+const listeners = new ListenerWatch();
+const connections = new ReportedConnections((event) => {
+  lag.start();
+  tell({ kind: 'role-event', event });
+});
+/** The functions that stop traffic, by the ID of the order that started it. */
+const trafficStoppers = new Map<number, () => void>();
+let loaded: LoadedRole | undefined;
+let cpuAtStart: NodeJS.CpuUsage | undefined;
+
+function tell(message: MessageFromRole): void {
+  // Sending fails only if the harness has died, which ends this process.
+  process.send?.(message, () => undefined);
+}
+
+function reportFailure(thrown: unknown): void {
+  const { code, port, stack } = (thrown ?? {}) as { code?: unknown; port?: unknown; stack?: unknown };
+  tell({
+    kind: 'role-failed',
+    message: getErrorMessage(thrown),
+    stack: typeof stack === 'string' ? stack : '',
+    takenPort: code === 'EADDRINUSE' ? Number(port) : undefined,
+  });
+}
+
+async function load({ file, role, settings }: Extract<RoleOrder, { kind: 'load' }>): Promise<LoadedRole> {
+  const module = getConnectionExports(await importUserModule(file)) as unknown as ConnectionModule;
+  const overrides = Object.entries(settings).map(
+    ([name, value]) => [name, typeof module.settings[name] === 'boolean' ? Boolean(value) : value] as const,
+  );
+  return {
+    file,
+    role,
+    definition: module[role],
+    settings: { ...module.settings, ...Object.fromEntries(overrides) },
+  };
+}
+
+async function start({ file, role, definition, settings }: LoadedRole, address: RoleAddress): Promise<void> {
+  const context: ConnectionContext = {
+    host: address.host,
+    port: address.port,
+    up: (connection, send) => connections.up(connection, send),
+    down: (connection, reason) => connections.down(connection, reason),
+  };
+  // Until the server is known to listen, only the probe for that can connect.
+  connections.isMuted = role === 'server';
+  if (typeof definition === 'function') {
+    const returned = Promise.resolve(definition(context, settings));
+    // A client may reconnect in a loop that never returns.
+    if (role === 'server') await returned;
+    else returned.catch(reportFailure);
+  } else {
+    const command = new RoleCommand(definition, context, settings, dirname(file));
+    command.run().then(() => killProcessGroup(process.pid), reportFailure);
+  }
+  if (role === 'server') await listeners.waitFor(address);
+  connections.isMuted = false;
+  cpuAtStart = process.cpuUsage();
+}
+
+function readCounters(): RoleCounters {
+  if (typeof loaded?.definition !== 'function' || !cpuAtStart)
+    return { bytesSent: 0, writes: 0, bytesReceived: 0, cpuTime: 0, rss: 0, longestLag: lag.longest };
+  const { user, system } = process.cpuUsage(cpuAtStart);
+  return {
+    ...sockets.read(),
+    cpuTime: (user + system) / 1000,
+    rss: process.memoryUsage.rss(),
+    longestLag: lag.longest,
+  };
+}
+
+async function carryOut({ id, order }: MessageToRole): Promise<void> {
+  switch (order.kind) {
+    case 'load':
+      loaded = await load(order);
+      break;
+    case 'start':
+      await start(loaded!, order.address);
+      break;
+    case 'stall':
+      // After the check phase, Node.js runs late timers before it reads sockets. That order is the hazard of a
+      // stall, and a stall inside a timer would hide it.
+      await nextCheckPhase();
+      tell({ kind: 'order-began', id });
+      lag.block(order.length);
+      break;
+    case 'step-wall-clock':
+      stepWallClock(order.by);
+      break;
+    case 'start-traffic':
+      trafficStoppers.set(id, connections.startTraffic(order.traffic));
+      break;
+    case 'stop-traffic':
+      trafficStoppers.get(order.startedBy)?.();
+      break;
+    case 'read-counters':
+      await lag.settle();
+      break;
+  }
+  tell({ kind: 'order-done', id, counters: readCounters() });
+}
+
+Error.stackTraceLimit = MAX_STACK_FRAMES;
+process.on('uncaughtException', (error) => {
+  // A program that handles uncaught exceptions itself survives them in production too.
+  if (process.listenerCount('uncaughtException') === 1) reportFailure(error);
+});
+process.on('disconnect', () => killProcessGroup(process.pid));
+process.on('message', (message: MessageToRole) => void carryOut(message).catch(reportFailure));

@@ -1,0 +1,47 @@
+/** Measures how late the timers of a role's process are, which shows whether the machine was too busy. */
+import type { Ms } from '../../../base/model.ts';
+
+const SAMPLE_INTERVAL_MS: Ms = 50;
+
+export class EventLoopLagMeter {
+  #lastSample: Ms | undefined;
+  #longest: Ms = 0;
+  /** After a freeze, timers run before SIGCONT is handled. A delay therefore counts one sample later. */
+  #unconfirmed: Ms = 0;
+
+  /** Starts to measure, unless it has already started. */
+  start(): void {
+    if (this.#lastSample !== undefined) return;
+    this.#lastSample = performance.now();
+    setInterval(() => this.#sample(), SAMPLE_INTERVAL_MS);
+    process.on('SIGCONT', () => {
+      this.#unconfirmed = 0;
+      this.#lastSample = performance.now();
+    });
+  }
+
+  /** Blocks the event loop without using a core. The stall does not count as lag. */
+  block(length: Ms): void {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, length);
+    if (this.#lastSample !== undefined) this.#lastSample += length;
+  }
+
+  get longest(): Ms {
+    return this.#longest;
+  }
+
+  /** Resolves when `longest` includes every delay up to this call. */
+  async settle(): Promise<void> {
+    if (this.#lastSample === undefined) return;
+    const isLate = performance.now() - this.#lastSample > 2 * SAMPLE_INTERVAL_MS;
+    if (isLate || this.#unconfirmed > this.#longest)
+      await new Promise((resolve) => setTimeout(resolve, 3 * SAMPLE_INTERVAL_MS));
+  }
+
+  #sample(): void {
+    const now = performance.now();
+    this.#longest = Math.max(this.#longest, this.#unconfirmed);
+    this.#unconfirmed = now - this.#lastSample! - SAMPLE_INTERVAL_MS;
+    this.#lastSample = now;
+  }
+}

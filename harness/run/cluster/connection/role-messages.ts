@@ -1,0 +1,74 @@
+/** The messages between the harness and the process of a role. */
+import type { Ms } from '../../../base/model.ts';
+import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
+
+/** A call of `up()` or `down()` that changed the state of a connection. */
+export interface RoleEvent {
+  readonly kind: 'up' | 'down';
+  /** Numbers the connections of one process from 0. A socket that comes up again gets a new number. */
+  readonly connection: number;
+  /** The value of `process.hrtime.bigint()`, which all processes of a machine share. */
+  readonly at: bigint;
+  /** Why the connection is down, in the words of the user's code. Empty if it gave no reason. */
+  readonly reason: string;
+  /** Whether `up()` was given a function that sends on the connection. */
+  readonly canSend: boolean;
+}
+
+/** Totals since a role was started. For a command, all but `longestLag` are 0: they are not measured. */
+export interface RoleCounters {
+  /** TCP payload. */
+  readonly bytesSent: number;
+  readonly writes: number;
+  readonly bytesReceived: number;
+  readonly cpuTime: Ms;
+  /** The current resident set size in bytes, including Node.js itself. */
+  readonly rss: number;
+  /** The longest delay of the event loop since the first connection, apart from stalls and freezes. */
+  readonly longestLag: Ms;
+}
+
+export interface RoleAddress {
+  readonly host: string;
+  readonly port: number;
+}
+
+export interface RoleTraffic {
+  /** The size of each message. */
+  readonly bytes: number;
+  /** The number of messages per second after the burst. */
+  readonly perSecond?: number | undefined;
+  /** The number of messages to send at once, at the start. */
+  readonly burst?: number | undefined;
+}
+
+export type RoleOrder =
+  | {
+      readonly kind: 'load';
+      readonly file: string;
+      readonly role: ConnectionRole;
+      readonly settings: Readonly<Record<string, number | boolean>>;
+    }
+  | { readonly kind: 'start'; readonly address: RoleAddress }
+  | { readonly kind: 'stall'; readonly length: Ms }
+  | { readonly kind: 'step-wall-clock'; readonly by: Ms }
+  | { readonly kind: 'start-traffic'; readonly traffic: RoleTraffic }
+  | { readonly kind: 'stop-traffic'; readonly startedBy: number }
+  | { readonly kind: 'read-counters' };
+
+export interface MessageToRole {
+  readonly id: number;
+  readonly order: RoleOrder;
+}
+
+export type MessageFromRole =
+  | { readonly kind: 'role-event'; readonly event: RoleEvent }
+  | { readonly kind: 'order-began'; readonly id: number }
+  | { readonly kind: 'order-done'; readonly id: number; readonly counters: RoleCounters }
+  | {
+      readonly kind: 'role-failed';
+      readonly message: string;
+      readonly stack: string;
+      /** Set if the error says that this port is in use. */
+      readonly takenPort: number | undefined;
+    };

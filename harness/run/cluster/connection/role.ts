@@ -1,0 +1,244 @@
+/** Starts and controls the process that runs the server or a client of a connection system. */
+import { type ChildProcess, fork } from 'node:child_process';
+import { closeSync, openSync } from 'node:fs';
+import type { Ms } from '../../../base/model.ts';
+import { FlatlineError } from '../../../base/util/errors.ts';
+import { formatDuration } from '../../../base/util/format-time.ts';
+import { childProcessScriptPath } from '../../../base/util/host.ts';
+import { killProcessGroup } from '../../../base/util/process-group.ts';
+import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
+import { PortTakenError } from '../live/processes.ts';
+import type { OrphanProcessReaper } from '../live/reaper.ts';
+import { roleExitedError, roleThrewError } from './role-errors.ts';
+import type {
+  MessageFromRole,
+  MessageToRole,
+  RoleAddress,
+  RoleCounters,
+  RoleEvent,
+  RoleOrder,
+  RoleTraffic,
+} from './role-messages.ts';
+
+/** Long enough for the processes of a whole suite to load at once on a busy machine. A judgement call. */
+const MAX_LOAD_TIME_MS: Ms = 120_000;
+const MAX_START_TIME_MS: Ms = 30_000;
+
+export interface RoleOptions {
+  /** The absolute path of the user's module. */
+  readonly file: string;
+  readonly role: ConnectionRole;
+  /** Overrides the settings of the file. A boolean setting also accepts 0 and 1. */
+  readonly settings: Readonly<Record<string, number | boolean>>;
+  /** The file that receives stdout and stderr. */
+  readonly logPath: string;
+  readonly reaper: OrphanProcessReaper;
+  onEvent(event: RoleEvent): void;
+}
+
+/**
+ * Starts a process for a role, and resolves when it has loaded the user's module. Loading takes CPU time, so
+ * launch all roles before you `start` any of them.
+ */
+export async function launchRole(options: RoleOptions): Promise<RoleProcess> {
+  const role = new RoleProcess(options);
+  await role.load();
+  return role;
+}
+
+/** The process of a role. It leads a process group, so signals also reach the programs that it starts. */
+export class RoleProcess {
+  /** Rejects when the user's code throws, or when the process exits unexpectedly. Never resolves. */
+  readonly failure: Promise<never>;
+  /** Resolves when the process has exited. */
+  readonly ended: Promise<void>;
+  readonly pid: number;
+  readonly #options: RoleOptions;
+  readonly #child: ChildProcess;
+  readonly #pending = new Map<number, { began(): void; done(): void }>();
+  #reject: (error: Error) => void = () => undefined;
+  #nextOrderId = 0;
+  #port: number | undefined;
+  #isFrozen = false;
+  #isStopping = false;
+  #hasEnded = false;
+  #counters: RoleCounters = { bytesSent: 0, writes: 0, bytesReceived: 0, cpuTime: 0, rss: 0, longestLag: 0 };
+
+  constructor(options: RoleOptions) {
+    this.#options = options;
+    this.failure = new Promise((_, reject) => {
+      this.#reject = reject;
+    });
+    this.failure.catch(() => undefined);
+
+    const log = openSync(options.logPath, 'a');
+    this.#child = fork(childProcessScriptPath('role-host', import.meta.url), {
+      stdio: ['ignore', log, log, 'ipc'],
+      serialization: 'advanced',
+      detached: true,
+    });
+    closeSync(log);
+    this.#child.on('error', (error) => this.#reject(error));
+    if (this.#child.pid === undefined)
+      throw new FlatlineError('host-unsuitable', `cannot start a process for the ${options.role}`);
+    this.pid = this.#child.pid;
+    // A frozen process cannot see that the harness has died. A negative ID names the whole group.
+    options.reaper.watch(-this.pid);
+
+    this.#child.on('message', (message: MessageFromRole | null) => this.#onMessage(message));
+    this.ended = new Promise((resolve) => {
+      this.#child.on('close', (code, signal) => {
+        this.#onExit(signal ? `signal ${signal}` : `exit code ${code}`);
+        resolve();
+      });
+    });
+  }
+
+  /** Imports the user's module. `launchRole` calls this. */
+  async load(): Promise<void> {
+    const { file, role, settings } = this.#options;
+    const message = `the ${role} did not load within ${formatDuration(MAX_LOAD_TIME_MS)}`;
+    const tooSlow = new FlatlineError('host-unsuitable', message, { where: file });
+    await this.#require({ kind: 'load', file, role, settings }, MAX_LOAD_TIME_MS, tooSlow);
+  }
+
+  /**
+   * Calls the role's function or starts its command. For the server, resolves when it listens, and rejects
+   * with a `PortTakenError` if the port is in use. After a rejection, the process has exited.
+   */
+  async start(address: RoleAddress, limit: Ms = MAX_START_TIME_MS): Promise<void> {
+    const { file, role } = this.#options;
+    const isServer = role === 'server';
+    if (isServer) this.#port = address.port;
+    const goal = isServer ? `listen on ${address.host}:${address.port}` : 'start';
+    const message = `the ${role} did not ${goal} within ${formatDuration(limit)}`;
+    const fix = isServer
+      ? 'listen on the host and port that the server is given, and then return from server()'
+      : 'return from client() without blocking';
+    const tooSlow = new FlatlineError('detector-failed', message, { where: file, fix });
+    await this.#require({ kind: 'start', address }, limit, tooSlow);
+  }
+
+  /** Freezes or resumes the role. */
+  signal(name: 'SIGSTOP' | 'SIGCONT'): void {
+    this.#isFrozen = name === 'SIGSTOP';
+    this.#signalGroup(name);
+  }
+
+  /** Crashes the role. Its exit is not a failure. */
+  kill(): void {
+    this.#isStopping = true;
+    this.#signalGroup('SIGKILL');
+  }
+
+  /** Sends SIGTERM, kills the role if it still runs after `grace`, and resolves when it has exited. */
+  async stop(grace: Ms = 0): Promise<void> {
+    this.#isStopping = true;
+    this.#signalGroup('SIGTERM');
+    this.signal('SIGCONT');
+    const timer = setTimeout(() => this.kill(), grace);
+    await this.ended;
+    clearTimeout(timer);
+  }
+
+  /** Blocks the event loop. `began` and `ended` track the stall, and also resolve if the process exits. */
+  stall(length: Ms): { began: Promise<void>; ended: Promise<void> } {
+    const { began, done } = this.#send({ kind: 'stall', length });
+    return { began, ended: done };
+  }
+
+  /** Steps `Date`. Timers and monotonic clocks do not move. */
+  async stepWallClock(by: Ms): Promise<void> {
+    await this.#sendAndConfirm({ kind: 'step-wall-clock', by });
+  }
+
+  /** Sends messages on every connection that is up and can send. Returns a function that stops them. */
+  async startTraffic({ bytes, perSecond, burst }: RoleTraffic): Promise<() => Promise<void>> {
+    const traffic = { bytes, perSecond, burst };
+    const startedBy = await this.#sendAndConfirm({ kind: 'start-traffic', traffic });
+    return async () => {
+      await this.#sendAndConfirm({ kind: 'stop-traffic', startedBy });
+    };
+  }
+
+  /** If the process is frozen or has exited, returns the counters at the last order that it carried out. */
+  async readCounters(): Promise<RoleCounters> {
+    if (!this.#isFrozen) await this.#send({ kind: 'read-counters' }).done;
+    return this.#counters;
+  }
+
+  /** Sends an order. Both promises also resolve if the process exits. */
+  #send(order: RoleOrder): { id: number; began: Promise<void>; done: Promise<void> } {
+    const id = this.#nextOrderId++;
+    const callbacks = { began: (): void => undefined, done: (): void => undefined };
+    const began = new Promise<void>((resolve) => {
+      callbacks.began = resolve;
+    });
+    const done = new Promise<void>((resolve) => {
+      callbacks.done = resolve;
+    });
+    this.#pending.set(id, callbacks);
+    // Sending fails only if the process is exiting, which settles the order.
+    if (this.#hasEnded) this.#settle(id);
+    else this.#child.send({ id, order } satisfies MessageToRole, () => undefined);
+    return { id, began, done };
+  }
+
+  /** Returns the ID of the order. Does not wait for a frozen process, which gets the order when it resumes. */
+  async #sendAndConfirm(order: RoleOrder): Promise<number> {
+    const { id, done } = this.#send(order);
+    if (!this.#isFrozen) await done;
+    return id;
+  }
+
+  /** Sends an order without which the role is useless, and throws if it fails or takes too long. */
+  async #require(order: RoleOrder, limit: Ms, tooSlow: FlatlineError): Promise<void> {
+    const timer = setTimeout(() => this.#fail(tooSlow), limit);
+    try {
+      await Promise.race([this.failure, this.#send(order).done]);
+    } catch (error) {
+      await this.ended;
+      throw error;
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  #settle(id: number): void {
+    this.#pending.get(id)?.began();
+    this.#pending.get(id)?.done();
+    this.#pending.delete(id);
+  }
+
+  /** Ignores unknown messages, because the user's code can call `process.send()` too. */
+  #onMessage(message: MessageFromRole | null): void {
+    if (message?.kind === 'role-event') this.#options.onEvent(message.event);
+    else if (message?.kind === 'order-began') this.#pending.get(message.id)?.began();
+    else if (message?.kind === 'order-done') {
+      this.#counters = message.counters;
+      this.#settle(message.id);
+    } else if (message?.kind === 'role-failed' && !this.#isStopping) {
+      const { takenPort } = message;
+      const isOwnPort = takenPort !== undefined && takenPort === this.#port;
+      this.#fail(isOwnPort ? new PortTakenError(takenPort) : roleThrewError(this.#options, message));
+    }
+  }
+
+  #fail(error: Error): void {
+    this.#reject(error);
+    this.kill();
+  }
+
+  #onExit(exitReason: string): void {
+    // Programs that the role started can outlive it.
+    this.#signalGroup('SIGKILL');
+    this.#hasEnded = true;
+    this.#options.reaper.forget(-this.pid);
+    if (!this.#isStopping) this.#reject(roleExitedError(this.#options, exitReason));
+    for (const id of this.#pending.keys()) this.#settle(id);
+  }
+
+  #signalGroup(signal: NodeJS.Signals): void {
+    if (!this.#hasEnded) killProcessGroup(this.pid, signal);
+  }
+}
