@@ -9,6 +9,7 @@ import type { InconclusivePolicy } from '../../base/result/checks.ts';
 import type { Result } from '../../base/result.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { createModuleSource } from '../../base/util/source-file.ts';
+import type { System } from '../../catalogue/systems/model/define.ts';
 import { normalizeRequestedSystems } from '../../judge/candidates/real-systems.ts';
 import { type DetectorInput, parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { thresholdsSchema } from '../../judge/scoring/checks/thresholds.ts';
@@ -23,6 +24,7 @@ import { anyValueSchema, parseApiOptions } from './options.ts';
 import { createProgressEmitter } from './progress.ts';
 import { saveReports } from './reports.ts';
 import { RunResult, resolveRowLabels } from './result.ts';
+import { resolveSystemInputs } from './system-input.ts';
 import { createTemporaryFolder, removeTemporaryFolder } from './temporary.ts';
 import { withRemoteWorkers } from './workers.ts';
 
@@ -47,10 +49,11 @@ export interface RunOptions {
    */
   readonly budget?: string | undefined;
   /**
-   * Real systems to start and compare, such as `'redis-sentinel'` or
-   * `'redis-sentinel:down-after-milliseconds=5000'` (default: flatline runs its own nodes).
+   * Real systems to start and compare. Each is a name such as `'redis-sentinel'`, a path, a sweep such as
+   * `'etcd:election-timeout=1s|2s'`, or the imported default export of a file that calls `defineSystem()`
+   * (default: flatline runs its own nodes).
    */
-  readonly system?: string | readonly string[] | undefined;
+  readonly system?: string | System | readonly (string | System)[] | undefined;
   /** With `system`: the path of the system's settings file (default: the system's defaults). */
   readonly settings?: string | undefined;
   /** With `settings`: continue even if lines that look like settings could not be parsed (default: false). */
@@ -151,12 +154,17 @@ export async function runFromOptions(options: RunOptions): Promise<RunResult> {
   const loadedReporters = await loadReporters(['json', ...(out === undefined ? [] : reporters)]);
   const detectors =
     parsed.detectors && parseDetectorInputs(parsed.detectors, process.cwd(), 'run(), detectors');
+  const systems = parsed.system === undefined ? undefined : await resolveSystemInputs([parsed.system].flat());
   const source = createModuleSource('run()', options, 'invalid-value');
   const selected = await planRun(undefined, {
     ...parsed,
     named: Array.isArray(scenario) ? scenario : [scenario],
     detectors,
-    systems: normalizeRequestedSystems({ written: parsed.system, settings: parsed.settings, where: 'run()' }),
+    systems: normalizeRequestedSystems({
+      written: systems?.map(({ spec }) => spec),
+      settings: parsed.settings,
+      where: 'run()',
+    }),
     cluster: simulate ? 'simulated' : 'live',
     observe: typeof simulate === 'number' ? simulate : parsed.observe,
     imposed: thresholds && [{ thresholds, source, at: [] }],

@@ -5,6 +5,7 @@
  */
 import * as z from 'zod';
 import { duration, positiveDuration, positiveRateSchema } from '../../base/util/units.ts';
+import type { System } from '../../catalogue/systems/model/define.ts';
 import type { DetectorInput } from '../../judge/candidates/resolve.ts';
 import { apiIntervalsSchema, fileIntervalsSchema } from '../../run/scenario/interval-option.ts';
 
@@ -17,6 +18,14 @@ export const durationOrMsSchema = z.union(
 export const integerAtLeast = (min: number) => z.int().min(min);
 
 const nonEmptyString = z.string().min(1);
+
+const systemInputSchema = z.custom<string | System>(
+  (value) =>
+    typeof value === 'string'
+      ? value !== ''
+      : typeof value === 'object' && value !== null && !Array.isArray(value),
+  { error: 'expected the name or path of a system, or an object from defineSystem()' },
+);
 
 const forCodeAndProject = <T extends z.ZodType>(schema: T, description: string) => ({
   code: schema,
@@ -75,10 +84,13 @@ export const runOptionDefinitions = {
       '--system <spec...>',
       "real systems to start, such as redis-sentinel, or 'etcd:election-timeout=1s|2s' to compare several values (see flatline list systems)",
     ],
-    ...forCodeAndProject(
-      z.union([nonEmptyString, z.array(nonEmptyString).min(1)]),
-      'Real systems to start and compare, such as `redis-sentinel`, or `etcd:election-timeout=1s|2s` for several values. Cannot be combined with `cluster`.',
-    ),
+    code: z.union([systemInputSchema, z.array(systemInputSchema).min(1)]),
+    project: z
+      .union([nonEmptyString, z.array(nonEmptyString).min(1)])
+      .optional()
+      .describe(
+        'Real systems to start and compare, such as `redis-sentinel`, or `etcd:election-timeout=1s|2s` for several values. Cannot be combined with `cluster`.',
+      ),
   },
   settings: {
     flag: [

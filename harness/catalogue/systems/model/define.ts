@@ -7,6 +7,7 @@ import { parseDuration } from '../../../base/util/units.ts';
 import type { SystemLogParser } from '../logs/events.ts';
 import type { RealSystemDefinition } from '../run/shared/define.ts';
 import type { CrashRecovery } from './crash-effect.ts';
+import { recordDefiningFile } from './defining-file.ts';
 import { missingModel } from './missing.ts';
 
 /** The model of a system: its settings, their defaults, and the detector that they configure. */
@@ -336,7 +337,9 @@ export function defineSystem<const S extends Readonly<Record<string, SystemSetti
   description: Description<S>,
 ): System {
   const defaults = { title: '', version: '', source: '', verified: 'source', protocol: 'heartbeat' };
-  return { ...defaults, ...description, model: description.model ?? missingModel } as unknown as System;
+  const system = { ...defaults, ...description, model: description.model ?? missingModel };
+  recordDefiningFile(system);
+  return system as unknown as System;
 }
 
 interface SettingOptions<V> {

@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import type { FlatlineError } from '../../base/util/errors.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { type RunOptions, run } from '../../index.ts';
 
 /** etcd sends a heartbeat every 100 ms, and this scenario every 10 ms. */
@@ -34,9 +34,7 @@ test('omits versions, and suggests one run for each heartbeat interval', async (
 });
 
 test('spells out the values of a settings file', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'flatline-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const settings = join(folder, 'etcd.yaml');
+  const settings = join(createTestFolder(), 'etcd.yaml');
   writeFileSync(settings, 'heartbeat-interval: 200\nelection-timeout: 3000\n');
   expect(await readFix({ system: 'etcd', settings })).toMatch(
     /--interval 200ms -d system:etcd:(?=.*heartbeat-interval=200ms)(?=.*election-timeout=3s)/,

@@ -1,0 +1,65 @@
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { expect, test } from 'vitest';
+import { packageRoot } from '../../base/util/host.ts';
+import { systems } from '../../catalogue/systems/index.ts';
+import { defineSystem, type System } from '../../catalogue/systems/model/define.ts';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
+import star from '../../dev/testing/real-system/star.ts';
+import { run } from '../../index.ts';
+import { resolveRealSystems } from '../../judge/candidates/real-systems.ts';
+import { listSystemRowLabels, resolveSystemInputs, type SystemInput } from './system-input.ts';
+
+const STAR_FILE = join(packageRoot(), 'harness/dev/testing/real-system/star.ts');
+
+const toSpec = async (given: SystemInput): Promise<string> => (await resolveSystemInputs([given]))[0]!.spec;
+
+test('an imported system becomes the path of its file, and a built-in one its name', async () => {
+  expect(resolve(await toSpec(star))).toBe(STAR_FILE);
+  expect(await toSpec(systems['etcd']!)).toBe('etcd');
+});
+
+test('accepts the copy of a file that a test runner loads', async () => {
+  const { default: copy } = (await import(`${pathToFileURL(STAR_FILE).href}?copy`)) as { default: System };
+  expect(copy).not.toBe(star);
+  expect(resolve(await toSpec(copy))).toBe(STAR_FILE);
+});
+
+test('rejects a system that is not the default export, even if only its command differs', async () => {
+  const folder = createTestFolder();
+  const flatline = pathToFileURL(join(packageRoot(), 'harness/index.ts')).href;
+  writeTestFiles(folder, {
+    'two.mjs': `import { defineSystem, logLines } from '${flatline}';
+      const define = (program) => defineSystem({
+        settings: {},
+        model: () => ({ interval: 100, use: 'fixed', with: { timeout: 500 } }),
+        log: logLines({ suspicion: 'down', suspect: [/(?<peer>\\S+) down/], trust: [/(?<peer>\\S+) up/] }),
+        run: { members: 2, start: () => [{ command: [program], ready: /ready/ }] },
+      });
+      export const other = define('b');
+      export default define('a');`,
+  });
+  const two = await import(pathToFileURL(join(folder, 'two.mjs')).href);
+  expect(await toSpec(two.default)).toMatch(/two\.mjs$/);
+  await expect(toSpec(two.other)).rejects.toMatchObject({ code: 'invalid-value' });
+});
+
+test.each([
+  ['a system that the test itself defines', defineSystem({ settings: star.settings, model: star.model })],
+  ['a changed copy', { ...star, title: 'changed' }],
+  ['a number', 3 as never],
+  ['an empty list', []],
+])('run() rejects %s', async (_name, system) => {
+  await expect(run({ scenario: 'crash', system })).rejects.toMatchObject({ code: 'invalid-value' });
+});
+
+test('pairs each input with its own rows, and not with those of models', async () => {
+  const sweep = 'etcd:election-timeout=1000|2000';
+  const inputs = await resolveSystemInputs([sweep, star]);
+  const written = inputs.map(({ spec }) => spec);
+  const { candidates } = await resolveRealSystems({ written, folder: '.', where: 'run()' });
+  const labels = new Map(listSystemRowLabels(inputs, candidates));
+  expect(labels.get(sweep)).toEqual(['etcd election-timeout=1s', 'etcd election-timeout=2s']);
+  expect(labels.get('etcd:election-timeout=2000')).toEqual(['etcd election-timeout=2s']);
+  expect(labels.get(star)).toEqual(['star']);
+});
