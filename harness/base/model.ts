@@ -116,6 +116,12 @@ export interface PatternConfiguration {
   readonly announcesShutdown?: true;
   /** The heartbeat interval and transport of a real system or its model (default: those of the scenario). */
   readonly heartbeat?: Pick<ScenarioBody['heartbeat'], 'interval' | 'transport'>;
+  /** Set for a connection system: its heartbeat settings, and the ends that must detect a dead peer. */
+  readonly connection?: {
+    readonly interval: Ms;
+    readonly timeout: Ms;
+    readonly watchers: readonly ('server' | 'client')[];
+  };
 }
 
 // The kinds of cluster on which trials run: live, simulated or a real system.

@@ -12,6 +12,7 @@ import type { FaultDefinitionsByName } from './fault-events.ts';
 import { readScenario } from './find.ts';
 import { InapplicableScenarioError } from './inapplicable.ts';
 import { resolveCustomFaults } from './own-faults.ts';
+import { inlineRelativeDurations, type RelativeDuration, type SubjectTiming } from './relative-durations.ts';
 import { patchSchemaErrors, replaceInvalidFaults } from './repair.ts';
 import { type ScenarioInput, scenarioSchemaWithCustomFaults } from './schema.ts';
 import { inlineTraceDelayDistributions } from './trace-delays.ts';
@@ -34,15 +35,24 @@ export interface ParsedScenario {
   };
   /** The faults that the user defined, by the name that the scenario uses. */
   readonly ownFaults: FaultDefinitionsByName;
+  /** The places at which the author wrote a duration relative to the subject's settings. */
+  readonly relative: readonly RelativeDuration[];
   /** The violations of the schema. */
   readonly problems: readonly ValidationProblem[];
 }
 
-/** Reads and validates a scenario. Throws only if its problems prevent any further validation. */
-export async function parseScenario(given: string | ScenarioInput): Promise<ParsedScenario> {
+/**
+ * Reads and validates a scenario. Throws only if its problems prevent any further validation.
+ * @param timing the settings that give relative durations their lengths
+ */
+export async function parseScenario(
+  given: string | ScenarioInput,
+  timing?: SubjectTiming,
+): Promise<ParsedScenario> {
   const file = await readScenario(given);
   const faults = await resolveCustomFaults(file.value, file.folder);
-  const { value, problems: delayProblems } = inlineTraceDelayDistributions(faults.value, file.folder);
+  const { value: timed, relative } = inlineRelativeDurations(faults.value, timing);
+  const { value, problems: delayProblems } = inlineTraceDelayDistributions(timed, file.folder);
   const fileProblems = [...faults.problems, ...delayProblems];
   if (fileProblems.length > 0) throw combineProblemsIntoError(file, fileProblems);
 
@@ -50,7 +60,7 @@ export async function parseScenario(given: string | ScenarioInput): Promise<Pars
   const source = { ...file, written: (path: ValidationProblem['path']) => toWrittenPath(path, value) };
   const schema = scenarioSchemaWithCustomFaults(ownFaults);
   const parsed = schema.safeParse(value);
-  if (parsed.success) return { body: parsed.data, source, ownFaults, problems: [] };
+  if (parsed.success) return { body: parsed.data, source, ownFaults, relative, problems: [] };
 
   // Continue with what the author probably meant, so that later steps can report their problems too.
   const problems = explainSchemaIssues(parsed.error.issues, schema, value);
@@ -60,7 +70,7 @@ export async function parseScenario(given: string | ScenarioInput): Promise<Pars
     ? retry.data
     : schema.safeParse(replaceInvalidFaults(guess, retry.error.issues)).data;
   if (body === undefined) throw combineProblemsIntoError(file, problems);
-  return { body, source, ownFaults, problems };
+  return { body, source, ownFaults, relative, problems };
 }
 
 /**

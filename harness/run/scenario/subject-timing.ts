@@ -1,0 +1,60 @@
+/** Gives the relative durations of a scenario their lengths, from the settings of the run's subjects. */
+import type { Ms } from '../../base/model.ts';
+import { formatDurationExact } from '../../base/util/format-time.ts';
+import { combineProblemsIntoError } from '../../base/util/source-file.ts';
+import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
+import { InapplicableScenarioError } from './inapplicable.ts';
+import type { ScenarioLoadRequest } from './overrides.ts';
+import { type ParsedScenario, parseScenario, rejectScenarioProblems } from './parse.ts';
+import { listTimeoutDurations, type SubjectTiming } from './relative-durations.ts';
+
+/** Says that a scenario has no schema violation, but uses a setting that only connection systems have. */
+export class NeedsConnectionSystemError extends InapplicableScenarioError {}
+
+/**
+ * Returns the request with its scenario timed for the subjects. All configurations share one plan, so the
+ * largest interval and timeout apply, and a warning says so if real systems differ in them.
+ * @throws if the scenario uses `timeout` or `promise`, and a subject is not a connection system
+ */
+export async function applySubjectTiming(
+  request: ScenarioLoadRequest,
+  systems: Pick<ResolvedRealSystems, 'patterns'> | undefined,
+): Promise<{ request: ScenarioLoadRequest; warnings: string[] }> {
+  const { given, overrides, parsed } = request;
+  if (parsed.relative.length === 0) return { request, warnings: [] };
+
+  const intervals = overrides.interval ?? [parsed.body.heartbeat.interval];
+  const timings: SubjectTiming[] = systems
+    ? systems.patterns.map(({ connection, heartbeat }) => connection ?? { interval: heartbeat!.interval })
+    : intervals.map((interval) => ({ interval }));
+  const timeouts = timings.flatMap(({ timeout }) => timeout ?? []);
+  const hasTimeouts = timeouts.length === timings.length;
+  if (!hasTimeouts) rejectTimeoutDurations(parsed);
+
+  const interval = Math.max(...timings.map((timing) => timing.interval));
+  const timeout = hasTimeouts ? Math.max(...timeouts) : undefined;
+  const differ = timings.some((timing) => timing.interval !== interval || timing.timeout !== timeout);
+  return {
+    request: { ...request, parsed: await parseScenario(given, { interval, timeout }) },
+    warnings: systems && differ ? [describeLargestTiming(interval, timeout)] : [],
+  };
+}
+
+/** Throws for the first use of `timeout` or `promise`. All other uses have the same fix. */
+function rejectTimeoutDurations(parsed: ParsedScenario): void {
+  const [first] = listTimeoutDurations(parsed.relative);
+  if (!first) return;
+  rejectScenarioProblems(parsed, []);
+  const message = `only a connection system has a \`${first.unit}\`; use --system with a file that exports \`server\` and \`client\``;
+  const { details } = combineProblemsIntoError(parsed.source, [{ path: first.path, message }]);
+  throw new NeedsConnectionSystemError(
+    details,
+    'needs a connection system, which exports `server` and `client`',
+  );
+}
+
+function describeLargestTiming(interval: Ms, timeout: Ms | undefined): string {
+  const settings = [`interval ${formatDurationExact(interval)}`];
+  if (timeout !== undefined) settings.push(`timeout ${formatDurationExact(timeout)}`);
+  return `relative durations use the largest settings (${settings.join(', ')}) for every configuration; to check a smaller one against its own settings, run it alone`;
+}
