@@ -1,11 +1,12 @@
 import { once } from 'node:events';
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { execaNode } from 'execa';
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { packageRoot } from '../../../base/util/host.ts';
-import { findSurvivingProcesses } from '../../../dev/testing/processes.ts';
+import { findSurvivingProcesses, listDescendantProcesses } from '../../../dev/testing/processes.ts';
 import { PortTakenError } from '../live/processes.ts';
 import { startOrphanReaper } from '../live/reaper.ts';
 import { launchRole } from './role.ts';
@@ -136,6 +137,138 @@ describe('a role that is a function', () => {
     await expect.poll(() => server.events[1]).toMatchObject({ kind: 'down', reason: 'closed' });
   });
 });
+
+describe('a role that is a command', () => {
+  const ANY_ADDRESS = { host: HOST, port: 1 };
+
+  function launchCommand(role, definition, settings = {}) {
+    return launch(writeModule(`export const ${role} = ${definition};`), role, settings);
+  }
+
+  test('gets its address and settings, and keeps other braces', async () => {
+    const client = await launchCommand(
+      'client',
+      `{ command: 'port=x; echo {host}:{port} {interval} {timeout:s} {other} $' + '{port}; sleep 600', up: /:/, down: /lost/ }`,
+      { timeout: 250 },
+    );
+    await client.start(ANY_ADDRESS);
+    await expect
+      .poll(() => readFileSync(client.logPath, 'utf8'))
+      .toContain('127.0.0.1:1 1500 0.25 {other} x\n');
+    expect(await client.readCounters()).toMatchObject({ rss: 0, cpuTime: 0 });
+  });
+
+  test.each([
+    ['no peer', '/connected/', '/disconnected/', ['up 0', 'down 0', 'up 1']],
+    ['peers', '/(?<peer>.) connected/', '/(?<peer>.) disconnected/', ['up 0', 'up 1', 'down 1', 'up 2']],
+    [
+      'a peer only for up',
+      '/(?<peer>.) connected/',
+      '/disconnected/',
+      ['up 0', 'up 1', 'down 0', 'down 1', 'up 2'],
+    ],
+  ])('reads lines that name %s', async (_, up, down, expected) => {
+    const script =
+      'for line in "a connected" "b connected" "b disconnected" "c connected"; do echo $line >&2; done';
+    const client = await launchCommand(
+      'client',
+      `{ command: '${script}; sleep 600', up: ${up}, down: ${down} }`,
+    );
+    await client.start(ANY_ADDRESS);
+    await expect
+      .poll(() => client.events.map(({ kind, connection }) => `${kind} ${connection}`))
+      .toEqual(expected);
+    expect(client.events.find(({ kind }) => kind === 'down')).toMatchObject({
+      reason: 'b disconnected',
+      canSend: false,
+    });
+  });
+
+  test('is restarted if its exit means down', async () => {
+    const client = await launchCommand(
+      'client',
+      "{ command: 'echo ready; exit 7', up: /ready/, down: 'exit' }",
+    );
+    await client.start(ANY_ADDRESS);
+    await expect.poll(() => client.events.length).toBeGreaterThan(2);
+    expect(client.events.slice(0, 3)).toMatchObject([
+      { kind: 'up', connection: 0 },
+      { kind: 'down', connection: 0, reason: 'exit code 7' },
+      { kind: 'up', connection: 1 },
+    ]);
+  });
+
+  test('waits until a server listens, and does not report the probe', async () => {
+    writeFileSync(
+      join(folder, 'server.cjs'),
+      `const server = require('node:net').createServer((socket) => {
+        console.log('accepted');
+        socket.on('error', () => {}).on('close', () => console.log('lost')).resume();
+        socket.write('hello\\n');
+      });
+      setTimeout(() => server.listen(Number(process.argv[2]), '${HOST}'), 300);`,
+    );
+    const command = JSON.stringify([process.execPath, 'server.cjs', '{port}']);
+    const server = await launchCommand('server', `{ command: ${command}, up: /accepted/, down: /lost/ }`);
+    const client = await launch(HEARTBEAT, 'client', { ...QUIET, neverReconnects: true });
+    const address = await findFreeAddress();
+    await server.start(address);
+    expect(server.events).toEqual([]);
+    await client.start(address);
+    await expect.poll(() => client.events).toMatchObject([{ kind: 'up' }]);
+    await expect.poll(() => server.events.at(-1)).toMatchObject({ kind: 'up' });
+  });
+
+  test('gets time to shut down', async () => {
+    const script = 'trap "echo bye; exit" TERM; echo ready; while :; do sleep 0.1; done';
+    const client = await launchCommand(
+      'client',
+      `{ command: ['sh', '-c', '${script}'], up: /ready/, down: /bye/ }`,
+    );
+    await client.start(ANY_ADDRESS);
+    await expect.poll(() => client.events).toHaveLength(1);
+    await client.stop(600_000);
+    expect(readFileSync(client.logPath, 'utf8')).toContain('bye');
+  });
+
+  test.each([
+    ["{ command: ['flatline-no-such-program'], up: /a/, down: /b/ }", 'flatline-no-such-program'],
+    ["{ command: 'echo no token; exit 2', up: /ready/, down: /lost/ }", 'exit code 2: no token'],
+    ["{ command: 'echo no token; exit 2', up: /ready/, down: 'exit' }", 'matches up: no token'],
+  ])('fails for %s', async (definition, part) => {
+    const client = await launchCommand('client', definition);
+    await expect(client.start(ANY_ADDRESS).then(() => client.failure)).rejects.toMatchObject({
+      code: 'detector-failed',
+      message: expect.stringContaining(part),
+    });
+    expect(await findSurvivors(client)).toEqual([]);
+  });
+});
+
+test.each(['SIGINT', 'SIGKILL'])(
+  'a frozen role and its programs end when the harness gets %s',
+  async (signal) => {
+    const file = writeModule(
+      "export const client = { command: 'echo ready; sleep 600', up: /ready/, down: 'exit' };",
+    );
+    const options = { file, role: 'client', settings: {}, logPath: `${file}.log` };
+    const script = writeModule(
+      `import { launchRole } from '${new URL('./role.ts', import.meta.url)}';`,
+      `import { startOrphanReaper } from '${new URL('../live/reaper.ts', import.meta.url)}';`,
+      'const reaper = await startOrphanReaper();',
+      "const onEvent = () => { role.signal('SIGSTOP'); process.send('frozen'); };",
+      `const role = await launchRole({ ...${JSON.stringify(options)}, reaper, onEvent });`,
+      `await role.start({ host: '${HOST}', port: 1 });`,
+    );
+    const harness = execaNode(script, { reject: false });
+    await harness.getOneMessage();
+    const processes = await listDescendantProcesses(harness.pid);
+    // The reaper, the host of the role, and the command.
+    expect(processes.length).toBeGreaterThanOrEqual(3);
+    harness.kill(signal);
+    expect(await findSurvivingProcesses(processes, 60_000)).toEqual([]);
+  },
+);
 
 describe('a role that fails', () => {
   test.each([
