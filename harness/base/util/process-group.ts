@@ -1,9 +1,7 @@
 /** Signals a process together with everything that it has started. */
 
-/**
- * Sends a signal to the process group that `leader` leads. Does nothing if the group has exited.
- */
-export function killProcessGroup(leader: number, signal: NodeJS.Signals = 'SIGKILL'): void {
+/** Sends a signal to the process group that `leader` leads. Does nothing if the group has exited. */
+export function signalProcessGroup(leader: number, signal: NodeJS.Signals): void {
   try {
     process.kill(-leader, signal);
   } catch (error) {

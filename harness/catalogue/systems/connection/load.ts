@@ -4,23 +4,11 @@ import { execaNode } from 'execa';
 import type { Ms } from '../../../base/model.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { childProcessScriptPath } from '../../../base/util/host.ts';
-import { killProcessGroup } from '../../../base/util/process-group.ts';
+import { signalProcessGroup } from '../../../base/util/process-group.ts';
 import { numberSetting, type System, type SystemSettingDefinition } from '../model/define.ts';
 import { missingModel } from '../model/missing.ts';
-import type { ConnectionDescription } from './define.ts';
 import type { ConnectionFileDescription } from './describe.ts';
 import type { ConnectionReaderAnswer } from './reader.ts';
-
-declare module '../model/define.ts' {
-  interface System {
-    /** Set by flatline if the system's file exports `server` and `client`. */
-    readonly connection?: ConnectionDescription;
-  }
-  interface SystemSettingDefinition {
-    /** Set if users write the values 0 and 1 as `false` and `true`. */
-    readonly boolean?: true;
-  }
-}
 
 /** Long enough for a large library on a busy machine. A judgement call. */
 const MAX_READ_TIME_MS: Ms = 60_000;
@@ -89,7 +77,7 @@ async function readInChildProcess(file: string): Promise<ConnectionFileDescripti
     killSignal: 'SIGKILL',
   });
   const answer = await child.getOneMessage({ filter: isAnswer }).catch(() => undefined);
-  if (child.pid !== undefined) killProcessGroup(child.pid);
+  if (child.pid !== undefined) signalProcessGroup(child.pid, 'SIGKILL');
   const { timedOut } = await child;
   if (timedOut) throw new Error(`it did not finish loading within ${formatDuration(MAX_READ_TIME_MS)}`);
   if (!isAnswer(answer)) throw new Error('it ended the process while it was loading');

@@ -4,6 +4,7 @@
  */
 import type { Ms, Transport } from '../../../base/model.ts';
 import { parseDuration } from '../../../base/util/units.ts';
+import type { ConnectionDescription } from '../connection/define.ts';
 import type { SystemLogParser } from '../logs/events.ts';
 import type { RealSystemDefinition } from '../run/shared/define.ts';
 import type { CrashRecovery } from './crash-effect.ts';
@@ -77,6 +78,8 @@ export interface System {
   readonly metrics?: SystemPrometheusMetrics;
   /** How `flatline run --system` starts the real system. */
   readonly run?: RealSystemDefinition;
+  /** Set by flatline if the system's file exports `server` and `client`. */
+  readonly connection?: ConnectionDescription;
   /**
    * The images and commands that use these defaults. Needed if several programs share settings but have
    * different defaults.
@@ -188,6 +191,8 @@ export interface SystemSettingDefinition {
    * number.
    */
   readonly unit: 'duration' | 'ms' | 's' | 'number';
+  /** Set if users write the values 0 and 1 as `false` and `true`. */
+  readonly boolean?: true;
   readonly description: string;
   /**
    * The alternative values that `tune` evaluates. If the list is empty, `tune` does not change the setting.
@@ -288,7 +293,9 @@ export interface CustomSettingsFormat {
 
 /** The argument of `defineSystem()`. A custom system needs `settings`, and `model` or `run`. */
 interface Description<S extends Readonly<Record<string, SystemSettingDefinition>>>
-  extends Partial<Omit<System, 'settings' | 'model' | 'problem' | 'warning' | 'together' | 'run'>> {
+  extends Partial<
+    Omit<System, 'settings' | 'model' | 'problem' | 'warning' | 'together' | 'run' | 'connection'>
+  > {
   /** The system's settings, by the names that its documentation uses. */
   readonly settings: S;
   /** How `flatline run --system` starts the real system. */

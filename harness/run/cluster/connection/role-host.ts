@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { setImmediate as nextCheckPhase } from 'node:timers/promises';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import { importUserModule } from '../../../base/util/modules.ts';
-import { killProcessGroup } from '../../../base/util/process-group.ts';
+import { signalProcessGroup } from '../../../base/util/process-group.ts';
 import type {
   ConnectionContext,
   ConnectionModule,
@@ -93,7 +93,7 @@ async function start({ file, role, definition, settings }: LoadedRole, address: 
     else returned.catch(reportFailure);
   } else {
     const command = new RoleCommand(definition, context, settings, dirname(file));
-    command.run().then(() => killProcessGroup(process.pid), reportFailure);
+    command.run().then(() => signalProcessGroup(process.pid, 'SIGKILL'), reportFailure);
   }
   if (role === 'server') await listeners.waitFor(address);
   connections.isMuted = false;
@@ -148,5 +148,5 @@ process.on('uncaughtException', (error) => {
   // A program that handles uncaught exceptions itself survives them in production too.
   if (process.listenerCount('uncaughtException') === 1) reportFailure(error);
 });
-process.on('disconnect', () => killProcessGroup(process.pid));
+process.on('disconnect', () => signalProcessGroup(process.pid, 'SIGKILL'));
 process.on('message', (message: MessageToRole) => void carryOut(message).catch(reportFailure));

@@ -5,7 +5,7 @@ import type { Ms } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { childProcessScriptPath } from '../../../base/util/host.ts';
-import { killProcessGroup } from '../../../base/util/process-group.ts';
+import { signalProcessGroup } from '../../../base/util/process-group.ts';
 import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
 import { PortTakenError } from '../live/processes.ts';
 import type { OrphanProcessReaper } from '../live/reaper.ts';
@@ -239,6 +239,6 @@ export class RoleProcess {
   }
 
   #signalGroup(signal: NodeJS.Signals): void {
-    if (!this.#hasEnded) killProcessGroup(this.pid, signal);
+    if (!this.#hasEnded) signalProcessGroup(this.pid, signal);
   }
 }
