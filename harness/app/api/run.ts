@@ -212,7 +212,7 @@ export async function runFromOptions(options: RunOptions): Promise<RunResult> {
     stop.throwIfAborted();
     const problem = failure ?? reports?.failure;
     if (problem) throw problem;
-    const labels = await resolveRowLabels(selected.scenarios, parsed.detectors ?? [], detectors);
+    const labels = await resolveRowLabels(selected.scenarios, parsed.detectors ?? [], detectors, systems);
     // Without `out`, the run's directory is deleted. Drop the result's `report` key, which holds a `flatline
     // report` command for that directory.
     const { report: _, ...unsaved } = result;
