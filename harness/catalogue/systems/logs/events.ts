@@ -18,7 +18,7 @@ export interface SystemLogParser {
   readonly showsFailovers?: true;
   /**
    * A regular expression for suspicions or recoveries that does not capture the peer's name, if there is one.
-   * flatline then cannot run the real system, because it could not tell which peer a node suspects.
+   * In a running system, such a line is about the node's only peer.
    */
   readonly nameless?: RegExp;
   /** Set if no line reports that a peer is trusted again, so the duration of a suspicion is unknown. */

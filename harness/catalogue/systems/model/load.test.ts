@@ -44,7 +44,7 @@ describe('rejects a file', () => {
     ['that starts members without reading their logs', `${MODEL}, run: {}`, /run also needs log/],
     [
       'whose log does not say who is suspected',
-      `${MODEL}, run: {}, log: { suspicion: '', nameless: /is down/ }`,
+      `${MODEL}, run: { members: 3, judges: 'all' }, log: { suspicion: '', nameless: /is down/ }`,
       /is down.*add a named group \(\?<peer>/,
     ],
     [

@@ -140,7 +140,9 @@ function assertValidRun(system: System): void {
     throw new TypeError(
       'run also needs log: use logLines() to describe what a node logs when it suspects a peer',
     );
-  if ((run!.log ?? log).nameless)
+  // In other systems, only the running nodes show which of them have a single peer.
+  const hasSeveralPeers = run!.judges === 'all' && run!.members > 2;
+  if (hasSeveralPeers && (run!.log ?? log).nameless)
     throw new TypeError(
       `the pattern ${(run!.log ?? log).nameless} in log does not identify the suspected peer: add a named group (?<peer>…), as in /(?<peer>\\S+) is down/`,
     );

@@ -12,7 +12,10 @@ import { escapeForTerminal } from '../../../base/util/escape.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import type { SettingValues, System } from '../../../catalogue/systems/model/define.ts';
 import type { Member, NodeProcessSpec } from '../../../catalogue/systems/run/shared/define.ts';
-import { LogOpinionTracker } from '../../../catalogue/systems/run/shared/opinions.ts';
+import {
+  type LoggedOpinionChange,
+  LogOpinionTracker,
+} from '../../../catalogue/systems/run/shared/opinions.ts';
 import { buildNodeProcesses } from '../../../catalogue/systems/run/shared/processes.ts';
 import {
   JOURNAL_OPINION_STATES,
@@ -38,6 +41,13 @@ const MAX_QUOTED_LINE_CHARS = 300;
  * can keep the pipes open forever.
  */
 const OUTPUT_DRAIN_TIMEOUT_MS: Ms = 500;
+/** The wait before a process that exited on a suspicion starts again. It keeps a crash loop off the CPU. */
+const RELAUNCH_DELAY_MS: Ms = 250;
+/**
+ * How often such a process may exit before the trial begins, as a client does until its server listens. The
+ * value is a judgement call: it gives the server at least 15 s.
+ */
+const MAX_RELAUNCHES_BEFORE_TRIAL = 60;
 /** How often traffic, CPU time and memory are recorded. */
 const SAMPLE_PERIOD_MS: Ms = 1000;
 
@@ -70,6 +80,7 @@ export class SystemNodeManager {
   readonly #stopping = new WeakSet<ChildProcess>();
   readonly #processes = new Map<number, StartedProcess[]>();
   readonly #journals = new Map<number, JournalWriter>();
+  readonly #paused = new Set<number>();
   readonly #meters = new Map<number, NodeMeter>();
   readonly #incarnations = new Map<number, number>();
   /**
@@ -123,6 +134,8 @@ export class SystemNodeManager {
    * @param server The number of the only node that accepts connections, if there is such a node.
    */
   go(clock: Clock, server?: number): void {
+    for (const [observer, changes] of this.#opinions.setServer(server))
+      this.#applyOpinions(observer, changes);
     this.#clock = clock;
     for (const { number } of this.all) this.#openJournal(number);
     if (this.#leader !== undefined) this.leads(this.#leader);
@@ -167,6 +180,8 @@ export class SystemNodeManager {
   }
 
   signal(member: number, name: 'SIGSTOP' | 'SIGCONT'): void {
+    if (name === 'SIGSTOP') this.#paused.add(member);
+    else this.#paused.delete(member);
     this.#setup.network.signal(member, name);
   }
 
@@ -262,6 +277,7 @@ export class SystemNodeManager {
   async restart(member: number): Promise<void> {
     this.#distrusted.delete(member);
     this.#blindSince.delete(member);
+    this.#paused.delete(member);
     this.#opinions.forget(member);
     // Open the journal first, because peers may hear from the node before it is ready.
     this.#openJournal(member);
@@ -277,7 +293,11 @@ export class SystemNodeManager {
       await this.#launch(member, process);
   }
 
-  async #launch(member: Member, process: NodeProcessSpec): Promise<void> {
+  /**
+   * Starts a process, and resolves when it is ready.
+   * @param relaunches How often the process has been started again after `exitsOnSuspicion`.
+   */
+  async #launch(member: Member, process: NodeProcessSpec, relaunches = 0): Promise<void> {
     const { command, files = {}, environment, ready } = process;
     for (const [name, text] of Object.entries(files)) {
       const path = join(member.folder, name);
@@ -305,6 +325,14 @@ export class SystemNodeManager {
         return;
       }
       await Promise.race([closed, sleep(OUTPUT_DRAIN_TIMEOUT_MS)]);
+      if (process.exitsOnSuspicion && (this.#clock || relaunches < MAX_RELAUNCHES_BEFORE_TRIAL)) {
+        clearTimeout(timer);
+        clearTimeout(notice);
+        const relaunched = this.#suspectAndRelaunch(member, { child, process }, relaunches + 1);
+        relaunched.catch(this.#fail);
+        resolve(relaunched);
+        return;
+      }
       const outputTail = lastLines.length > 0 ? `: ${lastLines.join(' | ')}` : ' with no output';
       const error = new FlatlineError(
         'invalid-run',
@@ -350,6 +378,24 @@ export class SystemNodeManager {
     });
   }
 
+  /** Records the exit of a process as a suspicion, and starts it again unless a fault takes its node down. */
+  async #suspectAndRelaunch(
+    member: Member,
+    { child, process }: StartedProcess,
+    relaunches: number,
+  ): Promise<void> {
+    const { number } = member;
+    const isCancelled = (): boolean => this.#stopping.has(child) || this.#setup.stop.aborted;
+    if (isCancelled()) return;
+    this.#applyOpinions(number, this.#opinions.hearOfOnlyPeer(number, 'suspect'));
+    do await sleep(RELAUNCH_DELAY_MS);
+    while (this.#paused.has(number) && !isCancelled());
+    if (isCancelled()) return;
+    const others = this.#processes.get(number)!.filter((started) => started.child !== child);
+    this.#processes.set(number, others);
+    await this.#launch(member, process, relaunches);
+  }
+
   #getLogPath({ name }: Member): string {
     return join(this.#setup.folder, `${name}.log`);
   }
@@ -360,7 +406,11 @@ export class SystemNodeManager {
     const controller = this.#opinions.controller(observer, line);
     if (controller !== undefined) this.#recordController(controller, observer);
     this.#trackBlindPeriod(observer, line);
-    for (const { about, state } of this.#opinions.hear(observer, line)) {
+    this.#applyOpinions(observer, this.#opinions.hear(observer, line));
+  }
+
+  #applyOpinions(observer: number, changes: readonly LoggedOpinionChange[]): void {
+    for (const { about, state } of changes) {
       const distrusted = this.#distrusted.get(observer) ?? new Map<number, OpinionState>();
       this.#distrusted.set(observer, distrusted);
       if (state === 'trust') distrusted.delete(about);

@@ -31,6 +31,11 @@ export interface NodeProcessSpec {
   readonly environment?: Readonly<Record<string, string>>;
   /** Matches the line of output that shows that the process is ready. */
   readonly ready: RegExp;
+  /**
+   * Set if the process exits when it loses its only peer. An exit then counts as a suspicion of that peer, and
+   * flatline starts the process again. The suspicion lasts until a line matches a `trust` pattern.
+   */
+  readonly exitsOnSuspicion?: boolean;
 }
 
 /** Describes how to install a program if this machine does not have it. */

@@ -1,11 +1,17 @@
 /** Tracks which nodes of a real cluster suspect which peers, based on the nodes' log lines. */
+import { FlatlineError } from '../../../../base/util/errors.ts';
 import type { SystemLogParser } from '../../logs/events.ts';
 import type { Member, RealSystemDefinition } from './define.ts';
 
-interface OpinionChange {
+/** Stands for the peer in a line that names none. */
+const UNNAMED_PEER = '';
+
+type LoggedState = 'suspect' | 'trust';
+
+export interface LoggedOpinionChange {
   /** The number of the node that is suspected or trusted. */
   readonly about: number;
-  readonly state: 'suspect' | 'trust';
+  readonly state: LoggedState;
 }
 
 /**
@@ -22,6 +28,9 @@ export class LogOpinionTracker {
    * run several processes, such as a Redis server and a Sentinel.
    */
   readonly #suspected = new Map<string, Set<string>>();
+  /** Each observer's latest opinion that named no peer. Undefined once `setServer` has been called. */
+  #postponed: Map<number, LoggedState> | undefined = new Map();
+  #server: number | undefined;
   /** Whether any node has logged a suspicion or a recovery of another node. */
   hasAny = false;
   /** The first peer name in a log line that matched no node of the cluster. */
@@ -38,32 +47,73 @@ export class LogOpinionTracker {
    * Processes one log line of an observer, and returns the opinions that changed. Lines about the observer
    * itself are ignored.
    */
-  hear(observer: number, line: string): OpinionChange[] {
+  hear(observer: number, line: string): LoggedOpinionChange[] {
     const id = this.#run.idOf?.(line);
     if (id !== undefined) this.#ids.set(id, observer);
     const renewed = this.#run.renews?.exec(line)?.groups;
     if (renewed) return this.#renew(observer, renewed['peer']!, renewed['port']!);
     return this.#log.read(line).flatMap((event) => {
       if (event.state !== 'suspect' && event.state !== 'trust') return [];
+      if (event.peer === UNNAMED_PEER && this.#log.nameless)
+        return this.hearOfOnlyPeer(observer, event.state);
       const about = this.memberOf(event.peer);
       if (about === undefined) this.stranger ??= event.peer;
       if (about === undefined || about === observer) return [];
-      this.hasAny = true;
-      const key = `${observer} ${about}`;
-      const suspected = this.#suspected.get(key) ?? new Set();
-      this.#suspected.set(key, suspected);
-      const wasSuspected = suspected.size > 0;
-      if (event.state === 'suspect') suspected.add(event.peer);
-      // A peer that is named by its node id stands for the whole node, so all of its processes are trusted
-      // again.
-      else if (this.#ids.has(event.peer)) suspected.clear();
-      else suspected.delete(event.peer);
-      return wasSuspected === suspected.size > 0 ? [] : [{ about, state: event.state }];
+      this.#postponed?.delete(observer);
+      return this.#update(observer, about, event.peer, event.state);
     });
   }
 
-  #renew(observer: number, except: string, port: string): OpinionChange[] {
-    return this.#members.flatMap(({ number: about }): OpinionChange[] => {
+  /**
+   * Processes an opinion that names no peer. The only peer is the other of two nodes, or the server of a
+   * client. Throws if the observer has several peers.
+   */
+  hearOfOnlyPeer(observer: number, state: LoggedState): LoggedOpinionChange[] {
+    if (this.#postponed) {
+      this.#postponed.set(observer, state);
+      return [];
+    }
+    const others = this.#members.filter(({ number }) => number !== observer);
+    const peer = others.length === 1 ? others[0] : others.find(({ number }) => number === this.#server);
+    if (peer) return this.#update(observer, peer.number, UNNAMED_PEER, state);
+    const { name } = this.#members[observer - 1]!;
+    throw new FlatlineError(
+      'invalid-file',
+      `${name} has ${others.length} peers, and did not say which of them it ${state}s`,
+      {
+        fix: 'add a named group (?<peer>…) to the pattern in log. Only one of two nodes, or a client of the only server, can omit it or set exitsOnSuspicion',
+      },
+    );
+  }
+
+  /**
+   * Sets the only node that accepts connections, or undefined if there is no such node.
+   * @returns the changes that earlier opinions without a peer cause, by observer
+   */
+  setServer(server: number | undefined): Map<number, LoggedOpinionChange[]> {
+    const postponed = [...(this.#postponed ?? [])];
+    this.#postponed = undefined;
+    this.#server = server;
+    return new Map(postponed.map(([observer, state]) => [observer, this.hearOfOnlyPeer(observer, state)]));
+  }
+
+  /** @param peer the process of the node `about`, as the log names it */
+  #update(observer: number, about: number, peer: string, state: LoggedState): LoggedOpinionChange[] {
+    this.hasAny = true;
+    const key = `${observer} ${about}`;
+    const suspected = this.#suspected.get(key) ?? new Set();
+    this.#suspected.set(key, suspected);
+    const wasSuspected = suspected.size > 0;
+    if (state === 'suspect') suspected.add(peer);
+    // A peer that is unnamed, or named by its node id, stands for the whole node, so all of its processes are
+    // trusted again.
+    else if (peer === UNNAMED_PEER || this.#ids.has(peer)) suspected.clear();
+    else for (const trusted of [peer, UNNAMED_PEER]) suspected.delete(trusted);
+    return wasSuspected === suspected.size > 0 ? [] : [{ about, state }];
+  }
+
+  #renew(observer: number, except: string, port: string): LoggedOpinionChange[] {
+    return this.#members.flatMap(({ number: about }): LoggedOpinionChange[] => {
       const suspected = this.#suspected.get(`${observer} ${about}`);
       if (!suspected?.size || about === this.memberOf(except)) return [];
       for (const peer of suspected) if (peer.endsWith(`:${port}`)) suspected.delete(peer);
