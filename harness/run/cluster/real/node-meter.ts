@@ -12,7 +12,7 @@ const TCP_PACKET_HEADER_BYTES = 52;
 export class NodeMeter {
   readonly #network: NamespaceNetwork;
   readonly #member: number;
-  /** The node's processes at the latest usage sample, each with its CPU time in µs. */
+  /** The node's processes in the last usage sample, each with its CPU time in µs. */
   #cpuByPid = new Map<number, number>();
   #cpuUs = 0;
   #sent: PacketCounts;
