@@ -2,6 +2,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
+import { importUserModule } from '../../base/util/modules.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { defineSystem, type System } from '../../catalogue/systems/model/define.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
@@ -42,6 +43,19 @@ test('rejects a system that is not the default export, even if only its command 
   const two = await import(pathToFileURL(join(folder, 'two.mjs')).href);
   expect(await toSpec(two.default)).toMatch(/two\.mjs$/);
   await expect(toSpec(two.other)).rejects.toMatchObject({ code: 'invalid-value' });
+});
+
+test('rejects a system from a script that uses run(), because each trial would run that script', async () => {
+  const folder = createTestFolder();
+  writeTestFiles(folder, {
+    'script.mjs': `import { defineSystem, run } from 'flatline';
+      export default defineSystem({
+        settings: {},
+        model: () => ({ interval: 100, use: 'fixed', with: { timeout: 500 } }),
+      });`,
+  });
+  const { default: system } = await importUserModule(join(folder, 'script.mjs'));
+  await expect(toSpec(system as System)).rejects.toMatchObject({ code: 'invalid-value' });
 });
 
 test.each([

@@ -1,5 +1,5 @@
 /** Converts the systems that a caller passes to `run()` to the syntax of `--system`, and finds their rows. */
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { isAbsolute, relative } from 'node:path';
 import type { Candidate } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
@@ -24,6 +24,7 @@ export interface ResolvedSystemInput {
 
 const ERROR_LOCATION = 'run(), system';
 const TEST_FILE = /\.(test|spec)\.\w+$/;
+const IMPORT_OF_RUN = /\bimport\s*\{[^}]*\brun\b[^}]*\}\s*from\s*['"]flatline['"]/;
 const DEFAULT_EXPORT = /\bexport\s+default\b|\bas\s+default\b|\bmodule\.exports\s*=/;
 
 /** Resolves each system to its name or path. Throws for an object that another process could not load. */
@@ -54,9 +55,8 @@ async function findSystemNameOrPath(system: System): Promise<string> {
 /** Whether a file can be imported for its system. To import the caller's script or test would run it again. */
 function isLoadableDefinition(file: string): boolean {
   if (!existsSync(file) || TEST_FILE.test(file)) return false;
-  const [, script = ''] = process.argv;
-  if (existsSync(script) && realpathSync(script) === realpathSync(file)) return false;
-  return DEFAULT_EXPORT.test(readFileSync(file, 'utf8'));
+  const source = readFileSync(file, 'utf8');
+  return DEFAULT_EXPORT.test(source) && !IMPORT_OF_RUN.test(source);
 }
 
 function toRelativeSpec(file: string): string {

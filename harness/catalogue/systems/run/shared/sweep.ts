@@ -21,7 +21,7 @@ export function expandSystemSweep(spec: string, where: string): string[] {
   const { name, versions, settings } = SWEEP_PATTERN.exec(spec)!.groups!;
   const systems = versions?.split('|').map((version) => `${name}@${version}`) ?? [name!];
   const choicesBySetting = parseAssignments(settings ?? []).map(
-    ({ name: setting, value, text }) => value?.split('|').map((one) => `${setting}=${one}`) ?? [text],
+    ({ name: setting, value, text }) => value?.split('|').map((choice) => `${setting}=${choice}`) ?? [text],
   );
 
   const count = choicesBySetting.reduce((product, choices) => product * choices.length, systems.length);
