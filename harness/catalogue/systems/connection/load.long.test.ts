@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { execaNode } from 'execa';
 import { expect, test } from 'vitest';
-import { findSurvivingProcesses } from '../../../dev/testing/processes.ts';
+import { findSurvivingProcesses, listDescendantProcesses } from '../../../dev/testing/processes.ts';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
 import { getDefaultSettingValues } from '../model/define.ts';
 import { loadSystem } from '../model/load.ts';
@@ -74,6 +75,20 @@ test('runs the module in another process, which then ends', async () => {
   const pid = Number(readFileSync(join(folder, 'pid'), 'utf8'));
   expect(pid).not.toBe(process.pid);
   expect(await findSurvivingProcesses([{ pid, command: 'reader' }])).toEqual([]);
+});
+
+test('a module that blocks while it loads ends when the harness is killed', async () => {
+  const folder = writeSystem({}, "import { execSync } from 'node:child_process'; execSync('sleep 600');");
+  writeTestFiles(folder, {
+    'harness.mjs': `import { loadSystem } from '${new URL('../model/load.ts', import.meta.url)}';
+      await loadSystem('./chat.mjs', import.meta.dirname);`,
+  });
+  const harness = execaNode(join(folder, 'harness.mjs'), { reject: false });
+  const listProcesses = () => listDescendantProcesses(harness.pid);
+  await expect.poll(listProcesses).toContainEqual(expect.objectContaining({ command: 'sleep 600' }));
+  const processes = await listProcesses();
+  harness.kill('SIGKILL');
+  expect(await findSurvivingProcesses(processes, 60_000)).toEqual([]);
 });
 
 test.each([

@@ -2,6 +2,7 @@
  * The entry point of the process that reads the exports of a connection system. The user's module may print,
  * start timers or exit while it loads, so flatline does not import it into its own process.
  */
+import { Worker } from 'node:worker_threads';
 import { importUserModule } from '../../../base/util/modules.ts';
 import {
   type ConnectionFileDescription,
@@ -13,6 +14,16 @@ import {
 export type ConnectionReaderAnswer =
   | { readonly kind: 'described'; readonly description: ConnectionFileDescription | undefined }
   | { readonly kind: 'load-failed'; readonly message: string; readonly stack: string };
+
+/**
+ * Kills this process group once the harness has died. It runs in a thread, because the user's module can block
+ * the main thread, as with `execSync()` of a server.
+ */
+const WATCHDOG_SOURCE = `
+  const sleeper = new Int32Array(new SharedArrayBuffer(4));
+  while (process.ppid === ${process.ppid}) Atomics.wait(sleeper, 0, 0, 100);
+  process.kill(-process.pid, 'SIGKILL');
+`;
 
 function answer(message: ConnectionReaderAnswer): void {
   process.send?.(message);
@@ -29,6 +40,7 @@ async function describeFile(file: string): Promise<void> {
   answer({ kind: 'described', description });
 }
 
+new Worker(WATCHDOG_SOURCE, { eval: true, execArgv: [] });
 process.on('disconnect', () => process.kill(-process.pid, 'SIGKILL'));
 process.on('uncaughtException', reportFailure);
 process.once('message', (file: string) => void describeFile(file).catch(reportFailure));
