@@ -81,10 +81,19 @@ export interface ConnectionCommand {
   readonly down?: RegExp | 'exit';
 }
 
-/** The exports of a connection system's file. */
+/**
+ * The exports of a connection system's file, which `flatline run --system <file>` tests through Toxiproxy.
+ *
+ * @example
+ * export const settings: ConnectionModule['settings'] = { interval: 2000, timeout: 2000 };
+ * export const watchers: ConnectionModule['watchers'] = ['client'];
+ */
 export interface ConnectionModule {
+  /** The defaults of the settings that both roles receive. */
   readonly settings: ConnectionSettings;
+  /** The end that listens. */
   readonly server: ConnectionFunction | ConnectionCommand;
+  /** The end that connects, and reconnects after it has lost a connection. */
   readonly client: ConnectionFunction | ConnectionCommand;
   /** The ends that must detect a dead peer (default: both). */
   readonly watchers?: readonly ConnectionRole[];
