@@ -3,6 +3,7 @@
  * installer.
  */
 
+import { testsConnectionSystems } from '../judge/candidates/connection-systems.ts';
 import type { InstallLogger } from './cluster/installing.ts';
 import type { ToxiproxyLocation } from './cluster/live/toxiproxy/install.ts';
 import type { ProvisionedPrograms } from './cluster/real/provision.ts';
@@ -14,9 +15,10 @@ export interface InstalledPrograms {
   readonly programs: ProvisionedPrograms | undefined;
 }
 
-/** Finds or installs Toxiproxy, which carries the heartbeats of live clusters. */
+/** Finds or installs Toxiproxy, which carries the heartbeats of live clusters and connection systems. */
 export async function prepareToxiproxy(request: RunRequest): Promise<ToxiproxyLocation | undefined> {
-  if (!hasLiveTrials(request)) return undefined;
+  const hasConnectionSystems = filterScenariosByCluster(request, 'real').some(testsConnectionSystems);
+  if (!hasLiveTrials(request) && !hasConnectionSystems) return undefined;
   const { provisionToxiproxy } = await import('./cluster/live/toxiproxy/install.ts');
   const toxiproxy = await provisionToxiproxy(createInstallLog(request), request.stop);
   request.stop.throwIfAborted();
@@ -25,7 +27,9 @@ export async function prepareToxiproxy(request: RunRequest): Promise<ToxiproxyLo
 
 /** Finds or installs the real systems under test, and the sandbox in which they run. */
 export async function prepareRealSystems(request: RunRequest): Promise<ProvisionedPrograms | undefined> {
-  const scenarios = filterScenariosByCluster(request, 'real');
+  const scenarios = filterScenariosByCluster(request, 'real').filter(
+    (planned) => !testsConnectionSystems(planned),
+  );
   if (scenarios.length === 0) return undefined;
   const { provisionRealSystems } = await import('./cluster/real/provision.ts');
   return provisionRealSystems(scenarios, createInstallLog(request), request.stop);

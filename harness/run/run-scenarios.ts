@@ -2,6 +2,7 @@
 
 import type { ClusterKind, EarlyStop, PlannedScenario } from '../base/model.ts';
 import { asFlatlineError, FlatlineError } from '../base/util/errors.ts';
+import { testsConnectionSystems } from '../judge/candidates/connection-systems.ts';
 import type { ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
 import { RunningScenario } from '../judge/scoring/running-scenario.ts';
 import { formatReportCommand } from '../trace/run-folder.ts';
@@ -52,12 +53,15 @@ export async function runScenarios(
 }
 
 /**
- * Groups the scenarios that can run side by side, because they share a kind of cluster and a `jobs` limit.
+ * Groups the scenarios that can run side by side, because they share a kind of cluster, a network and a `jobs`
+ * limit.
  */
 function groupIntoBatches(request: RunRequest): PlannedScenario[][] {
   return CLUSTER_ORDER.flatMap((kind) => {
     const scenarios = filterScenariosByCluster(request, kind);
-    return [...Map.groupBy(scenarios, ({ jobs }) => jobs).values()];
+    return [
+      ...Map.groupBy(scenarios, (planned) => `${planned.jobs} ${testsConnectionSystems(planned)}`).values(),
+    ];
   });
 }
 
@@ -133,6 +137,10 @@ async function runOnCluster(
       return runLiveTrials({ ...trials, toxiproxy: toxiproxy! }, folder);
     }
     case 'real': {
+      if (trials.scenarios.some(testsConnectionSystems)) {
+        const { runConnectionTrials } = await import('./cluster/connection/run-trials.ts');
+        return runConnectionTrials({ ...trials, toxiproxy: toxiproxy!, keepLogs }, folder);
+      }
       const { runRealSystemTrials } = await import('./cluster/real/run-trials.ts');
       return runRealSystemTrials({ ...trials, programs: programs!, keepLogs }, folder);
     }

@@ -14,6 +14,8 @@ export interface Topology {
    * majority could make no progress.
    */
   readonly inTurn?: true;
+  /** The ends of a connection whose peer does not have to notice their failure. */
+  readonly unwatched?: readonly NodeId[];
 }
 
 /**
@@ -30,6 +32,7 @@ const MAX_NODES_WITH_LINK_LIST = 201;
 
 /** Builds a scenario's nodes, links and names, and reports invalid groups as problems. */
 export function buildTopology(scenario: ScenarioBody): { topology: Topology; problems: ValidationProblem[] } {
+  if ('watchers' in scenario.topology) return buildConnectionTopology(scenario, scenario.topology.watchers!);
   const { shape } = scenario.topology;
   const count = scenario.topology.shape === 'star' ? scenario.topology.senders : scenario.topology.nodes;
   const numbered = Array.from({ length: count }, (_, i) => `n${i + 1}`);
@@ -52,6 +55,39 @@ export function buildTopology(scenario: ScenarioBody): { topology: Topology; pro
   // If the scenario defines a group named `leader`, that group overrides the built-in name.
   if (!names.has(LEADER_TARGET_NAME)) names.set(LEADER_TARGET_NAME, names.get('senders')!.slice(0, 1));
   return { topology: { nodes, links, names, ...(areMembers && { inTurn: true }) }, problems };
+}
+
+/**
+ * Builds the two nodes of a connection system. For scenarios that were written for other subjects, `observer`
+ * is the server if it watches, and the other end is the only sender, `n1`.
+ */
+function buildConnectionTopology(
+  { groups }: ScenarioBody,
+  watchers: readonly NodeId[],
+): ReturnType<typeof buildTopology> {
+  const nodes = ['server', 'client'];
+  const links = [
+    { from: 'client', to: 'server' },
+    { from: 'server', to: 'client' },
+  ];
+  const { from: sender, to: observer } = links.find(({ to }) => watchers.includes(to))!;
+  const names = new Map<string, readonly NodeId[]>([
+    ['server', ['server']],
+    ['client', ['client']],
+    ['all', nodes],
+    ['senders', [sender]],
+    ['n1', [sender]],
+    ['observers', [observer]],
+    ['observer', [observer]],
+  ]);
+  const resolvedGroups = Object.entries(groups).map(([group, members]) => [
+    group,
+    members.flatMap((member) => names.get(member) ?? member),
+  ]);
+  const problems = addGroups(Object.fromEntries(resolvedGroups), nodes, names);
+  if (!names.has(LEADER_TARGET_NAME)) names.set(LEADER_TARGET_NAME, ['server']);
+  const unwatched = links.filter(({ to }) => !watchers.includes(to)).map(({ from }) => from);
+  return { topology: { nodes, links, names, unwatched }, problems };
 }
 
 function addGroups(

@@ -22,6 +22,7 @@ import {
   formatUsingDefaultsNotice,
   listSettingsFileNotices,
 } from '../../catalogue/systems/settings/notices.ts';
+import { buildConnectionPattern, rejectIncompatibleSystems } from './connection-systems.ts';
 import { SYSTEM_MODEL_PREFIX } from './lineups.ts';
 import { resolveCandidates } from './resolve.ts';
 import { formatModelSimulationFlags, suggestModelSimulation } from './simulation-advice.ts';
@@ -116,17 +117,21 @@ export async function resolveRealSystems(
   const duplicate = labels.find((label, i) => labels.indexOf(label) !== i);
   if (duplicate !== undefined)
     throw new FlatlineError('conflicting-options', `"${duplicate}" is listed twice`, { where: wanted.where });
+  rejectIncompatibleSystems(
+    resolved.map(({ realSystem }) => realSystem.pattern!),
+    wanted.where,
+  );
   const candidates = resolved.flatMap(({ realSystem, model }) =>
     model ? [realSystem, model] : [realSystem],
   );
   const models = resolved.flatMap(({ model }) => model ?? []);
-  const members = Math.max(...resolved.map(({ run }) => run.members));
+  const members = Math.max(...resolved.map((system) => system.members));
   return {
     candidates,
     // The models come first, so that a run that is killed early still has their trials.
     patterns: [...models, ...resolved.map(({ realSystem }) => realSystem)].map(({ pattern }) => pattern!),
     members,
-    title: resolved.find(({ run }) => run.members === members)!.title,
+    title: resolved.find((system) => system.members === members)!.title,
     slowest: Math.max(...resolved.map(({ slowest }) => slowest)),
     warnings: resolved.flatMap(({ warnings }) => warnings),
   };
@@ -144,9 +149,6 @@ async function resolveRealSystem(
   const { system: written, version } = resolveStartableSystemSpec(text);
   const current = await loadSystemWithCurrentValues(written, settings, { folder, reading });
   const { name, system, today: currentValues, settingsFile, values: given } = current;
-  const { run } = system;
-  if (!run) throw notStartableError(name, system);
-  buildFirstNodeProcesses(system, currentValues);
   const isBuiltIn = systems[name] === system;
   const file = isBuiltIn ? undefined : resolve(folder, written.replace(/:[^:=]+=.*$/, ''));
   const names = [...new Set([...(settingsFile?.set ?? []), ...Object.keys(given)])];
@@ -159,6 +161,18 @@ async function resolveRealSystem(
     version === undefined ? name : `${name}@${version}`,
     ...shown.map((pair) => pair.join('=')),
   ].join(' ');
+  const common = { title: system.title, warnings: listSettingsFileNotices(settingsFile) };
+  if (system.connection) {
+    const identity = { label, name, file: file!, params: values };
+    const pattern = buildConnectionPattern(identity, system.connection, currentValues);
+    const { interval, timeout } = pattern.connection!;
+    const realSystem: Candidate = { label, detector: name, params: values, pattern };
+    // A periodic check can take a second period to find that a reply is missing.
+    return { ...common, realSystem, model: undefined, members: 2, slowest: 2 * (interval + timeout) };
+  }
+  const { run } = system;
+  if (!run) throw notStartableError(name, system);
+  buildFirstNodeProcesses(system, currentValues);
   const { interval, slowest } = estimateSystemTiming(system, currentValues);
   const hasAllowance = slowest > 0 && !(run.log ?? system.log)?.lacksTrust;
   const heartbeat = { interval, transport: system.transport ?? 'oneshot' } as const;
@@ -180,13 +194,12 @@ async function resolveRealSystem(
   };
   const realSystem: Candidate = { label, detector: name, params: values, pattern };
   return {
+    ...common,
     realSystem,
-    warnings: listSettingsFileNotices(settingsFile),
     model: hasModel(system)
       ? await buildModelCandidate(realSystem, { name, file }, Object.fromEntries(shown), folder)
       : undefined,
-    run,
-    title: system.title,
+    members: run.members,
     slowest,
   };
 }
@@ -201,7 +214,8 @@ function computeSystemAllowance(slowestFailover: Ms, interval: Ms): Ms {
   return 2 * slowestFailover + 5 * interval;
 }
 
-function formatLabelValue({ settings }: System, name: string, value: number): string {
+function formatLabelValue({ settings, connection }: System, name: string, value: number): string {
+  if (connection && settings[name]!.boolean) return String(value !== 0);
   return settings[name]!.unit === 'number' ? String(value) : formatDurationExact(value);
 }
 

@@ -49,17 +49,21 @@ export function fitScenarioToSystems(
   customFaults: FaultDefinitionsByName,
   extraThresholds: readonly SharedThresholds[] = [],
 ): SystemFittedScenario {
-  const needed = findHighestNodeNumber(body);
+  const { heartbeat, connection } = patterns[0]!;
+  const highest = findHighestNodeNumber(body);
+  // In a connection system, n1 is the sender, and the observer is another node.
+  const needed = connection ? highest + 1 : highest;
   if (needed > members)
     throw new InapplicableScenarioError({
       code: 'unsupported',
       message: `this scenario needs ${needed} nodes, but ${title} has ${members}`,
       where: 'flag --system',
-      fix: `choose another scenario, such as crash, or write one that uses only n1 to n${members}`,
+      fix: `choose another scenario, such as crash, or write one that uses only ${connection ? 'client and server' : `n1 to n${members}`}`,
     });
-  const { heartbeat } = patterns[0]!;
   const interval = Math.max(...patterns.map((pattern) => pattern.heartbeat!.interval));
-  const shortest = body.stretch === false ? undefined : findShortestFault(body, customFaults);
+  const found = body.stretch === false ? undefined : findShortestFault(body, customFaults);
+  // A connection must survive short faults, so only crashes are a reason to stretch its scenarios.
+  const shortest = connection && !found?.isCrash ? undefined : found;
   const factorFor = (wait: Ms): number => {
     // Add one interval, because a crash can start that much later than specified but still ends with its
     // phase.
@@ -75,7 +79,7 @@ export function fitScenarioToSystems(
     stretched,
     body: {
       ...body,
-      topology: { shape: 'members', nodes: members },
+      topology: { shape: 'members', nodes: members, ...(connection && { watchers: connection.watchers }) },
       heartbeat: { ...body.heartbeat, ...heartbeat, interval, pattern: [] },
       ...stretchTimes(body, stretched, interval),
       ...(stretched > modelFactor && { timesWithoutLimits: stretchTimes(body, modelFactor, interval) }),

@@ -7,6 +7,7 @@ import type { ValidationProblem } from '../../base/util/problems.ts';
 import { HOUR } from '../../base/util/units.ts';
 import { MAX_TRIALS_PER_SCENARIO } from '../../judge/scoring/checks/sample-size.ts';
 import type { ClusterCapabilities, UnsupportedCapabilityCheck } from '../cluster/cluster.ts';
+import { findConnectionLimitation } from '../cluster/connection/capabilities.ts';
 import { type AdaptedScenario, sumScoredPhases } from './adapt.ts';
 import { formatIntervals } from './interval-option.ts';
 import type { ScenarioLoadRequest } from './overrides.ts';
@@ -38,7 +39,9 @@ export function planScenarioTrials(
     throw observedTimeTooLongError(scenario, flags.observe);
   const { ownFaults, source } = parsed;
   const refuses: UnsupportedCapabilityCheck = (capability) =>
-    capabilities.refuses(capability, scenario.heartbeat.transport);
+    patterns[0]?.connection
+      ? findConnectionLimitation(capability)
+      : capabilities.refuses(capability, scenario.heartbeat.transport);
   const totalTrials = scenario.trials * Math.max(1, patterns.length);
   // `findSizeProblems` rejects too many trials, and planning them all first would be slow.
   const plannable = totalTrials > MAX_TRIALS_PER_SCENARIO ? { ...scenario, trials: 1 } : scenario;

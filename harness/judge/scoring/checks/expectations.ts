@@ -64,11 +64,14 @@ export function readExpectations(scenario: Scenario): {
   const expectations = scenario.phases.flatMap(({ name: phase, for: length, expect }, i) => {
     const start = nextPhaseStart;
     nextPhaseStart += length;
-    return expect.map(({ suspected, trusted, level: onFailure }, k): Expectation => {
+    return expect.flatMap(({ suspected, trusted, level: onFailure }, k): Expectation | [] => {
       const verb = suspected ? 'suspected' : 'trusted';
       const { nodes: names, by, within = length } = (suspected ?? trusted)!;
       const path = ['phases', i, 'expect', k, verb];
-      const nodes = resolveNodeSelector(names, topology, [...path, 'nodes'], problems);
+      const named = resolveNodeSelector(names, topology, [...path, 'nodes'], problems);
+      // A connection system owes no opinion of an end that it does not watch.
+      const nodes = named.filter((node) => !topology.unwatched?.includes(node));
+      if (nodes.length === 0 && named.length > 0) return [];
       for (const node of nodes) {
         if (topology.links.some(({ from }) => from === node)) continue;
         problems.push({ path: [...path, 'nodes'], message: `no node observes ${node}` });

@@ -10,6 +10,7 @@ import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { getTrialLookups } from '../../../trace/lookups.ts';
 import { mergeSpans, type TimeSpan, totalSpanDuration } from '../../../trace/timeline.ts';
 import type { NodeIncarnation, Observation, RecordedTrial, RoleChange } from '../../../trace/trace.ts';
+import { findAccountableSpans } from './connections.ts';
 
 /** A span in which one node held a role. */
 interface Term extends TimeSpan {
@@ -33,6 +34,7 @@ const INSTANT_MS: Ms = 0.001;
  * each other.
  */
 export function findMonitoredSpans(trial: RecordedTrial, observation: Observation): TimeSpan[] | undefined {
+  if (trial.plan.pattern?.connection) return findAccountableSpans(trial, observation);
   const roles = findRoles(trial);
   if (!roles) return undefined;
   const { link } = observation;
@@ -111,6 +113,7 @@ export function countMonitoringPairs({
   pattern,
   nodes,
 }: Pick<TrialPlan, 'pattern' | 'nodes'>): number | undefined {
+  if (pattern?.connection) return pattern.connection.watchers.length * (nodes.length - 1);
   const roles = [pattern?.judgesLeader, pattern?.oneJudges].filter(Boolean).length;
   return roles === 0 ? undefined : roles * (nodes.length - 1);
 }

@@ -105,7 +105,7 @@ async function runAll(
 }
 
 /** Returns the error if it must end the whole run, or undefined if it affects only one trial. */
-function toFatalError(error: unknown, folder: string): FlatlineError | undefined {
+export function toFatalError(error: unknown, folder: string): FlatlineError | undefined {
   if (error instanceof NetworkEngineDiedError) {
     const fix = 'repeat the run; its trace is kept, but marked as invalid';
     return new FlatlineError('invalid-run', error.message, { where: folder, fix, cause: error });

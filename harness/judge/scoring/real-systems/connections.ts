@@ -1,0 +1,64 @@
+/**
+ * Decides which suspicions of a connection system are its own decisions. Both ends report the loss of a
+ * connection, but only the end that gave up first can be wrong, and neither is if a fault closed the
+ * connection.
+ */
+import { getCrashedNode, targetsLinks } from '../../../base/effects.ts';
+import type { Link, Ms } from '../../../base/model.ts';
+import { getTrialLookups } from '../../../trace/lookups.ts';
+import { mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
+import type { Observation, RecordedTrial } from '../../../trace/trace.ts';
+
+/** A span in which an end had no connection. */
+interface Disconnection extends TimeSpan {
+  /** The time at which the lost connection had come up. */
+  readonly connectedAt: Ms;
+}
+
+/** The length of the span that represents the instant of a crash. */
+const CRASH_INSTANT_MS: Ms = 0.001;
+
+/** Returns the spans in which an observer's opinion is scored: all but the disconnections that it did not cause. */
+export function findAccountableSpans(trial: RecordedTrial, observation: Observation): TimeSpan[] {
+  const { link } = observation;
+  const ofPeer = trial.observations
+    .filter((other) => other.link.from === link.to && other.link.to === link.from)
+    .flatMap(listDisconnections);
+  const closings = findClosingFaultSpans(trial, link);
+  const imposed = listDisconnections(observation).filter(
+    ({ connectedAt, from: lostAt }) =>
+      ofPeer.some(({ from, until }) => from < lostAt && (lostAt < until || connectedAt < from)) ||
+      closings.some(({ from, until }) => from <= lostAt && connectedAt <= until),
+  );
+  // An observer can see the sockets close before the time that is recorded for the crash.
+  const crashes = getTrialLookups(trial)
+    .node(link.from)
+    .lives.filter(({ crashed, until, bracket }) => crashed && !covers(imposed, until - bracket))
+    .map(({ until }) => ({ from: until, until: until + CRASH_INSTANT_MS }));
+  return mergeSpans([...subtractSpans([{ from: 0, until: trial.end.end }], imposed), ...crashes]);
+}
+
+function listDisconnections({ opinions: [changes = []], until: end }: Observation): Disconnection[] {
+  return changes.flatMap(({ state, at }, i) =>
+    state === 'trust'
+      ? []
+      : { connectedAt: changes[i - 1]?.at ?? 0, from: at, until: changes[i + 1]?.at ?? end },
+  );
+}
+
+/** Returns the spans in which a fault closed the connections of a pair: resets, refusals and crashes of the peer. */
+function findClosingFaultSpans({ plan, faultRecords }: RecordedTrial, link: Link): TimeSpan[] {
+  const ends = [link.from, link.to];
+  return faultRecords.flatMap(({ faultEvent, began, ended }): TimeSpan[] => {
+    const { effect } = plan.faultEvents[faultEvent]!;
+    if (getCrashedNode(effect) === link.from) return [{ from: began[0], until: ended[0] }];
+    if (!targetsLinks(effect)) return [];
+    const { reset, cut } = effect.impairment;
+    const hitsPair = effect.links.some(({ from, to }) => ends.includes(from) && ends.includes(to));
+    return hitsPair && (reset || cut === 'refuse') ? [{ from: began[0], until: began[1] }] : [];
+  });
+}
+
+function covers(spans: readonly TimeSpan[], time: Ms): boolean {
+  return spans.some(({ from, until }) => from <= time && time < until);
+}

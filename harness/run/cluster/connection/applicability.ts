@@ -1,0 +1,27 @@
+/** Finds the faults that the file of a connection system does not allow. Some show only once it has connected. */
+import type { NodeId, TrialPlan } from '../../../base/model.ts';
+
+/** The effects that need code inside the process, and what flatline does for each. */
+const IN_PROCESS_EFFECTS = {
+  stalled: 'block its event loop',
+  'wall-clock': 'step its wall clock',
+  traffic: 'make it send messages',
+} as const;
+
+/**
+ * Returns why a trial cannot run, or undefined if it can.
+ * @param senders the ends that passed a send function to `up()`
+ */
+export function explainIfInapplicable(
+  { faultEvents, pattern }: Pick<TrialPlan, 'faultEvents' | 'pattern'>,
+  senders: readonly NodeId[],
+): string | undefined {
+  for (const { effect } of faultEvents) {
+    if (effect.kind !== 'stalled' && effect.kind !== 'wall-clock' && effect.kind !== 'traffic') continue;
+    if (pattern!.connection!.commands?.includes(effect.node))
+      return `the ${effect.node} is a command, so flatline cannot ${IN_PROCESS_EFFECTS[effect.kind]}`;
+    if (effect.kind === 'traffic' && !senders.includes(effect.node))
+      return `the ${effect.node} passes no send function to up()`;
+  }
+  return undefined;
+}

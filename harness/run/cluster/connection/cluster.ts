@@ -1,0 +1,116 @@
+import type { ApplicationTraffic, Link, LinkImpairment, Ms, NodeId } from '../../../base/model.ts';
+import type { Cluster, UndoFault } from '../cluster.ts';
+import { startCpuBurner } from '../live/burners.ts';
+import type { OrphanProcessReaper } from '../live/reaper.ts';
+import { ProcessFaultInjector } from '../process-faults.ts';
+import type { ConnectionEnd } from './end.ts';
+import { type DuplexLink, PROXY_STREAMS, type ProxyStream } from './link.ts';
+
+/** Injects faults into the two ends of a connection system and the link between them. */
+export class ConnectionCluster implements Cluster {
+  readonly #ends: readonly ConnectionEnd[];
+  readonly #link: DuplexLink;
+  readonly #reaper: OrphanProcessReaper;
+  readonly #faults = new ProcessFaultInjector<ConnectionEnd>({
+    signal: (end, name) => end.process.signal(name),
+    restart: (end) => end.restart(),
+  });
+  readonly #burners = new Set<UndoFault>();
+
+  constructor(ends: readonly ConnectionEnd[], link: DuplexLink, reaper: OrphanProcessReaper) {
+    this.#ends = ends;
+    this.#link = link;
+    this.#reaper = reaper;
+  }
+
+  kill(node: NodeId, silent: boolean, grace?: Ms): Promise<UndoFault> {
+    const end = this.#getEnd(node);
+    return this.#faults.kill(end, async () => {
+      const heal = silent ? await this.#impair(PROXY_STREAMS, { cut: 'hold' }) : undefined;
+      // The fault begins as soon as the process is told to stop, so its exit is only awaited before the restart.
+      const ended = end.crash(grace);
+      return async () => {
+        await ended;
+        if (!heal) return;
+        // A host that has restarted knows none of its old connections.
+        await this.#link.reset();
+        await heal();
+      };
+    });
+  }
+
+  pause(node: NodeId): Promise<UndoFault> {
+    return this.#faults.pause(this.#getEnd(node));
+  }
+
+  async stall(node: NodeId, length: Ms): Promise<UndoFault> {
+    const end = this.#getEnd(node);
+    const { began, ended } = await this.#faults.inTurn(end, async () => end.process.stall(length));
+    // Wait outside the end's operation queue: a paused process responds late, and must still be resumed.
+    await began;
+    return () => ended;
+  }
+
+  async stepWallClock(node: NodeId, by: Ms): Promise<UndoFault> {
+    const { process } = this.#getEnd(node);
+    await process.stepWallClock(by);
+    return () => process.stepWallClock(-by);
+  }
+
+  traffic(node: NodeId, options: ApplicationTraffic): Promise<UndoFault> {
+    return this.#getEnd(node).process.startTraffic(options);
+  }
+
+  impairment(links: readonly Link[], impairment: LinkImpairment): Promise<UndoFault> {
+    const streams = links.map(({ from }): ProxyStream => (from === 'server' ? 'downstream' : 'upstream'));
+    return this.#impair(streams, impairment);
+  }
+
+  async busy(cores: number): Promise<UndoFault> {
+    const burners = Array.from({ length: cores }, startCpuBurner);
+    const pids = burners.flatMap(({ pid }) => pid ?? []);
+    for (const pid of pids) this.#reaper.watch(pid);
+    const undo = async (): Promise<void> => {
+      this.#burners.delete(undo);
+      await Promise.all(burners.map(({ end }) => end()));
+      for (const pid of pids) this.#reaper.forget(pid);
+    };
+    this.#burners.add(undo);
+    return undo;
+  }
+
+  killProcess(): Promise<UndoFault> {
+    return rejectUnsupported('process');
+  }
+
+  slow(): Promise<UndoFault> {
+    return rejectUnsupported('slow');
+  }
+
+  clock(): Promise<UndoFault> {
+    return rejectUnsupported('clock');
+  }
+
+  /** Stops any CPU burners that are still running. */
+  async close(): Promise<void> {
+    await Promise.all([...this.#burners].map((undo) => undo()));
+  }
+
+  async #impair(streams: readonly ProxyStream[], impairment: LinkImpairment): Promise<UndoFault> {
+    const undo = await this.#link.impair(streams, impairment);
+    return async () => {
+      const undone = undo();
+      if (!this.#link.isSilent) for (const end of this.#ends) end.heal();
+      await undone;
+    };
+  }
+
+  #getEnd(node: NodeId): ConnectionEnd {
+    return this.#ends.find(({ role }) => role === node)!;
+  }
+}
+
+/** Planning refuses these faults, using `findConnectionLimitation`. */
+function rejectUnsupported(capability: string): Promise<never> {
+  return Promise.reject(new Error(`not supported with a connection system: ${capability}`));
+}

@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import { ConnectionOpinion } from './opinion.ts';
+
+function createOpinion(): { opinion: ConnectionOpinion; changes: string[] } {
+  const changes: string[] = [];
+  return { opinion: new ConnectionOpinion(100, (state, at) => changes.push(`${state} ${at}`)), changes };
+}
+
+test('the late close of a replaced connection changes nothing, and the loss of its successor does', () => {
+  const { opinion, changes } = createOpinion();
+  opinion.up(0, 0);
+  opinion.up(1, 500);
+  opinion.up(2, 1000);
+  opinion.down(0, 1100);
+  opinion.down(2, 1200);
+  expect(changes).toEqual(['trust 0', 'suspect 1200']);
+});
+
+test('connections that come up during silence count from the heal, until the last is lost', () => {
+  const { opinion, changes } = createOpinion();
+  for (const connection of [0, 1, 2]) opinion.postpone(connection);
+  opinion.down(0, 300);
+  opinion.heal(1000);
+  opinion.down(2, 1001);
+  opinion.down(1, 2000);
+  expect(changes).toEqual(['trust 1000', 'suspect 2000']);
+});

@@ -1,0 +1,129 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import type { ScenarioResult } from '../../../base/result.ts';
+import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../../../dev/testing/cli.ts';
+
+const HEARTBEAT = readFileSync(
+  new URL('../../../dev/testing/subjects/heartbeat.js', import.meta.url),
+  'utf8',
+);
+/** A long timeout, so that the trials stay valid while other tests run. */
+const SETTINGS = 'interval=500ms,timeout=2s';
+
+const root = mkdtempSync(join(tmpdir(), 'flatline-connection-'));
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+
+/** Runs scenarios, each given by its phases, with the threshold that allows no false positive. */
+async function run(source: string, settings: string, phasesByName: Record<string, object[]>) {
+  const cwd = mkdtempSync(join(root, 'run-'));
+  writeFileSync(join(cwd, 'heartbeat.mjs'), source);
+  const files = Object.entries(phasesByName).map(([name, phases]) => {
+    const thresholds = { false_positives: '<= 0' };
+    const scenario = { description: name, stretch: false, warmup: '200ms', trials: 1, phases, thresholds };
+    writeFileSync(join(cwd, `${name}.yaml`), JSON.stringify(scenario));
+    return `./${name}.yaml`;
+  });
+  const flags = ['--system', `./heartbeat.mjs:${settings}`, '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
+  const { exitCode, stderr } = await spawnFlatline(['run', ...files, ...flags], { cwd });
+  const scenario = (name: string): ScenarioResult =>
+    readLatestResult(cwd).scenarios.find((found) => found.name === name)!;
+  const falsePositives = (name: string) => scenario(name).rows.map(({ figures }) => figures.falsePositives);
+  const expectations = (name: string) =>
+    scenario(name).checks.flatMap(({ kind, verdict }) => (kind === 'expectation' ? verdict : []));
+  return { exitCode, stderr, scenario, falsePositives, expectations };
+}
+
+const SILENCE = { fault: 'partition', from: 'all', to: 'all' };
+const SUSPECTED = [{ suspected: { nodes: 'all', within: '4s' } }];
+const HEALED = { name: 'healed', for: '4s', expect: [{ trusted: { nodes: 'all' } }] };
+const SILENT = [{ name: 'silent', for: '5s', faults: [SILENCE], expect: SUSPECTED }, HEALED];
+const RESET = [{ name: 'reset', for: '1s', faults: [{ fault: 'reset', from: 'all', to: 'all' }] }, HEALED];
+
+test.concurrent('a healthy heartbeat detects dead peers, recovers, and drops a connection only in silence', async () => {
+  const crash = { fault: 'crash', node: 'senders', exact: true };
+  const { scenario, falsePositives, expectations } = await run(HEARTBEAT, SETTINGS, {
+    silent: SILENT,
+    reset: RESET,
+    crash: [{ name: 'down', for: '5s', faults: [crash] }, HEALED],
+    host: [{ name: 'down', for: '5s', faults: [{ ...crash, sockets: 'silent' }] }, HEALED],
+    frozen: [{ name: 'frozen', for: '5s', faults: [{ fault: 'pause', node: 'client' }] }, HEALED],
+    slow: [
+      { name: 'slow', for: '9s', faults: [{ fault: 'latency', from: 'server', to: 'client', delay: '5s' }] },
+    ],
+  });
+  expect(expectations('silent')).toEqual(['pass', 'pass']);
+  // The default truth policy does not excuse a partition or a pause. Both ends report the one drop.
+  expect(falsePositives('silent')).toEqual([1]);
+  expect(falsePositives('frozen')).toEqual([1]);
+  expect(falsePositives('slow')[0]).toBeGreaterThan(0);
+  for (const name of ['reset', 'crash', 'host']) expect(falsePositives(name), name).toEqual([0]);
+  for (const name of ['reset', 'frozen']) expect(expectations(name), name).toEqual(['pass']);
+  expect(scenario('crash').rows[0]!.figures.typical).toBeLessThan(1000);
+  expect(scenario('host').rows[0]!.figures.typical).toBeGreaterThan(1500);
+});
+
+test.concurrent('each planted bug fails its own check', async () => {
+  const upload = [
+    { fault: 'bandwidth', from: 'client', to: 'server', kilobytesPerSecond: 10 },
+    { fault: 'traffic', node: 'client', bytes: 1000, perSecond: 0, burst: 100 },
+  ];
+  const clockBack = {
+    fault: 'clock-jump',
+    node: 'all',
+    clock: 'wall',
+    direction: 'back',
+    by: '1h',
+    at: '700ms',
+  };
+  const [backlog, clock, reconnect, leak] = await Promise.all([
+    run(HEARTBEAT, `${SETTINGS},onlyPongsCount=false|true`, {
+      it: [{ name: 'slow', for: '5s', faults: upload }],
+    }),
+    run(HEARTBEAT, `${SETTINGS},usesWallClock=false|true`, {
+      it: [{ name: 'silent', for: '5s', faults: [SILENCE, clockBack], expect: SUSPECTED }],
+    }),
+    run(HEARTBEAT, `${SETTINGS},neverReconnects=true`, { it: RESET }),
+    run(HEARTBEAT, `${SETTINGS},leaksTimer=true`, { it: RESET }),
+  ]);
+  expect(backlog.falsePositives('it')).toEqual([0, 1]);
+  expect(clock.expectations('it')).toEqual(['pass', 'fail']);
+  expect(reconnect.expectations('it')).toEqual(['fail']);
+  expect(leak.falsePositives('it')[0]).toBeGreaterThan(0);
+  expect(leak.exitCode).toBe(1);
+});
+
+test.concurrent('only the watchers must detect silence', async () => {
+  const blindServer = HEARTBEAT.replace(
+    '(socket) => watch(socket, context, options)',
+    '(socket) => watch(socket, context, { ...options, neverChecks: true })',
+  );
+  const [both, client] = await Promise.all([
+    run(blindServer, SETTINGS, { it: SILENT }),
+    run(`${blindServer}\nexport const watchers = ['client'];`, SETTINGS, { it: SILENT }),
+  ]);
+  expect(both.expectations('it')).toEqual(['fail', 'pass']);
+  expect(client.expectations('it')).toEqual(['pass', 'pass']);
+});
+
+test.concurrent('late timers repeat a trial twice, and then make it invalid', async () => {
+  const block = 'setTimeout(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 800), 300);';
+  const source = HEARTBEAT.replace('isUp = true;', `isUp = true; ${block}`);
+  const { exitCode, stderr, scenario } = await run(source, 'interval=100ms,timeout=300ms', {
+    it: [{ name: 'idle', for: '2s' }],
+  });
+  expect(stderr.match(/repeating a trial/g)).toHaveLength(2);
+  expect(scenario('it').invalid).toEqual([expect.stringContaining('over a third of the timeout')]);
+  expect(exitCode).toBe(3);
+});
+
+test.concurrent('a client that never connects ends the run with an error', async () => {
+  const source = HEARTBEAT.replace(
+    'export function client(',
+    'export function client() {}\nfunction unused(',
+  );
+  const { exitCode, stderr } = await run(source, SETTINGS, { it: RESET });
+  expect(stderr).toContain('the client did not connect within 15');
+  expect(exitCode).toBe(64);
+});

@@ -1,0 +1,242 @@
+/** Runs one trial of a connection system, and records it in a directory. */
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { rmSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { targetsHost } from '../../../base/effects.ts';
+import type { Ms, TrialPlan } from '../../../base/model.ts';
+import { asDiskFullError, FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
+import { ensureFolder } from '../../../base/util/files.ts';
+import { formatDuration } from '../../../base/util/format-time.ts';
+import { CONNECTION_ROLES } from '../../../catalogue/systems/connection/define.ts';
+import { appendFaultChange, writeTrialEnd, writeTrialPlan } from '../../../trace/live-trial.ts';
+import { LiveClock } from '../../../trace/record/clock.ts';
+import type { TrialEnd } from '../../../trace/trace.ts';
+import { injectFaults } from '../inject-faults.ts';
+import { NetworkEngineDiedError } from '../live/network.ts';
+import type { PortPool } from '../live/ports.ts';
+import { PortTakenError } from '../live/processes.ts';
+import type { OrphanProcessReaper } from '../live/reaper.ts';
+import type { ToxiproxyApiClient } from '../live/toxiproxy/client.ts';
+import type { Semaphore } from '../semaphore.ts';
+import { explainIfInapplicable } from './applicability.ts';
+import { ConnectionCluster } from './cluster.ts';
+import { ConnectionEnd } from './end.ts';
+import { DuplexLink } from './link.ts';
+import type { WaitForWave } from './waves.ts';
+
+/** How long the ends may take to connect, unless five times the interval plus the timeout is longer. */
+const MAX_CONNECT_TIME_MS: Ms = 15_000;
+const CONNECT_POLL_PERIOD_MS: Ms = 10;
+const SAMPLE_PERIOD_MS: Ms = 1000;
+/**
+ * A trial is invalid if a process or a fault was later than this fraction of the timeout. A judgement call: a
+ * heartbeat and its answer can both be this late, and still arrive in time.
+ */
+const MAX_LAG_FRACTION = 1 / 3;
+
+/** Resources that all trials of a run share. */
+export interface ConnectionTrialResources {
+  readonly control: ToxiproxyApiClient;
+  /** Resolves with the reason if Toxiproxy dies. */
+  readonly proxyDied: Promise<string>;
+  readonly ports: PortPool;
+  readonly reaper: OrphanProcessReaper;
+  /** Limits how many processes load at once. */
+  readonly loading: Semaphore;
+  /** Aborted when the run must stop. */
+  readonly stop: AbortSignal;
+}
+
+interface TrialHooks {
+  readonly waitForWave: WaitForWave;
+  /** Called at time 0, when the ends are connected. */
+  started(): void;
+  /** Called instead of `started` if the scenario cannot apply to the system. */
+  skip(reason: string): void;
+}
+
+/** The host spoiled a trial, which may well succeed if it is repeated. */
+export class HostInterferenceError extends FlatlineError {
+  constructor(message: string) {
+    super('invalid-run', message);
+  }
+}
+
+/**
+ * Runs a trial in an empty directory.
+ * @throws If the trial fails. Everything recorded up to that point is saved first.
+ */
+export async function runConnectionTrial(
+  plan: TrialPlan,
+  folder: string,
+  resources: ConnectionTrialResources,
+  { waitForWave, started, skip }: TrialHooks,
+): Promise<'complete' | 'interrupted'> {
+  const { control, ports, reaper, loading } = resources;
+  rmSync(folder, { recursive: true, force: true });
+  ensureFolder(folder);
+  writeTrialPlan(folder, plan);
+
+  const trialEnded = new AbortController();
+  const stop = AbortSignal.any([resources.stop, trialEnded.signal]);
+  const { promise: failure, reject: onFailure } = Promise.withResolvers<never>();
+  failure.catch(() => undefined);
+  void resources.proxyDied.then((reason) => onFailure(new NetworkEngineDiedError(reason)));
+  const stopped = once(stop, 'abort');
+  const unlessEnded = async (work: Promise<unknown>): Promise<void> => {
+    await Promise.race([failure, work, stopped]);
+    stop.throwIfAborted();
+  };
+
+  const portByRole = { server: await ports.take(), client: await ports.take() };
+  const name = `flatline-${randomUUID().slice(0, 8)}`;
+  const link = new DuplexLink(control, { name, port: portByRole.client, serverPort: portByRole.server });
+  const ends = CONNECTION_ROLES.map(
+    (role) => new ConnectionEnd({ role, plan, folder, port: portByRole[role], link, reaper, onFailure }),
+  );
+  const cluster = new ConnectionCluster(ends, link, reaper);
+  const loads = ends.map((end) => loading.use(1, async () => stop.aborted || end.load()));
+
+  let clock: LiveClock | undefined;
+  const finish = <How extends TrialEnd['how']>(how: How, reason?: unknown): How => {
+    writeTrialEnd(folder, {
+      end: Math.min(plan.end, clock?.now() ?? 0),
+      how,
+      ...(reason !== undefined && { failure: getErrorMessage(reason) }),
+      detectorFailures: [],
+    });
+    return how;
+  };
+  try {
+    await unlessEnded(Promise.all([...loads, link.open()]));
+    await unlessEnded(waitForWave());
+    for (const end of ends) await unlessEnded(end.start());
+    await unlessEnded(waitUntilConnected(ends, plan, stop));
+
+    await unlessEnded(waitForSenders(ends, plan, stop));
+    const senders = ends.filter(({ canSend }) => canSend).map(({ role }) => role);
+    const skipReason = explainIfInapplicable(plan, senders);
+    if (skipReason !== undefined) {
+      skip(skipReason);
+      return finish('interrupted');
+    }
+
+    clock = LiveClock.fromNow();
+    for (const end of ends) end.go(clock);
+    started();
+    sampleUntilStopped(ends, stop).catch(onFailure);
+    const faultLag = await Promise.race([failure, injectAndRecord(plan, cluster, clock, folder, stop)]);
+    await unlessEnded(Promise.all(ends.map((end) => end.sample())));
+    rejectBusyHost(plan, Math.max(faultLag, ...ends.map(({ longestLag }) => longestLag)));
+    return finish('complete');
+  } catch (error) {
+    const diskFullError = asDiskFullError(error, folder);
+    if (resources.stop.aborted && !diskFullError) return finish('interrupted');
+    const reason = diskFullError ?? explainTakenPort(error);
+    try {
+      finish('failed', reason);
+    } catch {
+      // The disk is full, but the trial can still be recovered from its directory.
+    }
+    throw reason;
+  } finally {
+    trialEnded.abort();
+    await Promise.allSettled([...ends.map((end) => end.close()), cluster.close(), ...loads]);
+    await link.close().then(
+      () => Object.values(portByRole).forEach((port) => void ports.giveBack(port)),
+      // The ports are not released, because a hung Toxiproxy may still be using them.
+      () => undefined,
+    );
+  }
+}
+
+/** Resolves when the client and every watcher have called `up()`. */
+async function waitUntilConnected(
+  ends: readonly ConnectionEnd[],
+  { pattern }: TrialPlan,
+  stop: AbortSignal,
+): Promise<void> {
+  const { interval, timeout } = pattern!.connection!;
+  const limit = Math.max(MAX_CONNECT_TIME_MS, 5 * (interval + timeout));
+  const clock = LiveClock.fromNow();
+  for (;;) {
+    const waiting = ends.findLast((end) => !end.isConnected && (end.isWatcher || end.role === 'client'));
+    if (!waiting) return;
+    if (clock.now() > limit) throw notConnectedError(waiting, limit, pattern!.file!);
+    await sleep(CONNECT_POLL_PERIOD_MS, undefined, { signal: stop });
+  }
+}
+
+/** Gives a server that must send traffic, but is not a watcher, one timeout to call `up()`. */
+async function waitForSenders(
+  ends: readonly ConnectionEnd[],
+  { faultEvents, pattern }: TrialPlan,
+  stop: AbortSignal,
+): Promise<void> {
+  const senders = ends.filter(({ role }) =>
+    faultEvents.some(({ effect }) => effect.kind === 'traffic' && effect.node === role),
+  );
+  const clock = LiveClock.fromNow();
+  while (senders.some((end) => !end.isConnected) && clock.now() < pattern!.connection!.timeout)
+    await sleep(CONNECT_POLL_PERIOD_MS, undefined, { signal: stop });
+}
+
+function notConnectedError({ role }: ConnectionEnd, limit: Ms, file: string): FlatlineError {
+  const time = formatDuration(limit);
+  return role === 'client'
+    ? new FlatlineError('detector-failed', `the client did not connect within ${time}`, {
+        where: file,
+        fix: 'connect to the host and port that the client is given, and call up() when the connection is ready',
+      })
+    : new FlatlineError('detector-failed', `the server did not report a connection within ${time}`, {
+        where: file,
+        fix: "call up() for each connection, or export watchers = ['client'] if only the client watches",
+      });
+}
+
+async function sampleUntilStopped(ends: readonly ConnectionEnd[], stop: AbortSignal): Promise<void> {
+  await Promise.all(
+    ends.map(async (end) => {
+      while (!stop.aborted) {
+        await end.sample();
+        await sleep(SAMPLE_PERIOD_MS, undefined, { signal: stop }).catch(() => undefined);
+      }
+    }),
+  );
+}
+
+/** Injects the faults of a plan, and returns the longest delay with which a link fault began or ended. */
+async function injectAndRecord(
+  plan: TrialPlan,
+  cluster: ConnectionCluster,
+  clock: LiveClock,
+  folder: string,
+  stop: AbortSignal,
+): Promise<Ms> {
+  let longestLag = 0;
+  await injectFaults(plan, cluster, clock, stop, (record) => {
+    appendFaultChange(folder, record);
+    const { effect, from, until } = plan.faultEvents[record.faultEvent]!;
+    // A fault on a process can wait for the end of a stall or a restart, which is not the host's doing.
+    const doneAt = effect.kind === 'impairment' ? record.after : record.before;
+    if (record.change === 'began') longestLag = Math.max(longestLag, doneAt - from);
+    else if (effect.kind === 'impairment') longestLag = Math.max(longestLag, doneAt - until);
+  });
+  return longestLag;
+}
+
+function rejectBusyHost({ pattern, faultEvents }: TrialPlan, lag: Ms): void {
+  const isLoadPlanned = faultEvents.some(({ effect }) => targetsHost(effect));
+  if (isLoadPlanned || lag <= MAX_LAG_FRACTION * pattern!.connection!.timeout) return;
+  throw new HostInterferenceError(
+    `timers were ${formatDuration(Math.round(lag))} late, over a third of the timeout (a busy host, or code that blocks the event loop)`,
+  );
+}
+
+/** Another program can take a port between the check that it is free and its use. */
+function explainTakenPort(error: unknown): unknown {
+  const isTaken =
+    error instanceof PortTakenError || /^Toxiproxy .*already in use/.test(getErrorMessage(error));
+  return isTaken ? new HostInterferenceError('another program took one of its ports') : error;
+}
