@@ -136,7 +136,8 @@ function computeFigures(
     ...(isCluster && {
       cluster: {
         knownToAll: getTime('full_detection_p50'),
-        traffic,
+        // A model does not send the real system's messages, so its traffic is unknown.
+        traffic: row.modelOf === undefined ? traffic : null,
       },
     }),
     phases: phases.flatMap(({ phase, metrics: { detection_time_p50: median } }) =>
