@@ -18,6 +18,7 @@ import {
   findSuite,
   isScenarioPath,
   readScenarioName,
+  referToBuiltInScenario,
   resolveScenarioPath,
   type ScenarioSuite,
   suiteHasRunOptions,
@@ -78,7 +79,7 @@ export async function resolveScenarioRefs(
       ? await resolveSuiteRefs(suiteDefinition, wanted, config)
       : config?.projects
         ? await selectRefsFromProjects(config, inSuite, wanted)
-        : await resolveRefsByName([...named, ...inSuite], wanted, config);
+        : await resolveRefsByName(await pinSuiteScenarios([...named, ...inSuite], named), wanted, config);
   const refs = (await Promise.all(baseRefs.map((ref) => expandIntervals(ref, wanted.interval)))).flat();
   // Also match each title without its heartbeat interval, so that `--grep 'crash$'` selects the scenario at
   // every interval.
@@ -140,10 +141,12 @@ async function resolveSuiteRefs(
     interval: cluster === 'real' || wanted.patterns ? undefined : interval,
     budget,
   };
-  const refs = (await resolveRefsByName(scenarios, wanted, config)).map((ref) => ({
-    ...ref,
-    inSuite: suiteOptions,
-  }));
+  const refs = (await resolveRefsByName(await pinSuiteScenarios(scenarios, []), wanted, config)).map(
+    (ref) => ({
+      ...ref,
+      inSuite: suiteOptions,
+    }),
+  );
   const simulated = refs.map((ref): ScenarioRef => {
     return { ...ref, cluster: 'simulated', inSuite: { ...suiteOptions, trials: simulate } };
   });
@@ -193,13 +196,30 @@ async function selectRefsFromProjects(
   }
   const selected = [
     ...[...named, ...inSuite].flatMap(findRefs),
-    ...(projects || others.length === 0 ? [] : await resolveRefsByName(others, wanted, config)),
+    ...(projects || others.length === 0
+      ? []
+      : await resolveRefsByName(await pinSuiteScenarios(others, named), wanted, config)),
   ];
   if (selected.length > 0) return [...new Set(selected)];
   throw new FlatlineError('unknown-name', `no project contains a scenario from the suite ${suite}`, {
     where: 'flag --suite',
     fix: `choose from: ${formatTruncatedList(knownNames)}`,
   });
+}
+
+/**
+ * Makes the scenarios that come from a suite refer to the built-in files, so that a suite is the same
+ * everywhere. A scenario that the user also named keeps its usual meaning.
+ */
+function pinSuiteScenarios(
+  scenarios: ScenarioSelection['named'],
+  named: ScenarioSelection['named'],
+): Promise<(string | ScenarioInput)[]> {
+  return Promise.all(
+    scenarios.map(async (scenario) =>
+      typeof scenario !== 'string' || named.includes(scenario) ? scenario : referToBuiltInScenario(scenario),
+    ),
+  );
 }
 
 function scenarioExists(name: string): Promise<boolean> {
@@ -293,7 +313,9 @@ async function resolveProjectRefs(config: LoadedConfig, project: ProjectConfig):
   const inSuite = suite === undefined ? [] : (await findSuite(suite)).scenarios;
   const paths = [
     ...lists.flat(),
-    ...(await Promise.all(inSuite.map((name) => resolveScenarioPath(name)))),
+    ...(await Promise.all(
+      inSuite.map(async (name) => resolveScenarioPath(await referToBuiltInScenario(name))),
+    )),
     ...traces.flatMap((text, i) => tracePaths(text, config.folder, place('traces', i))),
   ];
   const projectOptions = {

@@ -2,6 +2,7 @@
 
 import type { Ms } from '../../base/model.ts';
 import type { ClusterCapabilities } from '../cluster/cluster.ts';
+import { referToBuiltInScenario } from './find.ts';
 import { parseScenario } from './parse.ts';
 import { planTrials } from './plan.ts';
 import type { ScenarioInput } from './schema.ts';
@@ -18,7 +19,7 @@ export async function describeScenario(
   name: string,
   clusters: readonly ClusterCapabilities[],
 ): Promise<{ name: string; description: string; clusters: ClusterCapabilities[] }> {
-  const { body } = await parseScenario(name);
+  const { body } = await parseScenario(await referToBuiltInScenario(name));
   const scenario = { ...body, name, file: name };
   const { transport } = scenario.heartbeat;
   const canRun = ({ refuses, maxNodes }: ClusterCapabilities): boolean =>

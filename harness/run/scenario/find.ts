@@ -1,4 +1,5 @@
 /** Finds scenarios and suites by name or path, and reads their files. */
+
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -19,6 +20,7 @@ import {
 import { didYouMean } from '../../base/util/suggest.ts';
 import { positiveRateSchema } from '../../base/util/units.ts';
 import { fileIntervalsSchema } from './interval-option.ts';
+import { RESERVED_SCENARIO_NAMES } from './reserved-names.ts';
 import type { ScenarioInput } from './schema.ts';
 
 const builtInFolder = fileURLToPath(new URL('../../../scenarios/', import.meta.url));
@@ -78,26 +80,41 @@ export function isScenarioPath(name: string): boolean {
 }
 
 /**
- * Returns the path of a scenario. A name is looked up among the built-in scenarios, then in the directory
- * `scenarios`.
+ * Returns the path of a scenario. A name is looked up in the directory `scenarios`, then among the built-in
+ * scenarios. A reserved name always means the built-in scenario.
  * @param from the directory against which relative paths are resolved
  * @param where the flag or file that gave the name, for the error message
  */
 export async function resolveScenarioPath(name: string, from = '.', where?: string): Promise<string> {
   if (name === STANDARD_INPUT) return name;
   if (isScenarioPath(name)) return resolve(from, name);
-  for (const folder of [builtInFolder, resolve(from, 'scenarios')]) {
-    const files = await readdir(folder).catch(() => []);
-    const match = files.find(
-      (file) => EXTENSION.test(file) && !file.endsWith('.d.ts') && file.replace(EXTENSION, '') === name,
-    );
-    if (match) return join(folder, match);
-  }
+  const own = RESERVED_SCENARIO_NAMES.has(name)
+    ? undefined
+    : await findScenarioFile(resolve(from, 'scenarios'), name);
+  const path = own ?? (await findScenarioFile(builtInFolder, name));
+  if (path !== undefined) return path;
   const names = await listBuiltInScenarios();
   throw new FlatlineError('unknown-name', `unknown scenario "${name}"${didYouMean(name, names)}`, {
     where,
     fix: `run \`flatline list scenarios\` to see the built-in scenarios, or pass the path of a file: ./${name}.yaml`,
   });
+}
+
+/**
+ * Returns what to pass to the loader for a built-in scenario: its name, or its path if a file of the user has
+ * that name.
+ */
+export async function referToBuiltInScenario(name: string): Promise<string> {
+  const path = await findScenarioFile(builtInFolder, name);
+  return path === undefined || path === (await resolveScenarioPath(name)) ? name : path;
+}
+
+async function findScenarioFile(folder: string, name: string): Promise<string | undefined> {
+  const files = await readdir(folder).catch(() => []);
+  const match = files.find(
+    (file) => EXTENSION.test(file) && !file.endsWith('.d.ts') && file.replace(EXTENSION, '') === name,
+  );
+  return match === undefined ? undefined : join(folder, match);
 }
 
 let stdinContent: Promise<Buffer> | undefined;
