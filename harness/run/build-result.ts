@@ -8,6 +8,7 @@ import { deriveFindings } from '../judge/scoring/findings.ts';
 import { perCandidateMetrics } from '../judge/scoring/metrics.ts';
 import { scenarioMetrics } from '../judge/scoring/overhead/overhead.ts';
 import { formatReportCommand, type RunManifest } from '../trace/run-folder.ts';
+import { acceptKnownFailures } from './known-failures.ts';
 import { filterScenariosByCluster, type RunRequest } from './request.ts';
 import { measureSimulationSpeed } from './simulation-speed.ts';
 
@@ -32,11 +33,12 @@ export function describeRunEnding(run: {
 /** Builds the result of a run, including its findings. */
 export function buildResult(
   manifest: Omit<RunManifest, 'directory' | 'scenarios'>,
-  scores: Pick<Result, 'scenarios' | 'pooled'>,
+  { scenarios, pooled }: Pick<Result, 'scenarios' | 'pooled'>,
   ending: Ending,
   folder: string,
 ): Result {
-  const { id, flatline, startedAt, machine, shard, inconclusive, skipped } = manifest;
+  const { id, flatline, startedAt, machine, shard, inconclusive, skipped, knownFailures } = manifest;
+  const scores = { scenarios: acceptKnownFailures(scenarios, knownFailures), pooled };
   const findings = deriveFindings({ ...scores, ...ending, inconclusive, ...(shard && { shard }) });
   return {
     schema: RESULT_SCHEMA,

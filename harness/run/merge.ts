@@ -48,6 +48,7 @@ interface MergedScenario {
   readonly manifest: ScenarioManifest;
   readonly planned: PlannedScenario;
   readonly traces: readonly string[];
+  readonly isKnownFailure: boolean;
 }
 
 /**
@@ -63,6 +64,10 @@ export async function mergeRuns({ folders, out, name, stop, say }: MergeRequest)
   const traces = groups
     .flatMap(([first]) => first.manifest.traces ?? [])
     .map((trace) => ({ ...trace, mine: true }));
+  const knownFailures = [
+    ...merged.filter(({ isKnownFailure }) => isKnownFailure).map(({ planned }) => planned.id),
+    ...traces.map(({ id }) => id).filter((id) => isListedAsKnownFailure(parts, id)),
+  ];
   const run = createRunFolder(out, new Date(), name);
   const { flatline, machine, inconclusive } = parts[0]!.manifest;
   const manifest: RunManifest = {
@@ -76,6 +81,7 @@ export async function mergeRuns({ folders, out, name, stop, say }: MergeRequest)
     scenarios: merged.map((scenario) => scenario.manifest),
     ...(traces.length > 0 && { traces }),
     ...(skipped.length > 0 && { skipped }),
+    ...(knownFailures.length > 0 && { knownFailures }),
   };
   try {
     writeManifest(run.folder, manifest);
@@ -144,9 +150,14 @@ function mergeScenarios(group: RunGroup): MergedScenario[] {
         manifest: { ...manifest, trials },
         planned: withLocalDetectors({ ...first.planned, trials, planOf }, manifest, directories),
         traces: recordedParts.map(({ trace }) => trace),
+        isKnownFailure: isListedAsKnownFailure(group, manifest.id),
       },
     ];
   });
+}
+
+function isListedAsKnownFailure(parts: readonly RunToMerge[], id: string): boolean {
+  return parts.some(({ manifest }) => manifest.knownFailures?.includes(id));
 }
 
 /**

@@ -18,6 +18,8 @@ export interface RunRequest {
   readonly traces?: readonly PlannedTraceReplay[];
   /** The scenarios that planning left out, because they cannot apply. */
   readonly skipped?: readonly SkippedScenario[];
+  /** The IDs of the scenarios and traces whose failed checks only warn. */
+  readonly knownFailures?: readonly string[];
   readonly shard?: Shard | undefined;
   /** How to treat inconclusive checks. */
   readonly inconclusive: InconclusivePolicy;

@@ -312,6 +312,8 @@ export interface RunManifest {
   readonly traces?: readonly TraceManifest[];
   /** The scenarios that cannot apply. One that a trial found out about is also in `scenarios`. */
   readonly skipped?: readonly SkippedScenario[];
+  /** The IDs of the scenarios and traces whose failed checks only warn. */
+  readonly knownFailures?: readonly string[];
   /** The files that custom reporters wrote, relative to the run directory. */
   readonly reports?: readonly string[];
 }
@@ -342,6 +344,7 @@ interface RunInput {
   readonly scenarios: readonly PlannedScenario[];
   readonly traces?: readonly TraceManifest[];
   readonly skipped?: readonly SkippedScenario[];
+  readonly knownFailures?: readonly string[];
   readonly shard?: Shard | undefined;
   readonly inconclusive: InconclusivePolicy;
 }
@@ -349,7 +352,7 @@ interface RunInput {
 export function createManifest(
   id: string,
   startedAt: Date,
-  { scenarios, traces = [], skipped, shard, inconclusive }: RunInput,
+  { scenarios, traces = [], skipped, knownFailures, shard, inconclusive }: RunInput,
 ): RunManifest {
   return {
     id,
@@ -362,6 +365,7 @@ export function createManifest(
     ...(shard && { shard }),
     scenarios: scenarios.map(buildScenarioManifest),
     ...(skipped && { skipped }),
+    ...(knownFailures && { knownFailures }),
     ...(traces.length > 0 && {
       traces: traces.map((trace) => ({
         ...pickScenarioIdentity(trace),

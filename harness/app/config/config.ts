@@ -58,6 +58,7 @@ export const projectSchema = z
     trials: runOptionDefinitions.trials.project,
     observe: runOptionDefinitions.observe.project,
     jobs: runOptionDefinitions.jobs.project,
+    knownFailures: runOptionDefinitions.knownFailures.project,
     thresholds: thresholdsSchema,
   })
   .refine(({ scenarios, suite, traces }) => scenarios ?? suite ?? traces, {

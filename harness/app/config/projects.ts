@@ -222,6 +222,22 @@ function pinSuiteScenarios(
   );
 }
 
+/** Throws if a name belongs to no scenario: neither to one of `refs`, nor to one that a name can select. */
+export async function rejectUnknownScenarioNames(
+  names: readonly string[],
+  refs: readonly ScenarioRef[],
+  where: string,
+): Promise<void> {
+  const selected = [...new Set(refs.map(({ name }) => name))];
+  for (const name of names) {
+    if (selected.includes(name) || (!isScenarioPath(name) && (await scenarioExists(name)))) continue;
+    throw new FlatlineError('unknown-name', `unknown scenario "${name}"${didYouMean(name, selected)}`, {
+      where,
+      fix: `choose from: ${formatTruncatedList(selected)}`,
+    });
+  }
+}
+
 function scenarioExists(name: string): Promise<boolean> {
   return resolveScenarioPath(name).then(
     () => true,
@@ -335,7 +351,7 @@ async function resolveProjectRefs(config: LoadedConfig, project: ProjectConfig):
     flags: ['--project', project.name, ...config.flags],
     own: projectOptions,
   };
-  return Promise.all(
+  const refs = await Promise.all(
     [...new Set(paths)].map(async (path) => ({
       context,
       cluster,
@@ -344,6 +360,8 @@ async function resolveProjectRefs(config: LoadedConfig, project: ProjectConfig):
       name: cluster === 'recorded' ? traceName(path) : await readScenarioName(path),
     })),
   );
+  await rejectUnknownScenarioNames(project.knownFailures ?? [], refs, place('knownFailures'));
+  return refs;
 }
 
 /**

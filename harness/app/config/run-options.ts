@@ -170,6 +170,16 @@ export const runOptionDefinitions = {
     flag: ['--seed <number>', 'random seed (default: set by the scenario)'],
     ...forCodeAndProject(integerAtLeast(0), 'Random seed (default: set by each scenario).'),
   },
+  knownFailures: {
+    flag: [
+      '--known-failures <names>',
+      'comma-separated scenarios that are known to fail. Their checks only warn, so the run fails only on new failures',
+    ],
+    ...forCodeAndProject(
+      z.array(nonEmptyString),
+      'Names of scenarios that are known to fail. Their checks only warn, so the run fails only on new failures.',
+    ),
+  },
   jobs: {
     flag: [
       '-j, --jobs <number>',

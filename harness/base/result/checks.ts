@@ -39,6 +39,8 @@ export interface CheckResult {
    */
   readonly where: string;
   readonly level: 'fail' | 'warn';
+  /** Set if the level is `warn` only because the user lists the scenario as a known failure. */
+  readonly known?: true;
   /** The row's label. */
   readonly row: string;
   /** The phase to which the check applies; null if it applies to all scored time. */
