@@ -1,0 +1,69 @@
+/** Gives each scenario one verdict, for runs that test a single system like a test suite. */
+import type { CheckResult } from '../harness/base/result/checks.ts';
+import { decideCheckOutcome } from '../harness/base/result/outcome.ts';
+import type { Result, ScenarioResult } from '../harness/base/result.ts';
+import { pluralize } from '../harness/base/util/text.ts';
+import { groupScenarios } from '../harness/judge/scoring/summary.ts';
+import { findKnownFailure } from './known-failures.ts';
+
+/** The verdicts from worst to best, each with the words that count it. */
+const COUNTED_AS = {
+  FAIL: 'failed',
+  INVALID: 'invalid',
+  INCONCLUSIVE: 'inconclusive',
+  KNOWN: 'known to fail',
+  WARNING: 'warned',
+  PASS: 'passed',
+} as const;
+
+const VERDICT_ORDER = Object.keys(COUNTED_AS) as ScenarioVerdict['verdict'][];
+
+export interface ScenarioVerdict {
+  readonly scenario: ScenarioResult;
+  readonly verdict: keyof typeof COUNTED_AS;
+  /** The check that decides the verdict. Absent if the scenario passed or is invalid. */
+  readonly check?: CheckResult;
+}
+
+/**
+ * Whether a run only asks which scenarios a system passes: it has several scenarios with checks and hints,
+ * and nothing to compare, such as a second configuration, a model or write downtime.
+ */
+export function isPassFailRun({ state, shard, scenarios }: Result): boolean {
+  if (state !== 'complete' || shard || scenarios.length < 2) return false;
+  if (!scenarios.some(({ hint }) => hint !== undefined)) return false;
+  if (!scenarios.every(({ cluster, checks }) => cluster === 'real' && checks.length > 0)) return false;
+  const labels = new Set(scenarios.flatMap(({ rows }) => rows.map(({ label }) => label)));
+  const configurations = groupScenarios(scenarios).flatMap((group) => group.configurations);
+  return labels.size === 1 && configurations.every(({ writes }) => writes === undefined);
+}
+
+/** Returns the verdict of each scenario, the worst first. */
+export function listScenarioVerdicts(result: Result): ScenarioVerdict[] {
+  return result.scenarios
+    .map((scenario) => judgeScenario(scenario, result))
+    .sort((a, b) => VERDICT_ORDER.indexOf(a.verdict) - VERDICT_ORDER.indexOf(b.verdict));
+}
+
+function judgeScenario(scenario: ScenarioResult, result: Result): ScenarioVerdict {
+  const { checks, invalid } = scenario;
+  if (invalid.length > 0) return { scenario, verdict: 'INVALID' };
+  const violated = checks.filter(({ verdict }) => verdict === 'fail');
+  const failed = violated.find((check) => decideCheckOutcome(check, result) === 'failed');
+  if (failed) return { scenario, verdict: 'FAIL', check: failed };
+  const known = findKnownFailure(scenario);
+  if (known) return { scenario, verdict: 'KNOWN', check: known };
+  const undecided = checks.find(({ verdict }) => verdict === 'inconclusive');
+  if (undecided) return { scenario, verdict: 'INCONCLUSIVE', check: undecided };
+  const [warned] = violated;
+  return warned ? { scenario, verdict: 'WARNING', check: warned } : { scenario, verdict: 'PASS' };
+}
+
+/** Counts the scenarios by verdict, as in `18 scenarios: 2 failed, 14 passed, 2 skipped.` */
+export function formatScenarioTally(result: Result): string {
+  const { scenarios, skipped = [] } = result;
+  const byVerdict = Map.groupBy(listScenarioVerdicts(result), ({ verdict }) => verdict);
+  const counts = [...byVerdict].map(([verdict, { length }]) => `${length} ${COUNTED_AS[verdict]}`);
+  if (skipped.length > 0) counts.push(`${skipped.length} skipped`);
+  return `${pluralize(scenarios.length + skipped.length, 'scenario')}: ${counts.join(', ')}.`;
+}
