@@ -85,6 +85,11 @@ export function getStalledNode(effect: FaultEffect): NodeId | undefined {
   return targetsNode(effect) && stops !== 'node' ? effect.node : undefined;
 }
 
+/** Returns the node that an effect makes send application messages, or undefined for other effects. */
+export function getSendingNode(effect: FaultEffect): NodeId | undefined {
+  return effect.kind === 'traffic' ? effect.node : undefined;
+}
+
 /** Returns the node in which an effect kills a single process, or undefined for other effects. */
 export function getNodeWithKilledProcess(effect: FaultEffect): NodeId | undefined {
   return effect.kind === 'process' ? effect.node : undefined;

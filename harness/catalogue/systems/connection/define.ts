@@ -97,7 +97,7 @@ export interface ConnectionModule {
   readonly client: ConnectionFunction | ConnectionCommand;
   /** The ends that must detect a dead peer (default: both). */
   readonly watchers?: readonly ConnectionRole[];
-  /** The number of clients (default: 1). */
+  /** The number of clients. A run supports only the default, 1. */
   readonly clients?: number;
 }
 

@@ -1,12 +1,13 @@
 /** Finds the faults that the file of a connection system does not allow. Some show only once it has connected. */
-import type { NodeId, TrialPlan } from '../../../base/model.ts';
+import { getSendingNode, targetsNode } from '../../../base/effects.ts';
+import type { FaultEffect, NodeId, TrialPlan } from '../../../base/model.ts';
 
 /** The effects that need code inside the process, and what flatline does for each. */
-const IN_PROCESS_EFFECTS = {
+const IN_PROCESS_EFFECTS: { readonly [kind in FaultEffect['kind']]?: string } = {
   stalled: 'block its event loop',
   'wall-clock': 'step its wall clock',
   traffic: 'make it send messages',
-} as const;
+};
 
 /**
  * Returns why a trial cannot run, or undefined if it can.
@@ -17,10 +18,11 @@ export function explainIfInapplicable(
   senders: readonly NodeId[],
 ): string | undefined {
   for (const { effect } of faultEvents) {
-    if (effect.kind !== 'stalled' && effect.kind !== 'wall-clock' && effect.kind !== 'traffic') continue;
+    const action = IN_PROCESS_EFFECTS[effect.kind];
+    if (action === undefined || !targetsNode(effect)) continue;
     if (pattern!.connection!.commands?.includes(effect.node))
-      return `the ${effect.node} is a command, so flatline cannot ${IN_PROCESS_EFFECTS[effect.kind]}`;
-    if (effect.kind === 'traffic' && !senders.includes(effect.node))
+      return `the ${effect.node} is a command, so flatline cannot ${action}`;
+    if (getSendingNode(effect) !== undefined && !senders.includes(effect.node))
       return `the ${effect.node} passes no send function to up()`;
   }
   return undefined;

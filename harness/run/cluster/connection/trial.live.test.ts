@@ -21,7 +21,16 @@ async function run(source: string, settings: string, phasesByName: Record<string
   writeFileSync(join(cwd, 'heartbeat.mjs'), source);
   const files = Object.entries(phasesByName).map(([name, phases]) => {
     const thresholds = { false_positives: '<= 0' };
-    const scenario = { description: name, stretch: false, warmup: '200ms', trials: 1, phases, thresholds };
+    const truth = { partitioned: name === 'excused' ? 'suspect' : 'trust' };
+    const scenario = {
+      description: name,
+      truth,
+      stretch: false,
+      warmup: '200ms',
+      trials: 1,
+      phases,
+      thresholds,
+    };
     writeFileSync(join(cwd, `${name}.yaml`), JSON.stringify(scenario));
     return `./${name}.yaml`;
   });
@@ -45,6 +54,7 @@ test.concurrent('a healthy heartbeat detects dead peers, recovers, and drops a c
   const crash = { fault: 'crash', node: 'senders', exact: true };
   const { scenario, falsePositives, expectations } = await run(HEARTBEAT, SETTINGS, {
     silent: SILENT,
+    excused: SILENT,
     reset: RESET,
     crash: [{ name: 'down', for: '5s', faults: [crash] }, HEALED],
     host: [{ name: 'down', for: '5s', faults: [{ ...crash, sockets: 'silent' }] }, HEALED],
@@ -58,8 +68,11 @@ test.concurrent('a healthy heartbeat detects dead peers, recovers, and drops a c
   expect(falsePositives('silent')).toEqual([1]);
   expect(falsePositives('frozen')).toEqual([1]);
   expect(falsePositives('slow')[0]).toBeGreaterThan(0);
-  for (const name of ['reset', 'crash', 'host']) expect(falsePositives(name), name).toEqual([0]);
+  for (const name of ['excused', 'reset', 'crash', 'host']) expect(falsePositives(name), name).toEqual([0]);
   for (const name of ['reset', 'frozen']) expect(expectations(name), name).toEqual(['pass']);
+  const { processes } = scenario('reset').rows[0]!.figures;
+  expect(processes!.megabytes).toBeGreaterThan(20);
+  expect(processes!.cpuShare).toBeGreaterThan(0);
   expect(scenario('crash').rows[0]!.figures.typical).toBeLessThan(1000);
   expect(scenario('host').rows[0]!.figures.typical).toBeGreaterThan(1500);
 });
@@ -85,12 +98,12 @@ test.concurrent('each planted bug fails its own check', async () => {
       it: [{ name: 'silent', for: '5s', faults: [SILENCE, clockBack], expect: SUSPECTED }],
     }),
     run(HEARTBEAT, `${SETTINGS},neverReconnects=true`, { it: RESET }),
-    run(HEARTBEAT, `${SETTINGS},leaksTimer=true`, { it: RESET }),
+    run(HEARTBEAT, `${SETTINGS},leaksTimer=true`, { excused: RESET }),
   ]);
   expect(backlog.falsePositives('it')).toEqual([0, 1]);
   expect(clock.expectations('it')).toEqual(['pass', 'fail']);
   expect(reconnect.expectations('it')).toEqual(['fail']);
-  expect(leak.falsePositives('it')[0]).toBeGreaterThan(0);
+  expect(leak.falsePositives('excused')[0]).toBeGreaterThan(0);
   expect(leak.exitCode).toBe(1);
 });
 

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { targetsHost } from '../../../base/effects.ts';
+import { getSendingNode, targetsHost, targetsLinks } from '../../../base/effects.ts';
 import type { Ms, TrialPlan } from '../../../base/model.ts';
 import { asDiskFullError, FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { ensureFolder } from '../../../base/util/files.ts';
@@ -175,7 +175,7 @@ async function waitForSenders(
   stop: AbortSignal,
 ): Promise<void> {
   const senders = ends.filter(({ role }) =>
-    faultEvents.some(({ effect }) => effect.kind === 'traffic' && effect.node === role),
+    faultEvents.some(({ effect }) => getSendingNode(effect) === role),
   );
   const clock = LiveClock.fromNow();
   while (senders.some((end) => !end.isConnected) && clock.now() < pattern!.connection!.timeout)
@@ -219,9 +219,9 @@ async function injectAndRecord(
     appendFaultChange(folder, record);
     const { effect, from, until } = plan.faultEvents[record.faultEvent]!;
     // A fault on a process can wait for the end of a stall or a restart, which is not the host's doing.
-    const doneAt = effect.kind === 'impairment' ? record.after : record.before;
+    const doneAt = targetsLinks(effect) ? record.after : record.before;
     if (record.change === 'began') longestLag = Math.max(longestLag, doneAt - from);
-    else if (effect.kind === 'impairment') longestLag = Math.max(longestLag, doneAt - until);
+    else if (targetsLinks(effect)) longestLag = Math.max(longestLag, doneAt - until);
   });
   return longestLag;
 }
