@@ -8,6 +8,7 @@ import { getDefaultSettingValues } from '../model/define.ts';
 import { loadSystem } from '../model/load.ts';
 import { hasModel } from '../model/missing.ts';
 import { parseSystemSpec } from '../model/parse-spec.ts';
+import { formatSettingValue } from '../settings/value.ts';
 
 const VALID_EXPORTS = {
   settings: "{ interval: 2000, timeout: 500, retries: 3, careful: true, path: '/chat' }",
@@ -58,8 +59,9 @@ test.each([
 
 test('overrides durations, numbers and booleans', async () => {
   const folder = writeSystem();
-  const { values } = await parseSystemSpec('./chat.mjs:timeout=1.5s,retries=5,careful=false', folder);
+  const { system, values } = await parseSystemSpec('./chat.mjs:timeout=1.5s,retries=5,careful=false', folder);
   expect(values).toEqual({ timeout: 1500, retries: 5, careful: 0 });
+  expect(formatSettingValue(system.settings.careful, values.careful)).toBe('false');
   await expect(parseSystemSpec('./chat.mjs:careful=2', folder)).rejects.toMatchObject({
     code: 'invalid-value',
   });

@@ -85,11 +85,12 @@ export function parseSettingValue(written: string, bare: ImplicitUnit | undefine
  * @param bare The unit of a plain number at that position in the file.
  */
 export function formatSettingValue(
-  setting: Pick<SystemSettingDefinition, 'unit' | 'bare'>,
+  setting: Pick<SystemSettingDefinition, 'unit' | 'bare' | 'boolean'>,
   value: number,
   before = '',
   bare: ImplicitUnit = getImplicitUnit(setting) ?? 'ms',
 ): string {
+  if (setting.boolean) return String(value !== 0);
   const inCode = parseAmountExpression(before);
   if (inCode) {
     const size =
