@@ -30,10 +30,10 @@ export function findAccountableSpans(trial: RecordedTrial, observation: Observat
       ofPeer.some(({ from, until }) => from < lostAt && (lostAt < until || connectedAt < from)) ||
       closings.some(({ from, until }) => from <= lostAt && connectedAt <= until),
   );
-  // An observer can see the sockets close before the time that is recorded for the crash.
+  // Every crash is scored, because an observer can see the sockets close before the recorded time of the crash.
   const crashes = getTrialLookups(trial)
     .node(link.from)
-    .lives.filter(({ crashed, until, bracket }) => crashed && !covers(imposed, until - bracket))
+    .lives.filter(({ crashed }) => crashed)
     .map(({ until }) => ({ from: until, until: until + CRASH_INSTANT_MS }));
   return mergeSpans([...subtractSpans([{ from: 0, until: trial.end.end }], imposed), ...crashes]);
 }
@@ -57,8 +57,4 @@ function findClosingFaultSpans({ plan, faultRecords }: RecordedTrial, link: Link
     const hitsPair = effect.links.some(({ from, to }) => ends.includes(from) && ends.includes(to));
     return hitsPair && (reset || cut === 'refuse') ? [{ from: began[0], until: began[1] }] : [];
   });
-}
-
-function covers(spans: readonly TimeSpan[], time: Ms): boolean {
-  return spans.some(({ from, until }) => from <= time && time < until);
 }

@@ -57,6 +57,7 @@ test.concurrent('a healthy heartbeat detects dead peers, recovers, and drops a c
     excused: SILENT,
     reset: RESET,
     crash: [{ name: 'down', for: '5s', faults: [crash] }, HEALED],
+    shutdown: [{ name: 'down', for: '5s', faults: [{ fault: 'shutdown', node: 'client' }] }, HEALED],
     host: [{ name: 'down', for: '5s', faults: [{ ...crash, sockets: 'silent' }] }, HEALED],
     frozen: [{ name: 'frozen', for: '5s', faults: [{ fault: 'pause', node: 'client' }] }, HEALED],
     slow: [
@@ -68,11 +69,13 @@ test.concurrent('a healthy heartbeat detects dead peers, recovers, and drops a c
   expect(falsePositives('silent')).toEqual([1]);
   expect(falsePositives('frozen')).toEqual([1]);
   expect(falsePositives('slow')[0]).toBeGreaterThan(0);
-  for (const name of ['excused', 'reset', 'crash', 'host']) expect(falsePositives(name), name).toEqual([0]);
+  for (const name of ['excused', 'reset', 'crash', 'shutdown', 'host'])
+    expect(falsePositives(name), name).toEqual([0]);
   for (const name of ['reset', 'frozen']) expect(expectations(name), name).toEqual(['pass']);
   const { processes } = scenario('reset').rows[0]!.figures;
   expect(processes!.megabytes).toBeGreaterThan(20);
   expect(processes!.cpuShare).toBeGreaterThan(0);
+  expect(scenario('shutdown').rows[0]!.figures).toMatchObject({ crashes: 1, unnoticed: 0 });
   expect(scenario('crash').rows[0]!.figures.typical).toBeLessThan(1000);
   expect(scenario('host').rows[0]!.figures.typical).toBeGreaterThan(1500);
 });
