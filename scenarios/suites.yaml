@@ -50,3 +50,24 @@ patterns:
 scale:
   description: Detection time and traffic in clusters of 10 to 10,000 nodes (--simulate).
   scenarios: [one-crash, crash-of-100, crash-of-1000, crash-of-10000]
+connection:
+  description: The heartbeat of your own server and client, under silence, traffic, stalls, clock steps and resets (--system with a connection system).
+  scenarios:
+    - idle
+    - only-sends
+    - only-receives
+    - jitter
+    - silent
+    - silent-sending
+    - silent-receiving
+    - slow-upload
+    - slow-download
+    - short-stall
+    - client-stall
+    - server-stall
+    - frozen
+    - sleep
+    - clock-forward
+    - clock-back
+    - reset-mid-ping
+    - reconnect

@@ -26,3 +26,10 @@ test('the standard suite states its size, and all of its scenarios can run live'
   for (const name of scenarios)
     expect((await describeScenario(name, [LIVE_CAPABILITIES])).clusters, name).toEqual([LIVE_CAPABILITIES]);
 });
+
+test('marks the scenarios of the connection suite, and no others, as needing a connection system', async () => {
+  const { items } = (await buildCatalogue()).find(({ name }) => name === 'scenarios')!;
+  const marked = items.filter(({ description }) => description.endsWith('(connection systems only)'));
+  const { scenarios } = (await loadBuiltInSuites())['connection']!;
+  expect(marked.map(({ name }) => name)).toEqual(scenarios.toSorted());
+});

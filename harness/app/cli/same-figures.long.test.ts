@@ -71,9 +71,11 @@ const SIMULATED = { simulate: '2m', seed: 7 } as const;
  */
 const isLarge = (named: readonly string[]): boolean => /scale|crash-of/.test(named.join());
 
+// The scenarios for connection systems cannot be simulated.
+const { connection, ...simulatedSuites } = await loadBuiltInSuites();
 const everything = [
-  ...(await listBuiltInScenarios()),
-  ...Object.keys(await loadBuiltInSuites()).map((name) => `--suite ${name}`),
+  ...(await listBuiltInScenarios()).filter((name) => !connection!.scenarios.includes(name)),
+  ...Object.keys(simulatedSuites).map((name) => `--suite ${name}`),
 ];
 
 test.each(everything)('%s', async (title) => {

@@ -103,3 +103,13 @@ test('--schema prints the JSON Schema of scenario files', async () => {
   expect(exitCode).toBe(0);
   expect(JSON.parse(stdout)).toEqual(scenarioJsonSchema());
 });
+
+test('checks the keys of a scenario that needs a connection system, and lists it as skipped', async () => {
+  const cwd = createTestFolder();
+  writeFileSync(join(cwd, 'valid.yaml'), 'duration: 5 promise\n');
+  writeFileSync(join(cwd, 'typo.yaml'), 'duration: 5 promise\nwarmpu: 1 timeout\n');
+  const valid = await flatline(['validate', './valid.yaml'], { cwd });
+  expect(valid).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^- valid: skipped: needs a/) });
+  const typo = await flatline(['validate', './typo.yaml'], { cwd });
+  expect(typo.stderr).toMatch(/warmpu.*\[invalid-scenario\]/);
+});

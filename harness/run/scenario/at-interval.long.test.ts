@@ -5,12 +5,16 @@ import { getCrashedNode, getMinEffectDuration } from '../../base/effects.ts';
 import { buildAllTrialPlans, type Ms, type PlannedScenario } from '../../base/model.ts';
 import { SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
 import { readScenarioInterval } from './describe.ts';
-import { listBuiltInScenarios } from './find.ts';
+import { findSuite, listBuiltInScenarios } from './find.ts';
 import { loadScenario } from './load.ts';
 
 /** This scenario rejects `--interval`, because its protocols set their own intervals. */
 const REFUSED = 'equal-traffic';
-const names = (await listBuiltInScenarios()).filter((name) => name !== REFUSED);
+/** These scenarios need a real system, which sets its own interval too. */
+const { scenarios: forConnections } = await findSuite('connection');
+const names = (await listBuiltInScenarios()).filter(
+  (name) => name !== REFUSED && !forConnections.includes(name),
+);
 
 function sweep(name: string, interval: readonly Ms[], seed?: number): Promise<PlannedScenario[]> {
   return Promise.all(

@@ -5,6 +5,7 @@ import type { ClusterCapabilities } from '../cluster/cluster.ts';
 import { referToBuiltInScenario } from './find.ts';
 import { parseScenario } from './parse.ts';
 import { planTrials } from './plan.ts';
+import { listTimeoutDurations } from './relative-durations.ts';
 import type { ScenarioInput } from './schema.ts';
 import { countScenarioNodes } from './subjects.ts';
 
@@ -14,12 +15,16 @@ export async function readScenarioInterval(given: string | ScenarioInput): Promi
   return body.heartbeat.interval;
 }
 
-/** Returns the description of a built-in scenario, and the given clusters that are able to run it. */
+/**
+ * Returns the description of a built-in scenario, and the given clusters that are able to run it. The list is
+ * empty if the scenario needs a connection system.
+ */
 export async function describeScenario(
   name: string,
   clusters: readonly ClusterCapabilities[],
 ): Promise<{ name: string; description: string; clusters: ClusterCapabilities[] }> {
-  const { body } = await parseScenario(await referToBuiltInScenario(name));
+  const { body, relative } = await parseScenario(await referToBuiltInScenario(name));
+  if (listTimeoutDurations(relative).length > 0) return { name, description: body.description, clusters: [] };
   const scenario = { ...body, name, file: name };
   const { transport } = scenario.heartbeat;
   const canRun = ({ refuses, maxNodes }: ClusterCapabilities): boolean =>

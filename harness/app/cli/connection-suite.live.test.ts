@@ -1,0 +1,48 @@
+/** Runs the suite `connection` against a healthy heartbeat, and single scenarios against planted bugs. */
+import { copyFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+
+/** A long timeout, so that the trials stay valid while other tests run. */
+const SYSTEM = './heartbeat.mjs:interval=500ms,timeout=2s';
+
+const SCENARIO_BY_BUG = {
+  neverChecks: 'silent',
+  sendingPostpones: 'silent-sending',
+  onlyPongsCount: 'slow-upload',
+  usesWallClock: 'clock-back',
+  neverReconnects: 'reconnect',
+};
+
+test('a healthy heartbeat passes every scenario, and each bug fails its own', async () => {
+  const cwd = createTestFolder();
+  copyFileSync(
+    new URL('../../dev/testing/subjects/heartbeat.js', import.meta.url),
+    join(cwd, 'heartbeat.mjs'),
+  );
+  const projects = [
+    { name: 'healthy', system: SYSTEM, suite: 'connection' },
+    ...Object.entries(SCENARIO_BY_BUG).map(([bug, scenario]) => ({
+      name: bug.toLowerCase(),
+      system: `${SYSTEM},${bug}=true`,
+      scenarios: [scenario],
+    })),
+  ];
+  writeFileSync(join(cwd, 'suite.config.mjs'), `export default ${JSON.stringify({ projects })};`);
+
+  const flags = ['--config', 'suite.config.mjs', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
+  const { exitCode, stderr } = await spawnFlatline(['run', ...flags], { cwd });
+
+  expect(exitCode, stderr).toBe(1);
+  const { scenarios } = readLatestResult(cwd);
+  const healthy = scenarios.filter(({ project }) => project === 'healthy');
+  expect(healthy.map(({ state }) => state)).toEqual(Array(18).fill('complete'));
+  const failed = scenarios.filter(({ checks }) =>
+    checks.some(({ level, verdict }) => level === 'fail' && verdict === 'fail'),
+  );
+  expect(failed.map(({ project, name }) => [project, name])).toEqual(
+    Object.entries(SCENARIO_BY_BUG).map(([bug, scenario]) => [bug.toLowerCase(), scenario]),
+  );
+});

@@ -1,0 +1,13 @@
+description: The event loop of the client stalls for longer than the timeout, while an answer waits in its socket.
+hint: Node.js runs late timers before it reads sockets. Check again in setImmediate().
+# The server may give up on a stalled client. Only the stalled end can be wrong.
+truth: { paused: suspect }
+warmup: 1.25 interval
+background:
+  # A slow answer makes it likely that a stall starts between a ping and its answer.
+  - { fault: latency, from: server, to: client, delay: 0.6 timeout }
+duration: 12.5 promise
+faults:
+  - { fault: stall, node: client, for: 1.25 timeout, every: 1.56 promise, times: 8 }
+thresholds:
+  false_positives: { limit: <= 0, level: warn }

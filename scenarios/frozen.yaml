@@ -1,0 +1,21 @@
+description: The process of the client is frozen, and then continues.
+hint: Does the server time out a client that never closes? Does the client reconnect when it continues?
+truth: { paused: suspect }
+warmup: 1.25 interval
+phases:
+  - name: frozen
+    for: 5 promise
+    faults:
+      - { fault: pause, node: client }
+    expect:
+      - suspected: { nodes: client, within: 5 promise }
+      - { suspected: { nodes: client, within: 2 promise }, level: warn }
+  - name: recovery
+    for: 8 promise
+    faults:
+      # A leftover timer does harm only while a ping is under way, so the new connection is slow.
+      - { fault: latency, delay: 0.3 timeout }
+    expect:
+      - trusted: { nodes: all, within: 5 promise }
+thresholds:
+  "false_positives{phase:recovery}": <= 0

@@ -1,0 +1,8 @@
+description: The server sends messages, and the client sends none.
+hint: Does receiving postpone the pings that the server waits for?
+warmup: 0.1 interval
+duration: 3 promise
+faults:
+  - { fault: traffic, node: server, bytes: 20, perSecond: 8 }
+thresholds:
+  false_positives: <= 0

@@ -1,0 +1,8 @@
+description: The client sends messages, and the server sends none.
+hint: Does sending suppress the pings whose answers the client waits for?
+warmup: 0.1 interval
+duration: 3 promise
+faults:
+  - { fault: traffic, node: client, bytes: 20, perSecond: 8 }
+thresholds:
+  false_positives: <= 0

@@ -1,0 +1,22 @@
+description: A connection is silent until the client gives up, and then the network returns.
+hint: Does the client reconnect? Does a timer or a flag of the old connection outlive it?
+truth: { partitioned: suspect }
+warmup: 1.25 interval
+phases:
+  - name: silent
+    for: 5.25 promise
+    faults:
+      - { fault: partition, kind: hold }
+      # No connection and no attempt to connect survives the outage.
+      - { fault: reset, at: 5.2 promise, for: 1ms }
+    expect:
+      - suspected: { nodes: server, within: 5 promise }
+  - name: recovery
+    for: 8 promise
+    faults:
+      # A leftover timer does harm only while a ping is under way, so the new connection is slow.
+      - { fault: latency, delay: 0.3 timeout }
+    expect:
+      - trusted: { nodes: all, within: 5 promise }
+thresholds:
+  "false_positives{phase:recovery}": <= 0

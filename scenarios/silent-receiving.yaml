@@ -1,0 +1,12 @@
+description: A connection goes silent while the server sends messages.
+hint: Does sending postpone the check? Only incoming data is a sign of life.
+truth: { partitioned: suspect }
+warmup: 1.25 interval
+background:
+  - { fault: traffic, node: server, bytes: 20, perSecond: 8 }
+duration: 5 promise
+faults:
+  - { fault: partition, kind: hold }
+expect:
+  - suspected: { nodes: all, within: 5 promise }
+  - { suspected: { nodes: all, within: 2 promise }, level: warn }

@@ -1,0 +1,10 @@
+description: An idle connection goes silent, and its sockets stay open.
+hint: Is there a timeout, and does it destroy the socket? A graceful close waits for the dead peer.
+truth: { partitioned: suspect }
+warmup: 1.25 interval
+duration: 5 promise
+faults:
+  - { fault: partition, kind: hold }
+expect:
+  - suspected: { nodes: all, within: 5 promise }
+  - { suspected: { nodes: all, within: 2 promise }, level: warn }
