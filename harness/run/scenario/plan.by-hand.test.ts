@@ -429,7 +429,7 @@ describe('problems', () => {
   test('what the cluster refuses is reported once for each fault', () => {
     const given = { ...phaseWith({ ...crash, node: 'senders' }, { fault: 'loss', rate: '5%' }), trials: 2 };
     expect(planTestTrials(given, 42, refusesKill).problems).toEqual([
-      { path: [...PATH, 'fault'], message: 'cannot kill' },
+      { path: [...PATH, 'fault'], message: 'cannot kill', inapplicable: true },
     ]);
   });
 
@@ -454,7 +454,7 @@ describe('problems', () => {
       capability === 'delay' ? 'cannot delay' : undefined;
     expect(planOwn(fault, {}, 1, refusesDelay).problems).toEqual([]);
     expect(planOwn(fault, {}, 3, refusesDelay).problems).toEqual([
-      { path: [...PATH, 'fault'], message: 'cannot delay' },
+      { path: [...PATH, 'fault'], message: 'cannot delay', inapplicable: true },
     ]);
   });
 });
