@@ -11,6 +11,7 @@ import { createManifest } from '../../trace/run-folder.ts';
 import { LIVE_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
 import { readScenarioName } from './find.ts';
 import { loadScenario } from './load.ts';
+import { resolveCustomFaults } from './own-faults.ts';
 import { type FaultInput, isFaultFile, type ScenarioInput } from './schema.ts';
 
 const load = (input: ScenarioInput): Promise<PlannedScenario> => loadScenario(input, SIMULATED_CAPABILITIES);
@@ -261,4 +262,21 @@ test('Toxiproxy has whole numbers for the rate of a link, a simulation has any',
   };
   await expect(load(scenario)).resolves.toBeDefined();
   await expect(loadScenario(scenario, LIVE_CAPABILITIES)).rejects.toMatchObject({ code: 'invalid-scenario' });
+});
+
+describe("a user's fault with the name of a built-in fault", () => {
+  const named = (name) =>
+    defineFault({ name, target: 'node', params: {}, faults: () => [faults.crash.with({})] });
+  const namesIn = async (...list) =>
+    (await resolveCustomFaults({ faults: list }, '.')).value.faults.map(({ fault }) => fault);
+
+  test('keeps a name that was free in released versions', async () => {
+    expect(await namesIn(named('traffic'))).toEqual(['traffic']);
+  });
+
+  test('is renamed if the built-in fault was released, or is used beside it', async () => {
+    expect(await namesIn(named('crash'))).toEqual(['crash-2']);
+    expect(await namesIn(named('traffic'), { fault: 'traffic' })).toEqual(['traffic-2', 'traffic']);
+    expect(await namesIn(named('traffic'), faults.traffic)).toEqual(['traffic-2', 'traffic']);
+  });
 });
