@@ -2,10 +2,13 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, isAbsolute, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { createSecretRedactor } from '../../../base/secrets/hide.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
 
 const MAX_LOG_TAIL_CHARACTERS = 500;
+/** More of the log is searched for secrets than is quoted, so that the cut cannot leave half a password. */
+const MAX_SEARCHED_CHARACTERS = 10_000;
 const HOST_FOLDER = dirname(fileURLToPath(import.meta.url));
 const STACK_FRAME = /^ {4}at (?:async )?(?:.*? \()?(.+?)(:\d+:\d+)\)?$/gm;
 
@@ -19,16 +22,21 @@ export function roleThrewError(
   { file, role }: FailedRole,
   { message, stack }: { readonly message: string; readonly stack: string },
 ): FlatlineError {
-  return new FlatlineError('detector-failed', `the ${role} failed: ${message}`, {
+  return new FlatlineError('detector-failed', `the ${role} failed: ${redactSecrets(message)}`, {
     where: findUserFrame(stack, file) ?? file,
   });
 }
 
 export function roleExitedError({ file, role, logPath }: FailedRole, exitReason: string): FlatlineError {
   const log = existsSync(logPath) ? readFileSync(logPath, 'utf8') : '';
-  const tail = log.trim().slice(-MAX_LOG_TAIL_CHARACTERS);
+  const tail = redactSecrets(log.trim().slice(-MAX_SEARCHED_CHARACTERS)).slice(-MAX_LOG_TAIL_CHARACTERS);
   const message = `the ${role} exited unexpectedly (${exitReason})${tail && `: ${tail}`}`;
   return new FlatlineError('detector-failed', message, { where: file });
+}
+
+/** Hides the passwords in a text, and the values of secret environment variables, which roles inherit. */
+function redactSecrets(text: string): string {
+  return createSecretRedactor([text], process.env)(text);
 }
 
 /** Returns the innermost `path:line:column` that belongs neither to Node.js, a package nor the host. */

@@ -1,0 +1,22 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
+import { roleExitedError, roleThrewError } from './role-errors.ts';
+
+const role = { file: '/project/heartbeat.js', role: 'client', logPath: '' };
+
+test('an error of a role does not repeat a password', () => {
+  const message = '"probe --password hunter2secret mqtt://me:s3cr3tword@broker" ended with exit code 1';
+  expect(roleThrewError(role, { message, stack: '' }).message).toBe(
+    'the client failed: "probe --password ••• mqtt://me:•••@broker" ended with exit code 1',
+  );
+});
+
+test('the quoted end of a log has no password, even where the quote begins inside one', () => {
+  const logPath = join(createTestFolder(), 'client.log');
+  writeFileSync(logPath, `cannot reach mqtt://me:s3cr3tword@broker ${'.'.repeat(486)}`);
+  const { message } = roleExitedError({ ...role, logPath }, 'exit code 1');
+  expect(message).toContain('•••@broker');
+  expect(message).not.toContain('word');
+});
