@@ -86,7 +86,9 @@ async function runAll(
           started: () => progress.begun(name),
           skip: (reason: string) => planned.skip?.(reason),
         };
-        progress.ended(name, await runConnectionTrial(plan, folder, { ...resources, stop }, hooks));
+        const how = await runConnectionTrial(plan, folder, { ...resources, stop }, hooks);
+        // A skipped trial has not begun, so it does not end either. The report gives the reason.
+        if (how !== 'skipped') progress.ended(name, how);
       });
     } catch (error) {
       if (error instanceof HostInterferenceError && attempt < MAX_ATTEMPTS && !stop.aborted) {

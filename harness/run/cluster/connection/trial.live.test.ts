@@ -143,3 +143,19 @@ test.concurrent('a client that never connects ends the run with an error', async
   expect(stderr).toContain('the client did not connect within 15');
   expect(exitCode).toBe(64);
 });
+
+test.concurrent('a scenario that needs a missing send function is skipped, not interrupted', async () => {
+  const traffic = { fault: 'traffic', node: 'client', bytes: 20, perSecond: 8 };
+  const { exitCode, stderr, scenario } = await run(
+    HEARTBEAT.replace('up(socket, send)', 'up(socket)'),
+    SETTINGS,
+    {
+      sends: [{ name: 'sends', for: '1s', faults: [traffic] }],
+      quiet: [{ name: 'quiet', for: '1s' }],
+    },
+  );
+  expect(scenario('sends')).toBeUndefined();
+  expect(stderr).toContain('✓ quiet');
+  expect(stderr).not.toContain('✗');
+  expect(exitCode).toBe(0);
+});

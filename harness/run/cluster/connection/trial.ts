@@ -72,7 +72,7 @@ export async function runConnectionTrial(
   folder: string,
   resources: ConnectionTrialResources,
   { waitForWave, started, skip }: TrialHooks,
-): Promise<'complete' | 'interrupted'> {
+): Promise<'complete' | 'interrupted' | 'skipped'> {
   const { control, ports, reaper, loading } = resources;
   rmSync(folder, { recursive: true, force: true });
   ensureFolder(folder);
@@ -119,7 +119,8 @@ export async function runConnectionTrial(
     const skipReason = explainIfInapplicable(plan, senders);
     if (skipReason !== undefined) {
       skip(skipReason);
-      return finish('interrupted');
+      finish('interrupted');
+      return 'skipped';
     }
 
     clock = LiveClock.fromNow();
