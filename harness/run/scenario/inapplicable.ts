@@ -1,4 +1,5 @@
 /** The errors for scenarios that cannot apply to the system under test. */
+import type { Scenario, ScenarioChecks } from '../../base/model.ts';
 import type { SkippedScenario } from '../../base/result.ts';
 import { type ErrorDetails, FlatlineError } from '../../base/util/errors.ts';
 import { formatOmittedCount, MAX_LISTED_PROBLEMS } from '../../base/util/text.ts';
@@ -20,6 +21,22 @@ export class InapplicableScenarioError extends FlatlineError {
   get reason(): string {
     return this.#reason;
   }
+}
+
+/** Throws if all of a scenario's own checks concern an end that is not among the `watchers`. */
+export function rejectUnwatchedScenario({ name, phases }: Scenario, checks: ScenarioChecks): void {
+  const hasOwnChecks = checks.expectations.length > 0 || checks.thresholds.some(({ shared }) => !shared);
+  if (hasOwnChecks || phases.every(({ expect }) => expect.length === 0)) return;
+  const reason = 'checks only an end that is not among the `watchers`';
+  throw new InapplicableScenarioError(
+    {
+      code: 'unsupported',
+      message: `${name} ${reason}`,
+      where: 'flag --system',
+      fix: 'choose another scenario, or add that end to `watchers`',
+    },
+    `it ${reason}`,
+  );
 }
 
 /** Returns the error of a run that tested nothing, because it skipped all its scenarios. */
