@@ -1,24 +1,33 @@
 description: A slow connection is reset eight times, at different points between two heartbeats.
 hint: Does the client reconnect? Does a timer or a flag of the old connection outlive it?
-warmup: 1.25 interval
-background:
-  # A slow link makes it likely that a reset falls between a ping and its answer.
-  - { fault: latency, delay: 0.3 timeout }
+warmup: 0.1 interval
 phases:
   - name: resets
-    for: 10.25 promise
-    # Each connection starts its heartbeats anew, so equal gaps would always hit the same point.
+    for: 10.77 promise
     faults:
-      - { fault: reset, at: 0 promise, for: 1ms }
-      - { fault: reset, at: 1.25 promise, for: 1ms }
-      - { fault: reset, at: 2.56 promise, for: 1ms }
-      - { fault: reset, at: 3.94 promise, for: 1ms }
-      - { fault: reset, at: 5.38 promise, for: 1ms }
-      - { fault: reset, at: 6.88 promise, for: 1ms }
-      - { fault: reset, at: 8.44 promise, for: 1ms }
-      - { fault: reset, at: 10.07 promise, for: 1ms }
+      # Each connection starts its heartbeats anew, so equal gaps would always hit the same point.
+      - { fault: reset, at: 0.6 promise, for: 1ms }
+      - { fault: reset, at: 1.85 promise, for: 1ms }
+      - { fault: reset, at: 3.16 promise, for: 1ms }
+      - { fault: reset, at: 4.54 promise, for: 1ms }
+      - { fault: reset, at: 5.98 promise, for: 1ms }
+      - { fault: reset, at: 7.48 promise, for: 1ms }
+      - { fault: reset, at: 9.04 promise, for: 1ms }
+      - { fault: reset, at: 10.67 promise, for: 1ms }
+      # A slow link makes it likely that a reset falls between a ping and its answer. The link is fast just
+      # after each reset, so that the next connection is up before a timer of the old one fires.
+      - { fault: latency, delay: 0.3 timeout, at: 0 promise, for: 0.61 promise }
+      - { fault: latency, delay: 0.3 timeout, at: 0.7 promise, for: 1.16 promise }
+      - { fault: latency, delay: 0.3 timeout, at: 1.95 promise, for: 1.22 promise }
+      - { fault: latency, delay: 0.3 timeout, at: 3.26 promise, for: 1.29 promise }
+      - { fault: latency, delay: 0.3 timeout, at: 4.64 promise, for: 1.35 promise }
+      - { fault: latency, delay: 0.3 timeout, at: 6.08 promise, for: 1.41 promise }
+      - { fault: latency, delay: 0.3 timeout, at: 7.58 promise, for: 1.47 promise }
+      - { fault: latency, delay: 0.3 timeout, at: 9.14 promise, for: 1.54 promise }
   - name: recovery
     for: 5.5 promise
+    faults:
+      - { fault: latency, delay: 0.3 timeout }
     expect:
       - trusted: { nodes: all, within: 5 promise }
 thresholds:
