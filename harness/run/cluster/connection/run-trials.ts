@@ -1,7 +1,7 @@
 /** Runs the trials of connection systems side by side, through one Toxiproxy server. */
 import { availableParallelism } from 'node:os';
 import { targetsHost } from '../../../base/effects.ts';
-import type { TrialPlan } from '../../../base/model.ts';
+import type { Ms, TrialPlan } from '../../../base/model.ts';
 import { describeTrialForProgress } from '../../../base/progress.ts';
 import { type FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { isLiveTrialFolder, readLiveTrial } from '../../../trace/live-trial.ts';
@@ -22,6 +22,11 @@ import { TrialWaves } from './waves.ts';
  * not the number of cores. A judgement call: this many need about 3 GB.
  */
 const MAX_PROCESSES = 48;
+/**
+ * The CPU time that a trial gets to connect before the next one starts on its core. A library does much of its
+ * setup on the first connection, and a whole wave doing so at once delays its own timers. A judgement call.
+ */
+const CONNECT_CPU_TIME_MS: Ms = 300;
 /** How often a trial runs before a busy host makes it invalid. A judgement call. */
 const MAX_ATTEMPTS = 3;
 
@@ -68,7 +73,7 @@ async function runAll(
   const fatalError = new AbortController();
   const stop = AbortSignal.any([userStop, fatalError.signal]);
   let failure: FlatlineError | undefined;
-  const waves = new TrialWaves(jobs ?? MAX_PROCESSES);
+  const waves = new TrialWaves(jobs ?? MAX_PROCESSES, CONNECT_CPU_TIME_MS / availableParallelism());
   const countSlots = ({ nodes, faultEvents }: TrialPlan): number => {
     // A trial that puts CPU load on the host must run alone.
     if (faultEvents.some(({ effect }) => targetsHost(effect))) return waves.size;

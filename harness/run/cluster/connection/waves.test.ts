@@ -17,3 +17,17 @@ test('trials start when their whole wave has loaded or failed, and the next wave
   expect(steps).toEqual(['load a', 'load broken', 'load b', 'run a', 'run b', 'load c', 'run c']);
   expect(outcomes.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled', 'fulfilled']);
 });
+
+test('the trials of a wave start one gap apart', async () => {
+  const waves = new TrialWaves(3, 30);
+  const joinedAt = performance.now();
+  const measureDelay = (): Promise<number> =>
+    waves.join(1, async (waitForWave) => {
+      await waitForWave();
+      return performance.now() - joinedAt;
+    });
+  const [, second, third] = await Promise.all([measureDelay(), measureDelay(), measureDelay()]);
+  // A timer can fire up to a millisecond early.
+  expect(second).toBeGreaterThan(28);
+  expect(third).toBeGreaterThan(58);
+});

@@ -2,9 +2,10 @@
  * Runs trials in waves. Loading modules is most of a trial's work, and would delay the timers of trials that
  * are running, so no trial of a wave starts until all have loaded.
  */
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import type { Ms } from '../../../base/model.ts';
 
-/** Reports that a trial has loaded, and resolves when the rest of its wave has too. */
+/** Reports that a trial has loaded, and resolves when the rest of its wave has too and it may start. */
 export type WaitForWave = () => Promise<void>;
 
 interface WaitingTrial {
@@ -15,11 +16,14 @@ interface WaitingTrial {
 export class TrialWaves {
   /** The number of slots in a wave. */
   readonly size: number;
+  readonly #startGap: Ms;
   readonly #waiting: WaitingTrial[] = [];
   #isRunning = false;
 
-  constructor(size: number) {
+  /** @param startGap the time between the starts of two trials of a wave */
+  constructor(size: number, startGap: Ms = 0) {
     this.size = size;
+    this.#startGap = startGap;
   }
 
   /** Runs `work` in the next wave that has room for it. */
@@ -38,7 +42,7 @@ export class TrialWaves {
     while (this.#waiting.length > 0) {
       // Let the trials that are being scheduled right now join this wave.
       await nextTurn();
-      await runWave(this.#takeWave());
+      await runWave(this.#takeWave(), this.#startGap);
     }
     this.#isRunning = false;
   }
@@ -54,7 +58,7 @@ export class TrialWaves {
   }
 }
 
-async function runWave(wave: readonly WaitingTrial[]): Promise<void> {
+async function runWave(wave: readonly WaitingTrial[], startGap: Ms): Promise<void> {
   const loads = wave.map(() => Promise.withResolvers<void>());
   const allLoaded = Promise.all(loads.map(({ promise }) => promise));
   await Promise.all(
@@ -63,6 +67,8 @@ async function runWave(wave: readonly WaitingTrial[]): Promise<void> {
       await trial.run(async () => {
         markLoaded();
         await allLoaded;
+        // The timer must not keep an interrupted run alive.
+        await sleep(i * startGap, undefined, { ref: false });
       });
       // A trial that failed to load must not hold up the others.
       markLoaded();
