@@ -9,7 +9,7 @@ const HEARTBEAT = readFileSync(
   new URL('../../../dev/testing/subjects/heartbeat.js', import.meta.url),
   'utf8',
 );
-/** A long timeout, so that the trials stay valid while other tests run. */
+/** A long timeout, so that the trials stay valid while the tests of this file run side by side. */
 const SETTINGS = 'interval=500ms,timeout=2s';
 
 const root = mkdtempSync(join(tmpdir(), 'flatline-connection-'));
@@ -64,6 +64,8 @@ test.concurrent('a healthy heartbeat detects dead peers, recovers, and drops a c
       { name: 'slow', for: '9s', faults: [{ fault: 'latency', from: 'server', to: 'client', delay: '5s' }] },
     ],
   });
+  for (const name of ['silent', 'excused', 'reset', 'crash', 'shutdown', 'host', 'frozen', 'slow'])
+    expect(scenario(name).invalid, name).toEqual([]);
   expect(expectations('silent')).toEqual(['pass', 'pass']);
   // The default truth policy does not excuse a partition or a pause. Both ends report the one drop.
   expect(falsePositives('silent')).toEqual([1]);
