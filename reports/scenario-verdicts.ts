@@ -3,6 +3,7 @@ import type { CheckResult } from '../harness/base/result/checks.ts';
 import { decideCheckOutcome } from '../harness/base/result/outcome.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import { pluralize } from '../harness/base/util/text.ts';
+import { findFailedIdle } from '../harness/judge/scoring/real-systems/prerequisites.ts';
 import { groupScenarios } from '../harness/judge/scoring/summary.ts';
 import { findKnownFailure } from './known-failures.ts';
 
@@ -21,8 +22,10 @@ const VERDICT_ORDER = Object.keys(COUNTED_AS) as ScenarioVerdict['verdict'][];
 export interface ScenarioVerdict {
   readonly scenario: ScenarioResult;
   readonly verdict: keyof typeof COUNTED_AS;
-  /** The check that decides the verdict. Absent if the scenario passed or is invalid. */
+  /** The check that decides the verdict. Absent if no check was violated or undecided. */
   readonly check?: CheckResult;
+  /** Set if the scenario passed its checks, which proves nothing because this other scenario failed. */
+  readonly voidedBy?: ScenarioResult;
 }
 
 /**
@@ -56,7 +59,9 @@ function judgeScenario(scenario: ScenarioResult, result: Result): ScenarioVerdic
   const undecided = checks.find(({ verdict }) => verdict === 'inconclusive');
   if (undecided) return { scenario, verdict: 'INCONCLUSIVE', check: undecided };
   const [warned] = violated;
-  return warned ? { scenario, verdict: 'WARNING', check: warned } : { scenario, verdict: 'PASS' };
+  if (warned) return { scenario, verdict: 'WARNING', check: warned };
+  const voidedBy = findFailedIdle(scenario, result.scenarios);
+  return voidedBy ? { scenario, verdict: 'INCONCLUSIVE', voidedBy } : { scenario, verdict: 'PASS' };
 }
 
 /** Counts the scenarios by verdict, as in `18 scenarios: 2 failed, 14 passed, 2 skipped.` */

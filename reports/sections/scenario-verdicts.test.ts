@@ -5,6 +5,7 @@ import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { renderReportFiles } from '../../harness/dev/testing/reports.ts';
 import { SAMPLE_RESULT_WITH_CHECKS } from '../../harness/dev/testing/results.ts';
 import { deriveFindings } from '../../harness/judge/scoring/findings.ts';
+import { redirectHints } from '../../harness/judge/scoring/real-systems/prerequisites.ts';
 import { isPassFailRun } from '../scenario-verdicts.ts';
 import { buildRunReport } from './run.ts';
 
@@ -25,6 +26,8 @@ function buildScenario(title: string, ...checks: readonly Partial<CheckResult>[]
   return {
     ...SAMPLE,
     id: title,
+    name: title,
+    file: 'a.yaml',
     title,
     cluster: 'real',
     hint: `Look at ${title}.`,
@@ -83,4 +86,37 @@ test('a run that has something to compare, or is incomplete, keeps the usual rep
   expect(isPassFailRun(buildRun(IDLE, { ...silent, rows: SAMPLE.rows }))).toBe(false);
   expect(isPassFailRun(buildRun(IDLE, { ...silent, checks: [] }))).toBe(false);
   expect(isPassFailRun({ ...buildRun(IDLE, silent), state: 'interrupted' })).toBe(false);
+});
+
+test('if idle fails, no other scenario of the suite passes or keeps its hint', async () => {
+  const scenarios = redirectHints([
+    buildScenario('idle', {}),
+    buildScenario('jitter', {}),
+    buildScenario('silent', { verdict: 'pass' }),
+    buildScenario('mine', { verdict: 'pass' }),
+  ]);
+  const files = await renderReportFiles(buildRunReport(buildRun(...scenarios)), ['terminal']);
+  expect(files['stdout']!.split('\n').slice(0, 7)).toEqual([
+    '4 scenarios: 2 failed, 1 inconclusive, 1 passed.',
+    '  FAIL          idle    it was late',
+    '                        Look at idle.',
+    '  FAIL          jitter  it was late',
+    '                        Fix idle first.',
+    '  INCONCLUSIVE  silent  a pass proves nothing while idle fails',
+    '  PASS                  mine',
+  ]);
+});
+
+test.each<[Partial<CheckResult>, Partial<CheckResult>, string]>([
+  [{}, {}, 'Fix silent first.'],
+  [{ level: 'warn', known: true }, {}, 'Fix silent first.'],
+  [{ level: 'warn' }, { level: 'warn' }, 'Fix silent first.'],
+  [{ level: 'warn' }, {}, 'Look at reconnect.'],
+  [{ verdict: 'pass' }, {}, 'Look at reconnect.'],
+  [{ row: 'another configuration' }, {}, 'Look at reconnect.'],
+  [{ where: 'flatline.config.ts' }, {}, 'Look at reconnect.'],
+  [{}, { condition: 'all trusted by all' }, 'Look at reconnect.'],
+])('with %j in silent and %j in reconnect, the hint is "%s"', (silent, reconnect, hint) => {
+  const scenarios = redirectHints([buildScenario('silent', silent), buildScenario('reconnect', reconnect)]);
+  expect(scenarios.map((scenario) => scenario.hint)).toEqual(['Look at silent.', hint]);
 });

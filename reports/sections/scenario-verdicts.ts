@@ -35,12 +35,18 @@ const TONES = {
   PASS: 'pass',
 } as const;
 
-function describeVerdict({ scenario, verdict, check }: ScenarioVerdict, width: number): LabelledValue[] {
-  const reason = check ? describeCheck(check) : scenario.invalid[0]!;
+function describeVerdict(judged: ScenarioVerdict, width: number): LabelledValue[] {
+  const { scenario, verdict, check } = judged;
+  const reason = describeReason(judged);
   const hint = check?.verdict === 'fail' ? formatHint(scenario) : undefined;
   const lines: LabelledValue[] = [[`${verdict.padEnd(width)}  ${scenario.title}`, reason]];
   if (hint !== undefined) lines.push(['', hint]);
   return lines;
+}
+
+function describeReason({ scenario, check, voidedBy }: ScenarioVerdict): string {
+  if (voidedBy) return `a pass proves nothing while ${voidedBy.title} fails`;
+  return check ? describeCheck(check) : scenario.invalid[0]!;
 }
 
 /** The start of a violated expectation's reason, which adds nothing if there is only one trial. */

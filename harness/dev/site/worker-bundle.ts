@@ -24,6 +24,7 @@ const omitted = inPackage(
   'harness/judge/scoring/frontier-finding.ts',
   'harness/judge/scoring/live-repeat.ts',
   'harness/judge/scoring/longest.ts',
+  'harness/judge/scoring/real-systems/prerequisites.ts',
   'harness/judge/scoring/real-systems/watchers.ts',
   'reports/findings/undecided-systems.ts',
   'reports/frontier.ts',

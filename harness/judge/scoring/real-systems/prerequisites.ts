@@ -1,0 +1,82 @@
+/** Finds the results in the suite `connection` that follow from the failure of a more basic scenario. */
+import type { CheckResult } from '../../../base/result/checks.ts';
+import type { ScenarioResult } from '../../../base/result.ts';
+
+/** The scenarios that add something to `silent`, and expect the same detection. */
+const BASED_ON_SILENT = ['silent-sending', 'silent-receiving', 'frozen', 'sleep', 'clock-back', 'reconnect'];
+
+/** The scenarios that assume a connection which stays up without a fault. */
+const BASED_ON_IDLE = [
+  'silent',
+  ...BASED_ON_SILENT,
+  'only-sends',
+  'only-receives',
+  'jitter',
+  'slow-upload',
+  'slow-download',
+  'short-stall',
+  'client-stall',
+  'server-stall',
+  'clock-forward',
+  'reset-mid-ping',
+];
+
+/** Returns the run of `idle` in which all configurations of a scenario failed, if there is one. */
+export function findFailedIdle(
+  scenario: ScenarioResult,
+  scenarios: readonly ScenarioResult[],
+): ScenarioResult | undefined {
+  if (!BASED_ON_IDLE.includes(scenario.name)) return undefined;
+  return listSiblingsNamed('idle', scenario, scenarios).find((idle) =>
+    scenario.rows.every(({ label }) => listViolations(idle).some(({ row }) => row === label)),
+  );
+}
+
+/** Replaces the hint of each scenario whose failure follows from another, because it would mislead. */
+export function redirectHints(scenarios: readonly ScenarioResult[]): ScenarioResult[] {
+  return scenarios.map((scenario) => {
+    if (scenario.hint === undefined || listViolations(scenario).length === 0) return scenario;
+    const cause = findFailedIdle(scenario, scenarios) ?? findFailedSilent(scenario, scenarios);
+    return cause ? { ...scenario, hint: `Fix ${cause.title} first.` } : scenario;
+  });
+}
+
+/** Returns the run of `silent` that explains every violation of a scenario, if there is one. */
+function findFailedSilent(
+  scenario: ScenarioResult,
+  scenarios: readonly ScenarioResult[],
+): ScenarioResult | undefined {
+  if (!BASED_ON_SILENT.includes(scenario.name)) return undefined;
+  return listSiblingsNamed('silent', scenario, scenarios).find((silent) =>
+    listViolations(scenario).every((check) => listViolations(silent).some((cause) => explains(cause, check))),
+  );
+}
+
+/** A missed detection explains another one of the same configuration, unless that one is more severe. */
+function explains(cause: CheckResult, check: CheckResult): boolean {
+  const isDetection = ({ condition }: CheckResult): boolean => condition.includes(' suspected by ');
+  const isSevere = ({ level, known }: CheckResult): boolean => level === 'fail' || known === true;
+  if (cause.row !== check.row || !isDetection(cause) || !isDetection(check)) return false;
+  return isSevere(cause) || !isSevere(check);
+}
+
+/** Lists the scenarios with a name that are in the same project and directory as `sibling`. */
+function listSiblingsNamed(
+  name: string,
+  sibling: ScenarioResult,
+  scenarios: readonly ScenarioResult[],
+): ScenarioResult[] {
+  const folderOf = ({ file }: ScenarioResult): string => file.replace(/[^/\\]*$/, '');
+  return scenarios.filter(
+    (other) =>
+      other.name === name &&
+      other.cluster === 'real' &&
+      other.project === sibling.project &&
+      folderOf(other) === folderOf(sibling),
+  );
+}
+
+/** Lists the violated checks of the scenario file. A threshold of the config file says nothing about a cause. */
+function listViolations({ checks, file }: ScenarioResult): CheckResult[] {
+  return checks.filter(({ verdict, where }) => verdict === 'fail' && where.startsWith(file));
+}
