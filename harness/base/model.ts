@@ -482,6 +482,8 @@ export interface Threshold extends ThresholdCondition {
    * may not measure the threshold's metric.
    */
   readonly shared?: true;
+  /** Set if the limit is timed for one configuration of a sweep: the label of that configuration. */
+  readonly configuration?: string;
   /** The key path of the threshold in its file, starting with `thresholds`. */
   readonly path: readonly (string | number)[];
 }
@@ -499,6 +501,8 @@ export interface Expectation {
   /** The expectation in words, such as `n1 suspected by all within 2s`. */
   readonly text: string;
   readonly level: 'fail' | 'warn';
+  /** Set if the times are those of one configuration of a sweep: the label of that configuration. */
+  readonly configuration?: string;
   /** The key path of the expectation in the scenario file. */
   readonly path: readonly (string | number)[];
 }
@@ -548,6 +552,8 @@ export interface TrialPlan {
    * the same faults and random numbers.
    */
   readonly repetition?: number;
+  /** Set if `scenario`, `phases`, `end` and the faults are timed for this trial's configuration alone. */
+  readonly hasOwnTimes?: true;
 }
 
 /**

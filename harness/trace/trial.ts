@@ -207,7 +207,8 @@ export interface StoredTrialDescription {
     readonly plan: Pick<
       TrialPlan,
       'trialIndex' | 'seed' | 'nodes' | 'faultEvents' | 'pattern' | 'repetition'
-    >;
+    > &
+      Partial<Pick<TrialPlan, 'hasOwnTimes' | 'scenario' | 'phases' | 'end'>>;
   };
   /**
    * The ground truth and time-axis labels of a trial that does not come from a scenario. Set only if the
@@ -232,7 +233,7 @@ export function toStoredTrialDescription(trial: Trial): StoredTrialDescription {
 function describeRecorded(trial: RecordedTrial): Required<StoredTrialDescription>['trial'] {
   const { plan, end, faultRecords, nodes, harnessLags, traffic, opened, ...optionalFields } = trial;
   const { quietPairs, silentPairs, undeclaredBytes, peakMessages, product } = optionalFields;
-  const { trialIndex, seed, nodes: schedule, faultEvents, pattern, repetition } = plan;
+  const { trialIndex, seed, nodes: schedule, faultEvents, pattern, repetition, hasOwnTimes } = plan;
   return {
     plan: {
       trialIndex,
@@ -241,6 +242,7 @@ function describeRecorded(trial: RecordedTrial): Required<StoredTrialDescription
       faultEvents,
       ...(pattern && { pattern }),
       ...(repetition !== undefined && { repetition }),
+      ...(hasOwnTimes && { hasOwnTimes, scenario: plan.scenario, phases: plan.phases, end: plan.end }),
     },
     end,
     faultRecords,
@@ -272,12 +274,12 @@ export function restoreTrial(
     ...event,
     until: event.until ?? Number.POSITIVE_INFINITY,
   }));
-  const { links, phases, length } = run;
-  const scenario = applyPatternHeartbeat(run.scenario, plan.pattern);
+  const { phases = run.phases, end: length = run.length } = plan;
+  const scenario = plan.scenario ?? applyPatternHeartbeat(run.scenario, plan.pattern);
   const recorded: RecordedTrial = {
     ...rest,
     cluster: selectClusterForPattern(run.cluster, plan.pattern),
-    plan: { ...plan, faultEvents, scenario, links, phases, end: length },
+    plan: { ...plan, faultEvents, scenario, links: run.links, phases, end: length },
     end,
     nodes: plan.nodes.map(({ id }) => storedNodes.get(id) ?? createUneventfulHistory(id, end.end)),
     observations,

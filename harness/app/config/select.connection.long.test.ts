@@ -25,3 +25,17 @@ test('a scenario is skipped if it checks only an end that does not watch', async
   expect(scenarios.map(({ id }) => id)).toEqual(['silent', 'reconnect']);
   expect(skipped).toMatchObject([{ id: 'sleep', reason: expect.stringContaining('`watchers`') }]);
 });
+
+test('each configuration of a sweep gets faults and deadlines that follow its own settings', async () => {
+  const { scenarios } = await plan(['jitter', 'silent'], 'interval=1s,timeout=1s|4s');
+  const [jitter, silent] = scenarios;
+  expect([0, 1].map(jitter!.planOf)).toMatchObject([
+    { end: 6100, faultEvents: [{ effect: { impairment: { delay: 125 } } }] },
+    { end: 15_100, faultEvents: [{ effect: { impairment: { delay: 500 } } }] },
+  ]);
+  expect(jitter!.checks.thresholds).toHaveLength(1);
+  expect(silent!.checks.expectations.filter(({ level }) => level === 'warn')).toMatchObject([
+    { configuration: expect.stringContaining('timeout=1s'), from: 5250, until: 11_250 },
+    { configuration: expect.stringContaining('timeout=4s'), from: 11_250, until: 26_250 },
+  ]);
+});

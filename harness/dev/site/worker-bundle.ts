@@ -26,6 +26,7 @@ const omitted = inPackage(
   'harness/judge/scoring/longest.ts',
   'harness/judge/scoring/real-systems/prerequisites.ts',
   'harness/judge/scoring/real-systems/watchers.ts',
+  'harness/run/scenario/configuration-timing.ts',
   'reports/findings/undecided-systems.ts',
   'reports/frontier.ts',
   'reports/next-run.ts',

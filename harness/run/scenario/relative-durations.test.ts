@@ -94,11 +94,11 @@ test('a promise is the interval plus the timeout of a connection system', async 
   });
 });
 
-test('systems with different settings share the largest, with a warning', async () => {
+test('the plan that connection systems share has their largest settings', async () => {
   const { body, warnings } = await timeSilence([
     { interval: 1000, timeout: 3000 },
     { interval: 2000, timeout: 1000 },
   ]);
   expect(body.phases[0]!.for).toBe(25_000);
-  expect(warnings).toEqual([expect.stringContaining('(interval 2s, timeout 3s)')]);
+  expect(warnings).toEqual([]);
 });

@@ -12,8 +12,9 @@ import { listTimeoutDurations, type SubjectTiming } from './relative-durations.t
 export class NeedsConnectionSystemError extends InapplicableScenarioError {}
 
 /**
- * Returns the request with its scenario timed for the subjects. All configurations share one plan, so the
- * largest interval and timeout apply, and a warning says so if real systems differ in them.
+ * Returns the request with its scenario timed for the subjects. The largest interval and timeout apply.
+ * `timeEachConfiguration` then refines the plan for connection systems, and other real systems get a warning
+ * if their intervals differ.
  * @throws if the scenario uses `timeout` or `promise`, and a subject is not a connection system
  */
 export async function applySubjectTiming(
@@ -33,10 +34,10 @@ export async function applySubjectTiming(
 
   const interval = Math.max(...timings.map((timing) => timing.interval));
   const timeout = hasTimeouts ? Math.max(...timeouts) : undefined;
-  const differ = timings.some((timing) => timing.interval !== interval || timing.timeout !== timeout);
+  const differ = timings.some((timing) => timing.interval !== interval);
   return {
     request: { ...request, parsed: await parseScenario(given, { interval, timeout }) },
-    warnings: systems && differ ? [describeLargestTiming(interval, timeout)] : [],
+    warnings: systems && differ && !hasTimeouts ? [describeLargestInterval(interval)] : [],
   };
 }
 
@@ -53,8 +54,6 @@ function rejectTimeoutDurations(parsed: ParsedScenario): void {
   );
 }
 
-function describeLargestTiming(interval: Ms, timeout: Ms | undefined): string {
-  const settings = [`interval ${formatDurationExact(interval)}`];
-  if (timeout !== undefined) settings.push(`timeout ${formatDurationExact(timeout)}`);
-  return `relative durations use the largest settings (${settings.join(', ')}) for every configuration; to check a smaller one against its own settings, run it alone`;
+function describeLargestInterval(interval: Ms): string {
+  return `relative durations use the largest interval (${formatDurationExact(interval)}) for every configuration; to check a smaller one against its own settings, run it alone`;
 }

@@ -163,6 +163,7 @@ export class CandidateTally extends CompositeTally<CandidateTotals> {
     const [failure] = this.failures;
     if (failure)
       return failChecksOnDetectorError({ thresholds, expectations }, this.#candidate, failure.message);
+    const { label } = this.#candidate;
     const facts: ThresholdRunContext = {
       ...run,
       candidate: this.#candidate,
@@ -172,9 +173,9 @@ export class CandidateTally extends CompositeTally<CandidateTotals> {
     };
     return [
       ...evaluateThresholds(thresholds, this.#candidate, (phase) => this.#evidence(phase), facts),
-      ...(expectations.length === 0
-        ? []
-        : this.all.expectations.map((tally) => tally.check(this.#candidate.label))),
+      ...expectations.flatMap(({ configuration = label }, i) =>
+        configuration === label ? this.all.expectations[i]!.check(label) : [],
+      ),
     ];
   }
 

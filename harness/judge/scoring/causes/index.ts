@@ -30,8 +30,12 @@ export function addLikelyCausesToChecks(
 ): CheckResult[] {
   return checks.map((check) => {
     if (!isFailedOrInconclusive(check)) return check;
-    const isSource = ({ text, where }: { text: string; where: string }): boolean =>
-      text === check.condition && where === check.where;
+    const isSource = ({
+      text,
+      where,
+      configuration = check.row,
+    }: ScenarioChecks[keyof ScenarioChecks][number]): boolean =>
+      text === check.condition && where === check.where && configuration === check.row;
     const threshold = thresholds.find(isSource);
     const expectation = expectations.find(isSource);
     const likely = threshold

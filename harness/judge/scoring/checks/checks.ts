@@ -344,9 +344,10 @@ export function markChecksInvalid(checks: readonly CheckResult[], reasons: reado
 }
 
 export function doesThresholdApplyToRow(
-  { metric, shared, tags: { detector } }: Threshold,
+  { metric, shared, configuration, tags: { detector } }: Threshold,
   row: CandidateName,
 ): boolean {
+  if (configuration !== undefined && configuration !== row.label) return false;
   const acceptsWrites = row.pattern?.isProduct && !row.pattern.lacksClient;
   if (shared && requireMetric(metric).ofWrites && !acceptsWrites) return false;
   return detector === undefined || detector === row.detector || detector === row.label;

@@ -186,9 +186,11 @@ function describeExpectationProblem(
   expectation: Expectation & WithSourceLocation,
   { trials, planOf }: PlannedTrials,
 ): string | undefined {
-  const { opinion, nodes, text } = expectation;
+  const { opinion, nodes, text, configuration } = expectation;
+  const appliesTo = ({ pattern }: TrialPlan): boolean =>
+    configuration === undefined || configuration === pattern?.label;
   const isInSome = (test: (plan: TrialPlan) => boolean): boolean =>
-    trials.slice(0, MAX_SEARCHED_PLANS).some((index) => test(planOf(index)));
+    trials.slice(0, MAX_SEARCHED_PLANS).some((index) => appliesTo(planOf(index)) && test(planOf(index)));
   if (opinion === 'suspect') {
     const healthy = nodes.find((node) => !isInSome((plan) => isAffected(plan, node, expectation.until)));
     if (healthy === undefined) return undefined;

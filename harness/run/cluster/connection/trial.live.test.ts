@@ -161,3 +161,19 @@ test.concurrent('a scenario that needs a missing send function is skipped, not i
   expect(stderr).not.toContain('✗');
   expect(exitCode).toBe(0);
 });
+
+test.concurrent('a sweep delays and checks each configuration by its own timeout', async () => {
+  const delay = { fault: 'latency', from: 'server', to: 'client', delay: '0.7 timeout' };
+  const expected = [{ suspected: { nodes: 'all', within: '1.4 promise' } }];
+  const { scenario, falsePositives, expectations } = await run(HEARTBEAT, 'interval=500ms,timeout=2s|5s', {
+    slow: [{ name: 'slow', for: '1.5 promise', faults: [delay] }],
+    excused: [{ name: 'silent', for: '1.5 promise', faults: [SILENCE], expect: expected }],
+  });
+  expect(falsePositives('slow')).toEqual([0, 0]);
+  expect(expectations('excused')).toEqual(['pass', 'pass']);
+  expect(
+    scenario('excused').checks.flatMap(({ condition }) => /within (\S+)/.exec(condition)?.[1] ?? []),
+  ).toEqual(['3.5s', '7.7s']);
+  // Both ends observe for 1.5 promises.
+  expect(scenario('slow').rows.map(({ figures }) => figures.observedTime)).toEqual([7500, 16_500]);
+});
