@@ -121,6 +121,27 @@ test('puts the workflow of a package below the root of a repository where GitHub
   ]);
 });
 
+test('--connection creates a heartbeat file, and a config file and a workflow that run it', async () => {
+  const cwd = project();
+  mkdirSync(join(cwd, '.git'));
+  const { stdout } = await flatline(['init', '--connection', '--no-install', '-o', 'chat'], { cwd });
+  expect(stdout.match(/(?<=^created ).*/gm)).toEqual([
+    'chat/flatline.config.ts',
+    'chat/heartbeat.mjs',
+    '.github/workflows/flatline-chat.yml',
+    'chat/.gitignore',
+  ]);
+  expect(stdout).toContain('flatline run --config chat/flatline.config.ts ');
+
+  const text = readFileSync(join(cwd, '.github/workflows/flatline-chat.yml'), 'utf8');
+  const { defaults, jobs } = parse(text) as Workflow & { defaults: unknown };
+  expect(defaults).toEqual({ run: { 'working-directory': 'chat' } });
+  expect(jobs['run']!.steps.flatMap(({ run }) => run ?? [])).toEqual(['npm ci', 'npx flatline run']);
+
+  const listed = await flatline(['run', '--config', 'chat/flatline.config.ts', '--list'], { cwd });
+  expect(listed.stdout.match(/^heartbeat › /gm)).toHaveLength(18);
+});
+
 /** Globs for all GitHub workflows that this repository uses, generates or shows in its docs. */
 const workflows = [
   '.github/workflows/*.yml',

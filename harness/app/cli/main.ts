@@ -52,7 +52,7 @@ const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEnt
   'Benchmark:': {
     run: {
       description: 'Run fault scenarios against detectors or a real system',
-      guides: ['run.md', 'systems.md', 'patterns.md'],
+      guides: ['run.md', 'connections.md', 'systems.md', 'patterns.md'],
       load: async () => (await import('./run.ts')).runCommand,
     },
     compare: {
@@ -113,7 +113,7 @@ const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEnt
   'Scenarios and detectors:': {
     init: {
       description: 'Create a project with scenarios, a detector and a CI workflow',
-      guides: ['getting-started.md', 'ci.md'],
+      guides: ['getting-started.md', 'ci.md', 'connections.md'],
       load: async () => (await import('./init.ts')).initCommand,
     },
     list: {
