@@ -35,7 +35,7 @@ export function buildComparisonChart(
   const clamped = (value: number): number => Math.min(highest, Math.max(lowest, value));
   const values = lines.map(({ name, comparison, figures, change }) => {
     const { metric, verdict, ratio, low, high, evidence, chance } = comparison;
-    const margin = 1 + (metric.startsWith('detection') ? margins.time : margins.rate);
+    const margin = 1 + (/^(detection|unreachable_time)/.test(metric) ? margins.time : margins.rate);
     return {
       name,
       verdict,

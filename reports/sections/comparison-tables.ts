@@ -3,6 +3,7 @@ import type { ComparisonVerdict } from '../../harness/base/result/checks.ts';
 import { formatDurationInSentence } from '../../harness/base/util/format-time.ts';
 import { formatPercent, formatPercentWithNines, formatThreeDigits } from '../../harness/base/util/units.ts';
 import {
+  CHECK_METRIC,
   type ComparedRow,
   type ComparedScenario,
   isTrafficMetric,
@@ -150,6 +151,7 @@ export function formatComparedValue(
   if (isTrafficMetric(metric))
     return value === null ? 'not measured' : formatTrafficMetric({ metric }, value);
   if (value === null) return '–';
+  if (metric === CHECK_METRIC) return value === 0 ? 'met' : 'not met';
   if (unit === 'ms') return formatDurationInSentence(value);
   if (unit === '1/h') return `${formatThreeDigits(value)}/h`;
   if (unit === 'share') return value < 0.5 ? formatPercent(value) : formatPercentWithNines(value);

@@ -1,0 +1,52 @@
+/** Extracts the data that is compared only for connection systems: checks, and detection times in partitions. */
+import type { Ms } from '../../base/model.ts';
+import type { CheckResult } from '../../base/result/checks.ts';
+import type { Row } from '../../base/result/row.ts';
+import type { ScenarioResult } from '../../base/result.ts';
+
+export interface ConnectionOutcomes {
+  readonly checks: readonly Pick<CheckResult, 'condition' | 'phase' | 'verdict'>[];
+  readonly detections: readonly PartitionDetection[];
+}
+
+/** The time from the start of a partition until the connection was given up. */
+export interface PartitionDetection {
+  /** The watcher whose time this is. Absent for the median of all watchers and trials. */
+  readonly watcher?: string;
+  readonly time: Ms;
+  /** The number of partitions on which `time` is based. */
+  readonly partitions: number;
+}
+
+/** Connection systems are the only real systems whose traffic crosses Toxiproxy. */
+export function isConnectionRun(cluster: string, engine: string): boolean {
+  return cluster === 'real' && engine.startsWith('toxiproxy ');
+}
+
+export function extractConnectionOutcomes(scenario: ScenarioResult, row: Row): ConnectionOutcomes {
+  const checks = scenario.checks
+    .filter((check) => check.row === row.label)
+    .map(({ condition, phase, verdict }) => ({ condition, phase, verdict }));
+  // The median of two watchers is the time of the faster one, so it would hide a change to the other.
+  const detections = listDetectionsByWatcher(scenario, row);
+  const { value: median = null, n: partitions = 0 } = row.metrics['unreachable_time_p50'] ?? {};
+  if (median !== null && (partitions > 1 || detections.length === 0))
+    detections.push({ time: median, partitions });
+  return { checks, detections };
+}
+
+/**
+ * Returns each watcher's detection time in the first partition of the first trial. For a server with several
+ * clients, that is the longest of its times.
+ */
+function listDetectionsByWatcher({ links }: ScenarioResult, { label }: Row): PartitionDetection[] {
+  const times = new Map<string, Ms>();
+  for (const { to: watcher, truth, suspected } of links) {
+    const partition = truth.find(({ state }) => state === 'cut');
+    if (!partition) continue;
+    const spans = suspected.find((row) => row.label === label)?.spans ?? [];
+    const suspicion = spans.find(([from]) => from >= partition.from && from < partition.until);
+    if (suspicion) times.set(watcher, Math.max(times.get(watcher) ?? 0, suspicion[0] - partition.from));
+  }
+  return [...times].map(([watcher, time]) => ({ watcher, time, partitions: 1 }));
+}
