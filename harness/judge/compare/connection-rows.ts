@@ -10,7 +10,7 @@ export interface ConnectionOutcomes {
 }
 
 /** The time from the start of a partition until the connection was given up. */
-export interface PartitionDetection {
+interface PartitionDetection {
   /** The watcher whose time this is. Absent for the median of all watchers and trials. */
   readonly watcher?: string;
   readonly time: Ms;
