@@ -121,6 +121,8 @@ export interface PatternConfiguration {
     readonly interval: Ms;
     readonly timeout: Ms;
     readonly watchers: readonly ('server' | 'client')[];
+    /** The number of clients. Absent if there is one. */
+    readonly clients?: number;
     /** The ends that are commands instead of functions. Absent if there are none. */
     readonly commands?: readonly NodeId[];
   };
@@ -332,7 +334,7 @@ export interface ScenarioBody {
     | { readonly shape: 'all-to-all'; readonly nodes: number }
     /**
      * The nodes of a real system. In a fault's target, `observer` means the first node, and `senders` all
-     * other nodes. `watchers` is set for a connection system, whose nodes are `server` and `client`.
+     * other nodes. `watchers` is set for a connection system, whose nodes are `server` and its clients.
      */
     | { readonly shape: 'members'; readonly nodes: number; readonly watchers?: readonly NodeId[] };
   readonly groups: Readonly<Record<string, string[]>>;

@@ -32,7 +32,7 @@ const MAX_NODES_WITH_LINK_LIST = 201;
 
 /** Builds a scenario's nodes, links and names, and reports invalid groups as problems. */
 export function buildTopology(scenario: ScenarioBody): { topology: Topology; problems: ValidationProblem[] } {
-  if ('watchers' in scenario.topology) return buildConnectionTopology(scenario, scenario.topology.watchers!);
+  if ('watchers' in scenario.topology) return buildConnectionTopology(scenario, scenario.topology);
   const { shape } = scenario.topology;
   const count = scenario.topology.shape === 'star' ? scenario.topology.senders : scenario.topology.nodes;
   const numbered = Array.from({ length: count }, (_, i) => `n${i + 1}`);
@@ -58,27 +58,29 @@ export function buildTopology(scenario: ScenarioBody): { topology: Topology; pro
 }
 
 /**
- * Builds the two nodes of a connection system. For scenarios that were written for other subjects, `observer`
- * is the server if it watches, and the other end is the only sender, `n1`.
+ * Builds the nodes of a connection system. Several clients are numbered, and `client` means all of them. For
+ * scenarios that were written for other subjects, `observer` is the server if it watches, and the nodes of the
+ * other role are the senders, from `n1`.
  */
 function buildConnectionTopology(
   { groups }: ScenarioBody,
-  watchers: readonly NodeId[],
+  { nodes: count, watchers = [] }: { readonly nodes: number; readonly watchers?: readonly NodeId[] },
 ): ReturnType<typeof buildTopology> {
-  const nodes = ['server', 'client'];
-  const links = [
-    { from: 'client', to: 'server' },
-    { from: 'server', to: 'client' },
-  ];
-  const { from: sender, to: observer } = links.find(({ to }) => watchers.includes(to))!;
+  const clients = count === 2 ? ['client'] : Array.from({ length: count - 1 }, (_, i) => `client${i + 1}`);
+  const nodes = ['server', ...clients];
+  const links = clients.flatMap((client) => [
+    { from: client, to: 'server' },
+    { from: 'server', to: client },
+  ]);
+  const [senders, observers] = watchers.includes('server') ? [clients, ['server']] : [['server'], clients];
   const names = new Map<string, readonly NodeId[]>([
-    ['server', ['server']],
-    ['client', ['client']],
+    ...nodes.map((node) => [node, [node]] as const),
+    ['client', clients],
     ['all', nodes],
-    ['senders', [sender]],
-    ['n1', [sender]],
-    ['observers', [observer]],
-    ['observer', [observer]],
+    ['senders', senders],
+    ...senders.map((sender, i) => [`n${i + 1}`, [sender]] as const),
+    ['observers', observers],
+    ['observer', observers.slice(0, 1)],
   ]);
   const resolvedGroups = Object.entries(groups).map(([group, members]) => [
     group,
@@ -86,7 +88,7 @@ function buildConnectionTopology(
   ]);
   const problems = addGroups(Object.fromEntries(resolvedGroups), nodes, names);
   if (!names.has(LEADER_TARGET_NAME)) names.set(LEADER_TARGET_NAME, ['server']);
-  const unwatched = links.filter(({ to }) => !watchers.includes(to)).map(({ from }) => from);
+  const unwatched = watchers.length === 1 ? observers : [];
   return { topology: { nodes, links, names, unwatched }, problems };
 }
 

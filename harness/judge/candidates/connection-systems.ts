@@ -19,11 +19,6 @@ export function buildConnectionPattern(
   { watchers, clients, roles }: ConnectionDescription,
   values: SettingValues,
 ): PatternConfiguration {
-  if (clients > 1)
-    throw new FlatlineError('unsupported', `flatline runs one client, not ${clients}`, {
-      where: identity.file,
-      fix: 'remove the export `clients`',
-    });
   const interval = values['interval']!;
   const timeout = values['timeout']!;
   const commands = CONNECTION_ROLES.filter((role) => roles[role].kind === 'command');
@@ -34,17 +29,25 @@ export function buildConnectionPattern(
     lacksClient: true,
     heartbeat: { interval, transport: 'stream' },
     allowance: RECONNECT_ALLOWANCE_FACTOR * (interval + timeout),
-    connection: { interval, timeout, watchers, ...(commands.length > 0 && { commands }) },
+    connection: {
+      interval,
+      timeout,
+      watchers,
+      ...(clients > 1 && { clients }),
+      ...(commands.length > 0 && { commands }),
+    },
   };
 }
 
 /** Throws unless the systems can share the nodes and the checks of a scenario. */
 export function rejectIncompatibleSystems(patterns: readonly PatternConfiguration[], where: string): void {
-  const kinds = new Set(patterns.map(({ connection }) => connection?.watchers.join()));
+  const kinds = new Set(
+    patterns.map(({ connection }) => connection && `${connection.watchers} ${connection.clients}`),
+  );
   if (kinds.size === 1) return;
   const message = kinds.has(undefined)
     ? 'a connection system cannot share a run with a system of another kind'
-    : 'connection systems with different `watchers` cannot share a run';
+    : 'connection systems with different `watchers` or `clients` cannot share a run';
   throw new FlatlineError('conflicting-options', message, { where, fix: 'run them one at a time' });
 }
 

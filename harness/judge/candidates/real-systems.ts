@@ -167,8 +167,9 @@ async function resolveRealSystem(
     const pattern = buildConnectionPattern(identity, system.connection, currentValues);
     const { interval, timeout } = pattern.connection!;
     const realSystem: Candidate = { label, detector: name, params: values, pattern };
+    const members = 1 + system.connection.clients;
     // A periodic check can take a second period to find that a reply is missing.
-    return { ...common, realSystem, model: undefined, members: 2, slowest: 2 * (interval + timeout) };
+    return { ...common, realSystem, model: undefined, members, slowest: 2 * (interval + timeout) };
   }
   const { run } = system;
   if (!run) throw notStartableError(name, system);

@@ -53,10 +53,12 @@ export function fitScenarioToSystems(
   const highest = findHighestNodeNumber(body);
   // In a connection system, n1 is the sender, and the observer is another node.
   const needed = connection ? highest + 1 : highest;
-  if (needed > members)
+  // If only the clients watch, the server is the only sender, however many clients there are.
+  const usable = connection && !connection.watchers.includes('server') ? 2 : members;
+  if (needed > usable)
     throw new InapplicableScenarioError({
       code: 'unsupported',
-      message: `this scenario needs ${needed} nodes, but ${title} has ${members}`,
+      message: `this scenario needs ${needed} nodes, but ${title} has ${usable}`,
       where: 'flag --system',
       fix: `choose another scenario, such as crash, or write one that uses only ${connection ? 'client and server' : `n1 to n${members}`}`,
     });

@@ -2,12 +2,17 @@
  * Types of a connection system: a module that exports a server and a client, which watch each other with
  * their own heartbeat.
  */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model.ts';
 
 export const CONNECTION_ROLES = ['server', 'client'] as const;
 
 /** One end of a connection. The export `watchers` lists the ends that must detect a dead peer. */
 export type ConnectionRole = (typeof CONNECTION_ROLES)[number];
+
+/** Returns the role of a node, which is `server`, `client` or a numbered client such as `client2`. */
+export function getNodeRole(node: NodeId): ConnectionRole {
+  return node === 'server' ? 'server' : 'client';
+}
 
 /**
  * The export `settings` of a connection system. `--system` can override its numbers and booleans.
@@ -31,7 +36,8 @@ export interface ConnectionContext {
   readonly port: number;
   /**
    * Reports that a connection is ready. Call it after the handshake of the protocol.
-   * @param connection any value that identifies the connection, such as its socket
+   * @param connection any value that identifies the connection, such as its socket. With several `clients`, the
+   * server must pass a socket or a remote address.
    * @param send sends a message of the application. Scenarios with traffic need it.
    */
   readonly up: (connection: unknown, send?: (text: string) => unknown) => void;
@@ -97,7 +103,7 @@ export interface ConnectionModule {
   readonly client: ConnectionFunction | ConnectionCommand;
   /** The ends that must detect a dead peer (default: both). */
   readonly watchers?: readonly ConnectionRole[];
-  /** The number of clients. A run supports only the default, 1. */
+  /** The number of clients, up to 16 (default: 1). Each has its own process and link. */
   readonly clients?: number;
 }
 

@@ -1,6 +1,7 @@
 /** Finds the faults that the file of a connection system does not allow. Some show only once it has connected. */
 import { getSendingNode, targetsNode } from '../../../base/effects.ts';
 import type { FaultEffect, NodeId, TrialPlan } from '../../../base/model.ts';
+import { getNodeRole } from '../../../catalogue/systems/connection/define.ts';
 
 /** The effects that need code inside the process, and what flatline does for each. */
 const IN_PROCESS_EFFECTS: { readonly [kind in FaultEffect['kind']]?: string } = {
@@ -20,10 +21,11 @@ export function explainIfInapplicable(
   for (const { effect } of faultEvents) {
     const action = IN_PROCESS_EFFECTS[effect.kind];
     if (action === undefined || !targetsNode(effect)) continue;
-    if (pattern!.connection!.commands?.includes(effect.node))
-      return `the ${effect.node} is a command, so flatline cannot ${action}`;
+    const role = getNodeRole(effect.node);
+    if (pattern!.connection!.commands?.includes(role))
+      return `the ${role} is a command, so flatline cannot ${action}`;
     if (getSendingNode(effect) !== undefined && !senders.includes(effect.node))
-      return `the ${effect.node} passes no send function to up()`;
+      return `the ${role} passes no send function to up()`;
   }
   return undefined;
 }

@@ -6,10 +6,11 @@ import { ProcessFaultInjector } from '../process-faults.ts';
 import type { ConnectionEnd } from './end.ts';
 import { type DuplexLink, PROXY_STREAMS, type ProxyStream } from './link.ts';
 
-/** Injects faults into the two ends of a connection system and the link between them. */
+/** Injects faults into the ends of a connection system and the links between them. */
 export class ConnectionCluster implements Cluster {
   readonly #ends: readonly ConnectionEnd[];
-  readonly #link: DuplexLink;
+  /** The link of each client. */
+  readonly #links: ReadonlyMap<NodeId, DuplexLink>;
   readonly #reaper: OrphanProcessReaper;
   readonly #faults = new ProcessFaultInjector<ConnectionEnd>({
     signal: (end, name) => end.process.signal(name),
@@ -17,23 +18,29 @@ export class ConnectionCluster implements Cluster {
   });
   readonly #burners = new Set<UndoFault>();
 
-  constructor(ends: readonly ConnectionEnd[], link: DuplexLink, reaper: OrphanProcessReaper) {
+  constructor(
+    ends: readonly ConnectionEnd[],
+    links: ReadonlyMap<NodeId, DuplexLink>,
+    reaper: OrphanProcessReaper,
+  ) {
     this.#ends = ends;
-    this.#link = link;
+    this.#links = links;
     this.#reaper = reaper;
   }
 
   kill(node: NodeId, silent: boolean, grace?: Ms): Promise<UndoFault> {
     const end = this.#getEnd(node);
     return this.#faults.kill(end, async () => {
-      const heal = silent ? await this.#impair(PROXY_STREAMS, { cut: 'hold' }) : undefined;
+      const links = node === 'server' ? [...this.#links.values()] : [this.#links.get(node)!];
+      const streamsByLink = new Map(links.map((link) => [link, PROXY_STREAMS]));
+      const heal = silent ? await this.#impair(streamsByLink, { cut: 'hold' }) : undefined;
       // The fault begins as soon as the process is told to stop, so its exit is only awaited before the restart.
       const ended = end.crash(grace);
       return async () => {
         await ended;
         if (!heal) return;
         // A host that has restarted knows none of its old connections.
-        await this.#link.reset();
+        await Promise.all(links.map((link) => link.reset()));
         await heal();
       };
     });
@@ -62,8 +69,13 @@ export class ConnectionCluster implements Cluster {
   }
 
   impairment(links: readonly Link[], impairment: LinkImpairment): Promise<UndoFault> {
-    const streams = links.map(({ from }): ProxyStream => (from === 'server' ? 'downstream' : 'upstream'));
-    return this.#impair(streams, impairment);
+    const streamsByLink = new Map<DuplexLink, ProxyStream[]>();
+    for (const { from, to } of links) {
+      const link = this.#links.get(from === 'server' ? to : from)!;
+      const stream = from === 'server' ? 'downstream' : 'upstream';
+      streamsByLink.set(link, [...(streamsByLink.get(link) ?? []), stream]);
+    }
+    return this.#impair(streamsByLink, impairment);
   }
 
   async busy(cores: number): Promise<UndoFault> {
@@ -96,17 +108,22 @@ export class ConnectionCluster implements Cluster {
     await Promise.all([...this.#burners].map((undo) => undo()));
   }
 
-  async #impair(streams: readonly ProxyStream[], impairment: LinkImpairment): Promise<UndoFault> {
-    const undo = await this.#link.impair(streams, impairment);
+  async #impair(
+    streamsByLink: ReadonlyMap<DuplexLink, readonly ProxyStream[]>,
+    impairment: LinkImpairment,
+  ): Promise<UndoFault> {
+    const undos = await Promise.all(
+      [...streamsByLink].map(([link, streams]) => link.impair(streams, impairment)),
+    );
     return async () => {
-      const undone = undo();
-      if (!this.#link.isSilent) for (const end of this.#ends) end.heal();
+      const undone = Promise.all(undos.map((undo) => undo()));
+      for (const end of this.#ends) end.heal();
       await undone;
     };
   }
 
   #getEnd(node: NodeId): ConnectionEnd {
-    return this.#ends.find(({ role }) => role === node)!;
+    return this.#ends.find((end) => end.node === node)!;
   }
 }
 

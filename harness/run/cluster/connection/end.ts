@@ -1,33 +1,31 @@
 /** One end of a connection in a trial: its process, which crashes replace, and its journals. */
 import { join } from 'node:path';
-import type { Ms, Opinion, TrialPlan } from '../../../base/model.ts';
-import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
+import type { Ms, NodeId, Opinion, TrialPlan } from '../../../base/model.ts';
+import { type ConnectionRole, getNodeRole } from '../../../catalogue/systems/connection/define.ts';
 import { JOURNAL_OPINION_STATES, JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';
 import type { LiveClock } from '../../../trace/record/clock.ts';
 import type { OrphanProcessReaper } from '../live/reaper.ts';
-import type { DuplexLink } from './link.ts';
-import { ConnectionOpinion } from './opinion.ts';
+import type { ConnectionNetwork } from './network.ts';
 import { buildOverheadRecords } from './overhead.ts';
+import { PeerOpinions } from './peers.ts';
 import { launchRole, type RoleProcess } from './role.ts';
 import type { RoleCounters, RoleEvent } from './role-messages.ts';
 
 interface EndOptions {
-  readonly role: ConnectionRole;
+  readonly node: NodeId;
   readonly plan: TrialPlan;
   /** The trial's directory. */
   readonly folder: string;
   /** The port on which the server listens, or to which the client connects. */
   readonly port: number;
-  readonly link: Pick<DuplexLink, 'isSilent'>;
+  readonly network: ConnectionNetwork;
   readonly reaper: OrphanProcessReaper;
   /** Called when the user's code fails, or a journal cannot be written. */
   onFailure(error: unknown): void;
 }
 
-/** Returns a time on the host's monotonic clock, which all processes share. */
-const toHostTime = (nanoseconds: bigint): Ms => Number(nanoseconds) / 1e6;
-
 export class ConnectionEnd {
+  readonly node: NodeId;
   readonly role: ConnectionRole;
   readonly logPath: string;
   /** The longest unplanned delay of this end's event loop, as of the latest sample. */
@@ -35,10 +33,9 @@ export class ConnectionEnd {
   /** Whether this end has passed a send function to `up()`. */
   canSend = false;
   readonly #options: EndOptions;
-  /** The index of the other end among the nodes of the plan. */
-  readonly #peer: number;
+  readonly #peers: readonly NodeId[];
   #process: RoleProcess | undefined;
-  #opinion: ConnectionOpinion;
+  #opinions: PeerOpinions;
   #journal: JournalWriter | undefined;
   #clock: LiveClock | undefined;
   #lastCounters: RoleCounters | undefined;
@@ -48,10 +45,11 @@ export class ConnectionEnd {
 
   constructor(options: EndOptions) {
     this.#options = options;
-    this.role = options.role;
-    this.logPath = join(options.folder, `${options.role}.log`);
-    this.#peer = options.plan.nodes.findIndex(({ id }) => id !== options.role);
-    this.#opinion = this.#createOpinion();
+    this.node = options.node;
+    this.role = getNodeRole(options.node);
+    this.logPath = join(options.folder, `${options.node}.log`);
+    this.#peers = options.plan.links.filter(({ to }) => to === options.node).map(({ from }) => from);
+    this.#opinions = this.#createOpinions();
   }
 
   /** The latest process. Defined once `load` has resolved. */
@@ -59,8 +57,10 @@ export class ConnectionEnd {
     return this.#process!;
   }
 
+  /** Whether a watcher has a connection to every peer, or another end has any connection. */
   get isConnected(): boolean {
-    return this.#opinion.isConnected;
+    const connected = this.#peers.filter((peer) => this.#opinions.isConnectedTo(peer));
+    return connected.length >= (this.isWatcher ? this.#peers.length : 1);
   }
 
   get isWatcher(): boolean {
@@ -68,18 +68,18 @@ export class ConnectionEnd {
   }
 
   async load(): Promise<void> {
-    const { role, plan, reaper, onFailure } = this.#options;
-    const opinion = this.#createOpinion();
+    const { plan, reaper, onFailure } = this.#options;
+    const opinions = this.#createOpinions();
     const launched = await launchRole({
       file: plan.pattern!.file!,
-      role,
+      role: this.role,
       settings: plan.pattern!.params as Record<string, number>,
       logPath: this.logPath,
       reaper,
-      onEvent: (event) => this.#onEvent(opinion, event),
+      onEvent: (event) => this.#onEvent(opinions, event),
     });
     this.#process = launched;
-    this.#opinion = opinion;
+    this.#opinions = opinions;
     launched.failure.catch(onFailure);
     if (this.#isClosed) await launched.stop();
   }
@@ -94,9 +94,9 @@ export class ConnectionEnd {
     this.#openJournal(0);
   }
 
-  /** Tells this end that the link carries data again. */
+  /** Tells this end that a link may carry data again. */
   heal(): void {
-    this.#opinion.heal(toHostTime(process.hrtime.bigint()));
+    this.#opinions.heal();
   }
 
   /** Reads the lag of the process, and records its overhead. */
@@ -139,39 +139,56 @@ export class ConnectionEnd {
     await this.#process?.ended;
   }
 
-  #createOpinion(): ConnectionOpinion {
-    const { timeout } = this.#options.plan.pattern!.connection!;
-    return new ConnectionOpinion(timeout, (opinion, at) => {
-      if (this.#clock) this.#recordOpinion(opinion, Math.round(1000 * (at - this.#clock.origin)) / 1000);
+  #createOpinions(): PeerOpinions {
+    const { node, plan, network } = this.#options;
+    return new PeerOpinions({
+      node,
+      peers: this.#peers,
+      network,
+      timeout: plan.pattern!.connection!.timeout,
+      onChange: (peer, opinion, at) => {
+        if (this.#clock)
+          this.#recordOpinion(peer, opinion, Math.round(1000 * (at - this.#clock.origin)) / 1000);
+      },
     });
   }
 
-  #onEvent(opinion: ConnectionOpinion, { kind, connection, at, canSend }: RoleEvent): void {
-    this.canSend ||= canSend;
+  #onEvent(opinions: PeerOpinions, event: RoleEvent): void {
+    this.canSend ||= event.canSend;
     try {
-      if (kind === 'down') opinion.down(connection, toHostTime(at));
-      else if (this.#options.link.isSilent) opinion.postpone(connection);
-      else opinion.up(connection, toHostTime(at));
+      opinions.add(event);
     } catch (error) {
       this.#options.onFailure(error);
     }
   }
 
   #openJournal(at: Ms): void {
-    const name = `${this.role}.${this.#incarnation++}.journal`;
+    const name = `${this.node}.${this.#incarnation++}.journal`;
     this.#journal = new JournalWriter(join(this.#options.folder, name));
     this.#journal.write({ kind: RECORD_KIND.began, at });
     this.#lastOpinionAt = at;
     this.#lastCounters = undefined;
-    if (this.isWatcher) this.#journal.write({ kind: RECORD_KIND.watches, peer: this.#peer, at });
-    if (!this.isConnected) this.#recordOpinion('suspect', at);
+    if (!this.isWatcher) return;
+    for (const peer of this.#peers) {
+      this.#journal.write({ kind: RECORD_KIND.watches, peer: this.#indexOf(peer), at });
+      if (!this.#opinions.isConnectedTo(peer)) this.#recordOpinion(peer, 'suspect', at);
+    }
   }
 
-  #recordOpinion(opinion: Opinion, at: Ms): void {
+  #recordOpinion(peer: NodeId, opinion: Opinion, at: Ms): void {
     if (!this.isWatcher) return;
     // An event can arrive after a heal that it preceded, but a journal must be in order.
     this.#lastOpinionAt = Math.max(this.#lastOpinionAt, at);
     const flag = JOURNAL_OPINION_STATES.indexOf(opinion);
-    this.#journal?.write({ kind: RECORD_KIND.thinks, flag, peer: this.#peer, at: this.#lastOpinionAt });
+    this.#journal?.write({
+      kind: RECORD_KIND.thinks,
+      flag,
+      peer: this.#indexOf(peer),
+      at: this.#lastOpinionAt,
+    });
+  }
+
+  #indexOf(node: NodeId): number {
+    return this.#options.plan.nodes.findIndex(({ id }) => id === node);
   }
 }

@@ -1,6 +1,7 @@
 /** Tracks the connections that the user's code reports with `up()` and `down()`, and sends traffic on them. */
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import type { RoleEvent, RoleTraffic } from './role-messages.ts';
+import { readRemotePort } from './role-remote-port.ts';
 
 type Send = (text: string) => unknown;
 
@@ -26,7 +27,7 @@ export class ReportedConnections {
     }
     const id = this.#nextId++;
     this.#open.set(connection, { id, send });
-    this.#report('up', id, '', send);
+    this.#report('up', id, '', send, readRemotePort(connection));
   }
 
   down(connection: unknown, reason?: unknown): void {
@@ -47,7 +48,14 @@ export class ReportedConnections {
     return () => clearInterval(timer);
   }
 
-  #report(kind: RoleEvent['kind'], connection: number, reason: string, send: Send | undefined): void {
-    this.#onEvent({ kind, connection, at: process.hrtime.bigint(), reason, canSend: send !== undefined });
+  #report(
+    kind: RoleEvent['kind'],
+    connection: number,
+    reason: string,
+    send: Send | undefined,
+    remotePort?: number,
+  ): void {
+    const event = { kind, connection, at: process.hrtime.bigint(), reason, canSend: send !== undefined };
+    this.#onEvent(remotePort === undefined ? event : { ...event, remotePort });
   }
 }

@@ -13,6 +13,8 @@ export interface RoleEvent {
   readonly reason: string;
   /** Whether `up()` was given a function that sends on the connection. */
   readonly canSend: boolean;
+  /** The port of the other end, if the value that was passed to `up()` shows it. */
+  readonly remotePort?: number;
 }
 
 /** Totals since a role was started. For a command, all but `longestLag` are 0: they are not measured. */

@@ -30,6 +30,8 @@ export class SocketMeter {
   #track(socket: Socket): void {
     if (this.#open.has(socket)) return;
     this.#open.add(socket);
+    // Node.js remembers the remote address once it is read, and cannot look it up after a reset.
+    void socket.remotePort;
     socket.once('close', () => {
       this.#open.delete(socket);
       addBytes(this.#totals, socket);

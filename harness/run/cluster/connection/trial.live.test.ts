@@ -177,3 +177,69 @@ test.concurrent('a sweep delays and checks each configuration by its own timeout
   // Both ends observe for 1.5 promises.
   expect(scenario('slow').rows.map(({ figures }) => figures.observedTime)).toEqual([7500, 16_500]);
 });
+
+const THREE_CLIENTS = `${HEARTBEAT}\nexport const clients = 3;`;
+/** Cuts off one client and then another, each of which reconnects. */
+const SILENT_IN_TURN = [2, 3].flatMap((n) => [
+  {
+    name: `silent-${n}`,
+    for: '4s',
+    faults: [{ fault: 'partition', from: `client${n}`, to: 'server' }],
+    expect: [{ suspected: { nodes: `client${n}` } }, { trusted: { nodes: ['client1', `client${5 - n}`] } }],
+  },
+  { ...HEALED, name: `healed-${n}`, for: '2s' },
+]);
+
+test('the server has an opinion of each client, also after they reconnect', async () => {
+  const excused = [RESET[0]!, ...SILENT_IN_TURN];
+  const dropsAll = THREE_CLIENTS.replace(
+    '(socket) => watch(socket, context, options)',
+    `(socket) => {
+      (globalThis.all ??= []).push(socket);
+      const down = (lost, reason) => {
+        context.down(lost, reason);
+        if (reason === 'heartbeat timeout') for (const other of all) other.destroy();
+      };
+      watch(socket, { ...context, down }, options);
+    }`,
+  );
+  const [healthy, broken] = await Promise.all([
+    run(THREE_CLIENTS, SETTINGS, { excused }),
+    run(dropsAll, SETTINGS, { excused }),
+  ]);
+  expect(healthy.expectations('excused')).toEqual(Array(6).fill('pass'));
+  expect(healthy.falsePositives('excused')).toEqual([0]);
+  expect(broken.falsePositives('excused')[0]).toBeGreaterThanOrEqual(2);
+  expect([healthy.exitCode, broken.exitCode]).toEqual([0, 1]);
+});
+
+test('a command names its clients by their addresses, and any other name makes the trial invalid', async () => {
+  const withServer = (name: string): string => {
+    const program = `require('net').createServer((socket) => {
+      const name = ${name};
+      console.log('up ' + name);
+      socket.on('error', () => {}).on('close', () => console.log('down ' + name));
+      socket.on('data', () => socket.write('hello\\n'));
+    }).listen({port}, '{host}')`;
+    const command = JSON.stringify([process.execPath, '-e', program]);
+    return `${THREE_CLIENTS.replace('export async function server', 'async function unused')}
+      export const server = { command: ${command}, up: /^up (?<peer>.+)/, down: /^down (?<peer>.+)/ };`;
+  };
+  const it = [
+    {
+      name: 'down',
+      for: '2s',
+      faults: [{ fault: 'crash', node: 'client2', exact: true }],
+      expect: [{ suspected: { nodes: 'client2' } }, { trusted: { nodes: ['client1', 'client3'] } }],
+    },
+  ];
+  const [byAddress, byName] = await Promise.all([
+    run(withServer("socket.remoteAddress + ':' + socket.remotePort"), SETTINGS, { it }),
+    run(withServer('crypto.randomUUID()'), SETTINGS, { it }),
+  ]);
+  expect(byAddress.expectations('it')).toEqual(['pass', 'pass']);
+  expect(byName.scenario('it').invalid).toContainEqual(
+    expect.stringContaining('cannot tell the clients apart'),
+  );
+  expect(byName.exitCode).toBe(3);
+});

@@ -1,14 +1,12 @@
 /** Runs one trial of a connection system, and records it in a directory. */
-import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { getSendingNode, targetsHost, targetsLinks } from '../../../base/effects.ts';
-import type { Ms, TrialPlan } from '../../../base/model.ts';
+import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { asDiskFullError, FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { ensureFolder } from '../../../base/util/files.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
-import { CONNECTION_ROLES } from '../../../catalogue/systems/connection/define.ts';
 import { appendFaultChange, writeTrialEnd, writeTrialPlan } from '../../../trace/live-trial.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
 import type { TrialEnd } from '../../../trace/trace.ts';
@@ -22,7 +20,7 @@ import type { Semaphore } from '../semaphore.ts';
 import { explainIfInapplicable } from './applicability.ts';
 import { ConnectionCluster } from './cluster.ts';
 import { ConnectionEnd } from './end.ts';
-import { DuplexLink } from './link.ts';
+import { ConnectionNetwork } from './network.ts';
 import type { WaitForWave } from './waves.ts';
 
 /** How long the ends may take to connect, unless five times the interval plus the timeout is longer. */
@@ -89,13 +87,13 @@ export async function runConnectionTrial(
     stop.throwIfAborted();
   };
 
-  const portByRole = { server: await ports.take(), client: await ports.take() };
-  const name = `flatline-${randomUUID().slice(0, 8)}`;
-  const link = new DuplexLink(control, { name, port: portByRole.client, serverPort: portByRole.server });
-  const ends = CONNECTION_ROLES.map(
-    (role) => new ConnectionEnd({ role, plan, folder, port: portByRole[role], link, reaper, onFailure }),
+  const portByNode = new Map<NodeId, number>();
+  for (const { id } of plan.nodes) portByNode.set(id, await ports.take());
+  const network = new ConnectionNetwork(control, plan, portByNode);
+  const ends = [...portByNode].map(
+    ([node, port]) => new ConnectionEnd({ node, plan, folder, port, network, reaper, onFailure }),
   );
-  const cluster = new ConnectionCluster(ends, link, reaper);
+  const cluster = new ConnectionCluster(ends, network.links, reaper);
   const loads = ends.map((end) => loading.use(1, async () => stop.aborted || end.load()));
 
   let clock: LiveClock | undefined;
@@ -109,13 +107,13 @@ export async function runConnectionTrial(
     return how;
   };
   try {
-    await unlessEnded(Promise.all([...loads, link.open()]));
+    await unlessEnded(Promise.all([...loads, network.open()]));
     await unlessEnded(waitForWave());
     for (const end of ends) await unlessEnded(end.start());
     await unlessEnded(waitUntilConnected(ends, plan, stop));
 
     await unlessEnded(waitForSenders(ends, plan, stop));
-    const senders = ends.filter(({ canSend }) => canSend).map(({ role }) => role);
+    const senders = ends.filter(({ canSend }) => canSend).map(({ node }) => node);
     const skipReason = explainIfInapplicable(plan, senders);
     if (skipReason !== undefined) {
       skip(skipReason);
@@ -129,7 +127,7 @@ export async function runConnectionTrial(
     sampleUntilStopped(ends, stop).catch(onFailure);
     const faultLag = await Promise.race([failure, injectAndRecord(plan, cluster, clock, folder, stop)]);
     await unlessEnded(Promise.all(ends.map((end) => end.sample())));
-    rejectBusyHost(plan, Math.max(faultLag, ...ends.map(({ longestLag }) => longestLag)));
+    rejectBusyHost(plan, Math.max(faultLag, network.longestLag, ...ends.map(({ longestLag }) => longestLag)));
     return finish('complete');
   } catch (error) {
     const diskFullError = asDiskFullError(error, folder);
@@ -144,15 +142,15 @@ export async function runConnectionTrial(
   } finally {
     trialEnded.abort();
     await Promise.allSettled([...ends.map((end) => end.close()), cluster.close(), ...loads]);
-    await link.close().then(
-      () => Object.values(portByRole).forEach((port) => void ports.giveBack(port)),
+    await network.close().then(
+      () => portByNode.forEach((port) => void ports.giveBack(port)),
       // The ports are not released, because a hung Toxiproxy may still be using them.
       () => undefined,
     );
   }
 }
 
-/** Resolves when the client and every watcher have called `up()`. */
+/** Resolves when every client and every watcher have called `up()`. */
 async function waitUntilConnected(
   ends: readonly ConnectionEnd[],
   { pattern }: TrialPlan,
@@ -175,8 +173,8 @@ async function waitForSenders(
   { faultEvents, pattern }: TrialPlan,
   stop: AbortSignal,
 ): Promise<void> {
-  const senders = ends.filter(({ role }) =>
-    faultEvents.some(({ effect }) => getSendingNode(effect) === role),
+  const senders = ends.filter(({ node }) =>
+    faultEvents.some(({ effect }) => getSendingNode(effect) === node),
   );
   const clock = LiveClock.fromNow();
   while (senders.some((end) => !end.isConnected) && clock.now() < pattern!.connection!.timeout)
