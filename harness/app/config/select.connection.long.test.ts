@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { normalizeRequestedSystems } from '../../judge/candidates/real-systems.ts';
+import { findUndecidableChecks } from '../../judge/scoring/checks/sample-size.ts';
 import { planRun } from './select.ts';
 
 const HEARTBEAT = readFileSync(new URL('../../dev/testing/subjects/heartbeat.js', import.meta.url), 'utf8');
@@ -33,6 +34,7 @@ test('each configuration of a sweep gets faults and deadlines that follow its ow
     { end: 6100, faultEvents: [{ effect: { impairment: { delay: 125 } } }] },
     { end: 15_100, faultEvents: [{ effect: { impairment: { delay: 500 } } }] },
   ]);
+  expect(scenarios.flatMap(findUndecidableChecks)).toEqual([]);
   expect(jitter!.checks.thresholds).toHaveLength(1);
   expect(silent!.checks.expectations.filter(({ level }) => level === 'warn')).toMatchObject([
     { configuration: expect.stringContaining('timeout=1s'), from: 5250, until: 11_250 },

@@ -52,11 +52,14 @@ export function findUndecidableChecks({
     samples.set(phase, sample);
     return sample;
   };
-  const collectProblems = <T extends WithSourceLocation>(
+  const sampledLabel = planOf(planned.trials[0]!).pattern?.label;
+  const collectProblems = <T extends WithSourceLocation & Pick<Threshold, 'configuration'>>(
     list: readonly T[],
     problemWith: (check: T) => string | undefined,
   ): UndecidableCheck[] =>
     list.flatMap((check) => {
+      // A check that is timed for another configuration does not fit the sampled trials.
+      if (check.configuration !== undefined && check.configuration !== sampledLabel) return [];
       const message = problemWith(check);
       return message === undefined ? [] : [{ where: check.where, message }];
     });
@@ -186,11 +189,9 @@ function describeExpectationProblem(
   expectation: Expectation & WithSourceLocation,
   { trials, planOf }: PlannedTrials,
 ): string | undefined {
-  const { opinion, nodes, text, configuration } = expectation;
-  const appliesTo = ({ pattern }: TrialPlan): boolean =>
-    configuration === undefined || configuration === pattern?.label;
+  const { opinion, nodes, text } = expectation;
   const isInSome = (test: (plan: TrialPlan) => boolean): boolean =>
-    trials.slice(0, MAX_SEARCHED_PLANS).some((index) => appliesTo(planOf(index)) && test(planOf(index)));
+    trials.slice(0, MAX_SEARCHED_PLANS).some((index) => test(planOf(index)));
   if (opinion === 'suspect') {
     const healthy = nodes.find((node) => !isInSome((plan) => isAffected(plan, node, expectation.until)));
     if (healthy === undefined) return undefined;
