@@ -34,7 +34,7 @@ export function readGuideText(guide: string): string {
  */
 export function extractGuideExampleFiles(guide: string): Record<string, string> {
   const blocks = readGuideText(guide).matchAll(
-    /^```\w+\n(?:#|\/\/) (\S+\.(?:yaml|ts|conf|py|log))\n([\s\S]*?)^```$/gm,
+    /^```\w+\n(?:#|\/\/) (\S+\.(?:yaml|ts|js|conf|py|log))\n([\s\S]*?)^```$/gm,
   );
   return Object.fromEntries([...blocks].map(([, file, content]) => [file!, content!]));
 }

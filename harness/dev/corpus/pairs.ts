@@ -1,0 +1,158 @@
+/** Real heartbeat bugs, each as a release that has the bug and a release that does not. */
+import type { PackageVersions } from './packages.ts';
+
+interface LibraryRelease {
+  readonly packages: PackageVersions;
+  /** Overrides the settings of the file, in the syntax of `--system`. */
+  readonly settings?: string;
+}
+
+export interface ReleasePair {
+  readonly bug: string;
+  /** A connection system in `harness/dev/testdata/libraries/`. */
+  readonly file: string;
+  /** The scenario that tells the two releases apart. */
+  readonly scenario: string;
+  /** Set if the scenario only warns of the bug. */
+  readonly onlyWarns?: true;
+  readonly bad: LibraryRelease;
+  readonly fixed: LibraryRelease;
+}
+
+/** Before version 5.6, MQTT.js waits a whole interval for the answer to a ping. */
+const OLD_MQTT_SETTINGS = 'interval=2s,timeout=2s';
+
+function mqtt(version: string, settings?: string): LibraryRelease {
+  return { packages: { mqtt: version, aedes: '1.2.0' }, ...(settings && { settings }) };
+}
+
+function engineIo(serverVersion: string, clientVersion: string): LibraryRelease {
+  return { packages: { 'engine.io': serverVersion, 'engine.io-client': clientVersion } };
+}
+
+function ioredis(version: string): LibraryRelease {
+  return { packages: { ioredis: version } };
+}
+
+function grpc(version: string): LibraryRelease {
+  return { packages: { '@grpc/grpc-js': version } };
+}
+
+function stomp(version: string): LibraryRelease {
+  return { packages: { '@stomp/stompjs': version, ws: '8.23.4' } };
+}
+
+function mongodb(version: string): LibraryRelease {
+  return { packages: { mongodb: version } };
+}
+
+export const RELEASE_PAIRS: readonly ReleasePair[] = [
+  {
+    bug: 'MQTT.js misses a dead broker while it publishes',
+    file: 'mqtt.js',
+    scenario: 'silent-sending',
+    bad: mqtt('5.5.4', OLD_MQTT_SETTINGS),
+    fixed: mqtt('5.5.5', OLD_MQTT_SETTINGS),
+  },
+  {
+    bug: 'MQTT.js sends no pings while it receives',
+    file: 'mqtt.js',
+    scenario: 'only-receives',
+    bad: mqtt('5.5.5', OLD_MQTT_SETTINGS),
+    fixed: mqtt('5.6.0'),
+  },
+  {
+    bug: 'MQTT.js drops the connection that follows an outage',
+    file: 'mqtt.js',
+    scenario: 'reconnect',
+    // This scenario slows the link in proportion to `timeout`, and the broker tolerates only half an interval.
+    bad: mqtt('5.3.4'),
+    fixed: mqtt('5.3.5'),
+  },
+  {
+    bug: 'MQTT.js drops a healthy connection without reschedulePings',
+    file: 'mqtt.js',
+    scenario: 'idle',
+    bad: mqtt('5.8.0', 'reschedulePings=false'),
+    fixed: mqtt('5.8.1', 'reschedulePings=false'),
+  },
+  {
+    bug: 'MQTT.js measures silence with the wall clock',
+    file: 'mqtt.js',
+    scenario: 'clock-back',
+    bad: mqtt('5.5.5', OLD_MQTT_SETTINGS),
+    fixed: mqtt('5.6.0'),
+  },
+  {
+    bug: 'the Engine.IO server drops a client whose data is arriving',
+    file: 'engine-io.js',
+    scenario: 'slow-upload',
+    // This bug is a regression, so the release without it is the older one.
+    bad: engineIo('6.6.0', '6.5.4'),
+    fixed: engineIo('6.5.5', '6.5.4'),
+  },
+  {
+    bug: 'the Engine.IO client drops a server whose data is arriving',
+    file: 'engine-io.js',
+    scenario: 'slow-download',
+    bad: engineIo('6.5.5', '6.5.1'),
+    fixed: engineIo('6.5.5', '6.5.4'),
+  },
+  {
+    bug: 'ioredis has no socket timeout',
+    file: 'ioredis.js',
+    scenario: 'silent',
+    bad: ioredis('5.3.2'),
+    fixed: ioredis('5.4.1'),
+  },
+  {
+    bug: 'ioredis drops a healthy connection that has a password',
+    file: 'ioredis-password.js',
+    scenario: 'idle',
+    bad: ioredis('5.4.1'),
+    fixed: ioredis('5.4.2'),
+  },
+  {
+    bug: 'ioredis drops the connection that follows a reset',
+    file: 'ioredis.js',
+    scenario: 'reset-mid-ping',
+    bad: ioredis('5.11.1'),
+    fixed: ioredis('6.0.0'),
+  },
+  {
+    bug: 'the grpc-js client keeps a call to a dead server open',
+    file: 'grpc-client.js',
+    scenario: 'silent',
+    bad: grpc('1.6.5'),
+    fixed: grpc('1.6.6'),
+  },
+  {
+    bug: 'the grpc-js server misses a dead client',
+    file: 'grpc.js',
+    scenario: 'silent',
+    bad: grpc('1.13.3'),
+    fixed: grpc('1.14.7'),
+  },
+  {
+    bug: 'STOMP.js cannot discard the socket of a dead broker',
+    file: 'stomp.js',
+    scenario: 'silent',
+    bad: stomp('5.4.4'),
+    fixed: stomp('6.0.0'),
+  },
+  {
+    bug: 'STOMP.js ends a connection with the timeout of an earlier attempt',
+    file: 'stomp.js',
+    scenario: 'reconnect',
+    bad: stomp('6.0.0'),
+    fixed: stomp('6.1.0'),
+  },
+  {
+    bug: 'the MongoDB driver blames the server for its own stall',
+    file: 'mongodb.js',
+    scenario: 'client-stall',
+    onlyWarns: true,
+    bad: mongodb('4.4.1'),
+    fixed: mongodb('4.5.0'),
+  },
+];
