@@ -10,6 +10,11 @@ phases:
     expect:
       - suspected: { nodes: client, within: 5 promise }
       - { suspected: { nodes: client, within: 2 promise }, level: warn }
+  # A client that has read nothing for so long may give up the old connection as it wakes.
+  - name: waking
+    for: 0.5 timeout
+    faults:
+      - { fault: latency, delay: 0.3 timeout }
   - name: recovery
     for: 8 promise
     faults:
