@@ -1,8 +1,11 @@
 // STOMP.js tolerates two intervals of silence, so a heartbeat may be one interval late.
 // The broker is a stand-in, and is not scored.
 import { once } from 'node:events';
-import stomp from '@stomp/stompjs';
+import * as stomp from '@stomp/stompjs';
 import WebSocket, { WebSocketServer } from 'ws';
+
+// Before version 7, the package is a UMD bundle that has only a default export.
+const { Client } = stomp.default ?? stomp;
 
 export const settings = { interval: 2000, timeout: 2000 };
 export const watchers = ['client'];
@@ -27,7 +30,7 @@ export async function server({ host, port, up, down }, { interval }) {
 }
 
 export function client({ host, port, up, down }, { interval }) {
-  const session = new stomp.Client({
+  const session = new Client({
     webSocketFactory: () => new WebSocket(`ws://${host}:${port}`),
     heartbeatIncoming: interval,
     heartbeatOutgoing: interval,

@@ -1,0 +1,80 @@
+/** Runs connection systems with exact releases of their libraries, in a temporary project. */
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import type { Ms } from '../../base/model.ts';
+import type { Result } from '../../base/result.ts';
+import { EXIT_CODES } from '../../base/util/errors.ts';
+import { systems } from '../../catalogue/systems/index.ts';
+import { findOrInstallPrograms, listRequiredPrograms } from '../../run/cluster/real/install.ts';
+import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../testing/cli.ts';
+import { extractGuideExampleFiles } from '../testing/guides.ts';
+import { writeTestFiles } from '../testing/projects.ts';
+import { installReleases, linkReleases, type PackageVersions } from './packages.ts';
+
+export interface ReleaseProject {
+  readonly name: string;
+  /** A connection system in `harness/dev/testdata/libraries/`, or an example of `docs/connections.md`. */
+  readonly file: string;
+  readonly packages: PackageVersions;
+  /** Overrides the settings of the file, in the syntax of `--system`. */
+  readonly settings?: string;
+  /** The scenarios to run (default: the suite `connection`). */
+  readonly scenarios?: readonly string[];
+}
+
+const SUBJECTS_FOLDER = new URL('../testdata/libraries', import.meta.url);
+/** The real system whose installer provides the server of a client library. */
+const SYSTEM_BY_CLIENT_PACKAGE = { ioredis: 'redis-sentinel', mongodb: 'mongodb' };
+/** Enough for every trial of the corpus to run in the first wave. */
+const JOBS = 64;
+/** Leaves time for trials that a busy host makes flatline repeat. */
+export const MAX_RELEASES_RUN_TIME_MS: Ms = 900_000;
+
+/** Runs all projects side by side, and returns the result and the lines that report a repeated trial. */
+export async function runReleases(
+  projects: readonly ReleaseProject[],
+): Promise<{ result: Result; repeats: string[] }> {
+  const cwd = mkdtempSync(join(tmpdir(), 'flatline-releases-'));
+  try {
+    await writeProjects(cwd, projects);
+    const env = { PATH: [...(await installServers(projects)), process.env['PATH']].join(delimiter) };
+    const args = ['run', '--jobs', String(JOBS), '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
+    const { exitCode, stderr } = await spawnFlatline(args, { cwd, env, timeout: MAX_RELEASES_RUN_TIME_MS });
+    if (exitCode !== 0 && exitCode !== EXIT_CODES.failed)
+      throw new Error(`flatline ended with exit code ${exitCode}:\n${stderr}`);
+    const repeats = stderr.split('\n').filter((line) => line.includes('repeating a trial'));
+    return { result: readLatestResult(cwd), repeats };
+  } finally {
+    rmSync(cwd, { recursive: true, force: true });
+  }
+}
+
+/** Gives each project a directory with the subjects and its own packages, and writes the config file. */
+async function writeProjects(folder: string, projects: readonly ReleaseProject[]): Promise<void> {
+  const installFolder = await installReleases(projects.map(({ packages }) => packages));
+  const guideExamples = extractGuideExampleFiles('docs/connections.md');
+  for (const { name, packages } of projects) {
+    cpSync(SUBJECTS_FOLDER, join(folder, name), { recursive: true });
+    writeTestFiles(join(folder, name), guideExamples);
+    linkReleases(installFolder, packages, join(folder, name));
+  }
+  writeTestFiles(folder, {
+    'package.json': { type: 'module' },
+    'flatline.config.ts': `export default ${JSON.stringify({ projects: projects.map(toProjectConfig) })};`,
+  });
+}
+
+function toProjectConfig({ name, file, settings, scenarios }: ReleaseProject): object {
+  const system = settings ? `./${name}/${file}:${settings}` : `./${name}/${file}`;
+  return scenarios ? { name, system, scenarios } : { name, system, suite: 'connection' };
+}
+
+/** Returns the directories of the servers that the projects start, such as redis-server. */
+async function installServers(projects: readonly ReleaseProject[]): Promise<string[]> {
+  const required = Object.entries(SYSTEM_BY_CLIENT_PACKAGE)
+    .filter(([client]) => projects.some(({ packages }) => client in packages))
+    .flatMap(([, system]) => listRequiredPrograms(systems[system]!));
+  const installed = await findOrInstallPrograms(required, () => undefined);
+  return installed.map(({ folder }) => folder);
+}
