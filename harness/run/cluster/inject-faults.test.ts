@@ -86,3 +86,31 @@ test('rejects when the cluster fails', async () => {
   await advance(3000);
   await failed;
 });
+
+test('traffic starts only when a link fault that is due at the same time has taken effect', async () => {
+  const limited = deferred();
+  const started: string[] = [];
+  const cluster = Object.assign(new SlowCluster(), {
+    impairment: () => limited.promise.then(() => started.push('limit') && (async () => undefined)),
+    traffic: async () => started.push('traffic') && (async () => undefined),
+  });
+  const faultEvents = [
+    { kind: 'traffic', node: 'client', bytes: 1000, perSecond: 0, burst: 100 },
+    { kind: 'impairment', links: [], impairment: { rate: 10 } },
+  ].map((effect) => ({ fault: effect.kind, from: 200, until: Infinity, effect }));
+  const clock = new VirtualClock();
+  const over = injectFaults(
+    { faultEvents, end: 1000 },
+    cluster,
+    clock,
+    new AbortController().signal,
+    () => {},
+  );
+  clock.advance(200);
+  await new Promise((resolve) => setImmediate(resolve));
+  expect(started).toEqual([]);
+  limited.resolve();
+  clock.advance(1000);
+  await over;
+  expect(started).toEqual(['limit', 'traffic']);
+});

@@ -1,7 +1,8 @@
-import { blocksEventLoop, moveEffectToNode } from '../../base/effects.ts';
+import { blocksEventLoop, getSendingNode, moveEffectToNode } from '../../base/effects.ts';
 import type { Clock, FaultEffect, FaultEvent, Ms, NodeId, TrialPlan } from '../../base/model.ts';
 import type { FaultStartOrEnd } from '../../trace/trace.ts';
 import type { Cluster, UndoFault } from './cluster.ts';
+import { LinkFaultStarts } from './link-fault-starts.ts';
 
 /**
  * Applies the fault events of a trial plan to a cluster at their scheduled times. Resolves when the plan ends
@@ -25,6 +26,7 @@ export function injectFaults(
     };
     const finish = (error?: unknown): void => {
       for (const cancel of cancels) cancel();
+      linkFaults.release();
       stop.removeEventListener('abort', onAbort);
       if (error !== undefined) end(() => reject(error));
       else void Promise.allSettled(pendingChanges).then(() => end(resolve));
@@ -46,6 +48,7 @@ export function injectFaults(
       // responds.
       if (!blocksEventLoop(effect)) pendingChanges.add(work);
     };
+    const linkFaults = new LinkFaultStarts(plan.faultEvents);
     plan.faultEvents.forEach((faultEvent, index) => {
       let undo: UndoFault | undefined;
       let beginning: Promise<void> = Promise.resolve();
@@ -56,9 +59,11 @@ export function injectFaults(
           ? { ...faultEvent, effect: moveEffectToNode(leader, faultEvent.effect, plannedNode!) }
           : faultEvent;
         const act = async (): Promise<void> => {
+          if (getSendingNode(actual.effect) !== undefined) await linkFaults.waitFor(actual.from);
           undo = await startFault(cluster, actual, plan.end);
         };
         beginning = apply(index, 'began', act, leader);
+        linkFaults.add(faultEvent, beginning);
         track(faultEvent, beginning);
       };
       // Injecting a fault can take longer than the fault lasts, so the revert waits for the injection.
