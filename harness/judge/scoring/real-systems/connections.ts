@@ -15,6 +15,12 @@ interface Disconnection extends TimeSpan {
   readonly connectedAt: Ms;
 }
 
+/** A span in which a fault closed the connections of a pair. */
+interface Closing extends TimeSpan {
+  /** The time by which an end must have reported the loss of a connection that came up during the span. */
+  readonly seenBy: Ms;
+}
+
 /** The length of the span that represents the instant of a crash. */
 const CRASH_INSTANT_MS: Ms = 0.001;
 
@@ -28,7 +34,7 @@ export function findAccountableSpans(trial: RecordedTrial, observation: Observat
   const imposed = listDisconnections(observation).filter(
     ({ connectedAt, from: lostAt }) =>
       ofPeer.some(({ from, until }) => from < lostAt && (lostAt < until || connectedAt < from)) ||
-      closings.some(({ from, until }) => from <= lostAt && connectedAt <= until),
+      closings.some((closing) => isClosedBy(closing, connectedAt, lostAt)),
   );
   // Every crash is scored, because an observer can see the sockets close before the recorded time of the crash.
   const crashes = getTrialLookups(trial)
@@ -36,6 +42,10 @@ export function findAccountableSpans(trial: RecordedTrial, observation: Observat
     .lives.filter(({ crashed }) => crashed)
     .map(({ until }) => ({ from: until, until: until + CRASH_INSTANT_MS }));
   return mergeSpans([...subtractSpans([{ from: 0, until: trial.end.end }], imposed), ...crashes]);
+}
+
+function isClosedBy({ from, until, seenBy }: Closing, connectedAt: Ms, lostAt: Ms): boolean {
+  return from <= lostAt && (connectedAt <= from || (connectedAt <= until && lostAt <= seenBy));
 }
 
 function listDisconnections({ opinions: [changes = []], until: end }: Observation): Disconnection[] {
@@ -47,14 +57,17 @@ function listDisconnections({ opinions: [changes = []], until: end }: Observatio
 }
 
 /** Returns the spans in which a fault closed the connections of a pair: resets, refusals and crashes of the peer. */
-function findClosingFaultSpans({ plan, faultRecords }: RecordedTrial, link: Link): TimeSpan[] {
+function findClosingFaultSpans({ plan, faultRecords }: RecordedTrial, link: Link): Closing[] {
   const ends = [link.from, link.to];
-  return faultRecords.flatMap(({ faultEvent, began, ended }): TimeSpan[] => {
+  return faultRecords.flatMap(({ faultEvent, began, ended }): Closing[] => {
     const { effect } = plan.faultEvents[faultEvent]!;
-    if (getCrashedNode(effect) === link.from) return [{ from: began[0], until: ended[0] }];
+    if (getCrashedNode(effect) === link.from) return [{ from: began[0], until: ended[0], seenBy: Infinity }];
     if (!targetsLinks(effect)) return [];
     const { reset, cut } = effect.impairment;
     const hitsPair = effect.links.some(({ from, to }) => ends.includes(from) && ends.includes(to));
-    return hitsPair && (reset || cut === 'refuse') ? [{ from: began[0], until: began[1] }] : [];
+    if (!hitsPair || !(reset || cut === 'refuse')) return [];
+    // A client can reconnect before flatline learns that the reset is complete. Such a connection survives.
+    const seenBy = reset ? began[1] + plan.pattern!.connection!.timeout : Infinity;
+    return [{ from: began[0], until: began[1], seenBy }];
   });
 }
