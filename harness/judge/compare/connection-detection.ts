@@ -15,8 +15,8 @@ import type { ComparisonMargins } from './result.ts';
 const MIN_AGREEING_PARTITIONS = 2;
 
 /**
- * The fraction of a detection time that a busy host can add. A trial is repeated only if its timers are late
- * by more than a third of the timeout, and a detection takes at least the timeout.
+ * The fraction of a detection time that a busy host can add. A valid trial's timers can be late by up to a
+ * third of the timeout, and a detection takes at least the timeout.
  */
 const MAX_HOST_DELAY_FRACTION = 1 / 3;
 

@@ -132,7 +132,7 @@ test.concurrent('late timers repeat a trial twice, and then make it invalid', as
     it: [{ name: 'idle', for: '2s' }],
   });
   expect(stderr.match(/repeating a trial/g)).toHaveLength(2);
-  expect(scenario('it').invalid).toEqual([expect.stringContaining('over a third of the timeout')]);
+  expect(scenario('it').invalid).toEqual([expect.stringContaining('the scenario tolerates 100ms')]);
   expect(exitCode).toBe(3);
 });
 

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { getSendingNode, targetsHost, targetsLinks } from '../../../base/effects.ts';
+import { getSendingNode, targetsLinks } from '../../../base/effects.ts';
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { asDiskFullError, FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { ensureFolder } from '../../../base/util/files.ts';
@@ -20,6 +20,7 @@ import type { Semaphore } from '../semaphore.ts';
 import { explainIfInapplicable } from './applicability.ts';
 import { ConnectionCluster } from './cluster.ts';
 import { ConnectionEnd } from './end.ts';
+import { findLagLimit } from './lag-limit.ts';
 import { ConnectionNetwork } from './network.ts';
 import type { WaitForWave } from './waves.ts';
 
@@ -27,11 +28,6 @@ import type { WaitForWave } from './waves.ts';
 const MAX_CONNECT_TIME_MS: Ms = 15_000;
 const CONNECT_POLL_PERIOD_MS: Ms = 10;
 const SAMPLE_PERIOD_MS: Ms = 1000;
-/**
- * A trial is invalid if a process or a fault was later than this fraction of the timeout. A judgement call: a
- * heartbeat and its answer can both be this late, and still arrive in time.
- */
-const MAX_LAG_FRACTION = 1 / 3;
 
 /** Resources that all trials of a run share. */
 export interface ConnectionTrialResources {
@@ -226,10 +222,10 @@ async function injectAndRecord(
 }
 
 function rejectBusyHost({ pattern, faultEvents }: TrialPlan, lag: Ms): void {
-  const isLoadPlanned = faultEvents.some(({ effect }) => targetsHost(effect));
-  if (isLoadPlanned || lag <= MAX_LAG_FRACTION * pattern!.connection!.timeout) return;
+  const limit = findLagLimit(faultEvents, pattern!.connection!.timeout);
+  if (lag <= limit) return;
   throw new HostInterferenceError(
-    `timers were ${formatDuration(Math.round(lag))} late, over a third of the timeout (a busy host, or code that blocks the event loop)`,
+    `timers were ${formatDuration(Math.round(lag))} late, and the scenario tolerates ${formatDuration(Math.round(limit))} (a busy host, or code that blocks the event loop)`,
   );
 }
 
