@@ -268,3 +268,29 @@ test('the first reason why a run is invalid replaces verdicts and forecasts', ()
     { condition: 'missed < 1', verdict: 'invalid', why: 'late timers' },
   ]);
 });
+
+describe('an end that was disconnected for 95% of the time', () => {
+  const pattern = { connection: { interval: 500, timeout: 500, watchers: ['client'] } };
+
+  function check(limit: string, candidate: object): CheckResult {
+    const { falsePositives } = buildTestEvidence();
+    const evidence = buildTestEvidence({
+      observedTime: 1000,
+      allowed: 950,
+      falsePositives: { ...falsePositives, stall: 1 },
+    });
+    const thresholds = thresholdsOf({ false_positives: limit });
+    return evaluateThresholds(thresholds, ROW, () => evidence, { ...FACTS, candidate })[0]!;
+  }
+
+  test('fails with the number of connections that it dropped', () => {
+    expect(check('<= 0', { pattern })).toMatchObject({ verdict: 'fail', why: '1 in this run' });
+  });
+
+  test.each([
+    ['that number is within the limit', '<= 1', { pattern }],
+    ['it is a detector', '<= 0', {}],
+  ])('fails for the suspected time if %s', (_, limit, candidate) => {
+    expect(check(limit, candidate)).toMatchObject({ verdict: 'fail', why: expect.stringContaining('95%') });
+  });
+});

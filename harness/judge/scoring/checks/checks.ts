@@ -173,6 +173,13 @@ function estimateWithVerdict(
   if (unmeasured !== undefined) return { value: null, settled: failAsNotMeasured(unmeasured) };
 
   const estimate = estimateThresholdMetric(threshold, evidence);
+  // An end may still be reconnecting when the next fault starts. If it dropped too many connections anyway,
+  // their number says more than the time that it spent disconnected.
+  const isConnectionCount = facts.candidate.pattern?.connection && threshold.metric === 'false_positives';
+  const hasEndless = evidence.persistent.endless > 0;
+  if (isConnectionCount && !hasEndless && judgeThreshold(threshold, estimate).verdict === 'fail')
+    return estimate;
+
   const onEndless = judgeEndlessSuspicions(threshold, evidence);
   if (onEndless) return { value: estimate.value, settled: onEndless };
 
