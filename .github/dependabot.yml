@@ -30,7 +30,8 @@ updates:
       vitest:
         patterns: [vitest, '@fast-check/vitest']
 
-  # Covers .github/workflows and action.yml. Copy an update by hand to harness/app/cli/templates/workflow.yml and the guides.
+  # Covers .github/workflows and action.yml. Copy an update by hand to the guides, and to
+  # harness/app/cli/templates/workflow.yml and harness/app/cli/templates/connection-workflow.yml.
   - package-ecosystem: github-actions
     directory: /
     schedule:
