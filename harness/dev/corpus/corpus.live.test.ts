@@ -4,9 +4,10 @@
  */
 import { beforeAll, expect, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
+import { logToStderr } from '../scripts.ts';
 import { RELEASE_PAIRS } from './pairs.ts';
 import { MAX_RELEASES_RUN_TIME_MS, type ReleaseProject, runReleases } from './run-releases.ts';
-import { getProjectVerdicts } from './verdicts.ts';
+import { describeTrialValidity, getProjectVerdicts } from './verdicts.ts';
 
 const PAIR_PROJECTS: ReleaseProject[] = RELEASE_PAIRS.flatMap(({ file, scenario, bad, fixed }, index) => [
   { name: `bad-${index}`, file, scenarios: [scenario], ...bad },
@@ -36,7 +37,8 @@ let result: Result;
 beforeAll(async () => {
   const run = await runReleases([...PAIR_PROJECTS, ...GUIDE_PROJECTS, FROZEN_PROJECT]);
   result = run.result;
-  if (run.repeats.length > 0) console.info(run.repeats.join('\n'));
+  // Vitest can hide the console output of tests that pass.
+  for (const line of describeTrialValidity(run)) logToStderr(line);
 }, MAX_RELEASES_RUN_TIME_MS);
 
 /** Returns what a project's checks measured, for the message of a failed assertion. */

@@ -28,20 +28,25 @@ const SUBJECTS_FOLDER = new URL('../testdata/libraries', import.meta.url);
 const SYSTEM_BY_CLIENT_PACKAGE = { ioredis: 'redis-sentinel', mongodb: 'mongodb' };
 /** Enough for every trial of the corpus to run in the first wave. */
 const JOBS = 64;
+const EXIT_CODES_WITH_RESULT = [0, EXIT_CODES.failed, EXIT_CODES.invalid];
 /** Leaves time for trials that a busy host makes flatline repeat. */
 export const MAX_RELEASES_RUN_TIME_MS: Ms = 900_000;
 
-/** Runs all projects side by side, and returns the result and the lines that report a repeated trial. */
-export async function runReleases(
-  projects: readonly ReleaseProject[],
-): Promise<{ result: Result; repeats: string[] }> {
+export interface ReleasesRun {
+  readonly result: Result;
+  /** One line of the log for each time that a trial was repeated. */
+  readonly repeats: readonly string[];
+}
+
+/** Runs all projects side by side. */
+export async function runReleases(projects: readonly ReleaseProject[]): Promise<ReleasesRun> {
   const cwd = mkdtempSync(join(tmpdir(), 'flatline-releases-'));
   try {
     await writeProjects(cwd, projects);
     const env = { PATH: [...(await installServers(projects)), process.env['PATH']].join(delimiter) };
     const args = ['run', '--jobs', String(JOBS), '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
     const { exitCode, stderr } = await spawnFlatline(args, { cwd, env, timeout: MAX_RELEASES_RUN_TIME_MS });
-    if (exitCode !== 0 && exitCode !== EXIT_CODES.failed)
+    if (!EXIT_CODES_WITH_RESULT.some((code) => code === exitCode))
       throw new Error(`flatline ended with exit code ${exitCode}:\n${stderr}`);
     const repeats = stderr.split('\n').filter((line) => line.includes('repeating a trial'));
     return { result: readLatestResult(cwd), repeats };

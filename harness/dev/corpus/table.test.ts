@@ -4,35 +4,40 @@ import { renderLibrariesPage } from './table.ts';
 
 const release: CurrentRelease = {
   name: 'chat',
+  library: 'chat',
   file: 'chat.js',
-  packages: { chat: '1.2.3' },
-  setup: 'defaults',
-  causes: [{ scenarios: ['slow-upload', 'slow-download'], text: 'Design: only pongs count.' }],
+  packages: { chat: '1.2.3', ws: '8.0.0' },
+  setup: 'Defaults.',
+  causes: [{ scenarios: ['slow-upload', 'slow-download'], kind: 'design', explanation: 'Only pongs count.' }],
 };
 
-function renderCells(verdicts: Record<string, string>): string[] {
-  const lastLine = renderLibrariesPage([{ release, verdicts }], '2026-12-26').trimEnd().split('\n').at(-1)!;
-  const cells = lastLine.split('|').slice(1, -1);
-  return cells.map((cell) => cell.trim());
+function render(verdicts: Record<string, string>): string {
+  return renderLibrariesPage([{ release, verdicts }], '2026-12-26');
 }
 
-test('a row gives the cause of each failure, or says that it has none', () => {
-  const verdicts = {
-    idle: 'pass',
-    sleep: 'warn',
-    silent: 'fail',
-    'slow-upload': 'fail',
-    'slow-download': 'invalid',
-  };
-  expect(renderCells(verdicts)).toEqual([
-    'chat 1.2.3',
-    'defaults',
-    '1 of 5 passed; fail: `silent`, `slow-upload`; invalid: `slow-download`; warn: `sleep`',
-    '`slow-upload`: Design: only pongs count. `silent`: Not investigated.',
-    '`npm run libraries -- chat`',
-  ]);
+test('gives the cause of the scenarios that failed', () => {
+  const page = render({ idle: 'pass', sleep: 'warn', 'slow-upload': 'fail', 'slow-download': 'pass' });
+  expect(page).toContain(
+    '| chat 1.2.3 | 2 passed, 1 warned, 1 failed | design: `slow-upload` | `npm run libraries -- chat` |',
+  );
+  expect(page.split('## chat\n\n')[1]).toBe(`Defaults. Packages: \`chat@1.2.3\`, \`ws@8.0.0\`.
+
+- **Failed (design):** \`slow-upload\`. Only pongs count.
+- **Warned:** \`sleep\`.
+`);
 });
 
-test('a cause is left out if its scenarios passed', () => {
-  expect(renderCells({ 'slow-upload': 'pass' }).slice(2, 4)).toEqual(['1 of 1 passed', '']);
+test('leaves out a cause if its scenarios passed', () => {
+  const page = render({ 'slow-upload': 'pass' });
+  expect(page).toContain('| 1 passed | no failure |');
+  expect(page).not.toContain('Only pongs count.');
+});
+
+test.each([
+  [{ idle: 'pass', silent: 'fail' }, 'chat: silent failed'],
+  [{ 'slow-upload': 'invalid' }, 'slow-upload is "invalid"'],
+  [{ idle: 'inconclusive' }, 'idle is "inconclusive"'],
+  [{}, 'no scenario ran'],
+])('refuses to publish %o', (verdicts, reason) => {
+  expect(() => render(verdicts)).toThrow(reason);
 });

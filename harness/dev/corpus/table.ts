@@ -1,6 +1,6 @@
 /** Renders the results of current library releases as a page of the manual. */
 import { renderMarkdownTable } from '../reference/markdown.ts';
-import type { CurrentRelease } from './current-releases.ts';
+import type { CurrentRelease, FailureCause } from './current-releases.ts';
 
 export interface TestedRelease {
   readonly release: CurrentRelease;
@@ -8,54 +8,94 @@ export interface TestedRelease {
   readonly verdicts: Readonly<Record<string, string>>;
 }
 
-/** @param date the day of the run, such as `2026-12-26` */
+const CONCLUSIVE_VERDICTS = ['pass', 'warn', 'fail'];
+
+/** Returns the reasons why a result must not be published. */
+export function listPublishingProblems({ release, verdicts }: TestedRelease): string[] {
+  if (Object.keys(verdicts).length === 0) return [`${release.name}: no scenario ran`];
+  return Object.entries(verdicts).flatMap(([scenario, verdict]) => {
+    if (!CONCLUSIVE_VERDICTS.includes(verdict))
+      return [`${release.name}: the result of ${scenario} is "${verdict}"; run again on an idle host`];
+    const hasCause = release.causes.some(({ scenarios }) => scenarios.includes(scenario));
+    if (verdict === 'fail' && !hasCause)
+      return [`${release.name}: ${scenario} failed; add its cause to current-releases.ts`];
+    return [];
+  });
+}
+
+/**
+ * Throws if a result is invalid, or if a failure has no cause.
+ * @param date the day of the run, such as `2026-12-26`
+ */
 export function renderLibrariesPage(tested: readonly TestedRelease[], date: string): string {
-  const head = ['release', 'setup', 'result', 'bug or design', 'command'];
+  const problems = tested.flatMap(listPublishingProblems);
+  if (problems.length > 0) throw new Error(problems.join('\n'));
+
+  const head = ['release', 'result', 'bug or design', 'command'];
   return `# Heartbeats of libraries
 
 Each release ran the suite [\`connection\`](connections.md) once, on ${date}, with an interval and a timeout of a few seconds.
-Scenarios that do not apply to a library are not counted. A warning marks behaviour that is allowed, but avoidable.
-[Toxiproxy differs from a real network](connections.md#what-toxiproxy-cannot-imitate).
-
-Run the commands in a clone of flatline. \`npm run libraries\` generates this page.
+This is not a ranking: the setups differ, and [Toxiproxy is not a real network](connections.md#what-toxiproxy-cannot-imitate).
 
 ${renderMarkdownTable(head, tested.map(toCells)).trimEnd()}
+
+- Run the commands in a clone of flatline, after \`npm ci\`. Without a name, \`npm run libraries\` generates this page.
+- A failure is *design* if the library, its maintainers or its protocol document the behaviour, and a *bug* if it is undocumented or a regression. The maintainers may see it differently.
+- \`slow-upload\` and \`slow-download\` queue more data than the link carries within the timeout. If your application never does, [accept these failures](ci.md#accept-a-known-failure).
+- A warning marks behaviour that is allowed, but avoidable. It depends on when a fault strikes, so it can differ between runs.
+- Scenarios that do not apply to a setup are not counted. The [reference](reference/scenarios.md) describes each scenario.
+
+${tested.map(renderSection).join('\n\n')}
 `;
 }
 
+/** Returns a line such as "15 passed, 1 warned, 2 failed". */
+function countVerdicts(tested: TestedRelease): string {
+  const labels = { pass: 'passed', warn: 'warned', fail: 'failed' };
+  return Object.entries(labels)
+    .map(([verdict, label]) => ({ label, count: listScenariosWith(verdict, tested).length }))
+    .filter(({ count }) => count > 0)
+    .map(({ label, count }) => `${count} ${label}`)
+    .join(', ');
+}
+
 function toCells(tested: TestedRelease): string[] {
-  const { name, packages, setup } = tested.release;
-  const versions = Object.entries(packages).map(([library, version]) => `${library} ${version}`);
-  const command = `\`npm run libraries -- ${name}\``;
-  return [versions.join(', '), setup, describeVerdicts(tested), describeCauses(tested), command];
+  const { name, library, packages } = tested.release;
+  const causes = listObservedCauses(tested).map(
+    ({ kind, scenarios }) => `${kind}: ${formatNames(scenarios)}`,
+  );
+  return [
+    `${library} ${packages[library]}`,
+    countVerdicts(tested),
+    causes.join('; ') || 'no failure',
+    `\`npm run libraries -- ${name}\``,
+  ];
+}
+
+function renderSection(tested: TestedRelease): string {
+  const { library, packages, setup } = tested.release;
+  const versions = Object.entries(packages).map(([name, version]) => `\`${name}@${version}\``);
+  const items = listObservedCauses(tested).map(
+    ({ kind, scenarios, explanation }) => `- **Failed (${kind}):** ${formatNames(scenarios)}. ${explanation}`,
+  );
+  const warned = listScenariosWith('warn', tested);
+  if (warned.length > 0) items.push(`- **Warned:** ${formatNames(warned)}.`);
+  const paragraphs = [`## ${library}`, `${setup} Packages: ${versions.join(', ')}.`, items.join('\n')];
+  return paragraphs.join('\n\n').trimEnd();
+}
+
+/** Returns the causes of the failures of this run, each with only the scenarios that failed. */
+function listObservedCauses(tested: TestedRelease): FailureCause[] {
+  const failed = listScenariosWith('fail', tested);
+  return tested.release.causes
+    .map((cause) => ({ ...cause, scenarios: cause.scenarios.filter((name) => failed.includes(name)) }))
+    .filter(({ scenarios }) => scenarios.length > 0);
 }
 
 function listScenariosWith(verdict: string, { verdicts }: TestedRelease): string[] {
   return Object.keys(verdicts).filter((scenario) => verdicts[scenario] === verdict);
 }
 
-function formatScenarioNames(scenarios: readonly string[]): string {
+function formatNames(scenarios: readonly string[]): string {
   return scenarios.map((scenario) => `\`${scenario}\``).join(', ');
-}
-
-function describeVerdicts(tested: TestedRelease): string {
-  const verdicts = Object.values(tested.verdicts);
-  const others = [...new Set(verdicts)]
-    .filter((verdict) => verdict !== 'pass')
-    .toSorted()
-    .map((verdict) => `${verdict}: ${formatScenarioNames(listScenariosWith(verdict, tested))}`);
-  return [`${listScenariosWith('pass', tested).length} of ${verdicts.length} passed`, ...others].join('; ');
-}
-
-/** Explains only the failures of this run, and says so if nobody has looked into one. */
-function describeCauses(tested: TestedRelease): string {
-  const failed = listScenariosWith('fail', tested);
-  const { causes } = tested.release;
-  const sentences = causes.flatMap(({ scenarios, text }) => {
-    const explained = scenarios.filter((scenario) => failed.includes(scenario));
-    return explained.length > 0 ? [`${formatScenarioNames(explained)}: ${text}`] : [];
-  });
-  const unexplained = failed.filter((name) => !causes.some(({ scenarios }) => scenarios.includes(name)));
-  if (unexplained.length > 0) sentences.push(`${formatScenarioNames(unexplained)}: Not investigated.`);
-  return sentences.join(' ');
 }
