@@ -67,6 +67,14 @@ test.each([
   await expect(run({ scenario: 'crash', system })).rejects.toMatchObject({ code: 'invalid-value' });
 });
 
+test('asks for the path of a connection system that was imported', async () => {
+  const module = { settings: { interval: 2000, timeout: 2000 }, server: () => {}, client: () => {} };
+  await expect(toSpec(module as never)).rejects.toMatchObject({
+    code: 'invalid-value',
+    message: 'a connection system cannot be passed as an imported module',
+  });
+});
+
 test('pairs each input with its own rows, and not with those of models', async () => {
   const sweep = 'etcd:election-timeout=1000|2000';
   const inputs = await resolveSystemInputs([sweep, star]);

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { isAbsolute, relative } from 'node:path';
 import type { Candidate } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
+import { hasConnectionRole } from '../../catalogue/systems/connection/describe.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { getDefaultSettingValues, type System } from '../../catalogue/systems/model/define.ts';
 import { findDefiningFile } from '../../catalogue/systems/model/defining-file.ts';
@@ -40,6 +41,11 @@ export function resolveSystemInputs(inputs: readonly SystemInput[]): Promise<Res
 async function findSystemNameOrPath(system: System): Promise<string> {
   const builtInName = Object.keys(systems).find((name) => systems[name] === system);
   if (builtInName !== undefined) return builtInName;
+  if (hasConnectionRole({ ...system }))
+    throw new FlatlineError('invalid-value', 'a connection system cannot be passed as an imported module', {
+      where: ERROR_LOCATION,
+      fix: "pass the path of its file, as in system: './heartbeat.js'",
+    });
   const file = findDefiningFile(system);
   if (file !== undefined && isLoadableDefinition(file)) {
     const path = toRelativeSpec(file);
