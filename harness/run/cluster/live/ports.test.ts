@@ -18,3 +18,9 @@ test('does not lend a port on which a server listens', async () => {
   const { port } = server.address() as AddressInfo;
   await expect(new PortPool(port, port).take()).rejects.toMatchObject({ code: 'network-unavailable' });
 });
+
+test('two runs in one process start at different ports', async () => {
+  const pools = [0, 1].map(() => new PortPool(20_000, 29_999, async () => true));
+  const [first, second] = await Promise.all(pools.map((pool) => pool.take()));
+  expect(Math.abs(first! - second!)).toBeGreaterThan(1000);
+});

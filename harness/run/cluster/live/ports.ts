@@ -5,6 +5,10 @@ import { FlatlineError } from '../../../base/util/errors.ts';
 
 const FIRST_PORT = 20_000;
 const LAST_PORT = 29_999;
+/** The distance between the first ports of two runs in one process. A judgement call: more than a run needs. */
+const PORTS_BETWEEN_POOLS = 1237;
+
+let poolCount = 0;
 
 /**
  * Returns a port range that avoids the ephemeral ports. By default, those are 32768–60999 on Linux and
@@ -35,7 +39,7 @@ export class PortPool {
     this.#isFree = checkPort;
     this.#first = first;
     this.#count = last - first + 1;
-    this.#next = (process.pid * 577) % this.#count;
+    this.#next = (process.pid * 577 + PORTS_BETWEEN_POOLS * poolCount++) % this.#count;
   }
 
   static async open(): Promise<PortPool> {
