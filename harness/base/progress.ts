@@ -12,7 +12,8 @@ export interface Progress {
   ): void;
   /** Called when a trial reaches time 0, the start of its warm-up. */
   begun(trial: TrialProgressInfo): void;
-  ended(trial: TrialProgressInfo, how: 'complete' | 'interrupted' | 'failed', why?: string): void;
+  /** Called when a trial ends. It is `skipped` if its scenario turns out not to apply to the system. */
+  ended(trial: TrialProgressInfo, how: 'complete' | 'interrupted' | 'failed' | 'skipped', why?: string): void;
   /** Called when a scenario ends early. `again` is the command that reruns it. */
   cutShort?(scenario: string, cut: EarlyStop, again: string): void;
   /**

@@ -28,7 +28,8 @@ export function createProgressEmitter(emit: ((event: RunEvent) => void) | undefi
         event: 'trial-ended',
         run,
         ...trialFields(trial),
-        how,
+        // The schema of the events has no outcome for a skipped trial.
+        how: how === 'skipped' ? 'interrupted' : how,
         ...(why !== undefined && { why }),
         again,
       });

@@ -334,7 +334,8 @@ export function withJsonEventLines(display: ProgressDisplay, print: (line: strin
 export function formatTrialOutcome(trial: TrialProgressInfo, how: string, why?: string): string {
   const outcome = [how, why].filter(Boolean).join(': ');
   const reproduceCommand = how === 'failed' ? `; reproduce: ${trial.again}` : '';
-  return `${how === 'complete' ? '✓' : '✗'} ${formatTrialTitle(trial)}: ${outcome}${reproduceCommand}`;
+  const mark = { complete: '✓', skipped: '–' }[how] ?? '✗';
+  return `${mark} ${formatTrialTitle(trial)}: ${outcome}${reproduceCommand}`;
 }
 
 function formatEarlyStop(

@@ -65,7 +65,7 @@ export async function runRealSystemTrials(
           if (skip && flatlineError.code === 'unsupported') {
             isSkipped = true;
             skip(flatlineError.message);
-            progress.ended(name, 'interrupted');
+            progress.ended(name, 'skipped', flatlineError.message);
             return;
           }
           const isFatal = flatlineError.exit !== EXIT_CODES.invalid;

@@ -54,5 +54,7 @@ test.skipIf(problem)('a run fails if its last scenario is skipped too', async ()
   const args = ['run', './late.yaml', 'clock-jump', '--system', './system.mjs'];
   const { exitCode, stderr } = await flatline(args, { cwd: createFolder() });
   expect(stderr).toContain('late: it cannot send');
+  expect(stderr).toContain('– late, system: skipped: it cannot send');
+  expect(stderr).not.toContain('interrupted');
   expect(exitCode).toBe(64);
 });
