@@ -25,7 +25,7 @@ import {
 import { buildConnectionPattern, rejectIncompatibleSystems } from './connection-systems.ts';
 import { SYSTEM_MODEL_PREFIX } from './lineups.ts';
 import { resolveCandidates } from './resolve.ts';
-import { formatModelSimulationFlags, suggestModelSimulation } from './simulation-advice.ts';
+import { formatModelAdvice, suggestModelSimulation } from './simulation-advice.ts';
 import { estimateSystemTiming } from './system-timing.ts';
 
 /** The real systems that the user requested with a flag, the config file or the API. */
@@ -104,6 +104,8 @@ export interface ResolvedRealSystems {
   readonly slowest: Ms;
   /** Warnings about the settings file. */
   readonly warnings: readonly string[];
+  /** How to run the models in place of the systems. Undefined unless every system has a model. */
+  readonly modelAdvice?: string | undefined;
 }
 
 export async function resolveRealSystems(
@@ -134,6 +136,10 @@ export async function resolveRealSystems(
     title: resolved.find((system) => system.members === members)!.title,
     slowest: Math.max(...resolved.map(({ slowest }) => slowest)),
     warnings: resolved.flatMap(({ warnings }) => warnings),
+    modelAdvice:
+      models.length === resolved.length
+        ? formatModelAdvice(resolved.map(({ configured }) => configured))
+        : undefined,
   };
 }
 
@@ -161,7 +167,8 @@ async function resolveRealSystem(
     version === undefined ? name : `${name}@${version}`,
     ...shown.map((pair) => pair.join('=')),
   ].join(' ');
-  const common = { title: system.title, warnings: listSettingsFileNotices(settingsFile) };
+  const configured = { written, system, values: currentValues };
+  const common = { configured, title: system.title, warnings: listSettingsFileNotices(settingsFile) };
   if (system.connection) {
     const identity = { label, name, file: file!, params: values };
     const pattern = buildConnectionPattern(identity, system.connection, currentValues);
@@ -249,10 +256,10 @@ async function buildModelCandidate(
 }
 
 function notStartableError(name: string, system: System): FlatlineError {
-  const { interval } = system.model(getDefaultSettingValues(system));
+  const advice = formatModelAdvice([{ written: name, system, values: getDefaultSettingValues(system) }]);
   const startableNames = Object.keys(systems).filter((systemName) => systems[systemName]!.run);
   return new FlatlineError('unsupported', `flatline cannot start ${system.title}`, {
     where: 'flag --system',
-    fix: `run its model instead: ${formatModelSimulationFlags([name], interval)}. flatline can start ${startableNames.join(', ')}. To add another system, see ${docsPagePath('custom-systems.md')}`,
+    fix: `${advice}. flatline can start ${startableNames.join(', ')}. To add another system, see ${docsPagePath('custom-systems.md')}`,
   });
 }

@@ -2,6 +2,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { FlatlineError } from '../../base/util/errors.ts';
+import { systems } from '../../catalogue/systems/index.ts';
+import { getDefaultSettingValues } from '../../catalogue/systems/model/define.ts';
+import { flatline } from '../../dev/testing/cli.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { type RunOptions, run } from '../../index.ts';
 
@@ -45,4 +48,23 @@ test('a system that flatline cannot start is simulated at its own interval too',
   expect(await readFix({ system: 'akka', simulate: false })).toContain(
     '--simulate --interval 1s -d system:akka.',
   );
+});
+
+/** Only a long heartbeat interval can make a trial too long. */
+const SLOW_SYSTEMS = Object.entries(systems)
+  .filter(([, system]) => system.model(getDefaultSettingValues(system)).interval >= 60_000)
+  .map(([name]) => name);
+
+test.each(SLOW_SYSTEMS)('the advice for %s can be followed', async (system) => {
+  const fix = (await readFix({ system }))!;
+  const [, flags, command] = /run its model instead: (.*)|instead: flatline (.*)/.exec(fix)!;
+  const args = command ?? `run crash restart-storm --list ${flags}`;
+  const { exitCode, stderr } = await flatline(args.split(' '), { cwd: createTestFolder() });
+  expect(exitCode, stderr).toBe(0);
+});
+
+test('a clock fault leads to the model at its own interval', async () => {
+  const args = ['run', 'clock-jump', '--system', 'memberlist', '--list'];
+  const { stderr } = await flatline(args, { cwd: createTestFolder() });
+  expect(stderr).toContain('--simulate --interval 1s -d system:memberlist');
 });

@@ -140,7 +140,7 @@ const UNSUPPORTED_BY_REAL_SYSTEMS: { readonly [capability in ClusterCapability]?
   stall:
     'flatline cannot block a thread in a real system; use the pause fault, which stops the whole process',
   slow: 'flatline cannot add random processing delays to a real system; use the pause or busy fault',
-  clock: 'all nodes share this machine’s clock; test the model instead, with --simulate -d system:<name>',
+  clock: 'all nodes share this machine’s clock',
 };
 
 export const CAPABILITIES_BY_CLUSTER: Readonly<Record<ClusterKind, ClusterCapabilities>> = {

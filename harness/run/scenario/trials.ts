@@ -29,19 +29,22 @@ export interface TrialPlanningResult {
 
 /**
  * Plans the trials of every protocol. Throws if the time that a flag asks to observe needs too many trials.
+ * @param modelAdvice how to run the models of the real systems, which have clocks of their own
  */
 export function planScenarioTrials(
   { capabilities, flags, overrides, parsed }: ScenarioLoadRequest,
   { scenario, seed, atOwnInterval, retimed }: AdaptedScenario,
   patterns: readonly PatternConfiguration[],
+  modelAdvice?: string,
 ): TrialPlanningResult {
   if (flags.observe !== undefined && scenario.trials > MAX_TRIALS_PER_SCENARIO)
     throw observedTimeTooLongError(scenario, flags.observe);
   const { ownFaults, source } = parsed;
-  const refuses: UnsupportedCapabilityCheck = (capability) =>
-    patterns[0]?.connection
-      ? findConnectionLimitation(capability)
-      : capabilities.refuses(capability, scenario.heartbeat.transport);
+  const refuses: UnsupportedCapabilityCheck = (capability) => {
+    if (patterns[0]?.connection) return findConnectionLimitation(capability);
+    const reason = capabilities.refuses(capability, scenario.heartbeat.transport);
+    return reason && modelAdvice && capability === 'clock' ? `${reason}; ${modelAdvice}` : reason;
+  };
   const totalTrials = scenario.trials * Math.max(1, patterns.length);
   // `findSizeProblems` rejects too many trials, and planning them all first would be slow.
   const plannable = totalTrials > MAX_TRIALS_PER_SCENARIO ? { ...scenario, trials: 1 } : scenario;
