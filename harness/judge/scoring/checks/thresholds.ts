@@ -122,6 +122,9 @@ function duplicateKey({ metric, tags, aggregate, level: onFailure }: Omit<Thresh
   return JSON.stringify([metric, detector, phase, cause, formatAggregate(aggregate), onFailure]);
 }
 
+/** Matches the names under which results report the CPU time and memory of processes, and likely guesses. */
+const PROCESS_USAGE_NAME = /cpu|memory|megabytes/i;
+
 function parseThresholdKey(
   key: string,
   tagValues: AllowedTagValues,
@@ -130,6 +133,10 @@ function parseThresholdKey(
   const metric = metricAliases.get(name) ?? name;
   const metrics = [...Object.keys(thresholdMetrics), ...metricAliases.keys()];
   if (!Object.hasOwn(thresholdMetrics, metric)) {
+    if (PROCESS_USAGE_NAME.test(metric))
+      return {
+        message: `"${metric}" cannot have a threshold, because the CPU time and memory of a process vary with the host; limit its traffic instead, with wire_bytes_sent`,
+      };
     return {
       message: `unknown metric "${metric}"${didYouMean(metric, metrics)} (known: ${metrics.join(', ')})`,
     };
