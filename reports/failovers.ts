@@ -82,10 +82,12 @@ export function collectValidFailovers({ scenarios }: Pick<Result, 'scenarios'>):
 
 /**
  * Builds a table of failover times with one row per configuration and kind of fault. Returns no table unless
- * real systems ran with at least two kinds of faults.
+ * real systems ran with at least two kinds of faults. Connection systems that are timed by their partitions
+ * get none either, because the table cannot tell their partitions from other faults.
  */
 export function buildFailoverTables({ scenarios }: Pick<Result, 'scenarios'>): TableBlock[] {
   const valid = scenarios.filter(({ invalid }) => invalid.length === 0);
+  if (valid.some(({ rows }) => rows.some(({ partitionTimes }) => partitionTimes))) return [];
   const labels = [...new Set(valid.flatMap(({ rows }) => rows.map(({ label }) => label)))];
   const rows = labels.flatMap((label): FailoverRow[] => {
     const failoversIn = (scenario: ScenarioResult): readonly Failover[] =>

@@ -1,5 +1,7 @@
+import type { Ms } from '../harness/base/model.ts';
 import { decideCheckOutcome } from '../harness/base/result/outcome.ts';
 import type { Result, ScenarioResult, SkippedScenario } from '../harness/base/result.ts';
+import { sum } from '../harness/base/stats/arrays.ts';
 import { escapeXml } from '../harness/base/util/escape.ts';
 import { isOptionalLiveRepeat } from '../harness/judge/scoring/summary.ts';
 import { formatCheckDetails, formatVerdictLabel, listReportedChecks, type ReportedCheck } from './checks.ts';
@@ -41,7 +43,7 @@ function renderDocument(result: Result): string {
 }
 
 function renderSuite(result: Result, scenario: ScenarioResult, checks: readonly ReportedCheck[]): string {
-  const { title, cluster, length, trialCount } = scenario;
+  const { title, cluster, trialCount } = scenario;
   const ran = buildCompletionCase(scenario, formatRunHeadline(result));
   const isSkipped = ran.outcome?.tag === 'error' && isOptionalLiveRepeat(scenario, result.scenarios);
   const cases = [
@@ -56,7 +58,7 @@ function renderSuite(result: Result, scenario: ScenarioResult, checks: readonly 
     failures: count('failure'),
     errors: count('error'),
     skipped: count('skipped'),
-    time: ((length * trialCount.completed) / 1000).toFixed(3),
+    time: ((computeMeanTrialLength(scenario) * trialCount.completed) / 1000).toFixed(3),
     timestamp: result.startedAt.replace(/\.\d+Z$/, ''),
   };
   const classname = formatClassName(scenario, cluster);
@@ -64,6 +66,12 @@ function renderSuite(result: Result, scenario: ScenarioResult, checks: readonly 
     renderElement('testcase', { classname, name: testCase.name }, renderOutcome(testCase)),
   );
   return `${renderElement('testsuite', attributes, `\n${body.join('')}`)}`;
+}
+
+/** In a sweep, the configurations take turns, and each can have its own trial length. */
+function computeMeanTrialLength({ rows, length }: ScenarioResult): Ms {
+  const lengths = rows.flatMap(({ timing }) => timing?.length ?? []);
+  return lengths.length === 0 ? length : sum(lengths) / lengths.length;
 }
 
 /** Renders a skipped scenario under the names that it has when it runs. Only real systems skip scenarios. */

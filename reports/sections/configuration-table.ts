@@ -14,6 +14,10 @@ import { exceedsBudget } from '../../harness/judge/scoring/choice.ts';
 import { chooseDetectionStatistic } from '../../harness/judge/scoring/detection-statistic.ts';
 import { computeMedianOutage } from '../../harness/judge/scoring/real-systems/failovers.ts';
 import {
+  isPartitionSweep,
+  summarizePartitionDetection,
+} from '../../harness/judge/scoring/real-systems/partition-sweep.ts';
+import {
   type ConfigurationSummary,
   getRowChecks,
   hasPersistentSuspicion,
@@ -21,9 +25,11 @@ import {
   type ScenarioGroup,
 } from '../../harness/judge/scoring/summary.ts';
 import { toDisplayedVerdict } from '../checks.ts';
+import { measuresFalsePositives } from '../findings/partition-sweep.ts';
 import { describeHeartbeatSetup } from '../heartbeat-setup.ts';
 import {
   buildTable,
+  type ColumnDefinition,
   type DisplayedVerdict,
   defineNumberColumn,
   defineTextColumn,
@@ -56,7 +62,11 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the r
   const formatTime = (time: Ms | null, { crashes }: ConfigurationSummary): string =>
     time === null && crashes === 0 ? '–' : formatMeasuredSeconds(time);
   if (shown.length === 0) return [];
-  const areAllOptimal = shown.length > 1 && shown.every(({ isParetoOptimal }) => isParetoOptimal);
+  const isByPartitions = isPartitionSweep(group);
+  const hasRates = !isByPartitions || measuresFalsePositives(group);
+  // The Pareto front does not consider partitions.
+  const areAllOptimal =
+    !isByPartitions && shown.length > 1 && shown.every(({ isParetoOptimal }) => isParetoOptimal);
   const hasP99 = chooseDetectionStatistic(group) === 'p99';
   const table = buildTable<ConfigurationSummary>(
     shown,
@@ -82,14 +92,15 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the r
             (configuration) => formatTime(configuration.slowest, configuration),
             'Longest detection time.',
           ),
+      ...(isByPartitions ? definePartitionColumns() : []),
       defineNumberColumn(
         'false positives',
-        ({ falsePositives }) => falsePositives.toLocaleString('en'),
+        ({ falsePositives }) => (hasRates ? falsePositives.toLocaleString('en') : '–'),
         'How often a live peer was suspected.',
       ),
       defineNumberColumn(
         'per link-hour (95%\u00a0CI)',
-        ({ perHour }) => formatRateWithConfidenceInterval(perHour),
+        ({ perHour }) => (hasRates ? formatRateWithConfidenceInterval(perHour) : '–'),
         'False positives per hour of one node monitoring another. If there were none, this is the 95% upper bound.',
       ),
       defineNumberColumn(
@@ -125,12 +136,41 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the r
       markOf: (configuration) => (winners.includes(configuration) ? 'winner' : undefined),
       settingOf: ({ label }) => label,
       notes: [
-        [...(areAllOptimal ? [ALL_OPTIMAL_NOTE] : []), ...describeTableContext(group, place)].join(' '),
-        ...(shown.some(({ cluster }) => cluster) ? [KNOWN_TO_ALL_NOTE] : []),
-      ],
+        [...(areAllOptimal ? [ALL_OPTIMAL_NOTE] : []), ...describeTableContext(group, place, hasRates)].join(
+          ' ',
+        ),
+        ...(!isByPartitions && shown.some(({ cluster }) => cluster) ? [KNOWN_TO_ALL_NOTE] : []),
+      ].filter(Boolean),
     },
   );
   return [table, ...buildSystemOverheadTable(shown), ...buildScalingTable(shown, group)];
+}
+
+function definePartitionColumns(): ColumnDefinition<ConfigurationSummary>[] {
+  return [
+    defineNumberColumn(
+      'partition detection p50',
+      (configuration) => {
+        const detection = summarizePartitionDetection(configuration);
+        if (!detection) return '–';
+        return detection.typical === null ? 'missed' : formatMeasuredSeconds(detection.typical);
+      },
+      'Median time from the start of a partition until a watcher gave the connection up.',
+    ),
+    defineNumberColumn(
+      'max',
+      (configuration) => {
+        const slowest = summarizePartitionDetection(configuration)?.slowest ?? null;
+        return slowest === null ? '–' : formatMeasuredSeconds(slowest);
+      },
+      'Longest partition detection time.',
+    ),
+    defineNumberColumn(
+      'missed',
+      (configuration) => String(summarizePartitionDetection(configuration)?.undetected || '–'),
+      'How often a partition or its trial ended before a watcher had detected it.',
+    ),
+  ];
 }
 
 /**
@@ -138,14 +178,16 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the r
  * interval and the observed time. Readers need the interval to judge a timeout. Real systems set their own
  * interval, so none is stated for them.
  */
-function describeTableContext(group: ScenarioGroup, place: string): string[] {
+function describeTableContext(group: ScenarioGroup, place: string, hasRates: boolean): string[] {
   const omittedCount = group.configurations.length - selectConfigurationsForTable(group).length;
   const others =
     omittedCount === 1 ? 'One more configuration is' : `${pluralize(omittedCount, 'more configuration')} are`;
   return [
     ...(omittedCount > 0 ? [`${others} ${place}.`] : []),
     ...describeHeartbeatSetup(group),
-    ...(group.observedTime > 0 ? [`Observed: ${formatObservedLinkTime(group.observedTime)}.`] : []),
+    ...(hasRates && group.observedTime > 0
+      ? [`Observed: ${formatObservedLinkTime(group.observedTime)}.`]
+      : []),
   ];
 }
 

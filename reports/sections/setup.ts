@@ -1,5 +1,6 @@
 /** One-line summaries of a scenario's setup and overhead, shared by all report formats. */
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
+import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import { formatRoundedSeconds } from '../../harness/base/util/format-time.ts';
 import { summarizeHeartbeatSetup } from '../heartbeat-setup.ts';
 import { formatValueWithUnit } from '../text.ts';
@@ -9,8 +10,8 @@ import { formatValueWithUnit } from '../text.ts';
  * s · seed 1".
  */
 export function formatScenarioSetup(scenario: ScenarioResult): string {
-  const { cluster, topology, transport, length, trialCount, cutShort, seed } = scenario;
-  const duration = formatRoundedSeconds(length);
+  const { cluster, topology, transport, trialCount, cutShort, seed } = scenario;
+  const duration = formatTrialLength(scenario);
   const times = trialCount.planned === 1 ? '' : ` × ${trialCount.completed} of ${trialCount.planned}`;
   const trials = cluster === 'recorded' ? [duration] : [duration + times, `seed ${seed}`];
   // A real system has its own transport.
@@ -23,6 +24,13 @@ export function formatScenarioSetup(scenario: ScenarioResult): string {
     ...trials,
     ...(cutShort ? [`stopped early because ${cutShort.row} failed ${cutShort.condition}`] : []),
   ].join(' · ');
+}
+
+/** Formats the length of a trial, or a range if the configurations have their own lengths. */
+function formatTrialLength({ rows, length }: ScenarioResult): string {
+  const lengths = [length, ...rows.flatMap(({ timing }) => timing?.length ?? [])];
+  const range = new Set([findMin(lengths), findMax(lengths)].map((time) => formatRoundedSeconds(time)));
+  return [...range].join(' to ');
 }
 
 /**

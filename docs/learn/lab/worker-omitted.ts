@@ -17,6 +17,8 @@ export const shouldObserverDetectCrash = (): boolean => true;
 export const findMonitoredSpans = (): undefined => undefined;
 export const countMonitoringPairs = (): undefined => undefined;
 export const timeEachConfiguration = (): undefined => undefined;
+export const isPartitionSweep = (): boolean => false;
+export const summarizePartitionDetection = (): undefined => undefined;
 export const findFailedIdle = (): undefined => undefined;
 export const countUnrecordedMonitoringPairs = ({ quietPairs = 0 }: RecordedTrial): number => quietPairs;
 export const findUnscoredCrashes = (): object => ({ handovers: [], unwatched: [] });

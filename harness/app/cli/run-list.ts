@@ -25,7 +25,7 @@ interface ListedScenario {
   readonly trials: number;
   /** The number of trials in all shards together. */
   readonly trialCount: number;
-  /** The duration of one trial, in ms. */
+  /** The duration of one trial, in ms. It is the mean if the configurations of a sweep have their own. */
   readonly length: number;
   /**
    * The approximate number of heartbeats in all trials of this shard. Zero for protocols, which decide for
@@ -99,9 +99,10 @@ function listScenario(planned: PlannedScenario): ListedScenario {
     ...identifyScenario(planned),
     trials: trials.length,
     trialCount: (scenario.trials * listedCandidates.length) / candidates.length,
-    // Compute the trial length from the scenario, because this shard may have no planned trial to take it
-    // from.
-    length: sum([scenario.warmup, ...scenario.phases.map((phase) => phase.for)]),
+    // Unless the trials have their own lengths, use the scenario's, because this shard may have no trial.
+    length: first?.hasOwnTimes
+      ? sum(trials.map((trialIndex) => planOf(trialIndex).end)) / trials.length
+      : sum([scenario.warmup, ...scenario.phases.map((phase) => phase.for)]),
     heartbeats: first && !first.pattern ? Math.round(trials.length * estimateTrialHeartbeats(first)) : 0,
     candidates: listedCandidates.length,
   };

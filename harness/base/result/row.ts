@@ -1,5 +1,5 @@
 /** The results of one configuration in one scenario, as they are stored in `result.json`. */
-import type { Ms } from '../model.ts';
+import type { Ms, PlannedPhase } from '../model.ts';
 import type { Estimate } from '../stats/intervals.ts';
 import type { DetectionTimesByOutcome } from '../stats/survival.ts';
 import type { Failover, WriteDowntimes } from './failovers.ts';
@@ -80,6 +80,16 @@ export interface Row {
   }[];
   /** The detection times, by outcome. Absent for pooled rows, for traces, and if the detector threw. */
   readonly detectionTimes?: DetectionTimesByOutcome;
+  /**
+   * The times from the start of a partition until each watcher gave its connection up. Set only for a
+   * connection system, in a scenario whose partitions must be detected.
+   */
+  readonly partitionTimes?: DetectionTimesByOutcome;
+  /**
+   * The length and phases of this row's trials, which replace those of the scenario. Set only in a sweep of
+   * connection systems, if relative durations give each configuration its own times.
+   */
+  readonly timing?: { readonly length: Ms; readonly phases: readonly PlannedPhase[] };
   /** The values of each trial. Absent whenever `detectionTimes` is absent. */
   readonly trials?: PerTrialValues;
   /** The longest false positive and its trial. Absent if there was none, for pooled rows, and for traces. */

@@ -34,9 +34,12 @@ function abbreviateLabel(row: Row, label: LabelParts, labels: readonly LabelPart
   // A value without its parameter name is clear only if all configurations of the subject set the same
   // parameters. Protocols always keep the name.
   const isProtocol = Object.keys(row.traffic ?? {}).length > 0 && row.modelOf === undefined;
+  // A system's `true` or `false` says nothing without the name of its setting.
+  const isSwitch = row.traffic !== undefined && /=(true|false)$/.test(distinguishing[0] ?? '');
   const canDropKey =
     distinguishing.length === 1 &&
     !isProtocol &&
+    !isSwitch &&
     siblings.every((sibling) => joinParameterKeys(sibling) === joinParameterKeys(label));
   const shown = canDropKey ? [distinguishing[0]!.replace(/^[^=]*=/, '')] : distinguishing;
   return [name, ...shown].join(' ');

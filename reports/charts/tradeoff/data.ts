@@ -20,6 +20,10 @@ import {
   type IntervalFrontierPoint,
 } from '../../../harness/judge/scoring/frontier.ts';
 import {
+  isPartitionSweep,
+  summarizePartitionDetection,
+} from '../../../harness/judge/scoring/real-systems/partition-sweep.ts';
+import {
   type ConfigurationSummary,
   groupScenarios,
   hasPersistentSuspicion,
@@ -69,9 +73,12 @@ export function hasDetectionTimes({ configurations }: Pick<ScenarioGroup, 'confi
 export function buildTradeoffData(group: ScenarioGroup, budgets: readonly number[]): TradeoffData {
   const statistic = chooseSharedDetectionStatistic(group);
   const isTimed = hasDetectionTimes(group);
+  const isByPartitions = isPartitionSweep(group);
   const { highlighted } = buildBudgetView(group, resolveFalsePositiveBudget(group));
   const points = group.configurations.map((configuration, index) => {
-    const point = buildPoint(configuration, getCurveName(configuration, group), statistic);
+    const curve = getCurveName(configuration, group);
+    if (isByPartitions) return buildPartitionPoint(configuration, curve);
+    const point = buildPoint(configuration, curve, statistic);
     return isTimed ? point : { ...point, x: { value: 2 ** (index / group.configurations.length) } };
   });
   return {
@@ -122,6 +129,12 @@ export function chooseScenarioDetectionStatistic(
     scenarioGroup.cluster === 'recorded' ||
     scenarioGroup.configurations.every(({ crashes }) => crashes >= MIN_CRASHES_FOR_P99);
   return hasEnough ? chooseSharedDetectionStatistic(group) : 'p50';
+}
+
+/** Builds a point whose detection time is the median over partitions. */
+function buildPartitionPoint(configuration: ConfigurationSummary, curve: string): TradeoffPoint {
+  const { typical = null, slowest = null } = summarizePartitionDetection(configuration) ?? {};
+  return buildPoint({ ...configuration, typical, slowest }, curve, 'p50');
 }
 
 function buildPoint(
@@ -200,12 +213,27 @@ function describeFlaw(configuration: ConfigurationSummary): string | undefined {
 /** The most tied winners that the chart highlights with a ring. More rings would hide the points. */
 const MAX_RINGS = 3;
 
+/**
+ * Whether a real system's measured rate exceeds the budget. Its runs are often too short to prove that, but a
+ * chart must not recommend it.
+ */
+export function isSystemMeasuredOverBudget(
+  { cluster }: ScenarioGroup,
+  { perHour }: ConfigurationSummary,
+  budget: number,
+): boolean {
+  return cluster === 'real' && (perHour.value ?? 0) > budget;
+}
+
 function buildBudgetView(group: ScenarioGroup, budget: number): FalsePositiveBudgetView {
   const fastest = findFastestWithinBudget(group, budget);
   const { verdict, setting: configuration } = fastest;
   // With the run's own budget, the chart must show the same winners as the headline.
   const winners = budget === resolveFalsePositiveBudget(group) ? findWinningConfigurations(group) : [];
-  const isCandidate = configuration !== undefined && verdict !== 'over budget';
+  const isCandidate =
+    configuration !== undefined &&
+    verdict !== 'over budget' &&
+    !isSystemMeasuredOverBudget(group, configuration, budget);
   const chosen = winners.length > 0 ? winners.slice(0, MAX_RINGS) : isCandidate ? [configuration] : [];
   const isUndecided = isRunTooShortToChoose(fastest);
   const statistic = chooseSharedDetectionStatistic(group);

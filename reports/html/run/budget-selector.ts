@@ -15,6 +15,7 @@ import {
   chooseSharedDetectionStatistic,
   getDetectionTimeStatistic,
   hasDetectionTimes,
+  isSystemMeasuredOverBudget,
 } from '../../charts/tradeoff/data.ts';
 import { formatFalsePositiveRate, formatRoundedNumber } from '../../quantities.ts';
 import { type Html, html } from '../markup.ts';
@@ -70,6 +71,8 @@ function renderBudgetChoice(group: ScenarioGroup, budget: number): Html {
       : html`<b class="bad">None is within budget.</b> The closest eligible configuration, ${name}, has ${rate}.`;
   }
   if (verdict === 'undecided') {
+    if (isSystemMeasuredOverBudget(group, configuration, budget))
+      return html`<b>This run is too short to decide.</b>`;
     const isBoundOverBudget = typeof perHour.high === 'number' && perHour.high > budget;
     const reason = isBoundOverBudget
       ? `may have up to ${formatRoundedNumber(perHour.high!)} per link-hour`

@@ -9,6 +9,7 @@ import {
   computeIntervalFrontier,
   type HeartbeatIntervalSweep,
 } from '../../../harness/judge/scoring/frontier.ts';
+import { isPartitionSweep } from '../../../harness/judge/scoring/real-systems/partition-sweep.ts';
 import type { ScenarioGroup } from '../../../harness/judge/scoring/summary.ts';
 import { listCurveNames } from '../../charts/tradeoff/curves.ts';
 import {
@@ -69,7 +70,7 @@ export async function renderTradeoffChartFigure(
   data: TradeoffData,
   placement: ChartPlacement,
 ): Promise<Html> {
-  const isTimed = hasDetectionTimes(group);
+  const isTimed = hasDetectionTimes(group) || isPartitionSweep(group);
   const formats: AxisTickFormats = { x: isTimed ? 'seconds' : 'none', y: 'number' };
   const variants: Variant[] = placement.isAlone ? ['full', 'main', 'phone'] : ['main', 'phone'];
   const drawings = await drawScatterVariants(data, variants, formats, RATE_MARGINS);
@@ -83,13 +84,22 @@ export async function renderTradeoffChartFigure(
   return renderFigure({
     level: placement.level,
     heading: isTimed ? 'Detection time against false positives' : 'False positives',
-    caption: html`${describeConditions(group)} ${isTimed ? 'Lower left is better.' : 'Lower is better.'}`,
+    caption: html`${describeConditions(group)} ${isTimed ? 'Lower left is better.' : 'Lower is better.'}${group.cluster === 'real' && hasBoundAboveMeasuredRate(data) && ` ${HIGH_BOUND_NOTE}`}`,
     yTitle: '↑ false positives per link-hour',
     xTitle: isTimed ? formatTimeAxisTitle(group) : 'no crash was scored, so there is no detection time',
     alternative: formatAltText('False positives per link-hour', data),
     drawings,
     key: html`${key}`,
   });
+}
+
+const HIGH_BOUND_NOTE =
+  'A ▽ had no false positives. It lies higher than a dot only because the run is short.';
+
+/** Whether a configuration without false positives is drawn above one that had some. */
+function hasBoundAboveMeasuredRate({ points }: TradeoffData): boolean {
+  const highestBound = findMax(points.filter(hasZeroYValue).map(({ y }) => y.high ?? 0));
+  return points.some(({ y: { value } }) => value !== null && value > 0 && value < highestBound);
 }
 
 export async function renderTrafficChartFigure(
@@ -193,6 +203,7 @@ function describeConditions({ scenarios, cluster, configurations }: ScenarioGrou
 }
 
 function formatTimeAxisTitle(group: ScenarioGroup): string {
+  if (isPartitionSweep(group)) return 'partition detection time, p50 →';
   const crashes = findMax(group.configurations.map((configuration) => configuration.crashes));
   const sample =
     crashes > 0

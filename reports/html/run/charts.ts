@@ -6,6 +6,7 @@
 import { pluralize } from '../../../harness/base/util/text.ts';
 import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
 import { findIntervalSweeps, type HeartbeatIntervalSweep } from '../../../harness/judge/scoring/frontier.ts';
+import { isPartitionSweep } from '../../../harness/judge/scoring/real-systems/partition-sweep.ts';
 import {
   buildTradeoffData,
   buildTrafficTradeoffData,
@@ -13,6 +14,7 @@ import {
 } from '../../charts/tradeoff/data.ts';
 import { hasZeroYValue } from '../../charts/tradeoff/frame.ts';
 import type { TradeoffData } from '../../charts/tradeoff/model.ts';
+import { measuresFalsePositives } from '../../findings/partition-sweep.ts';
 import { formatHeartbeatInterval } from '../../quantities.ts';
 import { type Html, html } from '../markup.ts';
 import { listSelectableBudgets } from './budget.ts';
@@ -36,10 +38,7 @@ const MAX_OPEN_GROUPS = 2;
 const MAX_CHARTED_GROUPS = 12;
 
 export async function renderChartsSection(page: RunPageContext): Promise<Html> {
-  // A single configuration without crashes needs no chart, because the headline states its only number.
-  const groups = page.mainGroups.filter(
-    (group) => hasDetectionTimes(group) || group.configurations.length > 1,
-  );
+  const groups = page.mainGroups.filter(needsChart);
   if (groups.length === 0) return html``;
   const chartedGroups = groups.slice(0, MAX_CHARTED_GROUPS);
   const parts = await Promise.all(
@@ -57,8 +56,14 @@ export async function renderChartsSection(page: RunPageContext): Promise<Html> {
     }),
   );
   const omitted = groups.length - chartedGroups.length;
-  return html`<section class="charts" aria-label="Trade-off">${renderBudgetSelector(chartedGroups)}
+  return html`<section class="charts" aria-label="Trade-off">${!chartedGroups.every(isPartitionSweep) && renderBudgetSelector(chartedGroups)}
 ${parts}${omitted > 0 && html`<p class="aside">Charts are omitted for ${omitted} more. The tables below have their values.</p>`}</section>`;
+}
+
+/** Whether a group has more to show than the numbers that its headline states. */
+function needsChart(group: DisplayedScenarioGroup): boolean {
+  if (isPartitionSweep(group)) return measuresFalsePositives(group);
+  return hasDetectionTimes(group) || group.configurations.length > 1;
 }
 
 async function renderGroupCharts(
@@ -71,7 +76,8 @@ async function renderGroupCharts(
   const data = buildTradeoffData(group, listSelectableBudgets(resolveFalsePositiveBudget(group)));
   const sideFigure = await renderSideFigure(group, sweep, data, level);
   const main = await renderTradeoffChartFigure(group, data, { level, isAlone: sideFigure === undefined });
-  const panels = await renderScenarioPanels(group, data, page);
+  // The panels of the scenarios show only the detection of crashes.
+  const panels = isPartitionSweep(group) ? html`` : await renderScenarioPanels(group, data, page);
   const shownPanels =
     isFirst || panels.text === ''
       ? panels

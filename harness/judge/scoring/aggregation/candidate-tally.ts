@@ -52,6 +52,7 @@ export class CandidateTally extends CompositeTally<CandidateTotals> {
   readonly #random: Rng;
   readonly #phases: readonly string[];
   #cluster: ClusterEvidence | undefined;
+  #timing: Row['timing'];
   #liveOnly = 0;
   #replayedOnly = 0;
   /**
@@ -120,7 +121,8 @@ export class CandidateTally extends CompositeTally<CandidateTotals> {
     trial: RecordedTrial,
     { failures, whole, phases, expected, longest, lateness, disagreement, cluster }: CandidateTrialScore,
   ): void {
-    const { trialIndex } = trial.plan;
+    const { trialIndex, hasOwnTimes, end } = trial.plan;
+    if (hasOwnTimes) this.#timing = { length: end, phases: trial.plan.phases };
     const { all } = this;
     this.#evidenceCache.clear();
     all.failures.push(...failures);
@@ -225,7 +227,16 @@ export class CandidateTally extends CompositeTally<CandidateTotals> {
     const traffic = computeTrafficRates(evidence.cluster ?? evidence.heartbeats);
     const processes = summarizeProcessUsage(evidence.cluster?.usage);
     const figures = { ...row.figures, ...(traffic && { traffic }), ...(processes && { processes }) };
-    return { ...row, figures, ...(longest && { longest }) };
+    const { unreachable } = evidence;
+    const mustDetectPartitions =
+      this.#candidate.pattern?.connection !== undefined && this.#scenario.truth.partitioned === 'suspect';
+    return {
+      ...row,
+      figures,
+      ...(longest && { longest }),
+      ...(mustDetectPartitions && unreachable.views > 0 && { partitionTimes: unreachable.times }),
+      ...(this.#timing && { timing: this.#timing }),
+    };
   }
 
   /**
