@@ -14,6 +14,8 @@ export interface FailureCause {
 export interface CurrentRelease extends ReleaseProject {
   /** The package whose heartbeat is tested. */
   readonly library: string;
+  /** Follows the version in the table, if the result is not that of the library's own heartbeat as it comes. */
+  readonly qualifier?: string;
   /** How the library is set up, where that affects the result. */
   readonly setup: string;
   /** A cause is printed only if one of its scenarios fails. */
@@ -44,6 +46,7 @@ export const CURRENT_RELEASES: readonly CurrentRelease[] = [
   {
     name: 'ws',
     library: 'ws',
+    qualifier: 'README recipe',
     file: 'ws-readme.js',
     packages: { ws: '8.23.4' },
     setup: 'ws has no heartbeat of its own, so this tests the recipe in its README, and not the library.',
@@ -112,6 +115,7 @@ export const CURRENT_RELEASES: readonly CurrentRelease[] = [
   {
     name: 'stomp',
     library: '@stomp/stompjs',
+    qualifier: 'not the defaults',
     file: 'stomp.js',
     packages: { '@stomp/stompjs': '7.5.0', ws: '8.23.4' },
     setup:
@@ -130,11 +134,13 @@ export const CURRENT_RELEASES: readonly CurrentRelease[] = [
   {
     name: 'ioredis',
     library: 'ioredis',
+    qualifier: 'with PING',
     file: 'ioredis.js',
     packages: { ioredis: '6.2.0' },
     setup:
       'ioredis has no heartbeat of its own. The application sends PING to a Redis server, and `socketTimeout` ' +
-      'limits the wait. Only the client is scored.',
+      'limits the wait. Only the client is scored. flatline cannot stall Redis, step its clock or make it send ' +
+      'messages, so those scenarios are skipped, including both with a slow link.',
     causes: [],
   },
 ];

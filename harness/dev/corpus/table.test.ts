@@ -5,6 +5,7 @@ import { renderLibrariesPage } from './table.ts';
 const release: CurrentRelease = {
   name: 'chat',
   library: 'chat',
+  qualifier: 'a recipe',
   file: 'chat.js',
   packages: { chat: '1.2.3', ws: '8.0.0' },
   setup: 'Defaults.',
@@ -18,7 +19,7 @@ function render(verdicts: Record<string, string>): string {
 test('gives the cause of the scenarios that failed', () => {
   const page = render({ idle: 'pass', sleep: 'warn', 'slow-upload': 'fail', 'slow-download': 'pass' });
   expect(page).toContain(
-    '| chat 1.2.3 | 2 passed, 1 warned, 1 failed | design: `slow-upload` | `npm run libraries -- chat` |',
+    '| chat 1.2.3 (a recipe) | 2 passed, 1 warned, 1 failed | design: `slow-upload` | `npm run libraries -- chat` |',
   );
   expect(page.split('## chat\n\n')[1]).toBe(`Defaults. Packages: \`chat@1.2.3\`, \`ws@8.0.0\`.
 

@@ -60,12 +60,13 @@ function countVerdicts(tested: TestedRelease): string {
 }
 
 function toCells(tested: TestedRelease): string[] {
-  const { name, library, packages } = tested.release;
+  const { name, library, packages, qualifier } = tested.release;
+  const version = `${library} ${packages[library]}`;
   const causes = listObservedCauses(tested).map(
     ({ kind, scenarios }) => `${kind}: ${formatNames(scenarios)}`,
   );
   return [
-    `${library} ${packages[library]}`,
+    qualifier ? `${version} (${qualifier})` : version,
     countVerdicts(tested),
     causes.join('; ') || 'no failure',
     `\`npm run libraries -- ${name}\``,
