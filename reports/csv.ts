@@ -46,11 +46,11 @@ type CsvRow = Readonly<Record<string, string | number | null>>;
 
 /**
  * Builds one CSV row per scenario, configuration and phase. A row with an empty phase covers the whole
- * scenario.
+ * scenario. A skipped scenario has one row without metrics.
  */
 function buildRunRows(result: Result): CsvRow[] {
   const withBounds = findMetricsWithBounds(result);
-  return result.scenarios.flatMap((scenario) =>
+  const rows = result.scenarios.flatMap((scenario) =>
     scenario.rows.flatMap((row) => [
       buildRunRow(result, withBounds, scenario, row, '', row.metrics),
       ...row.phases.map(({ phase, metrics }) =>
@@ -58,6 +58,18 @@ function buildRunRows(result: Result): CsvRow[] {
       ),
     ]),
   );
+  // The first row defines the columns, so it cannot be that of a skipped scenario.
+  if (rows.length === 0) return [];
+  const skipped = (result.skipped ?? []).map(
+    ({ project = '', name }): CsvRow => ({
+      run: result.id,
+      cluster: 'real',
+      project,
+      scenario: name,
+      state: 'skipped',
+    }),
+  );
+  return [...rows, ...skipped];
 }
 
 function buildRunRow(

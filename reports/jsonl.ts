@@ -54,6 +54,10 @@ export const runEventSchema = z.discriminatedUnion('event', [
     invalid: z.array(z.string()).describe('Why the scenario is invalid; empty if it is valid.'),
     again,
   }),
+  defineEvent('scenario-skipped', 'A scenario cannot apply to the system under test.', {
+    scenario,
+    why: z.string(),
+  }),
   defineEvent('check', 'The outcome of a check.', {
     scenario,
     row: z.string().describe('The label of the configuration.'),
@@ -95,7 +99,7 @@ export function listRunEventKinds(): { name: string; what: string; fields: reado
 }
 
 function buildEvents(result: Result): RunEvent[] {
-  const { id: run, state, failure, scenarios } = result;
+  const { id: run, state, failure, scenarios, skipped = [] } = result;
   const checks = listReportedChecks(result);
   const count = (verdict: DisplayedVerdict): number =>
     checks.filter(({ check }) => toDisplayedVerdict(check) === verdict).length;
@@ -109,6 +113,9 @@ function buildEvents(result: Result): RunEvent[] {
         invalid: [...reasons],
         again: command,
       }),
+    ),
+    ...skipped.map(
+      ({ title, reason }): RunEvent => ({ event: 'scenario-skipped', run, scenario: title, why: reason }),
     ),
     ...checks.map((reported) => buildCheckEvent(reported, result)),
     {

@@ -3,7 +3,7 @@ import type { CheckResult } from '../harness/base/result/checks.ts';
 import { decideCheckOutcome } from '../harness/base/result/outcome.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import { pluralize } from '../harness/base/util/text.ts';
-import { findFailedIdle } from '../harness/judge/scoring/real-systems/prerequisites.ts';
+import { isConnectionRun } from '../harness/judge/compare/connection-rows.ts';
 import { groupScenarios } from '../harness/judge/scoring/summary.ts';
 import { findKnownFailure } from './known-failures.ts';
 
@@ -24,17 +24,18 @@ export interface ScenarioVerdict {
   readonly verdict: keyof typeof COUNTED_AS;
   /** The check that decides the verdict. Absent if no check was violated or undecided. */
   readonly check?: CheckResult;
-  /** Set if the scenario passed its checks, which proves nothing because this other scenario failed. */
-  readonly voidedBy?: ScenarioResult;
 }
 
 /**
- * Whether a run only asks which scenarios a system passes: it has several scenarios with checks and hints,
- * and nothing to compare, such as a second configuration, a model or write downtime.
+ * Whether a run only asks which scenarios a system passes. It tests a connection system, or has several
+ * scenarios with hints. Each scenario has checks, and there is nothing to compare, such as a second
+ * configuration, a model or write downtime.
  */
 export function isPassFailRun({ state, shard, scenarios }: Result): boolean {
-  if (state !== 'complete' || shard || scenarios.length < 2) return false;
-  if (!scenarios.some(({ hint }) => hint !== undefined)) return false;
+  if (state !== 'complete' || shard) return false;
+  const isSuite = scenarios.length > 1 && scenarios.some(({ hint }) => hint !== undefined);
+  if (!isSuite && !scenarios.some(({ cluster, engine }) => isConnectionRun(cluster, engine.name)))
+    return false;
   if (!scenarios.every(({ cluster, checks }) => cluster === 'real' && checks.length > 0)) return false;
   const labels = new Set(scenarios.flatMap(({ rows }) => rows.map(({ label }) => label)));
   const configurations = groupScenarios(scenarios).flatMap((group) => group.configurations);
@@ -60,8 +61,7 @@ function judgeScenario(scenario: ScenarioResult, result: Result): ScenarioVerdic
   if (undecided) return { scenario, verdict: 'INCONCLUSIVE', check: undecided };
   const [warned] = violated;
   if (warned) return { scenario, verdict: 'WARNING', check: warned };
-  const voidedBy = findFailedIdle(scenario, result.scenarios);
-  return voidedBy ? { scenario, verdict: 'INCONCLUSIVE', voidedBy } : { scenario, verdict: 'PASS' };
+  return { scenario, verdict: 'PASS' };
 }
 
 /** Counts the scenarios by verdict, as in `18 scenarios: 2 failed, 14 passed, 2 skipped.` */

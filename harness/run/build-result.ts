@@ -7,7 +7,7 @@ import type { FlatlineError } from '../base/util/errors.ts';
 import { deriveFindings } from '../judge/scoring/findings.ts';
 import { perCandidateMetrics } from '../judge/scoring/metrics.ts';
 import { scenarioMetrics } from '../judge/scoring/overhead/overhead.ts';
-import { redirectHints } from '../judge/scoring/real-systems/prerequisites.ts';
+import { redirectHints, voidDependentPasses } from '../judge/scoring/real-systems/prerequisites.ts';
 import { formatReportCommand, type RunManifest } from '../trace/run-folder.ts';
 import { acceptKnownFailures } from './known-failures.ts';
 import { filterScenariosByCluster, type RunRequest } from './request.ts';
@@ -39,7 +39,8 @@ export function buildResult(
   folder: string,
 ): Result {
   const { id, flatline, startedAt, machine, shard, inconclusive, skipped, knownFailures } = manifest;
-  const scores = { scenarios: redirectHints(acceptKnownFailures(scenarios, knownFailures)), pooled };
+  const accepted = acceptKnownFailures(scenarios, knownFailures);
+  const scores = { scenarios: voidDependentPasses(redirectHints(accepted)), pooled };
   const findings = deriveFindings({ ...scores, ...ending, inconclusive, ...(shard && { shard }) });
   return {
     schema: RESULT_SCHEMA,

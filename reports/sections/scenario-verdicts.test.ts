@@ -5,7 +5,10 @@ import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { renderReportFiles } from '../../harness/dev/testing/reports.ts';
 import { SAMPLE_RESULT_WITH_CHECKS } from '../../harness/dev/testing/results.ts';
 import { deriveFindings } from '../../harness/judge/scoring/findings.ts';
-import { redirectHints } from '../../harness/judge/scoring/real-systems/prerequisites.ts';
+import {
+  redirectHints,
+  voidDependentPasses,
+} from '../../harness/judge/scoring/real-systems/prerequisites.ts';
 import { isPassFailRun } from '../scenario-verdicts.ts';
 import { buildRunReport } from './run.ts';
 
@@ -33,6 +36,7 @@ function buildScenario(title: string, ...checks: readonly Partial<CheckResult>[]
     hint: `Look at ${title}.`,
     again: `flatline run ${title}`,
     rows: [row],
+    warnings: [],
     checks: checks.map((check) => ({ ...failed, ...check })),
   };
 }
@@ -95,7 +99,18 @@ test('if idle fails, no other scenario of the suite passes or keeps its hint', a
     buildScenario('silent', { verdict: 'pass' }),
     buildScenario('mine', { verdict: 'pass' }),
   ]);
-  const files = await renderReportFiles(buildRunReport(buildRun(...scenarios)), ['terminal']);
+  const run = buildRun(...voidDependentPasses(scenarios));
+  const files = await renderReportFiles(buildRunReport(run), ['terminal', 'junit', 'json']);
+  const stored = JSON.parse(files['result.json']!) as Result;
+  expect(stored.scenarios.map(({ checks }) => checks[0]!.verdict)).toEqual([
+    'fail',
+    'fail',
+    'inconclusive',
+    'pass',
+  ]);
+  expect(files['junit.xml']!.match(/<skipped message="[^"]*"/g)).toEqual([
+    '<skipped message="INCONCLUSIVE: a pass proves nothing while idle fails"',
+  ]);
   expect(files['stdout']!.split('\n').slice(0, 7)).toEqual([
     '4 scenarios: 2 failed, 1 inconclusive, 1 passed.',
     '  FAIL          idle    it was late',
@@ -119,4 +134,41 @@ test.each<[Partial<CheckResult>, Partial<CheckResult>, string]>([
 ])('with %j in silent and %j in reconnect, the hint is "%s"', (silent, reconnect, hint) => {
   const scenarios = redirectHints([buildScenario('silent', silent), buildScenario('reconnect', reconnect)]);
   expect(scenarios.map((scenario) => scenario.hint)).toEqual(['Look at silent.', hint]);
+});
+
+test('a project that all scenarios share is not repeated, and warnings follow the verdicts', async () => {
+  const inProject = (name: string, project: string): ScenarioResult => ({
+    ...buildScenario(name, { verdict: 'pass' }),
+    project,
+    title: `${project} › ${name}`,
+  });
+  const render = async (...scenarios: ScenarioResult[]): Promise<string[]> =>
+    (await renderReportFiles(buildRunReport(buildRun(...scenarios)), ['terminal']))['stdout']!.split('\n');
+  const warnings = [{ id: 'repeated-trials', message: '1 trial had to be repeated', advice: 'look' }];
+
+  expect(await render(inProject('idle', 'chat'), { ...inProject('silent', 'chat'), warnings })).toEqual([
+    '2 scenarios: 2 passed.',
+    '  PASS  idle, silent',
+    '',
+    'Warning: in silent, 1 trial had to be repeated; look.',
+  ]);
+  expect(await render(inProject('idle', 'chat'), inProject('idle', 'feed'))).toContain(
+    '  PASS  chat › idle, feed › idle',
+  );
+});
+
+test('events and CSV list a skipped scenario', async () => {
+  const skipped = [{ id: 'sends', title: 'sends', name: 'sends', reason: 'it cannot send' }];
+  const run = { ...buildRun(IDLE), skipped };
+  const files = await renderReportFiles(buildRunReport(run), ['jsonl', 'csv']);
+  expect(JSON.parse(files['stdout']!.split('\n')[1]!)).toEqual({
+    event: 'scenario-skipped',
+    run: run.id,
+    scenario: 'sends',
+    why: 'it cannot send',
+  });
+  const lines = files['metrics.csv']!.trim().split('\n');
+  const cells = lines.at(-1)!.split(',');
+  expect(cells.slice(0, 6)).toEqual([run.id, 'real', '', '', 'sends', 'skipped']);
+  expect(cells.slice(6)).toEqual(lines[0]!.split(',').slice(6).fill(''));
 });

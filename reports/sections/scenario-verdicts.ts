@@ -3,13 +3,19 @@ import type { CheckResult } from '../../harness/base/result/checks.ts';
 import type { Result } from '../../harness/base/result.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
 import { formatHint } from '../failed-check.ts';
-import type { LabelledValue, ReportBlock, ReportSection } from '../model.ts';
+import { createTextBlock, type LabelledValue, type ReportBlock, type ReportSection } from '../model.ts';
 import { listScenarioVerdicts, type ScenarioVerdict } from '../scenario-verdicts.ts';
+import { buildReliabilityNotes } from '../trust.ts';
+import { buildConnectionMeasurementBlocks } from './connection-measurements.ts';
 import { buildFixedFailureBlocks } from './known-failures.ts';
 import { buildSkippedScenarioBlocks } from './skipped.ts';
 
-/** Lists the scenarios that did not pass, each with its reason and hint, and then those that passed. */
-export function buildScenarioVerdictsSection(result: Result): ReportSection {
+/**
+ * Lists the scenarios that did not pass, each with its reason and hint, and then those that passed. A single
+ * scenario also gets its measurements.
+ */
+export function buildScenarioVerdictsSection(run: Result): ReportSection {
+  const result = omitSharedProject(run);
   const verdicts = listScenarioVerdicts(result);
   const notPassed = verdicts.filter(({ verdict }) => verdict !== 'PASS');
   const passed = verdicts.filter(({ verdict }) => verdict === 'PASS').map(({ scenario }) => scenario.title);
@@ -19,11 +25,30 @@ export function buildScenarioVerdictsSection(result: Result): ReportSection {
   return {
     blocks: [
       { kind: 'facts', facts, verdict: TONES[verdicts[0]!.verdict] },
+      ...(verdicts.length === 1 ? buildConnectionMeasurementBlocks(result.scenarios[0]!) : []),
+      ...buildReliabilityBlocks(result),
       ...buildFixedFailureBlocks(result),
       ...buildSkippedScenarioBlocks(result),
       ...buildReproduceBlock(notPassed[0]),
     ],
   };
+}
+
+/** Removes the project from the titles if all scenarios belong to the same one. */
+function omitSharedProject(result: Result): Result {
+  const { scenarios, skipped } = result;
+  const prefix = `${scenarios[0]!.project} › `;
+  if (![...scenarios, ...(skipped ?? [])].every(({ title }) => title.startsWith(prefix))) return result;
+  const shorten = <Scenario extends { readonly title: string }>(scenario: Scenario): Scenario => ({
+    ...scenario,
+    title: scenario.title.slice(prefix.length),
+  });
+  return { ...result, scenarios: scenarios.map(shorten), ...(skipped && { skipped: skipped.map(shorten) }) };
+}
+
+function buildReliabilityBlocks(result: Result): ReportBlock[] {
+  const items = buildReliabilityNotes(result).map((note) => createTextBlock(`Warning: ${note}`, 'warning'));
+  return items.length > 0 ? [{ kind: 'list', items }] : [];
 }
 
 const TONES = {
@@ -44,8 +69,7 @@ function describeVerdict(judged: ScenarioVerdict, width: number): LabelledValue[
   return lines;
 }
 
-function describeReason({ scenario, check, voidedBy }: ScenarioVerdict): string {
-  if (voidedBy) return `a pass proves nothing while ${voidedBy.title} fails`;
+function describeReason({ scenario, check }: ScenarioVerdict): string {
   return check ? describeCheck(check) : scenario.invalid[0]!;
 }
 

@@ -19,7 +19,7 @@ export const countMonitoringPairs = (): undefined => undefined;
 export const timeEachConfiguration = (): undefined => undefined;
 export const isPartitionSweep = (): boolean => false;
 export const summarizePartitionDetection = (): undefined => undefined;
-export const findFailedIdle = (): undefined => undefined;
+export const addDropsToChecks = <Check>(checks: Check[]): Check[] => checks;
 export const countUnrecordedMonitoringPairs = ({ quietPairs = 0 }: RecordedTrial): number => quietPairs;
 export const findUnscoredCrashes = (): object => ({ handovers: [], unwatched: [] });
 export const extractTrialFailovers = (): never[] => [];

@@ -93,12 +93,12 @@ describe('live', () => {
       return runLive(cwd, ['--system', ...bugs.map((bug) => `./${bug}.ts`)]);
     }
 
-    test.for(['defineBuggyServerSystem', 'defineBuggyStoreSystem'] as const)(
-      '%s no bug passes',
-      async (make, context) => {
-        expectPass(context, await runSystems(context, make, ['none']));
-      },
-    );
+    test.for([
+      ['server', 'defineBuggyServerSystem'],
+      ['store', 'defineBuggyStoreSystem'],
+    ] as const)('a %s without a bug passes', async ([, make], context) => {
+      expectPass(context, await runSystems(context, make, ['none']));
+    });
 
     test('broken servers fail', async (context) => {
       const reasons = {

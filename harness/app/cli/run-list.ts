@@ -5,6 +5,7 @@ import {
   type Shard,
   selectClusterForPattern,
 } from '../../base/model.ts';
+import type { SkippedScenario } from '../../base/result.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { flatlineCommandPrefix } from '../../base/util/host.ts';
@@ -35,8 +36,31 @@ interface ListedScenario {
   readonly candidates: number;
 }
 
+/** A skipped scenario is not planned, so it has no trials and no seed. */
+interface ListedSkippedScenario extends Omit<ListedScenario, 'seed'> {
+  readonly seed: null;
+  /** The reason why a run skips the scenario. */
+  readonly skipped: string;
+}
+
 export function formatRunListJson(selected: SelectedRunPlan): string {
-  return JSON.stringify(listAll(selected));
+  return JSON.stringify([...listAll(selected), ...(selected.skipped ?? []).map(listSkippedScenario)]);
+}
+
+function listSkippedScenario({ project, name, title, reason }: SkippedScenario): ListedSkippedScenario {
+  return {
+    project: project ?? null,
+    scenario: name,
+    title,
+    cluster: 'real',
+    seed: null,
+    trials: 0,
+    trialCount: 0,
+    length: 0,
+    heartbeats: 0,
+    candidates: 0,
+    skipped: reason,
+  };
 }
 
 function formatHeartbeatCount(heartbeats: number): string {

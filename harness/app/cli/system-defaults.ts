@@ -14,7 +14,10 @@ const MAX_LISTED_SETTINGS = 3;
  * system's first few settings and their values.
  */
 export async function describeSystemsOnDefaults(candidates: readonly Candidate[]): Promise<string[]> {
-  const realSystems = candidates.flatMap(({ pattern }) => (pattern?.isProduct ? pattern : []));
+  // The defaults of a connection system are the user's own settings.
+  const realSystems = candidates.flatMap(({ pattern }) =>
+    pattern?.isProduct && !pattern.connection ? pattern : [],
+  );
   const unconfigured = realSystems.filter(
     ({ params, defaultsNotice }) => Object.keys(params).length === 0 && !defaultsNotice,
   );

@@ -110,6 +110,10 @@ test('checks the keys of a scenario that needs a connection system, and lists it
   writeFileSync(join(cwd, 'typo.yaml'), 'duration: 5 promise\nwarmpu: 1 timeout\n');
   const valid = await flatline(['validate', './valid.yaml'], { cwd });
   expect(valid).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^- valid: skipped: needs a/) });
+  expect(valid.stderr).toMatch(/nodes, faults and timing .* are not checked.*--list --system/);
+  writeFileSync(join(cwd, 'metric.yaml'), 'duration: 5 promise\nthresholds: { false_postives: <= 0 }\n');
+  const metric = await flatline(['validate', './metric.yaml'], { cwd });
+  expect(metric.stderr).toMatch(/false_postives.*\[invalid-scenario\]/);
   const typo = await flatline(['validate', './typo.yaml'], { cwd });
   expect(typo.stderr).toMatch(/warmpu.*\[invalid-scenario\]/);
 });

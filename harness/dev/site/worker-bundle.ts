@@ -25,7 +25,7 @@ const omitted = inPackage(
   'harness/judge/scoring/live-repeat.ts',
   'harness/judge/scoring/longest.ts',
   'harness/judge/scoring/real-systems/partition-sweep.ts',
-  'harness/judge/scoring/real-systems/prerequisites.ts',
+  'harness/judge/scoring/real-systems/drops.ts',
   'harness/judge/scoring/real-systems/watchers.ts',
   'harness/run/scenario/configuration-timing.ts',
   'reports/findings/partition-sweep.ts',

@@ -3,12 +3,13 @@ import type { Ms } from '../../base/model.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { combineProblemsIntoError } from '../../base/util/source-file.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
+import { readThresholds } from '../../judge/scoring/checks/thresholds.ts';
 import { InapplicableScenarioError } from './inapplicable.ts';
 import type { ScenarioLoadRequest } from './overrides.ts';
 import { type ParsedScenario, parseScenario, rejectScenarioProblems } from './parse.ts';
 import { listTimeoutDurations, type SubjectTiming } from './relative-durations.ts';
 
-/** Says that a scenario has no schema violation, but uses a setting that only connection systems have. */
+/** Says that a scenario has valid keys and thresholds, but uses a setting that only connection systems have. */
 export class NeedsConnectionSystemError extends InapplicableScenarioError {}
 
 /**
@@ -45,7 +46,8 @@ export async function applySubjectTiming(
 function rejectTimeoutDurations(parsed: ParsedScenario): void {
   const [first] = listTimeoutDurations(parsed.relative);
   if (!first) return;
-  rejectScenarioProblems(parsed, []);
+  const phases = parsed.body.phases.filter(({ score }) => score).map(({ name }) => name);
+  rejectScenarioProblems(parsed, readThresholds(parsed.body.thresholds, { phases }).problems);
   const message = `only a connection system has a \`${first.unit}\`; use --system with a file that exports \`server\` and \`client\``;
   const { details } = combineProblemsIntoError(parsed.source, [{ path: first.path, message }]);
   throw new NeedsConnectionSystemError(

@@ -3,7 +3,7 @@
  * and how soon.
  */
 import * as z from 'zod';
-import type { Expectation, Ms, Scenario, WithSourceLocation } from '../../../base/model.ts';
+import type { Expectation, Link, Ms, Scenario, WithSourceLocation } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import { CompositeTally } from '../../../base/stats/tally.ts';
 import { formatDurationAbbreviated, formatDurationExact } from '../../../base/util/format-time.ts';
@@ -13,6 +13,7 @@ import { buildTopology, resolveNodeSelector } from '../../../catalogue/patterns/
 import { intersectSpans, type OpinionTimeline, type TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { ObserverPeerPair } from '../pairs.ts';
+import { describeConnectionViolation } from '../real-systems/drops.ts';
 import { getPhaseSpans } from '../truth.ts';
 import { checkLevelSchema } from './thresholds.ts';
 
@@ -159,6 +160,7 @@ export class ExpectationTally extends CompositeTally<ReturnType<typeof emptyExpe
 
 /** One observer's opinion of a node, while the observer was up. */
 interface ObserverOpinion {
+  readonly link: Link;
   readonly opinion: OpinionTimeline;
   readonly observed: TimeSpan;
 }
@@ -181,7 +183,11 @@ function describeViolation(
     // If no observer monitors the node in this phase, every observer is checked. Otherwise the expectation
     // would pass without testing anything.
     const watchers = (watching.length > 0 ? watching : ofNode).map(
-      (i): ObserverOpinion => ({ observed: pairs[i]!.truth.observed, opinion: opinions[i]! }),
+      (i): ObserverOpinion => ({
+        link: pairs[i]!.observation.link,
+        observed: pairs[i]!.truth.observed,
+        opinion: opinions[i]!,
+      }),
     );
     const { from, until } = expectation;
     if (!watchers.some(({ observed }) => observed.from < until && observed.until > from)) {
@@ -189,18 +195,22 @@ function describeViolation(
     }
     const violation = findFirstViolation(expectation, watchers);
     if (!violation) continue;
-    const { suspect, up, at } = violation;
+    const { suspect, up, at, dissenter } = violation;
+    if (trial.plan.pattern?.connection) return describeConnectionViolation(expectation, trial, dissenter, at);
     const when = at === expectation.from ? 'at' : `${formatDurationAbbreviated(at - expectation.from)} after`;
     return `${suspect} of ${up} observers suspected ${node} ${when} the deadline`;
   }
   return undefined;
 }
 
-/** Finds the first instant at which too few observers had the expected opinion. */
+/**
+ * Finds the first instant at which too few observers had the expected opinion. `dissenter` is the link of one
+ * observer that did not.
+ */
 function findFirstViolation(
   { opinion, by, from, until }: Expectation,
   watchers: readonly ObserverOpinion[],
-): { suspect: number; up: number; at: Ms } | undefined {
+): { suspect: number; up: number; at: Ms; dissenter: Link } | undefined {
   const changes = watchers.flatMap(({ opinion: { flips }, observed }) => [
     ...flips,
     observed.from,
@@ -212,7 +222,11 @@ function findFirstViolation(
     const suspect = up.filter((watcher) => watcher.opinion.at(at) === 'suspect').length;
     const agree = opinion === 'suspect' ? suspect : up.length - suspect;
     const enough = { any: agree > 0, majority: 2 * agree > up.length, all: agree === up.length }[by];
-    if (up.length > 0 && !enough) return { suspect, up: up.length, at };
+    if (up.length === 0 || enough) continue;
+    const { link } = up.find(
+      (watcher) => (watcher.opinion.at(at) === 'suspect') !== (opinion === 'suspect'),
+    )!;
+    return { suspect, up: up.length, at, dissenter: link };
   }
   return undefined;
 }

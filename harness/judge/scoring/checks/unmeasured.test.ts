@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { buildTestEvidence } from '../../../dev/testing/literal-evidence.ts';
 import type { ClusterEvidence } from '../cluster.ts';
-import { evaluateThresholds } from './checks.ts';
+import { evaluateThresholds, explainUnmeasuredThreshold } from './checks.ts';
 import { readThresholds } from './thresholds.ts';
 
 const pattern = { label: 'redis', name: 'redis', params: {}, counts: 'suspect', isProduct: true } as const;
@@ -45,6 +45,23 @@ test.each([
     why: expect.stringMatching(/^not measured/),
     measured: { value: null },
   });
+});
+
+test.each([
+  ['bytes_sent', '< 1kB/s'],
+  ['wire_bytes_sent', '< 1kB/s'],
+  ['messages_sent', '< 10/s'],
+])('%s of a connection system is measured unless an end is a command', (metric, limit) => {
+  const [threshold] = readThresholds({ [metric]: limit }, { phases: [] }).thresholds;
+  const explain = (ends: { commands?: string[] }) => {
+    const connection = { interval: 500, timeout: 500, watchers: [], ...ends };
+    return explainUnmeasuredThreshold(threshold!, {
+      candidate: { pattern: { ...pattern, connection } },
+      cluster: 'real',
+    });
+  };
+  expect(explain({})).toBeUndefined();
+  expect(explain({ commands: ['client'] })).toMatch(/if an end is a command/);
 });
 
 describe('a threshold that the subject has no metric for', () => {

@@ -32,6 +32,11 @@ export const explainIfNoClientWrites: MetricPrecondition = (subject) =>
     ? 'no client wrote to this system; check that its client can connect, or remove the threshold'
     : undefined);
 
+export const explainIfEndIsCommand: MetricPrecondition = ({ candidate }) =>
+  candidate.pattern?.connection?.commands
+    ? `flatline cannot measure traffic if an end is a command; ${MOVE_HINT} has no command`
+    : undefined;
+
 export const explainIfNotPattern: MetricPrecondition = ({ candidate }) =>
   candidate.pattern ? undefined : `this metric needs a protocol; run with --pattern, or ${MOVE_HINT} has one`;
 

@@ -22,7 +22,7 @@ const BASED_ON_IDLE = [
 ];
 
 /** Returns the run of `idle` in which all configurations of a scenario failed, if there is one. */
-export function findFailedIdle(
+function findFailedIdle(
   scenario: ScenarioResult,
   scenarios: readonly ScenarioResult[],
 ): ScenarioResult | undefined {
@@ -30,6 +30,19 @@ export function findFailedIdle(
   return listSiblingsNamed('idle', scenario, scenarios).find((idle) =>
     scenario.rows.every(({ label }) => listViolations(idle).some(({ row }) => row === label)),
   );
+}
+
+/** Makes the checks of each scenario inconclusive that passed although `idle` failed. */
+export function voidDependentPasses(scenarios: readonly ScenarioResult[]): ScenarioResult[] {
+  return scenarios.map((scenario) => {
+    const idle = findFailedIdle(scenario, scenarios);
+    if (!idle || scenario.checks.some(({ verdict }) => verdict !== 'pass')) return scenario;
+    const why = `a pass proves nothing while ${idle.title} fails`;
+    const checks = scenario.checks.map(
+      (check): CheckResult => ({ ...check, verdict: 'inconclusive', why, moreObservedTime: null }),
+    );
+    return { ...scenario, checks };
+  });
 }
 
 /** Replaces the hint of each scenario whose failure follows from another, because it would mislead. */

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import type { Ms, NodeId, Opinion, TrialPlan } from '../../../base/model.ts';
 import { type ConnectionRole, getNodeRole } from '../../../catalogue/systems/connection/define.ts';
+import { appendConnectionDrop } from '../../../trace/connection-drops.ts';
 import { JOURNAL_OPINION_STATES, JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';
 import type { LiveClock } from '../../../trace/record/clock.ts';
 import type { OrphanProcessReaper } from '../live/reaper.ts';
@@ -9,6 +10,7 @@ import type { ConnectionNetwork } from './network.ts';
 import { buildOverheadRecords } from './overhead.ts';
 import { PeerOpinions } from './peers.ts';
 import { launchRole, type RoleProcess } from './role.ts';
+import { cleanDropReason } from './role-errors.ts';
 import type { RoleCounters, RoleEvent } from './role-messages.ts';
 
 interface EndOptions {
@@ -140,17 +142,29 @@ export class ConnectionEnd {
   }
 
   #createOpinions(): PeerOpinions {
-    const { node, plan, network } = this.#options;
+    const { node, plan, network, folder } = this.#options;
     return new PeerOpinions({
       node,
       peers: this.#peers,
       network,
       timeout: plan.pattern!.connection!.timeout,
       onChange: (peer, opinion, at) => {
-        if (this.#clock)
-          this.#recordOpinion(peer, opinion, Math.round(1000 * (at - this.#clock.origin)) / 1000);
+        if (this.#clock) this.#recordOpinion(peer, opinion, this.#toTrialTime(at));
+      },
+      onDrop: (peer, reason, at) => {
+        if (!this.#journal) return;
+        appendConnectionDrop(folder, {
+          node,
+          peer,
+          at: this.#toTrialTime(at),
+          reason: cleanDropReason(reason),
+        });
       },
     });
+  }
+
+  #toTrialTime(hostTime: Ms): Ms {
+    return Math.round(1000 * (hostTime - this.#clock!.origin)) / 1000;
   }
 
   #onEvent(opinions: PeerOpinions, event: RoleEvent): void {

@@ -11,6 +11,8 @@ interface PeerOpinionsOptions {
   readonly timeout: Ms;
   /** @param at a time on the host's monotonic clock */
   onChange(peer: NodeId, opinion: Opinion, at: Ms): void;
+  /** Called after `onChange` if the last connection to a peer is down. */
+  onDrop(peer: NodeId, reason: string, at: Ms): void;
 }
 
 /** Returns a time on the host's monotonic clock, which all processes share. */
@@ -19,12 +21,14 @@ const toHostTime = (nanoseconds: bigint): Ms => Number(nanoseconds) / 1e6;
 export class PeerOpinions {
   readonly #node: NodeId;
   readonly #network: ConnectionNetwork;
+  readonly #onDrop: PeerOpinionsOptions['onDrop'];
   readonly #byPeer = new Map<NodeId, ConnectionOpinion>();
   readonly #peerByConnection = new Map<number, NodeId>();
 
-  constructor({ node, peers, network, timeout, onChange }: PeerOpinionsOptions) {
+  constructor({ node, peers, network, timeout, onChange, onDrop }: PeerOpinionsOptions) {
     this.#node = node;
     this.#network = network;
+    this.#onDrop = onDrop;
     for (const peer of peers)
       this.#byPeer.set(peer, new ConnectionOpinion(timeout, (opinion, at) => onChange(peer, opinion, at)));
   }
@@ -34,11 +38,14 @@ export class PeerOpinions {
   }
 
   /** Throws if the server reports a connection that belongs to no client. */
-  add({ kind, connection, at, remotePort }: RoleEvent): void {
+  add({ kind, connection, at, reason, remotePort }: RoleEvent): void {
     if (kind === 'down') {
       const peer = this.#peerByConnection.get(connection);
       this.#peerByConnection.delete(connection);
-      if (peer !== undefined) this.#byPeer.get(peer)!.down(connection, toHostTime(at));
+      if (peer === undefined) return;
+      const wasConnected = this.isConnectedTo(peer);
+      this.#byPeer.get(peer)!.down(connection, toHostTime(at));
+      if (wasConnected && !this.isConnectedTo(peer)) this.#onDrop(peer, reason, toHostTime(at));
       return;
     }
     const peer = this.#node === 'server' ? this.#network.identifyClient(remotePort) : 'server';

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
-import { roleExitedError, roleThrewError } from './role-errors.ts';
+import { cleanDropReason, roleExitedError, roleThrewError } from './role-errors.ts';
 
 const role = { file: '/project/heartbeat.js', role: 'client', logPath: '' };
 
@@ -19,4 +19,15 @@ test('the quoted end of a log has no password, even where the quote begins insid
   const { message } = roleExitedError({ ...role, logPath }, 'exit code 1');
   expect(message).toContain('•••@broker');
   expect(message).not.toContain('word');
+});
+
+test.each([
+  ['heartbeat timeout', 'heartbeat timeout'],
+  ['\u001b[31mlost\u001b[0m\r\n  <b>again</b>\u0007', 'lost <b>again</b>'],
+  ['cannot reach redis://me:hunter22@db', 'cannot reach redis://me:•••@db'],
+  ['x'.repeat(120), 'x'.repeat(120)],
+  ['x'.repeat(121), `${'x'.repeat(119)}…`],
+  [`${'x'.repeat(100)} redis://me:hunter22hunter22@db`, `${'x'.repeat(100)} redis://me:•••@db`],
+])('the reason %j for a drop is stored as %j', (reason, stored) => {
+  expect(cleanDropReason(reason)).toBe(stored);
 });

@@ -1,12 +1,14 @@
-/** Explains why the process of a role failed, and points to the user's code. */
+/** Explains why a role failed or dropped a connection, in the words of the user's code. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, isAbsolute, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { stripVTControlCharacters } from 'node:util';
 import { createSecretRedactor } from '../../../base/secrets/hide.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
 
 const MAX_LOG_TAIL_CHARACTERS = 500;
+const MAX_REASON_CHARACTERS = 120;
 /** More of the log is searched for secrets than is quoted, so that the cut cannot leave half a password. */
 const MAX_SEARCHED_CHARACTERS = 10_000;
 const HOST_FOLDER = dirname(fileURLToPath(import.meta.url));
@@ -32,6 +34,14 @@ export function roleExitedError({ file, role, logPath }: FailedRole, exitReason:
   const tail = redactSecrets(log.trim().slice(-MAX_SEARCHED_CHARACTERS)).slice(-MAX_LOG_TAIL_CHARACTERS);
   const message = `the ${role} exited unexpectedly (${exitReason})${tail && `: ${tail}`}`;
   return new FlatlineError('detector-failed', message, { where: file });
+}
+
+/** Makes the reason that was passed to `down()` fit to be stored and shown: one short line without secrets. */
+export function cleanDropReason(reason: string): string {
+  const redacted = redactSecrets(stripVTControlCharacters(reason.slice(0, MAX_SEARCHED_CHARACTERS)));
+  const line = redacted.replace(/[\s\p{Cc}]+/gu, ' ').trim();
+  if (line.length <= MAX_REASON_CHARACTERS) return line;
+  return `${line.slice(0, MAX_REASON_CHARACTERS - 1).toWellFormed()}…`;
 }
 
 /** Hides the passwords in a text, and the values of secret environment variables, which roles inherit. */

@@ -80,6 +80,9 @@ async function runAll(
     return jobs === undefined ? nodes.length : 1;
   };
 
+  /** Why a trial was last repeated, by its directory. */
+  const repeatReasons = new Map<string, string>();
+
   const runOne = async (planned: RequestedScenario, plan: TrialPlan, attempt = 1): Promise<void> => {
     const name = describeTrialForProgress(planned, plan);
     const folder = liveTrialFolder(runFolder, planned.id, plan.trialIndex);
@@ -98,6 +101,7 @@ async function runAll(
     } catch (error) {
       if (error instanceof HostInterferenceError && attempt < MAX_ATTEMPTS && !stop.aborted) {
         progress.log(`${planned.title}: repeating a trial, because ${error.message}`);
+        repeatReasons.set(folder, error.message);
         return runOne(planned, plan, attempt + 1);
       }
       const fatal = toFatalError(error, runFolder);
@@ -114,7 +118,9 @@ async function runAll(
       const folder = liveTrialFolder(runFolder, planned.id, trialIndex);
       if (!isLiveTrialFolder(folder)) continue;
       if (keepLogs) keepTrialLogs(folder);
-      planned.record(readLiveTrial(folder));
+      const trial = readLiveTrial(folder);
+      const repeatedBecause = repeatReasons.get(folder);
+      planned.record(repeatedBecause ? { ...trial, end: { ...trial.end, repeatedBecause } } : trial);
     }
   };
 

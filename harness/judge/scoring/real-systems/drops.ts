@@ -1,0 +1,115 @@
+/** Says which end of a connection system violated a check, when, and for which reason. */
+import type { Expectation, Link, Ms, NodeId, PlannedScenario } from '../../../base/model.ts';
+import type { CheckResult } from '../../../base/result/checks.ts';
+import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
+import type { ConnectionDrop, RecordedTrial } from '../../../trace/trace.ts';
+import { listCountedFalsePositives } from '../counted-false-positives.ts';
+import { scoreObservation } from '../observation.ts';
+import type { TrialPairOpinions } from '../pairs.ts';
+import { buildScoringScope } from '../scope.ts';
+import { getPhaseSpans, getPlannedScoredSpans } from '../truth.ts';
+
+/** Matches the conditions of the thresholds that a wrongly dropped connection can violate. */
+const FALSE_POSITIVE_CONDITION = /^(?:false_positive|query_accuracy)/;
+
+/**
+ * Adds the first wrongly dropped connection to each violated threshold on false positives.
+ * @param rereadTrials called only if there is such a threshold
+ */
+export function addDropsToChecks(
+  checks: readonly CheckResult[],
+  { candidates, scenario }: Pick<PlannedScenario, 'candidates' | 'scenario'>,
+  rereadTrials: () => Iterable<RecordedTrial>,
+  getOpinions: (trial: RecordedTrial) => TrialPairOpinions,
+): CheckResult[] {
+  return checks.map((check) => {
+    if (check.verdict !== 'fail' || check.kind !== 'threshold') return check;
+    const index = candidates.findIndex(({ label }) => label === check.row);
+    if (!candidates[index]?.pattern?.connection || !FALSE_POSITIVE_CONDITION.test(check.condition))
+      return check;
+    for (const trial of rereadTrials()) {
+      const drop = findFirstWrongDrop(trial, getOpinions(trial), index, check.phase);
+      if (!drop) continue;
+      const trialName = scenario.trials > 1 ? `trial ${trial.plan.trialIndex + 1}` : 'the trial';
+      return { ...check, why: `${check.why}; ${describeDrop(drop, trialName)}` };
+    }
+    return check;
+  });
+}
+
+function findFirstWrongDrop(
+  trial: RecordedTrial,
+  { pairs, opinionOf }: TrialPairOpinions,
+  candidateIndex: number,
+  phase: string | null,
+): ConnectionDrop | undefined {
+  const { views } = buildScoringScope(trial, pairs, getPlannedScoredSpans(trial));
+  const drops = pairs.flatMap((pair, i) => {
+    const opinion = opinionOf(candidateIndex, pair);
+    if (!opinion) return [];
+    const first = listCountedFalsePositives(scoreObservation(views[i]!, opinion)).find(
+      ({ at }) =>
+        phase === null || getPhaseSpans(trial, phase).some(({ from, until }) => from <= at && at < until),
+    );
+    return (first && findCausingDrop(trial, pair.observation.link, first.at)) ?? [];
+  });
+  return drops.sort((a, b) => a.at - b.at)[0];
+}
+
+/**
+ * Returns the drop because of which an observer has no connection at a time. An end that is not a watcher is
+ * never scored, so if it gave up just before the observer did, its drop is the cause.
+ */
+function findCausingDrop(trial: RecordedTrial, link: Link, time: Ms): ConnectionDrop | undefined {
+  const own = listDrops(trial, link).findLast(({ at }) => at <= time);
+  const { watchers, timeout } = trial.plan.pattern!.connection!;
+  if (!own || watchers.includes(link.from === 'server' ? 'server' : 'client')) return own;
+  const ofPeer = listDrops(trial, { from: link.to, to: link.from });
+  return ofPeer.findLast(({ at }) => own.at - timeout < at && at < own.at) ?? own;
+}
+
+/**
+ * Describes how the observer of a link violated an expectation.
+ * @param violatedAt the first time at which the observer had the wrong opinion
+ */
+export function describeConnectionViolation(
+  { opinion, phase, until }: Pick<Expectation, 'opinion' | 'phase' | 'until'>,
+  trial: RecordedTrial,
+  link: Link,
+  violatedAt: Ms,
+): string {
+  const start = trial.plan.phases.find(({ name }) => name === phase)!.from;
+  const observer = nameEnd(link.to);
+  const elapsed = formatDurationAbbreviated(violatedAt - start);
+  if (opinion === 'trust') {
+    const drop = findCausingDrop(trial, link, violatedAt);
+    const cause = drop ? `; ${describeDrop(drop, 'the trial')}` : '';
+    return `${observer} had no connection ${elapsed} into the phase "${phase}"${cause}`;
+  }
+  const drop = listDrops(trial, link).find(({ at }) => start <= at && at < until);
+  if (!drop) return `${observer} did not detect a dead peer within ${elapsed}`;
+  const dropped = `dropped the connection after ${formatDurationAbbreviated(drop.at - start)}${formatReason(drop)}`;
+  return drop.at > violatedAt
+    ? `${observer} did not detect a dead peer within ${elapsed}; it ${dropped}`
+    : `${observer} ${dropped}, but had a connection again after ${elapsed}`;
+}
+
+function listDrops({ product }: RecordedTrial, link: Link): ConnectionDrop[] {
+  return (product?.drops ?? []).filter(({ node, peer }) => node === link.to && peer === link.from);
+}
+
+function describeDrop(drop: ConnectionDrop, trialName: string): string {
+  const { node, peer, at } = drop;
+  const connection = /\d$/.test(peer) ? `the connection to ${peer}` : 'the connection';
+  const time = formatDurationAbbreviated(at);
+  return `${nameEnd(node)} dropped ${connection} ${time} into ${trialName}${formatReason(drop)}`;
+}
+
+function formatReason({ reason }: ConnectionDrop): string {
+  return reason === '' ? '' : ` ("${reason}")`;
+}
+
+/** Returns `the server` or `the client`, or a name such as `client2` if there are several clients. */
+function nameEnd(node: NodeId): string {
+  return /\d$/.test(node) ? node : `the ${node}`;
+}
