@@ -79,6 +79,12 @@ export function isSelfCheckedTrial(
   return cluster === 'live' || repetition < SELF_CHECKED_TRIALS;
 }
 
+/**
+ * A crash of a real system is scored only if its time is known to within this limit. A judgement call: real
+ * systems take seconds to detect a crash, so this much uncertainty is negligible.
+ */
+export const MAX_SYSTEM_CRASH_TIME_UNCERTAINTY_MS: Ms = 50;
+
 interface CrashInstant {
   /** The time by which the kill signal had certainly been sent. */
   readonly at: Ms;

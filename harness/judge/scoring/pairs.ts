@@ -2,10 +2,10 @@
  * Builds the observer–peer pairs of a trial. Each pair combines the heartbeats that the observer received
  * with the ground truth.
  */
-import type { Ms } from '../../base/model.ts';
 import { getTrialLookups } from '../../trace/lookups.ts';
 import { intersectSpans, type OpinionTimeline, type TimeSpan } from '../../trace/timeline.ts';
 import type { Observation, RecordedTrial } from '../../trace/trace.ts';
+import { MAX_SYSTEM_CRASH_TIME_UNCERTAINTY_MS } from '../../trace/trial.ts';
 import { dropStaleHeartbeats, type FreshHeartbeats } from '../candidates/fresh.ts';
 import { computeObservedTime, type PairScoringContext } from './observation.ts';
 import { shouldObserverDetectCrash } from './real-systems/watchers.ts';
@@ -88,12 +88,6 @@ function createPlaceholderHeartbeats(
   });
   return { at, seq: Uint32Array.from(at, (_, i) => i), sentAt: at, starts, stalls: [] };
 }
-
-/**
- * A crash of a real system is scored only if its time is known to within this limit. A judgement call: real
- * systems take seconds to detect a crash, so this much uncertainty is negligible.
- */
-export const MAX_SYSTEM_CRASH_TIME_UNCERTAINTY_MS: Ms = 50;
 
 /**
  * Builds everything that scoring needs to know about a pair, apart from opinions, for the given scored time.

@@ -2,14 +2,14 @@
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { getSendingNode, targetsLinks } from '../../../base/effects.ts';
+import { getSendingNode } from '../../../base/effects.ts';
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { asDiskFullError, FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { ensureFolder } from '../../../base/util/files.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { appendFaultChange, writeTrialEnd, writeTrialPlan } from '../../../trace/live-trial.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
-import type { TrialEnd } from '../../../trace/trace.ts';
+import type { FaultStartOrEnd, TrialEnd } from '../../../trace/trace.ts';
 import { injectFaults } from '../inject-faults.ts';
 import { NetworkEngineDiedError } from '../live/network.ts';
 import type { PortPool } from '../live/ports.ts';
@@ -20,6 +20,7 @@ import type { Semaphore } from '../semaphore.ts';
 import { explainIfInapplicable } from './applicability.ts';
 import { ConnectionCluster } from './cluster.ts';
 import { ConnectionEnd } from './end.ts';
+import { findLongestFaultLag, lacksTimedCrash } from './fault-timing.ts';
 import { findLagLimit } from './lag-limit.ts';
 import { ConnectionNetwork } from './network.ts';
 import type { WaitForWave } from './waves.ts';
@@ -121,9 +122,9 @@ export async function runConnectionTrial(
     for (const end of ends) end.go(clock);
     started();
     sampleUntilStopped(ends, stop).catch(onFailure);
-    const faultLag = await Promise.race([failure, injectAndRecord(plan, cluster, clock, folder, stop)]);
+    const changes = await Promise.race([failure, injectAndRecord(plan, cluster, clock, folder, stop)]);
     await unlessEnded(Promise.all(ends.map((end) => end.sample())));
-    rejectBusyHost(plan, Math.max(faultLag, network.longestLag, ...ends.map(({ longestLag }) => longestLag)));
+    rejectBusyHost(plan, changes, Math.max(network.longestLag, ...ends.map(({ longestLag }) => longestLag)));
     return finish('complete');
   } catch (error) {
     const diskFullError = asDiskFullError(error, folder);
@@ -201,27 +202,29 @@ async function sampleUntilStopped(ends: readonly ConnectionEnd[], stop: AbortSig
   );
 }
 
-/** Injects the faults of a plan, and returns the longest delay with which a link fault began or ended. */
 async function injectAndRecord(
   plan: TrialPlan,
   cluster: ConnectionCluster,
   clock: LiveClock,
   folder: string,
   stop: AbortSignal,
-): Promise<Ms> {
-  let longestLag = 0;
-  await injectFaults(plan, cluster, clock, stop, (record) => {
-    appendFaultChange(folder, record);
-    const { effect, from, until } = plan.faultEvents[record.faultEvent]!;
-    // A fault on a process can wait for the end of a stall or a restart, which is not the host's doing.
-    const doneAt = targetsLinks(effect) ? record.after : record.before;
-    if (record.change === 'began') longestLag = Math.max(longestLag, doneAt - from);
-    else if (targetsLinks(effect)) longestLag = Math.max(longestLag, doneAt - until);
+): Promise<FaultStartOrEnd[]> {
+  const changes: FaultStartOrEnd[] = [];
+  await injectFaults(plan, cluster, clock, stop, (change) => {
+    appendFaultChange(folder, change);
+    changes.push(change);
   });
-  return longestLag;
+  return changes;
 }
 
-function rejectBusyHost({ pattern, faultEvents }: TrialPlan, lag: Ms): void {
+function rejectBusyHost(
+  { pattern, faultEvents }: TrialPlan,
+  changes: readonly FaultStartOrEnd[],
+  processLag: Ms,
+): void {
+  if (lacksTimedCrash(faultEvents, changes))
+    throw new HostInterferenceError('injecting a crash took too long to time its detection (a busy host)');
+  const lag = Math.max(processLag, findLongestFaultLag(faultEvents, changes));
   const limit = findLagLimit(faultEvents, pattern!.connection!.timeout);
   if (lag <= limit) return;
   throw new HostInterferenceError(
