@@ -1,15 +1,15 @@
-description: The process of the client is frozen, and then continues.
-hint: Does the server time out a client that never closes? Does the client reconnect when it continues?
+description: The process of one client is frozen, and then continues.
+hint: Does the server time out a client that never closes, even while other clients send? Does the client reconnect when it continues?
 truth: { paused: suspect }
 warmup: 1.25 interval
 phases:
   - name: frozen
     for: 5 promise
     faults:
-      - { fault: pause, node: client }
+      - { fault: pause, node: client1 }
     expect:
-      - suspected: { nodes: client, within: 5 promise }
-      - { suspected: { nodes: client, within: 2 promise }, level: warn }
+      - suspected: { nodes: client1, within: 5 promise }
+      - { suspected: { nodes: client1, within: 2 promise }, level: warn }
   # A client that has read nothing for so long may give up the old connection as it wakes.
   - name: waking
     for: 0.5 timeout

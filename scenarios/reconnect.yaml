@@ -1,5 +1,5 @@
-description: A connection is silent until the client gives up, and then the network returns.
-hint: Does the client reconnect? Does a timer or a flag of the old connection outlive it?
+description: A connection is silent until the client gives up. The network returns, and later fails again.
+hint: Does the client reconnect? Does a timer or a flag of the old connection outlive it? Does the heartbeat start again on the new one?
 truth: { partitioned: suspect }
 warmup: 1.25 interval
 phases:
@@ -18,5 +18,11 @@ phases:
       - { fault: latency, delay: 0.3 timeout }
     expect:
       - trusted: { nodes: all, within: 5 promise }
+  - name: silent-again
+    for: 5 promise
+    faults:
+      - { fault: partition, kind: hold }
+    expect:
+      - suspected: { nodes: all, within: 5 promise }
 thresholds:
   "false_positives{phase:recovery}": <= 0

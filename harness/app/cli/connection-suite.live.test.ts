@@ -1,12 +1,12 @@
 /** Runs the suite `connection` against a healthy heartbeat, and single scenarios against planted bugs. */
-import { copyFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 
 /** A long timeout, so that the trials stay valid while other tests run. */
-const SYSTEM = './heartbeat.mjs:interval=500ms,timeout=2s';
+const SETTINGS = 'interval=500ms,timeout=2s';
 
 const SCENARIO_BY_BUG = {
   neverChecks: 'silent',
@@ -14,19 +14,21 @@ const SCENARIO_BY_BUG = {
   onlyPongsCount: 'slow-upload',
   usesWallClock: 'clock-back',
   neverReconnects: 'reconnect',
+  checksOnce: 'reconnect',
+  sharesLastHeard: 'frozen',
 };
 
 test('a healthy heartbeat passes every scenario, and each bug fails its own', async () => {
   const cwd = createTestFolder();
-  copyFileSync(
-    new URL('../../dev/testing/subjects/heartbeat.js', import.meta.url),
-    join(cwd, 'heartbeat.mjs'),
-  );
+  const source = readFileSync(new URL('../../dev/testing/subjects/heartbeat.js', import.meta.url), 'utf8');
+  writeFileSync(join(cwd, 'heartbeat.mjs'), source);
+  writeFileSync(join(cwd, 'two-clients.mjs'), `${source}\nexport const clients = 2;`);
   const projects = [
-    { name: 'healthy', system: SYSTEM, suite: 'connection' },
+    { name: 'healthy', system: `./heartbeat.mjs:${SETTINGS}`, suite: 'connection' },
+    { name: 'healthy-pair', system: `./two-clients.mjs:${SETTINGS}`, scenarios: ['frozen'] },
     ...Object.entries(SCENARIO_BY_BUG).map(([bug, scenario]) => ({
       name: bug.toLowerCase(),
-      system: `${SYSTEM},${bug}=true`,
+      system: `./${bug === 'sharesLastHeard' ? 'two-clients' : 'heartbeat'}.mjs:${SETTINGS},${bug}=true`,
       scenarios: [scenario],
     })),
   ];

@@ -76,6 +76,7 @@ function buildConnectionTopology(
   const names = new Map<string, readonly NodeId[]>([
     ...nodes.map((node) => [node, [node]] as const),
     ['client', clients],
+    ['client1', clients.slice(0, 1)],
     ['all', nodes],
     ['senders', senders],
     ...senders.map((sender, i) => [`n${i + 1}`, [sender]] as const),

@@ -21,17 +21,23 @@ export const settings = {
   leaksTimer: false,
   // The client connects only once.
   neverReconnects: false,
+  // Only the first connection of a process is checked.
+  checksOnce: false,
+  // Data on any connection counts as a sign of life on all.
+  sharesLastHeard: false,
 };
 
 const RECONNECT_DELAY_MS = 100;
 const CHECKS_PER_TIMEOUT = 10;
 
 let newestSocket;
+let lastHeardFromAny = 0;
 
 function watch(socket, { up, down }, options) {
   const now = options.usesWallClock ? () => Date.now() : () => performance.now();
   let lastHeard = now();
   let isUp = false;
+  const isChecked = !options.neverChecks && !(options.checksOnce && newestSocket);
   newestSocket = socket;
 
   function send(text) {
@@ -40,7 +46,8 @@ function watch(socket, { up, down }, options) {
   }
 
   function check() {
-    if (options.neverChecks || now() - lastHeard <= options.interval + options.timeout) return;
+    if (options.sharesLastHeard) lastHeard = Math.max(lastHeard, lastHeardFromAny);
+    if (!isChecked || now() - lastHeard <= options.interval + options.timeout) return;
     clearInterval(checks);
     const victim = options.leaksTimer ? newestSocket : socket;
     down(victim, 'heartbeat timeout');
@@ -57,6 +64,7 @@ function watch(socket, { up, down }, options) {
   lines.on('error', () => {});
   lines.on('line', (line) => {
     if (!options.onlyPongsCount || !line.startsWith('data')) lastHeard = now();
+    lastHeardFromAny = now();
     if (line === 'ping') socket.write('pong\n');
     if (line === 'hello' && !isUp) {
       isUp = true;
