@@ -70,6 +70,8 @@ export interface Candidate {
   readonly pattern?: PatternConfiguration;
   /** For the model of a real system: the label of that system's row. A model is never chosen as the best. */
   readonly modelOf?: string;
+  /** For a model whose times flatline scaled to the scenario's heartbeat interval: the system's own interval. */
+  readonly scaledFrom?: Ms;
 }
 
 /**

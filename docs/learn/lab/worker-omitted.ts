@@ -26,6 +26,7 @@ export const extractTrialFailovers = (): never[] => [];
 export const listWriteDowntimes = (): never[] => [];
 export const verifyFaultDeliveries = (): never[] => [];
 export const computePerTestSignificance = (): number => 0;
+export const buildScaledModelWarnings = (): never[] => [];
 export const buildLiveRepeatFindings = (): never[] => [];
 
 /** A stand-in that tracks nothing, because only the HTML report describes the longest false positive. */

@@ -21,6 +21,8 @@ interface SystemCandidate {
   readonly spec: CandidateSpec & { readonly label: string };
   /** The names of all the system's settings, for error messages. */
   readonly settings: readonly string[];
+  /** The system's own heartbeat interval, if the model is scaled although the user gave no `scale`. */
+  readonly scaledFrom?: Ms;
 }
 
 interface SystemProblem {
@@ -68,6 +70,7 @@ export async function expandSystemModelSpecs(
       written,
       spec: { ...written, use: model.use, with: modelParams, label },
       settings: settingNames,
+      ...(scale === undefined && factor !== 1 && { scaledFrom: model.interval }),
     });
   }
   return candidates;
