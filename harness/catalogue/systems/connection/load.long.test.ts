@@ -8,6 +8,7 @@ import { getDefaultSettingValues } from '../model/define.ts';
 import { loadSystem } from '../model/load.ts';
 import { hasModel } from '../model/missing.ts';
 import { parseSystemSpec } from '../model/parse-spec.ts';
+import { loadSystemWithCurrentValues } from '../settings/current.ts';
 import { formatSettingValue } from '../settings/value.ts';
 
 const VALID_EXPORTS = {
@@ -55,6 +56,24 @@ test.each([
   writeTestFiles(folder, { [file]: text });
   const { system } = await loadSystem(`./${file}`, folder);
   expect(getDefaultSettingValues(system)).toEqual({ interval: 7, timeout: 9 });
+});
+
+/** Loads `chat.mjs` with a settings file. */
+function loadWithSettings(name: string, text: string) {
+  const folder = writeSystem();
+  writeTestFiles(folder, { [name]: text });
+  return loadSystemWithCurrentValues('./chat.mjs', join(folder, name), { folder });
+}
+
+test('a time without a unit in a settings file is in milliseconds', async () => {
+  const { today } = await loadWithSettings('s.json', '{"timeout":4000}');
+  expect(today).toMatchObject({ interval: 2000, timeout: 4000 });
+});
+
+test('the fix for an unclear setting names the file of the system', async () => {
+  await expect(loadWithSettings('s.yaml', 'timeout: $TIMEOUT')).rejects.toMatchObject({
+    fix: 'pass the effective value, as in --system ./chat.mjs:timeout=0.5s',
+  });
 });
 
 test('overrides durations, numbers and booleans', async () => {

@@ -80,6 +80,8 @@ export interface System {
   readonly run?: RealSystemDefinition;
   /** Set by flatline if the system's file exports `server` and `client`. */
   readonly connection?: ConnectionDescription;
+  /** Set by flatline for a custom system: the path of its file, as the user wrote it. */
+  readonly writtenPath?: string;
   /**
    * The images and commands that use these defaults. Needed if several programs share settings but have
    * different defaults.

@@ -80,7 +80,8 @@ export async function loadSystemOrProblem(
   });
   if ('message' in imported) return imported;
   const baseName = basename(file, extname(file));
-  return { name: baseName, system: { ...imported.value, title: imported.value.title || baseName } };
+  const title = imported.value.title || baseName;
+  return { name: baseName, system: { ...imported.value, title, writtenPath: name } };
 }
 
 /** Returns the connection system that a file describes, or else its default export. */

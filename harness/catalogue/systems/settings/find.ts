@@ -7,7 +7,7 @@ import type { SettingOwner, TextRange } from './entry.ts';
 import { parseEnvironmentReference } from './environment.ts';
 import { type IncludedFileReader, inlineIncludedFiles } from './include.ts';
 import {
-  getSystemName,
+  formatSystemArgument,
   matchEntriesToSettings,
   matchUnresolvedBlockReferences,
   type SettingMatch,
@@ -155,7 +155,7 @@ export function formatPassValueHint(
 ): string {
   const { unit } = system.settings[name]!;
   const example = unit === 'number' ? String(exampleValue) : `${exampleValue / 1000}s`;
-  return `pass the effective value, as in --system ${getSystemName(system)}:${name}=${example}`;
+  return `pass the effective value, as in --system ${formatSystemArgument(system)}:${name}=${example}`;
 }
 
 /**

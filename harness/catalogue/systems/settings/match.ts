@@ -1,5 +1,6 @@
 /** Matches the entries of a file to a system's settings, regardless of how the keys are spelled. */
 
+import { quoteShellArgument } from '../../../base/util/escape.ts';
 import { systems } from '../index.ts';
 import type { System, SystemSettingDefinition } from '../model/define.ts';
 import type { LocatedEntry } from './entries.ts';
@@ -253,6 +254,11 @@ function getNameIndex(system: System): NameIndex {
   };
   nameIndexes.set(system, index);
   return index;
+}
+
+/** Returns what selects the system in `--system` on a command line: its name, or the path of its file. */
+export function formatSystemArgument(system: System): string {
+  return system.writtenPath === undefined ? getSystemName(system) : quoteShellArgument(system.writtenPath);
 }
 
 /** Returns the name that selects the system in `--system`, or its title if it is not built in. */

@@ -6,7 +6,7 @@ import { basename } from 'node:path';
 import { quoteShellArgument } from '../../../base/util/escape.ts';
 import type { System } from '../model/define.ts';
 import type { LocatedEntry } from './entries.ts';
-import { getSystemName, splitKeyIntoWords } from './match.ts';
+import { formatSystemArgument, splitKeyIntoWords } from './match.ts';
 
 interface SettingsText {
   readonly path: string;
@@ -22,7 +22,7 @@ export function explainUnrelatedFile(
   system: System,
   { path, text, entries }: SettingsText,
 ): { why: string; fix?: string } | undefined {
-  const name = getSystemName(system);
+  const name = formatSystemArgument(system);
   if (isLog(text))
     return {
       why: 'this is a log, not a settings file',

@@ -14,7 +14,12 @@ import {
 import type { LineOrigin } from './include.ts';
 import { findUnreadSettingLines } from './leftovers.ts';
 import { applyLibraryDefaults, detectClientLibrary } from './libraries.ts';
-import { findSimilarlyNamedEntries, getSystemName, matchEntriesToSettings } from './match.ts';
+import {
+  findSimilarlyNamedEntries,
+  formatSystemArgument,
+  getSystemName,
+  matchEntriesToSettings,
+} from './match.ts';
 import { detectUnitMistake } from './misread.ts';
 import { explainUnrelatedFile } from './other-files.ts';
 import { rejectPartialPatch } from './partial-patch.ts';
@@ -129,7 +134,7 @@ function checkUnreadLines(
   const leftovers = {
     description: `lines that resemble settings of ${system.title}`,
     lines,
-    settle: `pass the effective values, as in --system ${getSystemName(system)}:${setting}=…`,
+    settle: `pass the effective values, as in --system ${formatSystemArgument(system)}:${setting}=…`,
   };
   if (found.places.size > 0) return rejectOrWarnUnparsedLines(leftovers, source.ignoreUnread ?? false);
   return rejectOrWarnUnparsedLines({ ...leftovers, accept: USE_DEFAULTS }, source.useDefaults ?? false);
@@ -227,7 +232,7 @@ function rejectInvalidCombination(
       where: where.map((line) => `${path}:${line}`).join(', ') || path,
       fix:
         assumed &&
-        `if ${assumed} is not at its default, pass the effective value: --system ${getSystemName(system)}:${assumed}=…`,
+        `if ${assumed} is not at its default, pass the effective value: --system ${formatSystemArgument(system)}:${assumed}=…`,
     },
   );
 }
