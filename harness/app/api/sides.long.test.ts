@@ -109,6 +109,36 @@ test('suggests an absolute path for a file that a commit does not have', async (
   expect(await leftovers()).toEqual([]);
 });
 
+const CONNECTION_PROJECT = '{ name: chat, system: ./chat.mjs, scenarios: [idle] }';
+const CONNECTION_SYSTEM = `
+export const settings = { interval: 1000, timeout: 1000 };
+export function server() {}
+export function client() {}
+`;
+
+test('gives the commands that compare two versions of a real system', async () => {
+  const { commit, compare, leftovers } = await repository();
+  await commit({
+    'chat.mjs': CONNECTION_SYSTEM,
+    'flatline.config.yaml': `projects: [${CONNECTION_PROJECT}]`,
+  });
+  const { exitCode, stderr } = await compare('HEAD', '.');
+  expect(exitCode).toBe(64);
+  expect(stderr).toContain(
+    'fix: run `flatline run --project chat --name before` on the old code and `flatline run --project chat --name after` on the new code, then `flatline compare before after`',
+  );
+  expect(await leftovers()).toEqual([]);
+});
+
+test('skips the project of a real system if another can be simulated', async () => {
+  const { commit, compare } = await repository();
+  const projects = `projects: [${CONNECTION_PROJECT}, { name: mine, scenarios: [./mine.yaml] }]`;
+  await commit({ 'chat.mjs': CONNECTION_SYSTEM, 'flatline.config.yaml': projects });
+  const { exitCode, stderr } = await compare('HEAD', '.', '--observe', '20s');
+  expect(exitCode, stderr).toBe(0);
+  expect(stderr).toContain('skipping live projects: chat');
+});
+
 test('shows why a run failed, and its command', async () => {
   const { commit, compare, leftovers } = await repository();
   await commit({ 'mine.ts': 'export default 7;\n' });

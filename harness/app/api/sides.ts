@@ -13,6 +13,7 @@ import { quoteShellArgument } from '../../base/util/escape.ts';
 import { ensureFolder } from '../../base/util/files.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { parseDetectorFlag } from '../../judge/candidates/parse.ts';
+import { NOT_SIMULATED_MESSAGE } from '../../judge/candidates/real-systems.ts';
 import { isFilePath } from '../../judge/candidates/resolve.ts';
 import { baselineToComparisonSide, isBaselineFile, readBaseline } from '../../judge/compare/baseline.ts';
 import { type ComparisonSide, resultToComparisonSide } from '../../judge/compare/result.ts';
@@ -174,11 +175,24 @@ async function runFlatline(
   stop.throwIfAborted();
   if (EXIT_CODES_WITH_RESULT.includes(exitCode)) return;
   const message = extractErrorMessage(stderr, checkout, out) || `exit code ${exitCode}`;
+  if (args.projects && message.startsWith(NOT_SIMULATED_MESSAGE))
+    throw realSystemError(version, args.projects);
   throw new FlatlineError(
     'command-failed',
     `flatline run failed in ${describeCodeVersion(version)}: ${message}`,
     {
       where: ['flatline', ...command].map(quoteShellArgument).join(' '),
+    },
+  );
+}
+
+function realSystemError(version: CodeVersion, projects: readonly string[]): FlatlineError {
+  const run = `flatline run --project ${quoteShellArgument(projects.join(','))}`;
+  return new FlatlineError(
+    'conflicting-options',
+    `compare simulates ${describeCodeVersion(version)}, but ${NOT_SIMULATED_MESSAGE}`,
+    {
+      fix: `run \`${run} --name before\` on the old code and \`${run} --name after\` on the new code, then \`flatline compare before after\``,
     },
   );
 }

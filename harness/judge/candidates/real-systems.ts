@@ -28,6 +28,8 @@ import { resolveCandidates } from './resolve.ts';
 import { formatModelAdvice, suggestModelSimulation } from './simulation-advice.ts';
 import { estimateSystemTiming } from './system-timing.ts';
 
+export const NOT_SIMULATED_MESSAGE = 'a real system cannot be simulated';
+
 /** The real systems that the user requested with a flag, the config file or the API. */
 export interface RequestedRealSystems {
   /** The systems as the user wrote them, such as `etcd` or the sweep `etcd:election-timeout=1s|2s`. */
@@ -81,7 +83,7 @@ export async function rejectOptionsIncompatibleWithRealSystems(
 ): Promise<void> {
   const { where, settings, folder } = wanted;
   if (cluster === 'simulated')
-    throw new FlatlineError('conflicting-options', 'a real system cannot be simulated', {
+    throw new FlatlineError('conflicting-options', NOT_SIMULATED_MESSAGE, {
       where,
       fix: await suggestModelSimulation(expandSweeps(wanted), settings, { folder, reading }),
     });
