@@ -1,18 +1,31 @@
-/** The file in which a running trial of a connection system lists its dropped connections. */
+/** The files in which a running trial of a connection system lists the calls of `down()`. */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ConnectionDrop } from './trace.ts';
+import type { Ms } from '../base/model.ts';
+import type { ConnectionDrop, UnmatchedDown } from './trace.ts';
 
 const DROPS_FILE = 'drops.jsonl';
+const UNMATCHED_DOWNS_FILE = 'unmatched-downs.jsonl';
 
 export function appendConnectionDrop(folder: string, drop: ConnectionDrop): void {
   appendFileSync(join(folder, DROPS_FILE), `${JSON.stringify(drop)}\n`);
 }
 
-/** Returns the drops in the order of their times. A last line that a kill cut off is ignored. */
+export function appendUnmatchedDown(folder: string, call: UnmatchedDown): void {
+  appendFileSync(join(folder, UNMATCHED_DOWNS_FILE), `${JSON.stringify(call)}\n`);
+}
+
 export function readConnectionDrops(folder: string): ConnectionDrop[] {
-  const file = join(folder, DROPS_FILE);
+  return readRecords(join(folder, DROPS_FILE));
+}
+
+export function readUnmatchedDowns(folder: string): UnmatchedDown[] {
+  return readRecords(join(folder, UNMATCHED_DOWNS_FILE));
+}
+
+/** Returns the records in the order of their times. A last line that a kill cut off is ignored. */
+function readRecords<Timed extends { readonly at: Ms }>(file: string): Timed[] {
   if (!existsSync(file)) return [];
   const lines = readFileSync(file, 'utf8').split('\n').slice(0, -1);
-  return lines.map((line) => JSON.parse(line) as ConnectionDrop).sort((a, b) => a.at - b.at);
+  return lines.map((line) => JSON.parse(line) as Timed).sort((a, b) => a.at - b.at);
 }

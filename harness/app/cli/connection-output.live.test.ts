@@ -43,6 +43,19 @@ test.concurrent('a missed detection names the end, and gives the hint', async ()
   expect(report).not.toContain('detection time');
 });
 
+test.concurrent('a missed detection names a down() that matches no up()', async () => {
+  const source = `${HEARTBEAT.replace('export function client', 'function connectClient')}
+export function client(context, options) {
+  connectClient({ ...context, down: () => context.down('other') }, options);
+}`;
+  const { exitCode, report } = await runScenario(DETECTS, SYSTEM, source);
+  expect(exitCode).toBe(1);
+  expect(report).toMatch(
+    /within 5 s; after [\d.]+ s, it called down\(\) with a value that it never passed to up\(\) Does down\(\) get the same value/,
+  );
+  expect(report).not.toContain('Look at the timer');
+});
+
 test.concurrent('a late detection has its time and its reason', async () => {
   const { report } = await runScenario(`${SILENCE}expect: [{ suspected: { nodes: client, within: 1s } }]`);
   expect(report).toMatch(

@@ -8,6 +8,7 @@ import { scoreObservation } from '../observation.ts';
 import type { TrialPairOpinions } from '../pairs.ts';
 import { buildScoringScope } from '../scope.ts';
 import { getPhaseSpans, getPlannedScoredSpans } from '../truth.ts';
+import { UNMATCHED_DOWN_CAUSE } from './prerequisites.ts';
 
 /** Matches the conditions of the thresholds that a wrongly dropped connection can violate. */
 const FALSE_POSITIVE_CONDITION = /^(?:false_positive|query_accuracy)/;
@@ -87,7 +88,14 @@ export function describeConnectionViolation(
     return `${observer} had no connection ${elapsed} into the phase "${phase}"${cause}`;
   }
   const drop = listDrops(trial, link).find(({ at }) => start <= at && at < until);
-  if (!drop) return `${observer} did not detect a dead peer within ${elapsed}`;
+  if (!drop) {
+    const calls = trial.product?.unmatchedDowns ?? [];
+    const call = calls.find(({ node, at }) => node === link.to && start <= at && at < until);
+    const cause = call
+      ? `; after ${formatDurationAbbreviated(call.at - start)}, it ${UNMATCHED_DOWN_CAUSE}`
+      : '';
+    return `${observer} did not detect a dead peer within ${elapsed}${cause}`;
+  }
   const dropped = `dropped the connection after ${formatDurationAbbreviated(drop.at - start)}${formatReason(drop)}`;
   return drop.at > violatedAt
     ? `${observer} did not detect a dead peer within ${elapsed}; it ${dropped}`

@@ -2,6 +2,9 @@
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ScenarioResult } from '../../../base/result.ts';
 
+/** The words with which a violation says that flatline had to ignore a call of `down()`. */
+export const UNMATCHED_DOWN_CAUSE = 'called down() with a value that it never passed to up()';
+
 /** The scenarios that add something to `silent`, and expect the same detection. */
 const BASED_ON_SILENT = ['silent-sending', 'silent-receiving', 'frozen', 'sleep', 'clock-back', 'reconnect'];
 
@@ -45,12 +48,14 @@ export function voidDependentPasses(scenarios: readonly ScenarioResult[]): Scena
   });
 }
 
-/** Replaces the hint of each scenario whose failure follows from another, because it would mislead. */
+/** Replaces the hint of each scenario whose failure has another cause, because it would mislead. */
 export function redirectHints(scenarios: readonly ScenarioResult[]): ScenarioResult[] {
   return scenarios.map((scenario) => {
     if (scenario.hint === undefined || listViolations(scenario).length === 0) return scenario;
     const cause = findFailedIdle(scenario, scenarios) ?? findFailedSilent(scenario, scenarios);
-    return cause ? { ...scenario, hint: `Fix ${cause.title} first.` } : scenario;
+    if (cause) return { ...scenario, hint: `Fix ${cause.title} first.` };
+    if (!listViolations(scenario).every(({ why }) => why.includes(UNMATCHED_DOWN_CAUSE))) return scenario;
+    return { ...scenario, hint: 'Does down() get the same value as up(), such as the socket?' };
   });
 }
 

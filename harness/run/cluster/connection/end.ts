@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { Ms, NodeId, Opinion, TrialPlan } from '../../../base/model.ts';
 import { type ConnectionRole, getNodeRole } from '../../../catalogue/systems/connection/define.ts';
-import { appendConnectionDrop } from '../../../trace/connection-drops.ts';
+import { appendConnectionDrop, appendUnmatchedDown } from '../../../trace/connection-drops.ts';
 import { JOURNAL_OPINION_STATES, JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';
 import type { LiveClock } from '../../../trace/record/clock.ts';
 import type { OrphanProcessReaper } from '../live/reaper.ts';
@@ -79,6 +79,7 @@ export class ConnectionEnd {
       logPath: this.logPath,
       reaper,
       onEvent: (event) => this.#onEvent(opinions, event),
+      onUnmatchedDown: () => this.#recordUnmatchedDown(),
     });
     this.#process = launched;
     this.#opinions = opinions;
@@ -171,6 +172,15 @@ export class ConnectionEnd {
     this.canSend ||= event.canSend;
     try {
       opinions.add(event);
+    } catch (error) {
+      this.#options.onFailure(error);
+    }
+  }
+
+  #recordUnmatchedDown(): void {
+    if (!this.#journal) return;
+    try {
+      appendUnmatchedDown(this.#options.folder, { node: this.node, at: this.#clock!.now() });
     } catch (error) {
       this.#options.onFailure(error);
     }

@@ -5,18 +5,28 @@ import { readRemotePort } from './role-remote-port.ts';
 
 type Send = (text: string) => unknown;
 
+const isObject = (value: unknown): value is object => Object(value) === value;
+
 export class ReportedConnections {
   readonly #open = new Map<unknown, { readonly id: number; send: Send | undefined }>();
   readonly #onEvent: (event: RoleEvent) => void;
+  readonly #onUnmatchedDown: () => void;
+  /** Every value that was passed to `up()`. Objects are held weakly, so that closed sockets are freed. */
+  readonly #seenObjects = new WeakSet<object>();
+  readonly #seenPrimitives = new Set<unknown>();
   #nextId = 0;
   /** While this is set, `up()` is ignored. */
   isMuted = false;
 
-  constructor(onEvent: (event: RoleEvent) => void) {
+  /** @param onUnmatchedDown called if `down()` gets a value that `up()` never got, while a connection is up */
+  constructor(onEvent: (event: RoleEvent) => void, onUnmatchedDown: () => void) {
+    this.#onUnmatchedDown = onUnmatchedDown;
     this.#onEvent = onEvent;
   }
 
   up(connection: unknown, sender?: Send): void {
+    if (isObject(connection)) this.#seenObjects.add(connection);
+    else this.#seenPrimitives.add(connection);
     if (this.isMuted) return;
     // `up` can be an event listener, whose second argument is not a function.
     const send = typeof sender === 'function' ? sender : undefined;
@@ -32,7 +42,13 @@ export class ReportedConnections {
 
   down(connection: unknown, reason?: unknown): void {
     const known = this.#open.get(connection);
-    if (!known) return;
+    if (!known) {
+      const wasUp = isObject(connection)
+        ? this.#seenObjects.has(connection)
+        : this.#seenPrimitives.has(connection);
+      if (!wasUp && this.#open.size > 0) this.#onUnmatchedDown();
+      return;
+    }
     this.#open.delete(connection);
     this.#report('down', known.id, getErrorMessage(reason ?? ''), known.send);
   }

@@ -40,10 +40,13 @@ const lag = new EventLoopLagMeter();
 // Lag counts from the first socket, because a role may import its library when it starts.
 const sockets = new SocketMeter(() => lag.start());
 const listeners = new ListenerWatch();
-const connections = new ReportedConnections((event) => {
-  lag.start();
-  tell({ kind: 'role-event', event });
-});
+const connections = new ReportedConnections(
+  (event) => {
+    lag.start();
+    tell({ kind: 'role-event', event });
+  },
+  () => tell({ kind: 'unmatched-down' }),
+);
 /** The functions that stop traffic, by the ID of the order that started it. */
 const trafficStoppers = new Map<number, () => void>();
 let loaded: LoadedRole | undefined;

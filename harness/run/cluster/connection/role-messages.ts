@@ -65,6 +65,7 @@ export interface MessageToRole {
 
 export type MessageFromRole =
   | { readonly kind: 'role-event'; readonly event: RoleEvent }
+  | { readonly kind: 'unmatched-down' }
   | { readonly kind: 'order-began'; readonly id: number }
   | { readonly kind: 'order-done'; readonly id: number; readonly counters: RoleCounters }
   | {

@@ -34,6 +34,8 @@ export interface RoleOptions {
   readonly logPath: string;
   readonly reaper: OrphanProcessReaper;
   onEvent(event: RoleEvent): void;
+  /** Called if `down()` gets a value that `up()` never got, while a connection is up. */
+  onUnmatchedDown?(): void;
 }
 
 /**
@@ -213,6 +215,7 @@ export class RoleProcess {
   /** Ignores unknown messages, because the user's code can call `process.send()` too. */
   #onMessage(message: MessageFromRole | null): void {
     if (message?.kind === 'role-event') this.#options.onEvent(message.event);
+    else if (message?.kind === 'unmatched-down') this.#options.onUnmatchedDown?.();
     else if (message?.kind === 'order-began') this.#pending.get(message.id)?.began();
     else if (message?.kind === 'order-done') {
       this.#counters = message.counters;
