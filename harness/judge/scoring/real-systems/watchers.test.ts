@@ -150,8 +150,9 @@ describe('crashes', () => {
     const evidence = buildTestEvidence({ planned: 2, unwatched: 2 });
     expect(estimateUnobservedCrashes(evidence).value).toBe(0);
     const limit = { metric: 'missed', op: '<=', value: 0, unit: 'count', tags: {} } as never;
-    const facts = { isPartial: false, plansCrashes: () => true } as never;
-    const [check] = evaluateThresholds([limit], { label: 'p', detector: 'p' }, () => evidence, facts);
+    const candidate = { label: 'p', detector: 'p' };
+    const facts = { candidate, isPartial: false, plansCrashes: () => true } as never;
+    const [check] = evaluateThresholds([limit], candidate, () => evidence, facts);
     expect(check).toMatchObject({ verdict: 'fail', why: expect.stringContaining('no node monitors') });
   });
 
