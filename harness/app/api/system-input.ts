@@ -75,8 +75,8 @@ function toRelativeSpec(file: string): string {
  * because a test runner loads its own copy of the file.
  */
 function summarizeSystem(system: System): string {
-  // The loader fills in a missing title.
-  const { title: _, ...fields } = system;
+  // The loader fills in a missing title, and the path by which the file was named.
+  const { title: _title, writtenPath: _path, ...fields } = system;
   const processes = system.run && buildFirstNodeProcesses(system, getDefaultSettingValues(system));
   return JSON.stringify([fields, processes], (_key, value: unknown) =>
     value instanceof RegExp ? String(value) : value,
