@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import jstat from 'jstat';
 import { expect, test } from 'vitest';
+import { sumBy } from '../../base/stats/arrays.ts';
 import { bundleSite } from './bundle.ts';
 import { stripUnusedJstatCode } from './small-jstat.ts';
 
@@ -17,6 +18,21 @@ test('pages need no module of Node, and the script that they share leaves room f
   expect(shared!.bytes).toBeLessThan(92_000);
   expect(script('checker.js').code).not.toMatch(/\bnode_[a-z]+\b/);
   for (const { code } of [shared!, ...pages]) expect(code).not.toMatch(/require\(["'`][^.]|from ?["']node:/);
+});
+
+test('the scripts of chapter 2, the heaviest page, leave room for its text, style and pictures', () => {
+  // site.long.test.ts limits a page to 200,000 bytes, and the other files of this page weigh about 31,000.
+  // If this fails, add a module that no page runs to the list in worker-bundle.ts.
+  const own = ['page.js', '2-failure-detection.js', 'exercise.js', 'checker.js'].map(script);
+  expect(sumBy([shared!, ...own], ({ bytes }) => bytes)).toBeLessThan(164_000);
+});
+
+test('pages get neither the string formats of zod nor the texts of the reference', () => {
+  const code = shared!.code + script('checker.js').code;
+  expect(code).toContain('ZodString');
+  expect(code).not.toContain('ZodEmail');
+  expect(code).toContain('sender_memory');
+  expect(code).not.toContain('Peak resident memory');
 });
 
 test.each(['checker.js', 'patterns.js'])('%s takes the simulator and zod from shared.js', (name) => {

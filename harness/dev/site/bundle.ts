@@ -8,7 +8,9 @@ import { type InputOptions, type OutputChunk, type OutputOptions, type Plugin, r
 import { packageRoot } from '../../base/util/host.ts';
 import { createChunkJoiner, type JoinedChunkScript } from './chunks.ts';
 import { createModuleCopyPlugin, MODULE_COPY_SUFFIX } from './copies.ts';
+import { stripReferenceTextsPlugin } from './reference-texts.ts';
 import { stripJstatPlugin } from './small-jstat.ts';
+import { stripZodPlugin } from './small-zod.ts';
 import { findWorkerStandIn, WORKER_NODE_SHIM_PATH } from './worker-bundle.ts';
 
 export interface BundledSiteScript {
@@ -86,8 +88,15 @@ async function bundleEngine(): Promise<BundledSiteScript[]> {
     patterns: join(TUTORIAL_LAB_FOLDER, 'patterns.ts') + MODULE_COPY_SUFFIX,
     checker: join(TUTORIAL_LAB_FOLDER, 'checker.ts') + MODULE_COPY_SUFFIX,
   };
+  const plugins = [
+    createModuleCopyPlugin(reused, findWorkerStandIn),
+    stripJstatPlugin,
+    stripZodPlugin,
+    stripReferenceTextsPlugin,
+    withoutNode,
+  ];
   const chunks = await buildChunks(
-    { input, plugins: [createModuleCopyPlugin(reused, findWorkerStandIn), stripJstatPlugin, withoutNode] },
+    { input, plugins },
     { format: 'cjs' },
     { process: [WORKER_NODE_SHIM_PATH, 'workerProcess'] },
   );

@@ -15,22 +15,27 @@ const WORKER_OMITTED = join(packageRoot(), 'docs/learn/lab/worker-omitted.ts');
 /**
  * Modules that the site's scripts leave out. Pages have no real systems, live runs, interval sweeps,
  * expectations or command line. They show neither cluster-wide metrics nor the details of a false positive.
+ * An exercise scores one configuration, so it never compares two.
  */
 const omitted = inPackage(
+  'harness/base/stats/paired-tests.ts',
   'harness/judge/scoring/cluster.ts',
   'harness/judge/scoring/delivery/delivery.ts',
   'harness/judge/scoring/checks/expectations.ts',
+  'harness/judge/scoring/checks/pattern-gaps.ts',
+  'harness/judge/scoring/real-systems/closed-sockets.ts',
   'harness/judge/scoring/real-systems/failovers.ts',
   'harness/judge/scoring/frontier-finding.ts',
   'harness/judge/scoring/live-repeat.ts',
   'harness/judge/scoring/longest.ts',
+  'harness/judge/scoring/paired-crashes.ts',
   'harness/judge/scoring/real-systems/partition-sweep.ts',
   'harness/judge/scoring/real-systems/drops.ts',
   'harness/judge/scoring/real-systems/watchers.ts',
   'harness/judge/scoring/scaled-models.ts',
   'harness/run/scenario/configuration-timing.ts',
   'reports/findings/partition-sweep.ts',
-  'reports/findings/undecided-systems.ts',
+  'reports/findings/undecided.ts',
   'reports/frontier.ts',
   'reports/next-run.ts',
   'reports/repeated.ts',
