@@ -1,7 +1,7 @@
 /** Tests what a run of a single scenario prints about a connection system. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, type TestContext, test } from 'vitest';
 import { flatline, spawnFlatline } from '../../dev/testing/cli.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 
@@ -18,16 +18,16 @@ faults: [{ fault: partition, kind: hold }]
 const DETECTS = `${SILENCE}expect: [{ suspected: { nodes: server, within: 2 promise } }]`;
 
 /** Runs a scenario, and returns its report without the line breaks. */
-async function runScenario(scenario: string, system = SYSTEM, source = HEARTBEAT) {
-  const cwd = createTestFolder();
+async function runScenario(context: TestContext, scenario: string, system = SYSTEM, source = HEARTBEAT) {
+  const cwd = createTestFolder(context);
   writeTestFiles(cwd, { 'heartbeat.mjs': source, 'mine.yaml': scenario });
   const run = await spawnFlatline(['run', './mine.yaml', '--system', system, '--name', 'one'], { cwd });
   return { ...run, cwd, report: run.stdout.replace(/\s+/g, ' ') };
 }
 
-test.concurrent('a pass comes with the detection times and the overhead', async () => {
+test.concurrent('a pass comes with the detection times and the overhead', async (context) => {
   const source = HEARTBEAT.replace('timeout: 500', 'timeout: 2000');
-  const { exitCode, report, stderr } = await runScenario(DETECTS, './heartbeat.mjs', source);
+  const { exitCode, report, stderr } = await runScenario(context, DETECTS, './heartbeat.mjs', source);
   expect(exitCode, stderr).toBe(0);
   expect(report).toMatch(
     /^1 scenario: 1 passed. PASS mine detection time \w+ [\d.]+ s, \w+ [\d.]+ s overhead/,
@@ -36,19 +36,19 @@ test.concurrent('a pass comes with the detection times and the overhead', async 
   expect(stderr).not.toContain('--settings');
 });
 
-test.concurrent('a missed detection names the end, and gives the hint', async () => {
-  const { exitCode, report } = await runScenario(DETECTS, `${SYSTEM},neverChecks=true`);
+test.concurrent('a missed detection names the end, and gives the hint', async (context) => {
+  const { exitCode, report } = await runScenario(context, DETECTS, `${SYSTEM},neverChecks=true`);
   expect(exitCode).toBe(1);
   expect(report).toContain('FAIL mine the client did not detect a dead peer within 5 s Look at the timer.');
   expect(report).not.toContain('detection time');
 });
 
-test.concurrent('a missed detection names a down() that matches no up()', async () => {
+test.concurrent('a missed detection names a down() that matches no up()', async (context) => {
   const source = `${HEARTBEAT.replace('export function client', 'function connectClient')}
 export function client(context, options) {
   connectClient({ ...context, down: () => context.down('other') }, options);
 }`;
-  const { exitCode, report } = await runScenario(DETECTS, SYSTEM, source);
+  const { exitCode, report } = await runScenario(context, DETECTS, SYSTEM, source);
   expect(exitCode).toBe(1);
   expect(report).toMatch(
     /within 5 s; after [\d.]+ s, it called down\(\) with a value that it never passed to up\(\) Does down\(\) get the same value/,
@@ -56,14 +56,17 @@ export function client(context, options) {
   expect(report).not.toContain('Look at the timer');
 });
 
-test.concurrent('a late detection has its time and its reason', async () => {
-  const { report } = await runScenario(`${SILENCE}expect: [{ suspected: { nodes: client, within: 1s } }]`);
+test.concurrent('a late detection has its time and its reason', async (context) => {
+  const { report } = await runScenario(
+    context,
+    `${SILENCE}expect: [{ suspected: { nodes: client, within: 1s } }]`,
+  );
   expect(report).toMatch(
     /the server did not detect a dead peer within 1 s; it dropped the connection after [\d.]+ s \("heartbeat timeout"\)/,
   );
 });
 
-test.concurrent('a false positive names the end that gave up first, with its reason as text', async () => {
+test.concurrent('a false positive names the end that gave up first, with its reason as text', async (context) => {
   const source = `${HEARTBEAT.replace('export function client', 'function connectClient')}
 export function client(context, options) {
   const up = (socket) => {
@@ -81,7 +84,7 @@ duration: 2 promise
 thresholds: { false_positives: <= 0 }
 expect: [{ trusted: { nodes: server } }]
 `;
-  const { cwd, report } = await runScenario(scenario, SYSTEM, source);
+  const { cwd, report } = await runScenario(context, scenario, SYSTEM, source);
   const drop = String.raw`the client dropped the connection [\d.]+ m?s into the trial \("<b>bored</b> of ws://me:•••@chat"\)`;
   expect(report).toMatch(new RegExp(`FAIL mine false_positives <= 0: .*; ${drop}`));
 
@@ -93,7 +96,7 @@ expect: [{ trusted: { nodes: server } }]
   expect(html).not.toMatch(/<b>bored|hunter22/);
 });
 
-test.concurrent('a repeated trial is reported', async () => {
+test.concurrent('a repeated trial is reported', async (context) => {
   const source = `${HEARTBEAT.replace('export function client', 'function connectClient')}
 import { existsSync, writeFileSync } from 'node:fs';
 export function client(context, options) {
@@ -104,7 +107,7 @@ export function client(context, options) {
   }
   connectClient(context, options);
 }`;
-  const { exitCode, report } = await runScenario(DETECTS, SYSTEM, source);
+  const { exitCode, report } = await runScenario(context, DETECTS, SYSTEM, source);
   expect(exitCode).toBe(0);
   expect(report).toContain('Warning: 1 trial had to be repeated, because timers were');
 });

@@ -4,7 +4,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { onTestFinished } from 'vitest';
+import { onTestFinished, type TestContext, TestRunner } from 'vitest';
 import { type ConfigInput, findAndLoadConfig, type LoadedConfig } from '../../app/config/config.ts';
 import { resolveScenarioRefs, type ScenarioSelection } from '../../app/config/projects.ts';
 import { planScenarioRefs, type SelectedRunPlan } from '../../app/config/select.ts';
@@ -116,9 +116,16 @@ export async function simulateAndWriteResult(
   return outcome;
 }
 
-/** Creates a temporary directory that is deleted when the test ends. */
-export function createTestFolder(): string {
+/**
+ * Creates a temporary directory that is deleted when the test ends.
+ * @param context required in a concurrent test, where Vitest's global hooks may attach to another test
+ */
+export function createTestFolder(context?: TestContext): string {
+  if (!context && TestRunner.getCurrentTest()?.concurrent) {
+    throw new Error('a concurrent test must pass its context to createTestFolder()');
+  }
   const folder = mkdtempSync(join(tmpdir(), 'flatline-test-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const onFinished = context?.onTestFinished ?? onTestFinished;
+  onFinished(() => rmSync(folder, { recursive: true, force: true }));
   return folder;
 }
