@@ -101,6 +101,8 @@ export interface PatternConfiguration {
   readonly isAllowanceEstimate?: true;
   /** Set if the nodes are the processes of a real system. `name` is then the name of that system. */
   readonly isProduct?: true;
+  /** Set if the real system's programs run unchanged in virtual time, on a simulated network. */
+  readonly virtualTime?: true;
   /**
    * The message that tells the user that the system runs with its defaults. Set only if the settings file
    * contained no setting that flatline knows.

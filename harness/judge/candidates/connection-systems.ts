@@ -54,3 +54,8 @@ export function rejectIncompatibleSystems(patterns: readonly PatternConfiguratio
 export function testsConnectionSystems({ candidates }: Pick<PlannedScenario, 'candidates'>): boolean {
   return candidates.some(({ pattern }) => pattern?.connection);
 }
+
+/** Whether the programs of a scenario's real systems are simulated. */
+export function runsInVirtualTime({ candidates }: Pick<PlannedScenario, 'candidates'>): boolean {
+  return candidates.some(({ pattern }) => pattern?.virtualTime);
+}

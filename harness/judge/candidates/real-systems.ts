@@ -65,8 +65,8 @@ export function normalizeRequestedSystems({
 }
 
 /**
- * Throws if real systems are combined with simulation, detectors or protocols. A real system runs in real
- * time and has its own failure detection.
+ * Throws if real systems are combined with detectors or protocols, because a real system has its own failure
+ * detection. Also throws if they are to be simulated, and one of them cannot run in virtual time.
  */
 export async function rejectOptionsIncompatibleWithRealSystems(
   wanted: RequestedRealSystems,
@@ -82,7 +82,7 @@ export async function rejectOptionsIncompatibleWithRealSystems(
   },
 ): Promise<void> {
   const { where, settings, folder } = wanted;
-  if (cluster === 'simulated')
+  if (cluster === 'simulated' && !(await canAllRunInVirtualTime(wanted, reading)))
     throw new FlatlineError('conflicting-options', NOT_SIMULATED_MESSAGE, {
       where,
       fix: await suggestModelSimulation(expandSweeps(wanted), settings, { folder, reading }),
@@ -92,6 +92,19 @@ export async function rejectOptionsIncompatibleWithRealSystems(
       where,
       fix: `remove ${detectors ? 'the detectors' : 'the protocols'}, or run them without the system`,
     });
+}
+
+async function canAllRunInVirtualTime(
+  wanted: RequestedRealSystems,
+  reading: UnreadInputOptions,
+): Promise<boolean> {
+  const { settings, folder } = wanted;
+  for (const spec of expandSweeps(wanted)) {
+    const { system: written } = resolveStartableSystemSpec(spec);
+    const { system } = await loadSystemWithCurrentValues(written, settings, { folder, reading });
+    if (!system.connection) return false;
+  }
+  return true;
 }
 
 /** The candidates and cluster requirements of the real systems in a run. */
@@ -110,12 +123,14 @@ export interface ResolvedRealSystems {
   readonly modelAdvice?: string | undefined;
 }
 
+/** @param mode is added to the configuration of each system */
 export async function resolveRealSystems(
   wanted: RequestedRealSystems,
   reading: UnreadInputOptions = {},
+  mode: Pick<PatternConfiguration, 'virtualTime'> = {},
 ): Promise<ResolvedRealSystems> {
   const resolved = await Promise.all(
-    expandSweeps(wanted).map((text) => resolveRealSystem(text, wanted, reading)),
+    expandSweeps(wanted).map((text) => resolveRealSystem(text, wanted, reading, mode)),
   );
   const labels = resolved.map(({ realSystem }) => realSystem.label);
   const duplicate = labels.find((label, i) => labels.indexOf(label) !== i);
@@ -153,6 +168,7 @@ async function resolveRealSystem(
   text: string,
   { folder, settings }: RequestedRealSystems,
   reading: UnreadInputOptions,
+  mode: Pick<PatternConfiguration, 'virtualTime'>,
 ) {
   const { system: written, version } = resolveStartableSystemSpec(text);
   const current = await loadSystemWithCurrentValues(written, settings, { folder, reading });
@@ -173,7 +189,7 @@ async function resolveRealSystem(
   const common = { configured, title: system.title, warnings: listSettingsFileNotices(settingsFile) };
   if (system.connection) {
     const identity = { label, name, file: file!, params: values };
-    const pattern = buildConnectionPattern(identity, system.connection, currentValues);
+    const pattern = { ...buildConnectionPattern(identity, system.connection, currentValues), ...mode };
     const { interval, timeout } = pattern.connection!;
     const realSystem: Candidate = { label, detector: name, params: values, pattern };
     const members = 1 + system.connection.clients;
@@ -201,6 +217,7 @@ async function resolveRealSystem(
     ...((run.judges === 'leader' || run.judges === 'both') && { judgesLeader: true as const }),
     ...((run.judges === 'one' || run.judges === 'both') && { oneJudges: true as const }),
     ...(run.announcesShutdown && { announcesShutdown: true as const }),
+    ...mode,
   };
   const realSystem: Candidate = { label, detector: name, params: values, pattern };
   return {

@@ -73,6 +73,8 @@ export const MAX_IN_FLIGHT_HEARTBEATS = 2048;
 /** The faults that a kind of cluster supports, and its limits on the size of a scenario. */
 export interface ClusterCapabilities {
   readonly cluster: ClusterKind;
+  /** Set if the cluster runs the programs of a real system in virtual time. */
+  readonly virtualTime?: true;
   /**
    * Returns the reason why the cluster does not support a capability on this transport, or undefined if the
    * capability is supported.

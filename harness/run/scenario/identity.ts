@@ -97,7 +97,7 @@ function describeRerun(
       : ['--grep', `${formatIntervalTitle(sweptInterval).replace('.', '\\.')}$`];
   return formatRerunCommand(name, ['--seed', String(seed), ...context.flags, ...selection], {
     ...flags,
-    simulate: capabilities.cluster === 'simulated',
+    simulate: capabilities.cluster === 'simulated' || capabilities.virtualTime === true,
   });
 }
 

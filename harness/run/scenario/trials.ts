@@ -41,7 +41,7 @@ export function planScenarioTrials(
     throw observedTimeTooLongError(scenario, flags.observe);
   const { ownFaults, source } = parsed;
   const refuses: UnsupportedCapabilityCheck = (capability) => {
-    if (patterns[0]?.connection) return findConnectionLimitation(capability);
+    if (patterns[0]?.connection && !capabilities.virtualTime) return findConnectionLimitation(capability);
     const reason = capabilities.refuses(capability, scenario.heartbeat.transport);
     return reason && modelAdvice && capability === 'clock' ? `${reason}; ${modelAdvice}` : reason;
   };
@@ -75,7 +75,7 @@ function observedTimeTooLongError(scenario: Scenario, observe: Ms): FlatlineErro
 export function findSizeProblems(
   scenario: ScenarioBody,
   { planned, totalTrials }: TrialPlanningResult,
-  { cluster, maxNodes, maxDuration }: ClusterCapabilities,
+  { cluster, virtualTime, maxNodes, maxDuration }: ClusterCapabilities,
 ): ValidationProblem[] {
   const plan = planned.planOf(0);
   const problems: ValidationProblem[] = [];
@@ -85,7 +85,10 @@ export function findSizeProblems(
     problems.push({ path: ['topology', 'nodes'], message });
   }
   if (plan.nodes.length > maxNodes) {
-    const message = `a ${cluster} cluster supports at most ${maxNodes} nodes, not ${plan.nodes.length}; use fewer nodes, or --simulate`;
+    const limit = `at most ${maxNodes} nodes, not ${plan.nodes.length}; use fewer nodes`;
+    const message = virtualTime
+      ? `programs in virtual time support ${limit}`
+      : `a ${cluster} cluster supports ${limit}, or --simulate`;
     problems.push({ path: ['topology', shape === 'star' ? 'senders' : 'nodes'], message });
   }
   const path = [scenario.observe === undefined ? 'trials' : 'observe'];
@@ -95,7 +98,9 @@ export function findSizeProblems(
   }
   const duration = totalTrials * plan.end;
   if (duration > maxDuration) {
-    const message = `${totalTrials} live trials would take ${formatDuration(duration)} in total; use --simulate, or fewer trials`;
+    const message = virtualTime
+      ? `${totalTrials} trials would simulate ${formatDuration(duration)} in total, but the limit for programs is ${formatDuration(maxDuration)}; use fewer trials`
+      : `${totalTrials} live trials would take ${formatDuration(duration)} in total; use --simulate, or fewer trials`;
     problems.push({ path, message });
   }
   return problems;
