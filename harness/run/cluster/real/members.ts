@@ -1,53 +1,36 @@
-/** Starts and stops the nodes of a real system, parses their logs, and records their opinions in journals. */
+/** Starts and stops the nodes of a real system, and passes their logs on to their journals. */
 import type { ChildProcess } from 'node:child_process';
-import { appendFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { delimiter, dirname, join } from 'node:path';
+import { appendFileSync, mkdirSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
 import { env } from 'node:process';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { stripVTControlCharacters } from 'node:util';
-import type { Clock, Ms, NodeId, OpinionState } from '../../../base/model.ts';
+import type { Clock, Ms, NodeId } from '../../../base/model.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
-import { escapeForTerminal } from '../../../base/util/escape.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import type { SettingValues, System } from '../../../catalogue/systems/model/define.ts';
 import type { Member, NodeProcessSpec } from '../../../catalogue/systems/run/shared/define.ts';
-import {
-  type LoggedOpinionChange,
-  LogOpinionTracker,
-} from '../../../catalogue/systems/run/shared/opinions.ts';
 import { buildNodeProcesses } from '../../../catalogue/systems/run/shared/processes.ts';
+import { type JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';
+import { SystemJournals } from '../system-journals.ts';
 import {
-  JOURNAL_OPINION_STATES,
-  type JournalRecord,
-  JournalWriter,
-  RECORD_KIND,
-} from '../../../trace/journal.ts';
+  createUnexpectedExitError,
+  MAX_RELAUNCHES_BEFORE_TRIAL,
+  OutputTail,
+  RELAUNCH_DELAY_MS,
+  START_TIMEOUT_MS,
+  writeMissingFiles,
+} from '../system-processes.ts';
 import type { NamespaceNetwork } from './network.ts';
 import { NodeMeter } from './node-meter.ts';
 
-/**
- * How long a node may take to start. The timeout is long because Java can take minutes to start on a busy
- * machine.
- */
-const START_TIMEOUT_MS: Ms = 300_000;
 /** If a node is not ready after this time, the user is told what the run is waiting for. */
 const SLOW_START_NOTICE_MS: Ms = 30_000;
-/** The number of output lines that the error quotes when a process exits unexpectedly. */
-const MAX_QUOTED_LINES = 3;
-const MAX_QUOTED_LINE_CHARS = 300;
 /**
  * How long to wait for remaining output after a process exits. The wait is bounded, because child processes
  * can keep the pipes open forever.
  */
 const OUTPUT_DRAIN_TIMEOUT_MS: Ms = 500;
-/** The wait before a process that exited on a suspicion starts again. It keeps a crash loop off the CPU. */
-const RELAUNCH_DELAY_MS: Ms = 250;
-/**
- * How often such a process may exit before the trial begins, as a client does until its server listens. The
- * value is a judgement call: it gives the server at least 15 s.
- */
-const MAX_RELAUNCHES_BEFORE_TRIAL = 60;
 /** How often traffic, CPU time and memory are recorded. */
 const SAMPLE_PERIOD_MS: Ms = 1000;
 
@@ -75,31 +58,12 @@ interface StartedProcess {
 export class SystemNodeManager {
   readonly all: readonly Member[];
   readonly #setup: NodeManagerOptions;
-  readonly #opinions: LogOpinionTracker;
+  readonly #journals: SystemJournals;
   /** Processes that are being stopped on purpose, so their exit is not a failure. */
   readonly #stopping = new WeakSet<ChildProcess>();
   readonly #processes = new Map<number, StartedProcess[]>();
-  readonly #journals = new Map<number, JournalWriter>();
   readonly #paused = new Set<number>();
   readonly #meters = new Map<number, NodeMeter>();
-  readonly #incarnations = new Map<number, number>();
-  /**
-   * For each observer, the peers that its log says it does not trust. This is kept in memory, because log
-   * lines can arrive before the observer's journal is open.
-   */
-  readonly #distrusted = new Map<number, Map<number, OpinionState>>();
-  /**
-   * For each node that has suspended its failure detection, as Redis Sentinel does in TILT mode, the time at
-   * which the suspension began.
-   */
-  readonly #blindSince = new Map<number, Ms>();
-  /**
-   * For each node, the peers that its log has mentioned and that its current journal already records as
-   * mentioned.
-   */
-  readonly #reported = new Map<number, Set<number>>();
-  #leader: number | undefined;
-  #controller: number | undefined;
   #clock: Clock | undefined;
   /** Undefined unless the nodes are being measured. */
   #cancelNextSample: (() => void) | undefined;
@@ -118,7 +82,7 @@ export class SystemNodeManager {
       address: network.address(i + 1),
       folder: join(folder, name),
     }));
-    this.#opinions = new LogOpinionTracker(system.log!, system.run!, this.all);
+    this.#journals = new SystemJournals(system, this.all, folder);
     this.failure = new Promise((_, reject) => {
       this.#fail = reject;
     });
@@ -134,20 +98,16 @@ export class SystemNodeManager {
    * @param server The number of the only node that accepts connections, if there is such a node.
    */
   go(clock: Clock, server?: number): void {
-    for (const [observer, changes] of this.#opinions.setServer(server))
-      this.#applyOpinions(observer, changes);
+    this.#journals.begin(clock, server);
     this.#clock = clock;
-    for (const { number } of this.all) this.#openJournal(number);
-    if (this.#leader !== undefined) this.leads(this.#leader);
-    if (this.#controller !== undefined) this.#recordController(this.#controller);
-    if (server !== undefined) this.#journal(server, { kind: RECORD_KIND.serves, at: this.#now() });
+    for (const { number } of this.all) this.#startMeter(number);
   }
 
   /** Records the traffic, CPU time and memory of the running nodes periodically, up to the time `end`. */
   measureUntil(end: Ms): void {
     const now = this.#now();
     try {
-      for (const [member, journal] of this.#journals) {
+      for (const [member, journal] of this.#journals.open) {
         const meter = this.#meters.get(member)!;
         journal.write(meter.sampleUsage(now));
         journal.write(meter.sampleTraffic(now));
@@ -163,20 +123,12 @@ export class SystemNodeManager {
 
   /** The number of the current leader, or undefined if the leader is unknown or down. */
   get leader(): number | undefined {
-    return this.#leader !== undefined && this.#journals.has(this.#leader) ? this.#leader : undefined;
+    return this.#journals.leader;
   }
 
-  /** Records that a node is the leader, as discovered by a client or reported in the log of `observer`. */
-  leads(nodeNumber: number, observer: number = nodeNumber): void {
-    // A node that is shutting down may still claim to be the leader.
-    if (this.#clock && !this.#journals.has(observer)) return;
-    this.#leader = nodeNumber;
-    this.#journal(observer, { kind: RECORD_KIND.leads, peer: nodeNumber - 1, at: this.#now() });
-  }
-
-  #recordController(nodeNumber: number, observer: number = nodeNumber): void {
-    this.#controller = nodeNumber;
-    this.#journal(observer, { kind: RECORD_KIND.controls, peer: nodeNumber - 1, at: this.#now() });
+  /** Records that a client has discovered the leader. */
+  leads(nodeNumber: number): void {
+    this.#journals.leads(nodeNumber);
   }
 
   signal(member: number, name: 'SIGSTOP' | 'SIGCONT'): void {
@@ -194,24 +146,12 @@ export class SystemNodeManager {
       this.#cancelNextSample();
       this.measureUntil(0);
     }
-    for (const member of this.#blindSince.keys()) this.#endBlindPeriod(member);
+    this.#journals.end();
   }
 
-  /**
-   * The error to report if no log line has said that a peer is suspected or trusted. Undefined if at least
-   * one line has.
-   */
+  /** The error to report if no log line has said that a peer is suspected or trusted. */
   get silence(): FlatlineError | undefined {
-    if (this.#opinions.hasAny) return undefined;
-    const { stranger } = this.#opinions;
-    const reason =
-      stranger === undefined
-        ? 'no log line matched a `suspect` pattern. Either the patterns are wrong, or the nodes never formed a cluster'
-        : `the log names the peer “${escapeForTerminal(stranger)}”, which is neither the name nor the address of a node`;
-    return new FlatlineError(
-      'invalid-run',
-      `nodes crashed, but ${reason}; see ${this.#getLogPath(this.all[0]!)}`,
-    );
+    return this.#journals.silence;
   }
 
   kill(member: number): void {
@@ -267,20 +207,16 @@ export class SystemNodeManager {
   ): { readonly children: readonly ChildProcess[]; readonly journal: JournalWriter } | undefined {
     const children = (this.#processes.get(member) ?? []).map(({ child }) => child);
     for (const child of children) this.#stopping.add(child);
-    this.#endBlindPeriod(member);
-    const journal = this.#journals.get(member);
+    const journal = this.#journals.detach(member);
     if (this.#cancelNextSample) journal?.write(this.#meters.get(member)!.sampleTraffic(this.#now()));
-    this.#journals.delete(member);
     return journal && { children, journal };
   }
 
   async restart(member: number): Promise<void> {
-    this.#distrusted.delete(member);
-    this.#blindSince.delete(member);
     this.#paused.delete(member);
-    this.#opinions.forget(member);
     // Open the journal first, because peers may hear from the node before it is ready.
-    this.#openJournal(member);
+    this.#journals.reopen(member);
+    this.#startMeter(member);
     await this.#start(this.all[member - 1]!);
   }
 
@@ -298,13 +234,8 @@ export class SystemNodeManager {
    * @param relaunches How often the process has been started again after `exitsOnSuspicion`.
    */
   async #launch(member: Member, process: NodeProcessSpec, relaunches = 0): Promise<void> {
-    const { command, files = {}, environment, ready } = process;
-    for (const [name, text] of Object.entries(files)) {
-      const path = join(member.folder, name);
-      mkdirSync(dirname(path), { recursive: true });
-      // Existing files are kept, because systems rewrite their own files and need them after a restart.
-      if (!existsSync(path)) writeFileSync(path, text);
-    }
+    const { command, environment, ready } = process;
+    writeMissingFiles(member, process);
     const { programs, network, stop, say } = this.#setup;
     const path = [...programs, env['PATH']].join(delimiter);
     const child = network.spawn(member.number, command, {
@@ -313,8 +244,8 @@ export class SystemNodeManager {
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     this.#processes.get(member.number)!.push({ child, process });
-    const log = this.#getLogPath(member);
-    const lastLines: string[] = [];
+    const log = this.#journals.getLogPath(member);
+    const tail = new OutputTail();
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const giveUp = (): void => resolve();
     stop.addEventListener('abort', giveUp, { once: true });
@@ -333,23 +264,17 @@ export class SystemNodeManager {
         resolve(relaunched);
         return;
       }
-      const outputTail = lastLines.length > 0 ? `: ${lastLines.join(' | ')}` : ' with no output';
-      const error = new FlatlineError(
-        'invalid-run',
-        `${command[0]} on ${member.name} exited unexpectedly (${exitReason})${outputTail}; see ${log}`,
-      );
+      const error = createUnexpectedExitError(member, process, { reason: exitReason, tail, log });
       reject(error);
       this.#fail(error);
     };
     child.once('error', (error) => void ended(getErrorMessage(error)));
     child.once('exit', (code, signal) => void ended(signal ? `signal ${signal}` : `exit code ${code}`));
     const handleLine = (line: string): void => {
-      const text = escapeForTerminal(stripVTControlCharacters(line).trim()).slice(0, MAX_QUOTED_LINE_CHARS);
-      if (text !== '') lastLines.push(text);
-      if (lastLines.length > MAX_QUOTED_LINES) lastLines.shift();
+      tail.add(line);
       try {
         appendFileSync(log, `${line}\n`);
-        this.#handleLogLine(member.number, line);
+        this.#journals.interpretLine(member.number, line);
       } catch (error) {
         this.#fail(error);
       }
@@ -387,7 +312,7 @@ export class SystemNodeManager {
     const { number } = member;
     const isCancelled = (): boolean => this.#stopping.has(child) || this.#setup.stop.aborted;
     if (isCancelled()) return;
-    this.#applyOpinions(number, this.#opinions.hearOfOnlyPeer(number, 'suspect'));
+    this.#journals.suspectOnlyPeer(number);
     do await sleep(RELAUNCH_DELAY_MS);
     while (this.#paused.has(number) && !isCancelled());
     if (isCancelled()) return;
@@ -396,90 +321,11 @@ export class SystemNodeManager {
     await this.#launch(member, process, relaunches);
   }
 
-  #getLogPath({ name }: Member): string {
-    return join(this.#setup.folder, `${name}.log`);
-  }
-
-  #handleLogLine(observer: number, line: string): void {
-    const leader = this.#opinions.leader(observer, line);
-    if (leader !== undefined) this.leads(leader, observer);
-    const controller = this.#opinions.controller(observer, line);
-    if (controller !== undefined) this.#recordController(controller, observer);
-    this.#trackBlindPeriod(observer, line);
-    this.#applyOpinions(observer, this.#opinions.hear(observer, line));
-  }
-
-  #applyOpinions(observer: number, changes: readonly LoggedOpinionChange[]): void {
-    for (const { about, state } of changes) {
-      const distrusted = this.#distrusted.get(observer) ?? new Map<number, OpinionState>();
-      this.#distrusted.set(observer, distrusted);
-      if (state === 'trust') distrusted.delete(about);
-      else distrusted.set(about, state);
-      this.#recordOpinion(observer, about, state);
-    }
-    this.#journalReported(observer);
-  }
-
-  /**
-   * Records the peers that a node's log has mentioned. A line such as "n2 connected" changes no opinion, but
-   * shows that the node monitors n2.
-   */
-  #journalReported(observer: number): void {
-    const journaledPeers = this.#reported.get(observer);
-    if (!journaledPeers) return;
-    for (const about of this.#opinions.reportedBy(observer)) {
-      if (!journaledPeers.has(about))
-        this.#journal(observer, { kind: RECORD_KIND.reported, peer: about - 1, at: this.#now() });
-      journaledPeers.add(about);
-    }
-  }
-
-  #trackBlindPeriod(observer: number, line: string): void {
-    const { blind } = this.#setup.system.run!;
-    if (!blind) return;
-    if (blind.to.test(line)) this.#endBlindPeriod(observer);
-    else if (blind.from.test(line) && !this.#blindSince.has(observer))
-      this.#blindSince.set(observer, this.#now());
-  }
-
-  /**
-   * Records the end of a period in which a node's failure detection was suspended. Also called when the node
-   * or the trial ends.
-   */
-  #endBlindPeriod(member: number): void {
-    const since = this.#blindSince.get(member);
-    this.#blindSince.delete(member);
-    if (since !== undefined)
-      this.#journal(member, { kind: RECORD_KIND.blind, at: this.#now(), other: since });
-  }
-
-  #recordOpinion(observer: number, about: number, state: OpinionState): void {
-    const flag = JOURNAL_OPINION_STATES.indexOf(state);
-    this.#journal(observer, { kind: RECORD_KIND.thinks, flag, peer: about - 1, at: this.#now() });
-  }
-
-  #journal(member: number, record: JournalRecord): void {
-    this.#journals.get(member)?.write(record);
+  #startMeter(member: number): void {
+    this.#meters.set(member, new NodeMeter(this.#setup.network, member, this.#meters.get(member)));
   }
 
   #now(): Ms {
     return Math.max(0, this.#clock?.now() ?? 0);
-  }
-
-  #openJournal(member: number): void {
-    const incarnation = this.#incarnations.get(member) ?? 0;
-    this.#incarnations.set(member, incarnation + 1);
-    const name = `${this.all[member - 1]!.name}.${incarnation}.journal`;
-    const journal = new JournalWriter(join(this.#setup.folder, name));
-    this.#journals.set(member, journal);
-    this.#meters.set(member, new NodeMeter(this.#setup.network, member, this.#meters.get(member)));
-    const at = this.#now();
-    journal.write({ kind: RECORD_KIND.began, at });
-    for (const { number } of this.all)
-      if (number !== member) journal.write({ kind: RECORD_KIND.watches, peer: number - 1, at });
-    for (const [about, state] of this.#distrusted.get(member) ?? [])
-      this.#recordOpinion(member, about, state);
-    this.#reported.set(member, new Set());
-    this.#journalReported(member);
   }
 }

@@ -12,6 +12,7 @@ import { appendFaultChange, writeTrialEnd } from '../../../trace/live-trial.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
 import type { TrialEnd } from '../../../trace/trace.ts';
 import { injectFaults } from '../inject-faults.ts';
+import { DEFAULT_SETTLE_MS } from '../system-processes.ts';
 import { createRequesterWithTimeout } from './ask.ts';
 import { RealSystemCluster } from './cluster.ts';
 import { findSoleServerNode } from './listening.ts';
@@ -22,8 +23,6 @@ import { startSystemClients } from './start-clients.ts';
 
 /** The delay between the cluster becoming ready and the start of the trial. */
 const START_DELAY_MS: Ms = 100;
-/** How long the nodes run before the clients start, unless the system specifies `settle`. */
-const DEFAULT_SETTLE_MS: Ms = 5000;
 const FORM_CLUSTER_TIMEOUT_MS: Ms = 30_000;
 
 interface SandboxTrialOptions {

@@ -1,0 +1,222 @@
+/**
+ * Turns the log lines of a system's nodes into opinions, and records them in one journal per incarnation. Live
+ * and simulated trials share this.
+ */
+import { join } from 'node:path';
+import type { Clock, Ms, OpinionState } from '../../base/model.ts';
+import { FlatlineError } from '../../base/util/errors.ts';
+import { escapeForTerminal } from '../../base/util/escape.ts';
+import type { System } from '../../catalogue/systems/model/define.ts';
+import type { Member, RealSystemDefinition } from '../../catalogue/systems/run/shared/define.ts';
+import { type LoggedOpinionChange, LogOpinionTracker } from '../../catalogue/systems/run/shared/opinions.ts';
+import {
+  JOURNAL_OPINION_STATES,
+  type JournalRecord,
+  JournalWriter,
+  RECORD_KIND,
+} from '../../trace/journal.ts';
+
+export class SystemJournals {
+  readonly #members: readonly Member[];
+  readonly #run: RealSystemDefinition;
+  readonly #folder: string;
+  readonly #opinions: LogOpinionTracker;
+  readonly #journals = new Map<number, JournalWriter>();
+  readonly #incarnations = new Map<number, number>();
+  /**
+   * For each observer, the peers that its log says it does not trust. This is kept in memory, because log
+   * lines can arrive before the observer's journal is open.
+   */
+  readonly #distrusted = new Map<number, Map<number, OpinionState>>();
+  /**
+   * For each node that has suspended its failure detection, as Redis Sentinel does in TILT mode, the time at
+   * which the suspension began.
+   */
+  readonly #blindSince = new Map<number, Ms>();
+  /**
+   * For each node, the peers that its log has mentioned and that its current journal already records as
+   * mentioned.
+   */
+  readonly #reported = new Map<number, Set<number>>();
+  #leader: number | undefined;
+  #controller: number | undefined;
+  #clock: Pick<Clock, 'now'> | undefined;
+
+  /** @param folder The trial's directory. */
+  constructor(system: System, members: readonly Member[], folder: string) {
+    this.#members = members;
+    this.#run = system.run!;
+    this.#folder = folder;
+    this.#opinions = new LogOpinionTracker(system.log!, system.run!, members);
+  }
+
+  /** The journals of the nodes that are up, by node number. */
+  get open(): ReadonlyMap<number, JournalWriter> {
+    return this.#journals;
+  }
+
+  /**
+   * Opens the journals and starts recording opinions.
+   * @param server The number of the only node that accepts connections, if there is such a node.
+   */
+  begin(clock: Pick<Clock, 'now'>, server?: number): void {
+    for (const [observer, changes] of this.#opinions.setServer(server))
+      this.#applyOpinions(observer, changes);
+    this.#clock = clock;
+    for (const { number } of this.#members) this.#openJournal(number);
+    if (this.#leader !== undefined) this.leads(this.#leader);
+    if (this.#controller !== undefined) this.#recordController(this.#controller);
+    if (server !== undefined) this.#journal(server, { kind: RECORD_KIND.serves, at: this.#now() });
+  }
+
+  /** Ends the trial. For each node whose failure detection is still suspended, records that period. */
+  end(): void {
+    for (const member of this.#blindSince.keys()) this.#endBlindPeriod(member);
+  }
+
+  /**
+   * Stops recording the opinions of a node that goes down.
+   * @returns The node's journal, which the caller must close, or undefined if the node is already down.
+   */
+  detach(member: number): JournalWriter | undefined {
+    this.#endBlindPeriod(member);
+    const journal = this.#journals.get(member);
+    this.#journals.delete(member);
+    return journal;
+  }
+
+  /** Opens the journal of a node's next incarnation, which remembers no opinions. */
+  reopen(member: number): void {
+    this.#distrusted.delete(member);
+    this.#blindSince.delete(member);
+    this.#opinions.forget(member);
+    this.#openJournal(member);
+  }
+
+  /** Records that a node suspects its only peer, as the exit of a process with `exitsOnSuspicion` shows. */
+  suspectOnlyPeer(observer: number): void {
+    this.#applyOpinions(observer, this.#opinions.hearOfOnlyPeer(observer, 'suspect'));
+  }
+
+  /** The number of the current leader, or undefined if the leader is unknown or down. */
+  get leader(): number | undefined {
+    return this.#leader !== undefined && this.#journals.has(this.#leader) ? this.#leader : undefined;
+  }
+
+  /** Records that a node is the leader, as discovered by a client or reported in the log of `observer`. */
+  leads(nodeNumber: number, observer: number = nodeNumber): void {
+    // A node that is shutting down may still claim to be the leader.
+    if (this.#clock && !this.#journals.has(observer)) return;
+    this.#leader = nodeNumber;
+    this.#journal(observer, { kind: RECORD_KIND.leads, peer: nodeNumber - 1, at: this.#now() });
+  }
+
+  #recordController(nodeNumber: number, observer: number = nodeNumber): void {
+    this.#controller = nodeNumber;
+    this.#journal(observer, { kind: RECORD_KIND.controls, peer: nodeNumber - 1, at: this.#now() });
+  }
+
+  /**
+   * The error to report if no log line has said that a peer is suspected or trusted. Undefined if at least
+   * one line has.
+   */
+  get silence(): FlatlineError | undefined {
+    if (this.#opinions.hasAny) return undefined;
+    const { stranger } = this.#opinions;
+    const reason =
+      stranger === undefined
+        ? 'no log line matched a `suspect` pattern. Either the patterns are wrong, or the nodes never formed a cluster'
+        : `the log names the peer “${escapeForTerminal(stranger)}”, which is neither the name nor the address of a node`;
+    return new FlatlineError(
+      'invalid-run',
+      `nodes crashed, but ${reason}; see ${this.getLogPath(this.#members[0]!)}`,
+    );
+  }
+
+  getLogPath({ name }: Member): string {
+    return join(this.#folder, `${name}.log`);
+  }
+
+  /** Records the opinions and roles that a line of a node's log announces. */
+  interpretLine(observer: number, line: string): void {
+    const leader = this.#opinions.leader(observer, line);
+    if (leader !== undefined) this.leads(leader, observer);
+    const controller = this.#opinions.controller(observer, line);
+    if (controller !== undefined) this.#recordController(controller, observer);
+    this.#trackBlindPeriod(observer, line);
+    this.#applyOpinions(observer, this.#opinions.hear(observer, line));
+  }
+
+  #applyOpinions(observer: number, changes: readonly LoggedOpinionChange[]): void {
+    for (const { about, state } of changes) {
+      const distrusted = this.#distrusted.get(observer) ?? new Map<number, OpinionState>();
+      this.#distrusted.set(observer, distrusted);
+      if (state === 'trust') distrusted.delete(about);
+      else distrusted.set(about, state);
+      this.#recordOpinion(observer, about, state);
+    }
+    this.#journalReported(observer);
+  }
+
+  /**
+   * Records the peers that a node's log has mentioned. A line such as "n2 connected" changes no opinion, but
+   * shows that the node monitors n2.
+   */
+  #journalReported(observer: number): void {
+    const journaledPeers = this.#reported.get(observer);
+    if (!journaledPeers) return;
+    for (const about of this.#opinions.reportedBy(observer)) {
+      if (!journaledPeers.has(about))
+        this.#journal(observer, { kind: RECORD_KIND.reported, peer: about - 1, at: this.#now() });
+      journaledPeers.add(about);
+    }
+  }
+
+  #trackBlindPeriod(observer: number, line: string): void {
+    const { blind } = this.#run;
+    if (!blind) return;
+    if (blind.to.test(line)) this.#endBlindPeriod(observer);
+    else if (blind.from.test(line) && !this.#blindSince.has(observer))
+      this.#blindSince.set(observer, this.#now());
+  }
+
+  /**
+   * Records the end of a period in which a node's failure detection was suspended. Also called when the node
+   * or the trial ends.
+   */
+  #endBlindPeriod(member: number): void {
+    const since = this.#blindSince.get(member);
+    this.#blindSince.delete(member);
+    if (since !== undefined)
+      this.#journal(member, { kind: RECORD_KIND.blind, at: this.#now(), other: since });
+  }
+
+  #recordOpinion(observer: number, about: number, state: OpinionState): void {
+    const flag = JOURNAL_OPINION_STATES.indexOf(state);
+    this.#journal(observer, { kind: RECORD_KIND.thinks, flag, peer: about - 1, at: this.#now() });
+  }
+
+  #journal(member: number, record: JournalRecord): void {
+    this.#journals.get(member)?.write(record);
+  }
+
+  #now(): Ms {
+    return Math.max(0, this.#clock?.now() ?? 0);
+  }
+
+  #openJournal(member: number): void {
+    const incarnation = this.#incarnations.get(member) ?? 0;
+    this.#incarnations.set(member, incarnation + 1);
+    const name = `${this.#members[member - 1]!.name}.${incarnation}.journal`;
+    const journal = new JournalWriter(join(this.#folder, name));
+    this.#journals.set(member, journal);
+    const at = this.#now();
+    journal.write({ kind: RECORD_KIND.began, at });
+    for (const { number } of this.#members)
+      if (number !== member) journal.write({ kind: RECORD_KIND.watches, peer: number - 1, at });
+    for (const [about, state] of this.#distrusted.get(member) ?? [])
+      this.#recordOpinion(member, about, state);
+    this.#reported.set(member, new Set());
+    this.#journalReported(member);
+  }
+}

@@ -1,0 +1,64 @@
+/** The rules for starting the processes of a system's nodes, which live and simulated trials share. */
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import type { Ms } from '../../base/model.ts';
+import { FlatlineError } from '../../base/util/errors.ts';
+import { escapeForTerminal } from '../../base/util/escape.ts';
+import type { Member, NodeProcessSpec } from '../../catalogue/systems/run/shared/define.ts';
+
+/**
+ * How long a node may take to start. The timeout is long because Java can take minutes to start on a busy
+ * machine.
+ */
+export const START_TIMEOUT_MS: Ms = 300_000;
+/** The wait before a process that exited on a suspicion starts again. It keeps a crash loop off the CPU. */
+export const RELAUNCH_DELAY_MS: Ms = 250;
+/**
+ * How often such a process may exit before the trial begins, as a client does until its server listens. The
+ * value is a judgement call: it gives the server at least 15 s.
+ */
+export const MAX_RELAUNCHES_BEFORE_TRIAL = 60;
+/** How long the nodes run before the trial or its clients start, unless the system specifies `settle`. */
+export const DEFAULT_SETTLE_MS: Ms = 5000;
+/** The number of output lines that the error quotes when a process exits unexpectedly. */
+const MAX_QUOTED_LINES = 3;
+const MAX_QUOTED_LINE_CHARS = 300;
+
+/**
+ * Writes the files of a process into its node's directory. Existing files are kept, because systems rewrite
+ * their own files and need them after a restart.
+ */
+export function writeMissingFiles({ folder }: Member, { files = {} }: NodeProcessSpec): void {
+  for (const [name, text] of Object.entries(files)) {
+    const path = join(folder, name);
+    mkdirSync(dirname(path), { recursive: true });
+    if (!existsSync(path)) writeFileSync(path, text);
+  }
+}
+
+/** Keeps the last lines of a process's output, for an error message. */
+export class OutputTail {
+  readonly #lines: string[] = [];
+
+  add(line: string): void {
+    const text = escapeForTerminal(stripVTControlCharacters(line).trim()).slice(0, MAX_QUOTED_LINE_CHARS);
+    if (text !== '') this.#lines.push(text);
+    if (this.#lines.length > MAX_QUOTED_LINES) this.#lines.shift();
+  }
+
+  describe(): string {
+    return this.#lines.length > 0 ? `: ${this.#lines.join(' | ')}` : ' with no output';
+  }
+}
+
+export function createUnexpectedExitError(
+  { name }: Member,
+  { command }: NodeProcessSpec,
+  { reason, tail, log }: { readonly reason: string; readonly tail: OutputTail; readonly log: string },
+): FlatlineError {
+  return new FlatlineError(
+    'invalid-run',
+    `${command[0]} on ${name} exited unexpectedly (${reason})${tail.describe()}; see ${log}`,
+  );
+}
