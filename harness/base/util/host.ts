@@ -100,7 +100,16 @@ export function userCacheFolder(name: string): string {
  * The script is TypeScript in the repository and JavaScript in the published package.
  */
 export function childProcessScriptPath(
-  name: 'node' | 'burner' | 'reaper-process' | 'changes-process' | 'lab' | 'client' | 'reader' | 'role-host',
+  name:
+    | 'node'
+    | 'burner'
+    | 'reaper-process'
+    | 'changes-process'
+    | 'lab'
+    | 'client'
+    | 'reader'
+    | 'role-host'
+    | 'child',
   beside: string,
 ): string {
   return fileURLToPath(new URL(`./${name}${extname(beside)}`, beside));

@@ -22,10 +22,11 @@ export function explainIfInapplicable(
     const action = IN_PROCESS_EFFECTS[effect.kind];
     if (action === undefined || !targetsNode(effect)) continue;
     const role = getNodeRole(effect.node);
-    if (pattern!.connection!.commands?.includes(role))
+    const sends = getSendingNode(effect) !== undefined;
+    // In virtual time, the event loop and the clocks of a command are flatline's.
+    if (pattern!.connection!.commands?.includes(role) && (sends || !pattern!.virtualTime))
       return `the ${role} is a command, so flatline cannot ${action}`;
-    if (getSendingNode(effect) !== undefined && !senders.includes(effect.node))
-      return `the ${role} passes no send function to up()`;
+    if (sends && !senders.includes(effect.node)) return `the ${role} passes no send function to up()`;
   }
   return undefined;
 }

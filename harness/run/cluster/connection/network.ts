@@ -1,12 +1,12 @@
 /** The network of a trial: a link from each client to the server. */
 import { randomUUID } from 'node:crypto';
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
-import { FlatlineError } from '../../../base/util/errors.ts';
 import type { ToxiproxyApiClient } from '../live/toxiproxy/client.ts';
 import { DuplexLink } from './link.ts';
+import { type ClientLinks, unknownClientError } from './peers.ts';
 import { ClientRelays } from './relay.ts';
 
-export class ConnectionNetwork {
+export class ConnectionNetwork implements ClientLinks {
   /** The link of each client. Filled by `open`. */
   readonly links = new Map<NodeId, DuplexLink>();
   readonly #control: ToxiproxyApiClient;
@@ -50,12 +50,11 @@ export class ConnectionNetwork {
     if (!this.#relays) return this.#clients[0]!;
     const client = remotePort === undefined ? undefined : this.#relays.findClient(remotePort);
     if (client !== undefined) return client;
-    const problem =
-      remotePort === undefined ? 'has no remote port' : `is from port ${remotePort}, which no client used`;
-    throw new FlatlineError(
-      'invalid-run',
-      `cannot tell the clients apart: a connection that the server reported ${problem}; pass its socket or remote address to up(), or match that address with the group (?<peer>…)`,
-    );
+    throw unknownClientError(remotePort);
+  }
+
+  acceptsWhileSilent(client: NodeId): boolean {
+    return this.links.get(client)!.isSilent;
   }
 
   async close(): Promise<void> {

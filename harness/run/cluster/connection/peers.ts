@@ -1,13 +1,30 @@
 /** The opinions that one process has of its peers: a client's of the server, or the server's of each client. */
 import type { Ms, NodeId, Opinion } from '../../../base/model.ts';
-import type { ConnectionNetwork } from './network.ts';
+import { FlatlineError } from '../../../base/util/errors.ts';
 import { ConnectionOpinion } from './opinion.ts';
 import type { RoleEvent } from './role-messages.ts';
+
+/** What the opinions need to know about the links between the clients and the server. */
+export interface ClientLinks {
+  /** Returns the client behind a connection of the server. Throws if it is not from a client. */
+  identifyClient(remotePort: number | undefined): NodeId;
+  /** Whether a client's link lets connections come up although it carries no data, as only a proxy does. */
+  acceptsWhileSilent(client: NodeId): boolean;
+}
+
+export function unknownClientError(remotePort: number | undefined): FlatlineError {
+  const problem =
+    remotePort === undefined ? 'has no remote port' : `is from port ${remotePort}, which no client used`;
+  return new FlatlineError(
+    'invalid-run',
+    `cannot tell the clients apart: a connection that the server reported ${problem}; pass its socket or remote address to up(), or match that address with the group (?<peer>…)`,
+  );
+}
 
 interface PeerOpinionsOptions {
   readonly node: NodeId;
   readonly peers: readonly NodeId[];
-  readonly network: ConnectionNetwork;
+  readonly network: ClientLinks;
   readonly timeout: Ms;
   /** @param at a time on the host's monotonic clock */
   onChange(peer: NodeId, opinion: Opinion, at: Ms): void;
@@ -20,7 +37,7 @@ const toHostTime = (nanoseconds: bigint): Ms => Number(nanoseconds) / 1e6;
 
 export class PeerOpinions {
   readonly #node: NodeId;
-  readonly #network: ConnectionNetwork;
+  readonly #network: ClientLinks;
   readonly #onDrop: PeerOpinionsOptions['onDrop'];
   readonly #byPeer = new Map<NodeId, ConnectionOpinion>();
   readonly #peerByConnection = new Map<number, NodeId>();
@@ -62,6 +79,6 @@ export class PeerOpinions {
   }
 
   #isSilent(peer: NodeId): boolean {
-    return this.#network.links.get(peer === 'server' ? this.#node : peer)!.isSilent;
+    return this.#network.acceptsWhileSilent(peer === 'server' ? this.#node : peer);
   }
 }

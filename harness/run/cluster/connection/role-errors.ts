@@ -11,7 +11,8 @@ const MAX_LOG_TAIL_CHARACTERS = 500;
 const MAX_REASON_CHARACTERS = 120;
 /** More of the log is searched for secrets than is quoted, so that the cut cannot leave half a password. */
 const MAX_SEARCHED_CHARACTERS = 10_000;
-const HOST_FOLDER = dirname(fileURLToPath(import.meta.url));
+/** The directory of the code that calls the user's code, live or in virtual time. */
+const HOST_FOLDER = dirname(dirname(fileURLToPath(import.meta.url)));
 const STACK_FRAME = /^ {4}at (?:async )?(?:.*? \()?(.+?)(:\d+:\d+)\)?$/gm;
 
 interface FailedRole {
@@ -53,7 +54,7 @@ function redactSecrets(text: string): string {
 function findUserFrame(stack: string, file: string): string | undefined {
   for (const [, location = '', position] of stack.matchAll(STACK_FRAME)) {
     const path = location.startsWith('file:') ? fileURLToPath(location) : location;
-    const isLibrary = path.includes(`${sep}node_modules${sep}`) || dirname(path) === HOST_FOLDER;
+    const isLibrary = path.includes(`${sep}node_modules${sep}`) || path.startsWith(HOST_FOLDER + sep);
     if (path === file || (isAbsolute(path) && !isLibrary)) return `${path}${position}`;
   }
   return undefined;

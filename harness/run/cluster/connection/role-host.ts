@@ -4,36 +4,18 @@ import { setImmediate as nextCheckPhase } from 'node:timers/promises';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import { importUserModule } from '../../../base/util/modules.ts';
 import { signalProcessGroup } from '../../../base/util/process-group.ts';
-import type {
-  ConnectionContext,
-  ConnectionModule,
-  ConnectionRole,
-  ConnectionSettings,
-} from '../../../catalogue/systems/connection/define.ts';
-import { getConnectionExports } from '../../../catalogue/systems/connection/describe.ts';
+import type { ConnectionContext } from '../../../catalogue/systems/connection/define.ts';
 import { RoleCommand } from './role-command.ts';
 import { ReportedConnections } from './role-connections.ts';
+import { type LoadedRole, selectRole } from './role-definition.ts';
 import { EventLoopLagMeter } from './role-lag.ts';
 import { ListenerWatch } from './role-listening.ts';
-import type {
-  MessageFromRole,
-  MessageToRole,
-  RoleAddress,
-  RoleCounters,
-  RoleOrder,
-} from './role-messages.ts';
+import type { MessageFromRole, MessageToRole, RoleAddress, RoleCounters } from './role-messages.ts';
 import { SocketMeter } from './role-sockets.ts';
 import { installSteppableDate } from './role-wall-clock.ts';
 
 /** Deep enough to reach the user's frame below those of a library. */
 const MAX_STACK_FRAMES = 50;
-
-interface LoadedRole {
-  readonly file: string;
-  readonly role: ConnectionRole;
-  readonly definition: ConnectionModule[ConnectionRole];
-  readonly settings: ConnectionSettings;
-}
 
 const stepWallClock = installSteppableDate();
 const lag = new EventLoopLagMeter();
@@ -65,19 +47,6 @@ function reportFailure(thrown: unknown): void {
     stack: typeof stack === 'string' ? stack : '',
     takenPort: code === 'EADDRINUSE' ? Number(port) : undefined,
   });
-}
-
-async function load({ file, role, settings }: Extract<RoleOrder, { kind: 'load' }>): Promise<LoadedRole> {
-  const module = getConnectionExports(await importUserModule(file)) as unknown as ConnectionModule;
-  const overrides = Object.entries(settings).map(
-    ([name, value]) => [name, typeof module.settings[name] === 'boolean' ? Boolean(value) : value] as const,
-  );
-  return {
-    file,
-    role,
-    definition: module[role],
-    settings: { ...module.settings, ...Object.fromEntries(overrides) },
-  };
 }
 
 async function start({ file, role, definition, settings }: LoadedRole, address: RoleAddress): Promise<void> {
@@ -118,7 +87,7 @@ function readCounters(): RoleCounters {
 async function carryOut({ id, order }: MessageToRole): Promise<void> {
   switch (order.kind) {
     case 'load':
-      loaded = await load(order);
+      loaded = selectRole(await importUserModule(order.file), order);
       break;
     case 'start':
       await start(loaded!, order.address);

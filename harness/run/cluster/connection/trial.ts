@@ -2,7 +2,6 @@
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { getSendingNode } from '../../../base/effects.ts';
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { asDiskFullError, FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { ensureFolder } from '../../../base/util/files.ts';
@@ -23,11 +22,9 @@ import { ConnectionEnd } from './end.ts';
 import { findLongestFaultLag, lacksTimedCrash } from './fault-timing.ts';
 import { findLagLimit } from './lag-limit.ts';
 import { ConnectionNetwork } from './network.ts';
+import { waitForSenders, waitUntilConnected } from './startup.ts';
 import type { WaitForWave } from './waves.ts';
 
-/** How long the ends may take to connect, unless five times the interval plus the timeout is longer. */
-const MAX_CONNECT_TIME_MS: Ms = 15_000;
-const CONNECT_POLL_PERIOD_MS: Ms = 10;
 const SAMPLE_PERIOD_MS: Ms = 1000;
 
 /** Resources that all trials of a run share. */
@@ -107,10 +104,16 @@ export async function runConnectionTrial(
     await unlessEnded(Promise.all([...loads, network.open()]));
     await unlessEnded(waitForWave());
     for (const end of ends) await unlessEnded(end.start());
-    await unlessEnded(waitUntilConnected(ends, plan, stop));
+    const recorders = ends.map(({ recorder }) => recorder);
+    const sinceStart = LiveClock.fromNow();
+    const startupClock = {
+      now: () => sinceStart.now(),
+      sleep: (length: Ms) => sleep(length, undefined, { signal: stop }),
+    };
+    await unlessEnded(waitUntilConnected(recorders, plan, startupClock));
 
-    await unlessEnded(waitForSenders(ends, plan, stop));
-    const senders = ends.filter(({ canSend }) => canSend).map(({ node }) => node);
+    await unlessEnded(waitForSenders(recorders, plan, startupClock));
+    const senders = recorders.filter(({ canSend }) => canSend).map(({ node }) => node);
     const skipReason = explainIfInapplicable(plan, senders);
     if (skipReason !== undefined) {
       skip(skipReason);
@@ -145,50 +148,6 @@ export async function runConnectionTrial(
       () => undefined,
     );
   }
-}
-
-/** Resolves when every client and every watcher have called `up()`. */
-async function waitUntilConnected(
-  ends: readonly ConnectionEnd[],
-  { pattern }: TrialPlan,
-  stop: AbortSignal,
-): Promise<void> {
-  const { interval, timeout } = pattern!.connection!;
-  const limit = Math.max(MAX_CONNECT_TIME_MS, 5 * (interval + timeout));
-  const clock = LiveClock.fromNow();
-  for (;;) {
-    const waiting = ends.findLast((end) => !end.isConnected && (end.isWatcher || end.role === 'client'));
-    if (!waiting) return;
-    if (clock.now() > limit) throw notConnectedError(waiting, limit, pattern!.file!);
-    await sleep(CONNECT_POLL_PERIOD_MS, undefined, { signal: stop });
-  }
-}
-
-/** Gives a server that must send traffic, but is not a watcher, one timeout to call `up()`. */
-async function waitForSenders(
-  ends: readonly ConnectionEnd[],
-  { faultEvents, pattern }: TrialPlan,
-  stop: AbortSignal,
-): Promise<void> {
-  const senders = ends.filter(({ node }) =>
-    faultEvents.some(({ effect }) => getSendingNode(effect) === node),
-  );
-  const clock = LiveClock.fromNow();
-  while (senders.some((end) => !end.isConnected) && clock.now() < pattern!.connection!.timeout)
-    await sleep(CONNECT_POLL_PERIOD_MS, undefined, { signal: stop });
-}
-
-function notConnectedError({ role }: ConnectionEnd, limit: Ms, file: string): FlatlineError {
-  const time = formatDuration(limit);
-  return role === 'client'
-    ? new FlatlineError('detector-failed', `the client did not connect within ${time}`, {
-        where: file,
-        fix: 'connect to the host and port that the client is given, and call up() when the connection is ready',
-      })
-    : new FlatlineError('detector-failed', `the server did not report a connection within ${time}`, {
-        where: file,
-        fix: "call up() for each connection, or export watchers = ['client'] if only the client watches",
-      });
 }
 
 async function sampleUntilStopped(ends: readonly ConnectionEnd[], stop: AbortSignal): Promise<void> {

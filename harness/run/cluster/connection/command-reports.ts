@@ -1,0 +1,82 @@
+/** Turns the lines and the exits of a role that is a command into calls of `up()` and `down()`. */
+import { stripVTControlCharacters } from 'node:util';
+import type { Ms } from '../../../base/model.ts';
+import type { ConnectionCommand, ConnectionContext } from '../../../catalogue/systems/connection/define.ts';
+
+/** The pause before a program that reports a lost connection by exiting is started again. */
+export const COMMAND_RESTART_DELAY_MS: Ms = 200;
+/** Matches `{port}` and `{interval:s}`, but not the shell's `${port}`. */
+const PLACEHOLDER = /(?<!\$)\{([\w.-]+)(:s)?\}/g;
+
+type Values = Readonly<Record<string, unknown>>;
+
+export class CommandReports {
+  /** The command with its placeholders filled in. A shell command is a single word. */
+  readonly words: readonly string[];
+  readonly #definition: ConnectionCommand;
+  readonly #context: ConnectionContext;
+  /** The peers that are up. A line that names no peer stands for the peer `''`. */
+  readonly #peers = new Set<string>();
+  #hasConnected = false;
+  #lastLine = '';
+
+  constructor(definition: ConnectionCommand, context: ConnectionContext, settings: Values) {
+    const values = { ...settings, host: context.host, port: context.port };
+    this.words = [definition.command].flat().map((word) => fillPlaceholders(word, values));
+    this.#definition = definition;
+    this.#context = context;
+  }
+
+  /** Returns the line without its terminal codes. */
+  readLine(printed: string): string {
+    const line = stripVTControlCharacters(printed);
+    const { up, down } = this.#definition;
+    // `down` comes first, because /connected/ also matches "disconnected".
+    const lostPeer = down instanceof RegExp ? matchPeer(down, line) : undefined;
+    const newPeer = up && matchPeer(up, line);
+    if (lostPeer !== undefined) this.#reportDown(lostPeer, line);
+    else if (newPeer !== undefined) {
+      this.#hasConnected = true;
+      this.#peers.add(newPeer);
+      this.#context.up(newPeer);
+    }
+    if (line.trim()) this.#lastLine = line.trim();
+    return line;
+  }
+
+  /** Throws unless the exit reports a lost connection, in which case the program must be started again. */
+  readExit(exitReason: string): void {
+    if (this.#definition.down !== 'exit' || !this.#hasConnected) throw this.#exitedError(exitReason);
+    this.#reportDown('', exitReason);
+  }
+
+  /** If only one of the two patterns names peers, a line applies to whichever peer is up. */
+  #reportDown(lostPeer: string, reason: string): void {
+    for (const peer of this.#peers) {
+      if (peer !== lostPeer && peer !== '' && lostPeer !== '') continue;
+      this.#peers.delete(peer);
+      this.#context.down(peer, reason);
+    }
+  }
+
+  #exitedError(exitReason: string): Error {
+    const when = this.#definition.down === 'exit' ? ' before it printed a line that matches up' : '';
+    const output = this.#lastLine && `: ${this.#lastLine}`;
+    return new Error(`"${this.words.join(' ')}" ended with ${exitReason}${when}${output}`);
+  }
+}
+
+/** Returns the peer that a matching line names, `''` if it names none, and undefined for any other line. */
+function matchPeer(pattern: RegExp, line: string): string | undefined {
+  pattern.lastIndex = 0;
+  const match = pattern.exec(line);
+  return match ? (match.groups?.['peer'] ?? '') : undefined;
+}
+
+/** Leaves braces around any other word as they are, because they may belong to the program. */
+function fillPlaceholders(text: string, values: Values): string {
+  return text.replace(PLACEHOLDER, (placeholder, name: string, inSeconds: string | undefined) => {
+    if (!Object.hasOwn(values, name)) return placeholder;
+    return String(inSeconds ? Number(values[name]) / 1000 : values[name]);
+  });
+}

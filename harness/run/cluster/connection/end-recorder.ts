@@ -1,0 +1,159 @@
+/** Turns what one end of a connection system reports into opinions, and records them in its journals. */
+import { join } from 'node:path';
+import type { Ms, NodeId, Opinion, TrialPlan } from '../../../base/model.ts';
+import { type ConnectionRole, getNodeRole } from '../../../catalogue/systems/connection/define.ts';
+import { appendConnectionDrop, appendUnmatchedDown } from '../../../trace/connection-drops.ts';
+import { JOURNAL_OPINION_STATES, JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';
+import { type ClientLinks, PeerOpinions } from './peers.ts';
+import { cleanDropReason } from './role-errors.ts';
+import type { RoleEvent } from './role-messages.ts';
+
+export interface EndRecorderOptions {
+  readonly node: NodeId;
+  readonly plan: TrialPlan;
+  /** The trial's directory. */
+  readonly folder: string;
+  readonly network: ClientLinks;
+  /** Called when the user's code fails, or a journal cannot be written. */
+  onFailure(error: unknown): void;
+}
+
+interface RecordingClock {
+  /** Time 0 of the trial, on the clock that stamps the events of roles. */
+  readonly origin: Ms;
+  now(): Ms;
+}
+
+export class EndRecorder {
+  readonly node: NodeId;
+  readonly role: ConnectionRole;
+  readonly logPath: string;
+  /** Whether this end has passed a send function to `up()`. */
+  canSend = false;
+  /** The opinions of the latest process. */
+  opinions: PeerOpinions;
+  readonly #options: EndRecorderOptions;
+  readonly #peers: readonly NodeId[];
+  #journal: JournalWriter | undefined;
+  #clock: RecordingClock | undefined;
+  #incarnation = 0;
+  #lastOpinionAt: Ms = 0;
+
+  constructor(options: EndRecorderOptions) {
+    this.#options = options;
+    this.node = options.node;
+    this.role = getNodeRole(options.node);
+    this.logPath = join(options.folder, `${options.node}.log`);
+    this.#peers = options.plan.links.filter(({ to }) => to === options.node).map(({ from }) => from);
+    this.opinions = this.createOpinions();
+  }
+
+  /** The journal of the running process. Undefined before time 0, and while the end is down. */
+  get journal(): JournalWriter | undefined {
+    return this.#journal;
+  }
+
+  /** Whether a watcher has a connection to every peer, or another end has any connection. */
+  get isConnected(): boolean {
+    const isConnectedTo = (peer: NodeId): boolean => this.opinions.isConnectedTo(peer);
+    return this.isWatcher ? this.#peers.every(isConnectedTo) : this.#peers.some(isConnectedTo);
+  }
+
+  get isWatcher(): boolean {
+    return this.#options.plan.pattern!.connection!.watchers.includes(this.role);
+  }
+
+  /** Starts to record, at time 0 of the clock. */
+  go(clock: RecordingClock): void {
+    this.#clock = clock;
+    this.openJournal(0);
+  }
+
+  /** Creates the opinions of a new process. */
+  createOpinions(): PeerOpinions {
+    const { node, plan, network, folder } = this.#options;
+    return new PeerOpinions({
+      node,
+      peers: this.#peers,
+      network,
+      timeout: plan.pattern!.connection!.timeout,
+      onChange: (peer, opinion, at) => {
+        if (this.#clock) this.#recordOpinion(peer, opinion, this.#toTrialTime(at));
+      },
+      onDrop: (peer, reason, at) => {
+        if (!this.#journal) return;
+        appendConnectionDrop(folder, {
+          node,
+          peer,
+          at: this.#toTrialTime(at),
+          reason: cleanDropReason(reason),
+        });
+      },
+    });
+  }
+
+  /** @param opinions those of the process that reported the event */
+  recordEvent(opinions: PeerOpinions, event: RoleEvent): void {
+    this.canSend ||= event.canSend;
+    try {
+      opinions.add(event);
+    } catch (error) {
+      this.#options.onFailure(error);
+    }
+  }
+
+  recordUnmatchedDown(): void {
+    if (!this.#journal) return;
+    try {
+      appendUnmatchedDown(this.#options.folder, { node: this.node, at: this.#clock!.now() });
+    } catch (error) {
+      this.#options.onFailure(error);
+    }
+  }
+
+  /** Starts the journal of a new incarnation. */
+  openJournal(at: Ms): void {
+    const name = `${this.node}.${this.#incarnation++}.journal`;
+    this.#journal = new JournalWriter(join(this.#options.folder, name));
+    this.#journal.write({ kind: RECORD_KIND.began, at });
+    this.#lastOpinionAt = at;
+    if (!this.isWatcher) return;
+    for (const peer of this.#peers) {
+      this.#journal.write({ kind: RECORD_KIND.watches, peer: this.#indexOf(peer), at });
+      if (!this.opinions.isConnectedTo(peer)) this.#recordOpinion(peer, 'suspect', at);
+    }
+  }
+
+  /** Stops recording until the next incarnation. Returns the journal, which the caller must close. */
+  takeJournal(): JournalWriter | undefined {
+    const journal = this.#journal;
+    this.#journal = undefined;
+    return journal;
+  }
+
+  /** Records that a client has begun to connect to the server. */
+  recordConnect(): void {
+    this.#journal?.write({ kind: RECORD_KIND.opened, peer: this.#indexOf('server'), at: this.#clock!.now() });
+  }
+
+  #toTrialTime(hostTime: Ms): Ms {
+    return Math.round(1000 * (hostTime - this.#clock!.origin)) / 1000;
+  }
+
+  #recordOpinion(peer: NodeId, opinion: Opinion, at: Ms): void {
+    if (!this.isWatcher) return;
+    // An event can arrive after a heal that it preceded, but a journal must be in order.
+    this.#lastOpinionAt = Math.max(this.#lastOpinionAt, at);
+    const flag = JOURNAL_OPINION_STATES.indexOf(opinion);
+    this.#journal?.write({
+      kind: RECORD_KIND.thinks,
+      flag,
+      peer: this.#indexOf(peer),
+      at: this.#lastOpinionAt,
+    });
+  }
+
+  #indexOf(node: NodeId): number {
+    return this.#options.plan.nodes.findIndex(({ id }) => id === node);
+  }
+}

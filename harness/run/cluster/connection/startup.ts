@@ -1,0 +1,59 @@
+/** The start of a trial of a connection system: time 0 is when its ends have connected. */
+import { getSendingNode } from '../../../base/effects.ts';
+import type { Ms, TrialPlan } from '../../../base/model.ts';
+import { FlatlineError } from '../../../base/util/errors.ts';
+import { formatDuration } from '../../../base/util/format-time.ts';
+import type { EndRecorder } from './end-recorder.ts';
+
+/** How long the ends may take to connect, unless five times the interval plus the timeout is longer. */
+const MAX_CONNECT_TIME_MS: Ms = 15_000;
+const CONNECT_POLL_PERIOD_MS: Ms = 10;
+
+interface StartupClock {
+  now(): Ms;
+  sleep(length: Ms): Promise<void>;
+}
+
+/** Resolves when every client and every watcher have called `up()`. */
+export async function waitUntilConnected(
+  ends: readonly EndRecorder[],
+  { pattern }: TrialPlan,
+  clock: StartupClock,
+): Promise<void> {
+  const { interval, timeout } = pattern!.connection!;
+  const limit = Math.max(MAX_CONNECT_TIME_MS, 5 * (interval + timeout));
+  const deadline = clock.now() + limit;
+  for (;;) {
+    const waiting = ends.findLast((end) => !end.isConnected && (end.isWatcher || end.role === 'client'));
+    if (!waiting) return;
+    if (clock.now() > deadline) throw notConnectedError(waiting, limit, pattern!.file!);
+    await clock.sleep(CONNECT_POLL_PERIOD_MS);
+  }
+}
+
+/** Gives a server that must send traffic, but is not a watcher, one timeout to call `up()`. */
+export async function waitForSenders(
+  ends: readonly EndRecorder[],
+  { faultEvents, pattern }: TrialPlan,
+  clock: StartupClock,
+): Promise<void> {
+  const mustSend = ends.filter(({ node }) =>
+    faultEvents.some(({ effect }) => getSendingNode(effect) === node),
+  );
+  const deadline = clock.now() + pattern!.connection!.timeout;
+  while (mustSend.some((end) => !end.isConnected) && clock.now() < deadline)
+    await clock.sleep(CONNECT_POLL_PERIOD_MS);
+}
+
+function notConnectedError({ role }: EndRecorder, limit: Ms, file: string): FlatlineError {
+  const time = formatDuration(limit);
+  return role === 'client'
+    ? new FlatlineError('detector-failed', `the client did not connect within ${time}`, {
+        where: file,
+        fix: 'connect to the host and port that the client is given, and call up() when the connection is ready',
+      })
+    : new FlatlineError('detector-failed', `the server did not report a connection within ${time}`, {
+        where: file,
+        fix: "call up() for each connection, or export watchers = ['client'] if only the client watches",
+      });
+}
