@@ -17,7 +17,7 @@ export const MTU = 1500;
 const IP_HEADER = 20;
 const UDP_HEADER = 8;
 /** The IP header plus the TCP header with the timestamp option. A bare ACK or FIN has exactly this size. */
-const TCP_HEADERS = IP_HEADER + 32;
+export const TCP_HEADERS = IP_HEADER + 32;
 /** The size of a SYN or SYN-ACK, which carries more TCP options than other segments. */
 const SYN_BYTES = IP_HEADER + 40;
 /** A receiver acknowledges at least every second full segment (RFC 5681, section 4.2). */

@@ -3,7 +3,8 @@ import type { LinkImpairment, Ms } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { VirtualClock } from '../../../dev/testing/heartbeats.ts';
 import { buildTestTcpPacket, buildTestUdpPacket } from '../../../dev/testing/packets.ts';
-import { ImpairedLink, MAX_LINK_QUEUE_BYTES, MAX_QUEUED_PACKETS } from './impaired-link.ts';
+import { MAX_LINK_QUEUE_BYTES, MAX_QUEUED_PACKETS } from '../packet-queue.ts';
+import { ImpairedLink } from './impaired-link.ts';
 
 /** Creates a link, and records which packets it delivers and when. */
 function linkWith(impairment: LinkImpairment, seed = 1) {

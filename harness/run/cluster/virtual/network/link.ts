@@ -1,0 +1,108 @@
+/** One direction of the path between two virtual hosts. */
+import type { LinkImpairment, Ms } from '../../../../base/model.ts';
+import type { Rng } from '../../../../base/stats/random.ts';
+import { combineImpairments } from '../../../../catalogue/faults/define.ts';
+import { PacketQueue } from '../../packet-queue.ts';
+import { addRoundedDelay, type EventQueue, QueuedEvent } from '../../simulated/event-queue.ts';
+import { buildResetInPlaceOf, buildResetReply, type VirtualPacket } from './packet.ts';
+
+/**
+ * The base delay varies by this share in each direction (a judgement call). Without jitter, a heartbeat and a
+ * timer with the same period would tie for ever, and the same one would always win.
+ */
+const BASE_JITTER_SHARE = 0.1;
+
+/** A host, as its links use it. */
+export interface LinkEnd {
+  readonly network: { readonly queue: EventQueue };
+  readonly name: string;
+  readonly address: string;
+  readonly isPowered: boolean;
+  getLinkTo(peer: LinkEnd): VirtualLink;
+  receive(packet: VirtualPacket, from: LinkEnd): void;
+}
+
+interface TravellingPacket {
+  readonly packet: VirtualPacket;
+  readonly arrivesAt: Ms;
+}
+
+/**
+ * A packet first passes the impairments, and then travels for the base delay. The link is the event of its
+ * next arrival, so it takes one entry of the event queue however many packets travel.
+ */
+export class VirtualLink extends QueuedEvent {
+  readonly from: LinkEnd;
+  readonly to: LinkEnd;
+  /** When the link last stopped holding packets back, or Infinity while it holds them. */
+  heldUntil: Ms = 0;
+  readonly #queue: EventQueue;
+  readonly #baseDelay: Ms;
+  readonly #jitterRandom: Rng;
+  readonly #impaired: PacketQueue<VirtualPacket>;
+  readonly #impairments = new Set<LinkImpairment>();
+  readonly #travelling: TravellingPacket[] = [];
+  #impairment: LinkImpairment = {};
+
+  constructor(from: LinkEnd, to: LinkEnd, baseDelay: Ms, random: Rng) {
+    super();
+    this.from = from;
+    this.to = to;
+    this.#queue = from.network.queue;
+    this.#baseDelay = baseDelay;
+    this.#jitterRandom = random.fork('jitter');
+    this.#impaired = new PacketQueue(this.#queue, random.fork('faults'), (packet) => this.#travel(packet));
+  }
+
+  get reverse(): VirtualLink {
+    return this.to.getLinkTo(this.from);
+  }
+
+  /** Adds an impairment, and returns a function that removes it. */
+  impair(impairment: LinkImpairment): () => void {
+    // Copy the impairment, because two fault events may share one object and the set compares by identity.
+    const added = { ...impairment };
+    this.#impairments.add(added);
+    this.#applyImpairments();
+    return () => {
+      this.#impairments.delete(added);
+      this.#applyImpairments();
+    };
+  }
+
+  send(packet: VirtualPacket): void {
+    if (!this.from.isPowered) return;
+    const { cut, reset } = this.#impairment;
+    if (cut === 'drop') return;
+    if (cut === 'refuse' || (reset && packet.data !== undefined)) this.#reject(packet);
+    else this.#impaired.take(packet);
+  }
+
+  happen(): void {
+    const { packet } = this.#travelling.shift()!;
+    const next = this.#travelling[0];
+    if (next) this.#queue.put(next.arrivesAt, this);
+    this.to.receive(packet, this.from);
+  }
+
+  #applyImpairments(): void {
+    this.#impairment = combineImpairments(this.#impairments);
+    if (this.#impairment.cut === 'hold') this.heldUntil = Infinity;
+    else this.heldUntil = Math.min(this.heldUntil, this.#queue.now());
+    this.#impaired.set(this.#impairment);
+  }
+
+  /** Resets the packet's connection at both ends. A datagram has no connection, and is only lost. */
+  #reject(packet: VirtualPacket): void {
+    if (packet.kind === 'datagram' || packet.kind === 'reset') return;
+    this.reverse.#travel(buildResetReply(packet));
+    if (packet.kind !== 'syn') this.#travel(buildResetInPlaceOf(packet));
+  }
+
+  #travel(packet: VirtualPacket): void {
+    const delay = this.#baseDelay * (1 + BASE_JITTER_SHARE * (2 * this.#jitterRandom.float() - 1));
+    const arrivesAt = addRoundedDelay(this.#queue.now(), delay);
+    this.#travelling.push({ packet, arrivesAt });
+    if (this.#travelling.length === 1) this.#queue.put(arrivesAt, this);
+  }
+}
