@@ -378,6 +378,15 @@ export interface ScenarioBody {
       level: 'fail' | 'warn';
     }[];
   }[];
+  /** Set if the chaos rules apply. Each trial then draws its own faults, unless `kinds` is empty. */
+  readonly chaos?:
+    | {
+        readonly detection?: Ms | undefined;
+        readonly recovery?: Ms | undefined;
+        readonly kinds?: readonly string[] | undefined;
+        readonly trial?: number | undefined;
+      }
+    | undefined;
   readonly trials: number;
   readonly observe?: Ms | undefined;
   readonly thresholds: Readonly<Record<string, ThresholdBody | ThresholdBody[]>>;
@@ -509,8 +518,34 @@ export interface Expectation {
   readonly level: 'fail' | 'warn';
   /** Set if the times are those of one configuration of a sweep: the label of that configuration. */
   readonly configuration?: string;
+  /** Set for a rule of a chaos search, which takes its nodes and times from the faults of each trial. */
+  readonly rule?: ChaosRule;
   /** The key path of the expectation in the scenario file. */
   readonly path: readonly (string | number)[];
+}
+
+/** How long a subject may trust a dead peer, and how long after the last fault it may suspect a live one. */
+export interface ChaosBounds {
+  readonly detection: Ms;
+  readonly recovery: Ms;
+}
+
+/** A rule of a chaos search, with the bounds of the configuration to which it applies. */
+export interface ChaosRule {
+  readonly name: 'detection' | 'recovery' | 'stability';
+  readonly bounds: ChaosBounds;
+}
+
+/**
+ * A fault that a chaos search drew. `at` counts from the end of the warm-up. All other keys besides `for` are
+ * written as in a scenario file.
+ */
+export interface ChaosFault {
+  readonly fault: string;
+  readonly at: Ms;
+  /** Absent if the fault lasts until the trial ends. */
+  readonly for?: Ms;
+  readonly [setting: string]: unknown;
 }
 
 /** The place where the user wrote a threshold or an expectation, for messages about it. */
@@ -560,6 +595,8 @@ export interface TrialPlan {
   readonly repetition?: number;
   /** Set if `scenario`, `phases`, `end` and the faults are timed for this trial's configuration alone. */
   readonly hasOwnTimes?: true;
+  /** The faults that a chaos search drew for this trial, and the longest bounds among its subjects. */
+  readonly chaos?: { readonly faults: readonly ChaosFault[]; readonly bounds: ChaosBounds };
 }
 
 /**

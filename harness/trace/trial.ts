@@ -212,7 +212,7 @@ export interface StoredTrialDescription {
   > & {
     readonly plan: Pick<
       TrialPlan,
-      'trialIndex' | 'seed' | 'nodes' | 'faultEvents' | 'pattern' | 'repetition'
+      'trialIndex' | 'seed' | 'nodes' | 'faultEvents' | 'pattern' | 'repetition' | 'chaos'
     > &
       Partial<Pick<TrialPlan, 'hasOwnTimes' | 'scenario' | 'phases' | 'end'>>;
   };
@@ -248,6 +248,7 @@ function describeRecorded(trial: RecordedTrial): Required<StoredTrialDescription
       faultEvents,
       ...(pattern && { pattern }),
       ...(repetition !== undefined && { repetition }),
+      ...(plan.chaos && { chaos: plan.chaos }),
       ...(hasOwnTimes && { hasOwnTimes, scenario: plan.scenario, phases: plan.phases, end: plan.end }),
     },
     end,

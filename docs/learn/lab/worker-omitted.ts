@@ -16,6 +16,7 @@ export const estimateSimulationTime = (): undefined => undefined;
 export const shouldObserverDetectCrash = (): boolean => true;
 export const findMonitoredSpans = (): undefined => undefined;
 export const countMonitoringPairs = (): undefined => undefined;
+export const prepareChaosSearch = (): undefined => undefined;
 export const timeEachConfiguration = (): undefined => undefined;
 export const isPartitionSweep = (): boolean => false;
 export const summarizePartitionDetection = (): undefined => undefined;

@@ -33,6 +33,7 @@ const omitted = inPackage(
   'harness/judge/scoring/real-systems/drops.ts',
   'harness/judge/scoring/real-systems/watchers.ts',
   'harness/judge/scoring/scaled-models.ts',
+  'harness/run/scenario/chaos/search.ts',
   'harness/run/scenario/configuration-timing.ts',
   'reports/findings/partition-sweep.ts',
   'reports/findings/undecided.ts',

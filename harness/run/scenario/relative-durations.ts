@@ -32,6 +32,7 @@ const DURATION_KEYS = [
   'observe',
   'patience',
   'truth',
+  'chaos',
   'background',
   'faults',
   'expect',

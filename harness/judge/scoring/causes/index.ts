@@ -40,7 +40,9 @@ export function addLikelyCausesToChecks(
     const expectation = expectations.find(isSource);
     const likely = threshold
       ? explainThreshold(threshold, context)
-      : expectation && explainExpectation(expectation, context);
+      : expectation && !expectation.rule
+        ? explainExpectation(expectation, context)
+        : undefined;
     return likely === undefined ? check : { ...check, likely };
   });
 }

@@ -15,6 +15,7 @@ import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { ObserverPeerPair } from '../pairs.ts';
 import { describeConnectionViolation } from '../real-systems/drops.ts';
 import { getPhaseSpans } from '../truth.ts';
+import { judgeChaosRule } from './chaos-rules.ts';
 import { checkLevelSchema } from './thresholds.ts';
 
 const opinion = z.strictObject({
@@ -106,7 +107,8 @@ export interface ExpectationOutcome {
 }
 
 /**
- * Checks one expectation in one trial. Returns undefined if the trial ended before the phase was over.
+ * Checks one expectation in one trial. Returns undefined if the trial ended before the phase was over, or did
+ * not exercise a chaos rule.
  * @param opinions The opinion of each pair, in the order of `pairs`.
  */
 export function judgeExpectation(
@@ -116,6 +118,10 @@ export function judgeExpectation(
   opinions: readonly OpinionTimeline[],
 ): ExpectationOutcome | undefined {
   if (trial.end.end < expectation.until) return undefined;
+  if (expectation.rule) {
+    const outcome = judgeChaosRule(expectation.rule, trial, pairs, opinions);
+    return outcome && { trialIndex: trial.plan.trialIndex, violation: outcome.violation };
+  }
   return {
     trialIndex: trial.plan.trialIndex,
     violation: describeViolation(expectation, trial, pairs, opinions),
@@ -146,10 +152,12 @@ export class ExpectationTally extends CompositeTally<ReturnType<typeof emptyExpe
   }
 
   check(row: string): CheckResult {
-    const { text, where, level, phase } = this.#expectation;
+    const { text, where, level, phase, rule } = this.#expectation;
     const { kept, relevant, first } = this.all;
-    const count = `held in ${kept} of ${relevant} trials`;
+    const count = `held in ${kept} of ${relevant} trials${rule ? ' that exercised it' : ''}`;
     const head = { condition: text, kind: 'expectation' as const, where, level, row, phase };
+    if (relevant === 0 && rule)
+      return { ...head, verdict: 'inconclusive', why: 'no trial exercised this rule' };
     if (relevant === 0)
       return { ...head, verdict: 'inconclusive', why: 'every trial ended before this phase was over' };
     if (!first) return { ...head, verdict: 'pass', why: count };

@@ -1,0 +1,98 @@
+/** The chaos rule on detection: an observer never trusts a dead peer for longer than the bound at a time. */
+import { getMaxAddedDelay, targetsLinks, targetsNode } from '../../../base/effects.ts';
+import type { FaultEffect, Link, Ms } from '../../../base/model.ts';
+import { sumBy } from '../../../base/stats/arrays.ts';
+import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
+import { getTrialLookups } from '../../../trace/lookups.ts';
+import { intersectSpans, mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
+import type { RecordedTrial } from '../../../trace/trace.ts';
+import { shouldObserverDetectCrash } from '../real-systems/watchers.ts';
+import { type ChaosOutcome, formatChaosTime, type JudgedPair } from './chaos-pairs.ts';
+
+/** The effects on a node that keep it from judging its peers in time. */
+const IMPAIRING_EFFECTS: readonly FaultEffect['kind'][] = ['paused', 'stalled', 'slow', 'clock', 'process'];
+
+/** Returns undefined if no observer faced a dead peer for as long as the bound. */
+export function judgeChaosDetection(
+  trial: RecordedTrial,
+  pairs: readonly JudgedPair[],
+  bound: Ms,
+): ChaosOutcome | undefined {
+  let isExercised = false;
+  for (const pair of pairs) {
+    const { link } = pair.observation;
+    const observed = [{ from: trial.plan.scenario.warmup, until: trial.end.end }];
+    const dead = intersectSpans(intersectSpans(findDeadSpans(trial, pair), [pair.truth.observed]), observed);
+    if (dead.length === 0) continue;
+    for (const span of subtractSpans(dead, findImpairedSpans(trial, link))) {
+      const from = span.from + sumDelaysAt(trial, link, span.from);
+      if (span.until - from <= bound) continue;
+      isExercised = true;
+      const trusted = pair.opinion.spans('trust', from, span.until);
+      const tooLong = trusted.find((trust) => trust.until - trust.from > bound);
+      if (tooLong) return { violation: describeLateDetection(trial, pair, tooLong, span) };
+    }
+  }
+  return isExercised ? { violation: undefined } : undefined;
+}
+
+/**
+ * Returns the spans in which a peer is down. An observer that depends on one link cannot tell a crash from a
+ * frozen peer or a partition, so these count too. In a cluster, other nodes may vouch for the peer.
+ */
+function findDeadSpans(trial: RecordedTrial, { observation, truth }: JudgedPair): TimeSpan[] {
+  const { pattern } = trial.plan;
+  const isDirect = !pattern || pattern.connection !== undefined;
+  const crashes = truth.lives.flatMap((life, i) =>
+    life.crashed && (isDirect || shouldObserverDetectCrash(trial, observation.link, life))
+      ? [{ from: life.until, until: truth.lives[i + 1]?.from ?? trial.end.end }]
+      : [],
+  );
+  if (!isDirect) return crashes;
+  return mergeSpans([...crashes, ...truth.senderStalls, ...findCutSpans(trial, observation.link)]);
+}
+
+/** Returns the partitions of one direction of a link. */
+function findCutSpans(trial: RecordedTrial, link: Link): TimeSpan[] {
+  return getTrialLookups(trial)
+    .impairment(link)
+    .flatMap(({ faultEvent, began, ended }) => {
+      const { effect } = trial.plan.faultEvents[faultEvent]!;
+      return targetsLinks(effect) && effect.impairment.cut ? [{ from: began[1], until: ended[0] }] : [];
+    });
+}
+
+function findImpairedSpans({ plan, faultRecords }: RecordedTrial, { to: observer }: Link): TimeSpan[] {
+  return mergeSpans(
+    faultRecords.flatMap(({ faultEvent, began, ended }) => {
+      const { effect } = plan.faultEvents[faultEvent]!;
+      const isImpaired =
+        targetsNode(effect) && effect.node === observer && IMPAIRING_EFFECTS.includes(effect.kind);
+      return isImpaired ? [{ from: began[0], until: ended[1] }] : [];
+    }),
+  );
+}
+
+/** Returns how long the last messages of a peer that dies at `time` are still under way. */
+function sumDelaysAt(trial: RecordedTrial, link: Link, time: Ms): Ms {
+  return sumBy(getTrialLookups(trial).impairment(link), ({ faultEvent, began, ended }) => {
+    const { effect } = trial.plan.faultEvents[faultEvent]!;
+    if (!targetsLinks(effect) || effect.impairment.cut) return 0;
+    const delay = getMaxAddedDelay(effect.impairment);
+    return began[0] <= time && time <= ended[1] + delay ? delay : 0;
+  });
+}
+
+function describeLateDetection(
+  trial: RecordedTrial,
+  { observation: { link }, truth }: JudgedPair,
+  trusted: TimeSpan,
+  dead: TimeSpan,
+): string {
+  const isUp = truth.lives.some(({ from, until }) => from <= trusted.from && trusted.from < until);
+  const state = `${link.from} was ${isUp ? 'silent' : 'down'} at ${formatChaosTime(trial, trusted.from)}`;
+  const length = formatDurationAbbreviated(trusted.until - trusted.from);
+  return trusted.until < dead.until
+    ? `${state}, and ${link.to} took ${length} to suspect it`
+    : `${state}, and ${link.to} still trusted it ${length} later`;
+}

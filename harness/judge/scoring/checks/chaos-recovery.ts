@@ -1,0 +1,109 @@
+/** The chaos rules on the quiet time after the last fault. */
+import { getSendingNode } from '../../../base/effects.ts';
+import type { Link, Ms } from '../../../base/model.ts';
+import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
+import { hasOverlappingSpan, intersectSpans, type TimeSpan } from '../../../trace/timeline.ts';
+import type { RecordedTrial } from '../../../trace/trace.ts';
+import { type ChaosOutcome, formatChaosTime, type JudgedPair } from './chaos-pairs.ts';
+
+/**
+ * Checks that every live peer is trusted from `bound` after the last fault until the trial ends. Returns
+ * undefined if the trial ends before that, or leaves no peer alive.
+ */
+export function judgeChaosRecovery(
+  trial: RecordedTrial,
+  pairs: readonly JudgedPair[],
+  bound: Ms,
+): ChaosOutcome | undefined {
+  const calm = findEndOfFaults(trial);
+  const tail = { from: calm + bound, until: trial.end.end };
+  if (tail.from >= tail.until) return undefined;
+
+  const live = pairs.filter((pair) => isHealthyDuring(pair, tail));
+  for (const { observation, truth, opinion } of live) {
+    // An end of a connection needs a connection, whichever end gave up the last one.
+    const watched = (trial.plan.pattern?.connection ? undefined : truth.watched) ?? [tail];
+    const [wrong] = intersectSpans(opinion.spans('suspect', tail.from, tail.until), watched);
+    if (!wrong) continue;
+    const { from: peer, to: observer } = observation.link;
+    const since = opinion.flips.findLast((at) => at <= wrong.from) ?? observation.from;
+    const end = wrong.until < tail.until ? formatChaosTime(trial, wrong.until) : 'the end of the trial';
+    const reason = formatDropReason(trial, observation.link, since);
+    const suspicion = `${observer} suspected ${peer} from ${formatChaosTime(trial, since)}${reason} until ${end}`;
+    return { violation: `the faults ended at ${formatChaosTime(trial, calm)}, but ${suspicion}` };
+  }
+  const unheard = trial.silentPairs?.find(({ silence }) => silence > bound);
+  if (unheard) return { violation: `${unheard.to} never heard from ${unheard.from}` };
+  return live.length > 0 || (trial.quietPairs ?? 0) > 0 ? { violation: undefined } : undefined;
+}
+
+/**
+ * Checks that no connection ends that both ends accepted after the last fault. Returns undefined if there is
+ * no such connection.
+ */
+export function judgeChaosStability(
+  trial: RecordedTrial,
+  pairs: readonly JudgedPair[],
+): ChaosOutcome | undefined {
+  const calm = findEndOfFaults(trial);
+  const { end } = trial.end;
+  const fresh = pairs
+    .filter((pair) => isHealthyDuring(pair, { from: calm, until: end }))
+    .flatMap(({ observation: { link }, opinion }) =>
+      opinion
+        .spans('trust', calm, end)
+        .filter(({ from, until }) => from > calm && hasPeerConnected(trial, link, { from: calm, until }))
+        .map((span) => ({ ...span, link })),
+    );
+  if (fresh.length === 0) return undefined;
+
+  const [first] = fresh.filter(({ until }) => until < end).sort((a, b) => a.until - b.until);
+  if (!first) return { violation: undefined };
+  const { link, from, until } = first;
+  const connected = `${link.to} connected at ${formatChaosTime(trial, from)}`;
+  const lost = `lost the connection ${formatDurationAbbreviated(until - from)} later`;
+  const reason = formatDropReason(trial, link, until);
+  return {
+    violation: `the faults ended at ${formatChaosTime(trial, calm)}; ${connected}, and ${lost}${reason}`,
+  };
+}
+
+/**
+ * Returns the time of the last change that a fault made. A fault that never ends, such as a step of the wall
+ * clock, counts with its start. Application traffic is no fault.
+ */
+function findEndOfFaults({ plan, faultRecords }: RecordedTrial): Ms {
+  return faultRecords.reduce((latest, { faultEvent, began, ended }) => {
+    const { effect, until } = plan.faultEvents[faultEvent]!;
+    if (getSendingNode(effect) !== undefined) return latest;
+    return Math.max(latest, Number.isFinite(until) ? ended[1] : began[1]);
+  }, plan.scenario.warmup);
+}
+
+/** Whether both nodes of a pair run and reach each other. They do not if a fault lasts until the trial ends. */
+function isHealthyDuring({ truth }: JudgedPair, { until }: TimeSpan): boolean {
+  const { observed, lives, senderStalls, observerStalls, blocked } = truth;
+  const isUpAtEnd = (life: TimeSpan & { crashed: boolean }): boolean => !life.crashed && life.until >= until;
+  if (!isUpAtEnd(observed) || !lives.some(isUpAtEnd)) return false;
+  return !hasOverlappingSpan([...senderStalls, ...observerStalls, ...blocked], until, until);
+}
+
+/**
+ * Whether the other end of a link reported a new connection within a span. If it did not, the observer's
+ * connection is an old one, whose handshake a fault delayed.
+ */
+function hasPeerConnected({ observations }: RecordedTrial, link: Link, { from, until }: TimeSpan): boolean {
+  const ofPeer = observations.filter((other) => other.link.from === link.to && other.link.to === link.from);
+  const changes = ofPeer.flatMap(({ opinions }) => opinions[0] ?? []);
+  return (
+    changes.length === 0 || changes.some(({ state, at }) => state === 'trust' && from < at && at < until)
+  );
+}
+
+/** Quotes the reason with which an end of a connection gave it up at `time`, if it gave one. */
+function formatDropReason({ product }: RecordedTrial, link: Link, time: Ms): string {
+  const drop = product?.drops?.find(
+    ({ node, peer, at }) => node === link.to && peer === link.from && Math.abs(at - time) < 1,
+  );
+  return drop?.reason ? ` ("${drop.reason}")` : '';
+}

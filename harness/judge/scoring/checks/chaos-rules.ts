@@ -1,0 +1,66 @@
+/** States the rules of a chaos search as expectations, and checks them in a trial. */
+import type { Candidate, ChaosBounds, ChaosRule, Expectation, Scenario } from '../../../base/model.ts';
+import { sumBy } from '../../../base/stats/arrays.ts';
+import { formatDurationExact } from '../../../base/util/format-time.ts';
+import type { OpinionTimeline } from '../../../trace/timeline.ts';
+import type { RecordedTrial } from '../../../trace/trace.ts';
+import type { ObserverPeerPair } from '../pairs.ts';
+import { judgeChaosDetection } from './chaos-detection.ts';
+import type { ChaosOutcome } from './chaos-pairs.ts';
+import { judgeChaosRecovery, judgeChaosStability } from './chaos-recovery.ts';
+
+/** Returns the rules for one configuration. Each covers the whole trial, and finds its own nodes and times. */
+export function listChaosExpectations(
+  { warmup, phases }: Scenario,
+  { label, pattern }: Candidate,
+  bounds: ChaosBounds,
+): Expectation[] {
+  const texts: Record<ChaosRule['name'], string> = {
+    detection: `a dead peer is suspected within ${formatDurationExact(bounds.detection)}`,
+    recovery: `a live peer is trusted from ${formatDurationExact(bounds.recovery)} after the last fault`,
+    stability: 'a connection that opens after the last fault stays open',
+  };
+  const names: ChaosRule['name'][] = ['detection'];
+  // A system that has no allowance may never log that it trusts a node again.
+  if (!pattern?.isProduct || pattern.allowance !== undefined) names.push('recovery');
+  if (pattern?.connection) names.push('stability');
+  return names.map((name) => ({
+    phase: phases.at(-1)!.name,
+    opinion: name === 'detection' ? 'suspect' : 'trust',
+    nodes: [],
+    by: 'all',
+    from: warmup,
+    until: warmup + sumBy(phases, (phase) => phase.for),
+    text: `${name}: ${texts[name]}`,
+    level: 'fail',
+    configuration: label,
+    rule: { name, bounds },
+    path: ['chaos'],
+  }));
+}
+
+/**
+ * Checks one rule in one complete trial. Returns undefined if the trial did not exercise the rule.
+ * @param opinions the opinion of each pair, in the order of `pairs`
+ */
+export function judgeChaosRule(
+  { name, bounds }: ChaosRule,
+  trial: RecordedTrial,
+  pairs: readonly ObserverPeerPair[],
+  opinions: readonly OpinionTimeline[],
+): ChaosOutcome | undefined {
+  const watchers = trial.plan.pattern?.connection?.watchers;
+  const judged = pairs
+    .map((pair, i) => ({ ...pair, opinion: opinions[i]! }))
+    .filter(
+      ({ observation: { link } }) => watchers?.includes(link.to === 'server' ? 'server' : 'client') ?? true,
+    );
+  switch (name) {
+    case 'detection':
+      return judgeChaosDetection(trial, judged, bounds.detection);
+    case 'recovery':
+      return judgeChaosRecovery(trial, judged, bounds.recovery);
+    case 'stability':
+      return judgeChaosStability(trial, judged);
+  }
+}

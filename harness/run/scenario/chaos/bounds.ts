@@ -1,0 +1,78 @@
+/** Derives the bounds of the chaos rules from the settings of a subject. */
+import type { Candidate, ChaosBounds, Ms } from '../../../base/model.ts';
+import { loadDetector } from '../../../judge/candidates/load.ts';
+
+/**
+ * A subject may take this many times its own timeout to suspect a dead peer. The suite `connection` has the
+ * same limit. A judgement call that leaves room for periodic checks and for timeouts that adapt.
+ */
+const TIMEOUT_FACTOR = 5;
+
+/**
+ * A protocol or system may take this many times its allowance to suspect a peer or to trust it again. A
+ * judgement call: an allowance covers one fault, whereas the faults of a search overlap.
+ */
+const ALLOWANCE_FACTOR = 2;
+
+/** Linux doubles the retransmission timeout up to this value (TCP_RTO_MAX). */
+const MAX_RETRANSMISSION_WAIT_MS: Ms = 120_000;
+
+/** The faults of a trial lie within this many detection bounds. A judgement call. */
+export const FAULT_WINDOW_IN_BOUNDS = 3;
+
+/** The number of punctual heartbeats from which a detector's timeout is read. It fills the usual windows. */
+const PROBE_HEARTBEATS = 1000;
+
+/** The timeout, in intervals, that is assumed if a detector reveals none. It is that of `fixed` by default. */
+const FALLBACK_TIMEOUT_INTERVALS = 10;
+
+/** The allowance, in intervals, of a system whose settings suggest none. A judgement call. */
+const FALLBACK_ALLOWANCE_INTERVALS = 25;
+
+/**
+ * Returns the bounds of one configuration.
+ * @param given the bounds that the scenario sets, which take precedence
+ */
+export async function resolveChaosBounds(
+  candidate: Candidate,
+  interval: Ms,
+  given: { readonly detection?: Ms | undefined; readonly recovery?: Ms | undefined },
+): Promise<ChaosBounds> {
+  const derived = await deriveDetectionBound(candidate, interval);
+  const detection = given.detection ?? derived;
+  // The next retransmission can take as long again as the outage lasted.
+  const backoff = candidate.pattern?.isProduct
+    ? Math.min(FAULT_WINDOW_IN_BOUNDS * detection, MAX_RETRANSMISSION_WAIT_MS)
+    : 0;
+  return { detection, recovery: given.recovery ?? Math.max(derived, detection) + backoff };
+}
+
+async function deriveDetectionBound(candidate: Candidate, scenarioInterval: Ms): Promise<Ms> {
+  const { pattern } = candidate;
+  if (pattern?.connection) return TIMEOUT_FACTOR * (pattern.connection.interval + pattern.connection.timeout);
+
+  const interval = pattern?.heartbeat?.interval ?? scenarioInterval;
+  const allowance = pattern ? (pattern.allowance ?? FALLBACK_ALLOWANCE_INTERVALS * interval) : 0;
+  const timeout = pattern?.counts ? 0 : await probeTimeout(candidate, interval);
+  return Math.ceil(ALLOWANCE_FACTOR * allowance + TIMEOUT_FACTOR * timeout);
+}
+
+/** Returns a detector's timeout after punctual heartbeats, in whole intervals. */
+async function probeTimeout(candidate: Candidate, interval: Ms): Promise<Ms> {
+  const definition = await loadDetector(candidate);
+  const fallback = FALLBACK_TIMEOUT_INTERVALS * interval;
+  let timeout = fallback;
+  try {
+    const detector = definition.create(candidate.params, { interval });
+    for (let seq = 0; seq < PROBE_HEARTBEATS; seq++) {
+      const at = seq * interval;
+      timeout = detector.heartbeat(at, seq, at) - at;
+    }
+  } catch {
+    // The trials report the error with its source location.
+    return fallback;
+  }
+  if (!Number.isFinite(timeout)) return fallback;
+  // The epsilon keeps a rounding error in the subtraction from adding an interval.
+  return Math.max(1, Math.ceil(timeout / interval - 1e-6)) * interval;
+}

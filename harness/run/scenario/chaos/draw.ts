@@ -1,0 +1,127 @@
+/**
+ * Draws the faults of one trial of a chaos search. Each trial uses only a few kinds of fault, so that the
+ * same kind often strikes twice (Groce et al., Swarm Testing, ISSTA 2012). Gaps and lengths are log-uniform,
+ * so that faults overlap as often as they are far apart.
+ */
+import type { ChaosFault, Link, Ms, NodeId } from '../../../base/model.ts';
+import type { Rng } from '../../../base/stats/random.ts';
+import { formatDurationExact } from '../../../base/util/format-time.ts';
+import { HOUR } from '../../../base/util/units.ts';
+import type { ChaosKind } from './schema.ts';
+
+/** What a search can draw, and the times by which it scales the faults. */
+export interface ChaosSpace {
+  readonly kinds: readonly ChaosKind[];
+  readonly nodes: readonly NodeId[];
+  /** The nodes that flatline can stall, and whose wall clock it can step. */
+  readonly instrumented: readonly NodeId[];
+  /** Empty if the cluster is too large to list its links. Every node can then send to every other. */
+  readonly links: readonly Link[];
+  /** Whether the nodes are real programs, which notice what a fault does to their sockets. */
+  readonly hasSockets: boolean;
+  readonly interval: Ms;
+  /** The longest detection bound among the subjects. */
+  readonly detection: Ms;
+  /** The time after the warm-up by which all faults have ended. */
+  readonly window: Ms;
+}
+
+// The following numbers are judgement calls.
+const KINDS_PER_TRIAL = [1, 2, 3, 4];
+const FAULTS_PER_TRIAL = [2, 3, 4, 6, 8];
+const RATES = ['10%', '30%', '60%'];
+/** The share of outages that outlast the detection bound, and so exercise the rule on detection. */
+const LONG_OUTAGE_SHARE = 0.25;
+
+/** Draws faults in the order of their start. They may conflict, as a pause of a crashed node does. */
+export function drawChaosFaults(space: ChaosSpace, random: Rng): ChaosFault[] {
+  const { kinds, interval, detection, window } = space;
+  const swarm = Array.from({ length: pick(KINDS_PER_TRIAL, random) }, () => pick(kinds, random));
+  const count = pick(FAULTS_PER_TRIAL, random);
+  const faults: ChaosFault[] = [];
+  let at = Math.floor(random.float() * Math.min(interval, detection));
+  while (faults.length < count && at < window) {
+    faults.push(drawChaosFault(pick(swarm, random), at, space, random));
+    at += drawLogUniform(interval / 50, detection, random);
+  }
+  return faults;
+}
+
+/** Draws the target, size and length of one fault. `at` must lie within the window. */
+export function drawChaosFault(kind: ChaosKind, at: Ms, space: ChaosSpace, random: Rng): ChaosFault {
+  const { nodes, instrumented, hasSockets, interval, window } = space;
+  const timed = { fault: kind, at, for: Math.min(drawLength(space, random), window - at) };
+  switch (kind) {
+    case 'crash': {
+      const isSilent = hasSockets && random.float() < 0.5;
+      return { ...timed, node: pick(nodes, random), exact: true, ...(isSilent && { sockets: 'silent' }) };
+    }
+    case 'pause':
+      return { ...timed, node: pick(nodes, random) };
+    case 'stall':
+      return { ...timed, node: pick(instrumented, random) };
+    case 'partition':
+      return {
+        ...timed,
+        ...drawLinks(space, random),
+        kind: pick(['drop', 'drop', 'hold', 'refuse'], random),
+      };
+    case 'reset':
+      return { ...timed, ...drawLinks(space, random), ...(hasSockets && { for: 1 }) };
+    case 'latency': {
+      const delay = formatDurationExact(drawLogUniform(interval / 100, interval, random));
+      return { ...timed, ...drawLinks(space, random), delay };
+    }
+    case 'loss':
+    case 'duplicate':
+      return { ...timed, ...drawLinks(space, random), rate: pick(RATES, random) };
+    case 'reorder': {
+      const by = formatDurationExact(drawLogUniform(interval, 3 * interval, random));
+      return { ...timed, ...drawLinks(space, random), rate: pick(RATES, random), by };
+    }
+    case 'clock-jump':
+      // The step stays until the trial ends, because undoing it would be a second step.
+      return {
+        fault: kind,
+        at,
+        node: pick(instrumented, random),
+        clock: 'wall',
+        by: formatDurationExact(drawLogUniform(1000, HOUR, random)),
+        direction: pick(['forward', 'back'], random),
+      };
+  }
+}
+
+function drawLength({ interval, detection }: ChaosSpace, random: Rng): Ms {
+  return random.float() < LONG_OUTAGE_SHARE
+    ? drawLogUniform(1.1 * detection, 1.5 * detection, random)
+    : drawLogUniform(interval / 10, detection, random);
+}
+
+/** Draws one direction of a link, both directions, or all links of a node. */
+function drawLinks({ nodes, links }: ChaosSpace, random: Rng): Record<'from' | 'to' | 'ways', string> {
+  const { from, to } = links.length > 0 ? pick(links, random) : drawPair(nodes, random);
+  return pick(
+    [
+      { from, to, ways: 'one' },
+      { from, to, ways: 'both' },
+      { from: pick([from, to], random), to: 'all', ways: 'both' },
+    ],
+    random,
+  );
+}
+
+function drawPair(nodes: readonly NodeId[], random: Rng): Link {
+  const first = random.below(nodes.length);
+  const second = (first + 1 + random.below(nodes.length - 1)) % nodes.length;
+  return { from: nodes[first]!, to: nodes[second]! };
+}
+
+/** Draws a whole number of milliseconds, at least 1, which is the resolution of Toxiproxy. */
+function drawLogUniform(low: Ms, high: Ms, random: Rng): Ms {
+  return Math.max(1, Math.round(low * (high / low) ** random.float()));
+}
+
+function pick<T>(items: readonly T[], random: Rng): T {
+  return items[random.below(items.length)]!;
+}

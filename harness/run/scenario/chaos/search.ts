@@ -1,0 +1,93 @@
+/** Prepares a scenario that has the key `chaos`: its bounds, its duration, its rules and its trials. */
+import type {
+  Candidate,
+  ChaosBounds,
+  PatternConfiguration,
+  PlannedTrials,
+  ScenarioChecks,
+} from '../../../base/model.ts';
+import { formatSourceLocation } from '../../../base/util/source-file.ts';
+import type { ResolvedRealSystems } from '../../../judge/candidates/real-systems.ts';
+import { listChaosExpectations } from '../../../judge/scoring/checks/chaos-rules.ts';
+import { type AdaptedScenario, resolveTrialCount } from '../adapt.ts';
+import type { ScenarioLoadRequest } from '../overrides.ts';
+import { loadCandidates, loadProtocols } from '../subjects.ts';
+import { FAULT_WINDOW_IN_BOUNDS, resolveChaosBounds } from './bounds.ts';
+import { drawsFaults } from './schema.ts';
+import { planDrawnTrials, planReplayedTrials } from './trials.ts';
+
+interface ChaosSearch {
+  /** The scenario with the duration that the bounds need. */
+  readonly adapted: AdaptedScenario;
+  /** Adds the drawn faults and the rules to the trials and checks of `adapted`, which must be valid. */
+  complete(
+    trials: PlannedTrials,
+    checks: ScenarioChecks,
+  ): Pick<PlannedTrials, 'planOf'> & { checks: ScenarioChecks };
+}
+
+/**
+ * Returns undefined if the scenario has no key `chaos`, or no valid subject. Each configuration is judged by
+ * its own bounds, and all get the same faults, which follow from the longest bounds.
+ */
+export async function prepareChaosSearch(
+  request: ScenarioLoadRequest,
+  given: AdaptedScenario,
+  systems: ResolvedRealSystems | undefined,
+): Promise<ChaosSearch | undefined> {
+  const { chaos, heartbeat } = given.scenario;
+  if (!chaos) return undefined;
+  const { patterns, candidates } = await loadJudgedSubjects(request, given, systems);
+  if (candidates.length === 0) return undefined;
+
+  const bounds: ChaosBounds[] = [];
+  for (const candidate of candidates)
+    bounds.push(await resolveChaosBounds(candidate, heartbeat.interval, chaos));
+  const longest = {
+    detection: Math.max(...bounds.map(({ detection }) => detection)),
+    recovery: Math.max(...bounds.map(({ recovery }) => recovery)),
+  };
+  const adapted = drawsFaults(chaos) ? withSearchDuration(request, given, longest) : given;
+
+  const where = formatSourceLocation(request.parsed.source, ['chaos']);
+  const rules = candidates
+    .flatMap((candidate, i) => listChaosExpectations(adapted.scenario, candidate, bounds[i]!))
+    .map((rule) => ({ ...rule, where }));
+  const context = { request, adapted, patterns };
+  return {
+    adapted,
+    complete: (trials, checks) => ({
+      planOf: drawsFaults(chaos)
+        ? planDrawnTrials(context, trials, longest)
+        : planReplayedTrials(context, trials),
+      checks: { ...checks, expectations: [...checks.expectations, ...rules] },
+    }),
+  };
+}
+
+/** Loads the subjects, and ignores their problems, which `loadScenario` reports. */
+async function loadJudgedSubjects(
+  request: ScenarioLoadRequest,
+  { scenario }: AdaptedScenario,
+  systems: ResolvedRealSystems | undefined,
+): Promise<{ patterns: readonly PatternConfiguration[]; candidates: Candidate[] }> {
+  const { patterns } = await loadProtocols(request, scenario, systems);
+  const { candidates } = await loadCandidates(request, scenario, patterns, systems);
+  return { patterns, candidates: candidates.filter(({ modelOf }) => modelOf === undefined) };
+}
+
+/** Makes a trial last for its faults, the recovery, and one more detection bound in which trust must hold. */
+function withSearchDuration(
+  { overrides, parsed }: ScenarioLoadRequest,
+  adapted: AdaptedScenario,
+  { detection, recovery }: ChaosBounds,
+): AdaptedScenario {
+  const length = FAULT_WINDOW_IN_BOUNDS * detection + recovery + detection;
+  const phases = adapted.scenario.phases.map((phase) => ({ ...phase, for: length }));
+  const scenario = { ...adapted.scenario, phases, trials: parsed.body.trials };
+  return {
+    ...adapted,
+    scenario: { ...scenario, ...resolveTrialCount(scenario, overrides) },
+    atOwnInterval: { ...adapted.atOwnInterval, phases },
+  };
+}

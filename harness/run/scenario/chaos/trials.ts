@@ -1,0 +1,132 @@
+/** Plans the trials of a chaos search, and those that repeat one of them. */
+import type {
+  ChaosBounds,
+  ChaosFault,
+  FaultEvent,
+  PatternConfiguration,
+  PlannedTrials,
+  TrialPlan,
+} from '../../../base/model.ts';
+import { Rng } from '../../../base/stats/random.ts';
+import { getNodeRole } from '../../../catalogue/systems/connection/define.ts';
+import type { AdaptedScenario } from '../adapt.ts';
+import type { ScenarioLoadRequest } from '../overrides.ts';
+import { rejectScenarioProblems } from '../parse.ts';
+import { planTrials } from '../plan.ts';
+import { scenarioSchema } from '../schema.ts';
+import { planScenarioTrials, type TrialPlanningResult } from '../trials.ts';
+import { FAULT_WINDOW_IN_BOUNDS } from './bounds.ts';
+import { type ChaosSpace, drawChaosFault, drawChaosFaults } from './draw.ts';
+import { toFaultInput } from './replay.ts';
+import { CHAOS_KINDS, type ChaosKind } from './schema.ts';
+
+interface ChaosContext {
+  readonly request: ScenarioLoadRequest;
+  readonly adapted: AdaptedScenario;
+  readonly patterns: readonly PatternConfiguration[];
+}
+
+interface PlannedFaults {
+  readonly faults: readonly ChaosFault[];
+  readonly faultEvents: readonly FaultEvent[];
+}
+
+/**
+ * Returns the plans of `calm` with drawn faults. Throws if the scenario names a kind of fault that the
+ * subject does not support.
+ */
+export function planDrawnTrials(
+  context: ChaosContext,
+  calm: PlannedTrials,
+  bounds: ChaosBounds,
+): PlannedTrials['planOf'] {
+  const { scenario, seed } = context.adapted;
+  const unfiltered = buildChaosSpace(calm.planOf(calm.trials.at(-1)!), bounds);
+  const space = { ...unfiltered, kinds: listSupportedKinds(context, unfiltered) };
+  let latest: TrialPlan | undefined;
+  return (trialIndex) => {
+    if (latest?.trialIndex === trialIndex) return latest;
+    const plan = calm.planOf(trialIndex);
+    const random = new Rng(seed, scenario.name, 'chaos', plan.repetition ?? trialIndex);
+    const { faults, faultEvents } = planWithoutConflicts(context, drawChaosFaults(space, random));
+    latest = { ...plan, faultEvents, chaos: { faults, bounds } };
+    return latest;
+  };
+}
+
+/** Describes what a search can draw for a trial. `kinds` includes those that the subject does not support. */
+export function buildChaosSpace(
+  { scenario, nodes: schedule, links, pattern }: TrialPlan,
+  { detection }: ChaosBounds,
+): ChaosSpace {
+  const nodes = schedule.map(({ id }) => id);
+  const commands = pattern?.connection?.commands ?? [];
+  return {
+    kinds: CHAOS_KINDS,
+    nodes,
+    instrumented: nodes.filter((node) => !commands.includes(getNodeRole(node))),
+    links,
+    hasSockets: pattern?.isProduct === true,
+    interval: scenario.heartbeat.interval,
+    detection,
+    window: FAULT_WINDOW_IN_BOUNDS * detection,
+  };
+}
+
+function listSupportedKinds(context: ChaosContext, space: ChaosSpace): ChaosKind[] {
+  const wanted = context.adapted.scenario.chaos!.kinds as readonly ChaosKind[] | undefined;
+  if (!wanted) return CHAOS_KINDS.filter((kind) => explainIfUnsupported(context, space, kind) === undefined);
+  const problems = wanted.flatMap((kind, i) => {
+    const message = explainIfUnsupported(context, space, kind);
+    return message === undefined
+      ? []
+      : [{ path: ['chaos', 'kinds', i], message, inapplicable: true as const }];
+  });
+  rejectScenarioProblems(context.request.parsed, problems);
+  return [...wanted];
+}
+
+function explainIfUnsupported(context: ChaosContext, space: ChaosSpace, kind: ChaosKind): string | undefined {
+  if ((kind === 'stall' || kind === 'clock-jump') && space.instrumented.length === 0)
+    return `flatline cannot apply ${kind} to a command`;
+  const { problems } = planFaults(context, [drawChaosFault(kind, 0, space, new Rng(0))]);
+  return problems.find(({ inapplicable }) => inapplicable)?.message;
+}
+
+/** Leaves out the faults that the planner rejects, latest first. */
+function planWithoutConflicts(context: ChaosContext, faults: readonly ChaosFault[]): PlannedFaults {
+  const { planned, problems } = planFaults(context, faults);
+  if (problems.length === 0 || faults.length === 0)
+    return { faults, faultEvents: planned.planOf(0).faultEvents };
+  // The path of a fault is `phases.0.faults.N`. A conflict that names a background fault costs the last one.
+  const blamed = problems.map(({ path }) => (path[0] === 'phases' ? Number(path[3]) : faults.length - 1));
+  return planWithoutConflicts(context, faults.toSpliced(Math.max(...blamed), 1));
+}
+
+/** Plans one trial, exactly as if a scenario file listed the faults. */
+function planFaults(
+  { request, adapted, patterns }: ChaosContext,
+  faults: readonly ChaosFault[],
+): TrialPlanningResult {
+  const [parsed] = scenarioSchema.parse({ duration: '1s', faults: faults.map(toFaultInput) }).phases;
+  const phases = adapted.scenario.phases.map((phase) => ({ ...phase, faults: parsed!.faults }));
+  const scenario = { ...adapted.scenario, phases, trials: 1 };
+  const atOwnInterval = { ...adapted.atOwnInterval, phases };
+  return planScenarioTrials(request, { ...adapted, scenario, atOwnInterval }, patterns);
+}
+
+/** Returns the plans of `fixed`, with the random numbers of the trials from `chaos.trial` on. */
+export function planReplayedTrials(
+  { adapted: { scenario, seed, retimed }, patterns }: ChaosContext,
+  fixed: PlannedTrials,
+): PlannedTrials['planOf'] {
+  const skipped = (scenario.chaos!.trial ?? 1) - 1;
+  if (skipped === 0) return fixed.planOf;
+  const phases = scenario.phases.map((phase) => ({ ...phase, faults: [] }));
+  const calm = { ...scenario, phases, background: [], trials: scenario.trials + skipped };
+  const later = planTrials(calm, seed, () => undefined, {}, [], retimed?.pacing);
+  return (trialIndex) => {
+    const repetition = Math.floor(trialIndex / Math.max(1, patterns.length)) + skipped;
+    return { ...fixed.planOf(trialIndex), nodes: later.planOf(repetition).nodes, repetition };
+  };
+}
