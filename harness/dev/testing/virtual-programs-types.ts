@@ -1,0 +1,43 @@
+/** What `simulatePrograms` and its child process exchange. */
+import type { Ms } from '../../base/model.ts';
+import type { ErrorDetails } from '../../base/util/errors.ts';
+
+export interface ProgramAction {
+  readonly at: Ms;
+  readonly node: string;
+  readonly action:
+    | 'block'
+    | 'unblock'
+    | 'suspend'
+    | 'resume'
+    | 'kill'
+    | 'terminate'
+    | 'start'
+    | 'step'
+    | 'input';
+  /** The step of the wall clock. */
+  readonly by?: Ms;
+}
+
+export interface ProgramSimulation {
+  /** The text of each file, by its relative path. */
+  readonly files: Readonly<Record<string, string>>;
+  /** The file and arguments of each host, separated by spaces. The variable `NODE` holds the host's name. */
+  readonly nodes: Readonly<Record<string, string>>;
+  /** The action `input` emits the event `input` on the program's `process`, as a socket would deliver data. */
+  readonly actions?: readonly ProgramAction[];
+  /** An hour by default. */
+  readonly until?: Ms;
+  readonly seed?: number;
+}
+
+export interface ProgramSimulationResult {
+  /** Lines such as `5000 a: text` for stdout, `5000 a! text` for stderr, and `5000 a exits with 0`. */
+  readonly log: string[];
+  readonly warnings: string[];
+  /** The stacks of the uncaught errors that ended programs. */
+  readonly crashes: string[];
+  /** Why the scheduler rejected. */
+  readonly error?: ErrorDetails;
+  readonly shouldReplaceChild: boolean;
+}

@@ -1,0 +1,48 @@
+/** Finds the program's own code in a stack trace. */
+import { fileURLToPath } from 'node:url';
+
+/** Deep enough to reach the program's frame below those of Node.js. */
+const MAX_STACK_FRAMES = 50;
+const RUNTIME_DIRECTORY = fileURLToPath(new URL('.', import.meta.url));
+const NETWORK_DIRECTORY = fileURLToPath(new URL('../network/', import.meta.url));
+const FRAME_LOCATION = /^\s+at (?:async )?(?:.*? \()?(.+?):(\d+):\d+\)?$/;
+
+/** A stack trace, which is formatted only if it is read. */
+export interface CallSite {
+  readonly stack?: unknown;
+}
+
+export function captureCallSite(): CallSite {
+  const site = {};
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = MAX_STACK_FRAMES;
+  Error.captureStackTrace(site);
+  Error.stackTraceLimit = stackTraceLimit;
+  return site;
+}
+
+/** Returns the `file:line` of each frame, from the innermost. */
+function listLocations({ stack }: CallSite): string[] {
+  if (typeof stack !== 'string') return [];
+  return stack.split('\n').flatMap((frame) => {
+    const [, file, line] = FRAME_LOCATION.exec(frame) ?? [];
+    if (file === undefined) return [];
+    return `${file.startsWith('file:///') ? fileURLToPath(file) : file}:${line}`;
+  });
+}
+
+function isInSimulator(location: string): boolean {
+  return location.startsWith(RUNTIME_DIRECTORY) || location.startsWith(NETWORK_DIRECTORY);
+}
+
+/** Returns the `file:line` of the innermost frame that belongs to neither Node.js nor the simulator. */
+export function locateProgram(site: CallSite): string | undefined {
+  return listLocations(site).find((location) => !location.startsWith('node:') && !isInSimulator(location));
+}
+
+/** Whether an error is a bug of the simulator. The errors that it gives to programs on purpose have a code. */
+export function isSimulatorBug(error: unknown): boolean {
+  if (!(error instanceof Error) || 'code' in error) return false;
+  const [innermost] = listLocations(error);
+  return innermost !== undefined && isInSimulator(innermost);
+}

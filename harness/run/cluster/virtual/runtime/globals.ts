@@ -1,0 +1,86 @@
+/** Keeps the globals that a process creates or assigns from all other processes. */
+import { addContextSwitch, ProcessLocal } from './current.ts';
+import { markChildSpent } from './health.ts';
+import type { VirtualProcess } from './process.ts';
+
+/** A property whose value is exchanged for each turn. */
+interface SwitchedProperty {
+  readonly target: object;
+  readonly key: PropertyKey;
+  /** The value with which a process starts. */
+  readonly initial: unknown;
+  harnessValue?: unknown;
+}
+
+/** The properties that programs and common libraries assign. */
+const ASSIGNED_PROPERTIES: readonly [target: object, keys: readonly string[]][] = [
+  [process, ['exitCode', 'mainModule', 'emit', 'exit', 'reallyExit']],
+  [Error, ['stackTraceLimit', 'prepareStackTrace']],
+  [console, ['log', 'info', 'warn', 'error', 'debug']],
+];
+
+const switched: SwitchedProperty[] = [];
+const switchedValues = new ProcessLocal<unknown[]>(() => []);
+const createdGlobals = new ProcessLocal(() => new Map<PropertyKey, PropertyDescriptor>());
+let sharedKeys = new Set<PropertyKey>();
+
+/** Takes the present globals for those of Node.js and the harness. */
+export function shareExistingGlobals(): void {
+  sharedKeys = new Set(Reflect.ownKeys(globalThis));
+}
+
+/** Returns the value that the property had. */
+function exchange({ target, key }: SwitchedProperty, value: unknown): unknown {
+  const previous: unknown = Reflect.get(target, key);
+  if (previous !== value) Reflect.set(target, key, value);
+  return previous;
+}
+
+function enter(owner: VirtualProcess): void {
+  const values = switchedValues.get(owner);
+  switched.forEach((property, i) => {
+    property.harnessValue = exchange(property, i < values.length ? values[i] : property.initial);
+  });
+  for (const [key, descriptor] of createdGlobals.get(owner))
+    Reflect.defineProperty(globalThis, key, descriptor);
+}
+
+function leave(owner: VirtualProcess): void {
+  const created = createdGlobals.get(owner);
+  const keys = Reflect.ownKeys(globalThis);
+  if (created.size > 0) created.clear();
+  if (keys.length !== sharedKeys.size)
+    for (const key of keys) if (!sharedKeys.has(key)) removeGlobal(owner, key, created);
+  switchedValues.set(
+    owner,
+    switched.map((property) => exchange(property, property.harnessValue)),
+  );
+}
+
+function removeGlobal(
+  owner: VirtualProcess,
+  key: PropertyKey,
+  created: Map<PropertyKey, PropertyDescriptor>,
+): void {
+  const descriptor = Reflect.getOwnPropertyDescriptor(globalThis, key)!;
+  if (Reflect.deleteProperty(globalThis, key)) {
+    created.set(key, descriptor);
+    return;
+  }
+  sharedKeys.add(key);
+  if (descriptor.writable) {
+    switched.push({ target: globalThis, key, initial: undefined });
+    return;
+  }
+  owner.warnings.add(
+    `${owner.host.name} defines the constant global ${String(key)}, which all nodes then share`,
+  );
+  markChildSpent();
+}
+
+export function installGlobals(): void {
+  for (const [target, keys] of ASSIGNED_PROPERTIES)
+    for (const key of keys)
+      switched.push({ target, key, initial: key === 'mainModule' ? undefined : Reflect.get(target, key) });
+  addContextSwitch({ enter, leave });
+}

@@ -1,0 +1,41 @@
+/** Gives each process its own connection pools: the global agents, and those of `fetch` and `WebSocket`. */
+import type { Agent, AgentOptions } from 'node:http';
+import { defineLocalProperty, ProcessLocal } from './current.ts';
+import { compileBuiltin, requireInternal } from './internals.ts';
+
+/** The options of Node's global agents. */
+const AGENT_OPTIONS: AgentOptions = { keepAlive: true, scheduling: 'lifo', timeout: 5000 };
+
+const UNDICI_GLOBALS = [
+  'fetch',
+  'WebSocket',
+  'EventSource',
+  'Headers',
+  'Request',
+  'Response',
+  'FormData',
+  'MessageEvent',
+  'CloseEvent',
+];
+
+/** Loads `node:net`, so the handles for sockets must have been replaced. */
+export function installHttpClients(): void {
+  for (const id of ['_http_agent', 'node:https']) {
+    const module = requireInternal<{ Agent: typeof Agent }>(id);
+    defineLocalProperty(module, 'globalAgent', () => new module.Agent(AGENT_OPTIONS));
+  }
+
+  // undici keeps a timer and a parser in its module, so each process evaluates its own copy.
+  let evaluateUndici: (() => Record<string, unknown>) | undefined;
+  const copies = new ProcessLocal(() => {
+    evaluateUndici ??= compileBuiltin('internal/deps/undici/undici');
+    return evaluateUndici();
+  });
+  for (const name of UNDICI_GLOBALS.filter((global) => global in globalThis))
+    defineLocalProperty(globalThis, name, (owner) =>
+      // Libraries test for `fetch` more often than they call it.
+      name === 'fetch'
+        ? (...args: Parameters<typeof fetch>) => (copies.get(owner)['fetch'] as typeof fetch)(...args)
+        : copies.get(owner)[name],
+    );
+}

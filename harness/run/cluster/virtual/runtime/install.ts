@@ -1,0 +1,31 @@
+/**
+ * Patches this whole process, so that programs can run in virtual time. Only the child process imports this
+ * file, and before anything that loads `node:net`. Outside of a turn, everything but sockets stays real.
+ */
+import { syncBuiltinESMExports } from 'node:module';
+import { installClocks } from './clocks.ts';
+import { installEventLoop } from './event-loop.ts';
+import { installExit } from './exit.ts';
+import { installGlobals } from './globals.ts';
+import { installHttpClients } from './http-clients.ts';
+import { realProcess } from './internals.ts';
+import { installModuleCaches } from './module-caches.ts';
+import { installOutput } from './output.ts';
+import { installProcessObject } from './process-object.ts';
+import { installRandomness } from './randomness.ts';
+import { installTimers } from './timers.ts';
+
+const loadedTooEarly = realProcess.moduleLoadList.find((name) => /^NativeModule (net|dgram|dns)$/.test(name));
+if (loadedTooEarly) throw new Error(`${loadedTooEarly} was loaded before the runtime of virtual time`);
+
+installTimers();
+installEventLoop();
+installClocks();
+installExit();
+installProcessObject();
+installOutput();
+installModuleCaches();
+installRandomness();
+installHttpClients();
+installGlobals();
+syncBuiltinESMExports();

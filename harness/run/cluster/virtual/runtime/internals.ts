@@ -1,0 +1,129 @@
+/**
+ * Typed views of the internals of Node.js, which need `--expose-internals`. Any release of Node.js may change
+ * them, so the child process starts with a self-test.
+ */
+import { createRequire } from 'node:module';
+import type { Ms } from '../../../../base/model.ts';
+
+const require = createRequire(import.meta.url);
+
+/** Loads a module of Node.js, such as `internal/timers`. Unlike `import`, this happens at the call. */
+export function requireInternal<T>(id: string): T {
+  return require(id) as T;
+}
+
+const bindings = requireInternal<{ internalBinding(name: string): unknown; primordials: object }>(
+  'internal/test/binding',
+);
+
+/** Returns the C++ part of a module of Node.js, such as `tcp_wrap`. */
+export function internalBinding<T>(name: string): T {
+  return bindings.internalBinding(name) as T;
+}
+
+export type AnyFunction = (...args: unknown[]) => unknown;
+
+/** The real process, with its undocumented members. */
+export const realProcess = process as NodeJS.Process & {
+  /** The built-in modules that have been loaded, as in `NativeModule net`. */
+  readonly moduleLoadList: readonly string[];
+  _tickCallback(): void;
+  _getActiveRequests(): unknown[];
+};
+
+// Timers
+
+/** The timers of one duration. */
+export interface TimerList {
+  readonly expiry: Ms;
+  readonly id: number;
+  priorityQueuePosition: number | null;
+}
+
+export interface TimerListQueue {
+  insert(list: TimerList): void;
+  peek(): TimerList | undefined;
+  shift(): TimerList | undefined;
+  removeAt(position: number): void;
+  percolateDown(position: number): void;
+}
+
+type LinkedImmediate = NodeJS.Immediate & { readonly _idleNext: LinkedImmediate | null };
+
+export const internalTimers = requireInternal<{
+  readonly timerListMap: Record<string, TimerList>;
+  readonly timerListQueue: TimerListQueue;
+  readonly immediateQueue: { readonly head: LinkedImmediate | null };
+  getTimerCallbacks(runNextTicks: () => void): {
+    processImmediate(): void;
+    /** Returns the next expiry, which is negative if no timer keeps the process alive, or 0 for none. */
+    processTimers(now: Ms): Ms;
+  };
+}>('internal/timers');
+
+export const timersBinding = internalBinding<{
+  /** The only element counts the timers that keep the process alive. */
+  readonly timeoutInfo: Int32Array;
+  getLibuvNow(): Ms;
+  scheduleTimer(delay: Ms): void;
+  toggleTimerRef(isReferenced: boolean): void;
+  setupTimers(processImmediate: () => void, processTimers: (now: Ms) => Ms): void;
+}>('timers');
+
+export const InternalPriorityQueue =
+  requireInternal<
+    new (
+      compare: (a: TimerList, b: TimerList) => number,
+      setPosition: (list: TimerList, position: number) => void,
+    ) => TimerListQueue
+  >('internal/priority_queue');
+
+// Modules
+
+export interface CommonJsModule {
+  readonly path: string;
+  readonly loaded: boolean;
+  exports: unknown;
+}
+
+export const commonJsLoader = requireInternal<{
+  _cache: Record<string, CommonJsModule | undefined>;
+  _load(request: string, parent: CommonJsModule | undefined, ...rest: unknown[]): unknown;
+  _resolveFilename(request: string, parent: CommonJsModule | undefined, ...rest: unknown[]): string;
+  runMain(path: string): void;
+}>('node:module');
+
+/** The ES modules that have been loaded. */
+export interface LoadCache {
+  get(url: string, type?: string): unknown;
+  set(url: string, type: string | undefined, job: unknown): unknown;
+}
+
+export const esModuleLoader = requireInternal<{ getOrInitializeCascadedLoader(): { loadCache: LoadCache } }>(
+  'internal/modules/esm/loader',
+).getOrInitializeCascadedLoader();
+
+export const InternalLoadCache = requireInternal<{ LoadCache: new () => LoadCache }>(
+  'internal/modules/esm/module_map',
+).LoadCache;
+
+/** Compiles a built-in module. Each call of the result evaluates a new copy and returns its exports. */
+export function compileBuiltin(id: string): () => Record<string, unknown> {
+  const evaluate = internalBinding<{ compileFunction(id: string): AnyFunction }>('builtins').compileFunction(
+    id,
+  );
+  return () => {
+    const module = { exports: {} };
+    evaluate(module.exports, require, module, process, bindings.internalBinding, bindings.primordials);
+    return module.exports;
+  };
+}
+
+// Files
+
+/** The last argument of an asynchronous call of `fsBinding`. */
+export interface FileRequest {
+  oncomplete(error: null, result: number): void;
+}
+
+export const fsBinding = internalBinding<Record<string, AnyFunction | undefined>>('fs');

@@ -1,0 +1,93 @@
+/** Gives each program its own view of `process`: listeners, environment, arguments and identity. */
+import { addContextSwitch, defineLocalProperty, getCurrentProcess, ProcessLocal } from './current.ts';
+import { handleIdleLoop } from './event-loop.ts';
+import { handleUncaughtError } from './exit.ts';
+import { type AnyFunction, realProcess } from './internals.ts';
+
+const LISTENER_METHODS = [
+  'on',
+  'once',
+  'off',
+  'addListener',
+  'prependListener',
+  'prependOnceListener',
+  'removeListener',
+  'removeAllListeners',
+  'listeners',
+  'rawListeners',
+  'listenerCount',
+  'eventNames',
+  'setMaxListeners',
+  'getMaxListeners',
+] as const;
+
+/** The range of process IDs on Linux, without the lowest, which the system takes. */
+const MIN_PID = 1000;
+const MAX_PID = 4_194_304;
+
+function installListeners(): void {
+  for (const method of LISTENER_METHODS) {
+    const original = process[method] as AnyFunction;
+    Reflect.set(process, method, (...args: unknown[]) => {
+      const emitter = getCurrentProcess()?.events ?? process;
+      const result = original.apply(emitter, args);
+      return result === emitter ? process : result;
+    });
+  }
+
+  const emitReally = process.emit as AnyFunction;
+  Reflect.set(process, 'emit', (name: string, ...args: unknown[]) => {
+    if (name === 'beforeExit' && handleIdleLoop()) return true;
+    const owner = getCurrentProcess();
+    if (!owner) return emitReally.call(process, name, ...args);
+    if (name === 'uncaughtException') handleUncaughtError(owner, args[0], args[1]);
+    else if (name !== 'uncaughtExceptionMonitor' && !owner.hasEnded) return owner.events.emit(name, ...args);
+    return true;
+  });
+}
+
+/** `import { env } from 'node:process'` is one binding for all processes, so there is only one object. */
+function installEnvironment(): void {
+  const realEnvironment = process.env;
+  const select = (): NodeJS.ProcessEnv => getCurrentProcess()?.env ?? realEnvironment;
+  const environment = new Proxy<NodeJS.ProcessEnv>(
+    {},
+    {
+      get: (_, key) => Reflect.get(select(), key),
+      set: (_, key, value) => Reflect.set(select(), key, String(value)),
+      has: (_, key) => Reflect.has(select(), key),
+      ownKeys: () => Reflect.ownKeys(select()),
+      deleteProperty: (_, key) => Reflect.deleteProperty(select(), key),
+      defineProperty: (_, key, descriptor) => Reflect.defineProperty(select(), key, descriptor),
+      getOwnPropertyDescriptor: (_, key) => Reflect.getOwnPropertyDescriptor(select(), key),
+    },
+  );
+  process.env = environment;
+  defineLocalProperty(process, 'env', () => environment);
+}
+
+/** As with `env`, there is only one array. Its elements change with the process. */
+function installArguments(): void {
+  const { argv, execPath } = process;
+  const saved = new ProcessLocal((owner) => [execPath, ...owner.argv]);
+  let harnessArguments: string[] = [];
+  addContextSwitch({
+    enter(owner) {
+      harnessArguments = argv.splice(0, argv.length, ...saved.get(owner));
+    },
+    leave(owner) {
+      saved.set(owner, argv.splice(0, argv.length, ...harnessArguments));
+    },
+  });
+  defineLocalProperty(process, 'argv', () => argv);
+}
+
+export function installProcessObject(): void {
+  installListeners();
+  installEnvironment();
+  installArguments();
+  defineLocalProperty(process, 'pid', ({ rng }) => MIN_PID + rng.fork('pid').below(MAX_PID - MIN_PID));
+  defineLocalProperty(process, 'ppid', () => 1);
+  defineLocalProperty(process, 'execArgv', () => []);
+  defineLocalProperty(realProcess, 'send', () => undefined);
+}

@@ -1,0 +1,211 @@
+import { describe, expect, test } from 'vitest';
+import { simulatePrograms } from '../../../../dev/testing/virtual-programs.ts';
+import type { ProgramAction, ProgramSimulation } from '../../../../dev/testing/virtual-programs-types.ts';
+
+/** One node `a` that runs an ES module. */
+function alone(source: string, ...actions: Omit<ProgramAction, 'node'>[]): ProgramSimulation {
+  return {
+    files: { 'a.mjs': source },
+    nodes: { a: 'a.mjs' },
+    actions: actions.map((action) => ({ ...action, node: 'a' })),
+  };
+}
+
+/** Two nodes that run the same ES module. */
+function pair(source: string, files: Record<string, string> = {}): ProgramSimulation {
+  return { files: { 'main.mjs': source, ...files }, nodes: { a: 'main.mjs one', b: 'main.mjs two' } };
+}
+
+const CLOCKS = `
+  const start = Date.now();
+  setTimeout(() => console.log(new Date() - start, performance.now(), process.hrtime(), process.uptime()), 10_000);`;
+const RANDOM = `
+  import { randomBytes, randomInt, randomUUID } from 'node:crypto';
+  console.log(Math.random(), randomBytes(8).toString('hex'), randomInt(1e9), randomUUID(), crypto.randomUUID(),
+    crypto.getRandomValues(new Uint32Array(1))[0], process.pid);`;
+
+const results = await simulatePrograms({
+  timers: alone(`
+    import { setTimeout as sleep } from 'node:timers/promises';
+    import { gzip } from 'node:zlib';
+    const interval = setInterval(() => console.log('interval'), 30_000);
+    setTimeout(() => console.log('unreferenced'), 100_000).unref();
+    AbortSignal.timeout(45_000).onabort = () => gzip('x', () => console.log('compressed'));
+    await sleep(70_000);
+    clearInterval(interval);`),
+  stall: alone(
+    `process.on('input', () => console.log('input')); setTimeout(() => console.log('timer'), 3000);`,
+    { at: 1000, action: 'block' },
+    { at: 1500, action: 'block' },
+    { at: 2000, action: 'input' },
+    { at: 4000, action: 'unblock' },
+    { at: 5000, action: 'unblock' },
+  ),
+  sleep: alone(CLOCKS, { at: 1000, action: 'suspend' }, { at: 61_000, action: 'resume' }),
+  step: alone(CLOCKS, { at: 1000, action: 'step', by: -60_000 }),
+  random: pair(RANDOM),
+  randomAgain: pair(RANDOM),
+  otherSeed: { ...pair(RANDOM), seed: 2 },
+  modules: pair(
+    `import { env, argv } from 'node:process';
+    import http from 'node:http';
+    import { next } from './esm.mjs';
+    import common from './common.cjs';
+    import wrapper from './wrapper.cjs';
+    import typed from './typed.ts';
+    http.globalAgent.maxSockets = argv[2].length + env.NODE.charCodeAt(0);
+    setTimeout(() => { globalThis.late ??= env.NODE; }, 1);
+    setTimeout(() => console.log(env.NODE, argv[2], next(), common.next(), wrapper(), typed(), late, http.globalAgent.maxSockets), 2);`,
+    {
+      'esm.mjs': 'let count = 0; export const next = () => ++count;',
+      'common.cjs': `const inner = require('./wrapper.cjs'); exports.next = () => inner();`,
+      'wrapper.cjs': `const { next } = require('./esm.mjs'); module.exports = () => next();`,
+      'typed.ts': 'let count: number = 0; export default (): number => ++count;',
+    },
+  ),
+  main: { files: { 'a.cjs': 'console.log(require.main === module)' }, nodes: { a: 'a.cjs', b: 'a.cjs' } },
+  output: alone(`
+    import fs from 'node:fs';
+    const euro = Buffer.from('€\\n');
+    fs.writeSync(1, 'one\\ntw');
+    process.stdout.write('o\\r\\n');
+    fs.writeSync(1, euro, 0, 1);
+    fs.writeSync(1, euro, 1);
+    fs.writeFileSync(2, 'error\\n');
+    fs.write(1, 'last', (error, count) => process.stdout.write(' ' + count));`),
+  exit: alone(`
+    process.on('exit', (code) => console.log('exit', code));
+    setImmediate(() => console.log('immediate'));
+    setInterval(() => console.log('interval'), 1);
+    try { process.exit(3); } catch { console.log('caught'); }`),
+  exitCode: pair(`
+    if (process.env.NODE === 'a') process.exitCode = 4;
+    process.once('beforeExit', () => setTimeout(() => {}, 5));`),
+  terminated: alone('setInterval(() => {}, 1000)', { at: 10, action: 'terminate' }),
+  graceful: alone(
+    `setInterval(() => {}, 1000); process.on('SIGTERM', () => setTimeout(process.exit, 500));`,
+    { at: 10, action: 'terminate' },
+  ),
+  restart: alone(
+    'setTimeout(() => console.log(performance.now()), 1000)',
+    { at: 500, action: 'kill' },
+    { at: 700, action: 'start' },
+  ),
+  crash: pair(`
+    if (process.env.NODE === 'b') process.on('uncaughtException', (error) => console.log(error.message));
+    setTimeout(async function fail() { throw new Error('boom'); }, 10);
+    setTimeout(() => console.log('alive'), 20);`),
+  busyWait: alone('const end = Date.now() + 5;\ntry { while (Date.now() < end); } catch {}'),
+  spin: alone('(function spin() { setImmediate(spin); })()'),
+  afterRefusals: alone(`setTimeout(() => console.log('fine'), 5)`),
+});
+
+describe('time', () => {
+  test('timers fire in virtual time, and only referenced ones keep the process alive', () => {
+    expect(results.timers.log).toEqual([
+      '30000 a: interval',
+      '45000 a: compressed',
+      '60000 a: interval',
+      '70000 a exits with 0',
+    ]);
+  });
+
+  test('after overlapping stalls, a timer fires before input that has waited longer', () => {
+    expect(results.stall.log).toEqual(['5000 a: timer', '5000 a: input', '5000 a exits with 0']);
+  });
+
+  test('sleep stops only the monotonic clock', () => {
+    expect(results.sleep.log[0]).toBe('70000 a: 70000 10000 [ 10, 0 ] 10');
+  });
+
+  test('a step moves only the wall clock', () => {
+    expect(results.step.log[0]).toBe('10000 a: -50000 10000 [ 10, 0 ] 10');
+  });
+});
+
+describe('what a process has of its own', () => {
+  test('random numbers depend on the seed and the node, and not on earlier simulations', () => {
+    expect(results.randomAgain.log).toEqual(results.random.log);
+    const lines = [...results.random.log, ...results.otherSeed.log].filter((line) => line.includes(':'));
+    expect(new Set(lines.flatMap((line) => line.split(' ').slice(2))).size).toBe(4 * 7);
+  });
+
+  test('modules, environment, arguments, late globals and the HTTP agent', () => {
+    expect(results.modules.log).toEqual([
+      '2 a: a one 1 2 3 1 a 100',
+      '2 a exits with 0',
+      '2 b: b two 1 2 3 1 b 101',
+      '2 b exits with 0',
+    ]);
+  });
+
+  test('the main module', () => {
+    expect(results.main.log).toEqual(['0 a: true', '0 a exits with 0', '0 b: true', '0 b exits with 0']);
+  });
+
+  test('output, also if it is written to the file descriptor', () => {
+    expect(results.output.log).toEqual([
+      '0 a: one',
+      '0 a: two',
+      '0 a: €',
+      '0 a! error',
+      '0 a: last 4',
+      '0 a exits with 0',
+    ]);
+  });
+});
+
+describe('the end of a process', () => {
+  test('nothing runs after process.exit() but its listeners', () => {
+    expect(results.exit.log).toEqual(['0 a: exit 3', '0 a exits with 3']);
+  });
+
+  test('beforeExit can add work, and exitCode belongs to one process', () => {
+    expect(results.exitCode.log).toEqual(['5 a exits with 4', '5 b exits with 0']);
+  });
+
+  test('SIGTERM ends a process unless it has a listener', () => {
+    expect(results.terminated.log).toEqual(['10 a exits with SIGTERM']);
+    expect(results.graceful.log).toEqual(['510 a exits with 0']);
+  });
+
+  test('a restarted process has new timers and a new monotonic clock', () => {
+    expect(results.restart.log).toEqual(['500 a exits with SIGKILL', '1700 a: 1000', '1700 a exits with 0']);
+  });
+
+  test("an uncaught error ends only the process that does not handle it, with the program's stack", () => {
+    const { log, crashes, error } = results.crash;
+    expect(log.filter((line) => !line.includes('a!'))).toEqual([
+      '10 a exits with 1',
+      '10 b: boom',
+      '20 b: alive',
+      '20 b exits with 0',
+    ]);
+    expect(crashes).toEqual([expect.stringMatching(/^Error: boom\n.*fail.*\(main\.mjs:3:\d+\)/)]);
+    expect(error).toBeUndefined();
+  });
+});
+
+describe('refusals', () => {
+  test('a busy wait is refused at its line, although the program catches the error', () => {
+    expect(results.busyWait.error).toEqual({
+      code: 'unsupported',
+      message: 'a cannot run in virtual time: it uses a busy wait for the clock',
+      where: 'a.mjs:2',
+      fix: 'run it live, without --simulate',
+    });
+  });
+
+  test('an endless chain of immediates is refused', () => {
+    expect(results.spin.error).toMatchObject({ code: 'unsupported', message: expect.stringMatching(/idle/) });
+  });
+
+  test('the child can go on after them', () => {
+    expect(results.afterRefusals).toEqual({
+      log: ['5 a: fine', '5 a exits with 0'],
+      warnings: [],
+      crashes: [],
+      shouldReplaceChild: false,
+    });
+  });
+});

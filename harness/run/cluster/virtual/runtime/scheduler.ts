@@ -1,0 +1,115 @@
+/** Alternates between the events of the virtual clock and the turns of the processes that they make ready. */
+import type { Ms } from '../../../../base/model.ts';
+import { type EventQueue, QueuedEvent } from '../../simulated/event-queue.ts';
+import { releaseEventLoop, runTurn, settleHarness, takeOverEventLoop } from './event-loop.ts';
+import { emitBeforeExit, exitProcess } from './exit.ts';
+import { shareExistingGlobals } from './globals.ts';
+import type { TurnScheduler, VirtualProcess } from './process.ts';
+import { findNextExpiry, hasDueTimer, hasReferencedTimer, runDueTimers } from './timers.ts';
+
+/** Wakes a process for its next timer. */
+class TimerAlarm extends QueuedEvent {
+  readonly happen: () => void;
+
+  constructor(wake: () => void) {
+    super();
+    this.happen = wake;
+  }
+}
+
+export class ProcessScheduler implements TurnScheduler {
+  readonly #queue: EventQueue;
+  /** The processes that have not ended. */
+  readonly #alarms = new Map<VirtualProcess, TimerAlarm>();
+  readonly #ready = new Set<VirtualProcess>();
+  readonly #startsByHost = new Map<string, number>();
+  readonly #harnessCalls: (() => void)[] = [];
+  #failure: { readonly error: unknown } | undefined;
+
+  constructor(queue: EventQueue) {
+    this.#queue = queue;
+  }
+
+  now(): Ms {
+    return this.#queue.now();
+  }
+
+  register(added: VirtualProcess): number {
+    const earlierStarts = this.#startsByHost.get(added.host.name) ?? 0;
+    this.#startsByHost.set(added.host.name, earlierStarts + 1);
+    this.#alarms.set(added, new TimerAlarm(() => this.wake(added)));
+    return earlierStarts;
+  }
+
+  wake(woken: VirtualProcess): void {
+    this.#ready.add(woken);
+  }
+
+  callHarness(call: () => void): void {
+    this.#harnessCalls.push(call);
+  }
+
+  fail(error: unknown): void {
+    this.#failure ??= { error };
+  }
+
+  /**
+   * Simulates until `isOver()`, or until nothing more can happen. Meanwhile the harness must have no open
+   * socket, port or IPC channel that keeps the real event loop alive.
+   * @throws a `FlatlineError` if a program is refused, and any error of the harness or the simulator
+   */
+  async runUntil(isOver: () => boolean): Promise<void> {
+    await takeOverEventLoop();
+    shareExistingGlobals();
+    try {
+      do {
+        await this.#runReadyProcesses();
+      } while (!isOver() && this.#queue.run(1) > 0);
+    } finally {
+      releaseEventLoop();
+    }
+  }
+
+  async #runReadyProcesses(): Promise<void> {
+    for (;;) {
+      do {
+        if (this.#failure) throw this.#failure.error;
+        for (const call of this.#harnessCalls.splice(0)) call();
+        await settleHarness();
+      } while (this.#harnessCalls.length > 0 || this.#failure);
+
+      const [next] = this.#ready;
+      if (!next) return;
+      this.#ready.delete(next);
+      if (next.canRun) await this.#advance(next);
+      this.#planNextTurn(next);
+    }
+  }
+
+  /** Runs one turn. As in libuv, due timers come before input, which matters after a stall. */
+  async #advance(owner: VirtualProcess): Promise<void> {
+    const work = hasDueTimer(owner) ? () => runDueTimers(owner) : owner.takeWork();
+    if (work) await runTurn(owner, work);
+    // A process that has not been given its first work is not about to exit.
+    if (!work || !isAboutToExit(owner)) return;
+    await runTurn(owner, () => emitBeforeExit(owner));
+    if (isAboutToExit(owner)) await runTurn(owner, () => exitProcess(owner));
+  }
+
+  #planNextTurn(owner: VirtualProcess): void {
+    const alarm = this.#alarms.get(owner);
+    if (!alarm) return;
+    if (owner.hasEnded) this.#alarms.delete(owner);
+    if (owner.canRun && (owner.hasWork || hasDueTimer(owner))) this.wake(owner);
+
+    const due = owner.canRun ? owner.toVirtualTime(findNextExpiry(owner)) : Number.POSITIVE_INFINITY;
+    if (due === Number.POSITIVE_INFINITY) this.#queue.cancel(alarm);
+    else if (alarm.ticket === 0 || alarm.at !== due) this.#queue.put(due, alarm);
+  }
+}
+
+function isAboutToExit(owner: VirtualProcess): boolean {
+  if (!owner.canRun || owner.hasWork || hasReferencedTimer(owner)) return false;
+  for (const handle of owner.handles) if (handle.hasRef()) return false;
+  return true;
+}
