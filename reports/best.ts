@@ -1,4 +1,5 @@
 /** Builds the sentences that describe the best configuration of a run. */
+import { getReportedOrigin } from '../harness/base/model.ts';
 import type { Finding } from '../harness/base/result/findings.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { pluralize } from '../harness/base/util/text.ts';
@@ -84,9 +85,11 @@ function isUnprovenSoleWinner({ isOnlyQuiet, atMost = 0 }: WinnerFinding, group:
  */
 export function formatRunConditions(
   { group: title = '' }: Pick<WinnerFinding, 'group'>,
-  { cluster, scenarios: [first] }: FindingGroup,
+  { scenarios: [first] }: FindingGroup,
 ): string {
-  if (!first || cluster === 'real') return '';
+  if (!first) return '';
+  const cluster = getReportedOrigin(first);
+  if (cluster === 'real') return '';
   const hasOwnInterval = first.nodes !== undefined || title.includes('every ');
   const parts = [
     ...(title.includes(cluster) ? [] : [cluster]),

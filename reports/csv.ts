@@ -1,5 +1,6 @@
 import { stringify } from 'csv-stringify/sync';
 import { OVERHEAD_CSV_FILE } from '../harness/base/measured.ts';
+import { getReportedOrigin } from '../harness/base/model.ts';
 import type { Row } from '../harness/base/result/row.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import type { ConfidenceBounds } from '../harness/base/stats/intervals.ts';
@@ -61,9 +62,9 @@ function buildRunRows(result: Result): CsvRow[] {
   // The first row defines the columns, so it cannot be that of a skipped scenario.
   if (rows.length === 0) return [];
   const skipped = (result.skipped ?? []).map(
-    ({ project = '', name }): CsvRow => ({
+    ({ project = '', name, virtualTime }): CsvRow => ({
       run: result.id,
-      cluster: 'real',
+      cluster: virtualTime ? 'simulated' : 'real',
       project,
       scenario: name,
       state: 'skipped',
@@ -82,7 +83,7 @@ function buildRunRow(
 ): CsvRow {
   const cells: Record<string, CsvRow[string]> = {
     run: result.id,
-    cluster: scenario.cluster,
+    cluster: getReportedOrigin(scenario),
     engine: scenario.engine.name,
     project: scenario.project ?? '',
     scenario: scenario.name,

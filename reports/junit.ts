@@ -1,4 +1,4 @@
-import type { Ms } from '../harness/base/model.ts';
+import { getReportedOrigin, type Ms } from '../harness/base/model.ts';
 import { decideCheckOutcome } from '../harness/base/result/outcome.ts';
 import type { Result, ScenarioResult, SkippedScenario } from '../harness/base/result.ts';
 import { sum } from '../harness/base/stats/arrays.ts';
@@ -43,7 +43,8 @@ function renderDocument(result: Result): string {
 }
 
 function renderSuite(result: Result, scenario: ScenarioResult, checks: readonly ReportedCheck[]): string {
-  const { title, cluster, trialCount } = scenario;
+  const { title, trialCount } = scenario;
+  const cluster = getReportedOrigin(scenario);
   const ran = buildCompletionCase(scenario, formatRunHeadline(result));
   const isSkipped = ran.outcome?.tag === 'error' && isOptionalLiveRepeat(scenario, result.scenarios);
   const cases = [
@@ -76,9 +77,10 @@ function computeMeanTrialLength({ rows, length }: ScenarioResult): Ms {
 
 /** Renders a skipped scenario under the names that it has when it runs. Only real systems skip scenarios. */
 function renderSkippedSuite(scenario: SkippedScenario): string {
-  const { title, reason } = scenario;
+  const { title, reason, virtualTime } = scenario;
+  const cluster = virtualTime ? 'simulated' : 'real';
   const attributes = {
-    name: `${title} (real)`,
+    name: `${title} (${cluster})`,
     tests: '1',
     failures: '0',
     errors: '0',
@@ -87,7 +89,11 @@ function renderSkippedSuite(scenario: SkippedScenario): string {
   };
   const name = 'completed';
   const outcome = renderOutcome({ name, outcome: { tag: 'skipped', message: reason, text: reason } });
-  const testCase = renderElement('testcase', { classname: formatClassName(scenario, 'real'), name }, outcome);
+  const testCase = renderElement(
+    'testcase',
+    { classname: formatClassName(scenario, cluster), name },
+    outcome,
+  );
   return renderElement('testsuite', attributes, `\n${testCase}`);
 }
 

@@ -3,7 +3,7 @@
  * long it takes.
  */
 import { detectors } from '../detectors/index.ts';
-import { DEFAULT_SEED, type Ms } from '../harness/base/model.ts';
+import { DEFAULT_SEED, getReportedOrigin, type Ms } from '../harness/base/model.ts';
 import type { Row } from '../harness/base/result/row.ts';
 import { sumScoredTime } from '../harness/base/result/values.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
@@ -105,7 +105,7 @@ export function estimateSimulationTime(
 ): Ms | undefined {
   const next = sum(scenarios.map(({ length, phases }) => (observe * length) / sumScoredTime(phases)));
   if (simulationSpeed !== undefined) return next / simulationSpeed;
-  if (ranScenarios.some(({ cluster }) => cluster !== 'simulated')) return undefined;
+  if (ranScenarios.some((scenario) => getReportedOrigin(scenario) !== 'simulated')) return undefined;
   const simulated = sum(ranScenarios.map(({ length, trialCount }) => length * trialCount.completed));
   return (tookMs * next) / simulated;
 }

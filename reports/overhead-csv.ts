@@ -2,7 +2,9 @@
  * Builds the rows of overhead.csv: traffic, CPU time and memory for each heartbeat interval and
  * configuration.
  */
+
 import type { DetectorOverhead, MeasuredOverhead } from '../harness/base/measured.ts';
+import { getReportedOrigin } from '../harness/base/model.ts';
 import type { Traffic } from '../harness/base/result/row.ts';
 import type { Result } from '../harness/base/result.ts';
 import { poolTraffic } from '../harness/judge/scoring/figures.ts';
@@ -24,7 +26,7 @@ export function buildOverheadCsvRows(result: Result, measured: MeasuredOverhead)
       row,
       names: {
         run: result.id,
-        cluster: scenario.cluster,
+        cluster: getReportedOrigin(scenario),
         project: scenario.project ?? '',
         interval_ms: scenario.interval,
         transport: scenario.transport,

@@ -34,8 +34,7 @@ export interface ScenarioVerdict {
 export function isPassFailRun({ state, shard, scenarios }: Result): boolean {
   if (state !== 'complete' || shard) return false;
   const isSuite = scenarios.length > 1 && scenarios.some(({ hint }) => hint !== undefined);
-  if (!isSuite && !scenarios.some(({ cluster, engine }) => isConnectionRun(cluster, engine.name)))
-    return false;
+  if (!isSuite && !scenarios.some(isConnectionRun)) return false;
   if (!scenarios.every(({ cluster, checks }) => cluster === 'real' && checks.length > 0)) return false;
   const labels = new Set(scenarios.flatMap(({ rows }) => rows.map(({ label }) => label)));
   const configurations = groupScenarios(scenarios).flatMap((group) => group.configurations);
@@ -70,5 +69,6 @@ export function formatScenarioTally(result: Result): string {
   const byVerdict = Map.groupBy(listScenarioVerdicts(result), ({ verdict }) => verdict);
   const counts = [...byVerdict].map(([verdict, { length }]) => `${length} ${COUNTED_AS[verdict]}`);
   if (skipped.length > 0) counts.push(`${skipped.length} skipped`);
-  return `${pluralize(scenarios.length + skipped.length, 'scenario')}: ${counts.join(', ')}.`;
+  const noun = scenarios.every(({ virtualTime }) => virtualTime) ? 'simulated scenario' : 'scenario';
+  return `${pluralize(scenarios.length + skipped.length, noun)}: ${counts.join(', ')}.`;
 }

@@ -616,6 +616,8 @@ export interface ScenarioIdentity {
   readonly name: string;
   /** Where the heartbeats came from, such as a live or a simulated cluster. */
   readonly cluster: HeartbeatOrigin;
+  /** Set if the programs of a real system were simulated. `cluster` is then `real`. */
+  readonly virtualTime?: true;
   /** The seed for all random numbers. */
   readonly seed: number;
   /** The command that reproduces this scenario. */
@@ -639,6 +641,14 @@ export interface ScenarioIdentity {
   readonly budget?: number;
 }
 
+/** Returns the kind of cluster as the user chose it and as reports name it: programs in virtual time are `simulated`. */
+export function getReportedOrigin({
+  cluster,
+  virtualTime,
+}: Pick<ScenarioIdentity, 'cluster' | 'virtualTime'>): HeartbeatOrigin {
+  return virtualTime ? 'simulated' : cluster;
+}
+
 /** The seed of a scenario that does not set one. The value is arbitrary. */
 export const DEFAULT_SEED = 42;
 
@@ -649,6 +659,7 @@ export function pickScenarioIdentity<C extends HeartbeatOrigin>({
   project,
   name,
   cluster,
+  virtualTime,
   seed,
   again,
   repeats,
@@ -662,6 +673,7 @@ export function pickScenarioIdentity<C extends HeartbeatOrigin>({
     ...(project !== undefined && { project }),
     name,
     cluster,
+    ...(virtualTime && { virtualTime }),
     seed,
     again,
     ...(repeats !== undefined && { repeats }),

@@ -3,7 +3,13 @@
  */
 import { existsSync, rmSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
-import type { EarlyStop, PlannedScenario, ScenarioIdentity, TrialPlan } from '../base/model.ts';
+import {
+  type EarlyStop,
+  getReportedOrigin,
+  type PlannedScenario,
+  type ScenarioIdentity,
+  type TrialPlan,
+} from '../base/model.ts';
 import type { Result, ScenarioResult } from '../base/result.ts';
 import { sumBy } from '../base/stats/arrays.ts';
 import { asDiskFullError, FlatlineError } from '../base/util/errors.ts';
@@ -176,8 +182,9 @@ function withUniqueIds(merged: readonly MergedScenario[]): MergedScenario[] {
   const ids = merged.map(({ manifest }) => manifest.id);
   return merged.map((scenario) => {
     const { manifest } = scenario;
-    const { id, title, cluster } = manifest;
+    const { id, title } = manifest;
     if (ids.filter((other) => other === id).length === 1) return scenario;
+    const cluster = getReportedOrigin(manifest);
     const names = { id: `${cluster}.${id}`, title: `${title}, ${cluster}` };
     return {
       ...scenario,
@@ -351,8 +358,8 @@ function listScenarios({ scenarios, traces = [] }: RunManifest): ScenarioIdentit
  * Returns the key by which scenarios are matched across runs. The same file on another kind of cluster is a
  * different scenario.
  */
-function scenarioKey({ cluster, project, name }: ScenarioIdentity): string {
-  return JSON.stringify([cluster, project, name]);
+function scenarioKey({ cluster, virtualTime, project, name }: ScenarioIdentity): string {
+  return JSON.stringify([cluster, virtualTime, project, name]);
 }
 
 /** The properties of a scenario that must be equal in all shards, each with its name for error messages. */

@@ -22,6 +22,7 @@ import * as z from 'zod';
 import {
   type Candidate,
   type ClusterKind,
+  getReportedOrigin,
   type PlannedScenario,
   pickScenarioIdentity,
   type ScenarioChecks,
@@ -162,7 +163,7 @@ export function removeOldRuns({ id, folder }: RunFolder, keep: RunRetention): st
 
 function isLiveRun(folder: string): boolean {
   try {
-    return readManifest(folder).scenarios.some(({ cluster }) => cluster !== 'simulated');
+    return readManifest(folder).scenarios.some((scenario) => getReportedOrigin(scenario) !== 'simulated');
   } catch {
     // Another version of flatline wrote the manifest, so assume that the run was live.
     return true;
@@ -379,12 +380,19 @@ export function createManifest(
 /** Returns the manifest with one more skipped scenario. If several trials give a reason, the first counts. */
 export function addSkippedScenario(
   manifest: RunManifest,
-  { id, title, name, project }: ScenarioIdentity,
+  { id, title, name, project, virtualTime }: ScenarioIdentity,
   reason: string,
 ): RunManifest {
   const { skipped = [] } = manifest;
   if (skipped.some((other) => other.id === id)) return manifest;
-  const scenario = { id, title, ...(project !== undefined && { project }), name, reason };
+  const scenario = {
+    id,
+    title,
+    ...(project !== undefined && { project }),
+    name,
+    ...(virtualTime && { virtualTime }),
+    reason,
+  };
   return { ...manifest, skipped: [...skipped, scenario] };
 }
 

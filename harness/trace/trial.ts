@@ -165,12 +165,12 @@ const MAX_SEARCHED_TRIALS = 1000;
 
 /** Builds the metadata for the trace of a scenario. */
 export function buildRunTraceMetadata(
-  { cluster, scenario, engine }: TracedScenarioRun,
+  { cluster, scenario, candidates, engine }: TracedScenarioRun,
   { trials, planOf }: PlannedTrials,
 ): TraceMetadata {
   const { seed } = planOf(trials[0]!);
   const description = `scenario ${scenario.name}, seed ${seed}`;
-  const live = cluster !== 'simulated';
+  const live = cluster !== 'simulated' && !candidates.some(({ pattern }) => pattern?.virtualTime);
   const clocksOff = trials
     .slice(0, MAX_SEARCHED_TRIALS)
     .some((index) => planOf(index).faultEvents.some(({ effect }) => changesClock(effect)));

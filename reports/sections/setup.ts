@@ -1,4 +1,5 @@
 /** One-line summaries of a scenario's setup and overhead, shared by all report formats. */
+import { getReportedOrigin } from '../../harness/base/model.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import { formatRoundedSeconds } from '../../harness/base/util/format-time.ts';
@@ -17,7 +18,7 @@ export function formatScenarioSetup(scenario: ScenarioResult): string {
   // A real system has its own transport.
   const hasTransport = cluster === 'live' || cluster === 'simulated';
   return [
-    cluster,
+    getReportedOrigin(scenario),
     scenario.writtenTopology ? `${topology}, all-to-all instead of a star` : topology,
     summarizeHeartbeatSetup(scenario),
     ...(hasTransport ? [transport] : []),

@@ -118,14 +118,11 @@ export function client() {}
 
 test('gives the commands that compare two versions of a real system', async () => {
   const { commit, compare, leftovers } = await repository();
-  await commit({
-    'chat.mjs': CONNECTION_SYSTEM,
-    'flatline.config.yaml': `projects: [${CONNECTION_PROJECT}]`,
-  });
+  await commit({ 'flatline.config.yaml': 'projects: [{ name: store, system: etcd, scenarios: [crash] }]' });
   const { exitCode, stderr } = await compare('HEAD', '.');
   expect(exitCode).toBe(64);
   expect(stderr).toContain(
-    'fix: run `flatline run --project chat --name before` on the old code and `flatline run --project chat --name after` on the new code, then `flatline compare before after`',
+    'fix: run `flatline run --project store --name before` on the old code and `flatline run --project store --name after` on the new code, then `flatline compare before after`',
   );
   expect(await leftovers()).toEqual([]);
 });

@@ -11,8 +11,8 @@ interface WorkersRequest {
   readonly address: string | undefined;
   /** Where the user gave the address, such as `flag --workers`. Error messages show this text. */
   readonly where: string;
-  /** The scenarios of the run. Only simulated scenarios can run on workers. */
-  readonly scenarios?: readonly Pick<PlannedScenario, 'cluster'>[];
+  /** The scenarios of the run. Only simulated detectors and protocols can run on workers. */
+  readonly scenarios?: readonly Pick<PlannedScenario, 'cluster' | 'virtualTime'>[];
   readonly stop: AbortSignal;
   say(line: string): void;
 }
@@ -26,12 +26,7 @@ export async function withRemoteWorkers<T>(
   work: (workers: RemoteWorkers | undefined) => Promise<T>,
 ): Promise<T> {
   if (address === undefined) return work(undefined);
-  if (scenarios && !scenarios.some(({ cluster }) => cluster === 'simulated'))
-    throw new FlatlineError(
-      'conflicting-options',
-      'workers only run simulations, but none of the selected scenarios is simulated',
-      { where: options.where, fix: 'simulate the scenarios, or run without workers' },
-    );
+  if (scenarios) rejectIfWorkersWouldIdle(scenarios, options.where);
   const parsedAddress = parseQueueAddress(address, process.env, options.where);
   const { WorkQueue } = await import('../../base/workers/queue.ts');
   const workers = await WorkQueue.open({ ...options, address: parsedAddress });
@@ -40,4 +35,22 @@ export async function withRemoteWorkers<T>(
   } finally {
     await workers.close();
   }
+}
+
+function rejectIfWorkersWouldIdle(scenarios: NonNullable<WorkersRequest['scenarios']>, where: string): void {
+  if (scenarios.some(({ cluster }) => cluster === 'simulated')) return;
+  if (scenarios.some(({ virtualTime }) => virtualTime))
+    throw new FlatlineError(
+      'conflicting-options',
+      'workers simulate detectors and protocols, but not programs',
+      {
+        where,
+        fix: 'run without workers. To use several machines, split the run with --shard',
+      },
+    );
+  throw new FlatlineError(
+    'conflicting-options',
+    'workers only run simulations, but none of the selected scenarios is simulated',
+    { where, fix: 'simulate the scenarios, or run without workers' },
+  );
 }

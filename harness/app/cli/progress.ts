@@ -6,6 +6,7 @@ import { Listr, ListrLogger, type ListrTask, ProcessOutput } from 'listr2';
 import { describeFindings } from '../../../reports/findings.ts';
 import {
   type EarlyStop,
+  getReportedOrigin,
   type HeartbeatOrigin,
   type Ms,
   type PlannedScenario,
@@ -45,7 +46,7 @@ export function createProgressDisplay(
   terminal: Terminal,
 ): ProgressDisplay {
   const scenariosOn = (origin: HeartbeatOrigin): PlannedScenario[] =>
-    scenarios.filter(({ cluster }) => cluster === origin);
+    scenarios.filter((planned) => getReportedOrigin(planned) === origin);
   const interactive = terminal.stderr.isTTY === true && !terminal.env['CI'];
   const displays: Record<HeartbeatOrigin, ProgressDisplay> = {
     simulated: createSimulationProgress(scenariosOn('simulated'), terminal, interactive),
@@ -270,9 +271,9 @@ function createSimulationProgress(
       started = true;
     },
     begun: () => undefined,
-    ended: (trial, how) => {
+    ended: (trial, how, why) => {
       completed++;
-      if (how === 'failed') log(formatTrialOutcome(trial, how));
+      if (how === 'failed') log(formatTrialOutcome(trial, how, why));
     },
     cutShort: (scenario, early, reproduceCommand) => log(formatEarlyStop(scenario, early, reproduceCommand)),
     advancing: (now) => {

@@ -1,7 +1,10 @@
 /** Formats the output of `flatline run --list`, and the message that a shard prints when it finishes. */
 import {
   type Candidate,
+  getReportedOrigin,
+  type HeartbeatOrigin,
   type PlannedScenario,
+  type ScenarioIdentity,
   type Shard,
   selectClusterForPattern,
 } from '../../base/model.ts';
@@ -20,7 +23,9 @@ interface ListedScenario {
   readonly project: string | null;
   readonly scenario: string;
   readonly title: string;
-  readonly cluster: string;
+  readonly cluster: HeartbeatOrigin;
+  /** Set if the programs of a real system are simulated. */
+  readonly virtualTime?: true;
   readonly seed: number;
   /** The number of trials in this shard. */
   readonly trials: number;
@@ -47,12 +52,19 @@ export function formatRunListJson(selected: SelectedRunPlan): string {
   return JSON.stringify([...listAll(selected), ...(selected.skipped ?? []).map(listSkippedScenario)]);
 }
 
-function listSkippedScenario({ project, name, title, reason }: SkippedScenario): ListedSkippedScenario {
+function listSkippedScenario({
+  project,
+  name,
+  title,
+  virtualTime,
+  reason,
+}: SkippedScenario): ListedSkippedScenario {
   return {
     project: project ?? null,
     scenario: name,
     title,
     cluster: 'real',
+    ...(virtualTime && { virtualTime }),
     seed: null,
     trials: 0,
     trialCount: 0,
@@ -69,7 +81,7 @@ function formatHeartbeatCount(heartbeats: number): string {
 
 /** Formats one line per scenario, followed by the totals for each kind of cluster. */
 export function formatRunListText(selected: SelectedRunPlan): string {
-  const entries = listAll(selected);
+  const entries = listAll(selected).map((entry) => ({ ...entry, cluster: getReportedOrigin(entry) }));
   const width = Math.max(0, ...[...entries, ...(selected.skipped ?? [])].map(({ title }) => title.length));
   const lines = entries.map(
     ({ title, cluster, seed, trials, trialCount, length, heartbeats, candidates }) => {
@@ -145,8 +157,15 @@ function listTrace(planned: PlannedTraceReplay): ListedScenario {
   };
 }
 
-function identifyScenario({ project, name, title, cluster, seed }: PlannedScenario | PlannedTraceReplay) {
-  return { project: project ?? null, scenario: name, title, cluster, seed };
+function identifyScenario({ project, name, title, cluster, virtualTime, seed }: ScenarioIdentity) {
+  return {
+    project: project ?? null,
+    scenario: name,
+    title,
+    cluster,
+    ...(virtualTime && { virtualTime }),
+    seed,
+  };
 }
 
 /** Returns the message that a shard prints when it finishes: what it ran, and how to merge the shards. */

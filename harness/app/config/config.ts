@@ -25,6 +25,8 @@ import { loadBuiltInSuites, type ScenarioSuite, suiteHasRunOptions } from '../..
 import { inconclusivePolicySchema, runOptionDefinitions } from './run-options.ts';
 
 const PROJECT_NAME_PATTERN = /^[A-Za-z][A-Za-z0-9_-]{0,39}$/;
+/** Matches a system that is a file: its extension comes before any settings. */
+const SYSTEM_FILE_PATTERN = /^[^=]*\.[cm]?[jt]s(:|$)/;
 const optionalStringList = z.array(z.string().min(1)).min(1).optional();
 
 export const projectSchema = z
@@ -39,7 +41,7 @@ export const projectSchema = z
       .enum(['live', 'simulated'])
       .optional()
       .describe(
-        '`live` runs the scenarios with real processes, and `simulated` runs them in the simulator (default: live).',
+        '`live` runs the scenarios with real processes, and `simulated` runs them in the simulator. With `system`, `simulated` runs your Node.js programs in virtual time (default: live).',
       ),
     scenarios: optionalStringList.describe(
       'Scenario names, paths or globs. Paths are relative to the config file.',
@@ -176,7 +178,8 @@ function findNearestConfig(folder: string): string | undefined {
 }
 
 function projectOrigin({ cluster, traces, system }: ProjectInput): HeartbeatOrigin {
-  return traces ? 'recorded' : system ? 'real' : (cluster ?? 'live');
+  if (traces) return 'recorded';
+  return system && cluster !== 'simulated' ? 'real' : (cluster ?? 'live');
 }
 
 /**
@@ -244,8 +247,11 @@ function findUnusedKeys(project: ProjectInput, i: number): ValidationProblem[] {
       ],
       'traces',
     );
-  // Real systems run in real time and have their own failure detection.
-  if (project.system) return problems(['cluster', 'detectors', 'interval'], 'system');
+  if (project.system) {
+    // Real systems have their own failure detection, and the built-in ones run only in real time.
+    const isOwnCode = [project.system].flat().every((spec) => SYSTEM_FILE_PATTERN.test(spec));
+    return problems([...(isOwnCode ? [] : (['cluster'] as const)), 'detectors', 'interval'], 'system');
+  }
   return project.settings === undefined
     ? []
     : [

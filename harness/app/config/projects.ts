@@ -59,6 +59,7 @@ export interface ScenarioSelection {
   readonly configless?: boolean | undefined;
   readonly interval?: readonly Ms[] | undefined;
   readonly patterns?: readonly string[] | undefined;
+  readonly systems?: ScenarioOverrides['systems'];
   /** Keeps only the scenarios whose title, such as `project › scenario`, matches this pattern. */
   readonly grep?: RegExp | undefined;
 }
@@ -138,7 +139,7 @@ async function resolveSuiteRefs(
   const suiteOptions = {
     detectors: detectors && parseDetectorInputs(detectors, '.'),
     // Real systems and protocols send their own heartbeats, so the suite's interval does not apply.
-    interval: cluster === 'real' || wanted.patterns ? undefined : interval,
+    interval: wanted.systems || wanted.patterns ? undefined : interval,
     budget,
   };
   const refs = (await resolveRefsByName(await pinSuiteScenarios(scenarios, []), wanted, config)).map(
@@ -309,7 +310,11 @@ async function listProjectRefs(
     );
   const projects = allProjects.filter(({ name }) => selected?.includes(name) ?? true);
   const lists = await Promise.all(projects.map((project) => resolveProjectRefs(config, project)));
-  return lists.flat().map((ref) => (cluster && ref.cluster !== 'recorded' ? { ...ref, cluster } : ref));
+  return lists.flat().map((ref) => {
+    // `--system` alone replaces the system of a project, but not the choice to simulate it.
+    const simulatesSystem = ref.cluster === 'simulated' && ref.context.own?.systems !== undefined;
+    return cluster && ref.cluster !== 'recorded' && !simulatesSystem ? { ...ref, cluster } : ref;
+  });
 }
 
 /** Returns the top-level thresholds of the config file, which apply to all scenarios. */

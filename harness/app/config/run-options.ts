@@ -89,7 +89,7 @@ export const runOptionDefinitions = {
       .union([nonEmptyString, z.array(nonEmptyString).min(1)])
       .optional()
       .describe(
-        'Real systems to start and compare, such as `redis-sentinel`, or `etcd:election-timeout=1s|2s` for several values. Cannot be combined with `cluster`.',
+        'Real systems to start and compare, such as `redis-sentinel`, or `etcd:election-timeout=1s|2s` for several values. Only a file of your own can be combined with `cluster`.',
       ),
   },
   settings: {

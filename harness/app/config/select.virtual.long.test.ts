@@ -38,3 +38,12 @@ test('packet loss needs virtual time, and CPU load needs a live run', async () =
   await expect(plan(loss)).rejects.toThrow('Toxiproxy cannot lose single packets');
   await expect(plan(withFault({ fault: 'busy' }), 'simulated')).rejects.toThrow('takes no virtual time');
 });
+
+test('a simulated run can have 100 clients, and a live run 16', async () => {
+  const withClients = (count: number, cluster?: ClusterKind) =>
+    plan('silent', cluster, `export const clients = ${count};`);
+  expect((await withClients(100, 'simulated')).planOf(0).nodes).toHaveLength(101);
+  await expect(withClients(101, 'simulated')).rejects.toThrow('from 1 to 100');
+  expect((await withClients(16)).planOf(0).nodes).toHaveLength(17);
+  await expect(withClients(17)).rejects.toThrow('a live run supports at most 16 clients');
+});

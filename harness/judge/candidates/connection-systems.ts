@@ -10,6 +10,9 @@ import type { SettingValues } from '../../catalogue/systems/model/define.ts';
  */
 const RECONNECT_ALLOWANCE_FACTOR = 5;
 
+/** In a live run, each client is a process in every trial, and trials run side by side. A judgement call. */
+const MAX_LIVE_CLIENTS = 16;
+
 /**
  * Builds the configuration of a connection system.
  * @param values all of its settings, whereas `identity.params` has only those that the user changed
@@ -49,6 +52,18 @@ export function rejectIncompatibleSystems(patterns: readonly PatternConfiguratio
     ? 'a connection system cannot share a run with a system of another kind'
     : 'connection systems with different `watchers` or `clients` cannot share a run';
   throw new FlatlineError('conflicting-options', message, { where, fix: 'run them one at a time' });
+}
+
+export function rejectTooManyLiveClients({ label, connection, virtualTime }: PatternConfiguration): void {
+  const clients = connection?.clients ?? 1;
+  if (virtualTime || clients <= MAX_LIVE_CLIENTS) return;
+  throw new FlatlineError(
+    'too-large',
+    `a live run supports at most ${MAX_LIVE_CLIENTS} clients, but ${label} has ${clients}`,
+    {
+      fix: 'export a smaller number as `clients`, or use --simulate',
+    },
+  );
 }
 
 export function testsConnectionSystems({ candidates }: Pick<PlannedScenario, 'candidates'>): boolean {

@@ -22,7 +22,11 @@ import {
   formatUsingDefaultsNotice,
   listSettingsFileNotices,
 } from '../../catalogue/systems/settings/notices.ts';
-import { buildConnectionPattern, rejectIncompatibleSystems } from './connection-systems.ts';
+import {
+  buildConnectionPattern,
+  rejectIncompatibleSystems,
+  rejectTooManyLiveClients,
+} from './connection-systems.ts';
 import { SYSTEM_MODEL_PREFIX } from './lineups.ts';
 import { resolveCandidates } from './resolve.ts';
 import { formatModelAdvice, suggestModelSimulation } from './simulation-advice.ts';
@@ -190,6 +194,7 @@ async function resolveRealSystem(
   if (system.connection) {
     const identity = { label, name, file: file!, params: values };
     const pattern = { ...buildConnectionPattern(identity, system.connection, currentValues), ...mode };
+    rejectTooManyLiveClients(pattern);
     const { interval, timeout } = pattern.connection!;
     const realSystem: Candidate = { label, detector: name, params: values, pattern };
     const members = 1 + system.connection.clients;

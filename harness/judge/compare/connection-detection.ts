@@ -7,7 +7,7 @@ import type { Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { formatDurationInSentence } from '../../base/util/format-time.ts';
 import { pluralize } from '../../base/util/text.ts';
-import type { UnjudgedComparison } from './measures.ts';
+import { isIdenticalInSimulation, type UnjudgedComparison } from './measures.ts';
 import type { MatchedRowPair, ScenarioPair } from './pairs.ts';
 import type { ComparisonMargins } from './result.ts';
 
@@ -59,7 +59,7 @@ export function measurePartitionDetection(
       b,
       test: null,
       ratio: b / a,
-      identical: false,
+      identical: isIdenticalInSimulation(pair, pair.paired, a, b),
       ...decideByAgreement(change, inAllScenarios, margins),
     };
   });

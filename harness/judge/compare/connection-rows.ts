@@ -18,9 +18,9 @@ interface PartitionDetection {
   readonly partitions: number;
 }
 
-/** Connection systems are the only real systems whose traffic crosses Toxiproxy. */
-export function isConnectionRun(cluster: string, engine: string): boolean {
-  return cluster === 'real' && engine.startsWith('toxiproxy ');
+export function isConnectionRun({ testsConnections, cluster, engine }: ScenarioResult): boolean {
+  // In results without the field, only the traffic of a connection system crosses Toxiproxy.
+  return testsConnections ?? (cluster === 'real' && engine.name.startsWith('toxiproxy '));
 }
 
 export function extractConnectionOutcomes(scenario: ScenarioResult, row: Row): ConnectionOutcomes {

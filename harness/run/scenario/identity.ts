@@ -22,7 +22,7 @@ export function identifyScenario(
   { scenario, seed, retimed }: AdaptedScenario,
 ): ScenarioIdentity & Pick<PlannedScenario, 'cluster' | 'jobs'> {
   const { capabilities, context, overrides, parsed } = request;
-  const { cluster } = capabilities;
+  const { cluster, virtualTime } = capabilities;
   const { interval: intervals, seedStep, jobs, budget } = overrides;
   const isSweep = intervals !== undefined && intervals.length > 1;
   const sweptInterval = isSweep ? scenario.heartbeat.interval : undefined;
@@ -41,6 +41,7 @@ export function identifyScenario(
       repeats: names.id,
     }),
     cluster,
+    ...(virtualTime && { virtualTime }),
     ...(jobs !== undefined && { jobs }),
     seed,
     ...(isSweep && { sweep: { intervals, written: parsed.body.heartbeat.interval } }),

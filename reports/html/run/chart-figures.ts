@@ -2,6 +2,7 @@
  * The large charts at the top of the run page: detection time against false positives, and a second chart
  * beside it, usually for traffic.
  */
+import { getReportedOrigin } from '../../../harness/base/model.ts';
 import { findMax } from '../../../harness/base/stats/arrays.ts';
 import { nounForCount, pluralize } from '../../../harness/base/util/text.ts';
 import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
@@ -188,13 +189,14 @@ export async function renderIntervalFrontierFigure(
  */
 function describeConditions({ scenarios, cluster, configurations }: ScenarioGroup): string {
   const { name, interval } = scenarios[0]!;
+  const origin = getReportedOrigin(scenarios[0]!);
   const hasOwnIntervals =
     cluster === 'real' || configurations.some(({ rows }) => rows[0]!.row.figures.cluster);
   const conditions = [
     scenarios.length === 1
       ? name
       : `${pluralize(scenarios.length, cluster === 'recorded' ? 'trace' : 'scenario')} pooled`,
-    cluster === 'real' ? 'live' : cluster,
+    origin === 'real' ? 'live' : origin,
     ...(hasOwnIntervals
       ? []
       : [`a heartbeat every ${formatHeartbeatInterval(interval).replace(' ', '\u00a0')}`]),

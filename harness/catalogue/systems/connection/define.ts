@@ -103,7 +103,7 @@ export interface ConnectionModule {
   readonly client: ConnectionFunction | ConnectionCommand;
   /** The ends that must detect a dead peer (default: both). */
   readonly watchers?: readonly ConnectionRole[];
-  /** The number of clients, up to 16 (default: 1). Each has its own process and link. */
+  /** The number of clients, up to 16, or 100 in a simulated run (default: 1). Each has its own process and link. */
   readonly clients?: number;
 }
 

@@ -8,8 +8,8 @@ import {
   type RoleDescription,
 } from './define.ts';
 
-/** Each client is a process in every trial, and trials run side by side. A judgement call. */
-const MAX_CLIENTS = 16;
+/** The limit in virtual time, a judgement call. Planning rejects live runs with far fewer clients. */
+const MAX_CLIENTS = 100;
 
 type Exports = Readonly<Record<string, unknown>>;
 

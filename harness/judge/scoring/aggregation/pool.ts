@@ -37,8 +37,8 @@ export function compactEvidenceForPooling({ columns: _, ...evidence }: Evidence)
  */
 export function poolScenarios(scenarios: readonly ScoredScenario[]): PooledResult[] {
   const sweptProjects = new Set(scenarios.flatMap(({ result }) => (result.sweep ? [result.project] : [])));
-  const groups = Map.groupBy(scenarios, ({ result: { project, cluster, interval } }) =>
-    JSON.stringify([project, cluster, sweptProjects.has(project) && interval]),
+  const groups = Map.groupBy(scenarios, ({ result: { project, cluster, virtualTime, interval } }) =>
+    JSON.stringify([project, cluster, virtualTime, sweptProjects.has(project) && interval]),
   );
   return [...groups.values()].map(poolGroup).filter((pooled) => pooled !== undefined);
 }
@@ -54,7 +54,7 @@ function poolGroup(scenarios: readonly ScoredScenario[]): PooledResult | undefin
   const interval = [...intervals].sort((a, b) => count(b) - count(a))[0];
   const pooled = valid.filter(({ result }) => result.interval === interval);
   if (interval === undefined || pooled.length < 2) return undefined;
-  const { project, cluster, seed } = pooled[0]!.result;
+  const { project, cluster, virtualTime, seed } = pooled[0]!.result;
   const random = new Rng(seed, 'pooled');
   const rows = pooled[0]!.result.rows.flatMap((first): Row[] => {
     assertHeapAvailable();
@@ -71,7 +71,14 @@ function poolGroup(scenarios: readonly ScoredScenario[]): PooledResult | undefin
   });
   if (rows.length === 0) return undefined;
   const titles = pooled.map(({ result }) => result.title);
-  return { ...(project !== undefined && { project }), cluster, interval, scenarios: titles, rows };
+  return {
+    ...(project !== undefined && { project }),
+    cluster,
+    ...(virtualTime && { virtualTime }),
+    interval,
+    scenarios: titles,
+    rows,
+  };
 }
 
 function toRateEstimate({ perHour, falsePositives }: Figures): Estimate {

@@ -89,6 +89,7 @@ function listSiblingsNamed(
     (other) =>
       other.name === name &&
       other.cluster === 'real' &&
+      other.virtualTime === sibling.virtualTime &&
       other.project === sibling.project &&
       folderOf(other) === folderOf(sibling),
   );
