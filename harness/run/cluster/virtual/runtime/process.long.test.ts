@@ -34,7 +34,8 @@ const results = await simulatePrograms({
     await sleep(70_000);
     clearInterval(interval);`),
   stall: alone(
-    `process.on('input', () => console.log('input')); setTimeout(() => console.log('timer'), 3000);`,
+    `process.on('input', () => console.log('input'));
+    setTimeout(() => { console.log('timer'); setImmediate(() => console.log('immediate')); }, 3000);`,
     { at: 1000, action: 'block' },
     { at: 1500, action: 'block' },
     { at: 2000, action: 'input' },
@@ -110,8 +111,13 @@ describe('time', () => {
     ]);
   });
 
-  test('after overlapping stalls, a timer fires before input that has waited longer', () => {
-    expect(results.stall.log).toEqual(['5000 a: timer', '5000 a: input', '5000 a exits with 0']);
+  test('after overlapping stalls, a timer fires before input that has waited longer, and its immediate after', () => {
+    expect(results.stall.log).toEqual([
+      '5000 a: timer',
+      '5000 a: input',
+      '5000 a: immediate',
+      '5000 a exits with 0',
+    ]);
   });
 
   test('sleep stops only the monotonic clock', () => {

@@ -7,6 +7,9 @@ import { shareExistingGlobals } from './globals.ts';
 import type { TurnScheduler, VirtualProcess } from './process.ts';
 import { findNextExpiry, hasDueTimer, hasReferencedTimer, runDueTimers } from './timers.ts';
 
+// Programs may replace the global.
+const { setImmediate } = globalThis;
+
 /** Wakes a process for its next timer. */
 class TimerAlarm extends QueuedEvent {
   readonly happen: () => void;
@@ -88,7 +91,7 @@ export class ProcessScheduler implements TurnScheduler {
 
   /** Runs one turn. As in libuv, due timers come before input, which matters after a stall. */
   async #advance(owner: VirtualProcess): Promise<void> {
-    const work = hasDueTimer(owner) ? () => runDueTimers(owner) : owner.takeWork();
+    const work = hasDueTimer(owner) ? () => runTimersThenInput(owner) : owner.takeWork();
     if (work) await runTurn(owner, work);
     // A process that has not been given its first work is not about to exit.
     if (!work || !isAboutToExit(owner)) return;
@@ -106,6 +109,15 @@ export class ProcessScheduler implements TurnScheduler {
     if (due === Number.POSITIVE_INFINITY) this.#queue.cancel(alarm);
     else if (alarm.ticket === 0 || alarm.at !== due) this.#queue.put(due, alarm);
   }
+}
+
+/**
+ * As in libuv, waiting input comes before the immediates that the timers set. Programs rely on that to read
+ * their sockets once more before they give up on a peer.
+ */
+function runTimersThenInput(owner: VirtualProcess): void {
+  for (let work = owner.takeWork(); work; work = owner.takeWork()) setImmediate(work);
+  runDueTimers(owner);
 }
 
 function isAboutToExit(owner: VirtualProcess): boolean {
