@@ -6,10 +6,6 @@ import type { LinkEnd, VirtualLink } from './link.ts';
 import { buildResetReply, type VirtualPacket } from './packet.ts';
 import { TcpConnection, type TcpHost } from './tcp.ts';
 
-/** Linux's default `ip_local_port_range`. */
-const MIN_EPHEMERAL_PORT = 32_768;
-const MAX_EPHEMERAL_PORT = 60_999;
-
 /** What the programs of a host have sent to other hosts. */
 export interface HostTraffic {
   /** The number of TCP writes and datagrams. */
@@ -42,7 +38,6 @@ export class VirtualHost implements LinkEnd, TcpHost {
   readonly #connectingPorts = new Set<number>();
   readonly #connectionListeners = new Map<number, ConnectionListener>();
   readonly #datagramListeners = new Map<number, DatagramListener>();
-  #nextPort = MIN_EPHEMERAL_PORT;
   #isPowered = true;
 
   constructor(network: HostNetwork, name: string, address: string) {
@@ -62,13 +57,14 @@ export class VirtualHost implements LinkEnd, TcpHost {
 
   /** Returns an ephemeral port that is not in use. */
   allocatePort(): number {
-    for (let tried = MIN_EPHEMERAL_PORT; tried <= MAX_EPHEMERAL_PORT; tried++) {
-      const port = this.#nextPort;
-      this.#nextPort = port === MAX_EPHEMERAL_PORT ? MIN_EPHEMERAL_PORT : port + 1;
-      const isBound = this.#connectionListeners.has(port) || this.#datagramListeners.has(port);
-      if (!isBound && !this.#connectingPorts.has(port)) return port;
-    }
-    throw new Error(`${this.name} has used up its ephemeral ports`);
+    return this.network.allocatePort(this, (port) => {
+      const isBound = this.isListening(port) || this.#datagramListeners.has(port);
+      return !isBound && !this.#connectingPorts.has(port);
+    });
+  }
+
+  isListening(port: number): boolean {
+    return this.#connectionListeners.has(port);
   }
 
   /** @returns a function that stops listening, or undefined if the port is in use */

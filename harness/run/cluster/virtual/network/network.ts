@@ -8,6 +8,9 @@ import { type LinkEnd, VirtualLink } from './link.ts';
 /** A judgement call: a local network, on which a handshake outlasts a `reset` of 1 ms. */
 const DEFAULT_BASE_DELAY: Ms = 1;
 const HOSTS_PER_SUBNET = 254;
+/** Linux's default `ip_local_port_range`. */
+const MIN_EPHEMERAL_PORT = 32_768;
+const MAX_EPHEMERAL_PORT = 60_999;
 
 interface VirtualNetworkOptions {
   readonly queue: EventQueue;
@@ -22,6 +25,8 @@ export class VirtualNetwork implements HostNetwork {
   readonly #baseDelay: Ms;
   readonly #hostsByName = new Map<string, VirtualHost>();
   readonly #hostsByAddress = new Map<string, VirtualHost>();
+  readonly #hostsByPort = new Map<number, VirtualHost>();
+  #nextPort = MIN_EPHEMERAL_PORT;
   #connectionCount = 0;
 
   constructor({ queue, seed, baseDelay = DEFAULT_BASE_DELAY }: VirtualNetworkOptions) {
@@ -67,6 +72,23 @@ export class VirtualNetwork implements HostNetwork {
   /** Returns what the programs of a host have sent to other hosts so far. */
   readTraffic(host: VirtualHost | string): HostTraffic {
     return { ...(typeof host === 'string' ? this.#requireHost(host) : host).traffic };
+  }
+
+  /** All hosts take their ephemeral ports from one sequence, so that the port of a peer identifies its host. */
+  allocatePort(host: VirtualHost, isFree: (port: number) => boolean): number {
+    for (let tried = MIN_EPHEMERAL_PORT; tried <= MAX_EPHEMERAL_PORT; tried++) {
+      const port = this.#nextPort;
+      this.#nextPort = port === MAX_EPHEMERAL_PORT ? MIN_EPHEMERAL_PORT : port + 1;
+      if (!isFree(port)) continue;
+      this.#hostsByPort.set(port, host);
+      return port;
+    }
+    throw new Error(`${host.name} has used up its ephemeral ports`);
+  }
+
+  /** Returns the host that last took an ephemeral port. */
+  findPortOwner(port: number): VirtualHost | undefined {
+    return this.#hostsByPort.get(port);
   }
 
   createLink(from: LinkEnd, to: LinkEnd): VirtualLink {
