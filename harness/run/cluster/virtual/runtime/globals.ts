@@ -19,6 +19,9 @@ const ASSIGNED_PROPERTIES: readonly [target: object, keys: readonly string[]][] 
   [console, ['log', 'info', 'warn', 'error', 'debug']],
 ];
 
+/** The globals in which undici keeps the connection pool of `fetch`. The harness may have created them. */
+const DISPATCHER_KEYS = [1, 2].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
+
 const switched: SwitchedProperty[] = [];
 const switchedValues = new ProcessLocal<unknown[]>(() => []);
 const createdGlobals = new ProcessLocal(() => new Map<PropertyKey, PropertyDescriptor>());
@@ -82,5 +85,9 @@ export function installGlobals(): void {
   for (const [target, keys] of ASSIGNED_PROPERTIES)
     for (const key of keys)
       switched.push({ target, key, initial: key === 'mainModule' ? undefined : Reflect.get(target, key) });
+  for (const key of DISPATCHER_KEYS) {
+    Reflect.defineProperty(globalThis, key, { writable: true });
+    switched.push({ target: globalThis, key, initial: undefined });
+  }
   addContextSwitch({ enter, leave });
 }

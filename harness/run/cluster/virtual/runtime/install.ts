@@ -4,6 +4,7 @@
  */
 import { syncBuiltinESMExports } from 'node:module';
 import { installClocks } from './clocks.ts';
+import { installEscapeGuards } from './escapes.ts';
 import { installEventLoop } from './event-loop.ts';
 import { installExit } from './exit.ts';
 import { installGlobals } from './globals.ts';
@@ -13,11 +14,13 @@ import { installModuleCaches } from './module-caches.ts';
 import { installOutput } from './output.ts';
 import { installProcessObject } from './process-object.ts';
 import { installRandomness } from './randomness.ts';
+import { installSockets } from './sockets/install-sockets.ts';
 import { installTimers } from './timers.ts';
 
 const loadedTooEarly = realProcess.moduleLoadList.find((name) => /^NativeModule (net|dgram|dns)$/.test(name));
 if (loadedTooEarly) throw new Error(`${loadedTooEarly} was loaded before the runtime of virtual time`);
 
+installSockets();
 installTimers();
 installEventLoop();
 installClocks();
@@ -26,6 +29,7 @@ installProcessObject();
 installOutput();
 installModuleCaches();
 installRandomness();
+installEscapeGuards();
 installHttpClients();
 installGlobals();
 syncBuiltinESMExports();

@@ -1,0 +1,98 @@
+/** What the TCP and UDP handles have in common: an owner, a local address, and a life cycle. */
+import type { VirtualHost } from '../../network/host.ts';
+import { captureCallSite } from '../call-site.ts';
+import { getCurrentProcess } from '../current.ts';
+import type { VirtualProcess } from '../process.ts';
+import { refuse } from '../refuse.ts';
+import {
+  type AddressFamily,
+  findHostAt,
+  isOwnHostAlias,
+  isWildcardAddress,
+  type SocketAddress,
+} from './addresses.ts';
+
+/** The ports that each process has bound, as `TCP 80`. */
+const boundPorts = new WeakMap<VirtualProcess, Set<string>>();
+
+export class SocketEndpoint {
+  readonly owner: VirtualProcess;
+  local: SocketAddress | undefined;
+  isReferenced = true;
+  isClosed = false;
+  readonly #protocol: 'TCP' | 'UDP';
+  readonly #onRelease: () => void;
+  /** Node binds and connects in a later tick, when the program's own frames have left the stack. */
+  readonly #createdAt = captureCallSite();
+
+  /** @param onRelease frees what the handle holds on the network, when it is closed or its process ends */
+  constructor(protocol: 'TCP' | 'UDP', onRelease: () => void) {
+    this.owner = getCurrentProcess() ?? refuse('a socket outside of every node');
+    this.#protocol = protocol;
+    this.#onRelease = onRelease;
+    // The code after a caught `process.exit()` still runs, and must not reach the network.
+    if (this.owner.hasEnded) this.isClosed = true;
+    else this.owner.handles.add(this);
+  }
+
+  get host(): VirtualHost {
+    this.assertOwnerIsCurrent();
+    return this.owner.host;
+  }
+
+  assertOwnerIsCurrent(): void {
+    if (getCurrentProcess() !== this.owner) refuse('a socket that two nodes share', this.#createdAt);
+  }
+
+  /** Whether the handle keeps its process alive. As in libuv, only an active handle does. */
+  isActive = (): boolean => true;
+
+  hasRef(): boolean {
+    return this.isReferenced && this.isActive();
+  }
+
+  /** Runs `work` in a later turn of the owner, unless the handle has been closed by then. */
+  post(work: () => void): void {
+    this.owner.post(() => {
+      if (!this.isClosed) work();
+    });
+  }
+
+  /** Sets the local address, with a free port if `port` is 0, and returns the port. */
+  bind(address: string, family: AddressFamily, port: number): number {
+    const { host, owner } = this;
+    if (findHostAt(host, address) !== host)
+      refuse(`the local address ${address}, which this node does not have`, this.#createdAt);
+    this.local = { address, family, port: port || host.allocatePort() };
+    const ports = boundPorts.get(owner) ?? new Set();
+    boundPorts.set(owner, ports.add(`${this.#protocol} ${this.local.port}`));
+    return this.local.port;
+  }
+
+  /** Whether the handle is bound to one address, rather than to all or to none. */
+  get hasFixedAddress(): boolean {
+    return this.local !== undefined && !isWildcardAddress(this.local.address);
+  }
+
+  /**
+   * Returns the network address for a destination. A loopback port that the process has never bound belongs
+   * to another program on the real machine, such as a database, so ECONNREFUSED would be a wrong answer.
+   */
+  route(address: string, port: number): string {
+    const target = findHostAt(this.host, address);
+    if (!target) refuse(`the address ${address}, which is not a node`, this.#createdAt);
+    if (isOwnHostAlias(address) && !boundPorts.get(this.owner)?.has(`${this.#protocol} ${port}`))
+      refuse(
+        `${this.#protocol} port ${port} of localhost, which belongs to another program`,
+        this.#createdAt,
+      );
+    return target.address;
+  }
+
+  release(): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    this.owner.handles.delete(this);
+    this.#onRelease();
+  }
+}

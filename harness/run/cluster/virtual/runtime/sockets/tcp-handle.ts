@@ -1,0 +1,364 @@
+/**
+ * The handle below `net.Socket` and `net.Server`, in place of libuv's. It extends `JSStream`, a C++ stream that
+ * JavaScript feeds, so TLS, HTTP/2 and the HTTP parser accept it. Node.js dictates the names of its methods.
+ */
+import type { TcpConnection } from '../../network/tcp.ts';
+import { internalBinding, requireInternal } from '../internals.ts';
+import { refuse } from '../refuse.ts';
+import { type AddressFamily, isOwnHostAlias, type SocketAddress, toSocketAddress } from './addresses.ts';
+import { SocketEndpoint } from './endpoint.ts';
+import { toUvStatus, type UvStatus } from './status.ts';
+
+interface JsStream {
+  readBuffer(data: Buffer): void;
+  emitEOF(): void;
+  finishWrite(request: object, status: UvStatus): void;
+  finishShutdown(request: object, status: UvStatus): void;
+}
+
+interface WriteRequest {
+  oncomplete(status: UvStatus): void;
+}
+
+interface ConnectRequest {
+  oncomplete(status: UvStatus, handle: object, request: object, readable: boolean, writable: boolean): void;
+}
+
+/** The array through which a handle tells `net` the outcome of a write, and the indices into it. */
+interface StreamBinding {
+  readonly streamBaseState: Int32Array;
+  readonly kBytesWritten: number;
+  readonly kLastWriteWasAsync: number;
+}
+
+const { JSStream } = internalBinding<{ JSStream: new () => JsStream }>('js_stream');
+const { streamBaseState, kBytesWritten, kLastWriteWasAsync } = internalBinding<StreamBinding>('stream_wrap');
+const { owner_symbol: socketKey } = internalBinding<{ owner_symbol: symbol }>('symbols');
+const { ErrnoException } = requireInternal<{
+  ErrnoException: new (status: UvStatus, syscall: string) => Error;
+}>('internal/errors');
+
+/** The size of the buffer that libuv reads into. */
+const MAX_READ_BYTES = 64 * 1024;
+/** Linux's `tcp_keepalive_time`, which applies if the program passes no delay. */
+const DEFAULT_KEEPALIVE_IDLE_SECONDS = 7200;
+
+export class TcpHandle extends JSStream {
+  /** Set by `net.Server`. */
+  declare onconnection: (status: UvStatus, client: TcpHandle) => void;
+  readonly #endpoint = new SocketEndpoint('TCP', () => this.#release());
+  #connection: TcpConnection | undefined;
+  #peer: SocketAddress | undefined;
+  #stopListening: (() => void) | undefined;
+  /** Connections that the host has accepted and the program has not. */
+  readonly #backlog = new Set<TcpConnection>();
+  #pendingConnect: ConnectRequest | undefined;
+  #pendingWrite: ((status: UvStatus) => void) | undefined;
+  #keepAlive: Parameters<TcpConnection['setKeepAlive']> | undefined;
+  #bytesWritten = 0;
+  #isReading = false;
+  #isPollPosted = false;
+  /** A FIN that was taken from the connection together with the data before it. */
+  #isFinPending = false;
+  #hasReportedFin = false;
+
+  constructor() {
+    super();
+    this.#endpoint.isActive = () =>
+      this.#isReading || Boolean(this.#stopListening ?? this.#pendingConnect ?? this.#pendingWrite);
+  }
+
+  bind(address: string, port: number): UvStatus {
+    this.#endpoint.bind(address, 'IPv4', port);
+    return 0;
+  }
+
+  bind6(address: string, port: number): UvStatus {
+    this.#endpoint.bind(address, 'IPv6', port);
+    return 0;
+  }
+
+  listen(): UvStatus {
+    const endpoint = this.#endpoint;
+    if (endpoint.isClosed || this.#stopListening) return 0;
+    const port = endpoint.local?.port ?? endpoint.bind('0.0.0.0', 'IPv4', 0);
+    this.#stopListening = endpoint.host.listen(port, (connection) => {
+      this.#backlog.add(connection);
+      endpoint.post(() => this.#accept(connection));
+    });
+    return this.#stopListening ? 0 : toUvStatus('EADDRINUSE');
+  }
+
+  #accept(connection: TcpConnection): void {
+    this.#backlog.delete(connection);
+    const { host, local, hasFixedAddress } = this.#endpoint;
+    const { family, port } = local!;
+    const client = new TcpHandle();
+    client.#endpoint.local = hasFixedAddress ? local : toSocketAddress(host.address, family, port);
+    client.#attach(connection, toSocketAddress(connection.remoteAddress, family, connection.remotePort));
+    this.onconnection(0, client);
+  }
+
+  connect(request: ConnectRequest, address: string, port: number): UvStatus {
+    return this.#connect(request, address, 'IPv4', port);
+  }
+
+  connect6(request: ConnectRequest, address: string, port: number): UvStatus {
+    return this.#connect(request, address, 'IPv6', port);
+  }
+
+  #connect(request: ConnectRequest, address: string, family: AddressFamily, port: number): UvStatus {
+    const endpoint = this.#endpoint;
+    if (endpoint.isClosed) return toUvStatus('ECANCELED');
+    if (this.#connection) return toUvStatus(this.#pendingConnect ? 'EALREADY' : 'EISCONN');
+    const { host } = endpoint;
+    const connection = host.connect(endpoint.route(address, port), port);
+    const source = toSocketAddress(host.address, family, endpoint.local?.port ?? connection.localPort);
+    endpoint.local = isOwnHostAlias(address) ? { ...source, address } : source;
+    this.#pendingConnect = request;
+    this.#attach(connection, { address, family, port });
+    endpoint.owner.reportConnect();
+    return 0;
+  }
+
+  #attach(connection: TcpConnection, peer: SocketAddress): void {
+    this.#connection = connection;
+    this.#peer = peer;
+    connection.onChange = () => this.#postPoll();
+    if (this.#keepAlive) connection.setKeepAlive(...this.#keepAlive);
+  }
+
+  #postPoll(): void {
+    if (this.#isPollPosted) return;
+    this.#isPollPosted = true;
+    this.#endpoint.post(() => {
+      this.#isPollPosted = false;
+      this.#poll(this.#connection!);
+    });
+  }
+
+  /** Reports one event, in libuv's order. The next one waits until the program's ticks and promises have run. */
+  #poll(connection: TcpConnection): void {
+    const deliver = this.#findNextEvent(connection);
+    if (!deliver) return;
+    try {
+      deliver();
+    } finally {
+      if (!this.#endpoint.isClosed && this.#findNextEvent(connection)) this.#postPoll();
+    }
+  }
+
+  #findNextEvent(connection: TcpConnection): (() => void) | undefined {
+    const { error } = connection;
+    if (this.#pendingConnect) {
+      if (connection.isEstablished) return () => this.#completeConnect(0);
+      return error && (() => this.#completeConnect(toUvStatus(error)));
+    }
+    if (this.#pendingWrite && !error && connection.excessBytes === 0) return () => this.#completeWrite(0);
+    if (this.#isReading && (connection.hasInput || this.#isFinPending)) return () => this.#read(connection);
+    if (this.#isReading && error) return () => this.#failRead(toUvStatus(error));
+    if (this.#pendingWrite && error) return () => this.#completeWrite(this.#getWriteStatus());
+    return undefined;
+  }
+
+  #completeConnect(status: UvStatus): void {
+    const request = this.#pendingConnect;
+    this.#pendingConnect = undefined;
+    request?.oncomplete(status, this, request, status === 0, status === 0);
+  }
+
+  #completeWrite(status: UvStatus): void {
+    const complete = this.#pendingWrite;
+    this.#pendingWrite = undefined;
+    complete?.(status);
+  }
+
+  /** Delivers the waiting data as one chunk, as a read from the kernel does, or else the FIN. */
+  #read(connection: TcpConnection): void {
+    const chunks: Buffer[] = [];
+    let bytes = 0;
+    while (!this.#isFinPending && bytes < MAX_READ_BYTES) {
+      const input = connection.read();
+      if (input === undefined) break;
+      if (input === 'fin') {
+        this.#isFinPending = true;
+      } else {
+        chunks.push(input);
+        bytes += input.length;
+      }
+    }
+    if (bytes > 0) {
+      this.readBuffer(chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks));
+    } else if (this.#isFinPending) {
+      this.#isFinPending = false;
+      this.#isReading = false;
+      this.#hasReportedFin = true;
+      this.emitEOF();
+    }
+  }
+
+  /** `JSStream` cannot emit an error, so this does what `net` does when a read fails. */
+  #failRead(status: UvStatus): void {
+    this.#isReading = false;
+    const socket = Reflect.get(this, socketKey) as { destroy(error: Error): void };
+    socket.destroy(new ErrnoException(status, 'read'));
+  }
+
+  onreadstart(): UvStatus {
+    if (this.#hasReportedFin) return 0;
+    this.#isReading = true;
+    if (this.#connection && this.#findNextEvent(this.#connection)) this.#postPoll();
+    return 0;
+  }
+
+  onreadstop(): UvStatus {
+    this.#isReading = false;
+    return 0;
+  }
+
+  #getWriteStatus(): UvStatus {
+    if (!this.#connection || this.#endpoint.isClosed) return toUvStatus('EBADF');
+    const { error } = this.#connection;
+    // Linux reports a reset that follows the peer's FIN as a broken pipe.
+    return toUvStatus(error === 'ECONNRESET' && this.#hasReportedFin ? 'EPIPE' : error);
+  }
+
+  /** Calls `complete` only if the data does not fit into the send buffer. */
+  #write(data: Uint8Array, complete: (status: UvStatus) => void): UvStatus {
+    this.#endpoint.assertOwnerIsCurrent();
+    const status = this.#getWriteStatus();
+    if (status !== 0) return status;
+    const connection = this.#connection!;
+    connection.write(data);
+    this.#bytesWritten += data.length;
+    if (connection.excessBytes > 0) this.#pendingWrite = complete;
+    streamBaseState[kBytesWritten] = data.length;
+    streamBaseState[kLastWriteWasAsync] = this.#pendingWrite ? 1 : 0;
+    return 0;
+  }
+
+  #writeForSocket(request: WriteRequest, data: Uint8Array): UvStatus {
+    return this.#write(data, (status) => request.oncomplete(status));
+  }
+
+  writeBuffer(request: WriteRequest, data: Uint8Array): UvStatus {
+    return this.#writeForSocket(request, data);
+  }
+
+  writeUtf8String(request: WriteRequest, text: string): UvStatus {
+    return this.#writeForSocket(request, Buffer.from(text, 'utf8'));
+  }
+
+  writeLatin1String(request: WriteRequest, text: string): UvStatus {
+    return this.#writeForSocket(request, Buffer.from(text, 'latin1'));
+  }
+
+  writeAsciiString(request: WriteRequest, text: string): UvStatus {
+    return this.#writeForSocket(request, Buffer.from(text, 'ascii'));
+  }
+
+  writeUcs2String(request: WriteRequest, text: string): UvStatus {
+    return this.#writeForSocket(request, Buffer.from(text, 'ucs2'));
+  }
+
+  /** @param entries buffers if `areAllBuffers`, and otherwise each chunk followed by its encoding */
+  writev(request: WriteRequest, entries: (Buffer | string)[], areAllBuffers: boolean): UvStatus {
+    const buffers: Buffer[] = [];
+    for (let index = 0; index < entries.length; index += areAllBuffers ? 1 : 2) {
+      const chunk = entries[index]!;
+      buffers.push(
+        typeof chunk === 'string' ? Buffer.from(chunk, entries[index + 1] as BufferEncoding) : chunk,
+      );
+    }
+    return this.#writeForSocket(request, Buffer.concat(buffers));
+  }
+
+  /** The way in which TLS and HTTP/2 write. `JSStream` must not complete such a write synchronously. */
+  onwrite(request: object, chunks: Buffer[]): UvStatus {
+    const complete = (status: UvStatus) => this.finishWrite(request, status);
+    const status = this.#write(Buffer.concat(chunks), complete);
+    if (status === 0 && !this.#pendingWrite) setImmediate(complete, 0);
+    return status;
+  }
+
+  onshutdown(request: object): UvStatus {
+    if (!this.#connection || this.#endpoint.isClosed) return toUvStatus('ENOTCONN');
+    this.#connection.shutdown();
+    setImmediate(() => this.finishShutdown(request, 0));
+    return 0;
+  }
+
+  get bytesWritten(): number {
+    return this.#bytesWritten;
+  }
+
+  /** `socket.setTimeout` does not fire while this number shrinks. */
+  get writeQueueSize(): number {
+    return this.#connection?.excessBytes ?? 0;
+  }
+
+  /** Has no effect, because the network has no Nagle's algorithm. */
+  setNoDelay(): UvStatus {
+    return 0;
+  }
+
+  /** The times are in seconds. Only some versions of Node.js pass `interval` and `count`. */
+  setKeepAlive(isOn: boolean, idle: number, interval?: number, count?: number): UvStatus {
+    const idleTime = isOn ? (idle || DEFAULT_KEEPALIVE_IDLE_SECONDS) * 1000 : 0;
+    this.#keepAlive = [idleTime, interval ? interval * 1000 : undefined, count || undefined];
+    if (!this.#endpoint.isClosed) this.#connection?.setKeepAlive(...this.#keepAlive);
+    return 0;
+  }
+
+  getsockname(result: object): UvStatus {
+    Object.assign(result, this.#endpoint.local);
+    return this.#endpoint.local ? 0 : toUvStatus('EBADF');
+  }
+
+  getpeername(result: object): UvStatus {
+    if (!this.#peer || this.#pendingConnect) return toUvStatus('ENOTCONN');
+    Object.assign(result, this.#peer);
+    return 0;
+  }
+
+  open(): never {
+    return refuse('a socket by its file descriptor');
+  }
+
+  ref(): void {
+    this.#endpoint.isReferenced = true;
+  }
+
+  unref(): void {
+    this.#endpoint.isReferenced = false;
+  }
+
+  hasRef(): boolean {
+    return this.#endpoint.isReferenced;
+  }
+
+  isClosing(): boolean {
+    return this.#endpoint.isClosed;
+  }
+
+  reset(onClosed?: () => void): UvStatus {
+    if (!this.#endpoint.isClosed) this.#connection?.reset();
+    this.close(onClosed);
+    return 0;
+  }
+
+  close(onClosed?: () => void): void {
+    this.#endpoint.release();
+    setImmediate(() => {
+      this.#completeConnect(toUvStatus('ECANCELED'));
+      this.#completeWrite(toUvStatus('ECANCELED'));
+      onClosed?.();
+    });
+  }
+
+  #release(): void {
+    this.#stopListening?.();
+    for (const connection of this.#backlog) connection.reset();
+    this.#connection?.close();
+  }
+}
