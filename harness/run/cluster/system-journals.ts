@@ -100,7 +100,8 @@ export class SystemJournals {
 
   /** The number of the current leader, or undefined if the leader is unknown or down. */
   get leader(): number | undefined {
-    return this.#leader !== undefined && this.#journals.has(this.#leader) ? this.#leader : undefined;
+    const isDown = this.#clock && this.#leader !== undefined && !this.#journals.has(this.#leader);
+    return isDown ? undefined : this.#leader;
   }
 
   /** Records that a node is the leader, as discovered by a client or reported in the log of `observer`. */

@@ -1,10 +1,11 @@
 /** The rules for starting the processes of a system's nodes, which live and simulated trials share. */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { escapeForTerminal } from '../../base/util/escape.ts';
+import { formatDuration } from '../../base/util/format-time.ts';
 import type { Member, NodeProcessSpec } from '../../catalogue/systems/run/shared/define.ts';
 
 /**
@@ -21,6 +22,8 @@ export const RELAUNCH_DELAY_MS: Ms = 250;
 export const MAX_RELAUNCHES_BEFORE_TRIAL = 60;
 /** How long the nodes run before the trial or its clients start, unless the system specifies `settle`. */
 export const DEFAULT_SETTLE_MS: Ms = 5000;
+export const FORM_CLUSTER_TIMEOUT_MS: Ms = 30_000;
+export const FIND_LEADER_TIMEOUT_MS: Ms = 2000;
 /** The number of output lines that the error quotes when a process exits unexpectedly. */
 const MAX_QUOTED_LINES = 3;
 const MAX_QUOTED_LINE_CHARS = 300;
@@ -37,6 +40,12 @@ export function writeMissingFiles({ folder }: Member, { files = {} }: NodeProces
   }
 }
 
+/** Returns whether `name` is the base name of a command's program, or of any of its words. */
+export function isCommandCalled(command: readonly string[], name: string): boolean {
+  const words = command.flatMap((argument) => argument.split(' '));
+  return words.some((word) => basename(word).replace(/:$/, '') === name);
+}
+
 /** Keeps the last lines of a process's output, for an error message. */
 export class OutputTail {
   readonly #lines: string[] = [];
@@ -50,6 +59,24 @@ export class OutputTail {
   describe(): string {
     return this.#lines.length > 0 ? `: ${this.#lines.join(' | ')}` : ' with no output';
   }
+}
+
+export function createNoSuchProcessError(member: Member, name: string): FlatlineError {
+  return new FlatlineError('invalid-run', `no process named ${name} is running on ${member.name}`);
+}
+
+/** @param code Only in a live run can a slow machine be the cause. */
+export function createStartTimeoutError(
+  code: 'host-unsuitable' | 'invalid-run',
+  { name }: Member,
+  { ready }: NodeProcessSpec,
+  log: string,
+): FlatlineError {
+  return new FlatlineError(
+    code,
+    `${name} did not start within ${formatDuration(START_TIMEOUT_MS)}: no log line matched ${ready}`,
+    { where: log, fix: 'check the `ready` pattern against this log' },
+  );
 }
 
 export function createUnexpectedExitError(

@@ -6,14 +6,15 @@ import { env } from 'node:process';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Clock, Ms, NodeId } from '../../../base/model.ts';
-import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
-import { formatDuration } from '../../../base/util/format-time.ts';
+import { type FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import type { SettingValues, System } from '../../../catalogue/systems/model/define.ts';
 import type { Member, NodeProcessSpec } from '../../../catalogue/systems/run/shared/define.ts';
 import { buildNodeProcesses } from '../../../catalogue/systems/run/shared/processes.ts';
 import { type JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';
 import { SystemJournals } from '../system-journals.ts';
 import {
+  createNoSuchProcessError,
+  createStartTimeoutError,
   createUnexpectedExitError,
   MAX_RELAUNCHES_BEFORE_TRIAL,
   OutputTail,
@@ -166,11 +167,7 @@ export class SystemNodeManager {
   killProcess(member: number, name: string): () => Promise<void> {
     const { network } = this.#setup;
     const pids = network.pids(member).filter((pid) => network.isCalled(pid, name));
-    if (pids.length === 0)
-      throw new FlatlineError(
-        'invalid-run',
-        `no process named ${name} is running on ${this.all[member - 1]!.name}`,
-      );
+    if (pids.length === 0) throw createNoSuchProcessError(this.all[member - 1]!, name);
     const startedByFlatline = (this.#processes.get(member) ?? []).filter(({ child }) =>
       pids.includes(child.pid!),
     );
@@ -282,14 +279,7 @@ export class SystemNodeManager {
     };
     for (const stream of [child.stdout!, child.stderr!]) createInterface(stream).on('line', handleLine);
     const timer = setTimeout(
-      () =>
-        reject(
-          new FlatlineError(
-            'host-unsuitable',
-            `${member.name} did not start within ${formatDuration(START_TIMEOUT_MS)}: no log line matched ${ready}`,
-            { where: log, fix: 'check the `ready` pattern against this log' },
-          ),
-        ),
+      () => reject(createStartTimeoutError('host-unsuitable', member, process, log)),
       START_TIMEOUT_MS,
     );
     const notice = setTimeout(() => {

@@ -5,7 +5,6 @@
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { basename } from 'node:path';
 import { execa } from 'execa';
 import type { LinkImpairment } from '../../../base/model.ts';
 import type { Rng } from '../../../base/stats/random.ts';
@@ -13,6 +12,7 @@ import { FlatlineError } from '../../../base/util/errors.ts';
 import { combineImpairments } from '../../../catalogue/faults/define.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
 import type { UndoFault } from '../cluster.ts';
+import { isCommandCalled } from '../system-processes.ts';
 import { IpBatchProcess, runIpInNamespace } from './ip.ts';
 import { PacketRelay, RELAY_ROUTING_TABLE_ID } from './relay.ts';
 import { requireSandbox } from './sandbox.ts';
@@ -142,9 +142,7 @@ export class NamespaceNetwork {
    */
   isCalled(pid: number, name: string): boolean {
     try {
-      const [program = '', ...words] = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split(/[\0 ]/);
-      const matchesName = (word: string): boolean => basename(word).replace(/:$/, '') === name;
-      return matchesName(program) || words.some(matchesName);
+      return isCommandCalled(readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0'), name);
     } catch {
       return false;
     }

@@ -9,6 +9,7 @@ import {
   journalNameForClientTimeout,
   READ_BACK_JOURNAL_FILE,
 } from '../../../trace/live-trial.ts';
+import { FIND_LEADER_TIMEOUT_MS } from '../system-processes.ts';
 import { createRequesterWithTimeout } from './ask.ts';
 import type { WriteClientConfig } from './client.ts';
 import type { SystemNodeManager } from './members.ts';
@@ -48,7 +49,6 @@ interface ClientsSetup extends Pick<ReadClientConfig, 'system' | 'quiet'> {
  * longer timeout, the client is slower to find a node that has taken over.
  */
 const DEFAULT_REQUEST_TIMEOUT_MS: Ms = 500;
-const FIND_LEADER_TIMEOUT_MS: Ms = 2000;
 
 export function startSystemClients(
   members: SystemNodeManager,

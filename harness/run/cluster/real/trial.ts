@@ -12,7 +12,7 @@ import { appendFaultChange, writeTrialEnd } from '../../../trace/live-trial.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
 import type { TrialEnd } from '../../../trace/trace.ts';
 import { injectFaults } from '../inject-faults.ts';
-import { DEFAULT_SETTLE_MS } from '../system-processes.ts';
+import { DEFAULT_SETTLE_MS, FORM_CLUSTER_TIMEOUT_MS } from '../system-processes.ts';
 import { createRequesterWithTimeout } from './ask.ts';
 import { RealSystemCluster } from './cluster.ts';
 import { findSoleServerNode } from './listening.ts';
@@ -23,7 +23,6 @@ import { startSystemClients } from './start-clients.ts';
 
 /** The delay between the cluster becoming ready and the start of the trial. */
 const START_DELAY_MS: Ms = 100;
-const FORM_CLUSTER_TIMEOUT_MS: Ms = 30_000;
 
 interface SandboxTrialOptions {
   readonly plan: TrialPlan;
