@@ -1,0 +1,203 @@
+import { describe, expect, test } from 'vitest';
+import type { LinkImpairment, Ms } from '../../../../base/model.ts';
+import { StreamReader, TestNetwork } from '../../../../dev/testing/virtual-network.ts';
+
+const PING = Buffer.from('ping');
+const HOUR = 3_600_000;
+const UPSTREAM = [{ from: 'client', to: 'server' }];
+
+/** Sends numbered datagrams 1 ms apart under the impairments, and returns what arrives. */
+function sendDatagrams(count: number, impairments: LinkImpairment[], seed?: number) {
+  const net = new TestNetwork(seed);
+  const arrivals: { number: number; delay: Ms }[] = [];
+  net.server.bindDatagrams(53, (data) => {
+    const number = Number(data.toString());
+    arrivals.push({ number, delay: net.queue.now() - number });
+  });
+  for (const impairment of impairments) net.network.impair(UPSTREAM, impairment);
+  for (let number = 0; number < count; number++) {
+    net.client.sendDatagram(5000, net.server.address, 53, Buffer.from(String(number)));
+    net.advance(1);
+  }
+  net.advance(1000);
+  return { numbers: arrivals.map(({ number }) => number), delays: arrivals.map(({ delay }) => delay) };
+}
+
+describe('hosts', () => {
+  test('a host is found by its name and by its address', () => {
+    const { network, client } = new TestNetwork();
+    expect(network.findHost('client')).toBe(client);
+    expect(network.findHost('10.0.0.2')).toBe(client);
+    expect(network.findHost('10.0.0.3')).toBeUndefined();
+    const addresses = Array.from({ length: 253 }, (_, i) => network.addHost(`n${i}`).address);
+    expect(addresses.slice(-2)).toEqual(['10.0.0.254', '10.0.1.1']);
+  });
+
+  test('a port has one listener for each protocol', () => {
+    const { server, stopListening } = new TestNetwork();
+    expect(server.listen(80, () => {})).toBeUndefined();
+    expect(server.bindDatagrams(80, () => {})).toBeDefined();
+    expect(server.bindDatagrams(80, () => {})).toBeUndefined();
+    stopListening();
+    expect(server.listen(80, () => {})).toBeDefined();
+    stopListening();
+    expect(server.listen(80, () => {})).toBeUndefined();
+  });
+
+  test('ephemeral ports wrap around, and skip the ports in use', () => {
+    const net = new TestNetwork();
+    expect(net.connect().localPort).toBe(32_768);
+    net.client.bindDatagrams(32_769, () => {});
+    const ports = Array.from({ length: 28_231 }, () => net.client.allocatePort());
+    expect([ports[0], ...ports.slice(-2)]).toEqual([32_770, 60_999, 32_770]);
+  });
+
+  test('loopback has no impairments, and is not traffic', () => {
+    const net = new TestNetwork();
+    net.network.impair([{ from: 'server', to: 'server' }, ...UPSTREAM], { cut: 'drop' });
+    net.server.connect(net.server.address, 80).write(PING);
+    net.advance(10);
+    expect(net.accepted[0]!.read()).toEqual(PING);
+    expect(net.network.readTraffic(net.server).writes).toBe(0);
+  });
+
+  test('traffic counts writes, payload and headers', () => {
+    const net = new TestNetwork();
+    const [client] = net.establish();
+    client.write(PING);
+    net.client.sendDatagram(5000, net.server.address, 53, PING);
+    net.advance(10);
+    // A segment and its acknowledgement have 52 bytes of headers each, and a datagram has 28.
+    expect(net.network.readTraffic(net.client)).toEqual({ writes: 2, payloadBytes: 8, wireBytes: 140 });
+    expect(net.network.readTraffic(net.server)).toEqual({ writes: 0, payloadBytes: 0, wireBytes: 0 });
+  });
+
+  test('an idle connection has no events, and a closed one leaves nothing behind', () => {
+    const net = new TestNetwork();
+    const [client, server] = net.establish();
+    const turnBefore = net.queue.turn;
+    client.write(PING);
+    net.advance(HOUR);
+    // The segment, its acknowledgement and the end of the hour.
+    expect(net.queue.turn - turnBefore).toBe(3);
+    client.setKeepAlive(1000);
+    net.impair({ cut: 'drop' });
+    client.close();
+    server.close();
+    net.advance(HOUR);
+    expect([net.client.connectionCount, net.server.connectionCount, net.queue.pending()]).toEqual([0, 0, []]);
+  });
+});
+
+describe('datagrams', () => {
+  test('the base delay varies by 10%, and depends only on the seed', () => {
+    const { delays } = sendDatagrams(200, []);
+    expect(Math.min(...delays)).toBeCloseTo(0.9, 1);
+    expect(Math.max(...delays)).toBeCloseTo(1.1, 1);
+    expect(sendDatagrams(200, []).delays).toEqual(delays);
+    expect(sendDatagrams(200, [], 2).delays).not.toEqual(delays);
+  });
+
+  test('impairments add up', () => {
+    const impairment = { delay: 20, loss: 0.5 };
+    const { delays } = sendDatagrams(1000, [impairment, impairment]);
+    expect(delays.every((delay) => Math.round(delay) === 41)).toBe(true);
+    // The tolerance is five standard errors.
+    expect(Math.abs(delays.length - 250)).toBeLessThan(69);
+  });
+
+  test('a link duplicates and reorders them', () => {
+    const copy = { adds: 'copy', share: 1, law: '5ms' } as const;
+    expect(sendDatagrams(2, [{ draws: [copy] }]).numbers).toEqual([0, 1, 0, 1]);
+    const { numbers } = sendDatagrams(50, [{ draws: [{ adds: 'delay', share: 0.5, law: '5ms' }] }]);
+    expect(numbers).toHaveLength(50);
+    expect(numbers).not.toEqual(numbers.toSorted((a, b) => a - b));
+  });
+
+  test.each<LinkImpairment>([{ cut: 'drop' }, { cut: 'refuse' }, { reset: true }])('%o loses them', (cut) => {
+    expect(sendDatagrams(3, [cut]).numbers).toEqual([]);
+  });
+});
+
+describe('resets and refusals', () => {
+  test('a reset of 1 ms closes an idle connection at both ends, and no other', () => {
+    const net = new TestNetwork();
+    const [client, server] = net.establish();
+    const other = net.network.addHost('other').connect(net.server.address, 80);
+    net.advance(10);
+    net.queue.at(net.queue.now() + 1, net.network.impair(UPSTREAM, { reset: true }));
+    expect([client.error, server.error]).toEqual(['ECONNRESET', 'ECONNRESET']);
+
+    const next = net.connect();
+    next.write(PING);
+    net.advance(10);
+    expect(net.accepted.map(({ error }) => error)).toEqual(['ECONNRESET', undefined, undefined]);
+    expect([net.accepted[2]!.read(), next.error, other.error]).toEqual([PING, undefined, undefined]);
+  });
+
+  test('while a reset lasts, a connection opens, and its first data breaks it', () => {
+    const net = new TestNetwork();
+    net.impair({ reset: true });
+    const [client, server] = net.establish();
+    client.write(PING);
+    net.advance(10);
+    expect([client.error, server.error, server.hasInput]).toEqual(['ECONNRESET', 'ECONNRESET', false]);
+  });
+
+  test('a refusing partition closes connections, and refuses new ones until it heals', () => {
+    const net = new TestNetwork();
+    const [client, server] = net.establish();
+    const heal = net.impair({ cut: 'refuse' });
+    const refused = net.connect();
+    net.advance(10);
+    expect([client.error, server.error, refused.error]).toEqual(['ECONNRESET', 'ECONNRESET', 'ECONNREFUSED']);
+    heal();
+    expect(net.establish()[0].isEstablished).toBe(true);
+  });
+});
+
+describe('a partition that holds', () => {
+  test('keeps sockets open, and delivers data and the close at the heal', () => {
+    const net = new TestNetwork();
+    const [client, server] = net.establish();
+    const reader = new StreamReader(server);
+    server.setKeepAlive(5000);
+    const heal = net.impair({ cut: 'hold' });
+    client.write(PING);
+    net.advance(HOUR);
+    client.close();
+    net.advance(HOUR);
+    expect([client.error, server.error, reader.bytes, reader.finCount]).toEqual([undefined, undefined, 0, 0]);
+    heal();
+    net.advance(2);
+    expect([reader.data, reader.finCount]).toEqual([PING, 1]);
+  });
+
+  test('does not count as a slow round trip', () => {
+    const net = new TestNetwork();
+    const [client, server] = net.establish();
+    net.queue.at(60_000, net.impair({ cut: 'hold' }));
+    client.write(PING);
+    net.advance(61_000);
+    server.read();
+    const heal = net.impair({ cut: 'drop' });
+    client.write(PING);
+    heal();
+    expect(net.measureUntil(() => server.hasInput) / 1000).toBeCloseTo(0.2, 1);
+  });
+
+  test('lets a connect succeed at the heal, unless a reset has ended it', () => {
+    const net = new TestNetwork();
+    const heal = net.impair({ cut: 'hold' });
+    const ended = net.connect();
+    net.advance(10_000);
+    net.impair({ reset: true })();
+    const waiting = net.connect();
+    net.advance(10_000);
+    expect([ended.error, waiting.isEstablished]).toEqual(['ECONNREFUSED', false]);
+    heal();
+    net.advance(5);
+    expect(net.accepted.map(({ remotePort }) => remotePort)).toEqual([waiting.localPort]);
+    expect(net.server.connectionCount).toBe(1);
+  });
+});
