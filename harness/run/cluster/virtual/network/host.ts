@@ -1,6 +1,7 @@
 /** The kernel of a virtual host: its ports, its TCP connections and UDP. */
 import { computeWireCost, type WireTransport } from '../../../../base/wire.ts';
 import type { EventQueue } from '../../simulated/event-queue.ts';
+import type { NetworkEventHeap } from './event-heap.ts';
 import type { KernelTimer } from './kernel-timer.ts';
 import type { LinkEnd, VirtualLink } from './link.ts';
 import { buildResetReply, type VirtualPacket } from './packet.ts';
@@ -18,6 +19,7 @@ export interface HostTraffic {
 /** The network, as its hosts use it. */
 export interface HostNetwork {
   readonly queue: EventQueue;
+  readonly events: NetworkEventHeap;
   findHost(nameOrAddress: string): VirtualHost | undefined;
   createLink(from: LinkEnd, to: LinkEnd): VirtualLink;
   /** Returns the id for the connecting end of a new connection. */

@@ -1,16 +1,17 @@
 /** A timer of a virtual host's kernel. */
 import type { Ms } from '../../../../base/model.ts';
-import { addRoundedDelay, type EventQueue, QueuedEvent } from '../../simulated/event-queue.ts';
+import { addRoundedDelay } from '../../simulated/event-queue.ts';
+import { NetworkEvent, type NetworkEventHeap } from './event-heap.ts';
 
 export interface TimerHost {
-  readonly network: { readonly queue: EventQueue };
+  readonly network: { readonly events: NetworkEventHeap };
   readonly isPowered: boolean;
   /** The timers that became due while the host had no power. */
   readonly overdueTimers: Set<KernelTimer>;
 }
 
 /** A timer that can be restarted. If it becomes due without power, it fires when power returns. */
-export class KernelTimer extends QueuedEvent {
+export class KernelTimer extends NetworkEvent {
   readonly #host: TimerHost;
   readonly #onDue: () => void;
 
@@ -21,18 +22,18 @@ export class KernelTimer extends QueuedEvent {
   }
 
   get isRunning(): boolean {
-    return this.ticket !== 0 || this.#host.overdueTimers.has(this);
+    return this.index >= 0 || this.#host.overdueTimers.has(this);
   }
 
   start(delay: Ms): void {
-    const { queue } = this.#host.network;
+    const { events } = this.#host.network;
     this.#host.overdueTimers.delete(this);
-    queue.put(addRoundedDelay(queue.now(), delay), this);
+    events.put(addRoundedDelay(events.now(), delay), this);
   }
 
   stop(): void {
     this.#host.overdueTimers.delete(this);
-    this.#host.network.queue.cancel(this);
+    this.#host.network.events.cancel(this);
   }
 
   happen(): void {

@@ -3,7 +3,8 @@ import type { LinkImpairment, Ms } from '../../../../base/model.ts';
 import type { Rng } from '../../../../base/stats/random.ts';
 import { combineImpairments } from '../../../../catalogue/faults/define.ts';
 import { PacketQueue } from '../../packet-queue.ts';
-import { addRoundedDelay, type EventQueue, QueuedEvent } from '../../simulated/event-queue.ts';
+import { addRoundedDelay, type EventQueue } from '../../simulated/event-queue.ts';
+import { NetworkEvent, type NetworkEventHeap } from './event-heap.ts';
 import { buildResetInPlaceOf, buildResetReply, type VirtualPacket } from './packet.ts';
 
 /**
@@ -14,7 +15,7 @@ const BASE_JITTER_SHARE = 0.1;
 
 /** A host, as its links use it. */
 export interface LinkEnd {
-  readonly network: { readonly queue: EventQueue };
+  readonly network: { readonly queue: EventQueue; readonly events: NetworkEventHeap };
   readonly name: string;
   readonly address: string;
   readonly isPowered: boolean;
@@ -29,14 +30,14 @@ interface TravellingPacket {
 
 /**
  * A packet first passes the impairments, and then travels for the base delay. The link is the event of its
- * next arrival, so it takes one entry of the event queue however many packets travel.
+ * next arrival, so packets keep their order.
  */
-export class VirtualLink extends QueuedEvent {
+export class VirtualLink extends NetworkEvent {
   readonly from: LinkEnd;
   readonly to: LinkEnd;
   /** When the link last stopped holding packets back, or Infinity while it holds them. */
   heldUntil: Ms = 0;
-  readonly #queue: EventQueue;
+  readonly #events: NetworkEventHeap;
   readonly #baseDelay: Ms;
   readonly #jitterRandom: Rng;
   readonly #impaired: PacketQueue<VirtualPacket>;
@@ -48,10 +49,12 @@ export class VirtualLink extends QueuedEvent {
     super();
     this.from = from;
     this.to = to;
-    this.#queue = from.network.queue;
+    this.#events = from.network.events;
     this.#baseDelay = baseDelay;
     this.#jitterRandom = random.fork('jitter');
-    this.#impaired = new PacketQueue(this.#queue, random.fork('faults'), (packet) => this.#travel(packet));
+    this.#impaired = new PacketQueue(from.network.queue, random.fork('faults'), (packet) =>
+      this.#travel(packet),
+    );
   }
 
   get reverse(): VirtualLink {
@@ -81,14 +84,14 @@ export class VirtualLink extends QueuedEvent {
   happen(): void {
     const { packet } = this.#travelling.shift()!;
     const next = this.#travelling[0];
-    if (next) this.#queue.put(next.arrivesAt, this);
+    if (next) this.#events.put(next.arrivesAt, this);
     this.to.receive(packet, this.from);
   }
 
   #applyImpairments(): void {
     this.#impairment = combineImpairments(this.#impairments);
     if (this.#impairment.cut === 'hold') this.heldUntil = Infinity;
-    else this.heldUntil = Math.min(this.heldUntil, this.#queue.now());
+    else this.heldUntil = Math.min(this.heldUntil, this.#events.now());
     this.#impaired.set(this.#impairment);
   }
 
@@ -101,8 +104,8 @@ export class VirtualLink extends QueuedEvent {
 
   #travel(packet: VirtualPacket): void {
     const delay = this.#baseDelay * (1 + BASE_JITTER_SHARE * (2 * this.#jitterRandom.float() - 1));
-    const arrivesAt = addRoundedDelay(this.#queue.now(), delay);
+    const arrivesAt = addRoundedDelay(this.#events.now(), delay);
     this.#travelling.push({ packet, arrivesAt });
-    if (this.#travelling.length === 1) this.#queue.put(arrivesAt, this);
+    if (this.#travelling.length === 1) this.#events.put(arrivesAt, this);
   }
 }

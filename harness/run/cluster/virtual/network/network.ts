@@ -2,6 +2,7 @@
 import type { Link, LinkImpairment, Ms } from '../../../../base/model.ts';
 import { Rng } from '../../../../base/stats/random.ts';
 import type { EventQueue } from '../../simulated/event-queue.ts';
+import { NetworkEventHeap } from './event-heap.ts';
 import { type HostNetwork, type HostTraffic, VirtualHost } from './host.ts';
 import { type LinkEnd, VirtualLink } from './link.ts';
 
@@ -21,6 +22,7 @@ interface VirtualNetworkOptions {
 
 export class VirtualNetwork implements HostNetwork {
   readonly queue: EventQueue;
+  readonly events: NetworkEventHeap;
   readonly #random: Rng;
   readonly #baseDelay: Ms;
   readonly #hostsByName = new Map<string, VirtualHost>();
@@ -31,6 +33,7 @@ export class VirtualNetwork implements HostNetwork {
 
   constructor({ queue, seed, baseDelay = DEFAULT_BASE_DELAY }: VirtualNetworkOptions) {
     this.queue = queue;
+    this.events = new NetworkEventHeap(queue);
     this.#random = new Rng(seed, 'virtual-network');
     this.#baseDelay = baseDelay;
   }

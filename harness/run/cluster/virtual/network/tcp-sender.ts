@@ -47,10 +47,6 @@ export class TcpSender {
     return this.#acknowledged === this.#streamEnd;
   }
 
-  get isOnlyFinPending(): boolean {
-    return this.#isFinished && this.#buffer.size === 0;
-  }
-
   get #streamEnd(): number {
     return this.#buffer.end + (this.#isFinished ? 1 : 0);
   }

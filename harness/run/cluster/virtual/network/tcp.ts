@@ -158,9 +158,9 @@ export class TcpConnection {
   }
 
   receiveReset(): void {
-    // A peer that has both FINs has forgotten the connection, and resets a FIN that is sent again.
-    const isOnlyFinPending = this.#receiver.hasReceivedFin && this.#sender.isOnlyFinPending;
-    if (isOnlyFinPending) this.#end();
+    // A program that has ended its stream and gets the end of the peer's makes no call that could fail.
+    const isProgramDone = this.#receiver.hasReceivedFin && this.#sender.isFinished && this.excessBytes === 0;
+    if (isProgramDone) this.#end();
     else this.#end(this.isEstablished ? 'ECONNRESET' : 'ECONNREFUSED');
   }
 
@@ -170,7 +170,7 @@ export class TcpConnection {
   }
 
   get #now(): Ms {
-    return this.#host.network.queue.now();
+    return this.#host.network.events.now();
   }
 
   /** Whether the packet has new data for a closed socket, or acknowledges what this end never sent. */
