@@ -25,6 +25,9 @@ const LISTENER_METHODS = [
 const MIN_PID = 1000;
 const MAX_PID = 4_194_304;
 
+/** Programs are refused `process.chdir`, so the original is kept. */
+const changeRealDirectory = process.chdir;
+
 function installListeners(): void {
   for (const method of LISTENER_METHODS) {
     const original = process[method] as AnyFunction;
@@ -82,10 +85,26 @@ function installArguments(): void {
   defineLocalProperty(process, 'argv', () => argv);
 }
 
+/** The real process follows the directory of the current one, so that relative paths work in every API. */
+function installWorkingDirectory(): void {
+  let harnessDirectory = '';
+  addContextSwitch({
+    enter({ cwd }) {
+      if (cwd === undefined) return;
+      harnessDirectory = process.cwd();
+      changeRealDirectory(cwd);
+    },
+    leave({ cwd }) {
+      if (cwd !== undefined) changeRealDirectory(harnessDirectory);
+    },
+  });
+}
+
 export function installProcessObject(): void {
   installListeners();
   installEnvironment();
   installArguments();
+  installWorkingDirectory();
   defineLocalProperty(process, 'pid', ({ rng }) => MIN_PID + rng.fork('pid').below(MAX_PID - MIN_PID));
   defineLocalProperty(process, 'ppid', () => 1);
   defineLocalProperty(process, 'execArgv', () => []);

@@ -16,6 +16,8 @@ export interface ProcessHandle {
   hasRef(): boolean;
   /** Frees the resource when the process ends. Must not run code of the program. */
   release(): void;
+  /** Whether other hosts can connect or send to the handle without being contacted first. */
+  acceptsPeers?(): boolean;
 }
 
 export interface VirtualExit {
@@ -48,6 +50,8 @@ export interface VirtualProcessOptions {
   /** The file and its arguments: `process.argv` without the path of Node.js. */
   readonly argv?: readonly string[];
   readonly env?: Readonly<Record<string, string | undefined>>;
+  /** The working directory, as an absolute path. By default, the process shares that of the harness. */
+  readonly cwd?: string;
   onLine?(line: string, output: OutputName): void;
   /** Called once, whatever ends the process, including `kill()`. */
   onExit?(how: VirtualExit): void;
@@ -59,6 +63,7 @@ export class VirtualProcess {
   readonly host: VirtualHost;
   readonly argv: readonly string[];
   readonly env: Record<string, string | undefined>;
+  readonly cwd: string | undefined;
   /** The parent of the streams of random numbers that the program sees. */
   readonly rng: Rng;
   readonly handles = new Set<ProcessHandle>();
@@ -86,6 +91,7 @@ export class VirtualProcess {
     this.#scheduler = scheduler;
     this.host = host;
     this.argv = options.argv ?? [];
+    this.cwd = options.cwd;
     this.env = { ...options.env };
     this.#monotonicOrigin = scheduler.now();
     this.timeOrigin = VIRTUAL_EPOCH + scheduler.now();

@@ -12,8 +12,8 @@ import {
   type SocketAddress,
 } from './addresses.ts';
 
-/** The ports that each process has bound, as `TCP 80`. */
-const boundPorts = new WeakMap<VirtualProcess, Set<string>>();
+/** The ports that the processes of each host have bound, as `TCP 80`. */
+const boundPorts = new WeakMap<VirtualHost, Set<string>>();
 
 export class SocketEndpoint {
   readonly owner: VirtualProcess;
@@ -51,6 +51,14 @@ export class SocketEndpoint {
     return this.isReferenced && this.isActive();
   }
 
+  /** Whether the handle waits for connections or datagrams from any peer. */
+  isListening = (): boolean => false;
+
+  acceptsPeers(): boolean {
+    const isLoopback = this.hasFixedAddress && isOwnHostAlias(this.local!.address);
+    return this.isListening() && !isLoopback;
+  }
+
   /** Runs `work` in a later turn of the owner, unless the handle has been closed by then. */
   post(work: () => void): void {
     this.owner.post(() => {
@@ -60,12 +68,12 @@ export class SocketEndpoint {
 
   /** Sets the local address, with a free port if `port` is 0, and returns the port. */
   bind(address: string, family: AddressFamily, port: number): number {
-    const { host, owner } = this;
+    const { host } = this;
     if (findHostAt(host, address) !== host)
       refuse(`the local address ${address}, which this node does not have`, this.#createdAt);
     this.local = { address, family, port: port || host.allocatePort() };
-    const ports = boundPorts.get(owner) ?? new Set();
-    boundPorts.set(owner, ports.add(`${this.#protocol} ${this.local.port}`));
+    const ports = boundPorts.get(host) ?? new Set();
+    boundPorts.set(host, ports.add(`${this.#protocol} ${this.local.port}`));
     return this.local.port;
   }
 
@@ -75,13 +83,13 @@ export class SocketEndpoint {
   }
 
   /**
-   * Returns the network address for a destination. A loopback port that the process has never bound belongs
+   * Returns the network address for a destination. A loopback port that the node has never bound belongs
    * to another program on the real machine, such as a database, so ECONNREFUSED would be a wrong answer.
    */
   route(address: string, port: number): string {
     const target = findHostAt(this.host, address);
     if (!target) refuse(`the address ${address}, which is not a node`, this.#createdAt);
-    if (isOwnHostAlias(address) && !boundPorts.get(this.owner)?.has(`${this.#protocol} ${port}`))
+    if (isOwnHostAlias(address) && !boundPorts.get(this.host)?.has(`${this.#protocol} ${port}`))
       refuse(
         `${this.#protocol} port ${port} of localhost, which belongs to another program`,
         this.#createdAt,

@@ -64,6 +64,7 @@ export class TcpHandle extends JSStream {
 
   constructor() {
     super();
+    this.#endpoint.isListening = () => this.#stopListening !== undefined;
     this.#endpoint.isActive = () =>
       this.#isReading || Boolean(this.#stopListening ?? this.#pendingConnect ?? this.#pendingWrite);
   }

@@ -25,6 +25,7 @@ export class UdpHandle {
   #waitingBytes = 0;
 
   constructor() {
+    this.#endpoint.isListening = () => this.#unbind !== undefined && !this.#peer;
     this.#endpoint.isActive = () => this.#isReceiving;
   }
 
