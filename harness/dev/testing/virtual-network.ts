@@ -4,7 +4,7 @@ import { EventQueue } from '../../run/cluster/simulated/event-queue.ts';
 import { VirtualNetwork } from '../../run/cluster/virtual/network/network.ts';
 import type { TcpConnection } from '../../run/cluster/virtual/network/tcp.ts';
 
-export const TEST_SERVER_PORT = 80;
+const TEST_SERVER_PORT = 80;
 
 export class TestNetwork {
   readonly queue = new EventQueue(10, 1024);

@@ -8,7 +8,7 @@ interface BasePacket {
   readonly toPort: number;
 }
 
-export interface UdpPacket extends BasePacket {
+interface UdpPacket extends BasePacket {
   readonly kind: 'datagram';
   readonly data: Buffer;
 }
