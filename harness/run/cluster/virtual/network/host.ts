@@ -22,6 +22,7 @@ export interface HostNetwork {
   readonly events: NetworkEventHeap;
   findHost(nameOrAddress: string): VirtualHost | undefined;
   createLink(from: LinkEnd, to: LinkEnd): VirtualLink;
+  allocatePort(host: VirtualHost, isFree: (port: number) => boolean): number;
   /** Returns the id for the connecting end of a new connection. */
   allocateEndId(): number;
 }
