@@ -3,7 +3,8 @@
  * installer.
  */
 
-import { testsConnectionSystems } from '../judge/candidates/connection-systems.ts';
+import type { PlannedScenario } from '../base/model.ts';
+import { runsInVirtualTime, testsConnectionSystems } from '../judge/candidates/connection-systems.ts';
 import type { InstallLogger } from './cluster/installing.ts';
 import type { ToxiproxyLocation } from './cluster/live/toxiproxy/install.ts';
 import type { ProvisionedPrograms } from './cluster/real/provision.ts';
@@ -17,7 +18,7 @@ export interface InstalledPrograms {
 
 /** Finds or installs Toxiproxy, which carries the heartbeats of live clusters and connection systems. */
 export async function prepareToxiproxy(request: RunRequest): Promise<ToxiproxyLocation | undefined> {
-  const hasConnectionSystems = filterScenariosByCluster(request, 'real').some(testsConnectionSystems);
+  const hasConnectionSystems = listLiveSystemScenarios(request).some(testsConnectionSystems);
   if (!hasLiveTrials(request) && !hasConnectionSystems) return undefined;
   const { provisionToxiproxy } = await import('./cluster/live/toxiproxy/install.ts');
   const toxiproxy = await provisionToxiproxy(createInstallLog(request), request.stop);
@@ -27,12 +28,14 @@ export async function prepareToxiproxy(request: RunRequest): Promise<ToxiproxyLo
 
 /** Finds or installs the real systems under test, and the sandbox in which they run. */
 export async function prepareRealSystems(request: RunRequest): Promise<ProvisionedPrograms | undefined> {
-  const scenarios = filterScenariosByCluster(request, 'real').filter(
-    (planned) => !testsConnectionSystems(planned),
-  );
+  const scenarios = listLiveSystemScenarios(request).filter((planned) => !testsConnectionSystems(planned));
   if (scenarios.length === 0) return undefined;
   const { provisionRealSystems } = await import('./cluster/real/provision.ts');
   return provisionRealSystems(scenarios, createInstallLog(request), request.stop);
+}
+
+function listLiveSystemScenarios(request: RunRequest): PlannedScenario[] {
+  return filterScenariosByCluster(request, 'real').filter((planned) => !runsInVirtualTime(planned));
 }
 
 function createInstallLog({ progress }: RunRequest): InstallLogger {

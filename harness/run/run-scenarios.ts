@@ -2,7 +2,7 @@
 
 import type { ClusterKind, EarlyStop, PlannedScenario } from '../base/model.ts';
 import { asFlatlineError, FlatlineError } from '../base/util/errors.ts';
-import { testsConnectionSystems } from '../judge/candidates/connection-systems.ts';
+import { runsInVirtualTime, testsConnectionSystems } from '../judge/candidates/connection-systems.ts';
 import type { ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
 import { RunningScenario } from '../judge/scoring/running-scenario.ts';
 import { formatReportCommand } from '../trace/run-folder.ts';
@@ -59,9 +59,9 @@ export async function runScenarios(
 function groupIntoBatches(request: RunRequest): PlannedScenario[][] {
   return CLUSTER_ORDER.flatMap((kind) => {
     const scenarios = filterScenariosByCluster(request, kind);
-    return [
-      ...Map.groupBy(scenarios, (planned) => `${planned.jobs} ${testsConnectionSystems(planned)}`).values(),
-    ];
+    const describeBatch = (planned: PlannedScenario): string =>
+      `${planned.jobs} ${testsConnectionSystems(planned)} ${runsInVirtualTime(planned)}`;
+    return [...Map.groupBy(scenarios, describeBatch).values()];
   });
 }
 
@@ -137,6 +137,10 @@ async function runOnCluster(
       return runLiveTrials({ ...trials, toxiproxy: toxiproxy! }, folder);
     }
     case 'real': {
+      if (trials.scenarios.some(runsInVirtualTime)) {
+        const { runVirtualTrials } = await import('./cluster/virtual/run-trials.ts');
+        return runVirtualTrials({ ...trials, keepLogs }, folder);
+      }
       if (trials.scenarios.some(testsConnectionSystems)) {
         const { runConnectionTrials } = await import('./cluster/connection/run-trials.ts');
         return runConnectionTrials({ ...trials, toxiproxy: toxiproxy!, keepLogs }, folder);

@@ -3,10 +3,14 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, isAbsolute, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
+import type { Ms } from '../../../base/model.ts';
 import { createSecretRedactor } from '../../../base/secrets/hide.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
+import { formatDuration } from '../../../base/util/format-time.ts';
 import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
+import type { RoleAddress } from './role-messages.ts';
 
+export const MAX_ROLE_START_TIME_MS: Ms = 30_000;
 const MAX_LOG_TAIL_CHARACTERS = 500;
 const MAX_REASON_CHARACTERS = 120;
 /** More of the log is searched for secrets than is quoted, so that the cut cannot leave half a password. */
@@ -35,6 +39,20 @@ export function roleExitedError({ file, role, logPath }: FailedRole, exitReason:
   const tail = redactSecrets(log.trim().slice(-MAX_SEARCHED_CHARACTERS)).slice(-MAX_LOG_TAIL_CHARACTERS);
   const message = `the ${role} exited unexpectedly (${exitReason})${tail && `: ${tail}`}`;
   return new FlatlineError('detector-failed', message, { where: file });
+}
+
+export function roleStartTimeoutError(
+  { file, role }: Omit<FailedRole, 'logPath'>,
+  address: RoleAddress,
+  limit: Ms,
+): FlatlineError {
+  const isServer = role === 'server';
+  const goal = isServer ? `listen on ${address.host}:${address.port}` : 'start';
+  const message = `the ${role} did not ${goal} within ${formatDuration(limit)}`;
+  const fix = isServer
+    ? 'listen on the host and port that the server is given, and then return from server()'
+    : 'return from client() without blocking';
+  return new FlatlineError('detector-failed', message, { where: file, fix });
 }
 
 /** Makes the reason that was passed to `down()` fit to be stored and shown: one short line without secrets. */

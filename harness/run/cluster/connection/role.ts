@@ -9,7 +9,12 @@ import { signalProcessGroup } from '../../../base/util/process-group.ts';
 import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
 import { PortTakenError } from '../live/processes.ts';
 import type { OrphanProcessReaper } from '../live/reaper.ts';
-import { roleExitedError, roleThrewError } from './role-errors.ts';
+import {
+  MAX_ROLE_START_TIME_MS,
+  roleExitedError,
+  roleStartTimeoutError,
+  roleThrewError,
+} from './role-errors.ts';
 import type {
   MessageFromRole,
   MessageToRole,
@@ -22,7 +27,6 @@ import type {
 
 /** Long enough for the processes of a whole suite to load at once on a busy machine. A judgement call. */
 const MAX_LOAD_TIME_MS: Ms = 120_000;
-const MAX_START_TIME_MS: Ms = 30_000;
 
 export interface RoleOptions {
   /** The absolute path of the user's module. */
@@ -108,17 +112,13 @@ export class RoleProcess {
    * Calls the role's function or starts its command. For the server, resolves when it listens, and rejects
    * with a `PortTakenError` if the port is in use. After a rejection, the process has exited.
    */
-  async start(address: RoleAddress, limit: Ms = MAX_START_TIME_MS): Promise<void> {
-    const { file, role } = this.#options;
-    const isServer = role === 'server';
-    if (isServer) this.#port = address.port;
-    const goal = isServer ? `listen on ${address.host}:${address.port}` : 'start';
-    const message = `the ${role} did not ${goal} within ${formatDuration(limit)}`;
-    const fix = isServer
-      ? 'listen on the host and port that the server is given, and then return from server()'
-      : 'return from client() without blocking';
-    const tooSlow = new FlatlineError('detector-failed', message, { where: file, fix });
-    await this.#require({ kind: 'start', address }, limit, tooSlow);
+  async start(address: RoleAddress, limit: Ms = MAX_ROLE_START_TIME_MS): Promise<void> {
+    if (this.#options.role === 'server') this.#port = address.port;
+    await this.#require(
+      { kind: 'start', address },
+      limit,
+      roleStartTimeoutError(this.#options, address, limit),
+    );
   }
 
   /** Freezes or resumes the role. */

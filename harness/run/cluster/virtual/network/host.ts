@@ -21,6 +21,7 @@ export interface HostNetwork {
   readonly queue: EventQueue;
   readonly events: NetworkEventHeap;
   findHost(nameOrAddress: string): VirtualHost | undefined;
+  allocatePort(host: VirtualHost, isFree: (port: number) => boolean): number;
   createLink(from: LinkEnd, to: LinkEnd): VirtualLink;
   allocatePort(host: VirtualHost, isFree: (port: number) => boolean): number;
   /** Returns the id for the connecting end of a new connection. */

@@ -1,0 +1,28 @@
+/**
+ * The messages between the pool and a child process. They travel as lines of JSON on a pipe, which the child
+ * reads and writes synchronously: an IPC channel would keep its event loop from ever becoming idle.
+ */
+import type { Ms } from '../../../base/model.ts';
+import type { ErrorDetails } from '../../../base/util/errors.ts';
+
+/** The file descriptor of the pipe in the child. Programs may write to the standard ones. */
+export const CHANNEL_DESCRIPTOR = 3;
+
+/** Asks the child to run the trial whose plan is in a directory, and to record it there. */
+export interface TrialOrder {
+  readonly folder: string;
+}
+
+export type VirtualTrialOutcome =
+  | { readonly how: 'complete' }
+  /** The scenario cannot apply to the system. */
+  | { readonly how: 'skipped'; readonly reason: string }
+  | { readonly how: 'failed'; readonly error: ErrorDetails };
+
+export type MessageFromChild =
+  /** The self-test has passed. */
+  | { readonly kind: 'ready' }
+  /** The child is not stuck, and has simulated the trial up to `reached`. */
+  | { readonly kind: 'progress'; readonly reached: Ms }
+  /** A child is spent if its memory has grown, or if a program has left something behind. */
+  | { readonly kind: 'ended'; readonly outcome: VirtualTrialOutcome; readonly isSpent: boolean };

@@ -1,0 +1,115 @@
+/** Starts and controls one child process that runs programs in virtual time. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { createInterface } from 'node:readline';
+import type { Duplex } from 'node:stream';
+import type { Ms } from '../../../base/model.ts';
+import { FlatlineError } from '../../../base/util/errors.ts';
+import { childProcessScriptPath } from '../../../base/util/host.ts';
+import type { OrphanProcessReaper } from '../live/reaper.ts';
+import {
+  CHANNEL_DESCRIPTOR,
+  type MessageFromChild,
+  type TrialOrder,
+  type VirtualTrialOutcome,
+} from './channel.ts';
+
+/** Long enough for the children of all cores to load at once on a busy machine. A judgement call. */
+const MAX_START_TIME_MS: Ms = 120_000;
+/** Silence is counted in checks, so that the time in which flatline itself was suspended does not count. */
+const CHECK_PERIOD_MS: Ms = 250;
+const MAX_ERROR_OUTPUT_CHARACTERS = 2000;
+/** The options of this process that decide how modules are found and loaded. */
+const INHERITED_OPTION = /^--(conditions=|(no-)?experimental-(strip|transform)-types|preserve-symlinks)/;
+
+/** The child sent nothing for too long, and was killed. */
+export class ChildStuckError extends Error {}
+
+export class SimulationChild {
+  /** Resolves when the process has exited. */
+  readonly ended: Promise<void>;
+  /** Whether the child must not run another trial. */
+  isSpent = false;
+  readonly #child: ChildProcess;
+  readonly #channel: Duplex;
+  #onMessage: (message: MessageFromChild) => void = () => undefined;
+  #exitReason = '';
+  #errorOutput = '';
+
+  constructor(reaper: OrphanProcessReaper) {
+    const options = process.execArgv.filter((option) => INHERITED_OPTION.test(option));
+    const script = childProcessScriptPath('child', import.meta.url);
+    this.#child = spawn(process.execPath, [...options, '--expose-internals', '--no-warnings', script], {
+      stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
+      // Ctrl-C must reach only flatline, which then ends its children.
+      detached: true,
+      windowsHide: true,
+    });
+    this.#child.on('error', () => undefined);
+    const { pid } = this.#child;
+    if (pid === undefined)
+      throw new FlatlineError('host-unsuitable', 'cannot start a process for the simulation');
+    // A child that is stuck in a program cannot see that flatline has died.
+    reaper.watch(pid);
+
+    this.#channel = this.#child.stdio[CHANNEL_DESCRIPTOR] as Duplex;
+    createInterface({ input: this.#channel })
+      .on('line', (line) => this.#onMessage(JSON.parse(line) as MessageFromChild))
+      // The pipe fails only if the child exits, which is reported.
+      .on('error', () => undefined);
+    this.#child.stderr!.setEncoding('utf8').on('data', (text: string) => {
+      this.#errorOutput = (this.#errorOutput + text).slice(-MAX_ERROR_OUTPUT_CHARACTERS);
+    });
+    this.ended = new Promise((resolve) => {
+      this.#child.on('close', (code, signal) => {
+        this.isSpent = true;
+        this.#exitReason = signal ? `signal ${signal}` : `exit code ${code}`;
+        reaper.forget(pid);
+        resolve();
+      });
+    });
+  }
+
+  /** Resolves when the self-test has passed. */
+  async waitUntilReady(): Promise<void> {
+    await this.#waitForAnswer(MAX_START_TIME_MS, () => undefined);
+  }
+
+  /** @param maxSilence the real time for which a program may keep the child from reporting progress */
+  async run(
+    order: TrialOrder,
+    maxSilence: Ms,
+    onProgress: (reached: Ms) => void,
+  ): Promise<VirtualTrialOutcome> {
+    this.#channel.write(`${JSON.stringify(order)}\n`);
+    const answer = await this.#waitForAnswer(maxSilence, onProgress);
+    if (answer.kind !== 'ended') throw new Error(`unexpected message from the simulation: ${answer.kind}`);
+    this.isSpent ||= answer.isSpent;
+    return answer.outcome;
+  }
+
+  kill(): Promise<void> {
+    this.#child.kill('SIGKILL');
+    return this.ended;
+  }
+
+  /** Rejects if the child exits or is stuck. After a rejection, the process has exited. */
+  async #waitForAnswer(maxSilence: Ms, onProgress: (reached: Ms) => void): Promise<MessageFromChild> {
+    let silence: Ms = 0;
+    const checks = setInterval(() => {
+      silence += CHECK_PERIOD_MS;
+      if (silence > maxSilence) void this.kill();
+    }, CHECK_PERIOD_MS);
+    const answered = new Promise<MessageFromChild>((resolve) => {
+      this.#onMessage = (message) => {
+        silence = 0;
+        if (message.kind === 'progress') onProgress(message.reached);
+        else resolve(message);
+      };
+    });
+    const answer = await Promise.race([answered, this.ended]);
+    clearInterval(checks);
+    if (answer) return answer;
+    if (silence > maxSilence) throw new ChildStuckError('the simulation did not respond');
+    throw new Error(this.#errorOutput.trim() || `the simulation ended with ${this.#exitReason}`);
+  }
+}

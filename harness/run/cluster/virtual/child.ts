@@ -1,0 +1,83 @@
+/**
+ * The entry point of a child process that runs programs in virtual time. It needs `--expose-internals`, and
+ * patches Node.js before anything else loads the modules that the patches affect.
+ */
+import { readSync, writeSync } from 'node:fs';
+import type { Ms } from '../../../base/model.ts';
+import { asDiskFullError, asFlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
+import {
+  CHANNEL_DESCRIPTOR,
+  type MessageFromChild,
+  type TrialOrder,
+  type VirtualTrialOutcome,
+} from './channel.ts';
+
+const STDERR = 2;
+const NEWLINE = 0x0a;
+const READ_BYTES = 4096;
+const PROGRESS_PERIOD_MS: Ms = 100;
+/** Deep enough to reach the user's frame below those of a library. */
+const MAX_STACK_FRAMES = 50;
+
+// The patches replace these functions with those of the current program.
+const readRealNanoseconds = process.hrtime.bigint;
+const exit = process.exit.bind(process);
+
+let lastProgressAt: Ms = 0;
+
+function tell(message: MessageFromChild): void {
+  const bytes = Buffer.from(`${JSON.stringify(message)}\n`);
+  try {
+    for (let written = 0; written < bytes.length; ) written += writeSync(CHANNEL_DESCRIPTOR, bytes, written);
+  } catch {
+    // Writing fails only if flatline has died.
+    exit(1);
+  }
+}
+
+/** Blocks until the next order arrives. Returns undefined if flatline has closed the pipe. */
+function readOrder(): TrialOrder | undefined {
+  let received = Buffer.alloc(0);
+  while (received.at(-1) !== NEWLINE) {
+    const chunk = Buffer.alloc(READ_BYTES);
+    const length = readSync(CHANNEL_DESCRIPTOR, chunk);
+    if (length === 0) return undefined;
+    received = Buffer.concat([received, chunk.subarray(0, length)]);
+  }
+  return JSON.parse(received.toString()) as TrialOrder;
+}
+
+function reportProgress(reached: Ms): void {
+  const now = Number(readRealNanoseconds()) / 1e6;
+  if (now - lastProgressAt < PROGRESS_PERIOD_MS) return;
+  lastProgressAt = now;
+  tell({ kind: 'progress', reached });
+}
+
+async function serve(): Promise<void> {
+  await import('./runtime/install.ts');
+  const { shouldReplaceChild } = await import('./runtime/health.ts');
+  const { runSelfTest } = await import('./runtime/self-test.ts');
+  const { runVirtualTrial } = await import('./trial.ts');
+  await runSelfTest();
+  tell({ kind: 'ready' });
+  for (let order = readOrder(); order; order = readOrder()) {
+    const { folder } = order;
+    Error.stackTraceLimit = MAX_STACK_FRAMES;
+    const outcome = await runVirtualTrial(folder, reportProgress).catch(
+      (error: unknown): VirtualTrialOutcome => ({
+        how: 'failed',
+        error: (asDiskFullError(error, folder) ?? asFlatlineError(error, folder)).details,
+      }),
+    );
+    tell({ kind: 'ended', outcome, isSpent: shouldReplaceChild() });
+  }
+}
+
+serve().then(
+  () => exit(0),
+  (error: unknown) => {
+    writeSync(STDERR, getErrorMessage(error));
+    exit(1);
+  },
+);

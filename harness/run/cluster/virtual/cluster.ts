@@ -1,0 +1,114 @@
+/** Injects faults into programs that run in virtual time, and into the network between them. */
+import type { ApplicationTraffic, Link, LinkImpairment, Ms, NodeId } from '../../../base/model.ts';
+import { parseDistribution } from '../../../base/stats/distributions.ts';
+import type { Cluster, UndoFault } from '../cluster.ts';
+import { ProcessFaultInjector } from '../process-faults.ts';
+import type { VirtualMachine } from './machine.ts';
+import type { ProgramSimulation } from './simulation.ts';
+
+/** A node as faults see it. Each kind of system starts its programs and records its journals in its own way. */
+export interface VirtualNode {
+  readonly machine: VirtualMachine;
+  /** Ends the node's processes, after a graceful shutdown if `grace` is set. Resolves when they have exited. */
+  crash(grace?: Ms): Promise<void>;
+  /** Starts a new incarnation. */
+  restart(): void | Promise<void>;
+  /** Returns a function that stops the traffic. */
+  startTraffic?(traffic: ApplicationTraffic): () => void;
+}
+
+export class VirtualCluster implements Cluster {
+  readonly #simulation: ProgramSimulation;
+  readonly #nodes: ReadonlyMap<NodeId, VirtualNode>;
+  readonly #faults = new ProcessFaultInjector<VirtualNode>({
+    signal: ({ machine }, name) => (name === 'SIGSTOP' ? machine.block() : machine.unblock()),
+    restart: (node) => this.#restart(node),
+  });
+
+  constructor(simulation: ProgramSimulation, nodes: ReadonlyMap<NodeId, VirtualNode>) {
+    this.#simulation = simulation;
+    this.#nodes = nodes;
+  }
+
+  kill(id: NodeId, silent: boolean, grace?: Ms): Promise<UndoFault> {
+    const node = this.#nodes.get(id)!;
+    const { host } = node.machine;
+    return this.#faults.kill(node, async () => {
+      if (silent) host.setPowered(false);
+      // The fault begins as soon as the process is told to stop, so its exit is only awaited before the restart.
+      const ended = node.crash(grace);
+      return async () => {
+        await ended;
+        if (!silent) return;
+        host.forgetConnections();
+        host.setPowered(true);
+      };
+    });
+  }
+
+  /** After a pause, as after a stall, Node.js runs its late timers before it reads its sockets. */
+  pause(id: NodeId): Promise<UndoFault> {
+    return this.#faults.pause(this.#nodes.get(id)!);
+  }
+
+  stall(id: NodeId, length: Ms): Promise<UndoFault> {
+    const node = this.#nodes.get(id)!;
+    return this.#faults.inTurn(node, async () => {
+      node.machine.block();
+      const ended = this.#simulation.sleep(length).then(() => node.machine.unblock());
+      return () => ended;
+    });
+  }
+
+  async stepWallClock(id: NodeId, by: Ms): Promise<UndoFault> {
+    const { machine } = this.#nodes.get(id)!;
+    machine.stepWallClock(by);
+    return async () => machine.stepWallClock(-by);
+  }
+
+  async traffic(id: NodeId, traffic: ApplicationTraffic): Promise<UndoFault> {
+    const stop = this.#nodes.get(id)!.startTraffic?.(traffic);
+    return stop ? async () => stop() : rejectUnsupported('traffic');
+  }
+
+  async impairment(links: readonly Link[], impairment: LinkImpairment): Promise<UndoFault> {
+    const { network, plan } = this.#simulation;
+    const { reset, ...lasting } = impairment;
+    // As in a live run, the reset of a connection system spares the connections that are opened afterwards.
+    const resetsOnce = reset && plan.pattern?.connection;
+    if (resetsOnce) network.impair(links, { reset })();
+    const undo = network.impair(links, resetsOnce ? lasting : impairment);
+    return async () => undo();
+  }
+
+  killProcess(): Promise<UndoFault> {
+    return rejectUnsupported('process');
+  }
+
+  busy(): Promise<UndoFault> {
+    return rejectUnsupported('busy');
+  }
+
+  slow(): Promise<UndoFault> {
+    return rejectUnsupported('slow');
+  }
+
+  clock(): Promise<UndoFault> {
+    return rejectUnsupported('clock');
+  }
+
+  async #restart(node: VirtualNode): Promise<void> {
+    const { plan, random, queue } = this.#simulation;
+    const restartTime = parseDistribution(plan.scenario.simulated.restart);
+    if (restartTime.mean > 0)
+      await this.#simulation.sleep(
+        restartTime.sample(random.fork('restart', node.machine.host.name, queue.now())),
+      );
+    await node.restart();
+  }
+}
+
+/** Planning refuses these faults, so only a bug in flatline leads here. */
+function rejectUnsupported(capability: string): Promise<never> {
+  return Promise.reject(new Error(`not supported in virtual time: ${capability}`));
+}

@@ -1,0 +1,122 @@
+/** One end of a connection in virtual time: its machine, its role, which crashes replace, and its traffic. */
+import { closeSync, openSync, writeSync } from 'node:fs';
+import type { ApplicationTraffic, Ms, NodeId } from '../../../base/model.ts';
+import { type JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';
+import { EndRecorder } from '../connection/end-recorder.ts';
+import type { ClientLinks } from '../connection/peers.ts';
+import { MAX_ROLE_START_TIME_MS, roleStartTimeoutError } from '../connection/role-errors.ts';
+import type { RoleAddress } from '../connection/role-messages.ts';
+import type { VirtualNode } from './cluster.ts';
+import { VirtualRole } from './connection-role.ts';
+import type { VirtualMachine } from './machine.ts';
+import type { ProgramSimulation } from './simulation.ts';
+import { buildTrafficRecords } from './traffic-records.ts';
+import type { VirtualTrialClock } from './trial-clock.ts';
+
+/** Any port will do, because each node has a machine of its own. */
+const SERVER_PORT = 4000;
+const LISTEN_POLL_PERIOD_MS: Ms = 10;
+
+export class VirtualEnd implements VirtualNode {
+  readonly machine: VirtualMachine;
+  readonly recorder: EndRecorder;
+  readonly #simulation: ProgramSimulation;
+  #role: VirtualRole | undefined;
+  /** The journal of an incarnation that is shutting down. */
+  #closing: JournalWriter | undefined;
+  /** The file descriptor of the log, which is opened for the first line. */
+  #log: number | undefined;
+
+  constructor(node: NodeId, simulation: ProgramSimulation, network: ClientLinks) {
+    const { plan, folder } = simulation;
+    this.#simulation = simulation;
+    this.machine = simulation.addMachine(node);
+    this.recorder = new EndRecorder({
+      node,
+      plan,
+      folder,
+      network,
+      onFailure: (error) => simulation.fail(error),
+    });
+  }
+
+  /** Starts the first incarnation. For the server, resolves when it listens. */
+  async start(): Promise<void> {
+    const { queue, plan } = this.#simulation;
+    const role = this.#startRole();
+    if (this.recorder.role !== 'server') return;
+    const deadline = queue.now() + MAX_ROLE_START_TIME_MS;
+    while (!role.hasStarted || !this.machine.host.isListening(SERVER_PORT)) {
+      if (queue.now() > deadline)
+        throw roleStartTimeoutError(
+          { file: plan.pattern!.file!, role: 'server' },
+          this.#address,
+          MAX_ROLE_START_TIME_MS,
+        );
+      await this.#simulation.sleep(LISTEN_POLL_PERIOD_MS);
+    }
+  }
+
+  /** Starts to record, at time 0 of the clock. */
+  go(clock: VirtualTrialClock): void {
+    this.machine.takeTraffic();
+    this.recorder.go(clock);
+  }
+
+  async crash(grace?: Ms): Promise<void> {
+    const journal = this.recorder.takeJournal();
+    this.#role!.expectExit();
+    this.#closing = journal;
+    await this.machine.stop(grace);
+    if (grace !== undefined) journal?.write({ kind: RECORD_KIND.ended, at: this.#simulation.now() });
+    this.#closeJournal();
+  }
+
+  restart(): void {
+    this.recorder.opinions = this.recorder.createOpinions();
+    this.recorder.openJournal(this.#simulation.now());
+    this.#startRole();
+  }
+
+  startTraffic(traffic: ApplicationTraffic): () => void {
+    return this.#role!.startTraffic(traffic);
+  }
+
+  close(): void {
+    this.#role?.expectExit();
+    this.#closing ??= this.recorder.takeJournal();
+    this.#closeJournal();
+    if (this.#log !== undefined) closeSync(this.#log);
+  }
+
+  get #address(): RoleAddress {
+    return { host: this.#simulation.network.findHost('server')!.address, port: SERVER_PORT };
+  }
+
+  #startRole(): VirtualRole {
+    const { recorder } = this;
+    this.#role = new VirtualRole({
+      simulation: this.#simulation,
+      machine: this.machine,
+      recorder,
+      address: this.#address,
+      onLine: (line) => {
+        this.#log ??= openSync(recorder.logPath, 'a');
+        writeSync(this.#log, `${line}\n`);
+      },
+      onConnect: () => {
+        if (recorder.role === 'client') recorder.recordConnect();
+      },
+    });
+    return this.#role;
+  }
+
+  #closeJournal(): void {
+    const journal = this.#closing;
+    this.#closing = undefined;
+    if (!journal) return;
+    for (const record of buildTrafficRecords(this.machine.takeTraffic(), this.#simulation.now()))
+      journal.write(record);
+    journal.close();
+  }
+}

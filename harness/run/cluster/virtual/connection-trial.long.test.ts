@@ -1,0 +1,191 @@
+/** Runs connection systems in virtual time, through the command line. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import type { ScenarioResult } from '../../../base/result.ts';
+import { flatline, readLatestResult, readLatestRunId } from '../../../dev/testing/cli.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
+
+const HEARTBEAT = readFileSync(
+  new URL('../../../dev/testing/subjects/heartbeat.js', import.meta.url),
+  'utf8',
+);
+const OUTPUT_FLAGS = ['--out', 'out', '--reporter', 'json', '--reporter', 'csv'];
+
+function createProject(files: Record<string, string | object>): string {
+  const cwd = createTestFolder();
+  for (const [name, content] of Object.entries({ 'heartbeat.mjs': HEARTBEAT, ...files }))
+    writeFileSync(join(cwd, name), typeof content === 'string' ? content : JSON.stringify(content));
+  return cwd;
+}
+
+async function simulate(cwd: string, args: readonly string[], system = './heartbeat.mjs') {
+  const printed = await flatline(['run', ...args, '--system', system, '--simulate', ...OUTPUT_FLAGS], {
+    cwd,
+  });
+  return { ...printed, readScenarios: () => readLatestResult(cwd).scenarios };
+}
+
+function hasFailed({ checks }: ScenarioResult): boolean {
+  return checks.some(({ verdict }) => verdict === 'fail');
+}
+
+test('a healthy heartbeat passes the suite, with the same metrics for any number of jobs', async () => {
+  const cwd = createProject({});
+  const metrics: string[] = [];
+  for (const jobs of ['1', '2']) {
+    const { exitCode, stderr, readScenarios } = await simulate(cwd, [
+      '--suite',
+      'connection',
+      '--jobs',
+      jobs,
+    ]);
+    expect(exitCode, stderr).toBe(0);
+    expect(readScenarios().map(({ state }) => state)).toEqual(Array(18).fill('complete'));
+    expect(readScenarios().filter(hasFailed)).toEqual([]);
+    const csv = readFileSync(join(cwd, 'out', 'latest', 'metrics.csv'), 'utf8');
+    metrics.push(csv.replaceAll(readLatestRunId(cwd, 'out'), ''));
+  }
+  expect(metrics[1]).toBe(metrics[0]);
+});
+
+test('each planted bug fails its scenario', async () => {
+  const scenarioByBug = {
+    neverChecks: 'silent',
+    sendingPostpones: 'silent-sending',
+    onlyPongsCount: 'slow-upload',
+    checksBeforeReading: 'client-stall',
+    usesWallClock: 'clock-back',
+    leaksTimer: 'reset-mid-ping',
+    neverReconnects: 'reconnect',
+    checksOnce: 'reconnect',
+    sharesLastHeard: 'frozen',
+  };
+  const projects = Object.entries(scenarioByBug).map(([bug, scenario]) => ({
+    name: bug.toLowerCase(),
+    system: `./${bug === 'sharesLastHeard' ? 'two-clients' : 'heartbeat'}.mjs:${bug}=true`,
+    scenarios: [scenario],
+  }));
+  const cwd = createProject({
+    'two-clients.mjs': `${HEARTBEAT}\nexport const clients = 2;`,
+    'bugs.config.mjs': `export default ${JSON.stringify({ projects })};`,
+  });
+  const { exitCode, stderr } = await flatline(
+    ['run', '--config', 'bugs.config.mjs', '--simulate', ...OUTPUT_FLAGS],
+    { cwd },
+  );
+  expect(exitCode, stderr).toBe(1);
+  const failed = readLatestResult(cwd).scenarios.filter(hasFailed);
+  expect(failed.map(({ project }) => project)).toEqual(projects.map(({ name }) => name));
+});
+
+const HEALED = { name: 'healed', for: '6s', expect: [{ trusted: { nodes: 'all' } }] };
+
+function buildScenario(fault: object, expectations: object[] = []): object {
+  const phases = [{ name: 'fault', for: '5s', faults: [fault], expect: expectations }, HEALED];
+  return { description: 'One fault.', stretch: false, warmup: '1s', trials: 1, phases };
+}
+
+test('a closed socket reveals a crash at once, and a host failure only after the timeout', async () => {
+  const crash = { fault: 'crash', node: 'server', exact: true };
+  const cwd = createProject({
+    'closed.yaml': buildScenario(crash),
+    'host.yaml': buildScenario({ ...crash, sockets: 'silent' }),
+    'graceful.yaml': buildScenario({ fault: 'shutdown', node: 'client' }),
+  });
+  const { exitCode, stderr, readScenarios } = await simulate(cwd, [
+    './closed.yaml',
+    './host.yaml',
+    './graceful.yaml',
+  ]);
+  expect(exitCode, stderr).toBe(0);
+  const [closed, host, graceful] = readScenarios().map(({ rows }) => rows[0]!.figures);
+  for (const figures of [closed, host, graceful])
+    expect(figures).toMatchObject({ crashes: 1, unnoticed: 0, falsePositives: 0 });
+  expect(closed!.typical).toBeLessThan(5);
+  // The last ping came up to an interval before the crash, and the silence is checked every 50 ms.
+  expect(host!.typical).toBeGreaterThan(500);
+  expect(host!.typical).toBeLessThan(1060);
+  expect(closed!.processes).toBeUndefined();
+});
+
+test('the server tells 100 clients apart', async () => {
+  const cwd = createProject({
+    'many.mjs': `${HEARTBEAT}\nexport const clients = 100;`,
+    'one-cut.yaml': buildScenario({ fault: 'partition', from: 'client77', to: 'server' }, [
+      { suspected: { nodes: 'client77', within: '1.1s' } },
+      { trusted: { nodes: ['client1', 'client76', 'client78', 'client100'] } },
+    ]),
+  });
+  const { exitCode, stderr, readScenarios } = await simulate(cwd, ['./one-cut.yaml'], './many.mjs');
+  expect(exitCode, stderr).toBe(0);
+  expect(readScenarios()[0]!.checks.map(({ verdict }) => verdict)).toEqual(['pass', 'pass', 'pass']);
+});
+
+test('a warning of the runtime reaches the result', async () => {
+  const cwd = createProject({
+    'shares.mjs': `${HEARTBEAT}\nReflect.defineProperty(globalThis, 'shared', { value: 1 });`,
+  });
+  const { readScenarios } = await simulate(cwd, ['idle', 'silent', '--jobs', '1'], './shares.mjs');
+  const warning = { id: 'inexact-simulation', message: expect.stringContaining('constant global shared') };
+  for (const { warnings } of readScenarios())
+    expect(warnings).toContainEqual(expect.objectContaining(warning));
+});
+
+const CLIENT_PROGRAM = `
+import { readFileSync } from 'node:fs';
+import { client, settings } from './heartbeat.mjs';
+const [host, port, onDown] = process.argv.slice(2);
+readFileSync('client.mjs');
+const up = () => console.log('connected');
+const down = () => (onDown === 'exit' ? process.exit(1) : console.error('lost'));
+client({ host, port: Number(port), up, down }, settings);
+`;
+
+function withClientCommand(command: string, down: string): string {
+  return `export { server, settings } from './heartbeat.mjs';
+export const client = { command: '${command}', up: /^connected/, down: ${down} };`;
+}
+
+test.each([
+  ['prints', '/^lost/'],
+  ['exit', "'exit'"],
+])('a client that is a command of Node.js can be stalled (on a loss: %s)', async (onDown, down) => {
+  const cwd = createProject({
+    'client.mjs': CLIENT_PROGRAM,
+    'command.mjs': withClientCommand(`node client.mjs {host} {port} ${onDown}`, down),
+  });
+  const scenarios = ['reconnect', 'client-stall', 'only-sends'];
+  const { exitCode, stderr, readScenarios } = await simulate(cwd, scenarios, './command.mjs');
+  expect(exitCode, stderr).toBe(0);
+  expect(readScenarios().map(({ name, state }) => [name, state])).toEqual([
+    ['reconnect', 'complete'],
+    ['client-stall', 'complete'],
+  ]);
+});
+
+test.each([
+  {
+    problem: 'another command',
+    source: withClientCommand('python3 client.py', '/^lost/'),
+    expected: /the client cannot run in virtual time: its command is python3.*run it live/s,
+  },
+  {
+    problem: 'an uncaught error',
+    source: `export { server, settings } from './heartbeat.mjs';\nexport function client() {\n  setTimeout(() => null.ping(), 5);\n}`,
+    expected: /the client failed: Cannot read properties of null.*broken\.mjs:3:/s,
+  },
+  {
+    problem: 'a server that does not listen',
+    source: `export { client, settings } from './heartbeat.mjs';\nexport function server() {}`,
+    expected: /the server did not listen on 10\.0\.0\.1:4000 within 30/,
+  },
+])('$problem ends the run with an explanation', async ({ source, expected }) => {
+  const { exitCode, stderr } = await simulate(
+    createProject({ 'broken.mjs': source }),
+    ['silent'],
+    './broken.mjs',
+  );
+  expect(stderr).toMatch(expected);
+  expect(exitCode).toBe(64);
+});

@@ -1,0 +1,94 @@
+/** The machine of one node. Its address, its wall clock and the faults on it outlive its processes. */
+import type { Ms } from '../../../base/model.ts';
+import type { HostTraffic, VirtualHost } from './network/host.ts';
+import { VirtualProcess, type VirtualProcessOptions } from './runtime/process.ts';
+
+type LaunchOptions = Omit<VirtualProcessOptions, 'host' | 'seed' | 'scheduler'>;
+
+interface MachineOptions extends Pick<VirtualProcessOptions, 'host' | 'seed' | 'scheduler'> {
+  sleep(length: Ms): Promise<void>;
+}
+
+export class VirtualMachine {
+  readonly host: VirtualHost;
+  readonly #options: MachineOptions;
+  /** The running processes, each with a promise that resolves when it has exited. */
+  readonly #processes = new Map<VirtualProcess, Promise<void>>();
+  readonly #warningsOfEnded = new Set<string>();
+  #takenTraffic: HostTraffic = { writes: 0, payloadBytes: 0, wireBytes: 0 };
+  #blocks = 0;
+  #wallClockOffset: Ms = 0;
+
+  constructor(options: MachineOptions) {
+    this.host = options.host;
+    this.#options = options;
+  }
+
+  /** What the machine's programs did that may make the simulation differ from a live run. */
+  get warnings(): string[] {
+    return [
+      ...this.#warningsOfEnded,
+      ...[...this.#processes.keys()].flatMap(({ warnings }) => [...warnings]),
+    ];
+  }
+
+  /** Creates a process, which runs once it is given a file or other work. */
+  launch(options: LaunchOptions): VirtualProcess {
+    const { host, seed, scheduler } = this.#options;
+    const exited = Promise.withResolvers<void>();
+    const launched = new VirtualProcess({
+      ...options,
+      host,
+      seed,
+      scheduler,
+      onExit: (how) => {
+        this.#processes.delete(launched);
+        for (const warning of launched.warnings) this.#warningsOfEnded.add(warning);
+        options.onExit?.(how);
+        exited.resolve();
+      },
+    });
+    this.#processes.set(launched, exited.promise);
+    launched.stepWallClock(this.#wallClockOffset);
+    if (this.#blocks > 0) launched.block();
+    return launched;
+  }
+
+  /** Stops the event loops of all processes, until `unblock` has been called as often. */
+  block(): void {
+    if (this.#blocks++ === 0) for (const running of this.#processes.keys()) running.block();
+  }
+
+  unblock(): void {
+    if (--this.#blocks === 0) for (const running of this.#processes.keys()) running.unblock();
+  }
+
+  stepWallClock(by: Ms): void {
+    this.#wallClockOffset += by;
+    for (const running of this.#processes.keys()) running.stepWallClock(by);
+  }
+
+  /** Returns what the machine has sent since the previous call. */
+  takeTraffic(): HostTraffic {
+    const before = this.#takenTraffic;
+    const total = { ...this.host.traffic };
+    this.#takenTraffic = total;
+    return {
+      writes: total.writes - before.writes,
+      payloadBytes: total.payloadBytes - before.payloadBytes,
+      wireBytes: total.wireBytes - before.wireBytes,
+    };
+  }
+
+  /** Ends all processes, with SIGTERM first if `grace` is set. Resolves when they have exited. */
+  async stop(grace?: Ms): Promise<void> {
+    const stopping = [...this.#processes.keys()];
+    const exited = Promise.all(this.#processes.values());
+    if (grace !== undefined) {
+      for (const running of stopping) running.signal('SIGTERM');
+      await Promise.race([exited, this.#options.sleep(grace)]);
+    }
+    for (const running of stopping) running.kill();
+    await exited;
+  }
+}

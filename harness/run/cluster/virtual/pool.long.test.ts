@@ -1,0 +1,95 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { planRun } from '../../../app/config/select.ts';
+import type { TrialPlan } from '../../../base/model.ts';
+import { isProcessRunning } from '../../../base/util/host.ts';
+import { spawnFlatline } from '../../../dev/testing/cli.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
+import { normalizeRequestedSystems } from '../../../judge/candidates/real-systems.ts';
+import { VirtualTrialPool } from './pool.ts';
+
+const HEARTBEAT = readFileSync(
+  new URL('../../../dev/testing/subjects/heartbeat.js', import.meta.url),
+  'utf8',
+);
+
+/** Returns the heartbeat with code that each end runs when its connection is up. */
+function runOnConnect(code: string): string {
+  return HEARTBEAT.replace('isUp = true;', `isUp = true; ${code}`);
+}
+
+async function planTrial(scenario: string, source = HEARTBEAT): Promise<TrialPlan> {
+  const folder = createTestFolder();
+  writeFileSync(join(folder, 'heartbeat.mjs'), source);
+  const systems = normalizeRequestedSystems({ written: './heartbeat.mjs', folder, where: 'test' });
+  const { scenarios } = await planRun(undefined, { named: [scenario], systems, cluster: 'simulated' });
+  return scenarios[0]!.planOf(0);
+}
+
+async function openPool(options: Parameters<typeof VirtualTrialPool.open>[0]): Promise<VirtualTrialPool> {
+  const pool = await VirtualTrialPool.open(options);
+  onTestFinished(() => pool.close());
+  return pool;
+}
+
+test('a trial records its connects and its bytes, whatever ran before it in the same child', async () => {
+  const pool = await openPool({ jobs: 1 });
+  const plan = await planTrial('reset-mid-ping');
+  const first = await pool.simulateTrial(plan);
+  const idle = await pool.simulateTrial(await planTrial('idle'));
+  expect(await pool.simulateTrial(plan)).toEqual(first);
+
+  // The client reconnects 100 ms after each of the eight resets.
+  const resets = [...new Set(plan.faultEvents.flatMap(({ fault, from }) => (fault === 'reset' ? from : [])))];
+  const connects = first.opened['client-server']!;
+  expect(connects.map((at, i) => at - resets[i]!)).toEqual(Array(8).fill(100));
+
+  // Each end sends a ping and a pong of five bytes in each interval.
+  const { messages, bytes } = idle.traffic['system']!;
+  expect(messages).toBe(4 * Math.floor(idle.end.end / 500));
+  expect(bytes).toBe(5 * messages);
+  expect(idle.nodes.flatMap(({ usage }) => usage)).toEqual([]);
+});
+
+test('a program in an endless loop is refused, and the next trial gets a new child', async () => {
+  const pool = await openPool({ jobs: 1, maxTurnTime: 3000 });
+  await expect(pool.simulateTrial(await planTrial('idle', runOnConnect('for (;;);')))).rejects.toMatchObject({
+    code: 'unsupported',
+    message: expect.stringContaining('blocked the event loop'),
+  });
+  expect((await pool.simulateTrial(await planTrial('idle'))).end.how).toBe('complete');
+});
+
+test('a failing self-test blames the version of Node.js', async () => {
+  const cwd = createTestFolder();
+  writeFileSync(join(cwd, 'heartbeat.mjs'), HEARTBEAT);
+  writeFileSync(join(cwd, 'early.cjs'), "require('node:dgram');");
+  const env = { NODE_OPTIONS: `--require=${join(cwd, 'early.cjs')}` };
+  const { exitCode, stderr } = await spawnFlatline(
+    ['run', 'idle', '--system', './heartbeat.mjs', '--simulate'],
+    { cwd, env },
+  );
+  expect(stderr).toContain(`Node.js ${process.versions.node} cannot simulate programs`);
+  expect(exitCode).toBe(69);
+});
+
+test.skipIf(process.platform !== 'linux').each(['SIGINT', 'SIGKILL'] as const)(
+  'a child in an endless loop does not outlive %s',
+  async (signal) => {
+    const cwd = createTestFolder();
+    const pidFile = join(cwd, 'pid');
+    const writePid = `fs.symlinkSync(fs.realpathSync.native('/proc/self'), ${JSON.stringify(pidFile)});`;
+    writeFileSync(
+      join(cwd, 'stuck.mjs'),
+      `import fs from 'node:fs';\n${runOnConnect(`${writePid} for (;;);`)}`,
+    );
+    const running = spawnFlatline(['run', 'idle', '--system', './stuck.mjs', '--simulate'], { cwd });
+    await expect.poll(() => existsSync(pidFile), { timeout: 60_000 }).toBe(true);
+    const pid = Number.parseInt(readFileSync(join(pidFile, 'stat'), 'utf8'), 10);
+    running.kill(signal);
+    const { exitCode } = await running;
+    expect(exitCode).toBe(signal === 'SIGINT' ? 130 : undefined);
+    await expect.poll(() => isProcessRunning(pid), { timeout: 20_000 }).toBe(false);
+  },
+);

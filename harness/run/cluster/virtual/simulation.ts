@@ -1,0 +1,141 @@
+/** What every trial of programs in virtual time has: its events, its network, its machines and its end. */
+import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+import { Rng } from '../../../base/stats/random.ts';
+import { getErrorMessage } from '../../../base/util/errors.ts';
+import { appendFaultChange, writeTrialEnd } from '../../../trace/live-trial.ts';
+import type { Cluster } from '../cluster.ts';
+import { injectFaults } from '../inject-faults.ts';
+import { addRoundedDelay, EventQueue } from '../simulated/event-queue.ts';
+import type { VirtualTrialOutcome } from './channel.ts';
+import { VirtualMachine } from './machine.ts';
+import { VirtualNetwork } from './network/network.ts';
+import { ProcessScheduler } from './runtime/scheduler.ts';
+import { VirtualTrialClock } from './trial-clock.ts';
+
+/** Rough figures for the calendar queue. They affect only the speed. */
+const EVENTS_PER_HEARTBEAT = 8;
+const QUEUED_EVENTS_PER_NODE = 32;
+
+/** Runs one trial of some kind of system, up to its end. Throws if the trial fails. */
+export type VirtualTrialRunner = (simulation: ProgramSimulation) => Promise<VirtualTrialOutcome>;
+
+export class ProgramSimulation {
+  readonly plan: TrialPlan;
+  /** The trial's directory. */
+  readonly folder: string;
+  readonly queue: EventQueue;
+  readonly network: VirtualNetwork;
+  readonly scheduler: ProcessScheduler;
+  readonly random: Rng;
+  readonly #machines: VirtualMachine[] = [];
+  readonly #cleanUps: (() => void)[] = [];
+  #clock: VirtualTrialClock | undefined;
+  #failure: { readonly error: unknown } | undefined;
+
+  constructor(plan: TrialPlan, folder: string) {
+    const { heartbeat } = plan.scenario;
+    const nodes = plan.nodes.length;
+    this.plan = plan;
+    this.folder = folder;
+    this.random = new Rng(plan.seed, 'virtual');
+    this.queue = new EventQueue(
+      heartbeat.interval / (EVENTS_PER_HEARTBEAT * nodes),
+      QUEUED_EVENTS_PER_NODE * nodes,
+    );
+    this.network = new VirtualNetwork({ queue: this.queue, seed: plan.seed });
+    this.scheduler = new ProcessScheduler(this.queue);
+  }
+
+  /** The time of the trial. It is 0 until `begin` is called. */
+  now(): Ms {
+    return this.#clock?.now() ?? 0;
+  }
+
+  addMachine(node: NodeId): VirtualMachine {
+    const machine = new VirtualMachine({
+      host: this.network.addHost(node),
+      seed: this.plan.seed,
+      scheduler: this.scheduler,
+      sleep: (length) => this.sleep(length),
+    });
+    this.#machines.push(machine);
+    return machine;
+  }
+
+  /** Resolves between the turns of programs, so that the code after it runs as flatline's own. */
+  sleep(length: Ms): Promise<void> {
+    return new Promise((resolve) => this.queue.at(addRoundedDelay(this.queue.now(), length), resolve));
+  }
+
+  /** Makes this moment time 0 of the trial. */
+  begin(): VirtualTrialClock {
+    this.#clock = new VirtualTrialClock(this.queue);
+    return this.#clock;
+  }
+
+  /** Injects and records the faults of the plan. Resolves at the end of the trial. */
+  injectFaults(cluster: Cluster): Promise<void> {
+    const clock = this.#clock!;
+    const ended = Promise.withResolvers<void>();
+    const stop = new AbortController().signal;
+    injectFaults(this.plan, cluster, clock, stop, (change) => appendFaultChange(this.folder, change)).catch(
+      ended.reject,
+    );
+    // A restart that is still under way must not prolong the trial.
+    clock.at(this.plan.end, ended.resolve);
+    return ended.promise;
+  }
+
+  /** Ends the trial as failed. Unlike `throw`, this is safe in a callback that a program calls. */
+  fail(error: unknown): void {
+    this.#failure ??= { error };
+  }
+
+  /** Registers work for the end of the trial, however it ends, such as closing a journal. */
+  defer(cleanUp: () => void): void {
+    this.#cleanUps.push(cleanUp);
+  }
+
+  /**
+   * Advances virtual time until the runner has finished, and records the end of the trial.
+   * @param onStep called between turns and events
+   * @throws if the trial fails, after everything up to that point is saved
+   */
+  async run(runner: VirtualTrialRunner, onStep: () => void): Promise<VirtualTrialOutcome> {
+    let outcome: VirtualTrialOutcome | undefined;
+    runner(this).then(
+      (result) => {
+        outcome = result;
+      },
+      (error: unknown) => this.fail(error),
+    );
+    try {
+      await this.scheduler.runUntil(() => {
+        onStep();
+        return outcome !== undefined || this.#failure !== undefined;
+      });
+    } catch (error) {
+      // A program often fails because of a refusal, so the refusal is the better explanation.
+      this.#failure = { error };
+    }
+    if (!outcome) this.fail(new Error('the simulation ran out of events'));
+    for (const cleanUp of this.#cleanUps) cleanUp();
+    for (const machine of this.#machines) void machine.stop();
+    this.#recordEnd(outcome);
+    if (this.#failure) throw this.#failure.error;
+    return outcome!;
+  }
+
+  #recordEnd(outcome: VirtualTrialOutcome | undefined): void {
+    const failure = this.#failure;
+    const how = outcome?.how === 'complete' ? 'complete' : 'interrupted';
+    const simulationWarnings = [...new Set(this.#machines.flatMap(({ warnings }) => warnings))];
+    writeTrialEnd(this.folder, {
+      end: Math.min(this.plan.end, this.now()),
+      how: failure ? 'failed' : how,
+      ...(failure && { failure: getErrorMessage(failure.error) }),
+      ...(simulationWarnings.length > 0 && { simulationWarnings }),
+      detectorFailures: [],
+    });
+  }
+}

@@ -1,0 +1,23 @@
+/** Runs one trial in the child process, with the runner for its kind of system. */
+import type { Ms } from '../../../base/model.ts';
+import { readTrialPlan } from '../../../trace/live-trial.ts';
+import type { VirtualTrialOutcome } from './channel.ts';
+import { runVirtualConnectionTrial } from './connection-trial.ts';
+import { ProgramSimulation } from './simulation.ts';
+
+/**
+ * Runs the trial whose plan is in a directory, and records it there.
+ * @param onStep called between turns and events, with the time that the trial has reached
+ */
+export async function runVirtualTrial(
+  folder: string,
+  onStep: (reached: Ms) => void,
+): Promise<VirtualTrialOutcome> {
+  const simulation = new ProgramSimulation(readTrialPlan(folder), folder);
+  const workingDirectory = process.cwd();
+  try {
+    return await simulation.run(runVirtualConnectionTrial, () => onStep(simulation.now()));
+  } finally {
+    process.chdir(workingDirectory);
+  }
+}
