@@ -1,6 +1,6 @@
 /** The step of a run that executes the trials on their clusters, and records each scenario in a trace. */
 
-import type { ClusterKind, EarlyStop, PlannedScenario } from '../base/model.ts';
+import { type ClusterKind, type EarlyStop, getReportedOrigin, type PlannedScenario } from '../base/model.ts';
 import { asFlatlineError, FlatlineError } from '../base/util/errors.ts';
 import { runsInVirtualTime, testsConnectionSystems } from '../judge/candidates/connection-systems.ts';
 import type { ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
@@ -105,7 +105,7 @@ async function runBatch(
     progress,
     begin(engine) {
       hasBegun = true;
-      progress.recording(folder, engine, cluster);
+      progress.recording(folder, engine, getReportedOrigin(batch[0]!));
       for (const scenario of running) scenario.begin(engine);
     },
   };
