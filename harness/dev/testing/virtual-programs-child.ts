@@ -27,7 +27,7 @@ async function simulate(directory: string, simulation: ProgramSimulation): Promi
       host: network.findHost(name) ?? network.addHost(name),
       seed,
       scheduler,
-      argv: [path, ...args],
+      argv: simulation.isDefinition ? [] : [path, ...args],
       env: { NODE: name },
       onLine: (line, output) => record(`${name}${output === 'stdout' ? ':' : '!'} ${line}`),
       onExit({ code, signal, error }) {
@@ -45,6 +45,7 @@ async function simulate(directory: string, simulation: ProgramSimulation): Promi
     else if (action === 'terminate') target.signal('SIGTERM');
     else if (action === 'step') target.stepWallClock(by);
     else if (action === 'input') target.post(() => target.events.emit('input'));
+    else if (action === 'break') target.post(() => target.write('stdout', Symbol() as never));
     else target[action]();
   }
 

@@ -14,7 +14,8 @@ export interface ProgramAction {
     | 'terminate'
     | 'start'
     | 'step'
-    | 'input';
+    | 'input'
+    | 'break';
   /** The step of the wall clock. */
   readonly by?: Ms;
 }
@@ -24,8 +25,13 @@ export interface ProgramSimulation {
   readonly files: Readonly<Record<string, string>>;
   /** The file and arguments of each host, separated by spaces. The variable `NODE` holds the host's name. */
   readonly nodes: Readonly<Record<string, string>>;
-  /** The action `input` emits the event `input` on the program's `process`, as a socket would deliver data. */
+  /**
+   * The action `input` emits the event `input` on the program's `process`, as a socket would deliver data.
+   * The action `break` makes the simulator throw during a turn.
+   */
   readonly actions?: readonly ProgramAction[];
+  /** Loads the files as the definition of a system is loaded, rather than as `node FILE` does. */
+  readonly isDefinition?: boolean;
   /** An hour by default. */
   readonly until?: Ms;
   readonly seed?: number;

@@ -60,6 +60,12 @@ export function noteTurnProgress(): void {
 
 /** Ends the present turn or wait. Returns false if there is none, so that the real process is about to exit. */
 export function handleIdleLoop(): boolean {
+  const waiting = internalTimers.immediateQueue.head;
+  if (onIdle && waiting) {
+    // An unreferenced immediate belongs to this turn too.
+    waiting.ref();
+    return true;
+  }
   const call = onIdle;
   onIdle = undefined;
   call?.();
@@ -70,6 +76,7 @@ export function handleIdleLoop(): boolean {
 export function waitForIdleLoop(): Promise<void> {
   return new Promise((resolve) => {
     onIdle = resolve;
+    ticksInTurn = 0;
     // Node.js emits `beforeExit` again only if the loop has had work since.
     setImmediate(() => undefined);
   });
@@ -108,12 +115,9 @@ function processImmediates(): void {
     refuseProcess(owner, 'it never becomes idle (an endless chain of setImmediate)');
     owner.kill();
   }
-  if (owner?.hasEnded) while (internalTimers.immediateQueue.head) dropImmediate();
+  if (owner?.hasEnded)
+    while (internalTimers.immediateQueue.head) clearImmediate(internalTimers.immediateQueue.head);
   timerCallbacks.processImmediate();
-}
-
-function dropImmediate(): void {
-  clearImmediate(internalTimers.immediateQueue.head!);
 }
 
 function processRealTimer(now: Ms): Ms {

@@ -32,6 +32,10 @@ export function shareExistingGlobals(): void {
   sharedKeys = new Set(Reflect.ownKeys(globalThis));
 }
 
+export function isSwitchedProperty(target: object, key: PropertyKey): boolean {
+  return switched.some((property) => property.key === key && property.target === target);
+}
+
 /** Returns the value that the property had. */
 function exchange({ target, key }: SwitchedProperty, value: unknown): unknown {
   const previous: unknown = Reflect.get(target, key);

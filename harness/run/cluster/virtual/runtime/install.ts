@@ -3,10 +3,15 @@
  * file, and before anything that loads `node:net`. Outside of a turn, everything but sockets stays real.
  */
 import { syncBuiltinESMExports } from 'node:module';
+import { installBuiltinPatches } from './builtin-patches.ts';
 import { installClocks } from './clocks.ts';
+import { installCommonJsReuse } from './commonjs-reuse.ts';
+import { installComputingTimeWarning } from './computing-time.ts';
 import { installEscapeGuards } from './escapes.ts';
 import { installEventLoop } from './event-loop.ts';
 import { installExit } from './exit.ts';
+import { installFileWriteWarnings } from './file-writes.ts';
+import { disableFinalizers } from './finalizers.ts';
 import { installGlobals } from './globals.ts';
 import { installHttpClients } from './http-clients.ts';
 import { realProcess } from './internals.ts';
@@ -27,9 +32,14 @@ installClocks();
 installExit();
 installProcessObject();
 installOutput();
+installFileWriteWarnings();
+installCommonJsReuse();
 installModuleCaches();
 installRandomness();
 installEscapeGuards();
 installHttpClients();
 installGlobals();
+installBuiltinPatches();
+installComputingTimeWarning();
+disableFinalizers();
 syncBuiltinESMExports();

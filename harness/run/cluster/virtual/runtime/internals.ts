@@ -82,16 +82,47 @@ export const InternalPriorityQueue =
 
 export interface CommonJsModule {
   readonly path: string;
-  readonly loaded: boolean;
+  filename: string;
+  paths: string[];
+  loaded: boolean;
   exports: unknown;
 }
 
 export const commonJsLoader = requireInternal<{
+  new (file: string, parent: CommonJsModule): CommonJsModule;
+  _nodeModulePaths(directory: string): string[];
   _cache: Record<string, CommonJsModule | undefined>;
   _load(request: string, parent: CommonJsModule | undefined, ...rest: unknown[]): unknown;
-  _resolveFilename(request: string, parent: CommonJsModule | undefined, ...rest: unknown[]): string;
+  _resolveFilename(
+    request: string,
+    parent: CommonJsModule | undefined,
+    isMain?: boolean,
+    options?: { readonly paths?: readonly string[] },
+  ): string;
+  readonly prototype: {
+    _compile(this: CommonJsModule, source: string, file: string, format?: string): unknown;
+  };
   runMain(path: string): void;
 }>('node:module');
+
+export const { makeRequireFunction } = requireInternal<{
+  makeRequireFunction(module: CommonJsModule): NodeJS.Require;
+}>('internal/modules/helpers');
+
+const contextify = internalBinding<{
+  compileFunctionForCJSLoader(
+    source: string,
+    file: string,
+    isSingleExecutable: boolean,
+    detectsEsModule: boolean,
+  ): { readonly function?: AnyFunction; readonly canParseAsESM?: boolean };
+}>('contextify');
+
+/** Returns the function that evaluates a CommonJS file, or undefined if the file is an ES module. */
+export function compileCommonJs(source: string, file: string): AnyFunction | undefined {
+  const compiled = contextify.compileFunctionForCJSLoader(source, file, false, true);
+  return compiled.canParseAsESM ? undefined : compiled.function;
+}
 
 /** The ES modules that have been loaded. */
 export interface LoadCache {

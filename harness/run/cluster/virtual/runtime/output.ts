@@ -1,5 +1,5 @@
 /** Reads what programs write to stdout and stderr, through the streams or directly to the file descriptors. */
-import { Writable } from 'node:stream';
+import { Readable, Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { defineLocalProperty, getCurrentProcess, ProcessLocal } from './current.ts';
 import { type FileRequest, fsBinding } from './internals.ts';
@@ -72,4 +72,6 @@ export function installOutput(): void {
     Object.defineProperty(console, `_${output}`, { configurable: true, get: () => process[output] });
   }
   interceptDescriptors();
+  // As in a live run, a program has no input.
+  defineLocalProperty(process, 'stdin', () => Object.assign(Readable.from([]), { fd: 0 }));
 }

@@ -96,6 +96,51 @@ const results = await simulatePrograms({
     if (process.env.NODE === 'b') process.on('uncaughtException', (error) => console.log(error.message));
     setTimeout(async function fail() { throw new Error('boom'); }, 10);
     setTimeout(() => console.log('alive'), 20);`),
+  broken: alone(`setInterval(() => {}, 1000); process.on('uncaughtException', () => {});`, {
+    at: 5,
+    action: 'break',
+  }),
+  commonJs: pair(
+    `import './detected.cjs';
+    import './count.cjs';
+    setImmediate(() => console.log('unreferenced', process.env.NODE)).unref();`,
+    {
+      'count.cjs': `let count = 0; import('./esm.js').then(({ next }) => console.log(++count, next()));`,
+      'detected.cjs': `require('./esm.js').next();`,
+      'esm.js': 'let count = 0; export const next = () => ++count;',
+    },
+  ),
+  installed: pair(`import count from 'counter'; console.log(count(), count());`, {
+    'node_modules/counter/index.js': `exports.early = 10; module.exports = require('./count.js');`,
+    'node_modules/counter/count.js': `let count = require('./index.js').early; module.exports = () => ++count;`,
+  }),
+  api: {
+    files: { 'system.ts': `import { defineSystem } from 'flatline'; console.log(typeof defineSystem);` },
+    nodes: { a: 'system.ts', b: 'system.ts' },
+    isDefinition: true,
+  },
+  ownPatches: pair(`
+    import net from 'node:net';
+    const { NODE } = process.env;
+    const { setNoDelay } = net.Socket.prototype;
+    net.Socket.prototype.setNoDelay = () => NODE + setNoDelay.length;
+    if (NODE === 'a') Array.prototype.last = () => 'last';
+    setTimeout(() => console.log(net.Socket.prototype.setNoDelay(), [].last?.()), 1);`),
+  latePatch: alone(`setTimeout(() => { JSON.parse = () => 'patched'; }, 1);`),
+  afterPatches: alone(`console.log(JSON.parse('1'), [].last, globalThis.late);`),
+  files: pair(`
+    import fs from 'node:fs';
+    fs.readFileSync(import.meta.filename);
+    if (process.env.NODE === 'b') fs.writeFileSync(import.meta.dirname + '/state', 'x');`),
+  threadPool: alone(`
+    import { pbkdf2 } from 'node:crypto';
+    pbkdf2('a', 'b', 50_000, 8, 'sha256', () => console.log('slow'));
+    pbkdf2('a', 'b', 1, 8, 'sha256', () => console.log('fast'));`),
+  computing: alone(`setTimeout(() => {
+    const start = process.cpuUsage();
+    const used = ({ user, system }) => user + system;
+    while (used(process.cpuUsage(start)) < 600_000);
+  }, 1);`),
   busyWait: alone('const end = Date.now() + 5;\ntry { while (Date.now() < end); } catch {}'),
   spin: alone('(function spin() { setImmediate(spin); })()'),
   afterRefusals: alone(`setTimeout(() => console.log('fine'), 5)`),
@@ -190,6 +235,66 @@ describe('the end of a process', () => {
     expect(crashes).toEqual([expect.stringMatching(/^Error: boom\n.*fail.*\(main\.mjs:3:\d+\)/)]);
     expect(error).toBeUndefined();
   });
+});
+
+describe('what processes could share', () => {
+  test('a compiled CommonJS file has separate state and imports in each process', () => {
+    expect(results.commonJs.log.toSorted()).toEqual([
+      '0 a exits with 0',
+      '0 a: 1 2',
+      '0 a: unreferenced a',
+      '0 b exits with 0',
+      '0 b: 1 2',
+      '0 b: unreferenced b',
+    ]);
+  });
+
+  test('so has an installed package with a circular dependency', () => {
+    expect(results.installed.log).toEqual([
+      '0 a: 11 12',
+      '0 a exits with 0',
+      '0 b: 11 12',
+      '0 b exits with 0',
+    ]);
+  });
+
+  test('each process can import flatline', () => {
+    expect(results.api).toMatchObject({
+      log: ['0 a: function', '0 a exits with 0', '0 b: function', '0 b exits with 0'],
+      warnings: [],
+    });
+  });
+
+  test('a patch made while loading belongs to its process', () => {
+    expect(results.ownPatches).toMatchObject({
+      log: ['1 a: a1 last', '1 a exits with 0', '1 b: b1 undefined', '1 b exits with 0'],
+      warnings: [],
+    });
+  });
+
+  test('a later patch causes a warning, and does not reach the next simulation', () => {
+    expect(results.latePatch.warnings).toEqual([expect.stringContaining('replaces JSON.parse')]);
+    expect(results.afterPatches).toMatchObject({
+      log: ['0 a: 1 undefined undefined', '0 a exits with 0'],
+      warnings: [],
+    });
+  });
+
+  test('writing a file causes a warning, and reading one does not', () => {
+    expect(results.files.warnings).toEqual([expect.stringContaining('b writes files (main.mjs:4)')]);
+  });
+
+  test('jobs of the thread pool end in the order in which they began', () => {
+    expect(results.threadPool.log).toEqual(['0 a: slow', '0 a: fast', '0 a exits with 0']);
+  });
+
+  test('a long computation causes a warning', () => {
+    expect(results.computing.warnings).toEqual([expect.stringContaining('a computes for more than 500 ms')]);
+  });
+});
+
+test('an error of the simulator is no crash of the program, and the program cannot handle it', () => {
+  expect(results.broken).toMatchObject({ crashes: [], error: { code: 'internal' } });
 });
 
 describe('refusals', () => {

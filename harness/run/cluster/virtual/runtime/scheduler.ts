@@ -1,6 +1,7 @@
 /** Alternates between the events of the virtual clock and the turns of the processes that they make ready. */
 import type { Ms } from '../../../../base/model.ts';
 import { type EventQueue, QueuedEvent } from '../../simulated/event-queue.ts';
+import { type BuiltinPatch, restoreBuiltins, watchBuiltins } from './builtin-patches.ts';
 import { releaseEventLoop, runTurn, settleHarness, takeOverEventLoop } from './event-loop.ts';
 import { emitBeforeExit, exitProcess } from './exit.ts';
 import { shareExistingGlobals } from './globals.ts';
@@ -27,6 +28,8 @@ export class ProcessScheduler implements TurnScheduler {
   readonly #ready = new Set<VirtualProcess>();
   readonly #startsByHost = new Map<string, number>();
   readonly #harnessCalls: (() => void)[] = [];
+  #sharedPatches: readonly BuiltinPatch[] = [];
+  #latest: VirtualProcess | undefined;
   #failure: { readonly error: unknown } | undefined;
 
   constructor(queue: EventQueue) {
@@ -41,6 +44,7 @@ export class ProcessScheduler implements TurnScheduler {
     const earlierStarts = this.#startsByHost.get(added.host.name) ?? 0;
     this.#startsByHost.set(added.host.name, earlierStarts + 1);
     this.#alarms.set(added, new TimerAlarm(() => this.wake(added)));
+    this.#latest = added;
     return earlierStarts;
   }
 
@@ -62,14 +66,18 @@ export class ProcessScheduler implements TurnScheduler {
    * @throws a `FlatlineError` if a program is refused, and any error of the harness or the simulator
    */
   async runUntil(isOver: () => boolean): Promise<void> {
+    if (this.#failure) throw this.#failure.error;
     await takeOverEventLoop();
     shareExistingGlobals();
+    watchBuiltins(this.#sharedPatches);
     try {
       do {
         await this.#runReadyProcesses();
       } while (!isOver() && this.#queue.run(1) > 0);
     } finally {
       releaseEventLoop();
+      const [witness = this.#latest] = this.#alarms.keys();
+      this.#sharedPatches = restoreBuiltins(witness);
     }
   }
 
