@@ -16,6 +16,8 @@ const TICK: Ms = 100;
 const MAX_TICKS_PER_TURN = 100;
 /** Far more than a program needs to work through a backlog, one item per iteration. A judgement call. */
 const MAX_LOOP_ITERATIONS_PER_TURN = 200_000;
+/** A program's timers are virtual and its pipes are refused, so these never keep a turn busy. */
+const HARNESS_RESOURCES = new Set(['Timeout', 'PipeWrap']);
 
 // Programs may replace the globals.
 const { setImmediate, clearImmediate } = globalThis;
@@ -129,7 +131,7 @@ function processRealTimer(now: Ms): Ms {
 }
 
 function abandonTurn(): void {
-  const resources = [...new Set(process.getActiveResourcesInfo())].filter((name) => name !== 'Timeout');
+  const resources = [...new Set(process.getActiveResourcesInfo())].filter((name) => !HARNESS_RESOURCES.has(name));
   const owner = getCurrentProcess();
   markChildSpent();
   if (!owner) throw new Error(`the harness keeps the event loop busy (${resources.join(', ')})`);
