@@ -131,7 +131,9 @@ function processRealTimer(now: Ms): Ms {
 }
 
 function abandonTurn(): void {
-  const resources = [...new Set(process.getActiveResourcesInfo())].filter((name) => !HARNESS_RESOURCES.has(name));
+  const resources = [...new Set(process.getActiveResourcesInfo())].filter(
+    (name) => !HARNESS_RESOURCES.has(name),
+  );
   const owner = getCurrentProcess();
   markChildSpent();
   if (!owner) throw new Error(`the harness keeps the event loop busy (${resources.join(', ')})`);
