@@ -57,6 +57,7 @@ const escapes: Record<string, () => unknown> = {
   addon: () => require(join(folder, 'empty.node')),
   optionalAddon: () => tryAddon('node_modules/keepalive/empty.node'),
   accelerator: () => tryAddon('node_modules/bufferutil/empty.node'),
+  ffi: () => require('node:ffi').dlopen(join(folder, 'empty.node')),
   watch: () => fs.watch(folder),
   watchFile: () => fs.watchFile(connectScript, ignore),
   atomics: () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10),

@@ -129,6 +129,8 @@ const tcpProbes: Record<string, Probe> = {
       for (const host of ['localhost', '127.0.0.1', '::1']) log(await text(net.connect(port, host)));
     },
   },
+  ipv6Only: { client: () => net.createServer().listen({ port: PORT, ipv6Only: true }) },
+  localPort: { client: () => net.connect({ host: 'server', port: PORT, localPort: 5000 }) },
   names: {
     client: async () => {
       log(os.hostname(), os.networkInterfaces()['eth0']?.[0]?.address, (await lookup('server')).address);
@@ -203,6 +205,22 @@ const httpProbes: Record<string, Probe> = {
     server: () => http.createServer().on('upgrade', acceptWebSocket).listen(PORT),
     client: () => new WebSocket(`ws://server:${PORT}`).addEventListener('message', ({ data }) => log(data)),
   },
+  http2Cancels: {
+    server: () =>
+      http2
+        .createServer()
+        .on('stream', (stream) => stream.on('error', ignore))
+        .listen(PORT),
+    client: async () => {
+      const session = http2.connect(`http://server:${PORT}`).on('goaway', () => log('goaway'));
+      for (let count = 0; count < 2000 && !session.closed && !session.destroyed; count++) {
+        const request = session.request().on('error', ignore);
+        await sleep(100);
+        request.close(http2.constants.NGHTTP2_CANCEL);
+      }
+      log('done');
+    },
+  },
   http2Ping: {
     server: () => http2.createServer((_request, response) => response.end('body')).listen(PORT),
     client: async () => {
@@ -239,6 +257,10 @@ const tlsProbes: Record<string, Probe> = {
       server.on('connection', (socket: net.Socket) => setTimeout(() => socket.resetAndDestroy(), 2000));
     },
     client: () => connectTls(credentials.cert).resume(),
+  },
+  ecdsa: {
+    server: () => tls.createServer(makeCertificate(Date.now(), 'ecdsa')).listen(PORT),
+    client: () => tls.connect(PORT, 'server', { rejectUnauthorized: false }, () => log('connected')),
   },
   virtualCertificate: {
     client: () => {

@@ -15,4 +15,5 @@ export interface ProbeResult {
   /** The output of both nodes, as `client 2 s: text`, with the time rounded to seconds. */
   readonly lines: string[];
   readonly refusal?: string;
+  readonly warnings?: string[];
 }

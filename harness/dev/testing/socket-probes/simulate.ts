@@ -47,7 +47,8 @@ export async function simulateProbe(programs: string, { name, fault }: ProbeOrde
 
   try {
     await scheduler.runUntil(() => queue.now() > DURATION_MS);
-    return { lines };
+    const warnings = nodes.flatMap((node) => [...node.warnings]);
+    return { lines, ...(warnings.length > 0 && { warnings }) };
   } catch (error) {
     if (!(error instanceof FlatlineError)) throw error;
     return { lines, refusal: error.explained().message };

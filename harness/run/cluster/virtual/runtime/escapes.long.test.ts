@@ -2,6 +2,7 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -34,6 +35,7 @@ const REFUSALS = {
   worker: /a worker thread/,
   addon: /a native addon \(.*empty\.node\)/,
   optionalAddon: /a native addon \(.*keepalive/,
+  ...(isBuiltin('node:ffi') && { ffi: /a native library \(.*empty\.node\)/ }),
   watch: /fs\.watch\b/,
   watchFile: /fs\.watchFile/,
   atomics: /Atomics\.wait/,
@@ -89,19 +91,12 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 
-test.each(Object.entries(REFUSALS))('%s is refused by name, with the advice to run live', (name, subject) => {
+test.each(Object.entries(REFUSALS))('%s is refused by name and line, with advice', (name, subject) => {
   const { refusal } = results[name]!;
   expect(refusal).toMatch(subject);
+  expect(refusal).toMatch(/escape-programs\.ts:\d+/);
   expect(refusal).toMatch(/\blive\b/);
 });
-
-// `fetch` and `WebSocket` connect in a later tick, from which no frame leads back to the program.
-test.each(Object.keys(REFUSALS).filter((name) => !['fetch', 'webSocket'].includes(name)))(
-  'the refusal of %s names the line of the program',
-  (name) => {
-    expect(results[name]!.refusal).toMatch(/escape-programs\.ts:\d+/);
-  },
-);
 
 test('an addon that only speeds up ws fails to load, and the program goes on', () => {
   expect(results['accelerator']).toEqual({ lines: ['client 0 s: falls back to JavaScript'] });

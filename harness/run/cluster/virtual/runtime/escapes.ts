@@ -2,6 +2,7 @@
  * Refuses by name what would take a program out of the simulation. `sockets/` refuses foreign hosts. This
  * guards against accidents, and is no sandbox.
  */
+import { isBuiltin } from 'node:module';
 import { getCurrentProcess } from './current.ts';
 import { internalBinding, requireInternal } from './internals.ts';
 import { refuse } from './refuse.ts';
@@ -71,6 +72,12 @@ function guardNativeAddons(): void {
     if (!ACCELERATOR_PATH.test(String(path))) return `a native addon (${path})`;
     throw Object.assign(new Error(`${path} is not loaded in virtual time`), { code: 'ERR_DLOPEN_FAILED' });
   });
+  if (isBuiltin('node:ffi'))
+    replaceMember<object>(
+      internalBinding<object>('ffi'),
+      'DynamicLibrary',
+      (library) => new Proxy(library, { construct: (_, [path]) => refuse(`a native library (${path})`) }),
+    );
 }
 
 function getNativePrototype(binding: string, className: string): object {

@@ -2,6 +2,8 @@
 import type { Agent, AgentOptions } from 'node:http';
 import { defineLocalProperty, ProcessLocal } from './current.ts';
 import { compileBuiltin, requireInternal } from './internals.ts';
+import type { VirtualProcess } from './process.ts';
+import { noteRequestSite } from './sockets/request-sites.ts';
 
 /** The options of Node's global agents. */
 const AGENT_OPTIONS: AgentOptions = { keepAlive: true, scheduling: 'lifo', timeout: 5000 };
@@ -32,10 +34,28 @@ export function installHttpClients(): void {
     return evaluateUndici();
   });
   for (const name of UNDICI_GLOBALS.filter((global) => global in globalThis))
-    defineLocalProperty(globalThis, name, (owner) =>
-      // Libraries test for `fetch` more often than they call it.
-      name === 'fetch'
-        ? (...args: Parameters<typeof fetch>) => (copies.get(owner)['fetch'] as typeof fetch)(...args)
-        : copies.get(owner)[name],
-    );
+    defineLocalProperty(globalThis, name, (owner) => {
+      if (name === 'fetch') return createFetch(owner, () => copies.get(owner)[name] as typeof fetch);
+      const value = copies.get(owner)[name];
+      return name === 'WebSocket' || name === 'EventSource'
+        ? noteConstructions(owner, value as object)
+        : value;
+    });
+}
+
+/** Loads undici at the first call, because libraries test for `fetch` more often than they call it. */
+function createFetch(owner: VirtualProcess, loadFetch: () => typeof fetch): typeof fetch {
+  return (target, options) => {
+    noteRequestSite(owner, target);
+    return loadFetch()(target, options);
+  };
+}
+
+function noteConstructions(owner: VirtualProcess, client: object): object {
+  return new Proxy(client as new () => object, {
+    construct(target, args, newTarget) {
+      noteRequestSite(owner, args[0]);
+      return Reflect.construct(target, args, newTarget);
+    },
+  });
 }

@@ -17,9 +17,11 @@ const EXPECTED_LINES = [
   { part: 'modules', line: 'modules server' },
   { part: 'module isolation', line: 'modules client' },
   { part: 'timers', line: 'timers 3600 3600' },
-  { part: 'TCP', line: 'TCP echo' },
+  { part: 'TCP', line: 'TCP 300000' },
   { part: 'UDP', line: 'UDP echo' },
   { part: 'HTTP', line: 'HTTP /echo' },
+  { part: 'the Date header', line: 'Date true' },
+  { part: 'the timeouts of HTTP servers', line: 'HTTP/1.1 408 Request Timeout' },
 ];
 
 /** @throws an error that names the part of the runtime that does not work */

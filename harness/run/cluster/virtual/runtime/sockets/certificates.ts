@@ -4,12 +4,14 @@
  * only in the simulation. That is refused: OpenSSL reports one error only, so ignoring this one could hide
  * another.
  */
+import type { PeerCertificate } from 'node:tls';
+import { getCurrentProcess } from '../current.ts';
 import { internalBinding } from '../internals.ts';
 import { refuse } from '../refuse.ts';
 import { type NativeMethod, replaceMember } from './replace-member.ts';
 
 interface TlsWrap {
-  getPeerCertificate(): { readonly valid_from?: string; readonly valid_to?: string } | undefined;
+  getPeerCertificate(): Partial<PeerCertificate> | null | undefined;
 }
 
 type VerifyError = NativeMethod<TlsWrap, [], NodeJS.ErrnoException | null>;
@@ -27,8 +29,19 @@ export function installCertificateCheck(): void {
         const error = verifyError.call(this);
         if (DATE_ERRORS.includes(error?.code ?? '') && isEnforced(this) && isValidInVirtualTime(this))
           refuse('a certificate that is valid on the virtual clock but not on the real one');
+        warnOfEcdsa(this);
         return error;
       },
+  );
+}
+
+/** OpenSSL's random numbers cannot be seeded, and they decide the length of an ECDSA signature. */
+function warnOfEcdsa(wrap: TlsWrap): void {
+  const owner = getCurrentProcess();
+  if (!owner || wrap.getPeerCertificate()?.asn1Curve === undefined) return;
+  owner.warnings.add(
+    `the peer of ${owner.host.name} has an ECDSA certificate, whose signatures vary in length, so traffic and ` +
+      'times can differ slightly between runs with the same seed; use an RSA or Ed25519 key to avoid this',
   );
 }
 

@@ -1,6 +1,6 @@
 /** What the TCP and UDP handles have in common: an owner, a local address, and a life cycle. */
 import type { VirtualHost } from '../../network/host.ts';
-import { captureCallSite } from '../call-site.ts';
+import { captureCallSite, locateProgram } from '../call-site.ts';
 import { getCurrentProcess } from '../current.ts';
 import type { VirtualProcess } from '../process.ts';
 import { refuse } from '../refuse.ts';
@@ -11,9 +11,12 @@ import {
   isWildcardAddress,
   type SocketAddress,
 } from './addresses.ts';
+import { findRequestSite } from './request-sites.ts';
 
-/** The ports that the processes of each host have bound, as `TCP 80`. */
+/** The ports that the processes of each host have bound, as `TCP port 80`. */
 const boundPorts = new WeakMap<VirtualHost, Set<string>>();
+/** The value of both `UV_TCP_IPV6ONLY` and `UV_UDP_IPV6ONLY`. */
+const IPV6_ONLY_FLAG = 1;
 
 export class SocketEndpoint {
   readonly owner: VirtualProcess;
@@ -41,7 +44,7 @@ export class SocketEndpoint {
   }
 
   assertOwnerIsCurrent(): void {
-    if (getCurrentProcess() !== this.owner) refuse('a socket that two nodes share', this.#createdAt);
+    if (getCurrentProcess() !== this.owner) this.refuse('a socket that two nodes share');
   }
 
   /** Whether the handle keeps its process alive. As in libuv, only an active handle does. */
@@ -67,13 +70,14 @@ export class SocketEndpoint {
   }
 
   /** Sets the local address, with a free port if `port` is 0, and returns the port. */
-  bind(address: string, family: AddressFamily, port: number): number {
+  bind(address: string, family: AddressFamily, port: number, flags = 0): number {
     const { host } = this;
     if (findHostAt(host, address) !== host)
-      refuse(`the local address ${address}, which this node does not have`, this.#createdAt);
+      this.refuse(`the local address ${address}, which this node does not have`);
+    if (flags & IPV6_ONLY_FLAG) this.refuse('an IPv6-only socket');
     this.local = { address, family, port: port || host.allocatePort() };
     const ports = boundPorts.get(host) ?? new Set();
-    boundPorts.set(host, ports.add(`${this.#protocol} ${this.local.port}`));
+    boundPorts.set(host, ports.add(`${this.#protocol} port ${this.local.port}`));
     return this.local.port;
   }
 
@@ -88,13 +92,17 @@ export class SocketEndpoint {
    */
   route(address: string, port: number): string {
     const target = findHostAt(this.host, address);
-    if (!target) refuse(`the address ${address}, which is not a node`, this.#createdAt);
-    if (isOwnHostAlias(address) && !boundPorts.get(this.host)?.has(`${this.#protocol} ${port}`))
-      refuse(
-        `${this.#protocol} port ${port} of localhost, which belongs to another program`,
-        this.#createdAt,
-      );
+    const protocolAndPort = `${this.#protocol} port ${port}`;
+    if (!target) this.refuse(`the address ${address}, which is not a node`, address);
+    if (isOwnHostAlias(address) && !boundPorts.get(this.host)?.has(protocolAndPort))
+      this.refuse(`${protocolAndPort} of localhost, which belongs to another program`, address);
     return target.address;
+  }
+
+  /** Refuses, and names the line that created the socket or requested something from `destination`. */
+  refuse(what: string, destination = ''): never {
+    const hasProgramFrame = locateProgram(this.#createdAt) !== undefined;
+    return refuse(what, hasProgramFrame ? this.#createdAt : findRequestSite(this.owner, destination));
   }
 
   release(): void {

@@ -1,11 +1,12 @@
 /** Answers `dns.lookup()`, `os.hostname()` and `os.networkInterfaces()` from the virtual network. */
 import os from 'node:os';
-import type { VirtualHost } from '../../network/host.ts';
 import { getCurrentProcess } from '../current.ts';
 import { internalBinding } from '../internals.ts';
+import type { VirtualProcess } from '../process.ts';
 import { refuse } from '../refuse.ts';
 import { LOOPBACK_ADDRESSES } from './addresses.ts';
 import { replaceMember } from './replace-member.ts';
+import { findRequestSite } from './request-sites.ts';
 import { toUvStatus, type UvStatus } from './status.ts';
 
 interface LookupRequest {
@@ -25,7 +26,7 @@ export function installHostNames(): void {
 /** @param family 4, 6, or 0 for either */
 function lookUpHost(request: LookupRequest, name: string, family: number): UvStatus {
   const caller = getCurrentProcess() ?? refuse('a DNS lookup outside of every node');
-  const address = findAddress(caller.host, name, family);
+  const address = findAddress(caller, name, family);
   caller.post(() => {
     if (address === undefined) request.oncomplete(toUvStatus('EAI_NONAME'));
     else request.oncomplete(0, [address]);
@@ -33,9 +34,10 @@ function lookUpHost(request: LookupRequest, name: string, family: number): UvSta
   return 0;
 }
 
-function findAddress(from: VirtualHost, name: string, family: number): string | undefined {
+function findAddress(caller: VirtualProcess, name: string, family: number): string | undefined {
   if (name.toLowerCase() === 'localhost') return LOOPBACK_ADDRESSES[family === 6 ? 'IPv6' : 'IPv4'];
-  const host = from.network.findHost(name) ?? refuse(`the host ${name}, which is not a node`);
+  const host = caller.host.network.findHost(name);
+  if (!host) refuse(`the host ${name}, which is not a node`, findRequestSite(caller, name));
   return family === 6 ? undefined : host.address;
 }
 

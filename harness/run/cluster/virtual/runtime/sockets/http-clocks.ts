@@ -26,6 +26,8 @@ interface ParserState {
 
 type AckListener = (isAcknowledged: boolean, duration: number, ...rest: unknown[]) => void;
 
+const MAX_UINT32 = 0xffff_ffff;
+
 const parserStates = new WeakMap<RequestParser, ParserState>();
 let connectionCount = 0;
 
@@ -33,10 +35,32 @@ export function installHttpClocks(): void {
   const binding = internalBinding<ParserBinding>('http_parser');
   trackRequestStarts(binding);
   replaceConnectionQueries(binding);
-  // Node's version caches the real date, and clears the cache with a timer of whichever node asked first.
-  replaceMember(requireInternal<object>('internal/http'), 'utcDate', () => () => new Date().toUTCString());
+  replaceDateHeader();
   const { Http2Session } = internalBinding<{ Http2Session: { prototype: object } }>('http2');
   for (const name of ['ping', 'settings']) replaceMember(Http2Session.prototype, name, timeAcknowledgement);
+  disableResetRateLimit();
+}
+
+/**
+ * nghttp2 ends a session whose peer cancels streams too fast, by the real clock. In virtual time, the cancels
+ * of an hour would count as those of a moment.
+ */
+function disableResetRateLimit(): void {
+  replaceMember<(options: object) => void>(
+    requireInternal<object>('internal/http2/util'),
+    'updateOptionsBuffer',
+    (update) => (options: object) =>
+      update({ ...options, streamResetBurst: MAX_UINT32, streamResetRate: MAX_UINT32 }),
+  );
+}
+
+/** Node's functions cache the real date, and clear the cache with a timer of whichever node asked first. */
+function replaceDateHeader(): void {
+  const internalHttp = requireInternal<object>('internal/http');
+  const formatDate = () => new Date().toUTCString();
+  replaceMember(internalHttp, 'utcDate', () => formatDate);
+  if ('utcDateHeader' in internalHttp)
+    replaceMember(internalHttp, 'utcDateHeader', () => () => `Date: ${formatDate()}\r\n`);
 }
 
 function trackRequestStarts({ HTTPParser }: ParserBinding): void {

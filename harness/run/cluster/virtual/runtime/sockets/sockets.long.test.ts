@@ -120,6 +120,11 @@ const CASES: (ProbeOrder & { title: string; lines: string[] })[] = [
     fault: partition(1000, 4000),
     lines: ['client 0 s: body', 'client 5 s: true true'],
   },
+  {
+    title: 'cancelled HTTP/2 streams do not add up to a flood in real time',
+    name: 'http2Cancels',
+    lines: ['client 200 s: done'],
+  },
   { title: 'a certificate that was just made is accepted', name: 'https', lines: ['client 0 s: body'] },
   { title: 'HTTP/2 works over TLS', name: 'secureHttp2', lines: ['client 0 s: 1000000'] },
   { title: 'a reset reaches a TLS socket', name: 'tlsReset', lines: ['client 2 s: read ECONNRESET'] },
@@ -130,19 +135,30 @@ const CASES: (ProbeOrder & { title: string; lines: string[] })[] = [
   },
 ];
 
+const REFUSED_CASES = [
+  { name: 'virtualCertificate', subject: 'a certificate that is valid on the virtual clock' },
+  { name: 'ipv6Only', subject: 'an IPv6-only socket' },
+  { name: 'localPort', subject: 'localPort' },
+];
+
 let results: Record<string, ProbeResult>;
 
 beforeAll(async () => {
   const env = { CREDENTIALS: JSON.stringify(makeCertificate(Date.now())) };
-  results = await runProbes('model-programs', [...CASES, { name: 'virtualCertificate' }], env);
+  results = await runProbes('model-programs', [...CASES, ...REFUSED_CASES, { name: 'ecdsa' }], env);
 });
 
 test.each(CASES)('$title', ({ name, lines }) => {
   expect(results[name]).toEqual({ lines });
 });
 
-test('a certificate that is dated by the virtual clock is refused', () => {
-  expect(results['virtualCertificate']!.refusal).toContain(
-    'a certificate that is valid on the virtual clock',
-  );
+test.each(REFUSED_CASES)('$name is refused, because the model lacks it', ({ name, subject }) => {
+  expect(results[name]!.refusal).toContain(subject);
+});
+
+test('an ECDSA certificate works, with a warning that its handshakes vary in size', () => {
+  expect(results['ecdsa']).toEqual({
+    lines: ['client 0 s: connected'],
+    warnings: [expect.stringContaining('ECDSA')],
+  });
 });

@@ -17,8 +17,16 @@ interface JsStream {
 }
 
 interface WriteRequest {
-  oncomplete(status: UvStatus): void;
+  oncomplete?(status: UvStatus): void;
+  /** Null while the write is pending. */
+  readonly writeStatus?: null;
 }
+
+/**
+ * Node.js 22 and 24 pass a request to each write, and expect a status. Node.js 26 passes null, and expects a
+ * request in return if the write has to wait.
+ */
+type WriteOutcome = UvStatus | WriteRequest;
 
 interface ConnectRequest {
   oncomplete(status: UvStatus, handle: object, request: object, readable: boolean, writable: boolean): void;
@@ -29,10 +37,13 @@ interface StreamBinding {
   readonly streamBaseState: Int32Array;
   readonly kBytesWritten: number;
   readonly kLastWriteWasAsync: number;
+  /** Exists only in the versions that pass no request. */
+  readonly kLastWriteErr: number;
 }
 
 const { JSStream } = internalBinding<{ JSStream: new () => JsStream }>('js_stream');
-const { streamBaseState, kBytesWritten, kLastWriteWasAsync } = internalBinding<StreamBinding>('stream_wrap');
+const { streamBaseState, kBytesWritten, kLastWriteWasAsync, kLastWriteErr } =
+  internalBinding<StreamBinding>('stream_wrap');
 const { owner_symbol: socketKey } = internalBinding<{ owner_symbol: symbol }>('symbols');
 const { ErrnoException } = requireInternal<{
   ErrnoException: new (status: UvStatus, syscall: string) => Error;
@@ -55,6 +66,7 @@ export class TcpHandle extends JSStream {
   #pendingConnect: ConnectRequest | undefined;
   #pendingWrite: ((status: UvStatus) => void) | undefined;
   #keepAlive: Parameters<TcpConnection['setKeepAlive']> | undefined;
+  #hasFixedPort = false;
   #bytesWritten = 0;
   #isReading = false;
   #isPollPosted = false;
@@ -71,11 +83,13 @@ export class TcpHandle extends JSStream {
 
   bind(address: string, port: number): UvStatus {
     this.#endpoint.bind(address, 'IPv4', port);
+    this.#hasFixedPort = port > 0;
     return 0;
   }
 
-  bind6(address: string, port: number): UvStatus {
-    this.#endpoint.bind(address, 'IPv6', port);
+  bind6(address: string, port: number, flags = 0): UvStatus {
+    this.#endpoint.bind(address, 'IPv6', port, flags);
+    this.#hasFixedPort = port > 0;
     return 0;
   }
 
@@ -112,9 +126,10 @@ export class TcpHandle extends JSStream {
     const endpoint = this.#endpoint;
     if (endpoint.isClosed) return toUvStatus('ECANCELED');
     if (this.#connection) return toUvStatus(this.#pendingConnect ? 'EALREADY' : 'EISCONN');
+    if (this.#hasFixedPort) endpoint.refuse('the option localPort of a TCP connection');
     const { host } = endpoint;
     const connection = host.connect(endpoint.route(address, port), port);
-    const source = toSocketAddress(host.address, family, endpoint.local?.port ?? connection.localPort);
+    const source = toSocketAddress(host.address, family, connection.localPort);
     endpoint.local = isOwnHostAlias(address) ? { ...source, address } : source;
     this.#pendingConnect = request;
     this.#attach(connection, { address, family, port });
@@ -238,32 +253,36 @@ export class TcpHandle extends JSStream {
     return 0;
   }
 
-  #writeForSocket(request: WriteRequest, data: Uint8Array): UvStatus {
-    return this.#write(data, (status) => request.oncomplete(status));
+  #writeForSocket(given: WriteRequest | null, data: Uint8Array): WriteOutcome {
+    const request: WriteRequest = given ?? { writeStatus: null };
+    const status = this.#write(data, (final) => request.oncomplete?.(final));
+    if (given || status !== 0 || !this.#pendingWrite) return status;
+    streamBaseState[kLastWriteErr] = 0;
+    return request;
   }
 
-  writeBuffer(request: WriteRequest, data: Uint8Array): UvStatus {
+  writeBuffer(request: WriteRequest | null, data: Uint8Array): WriteOutcome {
     return this.#writeForSocket(request, data);
   }
 
-  writeUtf8String(request: WriteRequest, text: string): UvStatus {
+  writeUtf8String(request: WriteRequest | null, text: string): WriteOutcome {
     return this.#writeForSocket(request, Buffer.from(text, 'utf8'));
   }
 
-  writeLatin1String(request: WriteRequest, text: string): UvStatus {
+  writeLatin1String(request: WriteRequest | null, text: string): WriteOutcome {
     return this.#writeForSocket(request, Buffer.from(text, 'latin1'));
   }
 
-  writeAsciiString(request: WriteRequest, text: string): UvStatus {
+  writeAsciiString(request: WriteRequest | null, text: string): WriteOutcome {
     return this.#writeForSocket(request, Buffer.from(text, 'ascii'));
   }
 
-  writeUcs2String(request: WriteRequest, text: string): UvStatus {
+  writeUcs2String(request: WriteRequest | null, text: string): WriteOutcome {
     return this.#writeForSocket(request, Buffer.from(text, 'ucs2'));
   }
 
   /** @param entries buffers if `areAllBuffers`, and otherwise each chunk followed by its encoding */
-  writev(request: WriteRequest, entries: (Buffer | string)[], areAllBuffers: boolean): UvStatus {
+  writev(request: WriteRequest | null, entries: (Buffer | string)[], areAllBuffers: boolean): WriteOutcome {
     const buffers: Buffer[] = [];
     for (let index = 0; index < entries.length; index += areAllBuffers ? 1 : 2) {
       const chunk = entries[index]!;

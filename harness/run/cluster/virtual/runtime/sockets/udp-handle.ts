@@ -33,14 +33,14 @@ export class UdpHandle {
     return this.#bind(address, 'IPv4', port);
   }
 
-  bind6(address: string, port: number): UvStatus {
-    return this.#bind(address, 'IPv6', port);
+  bind6(address: string, port: number, flags?: number): UvStatus {
+    return this.#bind(address, 'IPv6', port, flags);
   }
 
-  #bind(address: string, family: AddressFamily, requestedPort: number): UvStatus {
+  #bind(address: string, family: AddressFamily, requestedPort: number, flags = 0): UvStatus {
     const endpoint = this.#endpoint;
     if (endpoint.isClosed) return toUvStatus('EBADF');
-    const port = endpoint.bind(address, family, requestedPort);
+    const port = endpoint.bind(address, family, requestedPort, flags);
     this.#unbind = endpoint.host.bindDatagrams(port, (data, fromAddress, fromPort) => {
       if (this.#acceptsFrom(fromAddress, fromPort))
         this.#receive(data, toSocketAddress(fromAddress, family, fromPort));
