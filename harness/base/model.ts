@@ -725,6 +725,18 @@ export interface PlannedScenario extends ScenarioIdentity, PlannedTrials {
   /** The maximum number of trials that run at the same time (default: depends on the number of CPU cores). */
   readonly jobs?: number;
   readonly checks: ScenarioChecks;
+  /** Set if the scenario draws its faults. Absent if the scenario was read back from a trace. */
+  readonly chaos?: ChaosPlanner;
+}
+
+/** Plans variants of the trials of a chaos search. */
+export interface ChaosPlanner {
+  /** The time after the warm-up by which all drawn faults have ended. */
+  readonly window: Ms;
+  /** Draws one more fault for the trials with this repetition number. `at` must lie within the window. */
+  drawFault(repetition: number, at: Ms): ChaosFault;
+  /** Plans a trial with other faults and the same random numbers. Leaves out faults that conflict. */
+  planWith(trialIndex: number, faults: readonly ChaosFault[]): TrialPlan;
 }
 
 /** One part of a run that is split across several machines. `index` counts from 1. */

@@ -28,6 +28,7 @@ import {
 import { ScenarioTraceReader, ScenarioTraceWriter, scenarioTracePath } from '../trace/run-traces.ts';
 import type { RecordedTrial } from '../trace/trace.ts';
 import { buildResult } from './build-result.ts';
+import { mergeShrunkFailures } from './chaos/shrunk.ts';
 import { runTrialsInRounds } from './cluster/trials.ts';
 import { decideExitCode, findRunError } from './exit-code.ts';
 import { measureOverhead } from './measure-overhead.ts';
@@ -102,7 +103,14 @@ export async function mergeRuns({ folders, out, name, stop, say }: MergeRequest)
       scoreCache,
     );
     const scored = [...scenarios, ...traces.flatMap((trace) => findReplayResults(parts, trace))];
-    const result = buildResult(manifest, { scenarios: scored, pooled }, mergeEndings(parts), run.folder);
+    const shrunk = mergeShrunkFailures(
+      parts.flatMap((part) => part.result?.shrunk ?? []),
+      run.folder,
+    );
+    const result: Result = {
+      ...buildResult(manifest, { scenarios: scored, pooled }, mergeEndings(parts), run.folder),
+      ...(shrunk.length > 0 && { shrunk }),
+    };
     const failure = failedPartError(result) ?? findRunError(result);
     const measured = await measureOverhead(
       result,

@@ -38,7 +38,7 @@ export function renderWithUnbrokenNames(text: string): Html[] {
     .map((part, i) => (i % 2 === 1 ? html`<span class="word">${part}</span>` : html`${part}`));
 }
 
-async function renderSection({ heading, id, more, blocks }: ReportSection): Promise<Html> {
+export async function renderSection({ heading, id, more, blocks }: ReportSection): Promise<Html> {
   if (more)
     return html`<section${idAttribute(id)} class="more"><details><summary><h2>${heading}</h2></summary>
 ${await renderHtmlBlocks(blocks)}</details></section>

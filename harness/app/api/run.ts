@@ -13,6 +13,7 @@ import type { System } from '../../catalogue/systems/model/define.ts';
 import { normalizeRequestedSystems } from '../../judge/candidates/real-systems.ts';
 import { type DetectorInput, parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { thresholdsSchema } from '../../judge/scoring/checks/thresholds.ts';
+import { omitShrunkFile } from '../../run/chaos/shrunk.ts';
 import { runPlanned } from '../../run/run.ts';
 import { describeLengthenedCrashes } from '../../run/scenario/at-interval.ts';
 import { collectSettingsWarnings } from '../../run/scenario/load.ts';
@@ -217,7 +218,8 @@ export async function runFromOptions(options: RunOptions): Promise<RunResult> {
     const labels = await resolveRowLabels(selected.scenarios, parsed.detectors ?? [], detectors, systems);
     // Without `out`, the run's directory is deleted. Drop the result's `report` key, which holds a `flatline
     // report` command for that directory.
-    const { report: _, ...unsaved } = result;
+    const { report: _, shrunk, ...rest } = result;
+    const unsaved = { ...rest, ...(shrunk && { shrunk: shrunk.map(omitShrunkFile) }) };
     return out === undefined
       ? new RunResult(unsaved, labels, undefined, measured)
       : new RunResult(result, labels, saved.folder, measured);

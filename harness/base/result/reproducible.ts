@@ -11,6 +11,8 @@ export const NON_REPRODUCIBLE_KEYS = [
   'simulationSpeed',
   'parts',
   'report',
+  // The paths of shrunk failures contain the ID of the run.
+  'shrunk',
 ] as const;
 
 /**

@@ -3,6 +3,7 @@ import type {
   Candidate,
   ChaosBounds,
   PatternConfiguration,
+  PlannedScenario,
   PlannedTrials,
   ScenarioChecks,
 } from '../../../base/model.ts';
@@ -23,7 +24,7 @@ interface ChaosSearch {
   complete(
     trials: PlannedTrials,
     checks: ScenarioChecks,
-  ): Pick<PlannedTrials, 'planOf'> & { checks: ScenarioChecks };
+  ): Pick<PlannedScenario, 'planOf' | 'checks' | 'chaos'>;
 }
 
 /**
@@ -57,9 +58,9 @@ export async function prepareChaosSearch(
   return {
     adapted,
     complete: (trials, checks) => ({
-      planOf: drawsFaults(chaos)
+      ...(drawsFaults(chaos)
         ? planDrawnTrials(context, trials, longest)
-        : planReplayedTrials(context, trials),
+        : { planOf: planReplayedTrials(context, trials) }),
       checks: { ...checks, expectations: [...checks.expectations, ...rules] },
     }),
   };

@@ -2,7 +2,9 @@
 import type {
   ChaosBounds,
   ChaosFault,
+  ChaosPlanner,
   FaultEvent,
+  Ms,
   PatternConfiguration,
   PlannedTrials,
   TrialPlan,
@@ -39,19 +41,27 @@ export function planDrawnTrials(
   context: ChaosContext,
   calm: PlannedTrials,
   bounds: ChaosBounds,
-): PlannedTrials['planOf'] {
+): { planOf: PlannedTrials['planOf']; chaos: ChaosPlanner } {
   const { scenario, seed } = context.adapted;
   const unfiltered = buildChaosSpace(calm.planOf(calm.trials.at(-1)!), bounds);
   const space = { ...unfiltered, kinds: listSupportedKinds(context, unfiltered) };
+  const planWith = (trialIndex: number, wanted: readonly ChaosFault[]): TrialPlan => {
+    const { faults, faultEvents } = planWithoutConflicts(context, wanted);
+    return { ...calm.planOf(trialIndex), faultEvents, chaos: { faults, bounds } };
+  };
+  const drawFault = (repetition: number, at: Ms): ChaosFault => {
+    const random = new Rng(seed, scenario.name, 'chaos', repetition, 'extra');
+    return drawChaosFault(space.kinds[random.below(space.kinds.length)]!, at, space, random);
+  };
   let latest: TrialPlan | undefined;
-  return (trialIndex) => {
+  const planOf = (trialIndex: number): TrialPlan => {
     if (latest?.trialIndex === trialIndex) return latest;
     const plan = calm.planOf(trialIndex);
     const random = new Rng(seed, scenario.name, 'chaos', plan.repetition ?? trialIndex);
-    const { faults, faultEvents } = planWithoutConflicts(context, drawChaosFaults(space, random));
-    latest = { ...plan, faultEvents, chaos: { faults, bounds } };
+    latest = planWith(trialIndex, drawChaosFaults(space, random));
     return latest;
   };
+  return { planOf, chaos: { window: space.window, drawFault, planWith } };
 }
 
 /** Describes what a search can draw for a trial. `kinds` includes those that the subject does not support. */

@@ -1,0 +1,44 @@
+/** Simulates single trials that belong to no run, of detectors, protocols or programs. */
+import type { TrialPlan } from '../../base/model.ts';
+import { asFlatlineError, EXIT_CODES } from '../../base/util/errors.ts';
+import type { RecordedTrial } from '../../trace/trace.ts';
+import { simulateTrial } from '../cluster/simulated/simulate.ts';
+import type { VirtualTrialPool } from '../cluster/virtual/pool.ts';
+
+/** A complete trial, or the message of the error with which a program failed. */
+export type ReplayOutcome = { readonly trial: RecordedTrial } | { readonly error: string };
+
+export class TrialReplayer {
+  readonly #stop: AbortSignal;
+  #pool: VirtualTrialPool | undefined;
+
+  /** The caller must `close` the replayer. */
+  constructor(stop: AbortSignal) {
+    this.#stop = stop;
+  }
+
+  /** @throws once `stop` is aborted, and for an error that would end a run */
+  async replay(plan: TrialPlan): Promise<ReplayOutcome> {
+    this.#stop.throwIfAborted();
+    if (plan.pattern?.virtualTime) return this.#replayPrograms(plan);
+    const trial = await simulateTrial(plan, { stopped: () => this.#stop.aborted, reached: () => undefined });
+    this.#stop.throwIfAborted();
+    return { trial };
+  }
+
+  async close(): Promise<void> {
+    await this.#pool?.close();
+  }
+
+  async #replayPrograms(plan: TrialPlan): Promise<ReplayOutcome> {
+    const { VirtualTrialPool } = await import('../cluster/virtual/pool.ts');
+    this.#pool ??= await VirtualTrialPool.open({ jobs: 1, stop: this.#stop });
+    try {
+      return { trial: await this.#pool.simulateTrial(plan) };
+    } catch (thrown) {
+      const { exit, message } = asFlatlineError(thrown);
+      if (exit !== EXIT_CODES.invalid) throw thrown;
+      return { error: message };
+    }
+  }
+}

@@ -1,0 +1,72 @@
+/** Writes the faults of a chaos trial as the text of a scenario file. */
+import { isDeepStrictEqual } from 'node:util';
+import { Document, isCollection, isMap, isSeq } from 'yaml';
+import type { ChaosBounds, FaultSpec, Ms, Scenario, TrialPlan } from '../../base/model.ts';
+import { formatDurationExact } from '../../base/util/format-time.ts';
+import { toScenarioParamSyntax } from '../../base/util/params.ts';
+import type { FaultDefinition } from '../../catalogue/faults/define.ts';
+import { faults as builtInFaults } from '../../catalogue/faults/index.ts';
+import { buildReplayScenario } from '../scenario/chaos/replay.ts';
+import { scenarioSchema } from '../scenario/schema.ts';
+
+const RANDOMNESS_COMMENT =
+  ' The name, the seed and `chaos.trial` decide the random numbers of the simulation.';
+
+interface ScenarioFileOptions {
+  readonly description: string;
+  readonly bounds: ChaosBounds;
+  /** The length of the trial after its warm-up. */
+  readonly duration: Ms;
+}
+
+/** Returns a scenario that repeats a chaos trial, as YAML with one fault on each line. */
+export function formatReplayScenario(
+  plan: TrialPlan,
+  { description, bounds, duration }: ScenarioFileOptions,
+): string {
+  const { simulated, faults, ...replay } = buildReplayScenario(plan, plan.chaos!.faults, bounds);
+  const document = new Document(
+    {
+      description,
+      ...replay,
+      ...listChangedConditions(plan.scenario),
+      duration: formatDurationExact(duration),
+      faults,
+    },
+    { aliasDuplicateObjects: false },
+  );
+  document.commentBefore = RANDOMNESS_COMMENT;
+  for (const { value } of isMap(document.contents) ? document.contents.items : []) {
+    for (const node of isSeq(value) ? value.items : [value]) if (isCollection(node)) node.flow = true;
+  }
+  return document.toString({ lineWidth: 0 });
+}
+
+/** Returns the keys that affect a trial besides its drawn faults, unless they have their defaults. */
+function listChangedConditions({ simulated, truth, groups, rewarm, background }: Scenario): object {
+  const defaults = scenarioSchema.parse({ duration: '1s' });
+  return {
+    ...(!isDeepStrictEqual(simulated, defaults.simulated) && { simulated }),
+    ...(!isDeepStrictEqual(truth, defaults.truth) && {
+      truth: { ...truth, allowance: formatTime(truth.allowance) },
+    }),
+    ...(Object.keys(groups).length > 0 && { groups }),
+    ...(rewarm !== undefined && { rewarm: formatTime(rewarm) }),
+    ...(background.length > 0 && { background: background.map(toWrittenFault) }),
+  };
+}
+
+function toWrittenFault({ at, for: length, every, ...settings }: FaultSpec): object {
+  const definition = (builtInFaults as unknown as Record<string, FaultDefinition>)[settings.fault];
+  return {
+    ...(definition ? toScenarioParamSyntax(definition.params, settings) : settings),
+    at: formatTime(at),
+    for: formatTime(length),
+    every: formatTime(every),
+  };
+}
+
+function formatTime(time: FaultSpec['for']): string | { mean: string } | undefined {
+  if (time === undefined) return undefined;
+  return typeof time === 'number' ? formatDurationExact(time) : { mean: formatDurationExact(time.mean) };
+}

@@ -1,0 +1,139 @@
+/** The step of a run that reduces the failures of its chaos searches to scenario files. */
+import { setImmediate as turn } from 'node:timers/promises';
+import type { PlannedScenario, TrialPlan } from '../../base/model.ts';
+import type { ShrunkFailure } from '../../base/result/shrunk.ts';
+import type { Result, ScenarioResult } from '../../base/result.ts';
+import { getErrorMessage } from '../../base/util/errors.ts';
+import { ScenarioTraceReader, scenarioTracePath } from '../../trace/run-traces.ts';
+import type { RunRequest } from '../request.ts';
+import { toFaultInput } from '../scenario/chaos/replay.ts';
+import { type FailedTrial, reduceFailedTrial } from './reduce.ts';
+import { TrialReplayer } from './replayer.ts';
+import { saveVerifiedScenario } from './save.ts';
+import { getShrunkFileName, isSameFailure, MAX_SHRUNK_FAILURES } from './shrunk.ts';
+import { createViolationFinder, getViolationKind } from './violations.ts';
+
+/** Some reductions only find a known failure again, so a run allows twice as many as it reports. */
+const MAX_REDUCTIONS = 2 * MAX_SHRUNK_FAILURES;
+/** The failed trials to keep for each configuration and rule. A judgement call that limits memory. */
+const MAX_TRIALS_PER_KIND = 50;
+
+interface FoundFailure extends FailedTrial {
+  readonly planned: PlannedScenario;
+}
+
+/**
+ * Returns the distinct failures of the simulated chaos searches, each saved in the run's directory. An error
+ * or an interrupt keeps the failures so far, because the run has a result either way.
+ */
+export async function shrinkChaosFailures(
+  { scenarios, stop, progress }: RunRequest,
+  result: Result,
+  folder: string,
+): Promise<ShrunkFailure[]> {
+  const shrunk: ShrunkFailure[] = [];
+  const replayer = new TrialReplayer(stop);
+  const shrinkAll = async (): Promise<void> => {
+    let reductions = 0;
+    for (const found of await listFailures(scenarios, result, folder, stop)) {
+      if (shrunk.length === MAX_SHRUNK_FAILURES || reductions === MAX_REDUCTIONS) return;
+      // A trial that has all the kinds of fault of a known failure most likely repeats that failure.
+      if (shrunk.some((known) => isSameFailure(known, describeFailure(found)))) continue;
+      reductions++;
+      const { planned, violation } = found;
+      const trial = getTrialNumber(found.plan);
+      const name = `trial ${trial} of ${planned.title} for ${violation.candidate.label}`;
+      progress.log(`shrinking ${name}`);
+      const { plan, isPartial } = await reduceFailedTrial(planned, found, replayer);
+      const reduced = describeFailure({ ...found, plan });
+      if (shrunk.some((known) => isSameFailure(known, reduced))) continue;
+
+      const place = { folder, name: getShrunkFileName(shrunk.length) };
+      const saved = await saveVerifiedScenario({ plan, violation }, place, replayer);
+      if (!saved) {
+        progress.log(`${name} does not fail in the same way when it is replayed`);
+        continue;
+      }
+      const originalFaultCount = found.plan.chaos!.faults.length;
+      shrunk.push({ ...reduced, trial, originalFaultCount, ...(isPartial && { isPartial }), ...saved });
+    }
+  };
+  try {
+    await shrinkAll();
+  } catch (error) {
+    if (!stop.aborted) progress.log(`cannot shrink the failure: ${getErrorMessage(error)}`);
+  } finally {
+    await replayer.close();
+  }
+  return shrunk;
+}
+
+/** Lists the failed trials so that each rule, and then each configuration, comes once before any comes again. */
+async function listFailures(
+  scenarios: readonly PlannedScenario[],
+  result: Result,
+  folder: string,
+  stop: AbortSignal,
+): Promise<FoundFailure[]> {
+  const found: FoundFailure[][] = [];
+  for (const planned of scenarios) {
+    const scored = result.scenarios.find(({ id }) => id === planned.id);
+    const isSimulated = planned.cluster === 'simulated' || planned.candidates[0]?.pattern?.virtualTime;
+    if (planned.chaos && isSimulated && scored)
+      found.push(...(await readFailures(planned, scored, folder, stop)));
+  }
+  const byRule = Map.groupBy(found, ([first]) => first!.violation.rule);
+  return interleave(interleave([...byRule.values()]));
+}
+
+/** Returns the failed trials of a scenario, with one list for each configuration and kind of violation. */
+async function readFailures(
+  planned: PlannedScenario,
+  { checks, invalid }: ScenarioResult,
+  folder: string,
+  stop: AbortSignal,
+): Promise<FoundFailure[][]> {
+  const candidates = planned.candidates.filter(
+    ({ label }) =>
+      invalid.length > 0 || checks.some(({ row, verdict }) => row === label && verdict === 'fail'),
+  );
+  if (candidates.length === 0) return [];
+  const findViolations = await createViolationFinder({ ...planned, candidates });
+  const byKind = new Map<string, FoundFailure[]>();
+  for (const trial of new ScenarioTraceReader(scenarioTracePath(folder, planned.id)).trials()) {
+    for (const violation of findViolations(trial)) {
+      // A program that fails before the first fault needs no faults to fail.
+      if (violation.rule === 'error' && trial.faultRecords.length === 0) continue;
+      const key = JSON.stringify([violation.candidate.label, getViolationKind(violation)]);
+      const failures = byKind.get(key) ?? [];
+      if (failures.length < MAX_TRIALS_PER_KIND) failures.push({ planned, plan: trial.plan, violation });
+      byKind.set(key, failures);
+    }
+    // Yield to the event loop, so that an interrupt arrives.
+    await turn();
+    stop.throwIfAborted();
+  }
+  return [...byKind.values()];
+}
+
+/** Takes the first item of each list, then the second of each, and so on. */
+function interleave<T>(lists: readonly (readonly T[])[]): T[] {
+  return lists
+    .flatMap((list) => list.map((item, position) => ({ item, position })))
+    .sort((a, b) => a.position - b.position)
+    .map(({ item }) => item);
+}
+
+function describeFailure({
+  planned,
+  plan,
+  violation: { candidate, rule },
+}: FoundFailure): Pick<ShrunkFailure, 'scenario' | 'row' | 'rule' | 'faults'> {
+  const faults = plan.chaos!.faults.map((fault) => ({ ...toFaultInput(fault) }));
+  return { scenario: planned.title, row: candidate.label, rule, faults };
+}
+
+/** Returns the number by which the checks name a trial. */
+function getTrialNumber({ trialIndex }: TrialPlan): number {
+  return trialIndex + 1;
+}

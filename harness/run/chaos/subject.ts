@@ -1,0 +1,69 @@
+/** Names one configuration of a run in the syntax of the flags, so that a command can run it alone. */
+import { relative, sep } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import * as z from 'zod';
+import type { Candidate, Ms, PatternConfiguration } from '../../base/model.ts';
+import { toScenarioParamSyntax } from '../../base/util/params.ts';
+import { isObjectDetector } from '../../judge/candidates/kinds.ts';
+import { splitLabelIntoNameAndParams } from '../../judge/candidates/label.ts';
+import { SYSTEM_MODEL_PREFIX } from '../../judge/candidates/lineups.ts';
+import { getObjectDetector, loadDetector } from '../../judge/candidates/load.ts';
+import { normalizeRequestedSystems } from '../../judge/candidates/real-systems.ts';
+import {
+  type ParsedDetectors,
+  parseDetectorInputs,
+  resolveCandidates,
+} from '../../judge/candidates/resolve.ts';
+import type { ScenarioOverrides } from '../scenario/overrides.ts';
+
+/** Returns the flags that select only this configuration, with paths from the working directory. */
+export async function buildSubjectOverrides(candidate: Candidate, interval: Ms): Promise<ScenarioOverrides> {
+  const { pattern } = candidate;
+  if (pattern?.isProduct)
+    return {
+      systems: normalizeRequestedSystems({ written: formatPattern(pattern), where: 'flag --system' }),
+    };
+  return {
+    ...(pattern && { patterns: [formatPattern(pattern)] }),
+    ...(!pattern?.counts && { detectors: await selectDetector(candidate, interval) }),
+  };
+}
+
+function formatPattern({ label, name, file }: PatternConfiguration): string {
+  const { params } = splitLabelIntoNameAndParams({ label, detector: name });
+  return formatSpec(file === undefined ? name : toRelativePath(file), params);
+}
+
+/** Uses the words of the label if they are enough, and otherwise all parameters that are not defaults. */
+async function selectDetector(candidate: Candidate, interval: Ms): Promise<ParsedDetectors> {
+  const { detector, file, pattern, params } = candidate;
+  const folder = process.cwd();
+  if (isObjectDetector(file))
+    return parseDetectorInputs([{ detector: getObjectDetector(file!), params }], folder);
+
+  const use = file === undefined ? detector : toRelativePath(file);
+  if (!pattern) {
+    const labelled = splitLabelIntoNameAndParams(candidate);
+    // The label of a model also has the factor by which its times were scaled.
+    const name = labelled.name.startsWith(SYSTEM_MODEL_PREFIX) ? labelled.name.replace(/ ×\S+$/, '') : use;
+    const parsed = parseDetectorInputs([formatSpec(name, labelled.params)], folder);
+    const [resolved] = (await resolveCandidates(parsed.uses, interval, folder)).candidates;
+    if (isDeepStrictEqual(resolved?.params, params)) return parsed;
+  }
+  const schema = (await loadDetector(candidate)).params;
+  const changed = Object.entries(params).filter(
+    ([name, value]) => !isDeepStrictEqual(value, z.safeParse(schema.shape[name]!, undefined).data),
+  );
+  const written = Object.entries(toScenarioParamSyntax(schema, Object.fromEntries(changed)));
+  const assignments = written.map(([name, value]) => `${name}=${String(value)}`);
+  return parseDetectorInputs([formatSpec(use, assignments)], folder);
+}
+
+function formatSpec(use: string, assignments: readonly string[]): string {
+  return assignments.length === 0 ? use : `${use}:${assignments.join(',')}`;
+}
+
+function toRelativePath(file: string): string {
+  const path = relative('.', file).replaceAll(sep, '/');
+  return path.startsWith('../') ? file : `./${path}`;
+}

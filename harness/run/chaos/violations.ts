@@ -1,0 +1,51 @@
+/** Finds the ways in which a chaos trial failed. */
+import type { Candidate, ChaosBounds, PlannedScenario } from '../../base/model.ts';
+import type { ShrunkFailure } from '../../base/result/shrunk.ts';
+import { judgeExpectation } from '../../judge/scoring/checks/expectations.ts';
+import { isCandidateInTrial, TrialScorer } from '../../judge/scoring/trial.ts';
+import type { RecordedTrial } from '../../trace/trace.ts';
+
+/** A rule that one configuration violated in one trial, or the error with which its program failed. */
+export interface ChaosViolation extends Pick<ShrunkFailure, 'rule' | 'why'> {
+  readonly candidate: Candidate;
+  /** The bounds of the configuration. Absent for an error. */
+  readonly bounds?: ChaosBounds;
+}
+
+export type ViolationFinder = (trial: RecordedTrial) => ChaosViolation[];
+
+/** Returns a function that checks the chaos rules of a scenario, and computes no metrics. */
+export async function createViolationFinder({
+  candidates,
+  checks,
+}: Pick<PlannedScenario, 'candidates' | 'checks'>): Promise<ViolationFinder> {
+  const scorer = await TrialScorer.create({
+    candidates,
+    expectations: [],
+    phases: [],
+    falseAlarmsPerTest: 0,
+  });
+  return (trial) => {
+    const { how, failure = '' } = trial.end;
+    const participants = candidates.filter((candidate) => isCandidateInTrial(trial, candidate));
+    if (how === 'failed')
+      return participants.map((candidate) => ({ candidate, rule: 'error', why: failure }));
+
+    const { pairs, opinionOf } = scorer.opinionsIn(trial);
+    return participants.flatMap((candidate) => {
+      const index = candidates.indexOf(candidate);
+      const opinions = pairs.map((pair) => opinionOf(index, pair)!);
+      return checks.expectations.flatMap((expectation): ChaosViolation[] => {
+        const { rule, configuration } = expectation;
+        if (!rule || configuration !== candidate.label) return [];
+        const why = judgeExpectation(expectation, trial, pairs, opinions)?.violation;
+        return why === undefined ? [] : [{ candidate, rule: rule.name, bounds: rule.bounds, why }];
+      });
+    });
+  };
+}
+
+/** Returns a text that is equal for two violations of one rule, and for errors that differ only in numbers. */
+export function getViolationKind({ rule, why }: Pick<ChaosViolation, 'rule' | 'why'>): string {
+  return rule === 'error' ? why.split('\n', 1)[0]!.replaceAll(/[\d.]+/g, '0') : rule;
+}
