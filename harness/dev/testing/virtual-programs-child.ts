@@ -8,9 +8,9 @@ import { VirtualNetwork } from '../../run/cluster/virtual/network/network.ts';
 import { shouldReplaceChild } from '../../run/cluster/virtual/runtime/health.ts';
 import { VirtualProcess } from '../../run/cluster/virtual/runtime/process.ts';
 import { ProcessScheduler } from '../../run/cluster/virtual/runtime/scheduler.ts';
-import type { ProgramAction, ProgramSimulation, ProgramSimulationResult } from './virtual-programs-types.ts';
+import type { ProgramAction, ProgramSetup, ProgramSetupResult } from './virtual-programs-types.ts';
 
-async function simulate(directory: string, simulation: ProgramSimulation): Promise<ProgramSimulationResult> {
+async function simulate(directory: string, simulation: ProgramSetup): Promise<ProgramSetupResult> {
   const { nodes, actions = [], until = 3_600_000, seed = 1 } = simulation;
   const queue = new EventQueue(100, 1024);
   const network = new VirtualNetwork({ queue, seed });
@@ -65,7 +65,7 @@ async function simulate(directory: string, simulation: ProgramSimulation): Promi
   return { log, warnings, crashes, ...(error && { error }), shouldReplaceChild: shouldReplaceChild() };
 }
 
-const simulations: Record<string, ProgramSimulation> = JSON.parse(readFileSync('simulations.json', 'utf8'));
+const simulations: Record<string, ProgramSetup> = JSON.parse(readFileSync('simulations.json', 'utf8'));
 const results: Record<string, unknown> = {};
 for (const [name, simulation] of Object.entries(simulations)) {
   const directory = resolve(name);

@@ -20,7 +20,7 @@ export interface ProgramAction {
   readonly by?: Ms;
 }
 
-export interface ProgramSimulation {
+export interface ProgramSetup {
   /** The text of each file, by its relative path. */
   readonly files: Readonly<Record<string, string>>;
   /** The file and arguments of each host, separated by spaces. The variable `NODE` holds the host's name. */
@@ -37,7 +37,7 @@ export interface ProgramSimulation {
   readonly seed?: number;
 }
 
-export interface ProgramSimulationResult {
+export interface ProgramSetupResult {
   /** Lines such as `5000 a: text` for stdout, `5000 a! text` for stderr, and `5000 a exits with 0`. */
   readonly log: string[];
   readonly warnings: string[];

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import type { ProgramSimulation, ProgramSimulationResult } from './virtual-programs-types.ts';
+import type { ProgramSetup, ProgramSetupResult } from './virtual-programs-types.ts';
 
 const CHILD = fileURLToPath(new URL('virtual-programs-child.ts', import.meta.url));
 
@@ -19,11 +19,11 @@ const CHILD = fileURLToPath(new URL('virtual-programs-child.ts', import.meta.url
  * hello.log; // ['5000 a: hi', '5000 a exits with 0']
  */
 export async function simulatePrograms<Name extends string>(
-  simulations: Record<Name, ProgramSimulation>,
-): Promise<Record<Name, ProgramSimulationResult>> {
+  simulations: Record<Name, ProgramSetup>,
+): Promise<Record<Name, ProgramSetupResult>> {
   const directory = realpathSync(mkdtempSync(join(tmpdir(), 'flatline-programs-')));
   try {
-    for (const [name, { files }] of Object.entries<ProgramSimulation>(simulations))
+    for (const [name, { files }] of Object.entries<ProgramSetup>(simulations))
       for (const [file, text] of Object.entries(files)) {
         const path = join(directory, name, file);
         mkdirSync(dirname(path), { recursive: true });

@@ -40,6 +40,8 @@ export class SimulationChild {
     const script = childProcessScriptPath('child', import.meta.url);
     this.#child = spawn(process.execPath, [...options, '--expose-internals', '--no-warnings', script], {
       stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
+      // With one thread, the jobs of zlib, crypto and the file system end in the order in which they began.
+      env: { ...process.env, UV_THREADPOOL_SIZE: '1' },
       // Ctrl-C must reach only flatline, which then ends its children.
       detached: true,
       windowsHide: true,

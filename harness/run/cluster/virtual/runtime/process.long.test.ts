@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { simulatePrograms } from '../../../../dev/testing/virtual-programs.ts';
-import type { ProgramAction, ProgramSimulation } from '../../../../dev/testing/virtual-programs-types.ts';
+import type { ProgramAction, ProgramSetup } from '../../../../dev/testing/virtual-programs-types.ts';
 
 /** One node `a` that runs an ES module. */
-function alone(source: string, ...actions: Omit<ProgramAction, 'node'>[]): ProgramSimulation {
+function alone(source: string, ...actions: Omit<ProgramAction, 'node'>[]): ProgramSetup {
   return {
     files: { 'a.mjs': source },
     nodes: { a: 'a.mjs' },
@@ -12,7 +12,7 @@ function alone(source: string, ...actions: Omit<ProgramAction, 'node'>[]): Progr
 }
 
 /** Two nodes that run the same ES module. */
-function pair(source: string, files: Record<string, string> = {}): ProgramSimulation {
+function pair(source: string, files: Record<string, string> = {}): ProgramSetup {
   return { files: { 'main.mjs': source, ...files }, nodes: { a: 'main.mjs one', b: 'main.mjs two' } };
 }
 
