@@ -175,8 +175,9 @@ async function runFlatline(
   stop.throwIfAborted();
   if (EXIT_CODES_WITH_RESULT.includes(exitCode)) return;
   const message = extractErrorMessage(stderr, checkout, out) || `exit code ${exitCode}`;
-  if (args.projects && message.startsWith(NOT_SIMULATED_MESSAGE))
-    throw realSystemError(version, args.projects);
+  const isLiveOnly =
+    message.startsWith(NOT_SIMULATED_MESSAGE) || message.includes('cannot run in virtual time');
+  if (args.projects && isLiveOnly) throw realSystemError(version, args.projects);
   throw new FlatlineError(
     'command-failed',
     `flatline run failed in ${describeCodeVersion(version)}: ${message}`,

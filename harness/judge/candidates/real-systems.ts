@@ -29,7 +29,7 @@ import {
 } from './connection-systems.ts';
 import { SYSTEM_MODEL_PREFIX } from './lineups.ts';
 import { resolveCandidates } from './resolve.ts';
-import { formatModelAdvice, suggestModelSimulation } from './simulation-advice.ts';
+import { type ConfiguredSystem, formatModelAdvice, suggestModelSimulation } from './simulation-advice.ts';
 import { estimateSystemTiming } from './system-timing.ts';
 
 export const NOT_SIMULATED_MESSAGE = 'a real system cannot be simulated';
@@ -70,7 +70,7 @@ export function normalizeRequestedSystems({
 
 /**
  * Throws if real systems are combined with detectors or protocols, because a real system has its own failure
- * detection. Also throws if they are to be simulated, and one of them cannot run in virtual time.
+ * detection. Also throws if they are to be simulated, and one of them is not the user's own program.
  */
 export async function rejectOptionsIncompatibleWithRealSystems(
   wanted: RequestedRealSystems,
@@ -86,7 +86,7 @@ export async function rejectOptionsIncompatibleWithRealSystems(
   },
 ): Promise<void> {
   const { where, settings, folder } = wanted;
-  if (cluster === 'simulated' && !(await canAllRunInVirtualTime(wanted, reading)))
+  if (cluster === 'simulated' && !(await areAllUserPrograms(wanted, reading)))
     throw new FlatlineError('conflicting-options', NOT_SIMULATED_MESSAGE, {
       where,
       fix: await suggestModelSimulation(expandSweeps(wanted), settings, { folder, reading }),
@@ -98,15 +98,17 @@ export async function rejectOptionsIncompatibleWithRealSystems(
     });
 }
 
-async function canAllRunInVirtualTime(
+/** Whether all systems are the user's own programs. Their commands are checked once they are resolved. */
+async function areAllUserPrograms(
   wanted: RequestedRealSystems,
   reading: UnreadInputOptions,
 ): Promise<boolean> {
   const { settings, folder } = wanted;
   for (const spec of expandSweeps(wanted)) {
     const { system: written } = resolveStartableSystemSpec(spec);
-    const { system } = await loadSystemWithCurrentValues(written, settings, { folder, reading });
-    if (!system.connection) return false;
+    const { name, system } = await loadSystemWithCurrentValues(written, settings, { folder, reading });
+    const isCustomCluster = system.run !== undefined && systems[name] !== system;
+    if (!system.connection && !isCustomCluster) return false;
   }
   return true;
 }
@@ -116,6 +118,7 @@ export interface ResolvedRealSystems {
   readonly candidates: readonly Candidate[];
   /** One entry for each real system and each model. Each entry runs in separate trials. */
   readonly patterns: readonly PatternConfiguration[];
+  readonly configured: readonly ConfiguredSystem[];
   readonly members: number;
   /** The title of the system that needs the most nodes. */
   readonly title: string;
@@ -149,18 +152,17 @@ export async function resolveRealSystems(
   );
   const models = resolved.flatMap(({ model }) => model ?? []);
   const members = Math.max(...resolved.map((system) => system.members));
+  const configured = resolved.map((system) => system.configured);
   return {
     candidates,
+    configured,
     // The models come first, so that a run that is killed early still has their trials.
     patterns: [...models, ...resolved.map(({ realSystem }) => realSystem)].map(({ pattern }) => pattern!),
     members,
     title: resolved.find((system) => system.members === members)!.title,
     slowest: Math.max(...resolved.map(({ slowest }) => slowest)),
     warnings: resolved.flatMap(({ warnings }) => warnings),
-    modelAdvice:
-      models.length === resolved.length
-        ? formatModelAdvice(resolved.map(({ configured }) => configured))
-        : undefined,
+    modelAdvice: models.length === resolved.length ? formatModelAdvice(configured) : undefined,
   };
 }
 
@@ -217,7 +219,7 @@ async function resolveRealSystem(
     ...(hasAllowance && { allowance: computeSystemAllowance(slowest, interval) }),
     ...(hasAllowance && !hasModel(system) && { isAllowanceEstimate: true as const }),
     ...(notice !== undefined && { defaultsNotice: notice }),
-    ...(!run.client && { lacksClient: true as const }),
+    ...((!run.client || mode.virtualTime) && { lacksClient: true as const }),
     ...(version !== undefined && { version }),
     ...((run.judges === 'leader' || run.judges === 'both') && { judgesLeader: true as const }),
     ...((run.judges === 'one' || run.judges === 'both') && { oneJudges: true as const }),

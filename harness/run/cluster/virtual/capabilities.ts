@@ -24,8 +24,9 @@ export const VIRTUAL_CONNECTION_CAPABILITIES: ClusterCapabilities = {
 /** Capabilities of a cluster from `defineSystem` in virtual time. */
 export const VIRTUAL_SYSTEM_CAPABILITIES: ClusterCapabilities = {
   ...VIRTUAL_CONNECTION_CAPABILITIES,
-  refuses: (capability) =>
-    capability === 'traffic'
-      ? 'flatline cannot make these nodes send application messages; use --system with a file that exports `server` and `client`'
-      : LIMITATIONS[capability],
+  refuses(capability) {
+    if (capability === 'traffic')
+      return 'flatline cannot make these nodes send application messages; use --system with a file that exports `server` and `client`';
+    return capability === 'process' ? undefined : LIMITATIONS[capability];
+  },
 };

@@ -13,6 +13,8 @@ export interface VirtualNode {
   crash(grace?: Ms): Promise<void>;
   /** Starts a new incarnation. */
   restart(): void | Promise<void>;
+  /** Kills the processes with this name, and returns a function that starts them again. */
+  killProcess?(name: string): UndoFault;
   /** Returns a function that stops the traffic. */
   startTraffic?(traffic: ApplicationTraffic): () => void;
 }
@@ -20,14 +22,20 @@ export interface VirtualNode {
 export class VirtualCluster implements Cluster {
   readonly #simulation: ProgramSimulation;
   readonly #nodes: ReadonlyMap<NodeId, VirtualNode>;
+  readonly #findLeader: (() => NodeId | undefined) | undefined;
   readonly #faults = new ProcessFaultInjector<VirtualNode>({
     signal: ({ machine }, name) => (name === 'SIGSTOP' ? machine.block() : machine.unblock()),
     restart: (node) => this.#restart(node),
   });
 
-  constructor(simulation: ProgramSimulation, nodes: ReadonlyMap<NodeId, VirtualNode>) {
+  constructor(
+    simulation: ProgramSimulation,
+    nodes: ReadonlyMap<NodeId, VirtualNode>,
+    findLeader?: () => NodeId | undefined,
+  ) {
     this.#simulation = simulation;
     this.#nodes = nodes;
+    this.#findLeader = findLeader;
   }
 
   kill(id: NodeId, silent: boolean, grace?: Ms): Promise<UndoFault> {
@@ -81,8 +89,12 @@ export class VirtualCluster implements Cluster {
     return async () => undo();
   }
 
-  killProcess(): Promise<UndoFault> {
-    return rejectUnsupported('process');
+  async killProcess(id: NodeId, name: string): Promise<UndoFault> {
+    return this.#nodes.get(id)!.killProcess?.(name) ?? rejectUnsupported('process');
+  }
+
+  leader(): NodeId | undefined {
+    return this.#findLeader?.();
   }
 
   busy(): Promise<UndoFault> {

@@ -6,6 +6,7 @@ import { asDiskFullError, asFlatlineError, EXIT_CODES, FlatlineError } from '../
 import { hasTrialEnded, readLiveTrial } from '../../../trace/live-trial.ts';
 import { keepTrialLogs, liveTrialFolder } from '../../../trace/run-traces.ts';
 import { Semaphore } from '../semaphore.ts';
+import { simulateTrial } from '../simulated/simulate.ts';
 import { type RunTrialsRequest, runTrialsInRounds } from '../trials.ts';
 import { VirtualTrialPool } from './pool.ts';
 
@@ -50,6 +51,11 @@ async function runAll(
   progress.advancing?.(() => simulatedTime);
 
   const runOne = async (planned: RequestedScenario, plan: TrialPlan): Promise<void> => {
+    // A system's model is a detector, which needs no child process.
+    if (!plan.pattern!.isProduct) {
+      planned.record(await simulateTrial(plan, { stopped: isHalted, reached: () => undefined }));
+      return;
+    }
     const name = describeTrialForProgress(planned, plan);
     const folder = liveTrialFolder(runFolder, planned.id, plan.trialIndex);
     let reached: Ms = 0;

@@ -4,6 +4,7 @@ import { readTrialPlan } from '../../../trace/live-trial.ts';
 import type { VirtualTrialOutcome } from './channel.ts';
 import { runVirtualConnectionTrial } from './connection-trial.ts';
 import { ProgramSimulation } from './simulation.ts';
+import { runVirtualSystemTrial } from './system-trial.ts';
 
 /**
  * Runs the trial whose plan is in a directory, and records it there.
@@ -14,9 +15,10 @@ export async function runVirtualTrial(
   onStep: (reached: Ms) => void,
 ): Promise<VirtualTrialOutcome> {
   const simulation = new ProgramSimulation(readTrialPlan(folder), folder);
+  const runner = simulation.plan.pattern!.connection ? runVirtualConnectionTrial : runVirtualSystemTrial;
   const workingDirectory = process.cwd();
   try {
-    return await simulation.run(runVirtualConnectionTrial, () => onStep(simulation.now()));
+    return await simulation.run(runner, () => onStep(simulation.now()));
   } finally {
     process.chdir(workingDirectory);
   }

@@ -41,10 +41,14 @@ function isComplete({ command, ready }: Partial<NodeProcessSpec>): boolean {
  * before anything is started.
  */
 export function buildFirstNodeProcesses(system: System, values: SettingValues): readonly NodeProcessSpec[] {
-  const nodes = Array.from({ length: system.run!.members }, (_, i): Member => {
+  const nodes = listPlaceholderNodes(system);
+  return buildNodeProcesses(system, nodes[0]!, nodes, values);
+}
+
+export function listPlaceholderNodes({ run }: System): Member[] {
+  return Array.from({ length: run!.members }, (_, i): Member => {
     return { number: i + 1, name: `n${i + 1}`, address: `10.0.0.${i + 1}`, folder: '/tmp' };
   });
-  return buildNodeProcesses(system, nodes[0]!, nodes, values);
 }
 
 /** A program that a node needs. If it has no install source, the program must be on the PATH. */
