@@ -76,8 +76,8 @@ function describeReason({ scenario, check }: ScenarioVerdict): string {
 /** The start of a violated expectation's reason, which adds nothing if there is only one trial. */
 const SINGLE_TRIAL_PREFIX = 'held in 0 of 1 trials; in trial 1, ';
 
-function describeCheck({ kind, condition, why }: CheckResult): string {
-  return kind === 'threshold' ? `${condition}: ${why}` : why.replace(SINGLE_TRIAL_PREFIX, '');
+function describeCheck({ kind, condition, rule, why }: CheckResult): string {
+  return kind === 'threshold' || rule ? `${condition}: ${why}` : why.replace(SINGLE_TRIAL_PREFIX, '');
 }
 
 function buildReproduceBlock(worst: ScenarioVerdict | undefined): ReportBlock[] {

@@ -17,6 +17,8 @@ export const shouldObserverDetectCrash = (): boolean => true;
 export const findMonitoredSpans = (): undefined => undefined;
 export const countMonitoringPairs = (): undefined => undefined;
 export const prepareChaosSearch = (): undefined => undefined;
+export const formatChaosHeadline = (): undefined => undefined;
+export const omitChaosMetricFindings = (result: Result): Result => result;
 export const timeEachConfiguration = (): undefined => undefined;
 export const isPartitionSweep = (): boolean => false;
 export const summarizePartitionDetection = (): undefined => undefined;

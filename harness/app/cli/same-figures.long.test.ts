@@ -71,10 +71,12 @@ const SIMULATED = { simulate: '2m', seed: 7 } as const;
  */
 const isLarge = (named: readonly string[]): boolean => /scale|crash-of/.test(named.join());
 
-// The scenarios for connection systems cannot be simulated.
+// The scenarios for connection systems need a system, and the summary of `chaos` shows no figures.
 const { connection, ...simulatedSuites } = await loadBuiltInSuites();
 const everything = [
-  ...(await listBuiltInScenarios()).filter((name) => !connection!.scenarios.includes(name)),
+  ...(await listBuiltInScenarios()).filter(
+    (name) => name !== 'chaos' && !connection!.scenarios.includes(name),
+  ),
   ...Object.keys(simulatedSuites).map((name) => `--suite ${name}`),
 ];
 

@@ -1,5 +1,5 @@
 /** The verdicts of checks and comparisons, as they are stored in results. */
-import type { MetricUnit } from '../model.ts';
+import type { ChaosRule, MetricUnit } from '../model.ts';
 import type { Estimate } from '../stats/intervals.ts';
 
 /** How to treat inconclusive checks: accept them, accept them with a warning, or fail the run. */
@@ -48,6 +48,8 @@ export interface CheckResult {
   readonly verdict: CheckVerdict;
   /** A sentence that explains the verdict: the measured value, its bounds and the evidence. */
   readonly why: string;
+  /** Set for a rule of a chaos search: the trials that exercised the rule, and those in which it held. */
+  readonly rule?: ChaosRule & { readonly exercised: number; readonly held: number };
   /** Thresholds only: the measured value, with one-sided bounds at the requested confidence. */
   readonly measured?: {
     readonly unit: MetricUnit;

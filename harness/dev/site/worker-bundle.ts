@@ -35,6 +35,7 @@ const omitted = inPackage(
   'harness/judge/scoring/scaled-models.ts',
   'harness/run/scenario/chaos/search.ts',
   'harness/run/scenario/configuration-timing.ts',
+  'reports/chaos.ts',
   'reports/findings/partition-sweep.ts',
   'reports/findings/undecided.ts',
   'reports/frontier.ts',

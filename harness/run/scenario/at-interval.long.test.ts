@@ -10,10 +10,12 @@ import { loadScenario } from './load.ts';
 
 /** This scenario rejects `--interval`, because its protocols set their own intervals. */
 const REFUSED = 'equal-traffic';
+/** This scenario draws its faults from the interval. */
+const DRAWN = 'chaos';
 /** These scenarios need a real system, which sets its own interval too. */
 const { scenarios: forConnections } = await findSuite('connection');
 const names = (await listBuiltInScenarios()).filter(
-  (name) => name !== REFUSED && !forConnections.includes(name),
+  (name) => name !== REFUSED && name !== DRAWN && !forConnections.includes(name),
 );
 
 function sweep(name: string, interval: readonly Ms[], seed?: number): Promise<PlannedScenario[]> {

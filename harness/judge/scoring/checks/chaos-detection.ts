@@ -7,6 +7,7 @@ import { getTrialLookups } from '../../../trace/lookups.ts';
 import { intersectSpans, mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { shouldObserverDetectCrash } from '../real-systems/watchers.ts';
+import { findMinoritySpans } from './chaos-majority.ts';
 import { type ChaosOutcome, formatChaosTime, type JudgedPair } from './chaos-pairs.ts';
 
 /** The effects on a node that keep it from judging its peers in time. */
@@ -24,7 +25,7 @@ export function judgeChaosDetection(
     const observed = [{ from: trial.plan.scenario.warmup, until: trial.end.end }];
     const dead = intersectSpans(intersectSpans(findDeadSpans(trial, pair), [pair.truth.observed]), observed);
     if (dead.length === 0) continue;
-    for (const span of subtractSpans(dead, findImpairedSpans(trial, link))) {
+    for (const span of subtractSpans(dead, findExcusedSpans(trial, pair))) {
       const from = span.from + sumDelaysAt(trial, link, span.from);
       if (span.until - from <= bound) continue;
       isExercised = true;
@@ -60,6 +61,17 @@ function findCutSpans(trial: RecordedTrial, link: Link): TimeSpan[] {
       const { effect } = trial.plan.faultEvents[faultEvent]!;
       return targetsLinks(effect) && effect.impairment.cut ? [{ from: began[1], until: ended[0] }] : [];
     });
+}
+
+/** Returns the spans in which the observer owes no suspicion. The bound starts anew after each of them. */
+function findExcusedSpans(trial: RecordedTrial, { observation }: JudgedPair): TimeSpan[] {
+  const { link, life, from, until, opinions } = observation;
+  const { pattern } = trial.plan;
+  const impaired = findImpairedSpans(trial, link);
+  if (!pattern?.counts || pattern.connection) return impaired;
+  // A restarted node may never have met the peer. Its trust is only assumed until it states an opinion.
+  const unacquainted = life > 0 ? [{ from, until: opinions[0]![1]?.at ?? until }] : [];
+  return mergeSpans([...impaired, ...unacquainted, ...findMinoritySpans(trial, link)]);
 }
 
 function findImpairedSpans({ plan, faultRecords }: RecordedTrial, { to: observer }: Link): TimeSpan[] {

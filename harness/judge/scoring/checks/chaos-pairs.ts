@@ -1,6 +1,6 @@
 /** What the rules of a chaos search share: their input, their outcome, and how they name a time. */
 import type { Ms } from '../../../base/model.ts';
-import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
+import { formatDurationExact } from '../../../base/util/format-time.ts';
 import type { OpinionTimeline } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { ObserverPeerPair } from '../pairs.ts';
@@ -17,5 +17,5 @@ export interface ChaosOutcome {
 
 /** Formats a time of a trial like the `at` of its faults, which counts from the end of the warm-up. */
 export function formatChaosTime({ plan }: RecordedTrial, time: Ms): string {
-  return formatDurationAbbreviated(time - plan.scenario.warmup);
+  return formatDurationExact(Math.round(time - plan.scenario.warmup));
 }

@@ -1,6 +1,6 @@
 /** The chaos rules on the quiet time after the last fault. */
 import { getSendingNode } from '../../../base/effects.ts';
-import type { Link, Ms } from '../../../base/model.ts';
+import { type Link, linkName, type Ms } from '../../../base/model.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import { hasOverlappingSpan, intersectSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
@@ -52,7 +52,8 @@ export function judgeChaosStability(
     .flatMap(({ observation: { link }, opinion }) =>
       opinion
         .spans('trust', calm, end)
-        .filter(({ from, until }) => from > calm && hasPeerConnected(trial, link, { from: calm, until }))
+        .filter(({ from }) => from > calm && wasOpenedAfter(trial, link, from, calm))
+        .filter(({ until }) => hasPeerConnected(trial, link, { from: calm, until }))
         .map((span) => ({ ...span, link })),
     );
   if (fresh.length === 0) return undefined;
@@ -86,6 +87,13 @@ function isHealthyDuring({ truth }: JudgedPair, { until }: TimeSpan): boolean {
   const isUpAtEnd = (life: TimeSpan & { crashed: boolean }): boolean => !life.crashed && life.until >= until;
   if (!isUpAtEnd(observed) || !lives.some(isUpAtEnd)) return false;
   return !hasOverlappingSpan([...senderStalls, ...observerStalls, ...blocked], until, until);
+}
+
+/** Whether the last attempt to connect before `connectedAt` came after `calm`, or no attempt was recorded. */
+function wasOpenedAfter({ opened }: RecordedTrial, link: Link, connectedAt: Ms, calm: Ms): boolean {
+  const client = link.to === 'server' ? link.from : link.to;
+  const attempt = opened[linkName({ from: client, to: 'server' })]?.findLast((at) => at <= connectedAt);
+  return attempt === undefined || attempt >= calm;
 }
 
 /**

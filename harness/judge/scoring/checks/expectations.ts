@@ -155,7 +155,15 @@ export class ExpectationTally extends CompositeTally<ReturnType<typeof emptyExpe
     const { text, where, level, phase, rule } = this.#expectation;
     const { kept, relevant, first } = this.all;
     const count = `held in ${kept} of ${relevant} trials${rule ? ' that exercised it' : ''}`;
-    const head = { condition: text, kind: 'expectation' as const, where, level, row, phase };
+    const head = {
+      condition: text,
+      kind: 'expectation' as const,
+      where,
+      level,
+      row,
+      phase,
+      ...(rule && { rule: { ...rule, exercised: relevant, held: kept } }),
+    };
     if (relevant === 0 && rule)
       return { ...head, verdict: 'inconclusive', why: 'no trial exercised this rule' };
     if (relevant === 0)

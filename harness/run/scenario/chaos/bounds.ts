@@ -14,11 +14,14 @@ const TIMEOUT_FACTOR = 5;
  */
 const ALLOWANCE_FACTOR = 2;
 
+/** A detector relearns a restarted peer for this many intervals, which is the default of `rewarm`. */
+const REWARM_INTERVALS = 20;
+
 /** Linux doubles the retransmission timeout up to this value (TCP_RTO_MAX). */
 const MAX_RETRANSMISSION_WAIT_MS: Ms = 120_000;
 
 /** The faults of a trial lie within this many detection bounds. A judgement call. */
-export const FAULT_WINDOW_IN_BOUNDS = 3;
+export const FAULT_WINDOW_IN_BOUNDS = 4;
 
 /** The number of punctual heartbeats from which a detector's timeout is read. It fills the usual windows. */
 const PROBE_HEARTBEATS = 1000;
@@ -44,7 +47,8 @@ export async function resolveChaosBounds(
   const backoff = candidate.pattern?.isProduct
     ? Math.min(FAULT_WINDOW_IN_BOUNDS * detection, MAX_RETRANSMISSION_WAIT_MS)
     : 0;
-  return { detection, recovery: given.recovery ?? Math.max(derived, detection) + backoff };
+  const rewarm = candidate.pattern?.connection ? 0 : REWARM_INTERVALS * interval;
+  return { detection, recovery: given.recovery ?? Math.max(derived, detection, rewarm) + backoff };
 }
 
 async function deriveDetectionBound(candidate: Candidate, scenarioInterval: Ms): Promise<Ms> {

@@ -32,19 +32,37 @@ const FAULTS_PER_TRIAL = [2, 3, 4, 6, 8];
 const RATES = ['10%', '30%', '60%'];
 /** The share of outages that outlast the detection bound, and so exercise the rule on detection. */
 const LONG_OUTAGE_SHARE = 0.25;
+/** The share of faults whose gap counts from the end of the previous fault, so that they hit its recovery. */
+const SEQUEL_SHARE = 0.5;
+/** The share of trials whose faults all concern one pair of nodes. */
+const ONE_PAIR_SHARE = 0.5;
 
 /** Draws faults in the order of their start. They may conflict, as a pause of a crashed node does. */
-export function drawChaosFaults(space: ChaosSpace, random: Rng): ChaosFault[] {
+export function drawChaosFaults(whole: ChaosSpace, random: Rng): ChaosFault[] {
+  const space = random.float() < ONE_PAIR_SHARE ? narrowToOnePair(whole, random) : whole;
   const { kinds, interval, detection, window } = space;
   const swarm = Array.from({ length: pick(KINDS_PER_TRIAL, random) }, () => pick(kinds, random));
   const count = pick(FAULTS_PER_TRIAL, random);
   const faults: ChaosFault[] = [];
   let at = Math.floor(random.float() * Math.min(interval, detection));
   while (faults.length < count && at < window) {
-    faults.push(drawChaosFault(pick(swarm, random), at, space, random));
+    const fault = drawChaosFault(pick(swarm, random), at, space, random);
+    faults.push(fault);
+    if (random.float() < SEQUEL_SHARE) at += fault.for ?? 0;
     at += drawLogUniform(interval / 50, detection, random);
   }
   return faults;
+}
+
+function narrowToOnePair(space: ChaosSpace, random: Rng): ChaosSpace {
+  const { from, to } = drawLink(space, random);
+  const isInPair = (node: NodeId): boolean => node === from || node === to;
+  return {
+    ...space,
+    nodes: [from, to],
+    instrumented: space.instrumented.filter(isInPair),
+    links: space.links.filter((link) => isInPair(link.from) && isInPair(link.to)),
+  };
 }
 
 /** Draws the target, size and length of one fault. `at` must lie within the window. */
@@ -99,8 +117,8 @@ function drawLength({ interval, detection }: ChaosSpace, random: Rng): Ms {
 }
 
 /** Draws one direction of a link, both directions, or all links of a node. */
-function drawLinks({ nodes, links }: ChaosSpace, random: Rng): Record<'from' | 'to' | 'ways', string> {
-  const { from, to } = links.length > 0 ? pick(links, random) : drawPair(nodes, random);
+function drawLinks(space: ChaosSpace, random: Rng): Record<'from' | 'to' | 'ways', string> {
+  const { from, to } = drawLink(space, random);
   return pick(
     [
       { from, to, ways: 'one' },
@@ -111,7 +129,8 @@ function drawLinks({ nodes, links }: ChaosSpace, random: Rng): Record<'from' | '
   );
 }
 
-function drawPair(nodes: readonly NodeId[], random: Rng): Link {
+function drawLink({ nodes, links }: ChaosSpace, random: Rng): Link {
+  if (links.length > 0) return pick(links, random);
   const first = random.below(nodes.length);
   const second = (first + 1 + random.below(nodes.length - 1)) % nodes.length;
   return { from: nodes[first]!, to: nodes[second]! };

@@ -16,11 +16,11 @@ test('each configuration has the bounds of its own timeout, and the longest deci
   const { checks, planOf } = await load({ chaos: {}, detectors: ['fixed:timeout=250ms|1s'] });
   expect(checks.expectations.map(({ configuration, text }) => `${configuration}: ${text}`)).toEqual([
     'fixed timeout=250ms: detection: a dead peer is suspected within 1.5s',
-    'fixed timeout=250ms: recovery: a live peer is trusted from 1.5s after the last fault',
+    'fixed timeout=250ms: recovery: a live peer is trusted from 2s after the last fault',
     'fixed timeout=1s: detection: a dead peer is suspected within 5s',
     'fixed timeout=1s: recovery: a live peer is trusted from 5s after the last fault',
   ]);
-  expect(planOf(0).end).toBe(5000 + 15_000 + 5000 + 5000);
+  expect(planOf(0).end).toBe(5000 + 20_000 + 5000 + 5000);
 });
 
 test('a scenario sets the bounds, also in intervals', async () => {
@@ -36,7 +36,7 @@ test('the faults differ between trials and seeds, and not with the number of tri
   expect(few.planOf(1).chaos).not.toEqual(few.planOf(0).chaos);
   expect(few.planOf(1).chaos).not.toEqual(reseeded.planOf(1).chaos);
   const ends = many.trials.flatMap((i) => many.planOf(i).faultEvents.map(({ until }) => until));
-  expect(Math.max(...ends)).toBeLessThanOrEqual(5000 + 15_000);
+  expect(Math.max(...ends)).toBeLessThanOrEqual(5000 + 20_000);
 });
 
 test('only the faults that the transport supports and the scenario names are drawn', async () => {
@@ -55,6 +55,7 @@ test.each<ScenarioInput>([
   { chaos: { kinds: ['clock-jump'] } },
   { chaos: {}, duration: '1m' },
   { chaos: { kinds: [] } },
+  { chaos: {}, detectors: ['fixed:timeout=2h'] },
 ])('%j is rejected', async (scenario) => {
   await expect(load(scenario)).rejects.toMatchObject({ code: 'invalid-scenario' });
 });

@@ -7,11 +7,14 @@ import type {
   PlannedTrials,
   ScenarioChecks,
 } from '../../../base/model.ts';
+import { formatDuration } from '../../../base/util/format-time.ts';
 import { formatSourceLocation } from '../../../base/util/source-file.ts';
 import type { ResolvedRealSystems } from '../../../judge/candidates/real-systems.ts';
 import { listChaosExpectations } from '../../../judge/scoring/checks/chaos-rules.ts';
 import { type AdaptedScenario, resolveTrialCount } from '../adapt.ts';
 import type { ScenarioLoadRequest } from '../overrides.ts';
+import { rejectScenarioProblems } from '../parse.ts';
+import { MAX_TRIAL_MS } from '../plan.ts';
 import { loadCandidates, loadProtocols } from '../subjects.ts';
 import { FAULT_WINDOW_IN_BOUNDS, resolveChaosBounds } from './bounds.ts';
 import { drawsFaults } from './schema.ts';
@@ -84,6 +87,11 @@ function withSearchDuration(
   { detection, recovery }: ChaosBounds,
 ): AdaptedScenario {
   const length = FAULT_WINDOW_IN_BOUNDS * detection + recovery + detection;
+  if (adapted.scenario.warmup + length > MAX_TRIAL_MS) {
+    const bounds = `bounds of ${formatDuration(detection)} and ${formatDuration(recovery)}`;
+    const message = `${bounds} make a trial longer than 24h; set a shorter \`chaos.detection\` and \`chaos.recovery\``;
+    rejectScenarioProblems(parsed, [{ path: ['chaos'], message }]);
+  }
   const phases = adapted.scenario.phases.map((phase) => ({ ...phase, for: length }));
   const scenario = { ...adapted.scenario, phases, trials: parsed.body.trials };
   return {

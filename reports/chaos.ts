@@ -1,0 +1,51 @@
+/** States the result of a run that only checks the rules of a chaos search. */
+import type { Finding } from '../harness/base/result/findings.ts';
+import type { Result } from '../harness/base/result.ts';
+import { sumBy } from '../harness/base/stats/arrays.ts';
+import { pluralize } from '../harness/base/util/text.ts';
+
+/** Whether every scenario of a run is valid and has the chaos rules. */
+export function isChaosRun({ scenarios }: Pick<Result, 'scenarios'>): boolean {
+  return (
+    scenarios.length > 0 &&
+    scenarios.every(({ invalid, checks }) => invalid.length === 0 && checks.some(({ rule }) => rule))
+  );
+}
+
+/** The kinds of finding that do not rest on the metrics. */
+const VERDICT_KINDS: readonly Finding['kind'][] = [
+  'failed',
+  'interrupted',
+  'detector failed',
+  'failed check',
+  'inconclusive check',
+];
+
+/**
+ * Leaves out the findings of a chaos run that rank or advise by metrics. Most drawn faults are too short to
+ * detect, so the metrics count many missed crashes that are no defect.
+ */
+export function omitChaosMetricFindings<Run extends Pick<Result, 'scenarios' | 'findings'>>(
+  result: Run,
+): Run {
+  if (!isChaosRun(result)) return result;
+  return { ...result, findings: result.findings.filter(({ kind }) => VERDICT_KINDS.includes(kind)) };
+}
+
+/** Returns the headline of a complete chaos run, and undefined for any other run. */
+export function formatChaosHeadline(result: Result): string | undefined {
+  if (result.state !== 'complete' || !isChaosRun(result)) return undefined;
+  const { scenarios } = result;
+  const checks = scenarios.flatMap((scenario) => scenario.checks);
+  const countChecks = (wanted: string): number => checks.filter(({ verdict }) => verdict === wanted).length;
+  const isSimulated = scenarios.every(({ cluster, virtualTime }) => cluster === 'simulated' || virtualTime);
+  const trials = pluralize(
+    sumBy(scenarios, ({ trialCount }) => trialCount.completed),
+    isSimulated ? 'simulated trial' : 'trial',
+  );
+  const total = pluralize(checks.length, 'check');
+  if (countChecks('fail') > 0) return `${countChecks('fail')} of ${total} failed in ${trials}.`;
+  if (countChecks('inconclusive') > 0)
+    return `No rule was violated in ${trials}, but ${countChecks('inconclusive')} of ${total} stayed inconclusive.`;
+  return `All rules held in ${trials}.`;
+}

@@ -1,0 +1,84 @@
+/** The opening section of a run that only checks the rules of a chaos search. */
+import type { ChaosRule } from '../../harness/base/model.ts';
+import type { CheckResult } from '../../harness/base/result/checks.ts';
+import type { Result } from '../../harness/base/result.ts';
+import { formatDurationExact } from '../../harness/base/util/format-time.ts';
+import { toDisplayedVerdict } from '../checks.ts';
+import { describeFindings } from '../findings.ts';
+import {
+  buildTable,
+  type ColumnDefinition,
+  createTextBlock,
+  defineNumberColumn,
+  defineTextColumn,
+  type ReportSection,
+  type TableBlock,
+} from '../model.ts';
+import { buildReliabilityNotes } from '../trust.ts';
+import { buildFailedCheckBlocks } from './failed-checks.ts';
+import { buildFixedFailureBlocks, buildKnownFailureBlocks } from './known-failures.ts';
+import { buildSkippedScenarioBlocks } from './skipped.ts';
+
+/** The rules of one configuration in one scenario. */
+interface RuleRow {
+  readonly name: string;
+  readonly checks: readonly CheckResult[];
+}
+
+/** Shows the violated rules, and then the bounds and verdicts of each configuration. */
+export function buildChaosSection(result: Result): ReportSection {
+  const failed = describeFindings(result).flatMap(({ check }) => check ?? []);
+  const warnings = buildReliabilityNotes(result).map((note) =>
+    createTextBlock(`Warning: ${note}`, 'warning'),
+  );
+  return {
+    blocks: [
+      ...buildFailedCheckBlocks(result, failed, false),
+      buildRuleTable(result),
+      ...(warnings.length > 0 ? [{ kind: 'list' as const, items: warnings }] : []),
+      ...buildKnownFailureBlocks(result),
+      ...buildFixedFailureBlocks(result),
+      ...buildSkippedScenarioBlocks(result),
+    ],
+  };
+}
+
+function buildRuleTable({ scenarios }: Result): TableBlock {
+  const rows = scenarios.flatMap(({ title, checks }) => {
+    const rules = checks.filter(({ rule }) => rule);
+    return [...Map.groupBy(rules, ({ row }) => row)].map(
+      ([label, own]): RuleRow => ({
+        name: scenarios.length > 1 ? `${title} › ${label}` : label,
+        checks: own,
+      }),
+    );
+  });
+  const columns = [
+    defineTextColumn<RuleRow>('configuration', ({ name }) => name),
+    defineVerdictColumn('detection'),
+    defineBoundColumn('detection'),
+    defineVerdictColumn('recovery'),
+    defineBoundColumn('recovery'),
+    defineVerdictColumn('stability'),
+  ];
+  return buildTable(rows, columns, {
+    notes: ['Each verdict counts the trials in which the rule held, out of those that exercised it.'],
+  });
+}
+
+function defineVerdictColumn(name: ChaosRule['name']): ColumnDefinition<RuleRow> {
+  return defineTextColumn(name, ({ checks }) => {
+    const check = checks.find(({ rule }) => rule!.name === name);
+    if (!check) return '';
+    const verdict = toDisplayedVerdict(check);
+    const { held, exercised } = check.rule!;
+    return { text: `${verdict} ${held}/${exercised}`, verdict };
+  });
+}
+
+function defineBoundColumn(name: keyof ChaosRule['bounds']): ColumnDefinition<RuleRow> {
+  return defineNumberColumn('within', ({ checks }) => {
+    const rule = checks.find((check) => check.rule!.name === name)?.rule;
+    return rule ? formatDurationExact(rule.bounds[name]) : '';
+  });
+}
