@@ -33,7 +33,7 @@ export const explainIfNoClientWrites: MetricPrecondition = (subject) =>
     : undefined);
 
 export const explainIfEndIsCommand: MetricPrecondition = ({ candidate }) =>
-  candidate.pattern?.connection?.commands
+  candidate.pattern?.connection?.commands && !candidate.pattern.virtualTime
     ? `flatline cannot measure traffic if an end is a command; ${MOVE_HINT} has no command`
     : undefined;
 

@@ -102,10 +102,12 @@ export class VirtualRole {
     const reports = new CommandReports(definition, this.#context, settings);
     const written = typeof definition.command === 'string' ? reports.words[0]! : reports.words;
     const command = parseNodeCommand(written, `the ${recorder.role}`);
-    const mainFile = resolveMainFile(command, dirname(this.#file));
+    const cwd = dirname(this.#file);
+    const mainFile = resolveMainFile(command, cwd);
     const launch = (): void => {
       if (this.#isStopping) return;
       const launched = machine.launch({
+        cwd,
         argv: [mainFile, ...command.args],
         env: { ...process.env, ...command.environment },
         onLine: (line) => onLine(reports.readLine(line)),

@@ -109,6 +109,31 @@ test('a closed socket reveals a crash at once, and a host failure only after the
   expect(closed!.processes).toBeUndefined();
 });
 
+test('TCP hides the loss, reordering and duplication of packets', async () => {
+  const faults = [
+    { fault: 'loss', rate: '5%' },
+    { fault: 'reorder', rate: '10%', by: '50ms' },
+    { fault: 'duplicate', rate: '10%' },
+  ];
+  const scenario = {
+    description: 'Lossy.',
+    duration: '1m',
+    trials: 1,
+    faults,
+    thresholds: { false_positives: '<= 0' },
+  };
+  const cwd = createProject({
+    'lossy.yaml': scenario,
+    'lost.yaml': { ...scenario, faults: [{ fault: 'loss', rate: '80%' }] },
+  });
+  const { stderr, readScenarios } = await simulate(
+    cwd,
+    ['./lossy.yaml', './lost.yaml'],
+    './heartbeat.mjs:timeout=3s',
+  );
+  expect(readScenarios().map(hasFailed), stderr).toEqual([false, true]);
+});
+
 test('the server tells 100 clients apart', async () => {
   const cwd = createProject({
     'many.mjs': `${HEARTBEAT}\nexport const clients = 100;`,
@@ -162,6 +187,7 @@ test.each([
     ['reconnect', 'complete'],
     ['client-stall', 'complete'],
   ]);
+  expect(readScenarios()[0]!.rows[0]!.metrics['bytes_sent']!.value).toBeGreaterThan(0);
 });
 
 test.each([

@@ -1,5 +1,4 @@
 /** Runs one trial of a connection system in virtual time. */
-import { dirname } from 'node:path';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import { explainIfInapplicable } from '../connection/applicability.ts';
 import { type ClientLinks, unknownClientError } from '../connection/peers.ts';
@@ -11,8 +10,6 @@ import type { ProgramSimulation } from './simulation.ts';
 
 export async function runVirtualConnectionTrial(simulation: ProgramSimulation): Promise<VirtualTrialOutcome> {
   const { plan, queue } = simulation;
-  // A command runs in the directory of the file, and all nodes share the working directory of this process.
-  if (plan.pattern!.connection!.commands) process.chdir(dirname(plan.pattern!.file!));
   const links = createClientLinks(simulation);
   const ends = plan.nodes.map(({ id }) => new VirtualEnd(id, simulation, links));
   for (const end of ends) simulation.defer(() => end.close());
