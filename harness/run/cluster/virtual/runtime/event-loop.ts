@@ -75,7 +75,7 @@ export function handleIdleLoop(): boolean {
 }
 
 /** Resolves when the harness has no work left that needs no virtual time. */
-export function waitForIdleLoop(): Promise<void> {
+function waitForIdleLoop(): Promise<void> {
   return new Promise((resolve) => {
     onIdle = resolve;
     ticksInTurn = 0;

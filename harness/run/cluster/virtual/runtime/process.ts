@@ -7,7 +7,7 @@ import type { VirtualHost } from '../network/host.ts';
 import { commonJsLoader } from './internals.ts';
 
 /** The wall clock at the start of every simulation. It is fixed, so that results repeat. */
-export const VIRTUAL_EPOCH: Ms = Date.UTC(2030, 0, 1);
+const VIRTUAL_EPOCH: Ms = Date.UTC(2030, 0, 1);
 const SIGTERM_NUMBER = 15;
 
 /** A resource of a process, such as a socket. */
