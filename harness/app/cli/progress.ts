@@ -237,9 +237,7 @@ function createSimulationProgress(
   interactive: boolean,
 ): ProgressDisplay {
   const count = sum(scenarios.map(({ trials }) => trials.length));
-  const total = sum(
-    scenarios.map(({ trials, planOf }) => (trials.length > 0 ? trials.length * planOf(trials[0]!).end : 0)),
-  );
+  const total = sum(scenarios.map(sumTrialLengths));
   let start: Ms = 0;
   let completed = 0;
   let reached: () => Ms = () => 0;
@@ -285,6 +283,15 @@ function createSimulationProgress(
     judging: () => logBelow('scoring'),
     close: async () => stop(),
   };
+}
+
+/** Plans only the first trial unless the lengths differ, because a simulation can have a million trials. */
+function sumTrialLengths({ trials, planOf }: PlannedScenario): Ms {
+  if (trials.length === 0) return 0;
+  const first = planOf(trials[0]!);
+  return first.hasOwnTimes
+    ? sum(trials.map((trialIndex) => planOf(trialIndex).end))
+    : trials.length * first.end;
 }
 
 function createReplayLog({ log }: Terminal): ProgressDisplay {

@@ -46,7 +46,14 @@ export function measureRowTraffic(
     const common = { metric, label, unit, margin: 'rate', test: null } as const;
     if (pair.a.cluster === 'real' || pair.b.cluster === 'real') {
       const measured = measureSystemTraffic(metric, rowA, rowB);
-      return measured ? [{ ...common, ...measured }] : [];
+      if (!measured) return [];
+      const identical = isIdenticalInSimulation(
+        pair,
+        pair.paired,
+        rowA.metrics[metric],
+        rowB.metrics[metric],
+      );
+      return [{ ...common, ...measured, identical }];
     }
     const countedA = rowA.metrics[metric]?.value ?? null;
     const countedB = rowB.metrics[metric]?.value ?? null;
@@ -82,7 +89,7 @@ function measureSystemTraffic(
   metric: TrafficMetric,
   rowA: ComparisonSideRow,
   rowB: ComparisonSideRow,
-): Omit<UnjudgedComparison, 'metric' | 'label' | 'unit' | 'margin'> | undefined {
+): Omit<UnjudgedComparison, 'metric' | 'label' | 'unit' | 'margin' | 'identical'> | undefined {
   const a = rowA.metrics[metric];
   const b = rowB.metrics[metric];
   if (!isMeasuredInTrials(a) || !isMeasuredInTrials(b)) return undefined;
@@ -91,7 +98,6 @@ function measureSystemTraffic(
     a: a.value,
     b: b.value,
     ratio: a.value === b.value ? 1 : b.value / a.value,
-    identical: false,
     evidence: hasIntervals ? 'the variation between trials' : 'a single trial on at least one side',
   };
   if (!hasIntervals) return { ...values, test: null };
