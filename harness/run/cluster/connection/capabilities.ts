@@ -2,10 +2,10 @@
 import type { ClusterCapability } from '../../../base/model.ts';
 
 const LIMITATIONS: { readonly [capability in ClusterCapability]?: string } = {
-  loss: 'Toxiproxy cannot lose single packets of a TCP connection; use latency, or a partition',
-  reorder: 'TCP delivers the bytes of a connection in order; use latency with jitter',
+  loss: 'Toxiproxy cannot lose single packets of a TCP connection; use --simulate, latency or a partition',
+  reorder: 'TCP delivers the bytes of a connection in order; use --simulate, or latency with jitter',
   duplicate: 'TCP delivers each byte of a connection once',
-  'delay-law': 'Toxiproxy cannot draw delays from a distribution; use latency with jitter',
+  'delay-law': 'Toxiproxy cannot draw delays from a distribution; use --simulate, or latency with jitter',
   'fine-bandwidth': 'Toxiproxy limits bandwidth to whole kB/s, so `rate` must be a whole number',
   process: 'each end of a connection is one process; use the crash fault',
   slow: 'flatline cannot add random processing delays to your code; use the stall fault',
