@@ -16,10 +16,5 @@ export async function runVirtualTrial(
 ): Promise<VirtualTrialOutcome> {
   const simulation = new ProgramSimulation(readTrialPlan(folder), folder);
   const runner = simulation.plan.pattern!.connection ? runVirtualConnectionTrial : runVirtualSystemTrial;
-  const workingDirectory = process.cwd();
-  try {
-    return await simulation.run(runner, () => onStep(simulation.now()));
-  } finally {
-    process.chdir(workingDirectory);
-  }
+  return simulation.run(runner, () => onStep(simulation.now()));
 }
