@@ -1,4 +1,4 @@
-import { chmodSync, readdirSync, realpathSync } from 'node:fs';
+import { chmodSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
@@ -134,6 +134,19 @@ test('skips the project of a real system if another can be simulated', async () 
   const { exitCode, stderr } = await compare('HEAD', '.', '--observe', '20s');
   expect(exitCode, stderr).toBe(0);
   expect(stderr).toContain('skipping live projects: chat');
+});
+
+test('simulates two versions of a connection system, and finds the one that broke', async () => {
+  const { commit, compare } = await repository();
+  const healthy = readFileSync(new URL('../../dev/testing/subjects/heartbeat.js', import.meta.url), 'utf8');
+  const projects = 'projects: [{ name: chat, cluster: simulated, system: ./chat.mjs, scenarios: [silent] }]';
+  await commit({ 'chat.mjs': healthy, 'flatline.config.yaml': projects });
+  await commit({ 'chat.mjs': healthy.replace('neverChecks: false', 'neverChecks: true') });
+  const { exitCode, stdout, stderr } = await compare('HEAD~1', '.', '--json');
+  expect(exitCode, stderr).toBe(1);
+  expect((JSON.parse(stdout) as CompareResult).scenarios).toMatchObject([
+    { name: 'chat › silent', clusters: ['simulated'], virtualTime: true },
+  ]);
 });
 
 test('shows why a run failed, and its command', async () => {

@@ -47,12 +47,7 @@ export function measureRowTraffic(
     if (pair.a.cluster === 'real' || pair.b.cluster === 'real') {
       const measured = measureSystemTraffic(metric, rowA, rowB);
       if (!measured) return [];
-      const identical = isIdenticalInSimulation(
-        pair,
-        pair.paired,
-        rowA.metrics[metric],
-        rowB.metrics[metric],
-      );
+      const identical = isIdenticalInSimulation(pair, pair.paired, measured.a, measured.b);
       return [{ ...common, ...measured, identical }];
     }
     const countedA = rowA.metrics[metric]?.value ?? null;
