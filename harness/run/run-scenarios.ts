@@ -8,7 +8,7 @@ import { RunningScenario } from '../judge/scoring/running-scenario.ts';
 import { formatReportCommand } from '../trace/run-folder.ts';
 import { runSimulatedTrials } from './cluster/simulated/run-trials.ts';
 import { waitForPossibleInterrupt } from './cluster/terminal-signals.ts';
-import type { RunTrialsRequest } from './cluster/trials.ts';
+import type { FailingVariantSearch, RunTrialsRequest } from './cluster/trials.ts';
 import type { InstalledPrograms } from './prepare.ts';
 import { filterScenariosByCluster, type RunRequest } from './request.ts';
 
@@ -93,10 +93,12 @@ async function runBatch(
   onSkip: SkipHandler | undefined,
 ): Promise<FlatlineError | undefined> {
   const { cluster, jobs } = batch[0]!;
+  const searches = await Promise.all(batch.map(prepareAiming));
   let hasBegun = false;
   const trials: RunTrialsRequest = {
     scenarios: running.map((scenario, i) => ({
       ...scenario.request(),
+      findFailingVariant: searches[i],
       ...(onSkip && { skip: (reason: string) => onSkip(batch[i]!, reason) }),
     })),
     jobs,
@@ -116,6 +118,13 @@ async function runBatch(
     const wasInterruptedAtStartup = !hasBegun && (await waitForPossibleInterrupt(stop));
     return wasInterruptedAtStartup ? undefined : asFlatlineError(error, folder);
   }
+}
+
+/** Returns undefined unless the scenario is a chaos search on programs in virtual time. */
+async function prepareAiming(planned: PlannedScenario): Promise<FailingVariantSearch | undefined> {
+  if (!planned.chaos || !runsInVirtualTime(planned)) return undefined;
+  const { createAimedSearch } = await import('./chaos/aim.ts');
+  return createAimedSearch(planned, planned.chaos);
 }
 
 /**

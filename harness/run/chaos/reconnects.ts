@@ -4,11 +4,17 @@ import type { TimeSpan } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 
 /** The first requests follow a handshake, so its span is extended by this factor. A judgement call. */
-const HANDSHAKE_MARGIN = 1.5;
+const HANDSHAKE_MARGIN = 1.25;
 
 /**
- * Returns the first moments of each reconnect that succeeded, in order. A span starts with the attempt to
- * connect, and ends soon after the program trusted its peer. Times count from the end of the warm-up, like
+ * A slow reconnect mostly waits for a retransmission, so only this much of its end counts. A judgement call:
+ * five round trips on the default network.
+ */
+const MAX_HANDSHAKE_MS: Ms = 10;
+
+/**
+ * Returns the first moments of each reconnect that succeeded, in order. A span covers the handshake, and ends
+ * soon after the program trusted its peer. Times count from the end of the warm-up, like
  * those of faults.
  */
 export function listReconnects({ plan, opened, observations }: RecordedTrial): TimeSpan[] {
@@ -20,8 +26,9 @@ export function listReconnects({ plan, opened, observations }: RecordedTrial): T
       const distrustedSince: Ms = changes[i - 1]?.at ?? start;
       const attempt = attempts.findLast((time) => time >= distrustedSince && time < at);
       if (state !== 'trust' || attempt === undefined || attempt < warmup) return [];
-      const from = attempt - warmup;
-      return [{ from, until: from + HANDSHAKE_MARGIN * (at - attempt) }];
+      const length = Math.min(at - attempt, MAX_HANDSHAKE_MS);
+      const from = at - length - warmup;
+      return [{ from, until: from + HANDSHAKE_MARGIN * length }];
     });
   });
   return reconnects.sort((a, b) => a.from - b.from);

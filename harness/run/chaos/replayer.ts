@@ -17,7 +17,7 @@ export class TrialReplayer {
     this.#stop = stop;
   }
 
-  /** @throws once `stop` is aborted, and for an error that would end a run */
+  /** @throws once `stop` is aborted, and for an error that is not a program's own */
   async replay(plan: TrialPlan): Promise<ReplayOutcome> {
     this.#stop.throwIfAborted();
     if (plan.pattern?.virtualTime) return this.#replayPrograms(plan);
@@ -36,8 +36,8 @@ export class TrialReplayer {
     try {
       return { trial: await this.#pool.simulateTrial(plan) };
     } catch (thrown) {
-      const { exit, message } = asFlatlineError(thrown);
-      if (exit !== EXIT_CODES.invalid) throw thrown;
+      const { code, exit, message } = asFlatlineError(thrown);
+      if (code !== 'detector-failed' && exit !== EXIT_CODES.invalid) throw thrown;
       return { error: message };
     }
   }

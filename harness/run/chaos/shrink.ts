@@ -1,9 +1,10 @@
 /** The step of a run that reduces the failures of its chaos searches to scenario files. */
 import { setImmediate as turn } from 'node:timers/promises';
-import type { PlannedScenario, TrialPlan } from '../../base/model.ts';
+import type { PlannedScenario } from '../../base/model.ts';
 import type { ShrunkFailure } from '../../base/result/shrunk.ts';
 import type { Result, ScenarioResult } from '../../base/result.ts';
 import { getErrorMessage } from '../../base/util/errors.ts';
+import { runsInVirtualTime } from '../../judge/candidates/connection-systems.ts';
 import { ScenarioTraceReader, scenarioTracePath } from '../../trace/run-traces.ts';
 import type { RunRequest } from '../request.ts';
 import { toFaultInput } from '../scenario/chaos/replay.ts';
@@ -41,7 +42,7 @@ export async function shrinkChaosFailures(
       if (shrunk.some((known) => isSameFailure(known, describeFailure(found)))) continue;
       reductions++;
       const { planned, violation } = found;
-      const trial = getTrialNumber(found.plan);
+      const trial = found.plan.trialIndex + 1;
       const name = `trial ${trial} of ${planned.title} for ${violation.candidate.label}`;
       progress.log(`shrinking ${name}`);
       const { plan, isPartial } = await reduceFailedTrial(planned, found, replayer);
@@ -78,7 +79,7 @@ async function listFailures(
   const found: FoundFailure[][] = [];
   for (const planned of scenarios) {
     const scored = result.scenarios.find(({ id }) => id === planned.id);
-    const isSimulated = planned.cluster === 'simulated' || planned.candidates[0]?.pattern?.virtualTime;
+    const isSimulated = planned.cluster === 'simulated' || runsInVirtualTime(planned);
     if (planned.chaos && isSimulated && scored)
       found.push(...(await readFailures(planned, scored, folder, stop)));
   }
@@ -131,9 +132,4 @@ function describeFailure({
 }: FoundFailure): Pick<ShrunkFailure, 'scenario' | 'row' | 'rule' | 'faults'> {
   const faults = plan.chaos!.faults.map((fault) => ({ ...toFaultInput(fault) }));
   return { scenario: planned.title, row: candidate.label, rule, faults };
-}
-
-/** Returns the number by which the checks name a trial. */
-function getTrialNumber({ trialIndex }: TrialPlan): number {
-  return trialIndex + 1;
 }

@@ -2,12 +2,21 @@
  * The request type that all trial runners share, and the loop that runs trials in rounds to allow early
  * stopping.
  */
-import type { Candidate, EarlyStopCheck, PlannedTrials } from '../../base/model.ts';
+import type { Candidate, EarlyStopCheck, PlannedTrials, TrialPlan } from '../../base/model.ts';
 import type { Progress } from '../../base/progress.ts';
 import type { RemoteWorkers } from '../../base/workers/work.ts';
 import type { TrialFollowUp } from '../../trace/follow-up.ts';
 import type { RecordedTrialGroup } from '../../trace/run-traces.ts';
 import type { RecordedTrial, TracedScenarioRun } from '../../trace/trace.ts';
+
+/**
+ * Looks for a variant of a complete trial that fails. Resolves to its plan, or to undefined if there is none.
+ * @param simulate runs a plan without recording it
+ */
+export type FailingVariantSearch = (
+  trial: RecordedTrial,
+  simulate: (plan: TrialPlan) => Promise<RecordedTrial>,
+) => Promise<TrialPlan | undefined>;
 
 export interface RunTrialsRequest {
   readonly scenarios: readonly (PlannedTrials & {
@@ -28,6 +37,8 @@ export interface RunTrialsRequest {
      * runs use it.
      */
     readonly followUp?: TrialFollowUp | undefined;
+    /** A variant that this search finds is recorded in place of its trial. Only simulated programs use it. */
+    readonly findFailingVariant?: FailingVariantSearch | undefined;
     /**
      * Receives each finished trial, in any order, with the result of `followUp` if there is one. Returns the
      * trials that the caller has finished with. Their heartbeat buffers are reused, so they must not be read

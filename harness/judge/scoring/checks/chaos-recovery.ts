@@ -1,5 +1,5 @@
 /** The chaos rules on the quiet time after the last fault. */
-import { getSendingNode } from '../../../base/effects.ts';
+import { getSendingNode, targetsLinks } from '../../../base/effects.ts';
 import { type Link, linkName, type Ms } from '../../../base/model.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import { hasOverlappingSpan, intersectSpans, type TimeSpan } from '../../../trace/timeline.ts';
@@ -71,13 +71,15 @@ export function judgeChaosStability(
 
 /**
  * Returns the time of the last change that a fault made. A fault that never ends, such as a step of the wall
- * clock, counts with its start. Application traffic is no fault.
+ * clock, counts with its start. So does the reset of a connection system, which spares later connections.
+ * Application traffic is no fault.
  */
 function findEndOfFaults({ plan, faultRecords }: RecordedTrial): Ms {
   return faultRecords.reduce((latest, { faultEvent, began, ended }) => {
     const { effect, until } = plan.faultEvents[faultEvent]!;
     if (getSendingNode(effect) !== undefined) return latest;
-    return Math.max(latest, Number.isFinite(until) ? ended[1] : began[1]);
+    const resetsOnce = plan.pattern?.connection && targetsLinks(effect) && effect.impairment.reset;
+    return Math.max(latest, Number.isFinite(until) && !resetsOnce ? ended[1] : began[1]);
   }, plan.scenario.warmup);
 }
 

@@ -63,8 +63,14 @@ async function runAll(
       simulatedTime += time - reached;
       reached = time;
     };
-    const outcome = await pool.record(plan, folder, advanceTo);
+    let outcome = await pool.record(plan, folder, advanceTo);
     advanceTo(plan.end);
+    if (outcome.how === 'complete' && planned.findFailingVariant) {
+      const variant = await planned.findFailingVariant(readLiveTrial(folder), (other) =>
+        pool.simulateTrial(other),
+      );
+      if (variant && !isHalted()) outcome = await pool.record(variant, folder);
+    }
     if (outcome.how === 'skipped') planned.skip?.(outcome.reason);
     else if (outcome.how === 'failed') {
       const error = FlatlineError.from(outcome.error);

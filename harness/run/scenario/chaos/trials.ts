@@ -22,6 +22,9 @@ import { type ChaosSpace, drawChaosFault, drawChaosFaults } from './draw.ts';
 import { toFaultInput } from './replay.ts';
 import { CHAOS_KINDS, type ChaosKind } from './schema.ts';
 
+/** The faults that can end or suspend a handshake at once, and so are worth aiming at one. */
+const DISRUPTIVE_KINDS: readonly ChaosKind[] = ['crash', 'pause', 'partition', 'reset'];
+
 interface ChaosContext {
   readonly request: ScenarioLoadRequest;
   readonly adapted: AdaptedScenario;
@@ -49,9 +52,11 @@ export function planDrawnTrials(
     const { faults, faultEvents } = planWithoutConflicts(context, wanted);
     return { ...calm.planOf(trialIndex), faultEvents, chaos: { faults, bounds } };
   };
+  const disruptive = space.kinds.filter((kind) => DISRUPTIVE_KINDS.includes(kind));
+  const extraKinds = disruptive.length > 0 ? disruptive : space.kinds;
   const drawFault = (repetition: number, at: Ms): ChaosFault => {
     const random = new Rng(seed, scenario.name, 'chaos', repetition, 'extra');
-    return drawChaosFault(space.kinds[random.below(space.kinds.length)]!, at, space, random);
+    return drawChaosFault(extraKinds[random.below(extraKinds.length)]!, at, space, random);
   };
   let latest: TrialPlan | undefined;
   const planOf = (trialIndex: number): TrialPlan => {
