@@ -76,6 +76,6 @@ function tryAddon(path: string): void {
   }
 }
 
-export const probes: Record<string, Probe> = Object.fromEntries(
+export const escapeProbes: Record<string, Probe> = Object.fromEntries(
   Object.entries(escapes).map(([name, client]) => [name, { client }]),
 );

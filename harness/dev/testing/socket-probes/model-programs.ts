@@ -280,4 +280,4 @@ const tlsProbes: Record<string, Probe> = {
   },
 };
 
-export const probes = { ...tcpProbes, ...udpProbes, ...httpProbes, ...tlsProbes };
+export const modelProbes = { ...tcpProbes, ...udpProbes, ...httpProbes, ...tlsProbes };

@@ -2,5 +2,8 @@
 import type { Probe } from './probe.ts';
 
 const [programs, name, role] = process.argv.slice(2) as [string, string, keyof Probe];
-const { probes }: { probes: Record<string, Probe> } = await import(`./${programs}.ts`);
+const probes: Record<string, Probe> =
+  programs === 'escape-programs'
+    ? (await import('./escape-programs.ts')).escapeProbes
+    : (await import('./model-programs.ts')).modelProbes;
 await probes[name]![role]?.();
