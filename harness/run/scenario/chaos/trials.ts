@@ -70,7 +70,7 @@ export function planDrawnTrials(
 }
 
 /** Describes what a search can draw for a trial. `kinds` includes those that the subject does not support. */
-export function buildChaosSpace(
+function buildChaosSpace(
   { scenario, nodes: schedule, links, pattern }: TrialPlan,
   { detection }: ChaosBounds,
 ): ChaosSpace {
