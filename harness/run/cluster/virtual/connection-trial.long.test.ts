@@ -215,3 +215,24 @@ test.each([
   expect(stderr).toMatch(expected);
   expect(exitCode).toBe(64);
 });
+
+test('each trial has random numbers of its own', async () => {
+  const randomDelay = HEARTBEAT.replace(
+    '<= options.interval + options.timeout',
+    '<= options.interval + options.timeout + EXTRA_DELAY',
+  );
+  const cwd = createProject({
+    'heartbeat.mjs': `const EXTRA_DELAY = 2000 * Math.random();\n${randomDelay}`,
+    'host.yaml': {
+      warmup: '1s',
+      stretch: false,
+      trials: 8,
+      duration: '8s',
+      faults: [{ fault: 'crash', node: 'client', sockets: 'silent', exact: true, for: '6s' }],
+    },
+  });
+  const { readScenarios } = await simulate(cwd, ['./host.yaml']);
+  const { crashes, typical, slowest } = readScenarios()[0]!.rows[0]!.figures;
+  expect(crashes).toBe(8);
+  expect(slowest! - typical!).toBeGreaterThan(200);
+});

@@ -15,6 +15,7 @@ import { VirtualTrialClock } from './trial-clock.ts';
 /** Rough figures for the calendar queue. They affect only the speed. */
 const EVENTS_PER_HEARTBEAT = 8;
 const QUEUED_EVENTS_PER_NODE = 32;
+const SEED_COUNT = 2 ** 31;
 
 /** Runs one trial of some kind of system, up to its end. Throws if the trial fails. */
 export type VirtualTrialRunner = (simulation: ProgramSimulation) => Promise<VirtualTrialOutcome>;
@@ -27,6 +28,8 @@ export class ProgramSimulation {
   readonly network: VirtualNetwork;
   readonly scheduler: ProcessScheduler;
   readonly random: Rng;
+  /** The seed of this trial's network and programs. */
+  readonly #seed: number;
   readonly #machines: VirtualMachine[] = [];
   readonly #cleanUps: (() => void)[] = [];
   #clock: VirtualTrialClock | undefined;
@@ -37,12 +40,13 @@ export class ProgramSimulation {
     const nodes = plan.nodes.length;
     this.plan = plan;
     this.folder = folder;
-    this.random = new Rng(plan.seed, 'virtual');
+    this.random = new Rng(plan.seed, plan.scenario.name, 'virtual', plan.repetition ?? plan.trialIndex);
+    this.#seed = this.random.fork('seed').below(SEED_COUNT);
     this.queue = new EventQueue(
       heartbeat.interval / (EVENTS_PER_HEARTBEAT * nodes),
       QUEUED_EVENTS_PER_NODE * nodes,
     );
-    this.network = new VirtualNetwork({ queue: this.queue, seed: plan.seed });
+    this.network = new VirtualNetwork({ queue: this.queue, seed: this.#seed });
     this.scheduler = new ProcessScheduler(this.queue);
   }
 
@@ -54,7 +58,7 @@ export class ProgramSimulation {
   addMachine(node: NodeId): VirtualMachine {
     const machine = new VirtualMachine({
       host: this.network.addHost(node),
-      seed: this.plan.seed,
+      seed: this.#seed,
       scheduler: this.scheduler,
       sleep: (length) => this.sleep(length),
     });
