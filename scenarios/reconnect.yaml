@@ -15,7 +15,8 @@ phases:
     for: 8 promise
     faults:
       # A leftover timer does harm only while a ping is under way, so the new connection is slow.
-      - { fault: latency, delay: 0.3 timeout }
+      # The handshake is spared: a library's time limit for connecting does not grow with `timeout`.
+      - { fault: latency, delay: 0.3 timeout, at: 0.25 promise }
     expect:
       - trusted: { nodes: all, within: 5 promise }
   - name: silent-again
