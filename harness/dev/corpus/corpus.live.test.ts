@@ -7,7 +7,7 @@ import type { Result } from '../../base/result.ts';
 import { logToStderr } from '../scripts.ts';
 import { RELEASE_PAIRS } from './pairs.ts';
 import { MAX_RELEASES_RUN_TIME_MS, type ReleaseProject, runReleases } from './run-releases.ts';
-import { describeTrialValidity, getProjectVerdicts } from './verdicts.ts';
+import { describeProjectChecks, describeTrialValidity, getProjectVerdicts } from './verdicts.ts';
 
 const PAIR_PROJECTS: ReleaseProject[] = RELEASE_PAIRS.flatMap(({ file, scenario, bad, fixed }, index) => [
   { name: `bad-${index}`, file, scenarios: [scenario], ...bad },
@@ -41,16 +41,10 @@ beforeAll(async () => {
   for (const line of describeTrialValidity(run)) logToStderr(line);
 }, MAX_RELEASES_RUN_TIME_MS);
 
-/** Returns what a project's checks measured, for the message of a failed assertion. */
-function describeChecks(projectName: string): string {
-  const scenarios = result.scenarios.filter(({ project }) => project === projectName);
-  return JSON.stringify(
-    scenarios.map(({ name, invalid, checks }) => ({ name, invalid, checks: checks.map(({ why }) => why) })),
-  );
-}
-
 function expectVerdicts(projectName: string, expected: Record<string, string>): void {
-  expect.soft(getProjectVerdicts(result, projectName), describeChecks(projectName)).toEqual(expected);
+  expect
+    .soft(getProjectVerdicts(result, projectName), describeProjectChecks(result, projectName))
+    .toEqual(expected);
 }
 
 for (const [index, { scenario, bug, onlyWarns }] of RELEASE_PAIRS.entries()) {
@@ -66,7 +60,7 @@ test('a client may give up its old connection when it wakes from a freeze', () =
 
 test('the ws example of the guide passes every scenario', () => {
   const verdicts = Object.values(getProjectVerdicts(result, 'ws'));
-  expect(verdicts, describeChecks('ws')).toEqual(Array(18).fill('pass'));
+  expect(verdicts, describeProjectChecks(result, 'ws')).toEqual(Array(18).fill('pass'));
 });
 
 test('the socket.io example of the guide detects silence, and drops a slow upload', () => {

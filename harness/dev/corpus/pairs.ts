@@ -1,10 +1,15 @@
 /** Real heartbeat bugs, each as a release that has the bug and a release that does not. */
 import type { PackageVersions } from './packages.ts';
 
-interface LibraryRelease {
+export interface LibraryRelease {
   readonly packages: PackageVersions;
   /** Overrides the settings of the file, in the syntax of `--system`. */
   readonly settings?: string;
+  /**
+   * The library's default `interval` and `timeout`, which only virtual time can afford. Absent if the server
+   * cannot be simulated.
+   */
+  readonly defaults?: string;
 }
 
 export interface ReleasePair {
@@ -15,31 +20,44 @@ export interface ReleasePair {
   readonly scenario: string;
   /** Set if the scenario only warns of the bug. */
   readonly onlyWarns?: true;
+  /** Set if the scenario only warns of the bug when the library has its default intervals. */
+  readonly onlyWarnsWithDefaults?: true;
   readonly bad: LibraryRelease;
   readonly fixed: LibraryRelease;
 }
 
-/** Before version 5.6, MQTT.js waits a whole interval for the answer to a ping. */
-const OLD_MQTT_SETTINGS = 'interval=2s,timeout=2s';
-
 function mqtt(version: string, settings?: string): LibraryRelease {
-  return { packages: { mqtt: version, aedes: '1.2.0' }, ...(settings && { settings }) };
+  return {
+    packages: { mqtt: version, aedes: '1.2.0' },
+    defaults: 'interval=60s,timeout=30s',
+    ...(settings && { settings }),
+  };
+}
+
+/** Before version 5.6, MQTT.js waits a whole interval for the answer to a ping. */
+function oldMqtt(version: string): LibraryRelease {
+  return { ...mqtt(version, 'interval=2s,timeout=2s'), defaults: 'interval=60s,timeout=60s' };
 }
 
 function engineIo(serverVersion: string, clientVersion: string): LibraryRelease {
-  return { packages: { 'engine.io': serverVersion, 'engine.io-client': clientVersion } };
+  return {
+    packages: { 'engine.io': serverVersion, 'engine.io-client': clientVersion },
+    defaults: 'interval=25s,timeout=20s',
+  };
 }
 
+/** ioredis has no heartbeat, so it has no defaults either. These values are a judgement call. */
 function ioredis(version: string): LibraryRelease {
-  return { packages: { ioredis: version } };
+  return { packages: { ioredis: version }, defaults: 'interval=30s,timeout=10s' };
 }
 
+/** Keepalive is off by default, so the interval is a judgement call. */
 function grpc(version: string): LibraryRelease {
-  return { packages: { '@grpc/grpc-js': version } };
+  return { packages: { '@grpc/grpc-js': version }, defaults: 'interval=30s,timeout=20s' };
 }
 
 function stomp(version: string): LibraryRelease {
-  return { packages: { '@stomp/stompjs': version, ws: '8.23.4' } };
+  return { packages: { '@stomp/stompjs': version, ws: '8.23.4' }, defaults: 'interval=10s,timeout=10s' };
 }
 
 function mongodb(version: string): LibraryRelease {
@@ -51,14 +69,14 @@ export const RELEASE_PAIRS: readonly ReleasePair[] = [
     bug: 'MQTT.js misses a dead broker while it publishes',
     file: 'mqtt.js',
     scenario: 'silent-sending',
-    bad: mqtt('5.5.4', OLD_MQTT_SETTINGS),
-    fixed: mqtt('5.5.5', OLD_MQTT_SETTINGS),
+    bad: oldMqtt('5.5.4'),
+    fixed: oldMqtt('5.5.5'),
   },
   {
     bug: 'MQTT.js sends no pings while it receives',
     file: 'mqtt.js',
     scenario: 'only-receives',
-    bad: mqtt('5.5.5', OLD_MQTT_SETTINGS),
+    bad: oldMqtt('5.5.5'),
     fixed: mqtt('5.6.0'),
   },
   {
@@ -80,7 +98,7 @@ export const RELEASE_PAIRS: readonly ReleasePair[] = [
     bug: 'MQTT.js measures silence with the wall clock',
     file: 'mqtt.js',
     scenario: 'clock-back',
-    bad: mqtt('5.5.5', OLD_MQTT_SETTINGS),
+    bad: oldMqtt('5.5.5'),
     fixed: mqtt('5.6.0'),
   },
   {
@@ -137,6 +155,8 @@ export const RELEASE_PAIRS: readonly ReleasePair[] = [
     bug: 'STOMP.js cannot discard the socket of a dead broker',
     file: 'stomp.js',
     scenario: 'silent',
+    // ws ends a socket 30 s after `close()`, which is within the limit for a heartbeat of 10 s.
+    onlyWarnsWithDefaults: true,
     bad: stomp('5.4.4'),
     fixed: stomp('6.0.0'),
   },

@@ -26,6 +26,11 @@ export interface ReleaseProject {
 const SUBJECTS_FOLDER = new URL('../testdata/libraries', import.meta.url);
 /** The real system whose installer provides the server of a client library. */
 const SYSTEM_BY_CLIENT_PACKAGE = { ioredis: 'redis-sentinel', mongodb: 'mongodb' };
+/** The files to simulate in place of those whose server is not a Node.js program. */
+const STUB_BY_FILE: Readonly<Record<string, string>> = {
+  'ioredis.js': 'redis-stub.js',
+  'ioredis-password.js': 'redis-stub-password.js',
+};
 /** Enough for every trial of the corpus to run in the first wave. */
 const JOBS = 64;
 const EXIT_CODES_WITH_RESULT = [0, EXIT_CODES.failed, EXIT_CODES.invalid];
@@ -40,11 +45,28 @@ export interface ReleasesRun {
 
 /** Runs all projects side by side. */
 export async function runReleases(projects: readonly ReleaseProject[]): Promise<ReleasesRun> {
+  const env = { PATH: [...(await installServers(projects)), process.env['PATH']].join(delimiter) };
+  return runProjects(projects, ['--jobs', String(JOBS)], env);
+}
+
+/** Runs the projects in virtual time, with a stub in place of Redis. */
+export function simulateReleases(projects: readonly ReleaseProject[]): Promise<ReleasesRun> {
+  const withStubs = projects.map((project) => ({
+    ...project,
+    file: STUB_BY_FILE[project.file] ?? project.file,
+  }));
+  return runProjects(withStubs, ['--simulate'], {});
+}
+
+async function runProjects(
+  projects: readonly ReleaseProject[],
+  flags: readonly string[],
+  env: Record<string, string>,
+): Promise<ReleasesRun> {
   const cwd = mkdtempSync(join(tmpdir(), 'flatline-releases-'));
   try {
     await writeProjects(cwd, projects);
-    const env = { PATH: [...(await installServers(projects)), process.env['PATH']].join(delimiter) };
-    const args = ['run', '--jobs', String(JOBS), '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
+    const args = ['run', ...flags, '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
     const { exitCode, stderr } = await spawnFlatline(args, { cwd, env, timeout: MAX_RELEASES_RUN_TIME_MS });
     if (!EXIT_CODES_WITH_RESULT.some((code) => code === exitCode))
       throw new Error(`flatline ended with exit code ${exitCode}:\n${stderr}`);

@@ -17,6 +17,14 @@ function toVerdict({ state, invalid, checks }: ScenarioResult): string {
   return checks.length > 0 && checks.every(({ verdict }) => verdict === 'pass') ? 'pass' : 'inconclusive';
 }
 
+/** Returns what a project's checks measured, for the message of a failed assertion. */
+export function describeProjectChecks(result: Result, projectName: string): string {
+  const scenarios = result.scenarios.filter(({ project }) => project === projectName);
+  return JSON.stringify(
+    scenarios.map(({ name, invalid, checks }) => ({ name, invalid, checks: checks.map(({ why }) => why) })),
+  );
+}
+
 /** Returns the reason for each repeat and each invalid scenario, and then a line with their numbers. */
 export function describeTrialValidity({ result: { scenarios }, repeats }: ReleasesRun): string[] {
   const countTrials = (of: readonly ScenarioResult[]): number =>

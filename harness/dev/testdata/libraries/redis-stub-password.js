@@ -1,0 +1,3 @@
+// ioredis with a password, against the stub of Redis, which accepts any password.
+export { client, settings, watchers } from './ioredis-password.js';
+export { server } from './redis-stub.js';
