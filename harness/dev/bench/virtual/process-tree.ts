@@ -1,0 +1,57 @@
+/**
+ * Measures a command of flatline together with its child processes, which needs Linux. flatline kills the
+ * children that simulate programs, so they cannot report their own usage.
+ */
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { execaNode } from 'execa';
+import type { Ms } from '../../../base/model.ts';
+import { sum } from '../../../base/stats/arrays.ts';
+
+const BIN = fileURLToPath(new URL('../../../app/cli/bin.ts', import.meta.url));
+const SAMPLE_PERIOD_MS: Ms = 20;
+/** Linux counts CPU time in hundredths of a second (USER_HZ). */
+const TICKS_PER_SECOND = 100;
+/** The positions of `cutime` and `cstime` among the fields that follow the name in /proc/<pid>/stat. */
+const CHILD_TIME_FIELDS = [13, 14];
+
+export interface ProcessTreeUsage {
+  readonly cpuSeconds: number;
+  readonly elapsedSeconds: number;
+  /** The highest sum of the resident memory of all processes. */
+  readonly peakMegabytes: number;
+}
+
+/** @throws if the command does not exit with code 0 */
+export async function measureProcessTree(args: readonly string[], cwd: string): Promise<ProcessTreeUsage> {
+  const cpuSecondsBefore = readCpuSecondsOfEndedChildren();
+  const command = execaNode(BIN, args, { cwd, nodeOptions: ['--conditions=flatline-source'] });
+  let peakKilobytes = 0;
+  const sampling = setInterval(() => {
+    peakKilobytes = Math.max(peakKilobytes, readResidentKilobytes(String(command.pid)));
+  }, SAMPLE_PERIOD_MS);
+  const { durationMs } = await command.finally(() => clearInterval(sampling));
+  return {
+    cpuSeconds: readCpuSecondsOfEndedChildren() - cpuSecondsBefore,
+    elapsedSeconds: durationMs / 1000,
+    peakMegabytes: peakKilobytes / 1024,
+  };
+}
+
+/** Includes the descendants that those children have waited for. */
+function readCpuSecondsOfEndedChildren(): number {
+  const fields = readFileSync('/proc/self/stat', 'utf8').split(') ').at(-1)!.split(' ');
+  return sum(CHILD_TIME_FIELDS.map((index) => Number(fields[index]))) / TICKS_PER_SECOND;
+}
+
+/** Returns the memory of a process and its descendants. */
+function readResidentKilobytes(pid: string): number {
+  try {
+    const [, own = 0] = /^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? [];
+    const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? [];
+    return Number(own) + sum(children.map(readResidentKilobytes));
+  } catch {
+    // The process has just ended.
+    return 0;
+  }
+}
