@@ -172,6 +172,7 @@ export type HeartbeatOrigin = ClusterKind | 'recorded';
 export type ClusterCapability =
   | 'kill'
   | 'pause'
+  | 'sleep'
   | 'process'
   | 'stall'
   | 'busy'
@@ -252,7 +253,8 @@ export type FaultEffect =
       readonly silent?: true;
       readonly grace?: Ms;
     }
-  | { readonly kind: 'paused'; readonly node: NodeId }
+  /** With `asleep`, the node's monotonic clock and its network stop too. */
+  | { readonly kind: 'paused'; readonly node: NodeId; readonly asleep?: true }
   /** One of the node's processes is killed, while its other processes keep running. */
   | { readonly kind: 'process'; readonly node: NodeId; readonly process: string }
   | { readonly kind: 'stalled'; readonly node: NodeId }

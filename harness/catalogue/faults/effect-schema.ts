@@ -34,7 +34,7 @@ const kinds: Readonly<Record<FaultEffect['kind'], z.ZodRawShape>> = {
     silent: z.literal(true).optional(),
     grace: time.optional(),
   },
-  paused: { node },
+  paused: { node, asleep: z.literal(true).optional() },
   process: { node, process: z.string() },
   stalled: { node },
   busy: { cores: z.int().min(1) },

@@ -55,6 +55,11 @@ export interface Cluster {
    * moves the clock back. Only connection systems support this.
    */
   stepWallClock?(node: NodeId, by: Ms): Promise<UndoFault>;
+  /**
+   * Suspends a node's machine: its processes, its monotonic clock and its network. Only programs in virtual
+   * time support this.
+   */
+  sleep?(node: NodeId): Promise<UndoFault>;
   /** Makes a node send application messages. Only connection systems support this. */
   traffic?(node: NodeId, options: ApplicationTraffic): Promise<UndoFault>;
   /** Returns the current leader, if one is known. Only real systems have leaders. */
@@ -96,10 +101,11 @@ const SINGLE_PROCESS_REASON =
 
 const CONNECTION_SYSTEM_FIX = 'use --system with a file that exports `server` and `client`';
 
-/** The capabilities that only connection systems have, with the reason why other clusters lack them. */
-const CONNECTION_SYSTEMS_ONLY: { readonly [capability in ClusterCapability]?: string } = {
+/** The capabilities that only the user's own programs have, with the reason why other clusters lack them. */
+const PROGRAMS_ONLY: { readonly [capability in ClusterCapability]?: string } = {
   traffic: `flatline cannot make these nodes send application messages; ${CONNECTION_SYSTEM_FIX}`,
   'wall-clock': `flatline cannot step the wall clock of these nodes apart from their timers; ${CONNECTION_SYSTEM_FIX}`,
+  sleep: 'only a simulated machine can sleep; leave out `host`, or use --simulate with a --system in Node.js',
 };
 
 export const LIVE_CAPABILITIES: ClusterCapabilities = {
@@ -111,7 +117,7 @@ export const LIVE_CAPABILITIES: ClusterCapabilities = {
     if (capability === 'pause' && process.platform === 'win32') {
       return 'Windows cannot pause a process; use the stall fault, or --simulate';
     }
-    return CONNECTION_SYSTEMS_ONLY[capability] ?? findTcpLimitation(capability, transport);
+    return PROGRAMS_ONLY[capability] ?? findTcpLimitation(capability, transport);
   },
   maxNodes: 201,
   maxDuration: 24 * HOUR,
@@ -121,7 +127,7 @@ export const SIMULATED_CAPABILITIES: ClusterCapabilities = {
   cluster: 'simulated',
   refuses(capability, transport) {
     if (capability === 'process') return SINGLE_PROCESS_REASON;
-    return CONNECTION_SYSTEMS_ONLY[capability] ?? findTcpLimitation(capability, transport);
+    return PROGRAMS_ONLY[capability] ?? findTcpLimitation(capability, transport);
   },
   maxNodes: 100_000,
   maxDuration: 8_760_000 * HOUR,
@@ -133,7 +139,7 @@ export const SIMULATED_CAPABILITIES: ClusterCapabilities = {
  */
 export const REAL_SYSTEM_CAPABILITIES: ClusterCapabilities = {
   cluster: 'real',
-  refuses: (capability) => UNSUPPORTED_BY_REAL_SYSTEMS[capability] ?? CONNECTION_SYSTEMS_ONLY[capability],
+  refuses: (capability) => UNSUPPORTED_BY_REAL_SYSTEMS[capability] ?? PROGRAMS_ONLY[capability],
   maxNodes: 250,
   maxDuration: 24 * HOUR,
 };
@@ -157,7 +163,7 @@ export function listRequiredCapabilities(effect: FaultEffect): ClusterCapability
     case 'down':
       return ['kill'];
     case 'paused':
-      return ['pause'];
+      return [effect.asleep ? 'sleep' : 'pause'];
     case 'stalled':
       return ['stall'];
     case 'impairment':

@@ -86,7 +86,8 @@ function startFault(cluster: Cluster, { effect, from, until }: FaultEvent, end: 
     case 'down':
       return cluster.kill(effect.node, effect.silent ?? false, effect.grace);
     case 'paused':
-      return cluster.pause(effect.node);
+      if (!effect.asleep) return cluster.pause(effect.node);
+      return cluster.sleep?.(effect.node) ?? rejectUnsupportedEffect(effect);
     case 'process':
       return cluster.killProcess(effect.node, effect.process);
     case 'busy':

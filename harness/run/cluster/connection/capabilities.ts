@@ -10,6 +10,7 @@ const LIMITATIONS: { readonly [capability in ClusterCapability]?: string } = {
   process: 'each end of a connection is one process; use the crash fault',
   slow: 'flatline cannot add random processing delays to your code; use the stall fault',
   clock: 'flatline cannot move the timers of your code; use clock-jump with `clock: wall`',
+  sleep: 'only a simulated machine can sleep; leave out `host`, or use --simulate',
 };
 
 /** Returns the reason why connection systems lack a capability, or undefined if they have it. */

@@ -40,16 +40,16 @@ export class VirtualCluster implements Cluster {
 
   kill(id: NodeId, silent: boolean, grace?: Ms): Promise<UndoFault> {
     const node = this.#nodes.get(id)!;
-    const { host } = node.machine;
+    const { machine } = node;
     return this.#faults.kill(node, async () => {
-      if (silent) host.setPowered(false);
+      if (silent) machine.cutPower();
       // The fault begins as soon as the process is told to stop, so its exit is only awaited before the restart.
       const ended = node.crash(grace);
       return async () => {
         await ended;
         if (!silent) return;
-        host.forgetConnections();
-        host.setPowered(true);
+        machine.host.forgetConnections();
+        machine.restorePower();
       };
     });
   }
@@ -57,6 +57,14 @@ export class VirtualCluster implements Cluster {
   /** After a pause, as after a stall, Node.js runs its late timers before it reads its sockets. */
   pause(id: NodeId): Promise<UndoFault> {
     return this.#faults.pause(this.#nodes.get(id)!);
+  }
+
+  sleep(id: NodeId): Promise<UndoFault> {
+    const node = this.#nodes.get(id)!;
+    return this.#faults.inTurn(node, async () => {
+      node.machine.suspend();
+      return async () => node.machine.resume();
+    });
   }
 
   stall(id: NodeId, length: Ms): Promise<UndoFault> {

@@ -17,6 +17,8 @@ export class VirtualMachine {
   readonly #warningsOfEnded = new Set<string>();
   #takenTraffic: HostTraffic = { writes: 0, payloadBytes: 0, wireBytes: 0 };
   #blocks = 0;
+  #suspensions = 0;
+  #powerCuts = 0;
   #wallClockOffset: Ms = 0;
 
   constructor(options: MachineOptions) {
@@ -51,6 +53,7 @@ export class VirtualMachine {
     this.#processes.set(launched, exited.promise);
     launched.stepWallClock(this.#wallClockOffset);
     if (this.#blocks > 0) launched.block();
+    if (this.#suspensions > 0) launched.suspend();
     return launched;
   }
 
@@ -61,6 +64,26 @@ export class VirtualMachine {
 
   unblock(): void {
     if (--this.#blocks === 0) for (const running of this.#processes.keys()) running.unblock();
+  }
+
+  /** Puts the machine to sleep, until `resume` has been called as often. It keeps its connections. */
+  suspend(): void {
+    this.cutPower();
+    if (this.#suspensions++ === 0) for (const running of this.#processes.keys()) running.suspend();
+  }
+
+  resume(): void {
+    this.restorePower();
+    if (--this.#suspensions === 0) for (const running of this.#processes.keys()) running.resume();
+  }
+
+  /** Keeps the kernel from sending and answering, until `restorePower` has been called as often. */
+  cutPower(): void {
+    if (this.#powerCuts++ === 0) this.host.setPowered(false);
+  }
+
+  restorePower(): void {
+    if (--this.#powerCuts === 0) this.host.setPowered(true);
   }
 
   stepWallClock(by: Ms): void {

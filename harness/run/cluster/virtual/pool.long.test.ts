@@ -1,12 +1,13 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { planRun } from '../../../app/config/select.ts';
 import type { TrialPlan } from '../../../base/model.ts';
 import { isProcessRunning } from '../../../base/util/host.ts';
 import { spawnFlatline } from '../../../dev/testing/cli.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { normalizeRequestedSystems } from '../../../judge/candidates/real-systems.ts';
+import { SimulationChild } from './child-handle.ts';
 import { VirtualTrialPool } from './pool.ts';
 
 const HEARTBEAT = readFileSync(
@@ -59,6 +60,24 @@ test('a program in an endless loop is refused, and the next trial gets a new chi
     message: expect.stringContaining('blocked the event loop'),
   });
   expect((await pool.simulateTrial(await planTrial('idle'))).end.how).toBe('complete');
+});
+
+test('a child whose memory has grown is replaced, and any other child is kept', async () => {
+  vi.stubEnv('NODE_OPTIONS', '--max-old-space-size=256 --max-semi-space-size=2');
+  const starts = vi.spyOn(SimulationChild.prototype, 'waitUntilReady');
+  onTestFinished(() => {
+    starts.mockRestore();
+    vi.unstubAllEnvs();
+  });
+  const pool = await openPool({ jobs: 1 });
+  const modest = await planTrial('silent');
+  // The array takes 120 MB, and outlives the trial because all processes share the built-in module.
+  const leak = `process.getBuiltinModule('node:os').kept ??= new Array(15e6).fill(0.5);`;
+  const first = await pool.simulateTrial(modest);
+  await pool.simulateTrial(await planTrial('silent', runOnConnect(leak)));
+  expect(starts).toHaveBeenCalledTimes(1);
+  expect(await pool.simulateTrial(modest)).toEqual(first);
+  expect(starts).toHaveBeenCalledTimes(2);
 });
 
 test('a failing self-test blames the version of Node.js', async () => {

@@ -19,6 +19,8 @@ export interface ChaosSpace {
   readonly links: readonly Link[];
   /** Whether the nodes are real programs, which notice what a fault does to their sockets. */
   readonly hasSockets: boolean;
+  /** Whether the nodes run on simulated machines, which can sleep. */
+  readonly canSleep: boolean;
   readonly interval: Ms;
   /** The longest detection bound among the subjects. */
   readonly detection: Ms;
@@ -67,15 +69,17 @@ function narrowToOnePair(space: ChaosSpace, random: Rng): ChaosSpace {
 
 /** Draws the target, size and length of one fault. `at` must lie within the window. */
 export function drawChaosFault(kind: ChaosKind, at: Ms, space: ChaosSpace, random: Rng): ChaosFault {
-  const { nodes, instrumented, hasSockets, interval, window } = space;
+  const { nodes, instrumented, hasSockets, canSleep, interval, window } = space;
   const timed = { fault: kind, at, for: Math.min(drawLength(space, random), window - at) };
   switch (kind) {
     case 'crash': {
       const isSilent = hasSockets && random.float() < 0.5;
       return { ...timed, node: pick(nodes, random), exact: true, ...(isSilent && { sockets: 'silent' }) };
     }
-    case 'pause':
-      return { ...timed, node: pick(nodes, random) };
+    case 'pause': {
+      const isAsleep = canSleep && random.fork('sleep', at).float() < 0.5;
+      return { ...timed, node: pick(nodes, random), ...(isAsleep && { host: 'asleep' }) };
+    }
     case 'stall':
       return { ...timed, node: pick(instrumented, random) };
     case 'partition':

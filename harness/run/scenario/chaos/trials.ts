@@ -82,6 +82,7 @@ function buildChaosSpace(
     instrumented: nodes.filter((node) => !commands.includes(getNodeRole(node))),
     links,
     hasSockets: pattern?.isProduct === true,
+    canSleep: pattern?.virtualTime === true,
     interval: scenario.heartbeat.interval,
     detection,
     window: FAULT_WINDOW_IN_BOUNDS * detection,

@@ -1,4 +1,5 @@
 /** The wall clock and the monotonic clock, as programs read them. The harness reads the real ones. */
+import os from 'node:os';
 import type { Ms } from '../../../../base/model.ts';
 import { getCurrentProcess } from './current.ts';
 import { countTurns } from './event-loop.ts';
@@ -8,6 +9,18 @@ import { refuse } from './refuse.ts';
 /** The clock does not advance within a turn, so a loop that waits for the clock never ends. A judgement call. */
 const MAX_CLOCK_READS_PER_TURN = 1_000_000;
 const NANOSECONDS_PER_SECOND = 1e9;
+
+/** The parts of `Temporal` that are used here. Older versions of Node.js lack it. */
+interface TemporalApi {
+  readonly Now: Record<string, unknown> & { timeZoneId(): string };
+  readonly Instant: {
+    fromEpochMilliseconds(time: Ms): {
+      toZonedDateTimeISO(
+        zone: unknown,
+      ): Record<'toPlainDateTime' | 'toPlainDate' | 'toPlainTime', () => unknown>;
+    };
+  };
+}
 
 let countedTurn = 0;
 let readsInTurn = 0;
@@ -43,6 +56,32 @@ function installWallClock(): void {
     apply: () => new RealDate(now()).toString(),
   });
   RealDate.prototype.constructor = Date;
+}
+
+/** `Temporal.Now` reads the clock without `Date`. */
+function installTemporalClock(): void {
+  const temporal = Reflect.get(globalThis, 'Temporal') as TemporalApi | undefined;
+  if (!temporal) return;
+  const { Now, Instant } = temporal;
+  const readWallClock = Date.now;
+  const instant = () => Instant.fromEpochMilliseconds(readWallClock());
+  const zoned = (zone: unknown = Now.timeZoneId()) => instant().toZonedDateTimeISO(zone);
+  Object.assign(Now, {
+    instant,
+    zonedDateTimeISO: zoned,
+    plainDateTimeISO: (zone?: unknown) => zoned(zone).toPlainDateTime(),
+    plainDateISO: (zone?: unknown) => zoned(zone).toPlainDate(),
+    plainTimeISO: (zone?: unknown) => zoned(zone).toPlainTime(),
+  });
+}
+
+/** As on Linux, the uptime of the machine includes its sleep, and ignores steps of the wall clock. */
+function installMachineUptime(): void {
+  const { uptime } = os;
+  os.uptime = () => {
+    const owner = findReader();
+    return owner ? toNanoseconds(owner.machineUptime) / NANOSECONDS_PER_SECOND : uptime();
+  };
 }
 
 function installMonotonicClock(): void {
@@ -81,5 +120,7 @@ function installMonotonicClock(): void {
 
 export function installClocks(): void {
   installWallClock();
+  installTemporalClock();
+  installMachineUptime();
   installMonotonicClock();
 }

@@ -6,6 +6,7 @@ import type { VirtualExit, VirtualProcess } from './process.ts';
 
 /** Node's exit code for an error in a listener of `uncaughtException`. */
 const FAILED_HANDLER_EXIT_CODE = 7;
+const UNSETTLED_AWAIT_EXIT_CODE = 13;
 /** Thrown by `process.exit()`, which must not return. */
 const PROCESS_EXITED = Symbol('process.exit');
 
@@ -21,8 +22,17 @@ export function emitBeforeExit(owner: VirtualProcess): void {
   owner.events.emit('beforeExit', readExitCode());
 }
 
+/** Ends the current process because it has no work left. */
+export function exitIdleProcess(owner: VirtualProcess): void {
+  if (readExitCode() === 0 && owner.hasUnsettledAwait) {
+    owner.write('stderr', 'Warning: Detected unsettled top-level await\n');
+    process.exitCode = UNSETTLED_AWAIT_EXIT_CODE;
+  }
+  exitProcess(owner);
+}
+
 /** Runs the listeners of `exit`, and ends the current process with `process.exitCode`. */
-export function exitProcess(owner: VirtualProcess, error?: VirtualExit['error']): void {
+function exitProcess(owner: VirtualProcess, error?: VirtualExit['error']): void {
   try {
     if (owner.hasEnded || exiting.has(owner)) return;
     exiting.add(owner);

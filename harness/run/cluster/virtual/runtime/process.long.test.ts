@@ -44,6 +44,12 @@ const results = await simulatePrograms({
   ),
   sleep: alone(CLOCKS, { at: 1000, action: 'suspend' }, { at: 61_000, action: 'resume' }),
   step: alone(CLOCKS, { at: 1000, action: 'step', by: -60_000 }),
+  otherClocks: alone(
+    `import { uptime } from 'node:os';
+    const read = () => globalThis.Temporal?.Now.zonedDateTimeISO().epochMilliseconds ?? Date.now();
+    setTimeout(() => console.log(uptime(), read() - Date.UTC(2030, 0)), 10_000);`,
+    { at: 1000, action: 'step', by: 500 },
+  ),
   random: pair(RANDOM),
   randomAgain: pair(RANDOM),
   otherSeed: { ...pair(RANDOM), seed: 2 },
@@ -82,6 +88,9 @@ const results = await simulatePrograms({
   exitCode: pair(`
     if (process.env.NODE === 'a') process.exitCode = 4;
     process.once('beforeExit', () => setTimeout(() => {}, 5));`),
+  unsettled: pair(`
+    await new Promise((resolve) => setTimeout(resolve, 5));
+    if (process.env.NODE === 'a') await new Promise(() => {});`),
   terminated: alone('setInterval(() => {}, 1000)', { at: 10, action: 'terminate' }),
   graceful: alone(
     `setInterval(() => {}, 1000); process.on('SIGTERM', () => setTimeout(process.exit, 500));`,
@@ -128,6 +137,8 @@ const results = await simulatePrograms({
     setTimeout(() => console.log(net.Socket.prototype.setNoDelay(), [].last?.()), 1);`),
   latePatch: alone(`setTimeout(() => { JSON.parse = () => 'patched'; }, 1);`),
   afterPatches: alone(`console.log(JSON.parse('1'), [].last, globalThis.late);`),
+  stored: alone(`process[Symbol.for('registry')] = new Map();`),
+  afterStored: alone(`console.log(process[Symbol.for('registry')]);`),
   files: pair(`
     import fs from 'node:fs';
     fs.readFileSync(import.meta.filename);
@@ -167,6 +178,10 @@ describe('time', () => {
 
   test('sleep stops only the monotonic clock', () => {
     expect(results.sleep.log[0]).toBe('70000 a: 70000 10000 [ 10, 0 ] 10');
+  });
+
+  test('os.uptime() is virtual, and so is Temporal.Now if Node.js has it', () => {
+    expect(results.otherClocks.log[0]).toBe('10000 a: 10 10500');
   });
 
   test('a step moves only the wall clock', () => {
@@ -213,6 +228,14 @@ describe('the end of a process', () => {
 
   test('beforeExit can add work, and exitCode belongs to one process', () => {
     expect(results.exitCode.log).toEqual(['5 a exits with 4', '5 b exits with 0']);
+  });
+
+  test('a top-level await that never settles gives the exit code 13', () => {
+    expect(results.unsettled.log).toEqual([
+      '5 a! Warning: Detected unsettled top-level await',
+      '5 a exits with 13',
+      '5 b exits with 0',
+    ]);
   });
 
   test('SIGTERM ends a process unless it has a listener', () => {
@@ -278,6 +301,11 @@ describe('what processes could share', () => {
       log: ['0 a: 1 undefined undefined', '0 a exits with 0'],
       warnings: [],
     });
+  });
+
+  test('so does a value that is stored on `process`', () => {
+    expect(results.stored.warnings).toEqual([expect.stringContaining('adds Symbol(registry) to `process`')]);
+    expect(results.afterStored).toMatchObject({ log: ['0 a: undefined', '0 a exits with 0'], warnings: [] });
   });
 
   test('writing a file causes a warning, and reading one does not', () => {

@@ -4,7 +4,7 @@ import type { Ms } from '../../../../base/model.ts';
 import { Rng } from '../../../../base/stats/random.ts';
 import { importUserModule } from '../../../../base/util/modules.ts';
 import type { VirtualHost } from '../network/host.ts';
-import { commonJsLoader } from './internals.ts';
+import { runMainFile } from './main-file.ts';
 
 /** The wall clock at the start of every simulation. It is fixed, so that results repeat. */
 const VIRTUAL_EPOCH: Ms = Date.UTC(2030, 0, 1);
@@ -84,6 +84,7 @@ export class VirtualProcess {
   #suspensions = 0;
   #blocks = 0;
   #hasEnded = false;
+  #hasUnsettledAwait = false;
 
   constructor(options: VirtualProcessOptions) {
     const { host, scheduler } = options;
@@ -109,6 +110,11 @@ export class VirtualProcess {
   /** The time since the process started, without the time for which it slept. */
   get monotonicTime(): Ms {
     return (this.#suspensions > 0 ? this.#suspendedAt : this.#scheduler.now()) - this.#monotonicOrigin;
+  }
+
+  /** The time since the simulation started. */
+  get machineUptime(): Ms {
+    return this.#scheduler.now();
   }
 
   get wallTime(): Ms {
@@ -144,8 +150,21 @@ export class VirtualProcess {
    */
   importFile(path: string): void {
     this.post(() => {
-      if (path === this.argv[0]) commonJsLoader.runMain(path);
+      if (path === this.argv[0]) this.#runMain(path);
       else void importUserModule(path);
+    });
+  }
+
+  /** Whether a top-level `await` of the main file, or of a module that it imports, is still waiting. */
+  get hasUnsettledAwait(): boolean {
+    return this.#hasUnsettledAwait;
+  }
+
+  #runMain(path: string): void {
+    const evaluation = runMainFile(path);
+    this.#hasUnsettledAwait = evaluation !== undefined;
+    void evaluation?.finally(() => {
+      this.#hasUnsettledAwait = false;
     });
   }
 

@@ -3,9 +3,10 @@ import type { Ms } from '../../../../base/model.ts';
 import { type EventQueue, QueuedEvent } from '../../simulated/event-queue.ts';
 import { type BuiltinPatch, restoreBuiltins, watchBuiltins } from './builtin-patches.ts';
 import { releaseEventLoop, runTurn, settleHarness, takeOverEventLoop } from './event-loop.ts';
-import { emitBeforeExit, exitProcess } from './exit.ts';
+import { emitBeforeExit, exitIdleProcess } from './exit.ts';
 import { shareExistingGlobals } from './globals.ts';
 import type { TurnScheduler, VirtualProcess } from './process.ts';
+import { watchProcessProperties } from './process-properties.ts';
 import { findNextExpiry, hasDueTimer, hasReferencedTimer, runDueTimers } from './timers.ts';
 
 // Programs may replace the global.
@@ -69,6 +70,7 @@ export class ProcessScheduler implements TurnScheduler {
     if (this.#failure) throw this.#failure.error;
     await takeOverEventLoop();
     shareExistingGlobals();
+    const removeProcessProperties = watchProcessProperties();
     watchBuiltins(this.#sharedPatches);
     try {
       do {
@@ -78,6 +80,7 @@ export class ProcessScheduler implements TurnScheduler {
       releaseEventLoop();
       const [witness = this.#latest] = this.#alarms.keys();
       this.#sharedPatches = restoreBuiltins(witness);
+      removeProcessProperties(witness);
     }
   }
 
@@ -104,7 +107,7 @@ export class ProcessScheduler implements TurnScheduler {
     // A process that has not been given its first work is not about to exit.
     if (!work || !isAboutToExit(owner)) return;
     await runTurn(owner, () => emitBeforeExit(owner));
-    if (isAboutToExit(owner)) await runTurn(owner, () => exitProcess(owner));
+    if (isAboutToExit(owner)) await runTurn(owner, () => exitIdleProcess(owner));
   }
 
   #planNextTurn(owner: VirtualProcess): void {
