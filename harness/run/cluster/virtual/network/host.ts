@@ -23,7 +23,6 @@ export interface HostNetwork {
   findHost(nameOrAddress: string): VirtualHost | undefined;
   allocatePort(host: VirtualHost, isFree: (port: number) => boolean): number;
   createLink(from: LinkEnd, to: LinkEnd): VirtualLink;
-  allocatePort(host: VirtualHost, isFree: (port: number) => boolean): number;
   /** Returns the id for the connecting end of a new connection. */
   allocateEndId(): number;
 }
