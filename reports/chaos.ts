@@ -1,6 +1,6 @@
 /** States the result of a run that only checks the rules of a chaos search. */
 import type { Finding } from '../harness/base/result/findings.ts';
-import type { Result } from '../harness/base/result.ts';
+import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import { sumBy } from '../harness/base/stats/arrays.ts';
 import { pluralize } from '../harness/base/util/text.ts';
 
@@ -39,13 +39,16 @@ export function formatChaosHeadline(result: Result): string | undefined {
   const checks = scenarios.flatMap((scenario) => scenario.checks);
   const countChecks = (wanted: string): number => checks.filter(({ verdict }) => verdict === wanted).length;
   const isSimulated = scenarios.every(({ cluster, virtualTime }) => cluster === 'simulated' || virtualTime);
-  const trials = pluralize(
-    sumBy(scenarios, ({ trialCount }) => trialCount.completed),
-    isSimulated ? 'simulated trial' : 'trial',
-  );
+  const trials = pluralize(sumBy(scenarios, countJudgedTrials), isSimulated ? 'simulated trial' : 'trial');
   const total = pluralize(checks.length, 'check');
   if (countChecks('fail') > 0) return `${countChecks('fail')} of ${total} failed in ${trials}.`;
   if (countChecks('inconclusive') > 0)
     return `No rule was violated in ${trials}, but ${countChecks('inconclusive')} of ${total} stayed inconclusive.`;
   return `All rules held in ${trials}.`;
+}
+
+/** The model of a system has as many trials as the system, but no rules. */
+function countJudgedTrials({ trialCount: { completed }, rows }: ScenarioResult): number {
+  const models = rows.filter(({ modelOf }) => modelOf !== undefined).length;
+  return models === 0 ? completed : Math.round(completed * (1 - models / rows.length));
 }

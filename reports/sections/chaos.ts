@@ -1,7 +1,7 @@
 /** The opening section of a run that only checks the rules of a chaos search. */
 import type { ChaosRule } from '../../harness/base/model.ts';
 import type { CheckResult } from '../../harness/base/result/checks.ts';
-import type { Result } from '../../harness/base/result.ts';
+import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { formatDurationExact } from '../../harness/base/util/format-time.ts';
 import { toDisplayedVerdict } from '../checks.ts';
 import { describeFindings } from '../findings.ts';
@@ -28,8 +28,8 @@ interface RuleRow {
 /** Shows the violated rules, and then the bounds and verdicts of each configuration. */
 export function buildChaosSection(result: Result): ReportSection {
   const failed = describeFindings(result).flatMap(({ check }) => check ?? []);
-  const warnings = buildReliabilityNotes(result).map((note) =>
-    createTextBlock(`Warning: ${note}`, 'warning'),
+  const warnings = buildReliabilityNotes({ scenarios: result.scenarios.map(omitEarlyFaultWarnings) }).map(
+    (note) => createTextBlock(`Warning: ${note}`, 'warning'),
   );
   return {
     blocks: [
@@ -41,6 +41,11 @@ export function buildChaosSection(result: Result): ReportSection {
       ...buildSkippedScenarioBlocks(result),
     ],
   };
+}
+
+/** A search overlaps its faults on purpose, and its rules judge those that the metrics leave out. */
+function omitEarlyFaultWarnings(scenario: ScenarioResult): ScenarioResult {
+  return { ...scenario, warnings: scenario.warnings.filter(({ id }) => id !== 'early-faults') };
 }
 
 function buildRuleTable({ scenarios }: Result): TableBlock {

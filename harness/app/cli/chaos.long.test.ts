@@ -119,6 +119,23 @@ test('gossip fails on recovery if a restarted node reuses its counter values', a
   ]);
 });
 
+test('raft fails on detection if a follower that knows a leader ignores its election timeout', async () => {
+  const files = {
+    'scenarios/chaos.yaml': 'chaos: { kinds: [crash] }\ntrials: 40\n',
+    'loyal.ts': copyPattern(
+      'raft.ts',
+      'resetTimer(time, onElectionTimeout);',
+      'resetTimer(time, () => leader === undefined && onElectionTimeout());',
+    ),
+  };
+  const run = await search(['-p', 'raft', '-p', './loyal.ts'], files);
+  expect(listVerdicts(run).slice(0, 3)).toEqual([
+    'raft detection pass',
+    'raft recovery pass',
+    './loyal.ts detection fail',
+  ]);
+});
+
 test('the ws example of the guide raises no alarm in virtual time', async () => {
   const cwd = createTestFolder();
   const packages = { ws: '8.23.4' };

@@ -102,8 +102,13 @@ function formatEngine({ name, origin }: TracedScenarioRun['engine'], cluster: He
 /** Creates a display that logs one line when a live trial starts and one when it ends, for CI and pipes. */
 function createLiveLog(scenarios: readonly PlannedScenario[], { log }: Terminal): ProgressDisplay {
   const faults = new Map(
-    scenarios.flatMap(({ title, trials, planOf }) =>
-      trials.slice(0, 1).map((first) => [title, summarizeTrialFaults(planOf(first))]),
+    scenarios.flatMap((planned) =>
+      planned.trials
+        .map(planned.planOf)
+        .map((plan) => [
+          formatTrialTitle(describeTrialForProgress(planned, plan)),
+          summarizeTrialFaults(plan),
+        ]),
     ),
   );
   let started = false;
@@ -117,7 +122,7 @@ function createLiveLog(scenarios: readonly PlannedScenario[], { log }: Terminal)
       log('starting processes');
     },
     begun: (trial) => {
-      const parts = [formatDuration(trial.length), faults.get(trial.scenario)].filter(Boolean);
+      const parts = [formatDuration(trial.length), faults.get(formatTrialTitle(trial))].filter(Boolean);
       log(`▸ ${formatTrialTitle(trial)}: ${parts.join(', ')}`);
     },
     ended: (trial, how, why) => log(formatTrialOutcome(trial, how, why)),

@@ -49,6 +49,8 @@ export async function reduceFailedTrial(
   };
 
   const original = plan.chaos!.faults;
+  if (!(await fails(original))) return { plan, isPartial };
+
   const listStarts = async (faults: readonly ChaosFault[]) => {
     const outcome = plan.pattern?.virtualTime && faults.length > 0 ? await replay(faults) : undefined;
     return outcome && 'trial' in outcome ? listReconnects(outcome.trial) : [];

@@ -4,6 +4,7 @@ import { asFlatlineError, EXIT_CODES } from '../../base/util/errors.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { simulateTrial } from '../cluster/simulated/simulate.ts';
 import type { VirtualTrialPool } from '../cluster/virtual/pool.ts';
+import { omitLogPath } from './violations.ts';
 
 /** A complete trial, or the message of the error with which a program failed. */
 export type ReplayOutcome = { readonly trial: RecordedTrial } | { readonly error: string };
@@ -38,7 +39,7 @@ export class TrialReplayer {
     } catch (thrown) {
       const { code, exit, message } = asFlatlineError(thrown);
       if (code !== 'detector-failed' && exit !== EXIT_CODES.invalid) throw thrown;
-      return { error: message };
+      return { error: omitLogPath(message) };
     }
   }
 }

@@ -36,7 +36,8 @@ export async function saveVerifiedScenario(
     let why: string | undefined;
     try {
       const loaded = await loadScenario(file, SIMULATED_CAPABILITIES, subject);
-      const outcome = await replayer.replay(loaded.planOf(0));
+      // The trial of a system's model comes before that of the system.
+      const outcome = await replayer.replay(loaded.planOf(loaded.trials.at(-1)!));
       why = findSameViolation(outcome, violation, await createViolationFinder(loaded));
       if (why !== undefined)
         return { why, yaml, file, replay: loaded.again, ...(await planLiveReplay(file, subject)) };

@@ -29,7 +29,7 @@ export async function createViolationFinder({
     const { how, failure = '' } = trial.end;
     const participants = candidates.filter((candidate) => isCandidateInTrial(trial, candidate));
     if (how === 'failed')
-      return participants.map((candidate) => ({ candidate, rule: 'error', why: failure }));
+      return participants.map((candidate) => ({ candidate, rule: 'error', why: omitLogPath(failure) }));
 
     const { pairs, opinionOf } = scorer.opinionsIn(trial);
     return participants.flatMap((candidate) => {
@@ -45,7 +45,17 @@ export async function createViolationFinder({
   };
 }
 
-/** Returns a text that is equal for two violations of one rule, and for errors that differ only in numbers. */
+/** Removes the path of a node's log from an error message, because each replay has a temporary directory. */
+export function omitLogPath(message: string): string {
+  return message.replace(/; see (?:(?!; see ).)+\.log$/, '');
+}
+
+/**
+ * Returns a text that is equal for two violations of one rule, and for errors that differ only in numbers or
+ * in what a node logged before its last line.
+ */
 export function getViolationKind({ rule, why }: Pick<ChaosViolation, 'rule' | 'why'>): string {
-  return rule === 'error' ? why.split('\n', 1)[0]!.replaceAll(/[\d.]+/g, '0') : rule;
+  if (rule !== 'error') return rule;
+  const firstLine = why.split('\n', 1)[0]!;
+  return firstLine.replace(/\): .* \| /, '): ').replaceAll(/[\d.]+/g, '0');
 }

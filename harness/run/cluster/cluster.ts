@@ -52,12 +52,12 @@ export interface Cluster {
   clock(node: NodeId): Promise<UndoFault>;
   /**
    * Moves a node's wall clock by `by` milliseconds, and leaves its timers alone. The returned `UndoFault`
-   * moves the clock back. Only connection systems support this.
+   * moves the clock back. Only the user's programs and their models support this.
    */
   stepWallClock?(node: NodeId, by: Ms): Promise<UndoFault>;
   /**
    * Suspends a node's machine: its processes, its monotonic clock and its network. Only programs in virtual
-   * time support this.
+   * time and their models support this.
    */
   sleep?(node: NodeId): Promise<UndoFault>;
   /** Makes a node send application messages. Only connection systems support this. */

@@ -3,7 +3,8 @@
  * and simulated trials share this.
  */
 import { join } from 'node:path';
-import type { Clock, Ms, OpinionState } from '../../base/model.ts';
+import { getCrashedNode } from '../../base/effects.ts';
+import type { Clock, Ms, OpinionState, TrialPlan } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { escapeForTerminal } from '../../base/util/escape.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
@@ -220,4 +221,12 @@ export class SystemJournals {
     this.#reported.set(member, new Set());
     this.#journalReported(member);
   }
+}
+
+/**
+ * Whether a trial without any logged suspicion points to wrong log patterns. A chaos trial does not: most of
+ * its crashes are too short to detect, and its rule on detection judges the others.
+ */
+export function mustLogSuspicion({ scenario, faultEvents }: TrialPlan): boolean {
+  return !scenario.chaos && faultEvents.some(({ effect }) => getCrashedNode(effect) !== undefined);
 }

@@ -46,13 +46,15 @@ export function isCommandCalled(command: readonly string[], name: string): boole
   return words.some((word) => basename(word).replace(/:$/, '') === name);
 }
 
-/** Keeps the last lines of a process's output, for an error message. */
+const STACK_FRAME = /^\s+at \S/;
+
+/** Keeps the last lines of a process's output for an error message, without the frames of stack traces. */
 export class OutputTail {
   readonly #lines: string[] = [];
 
   add(line: string): void {
     const text = escapeForTerminal(stripVTControlCharacters(line).trim()).slice(0, MAX_QUOTED_LINE_CHARS);
-    if (text !== '') this.#lines.push(text);
+    if (text !== '' && !STACK_FRAME.test(line)) this.#lines.push(text);
     if (this.#lines.length > MAX_QUOTED_LINES) this.#lines.shift();
   }
 

@@ -2,7 +2,7 @@
  * Runs one trial inside the sandbox: starts the system, injects the planned faults, and records what happens.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { getCrashedNode, targetsLinks } from '../../../base/effects.ts';
+import { targetsLinks } from '../../../base/effects.ts';
 import type { Ms, TrialPlan } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { asDiskFullError, getErrorMessage } from '../../../base/util/errors.ts';
@@ -12,6 +12,7 @@ import { appendFaultChange, writeTrialEnd } from '../../../trace/live-trial.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
 import type { TrialEnd } from '../../../trace/trace.ts';
 import { injectFaults } from '../inject-faults.ts';
+import { mustLogSuspicion } from '../system-journals.ts';
 import { DEFAULT_SETTLE_MS, FORM_CLUSTER_TIMEOUT_MS } from '../system-processes.ts';
 import { createRequesterWithTimeout } from './ask.ts';
 import { RealSystemCluster } from './cluster.ts';
@@ -97,10 +98,10 @@ export async function runTrialInSandbox({
     const how = stop.aborted ? 'interrupted' : 'complete';
     members.end();
     await clients.end();
-    const hasCrashes = plan.faultEvents.some(({ effect }) => getCrashedNode(effect) !== undefined);
     // A user-defined system that logs no suspicion despite crashes probably has wrong log patterns. The
     // patterns of built-in systems are known to match, so for them this is a valid result.
-    if (how === 'complete' && file !== undefined && hasCrashes && members.silence) throw members.silence;
+    if (how === 'complete' && file !== undefined && mustLogSuspicion(plan) && members.silence)
+      throw members.silence;
     finish(how);
     return how;
   } catch (error) {

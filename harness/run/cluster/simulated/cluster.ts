@@ -93,6 +93,16 @@ export class SimulatedCluster implements Cluster {
     return async () => pauseState.resume();
   }
 
+  /** Pauses the node. Only the model of a program gets this fault, and a model cannot stop its clock. */
+  sleep(id: NodeId): Promise<UndoFault> {
+    return this.pause(id);
+  }
+
+  /** Does nothing. Only the model of a program gets this fault, and a model reads no wall clock. */
+  async stepWallClock(): Promise<UndoFault> {
+    return async () => undefined;
+  }
+
   async stall(id: NodeId, length: Ms): Promise<UndoFault> {
     if (this.#starting.has(id)) await this.#starting.get(id);
     const began = Promise.withResolvers<void>();

@@ -1,7 +1,6 @@
 /** Runs one trial of a cluster from `defineSystem` in virtual time. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { getCrashedNode } from '../../../base/effects.ts';
 import {
   getDefaultSettingValues,
   type SettingValues,
@@ -10,7 +9,7 @@ import {
 import type { Member, SystemClient } from '../../../catalogue/systems/run/shared/define.ts';
 import { buildNodeProcesses, listInstallSources } from '../../../catalogue/systems/run/shared/processes.ts';
 import { createRequesterWithTimeout } from '../real/ask.ts';
-import { SystemJournals } from '../system-journals.ts';
+import { mustLogSuspicion, SystemJournals } from '../system-journals.ts';
 import { DEFAULT_SETTLE_MS, FIND_LEADER_TIMEOUT_MS, FORM_CLUSTER_TIMEOUT_MS } from '../system-processes.ts';
 import type { VirtualTrialOutcome } from './channel.ts';
 import { VirtualCluster } from './cluster.ts';
@@ -63,8 +62,7 @@ export async function runVirtualSystemTrial(simulation: ProgramSimulation): Prom
   await simulation.injectFaults(new VirtualCluster(simulation, nodesByName, findLeader));
 
   // A system that logs no suspicion despite crashes probably has wrong log patterns.
-  const hasCrashes = plan.faultEvents.some(({ effect }) => getCrashedNode(effect) !== undefined);
-  if (hasCrashes && journals.silence) throw journals.silence;
+  if (mustLogSuspicion(plan) && journals.silence) throw journals.silence;
   return { how: 'complete' };
 }
 
