@@ -32,6 +32,7 @@ export function readPatternJournals(
   const watched = new Set<number>();
   const log = new MessageLog(size);
   const arrivals: (() => void)[] = [];
+  const separator = plan.pattern?.virtualTime && new OpinionSeparator();
   let isLogged = false;
   for (const { node, journal } of journals) {
     const names = journal.names();
@@ -46,9 +47,11 @@ export function readPatternJournals(
         case RECORD_KIND.watches:
           watched.add(node * size + peer);
           break;
-        case RECORD_KIND.thinks:
-          record.recordOpinion(at, node, peer, JOURNAL_OPINION_STATES[journal.flag(i)]!);
+        case RECORD_KIND.thinks: {
+          const changedAt = separator ? separator.stamp(node * size + peer, at) : at;
+          record.recordOpinion(changedAt, node, peer, JOURNAL_OPINION_STATES[journal.flag(i)]!);
           break;
+        }
         case RECORD_KIND.heard:
           record.heard(node, peer, at, journal.other(i), journal.seq(i), journal.incarnation(i));
           break;
@@ -78,4 +81,19 @@ export function readPatternJournals(
     watches: (node, peer) => watched.has(node * size + peer),
     messages: isLogged ? log.messages(nodes) : undefined,
   };
+}
+
+/**
+ * Keeps the opinions of a pair a microsecond apart. Computing takes no virtual time, so a program that wakes
+ * from a stall suspects a peer and trusts it again at the same instant, and the two changes would cancel out.
+ */
+class OpinionSeparator {
+  readonly #latestMicroseconds = new Map<number, number>();
+
+  stamp(pair: number, at: Ms): Ms {
+    const latest = this.#latestMicroseconds.get(pair) ?? -1;
+    const microseconds = Math.max(Math.round(1000 * at), latest + 1);
+    this.#latestMicroseconds.set(pair, microseconds);
+    return microseconds / 1000;
+  }
 }

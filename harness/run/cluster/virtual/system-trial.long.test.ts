@@ -55,6 +55,15 @@ test.each([
   }
 });
 
+test('a suspicion counts even if the node takes it back at the same instant', async () => {
+  const { programs } = await simulate({
+    system: writeClusterDefinition({ transport: 'udp' }),
+    scenario: { ...TIMING, duration: '4s', faults: [{ fault: 'pause', node: 'n2', at: '1s', for: '800ms' }] },
+  });
+  // Both peers suspect n2. When n2 resumes, its timers suspect both peers before it reads their heartbeats.
+  expect(programs[0]!.figures.falsePositives).toBe(4);
+});
+
 test('a trial does not depend on the trials that its child process ran before', async () => {
   const fields = `start: (me, all) => [member(me, all, { timeout: 500 + 100 * Math.random() + globalThis.starts++ })],
     settle: (globalThis.starts ??= 0) + 1000`;
