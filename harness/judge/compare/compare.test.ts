@@ -174,6 +174,14 @@ test('explains why a single setting cannot be compared at equal detection times'
   ).toEqual([{ detector: 'x', unmatched: 'at least one side ran only one configuration of the detector' }]);
 });
 
+test('explains why configurations with the same parameters form no curve', () => {
+  const row = { falsePositives: [[1], [2]] };
+  const side = buildComparisonSide({ 'x y=1 z=2': row, 'x z=2 y=1': row });
+  expect(compareSides(side, side, DEFAULT_TEST_COMPARE_OPTIONS).scenarios[0]!.matched).toEqual([
+    { detector: 'x', unmatched: 'the configurations differ in no parameter' },
+  ]);
+});
+
 test('finds only larger differences between runs with other seeds', () => {
   const crash = (factor: number) => Array.from({ length: 100 }, (_, i) => [factor * (250 + i)]);
   const falsePositives = (each: number) => Array.from({ length: 100 }, (_, i) => [i % 5 === 0 ? each : 0]);

@@ -46,8 +46,10 @@ export function measureAtEqualSpeed(pair: ScenarioPair, paired: boolean): EqualS
     if (a.length < 2 || b.length < 2)
       return [{ detector, unmatched: 'at least one side ran only one configuration of the detector' }];
     const ambiguousParams = [findVaryingParams(a), findVaryingParams(b)].find((names) => names.length !== 1);
-    if (ambiguousParams)
-      return [{ detector, unmatched: `the configurations differ in ${ambiguousParams.join(' and ')}` }];
+    if (ambiguousParams) {
+      const difference = ambiguousParams.join(' and ') || 'no parameter';
+      return [{ detector, unmatched: `the configurations differ in ${difference}` }];
+    }
     return [{ detector, ...compareCurves(pair, buildCurve(pair.a, a), buildCurve(pair.b, b), paired) }];
   });
 }
