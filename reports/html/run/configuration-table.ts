@@ -19,7 +19,7 @@ export function renderConfigurationsSection(page: RunPageContext): Html {
     ({ configurations }) => configurations.filter(({ slowest }) => slowest !== null).length > 1,
   );
   if (groups.every(({ configurations }) => configurations.length < 2)) return html``;
-  return html`<section aria-labelledby="trades:"><h2 id="trades:">${isSingleSystemRun(page) ? 'Real system and model' : 'Configurations'}</h2>
+  return html`<section aria-labelledby="trades:"><h2 id="trades:">${isSingleSystemRun(page) ? 'System and model' : 'Configurations'}</h2>
 <div class="trades"><div>${renderForEachGroup(page, renderGroupTables)}</div>${hasTimesToCompare && renderCurrentConfigurationForm(page)}</div></section>`;
 }
 
