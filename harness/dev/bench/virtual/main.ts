@@ -1,6 +1,7 @@
 /**
  * Measures how fast `flatline run` simulates Node.js programs, and how much memory it needs (`npm run bench`).
- * The subject is the ws example of the guide, with a heartbeat every 30 s in each direction.
+ * The subject is the ws example of the guide, with a heartbeat every 30 s in each direction. Each group of
+ * measurements ends with its goal, and says whether it was met.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -28,6 +29,13 @@ const CLIENT_RUNS = [
   { clients: 100, hours: 1 },
 ];
 
+const MIN_HOURS_PER_CPU_SECOND = 10;
+const MAX_SUITE_SECONDS = 10;
+/** Peak memory varies by a few percent with the timing of garbage collections. */
+const MEMORY_NOISE_FACTOR = 1.05;
+/** Linear growth gives 1, and the CPU time of identical work varies by a factor of up to two. */
+const MAX_COST_PER_CLIENT_RATIO = 2;
+
 const folder = mkdtempSync(join(tmpdir(), 'flatline-bench-'));
 printBenchmarkHeader(`ws ${PACKAGES.ws} in virtual time, with all processes of flatline run`);
 try {
@@ -48,9 +56,11 @@ async function measureAll(): Promise<void> {
 
 async function measureIdlePair(): Promise<void> {
   const pair = { topology: { shape: 'all-to-all', nodes: 2 }, heartbeat: { interval: '30s' } };
+  const runs: { hours: number; programs: ProcessTreeUsage; detectors: ProcessTreeUsage }[] = [];
   for (const hours of RUN_HOURS) {
     const programs = await measureIdleRun(hours, ['--system', `./heartbeat.js:${SETTINGS}`]);
     const detectors = await measureIdleRun(hours, ['--detector', 'fixed:timeout=60s'], pair);
+    runs.push({ hours, programs, detectors });
     printRow(
       `idle pair, ${hours} h`,
       `${formatThreeDigits(hours / programs.cpuSeconds)} virtual hours per CPU second, including startup`,
@@ -58,20 +68,37 @@ async function measureIdlePair(): Promise<void> {
       `with two detectors instead: ${formatThreeDigits(detectors.peakMegabytes)} MB`,
     );
   }
+  const shortest = runs[0]!;
+  const longest = runs.at(-1)!;
+  printGoal(
+    `at least ${MIN_HOURS_PER_CPU_SECOND} virtual hours per CPU second in the longest run`,
+    longest.hours / longest.programs.cpuSeconds >= MIN_HOURS_PER_CPU_SECOND,
+  );
+  const programGrowth = longest.programs.peakMegabytes / shortest.programs.peakMegabytes;
+  const detectorGrowth = longest.detectors.peakMegabytes / shortest.detectors.peakMegabytes;
+  printGoal(
+    `from ${shortest.hours} to ${longest.hours} h, memory grows no faster than for detectors ` +
+      `(× ${formatThreeDigits(programGrowth)} against × ${formatThreeDigits(detectorGrowth)})`,
+    programGrowth <= detectorGrowth * MEMORY_NOISE_FACTOR,
+  );
 }
 
 async function measureSuite(): Promise<void> {
+  let slowestSeconds = 0;
   for (const heartbeat of ['2s', '30s']) {
     const system = `./heartbeat.js:interval=${heartbeat},timeout=${heartbeat}`;
     const { cpuSeconds, elapsedSeconds } = await measureRun(['--suite', 'connection', '--system', system]);
+    slowestSeconds = Math.max(slowestSeconds, elapsedSeconds);
     printRow(
       `suite connection, interval=${heartbeat}`,
       `${formatThreeDigits(elapsedSeconds)} s, and ${formatThreeDigits(cpuSeconds)} s of CPU time`,
     );
   }
+  printGoal(`the suite takes under ${MAX_SUITE_SECONDS} s`, slowestSeconds < MAX_SUITE_SECONDS);
 }
 
 async function measureClients(): Promise<void> {
+  const costs: number[] = [];
   for (const { clients, hours } of CLIENT_RUNS) {
     const source = `export * from './heartbeat.js';\nexport const clients = ${clients};\n`;
     writeTestFiles(folder, { 'clients.js': source });
@@ -80,12 +107,18 @@ async function measureClients(): Promise<void> {
     const whole = await measureIdleRun(hours, system);
     const msPerClientHour =
       (1000 * (whole.cpuSeconds - startup.cpuSeconds)) / (clients * (hours - STARTUP_HOURS));
+    costs.push(msPerClientHour);
     printRow(
       `clients: ${clients}`,
       `${formatThreeDigits(startup.cpuSeconds)} s of CPU time to start, ` +
         `then ${formatThreeDigits(msPerClientHour)} ms per client and virtual hour`,
     );
   }
+  const ratio = costs.at(-1)! / Math.min(...costs.slice(0, -1));
+  printGoal(
+    `time is linear in the clients (in the largest run, a client costs × ${formatThreeDigits(ratio)})`,
+    ratio > 0 && ratio <= MAX_COST_PER_CLIENT_RATIO,
+  );
 }
 
 /** Simulates `hours` without faults, one trial at a time, so that memory does not depend on the cores. */
@@ -105,4 +138,8 @@ async function measureRun(args: readonly string[]): Promise<ProcessTreeUsage> {
 
 function printRow(label: string, ...cells: string[]): void {
   printLine([label.padEnd(32), ...cells].join('   '));
+}
+
+function printGoal(goal: string, isMet: boolean): void {
+  printLine(`  goal ${isMet ? 'met' : 'MISSED'}: ${goal}`);
 }
