@@ -64,6 +64,15 @@ test('a suspicion counts even if the node takes it back at the same instant', as
   expect(programs[0]!.figures.falsePositives).toBe(4);
 });
 
+test('a node that has slept suspects nobody, and its model takes the sleep for a pause', async () => {
+  const sleep = { fault: 'pause', host: 'asleep', node: 'n2', at: '1s', for: '800ms' } as const;
+  const { rows } = await simulate({
+    system: writeClusterDefinition({ transport: 'udp' }),
+    scenario: { ...TIMING, duration: '4s', faults: [sleep] },
+  });
+  expect(rows.map(({ figures }) => figures.falsePositives)).toEqual([2, 4]);
+});
+
 test('a trial does not depend on the trials that its child process ran before', async () => {
   const fields = `start: (me, all) => [member(me, all, { timeout: 500 + 100 * Math.random() + globalThis.starts++ })],
     settle: (globalThis.starts ??= 0) + 1000`;
