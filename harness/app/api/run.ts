@@ -66,7 +66,10 @@ export interface RunOptions {
    * first timeout (default: 500 ms, plus the timeout of the system's usual client).
    */
   readonly patience?: readonly (string | Ms)[] | undefined;
-  /** With `system` and `out`: keep the node logs of every trial (default: only for trials with a problem). */
+  /**
+   * With `system` and `out`: keep the node logs of every trial (default: only for trials that ended with an
+   * error or missed a failover, not for a failed check).
+   */
   readonly keepLogs?: boolean | undefined;
   /**
    * A trace or a list of regions. With a trace, the links replay the delay and loss around its longest gap.

@@ -129,7 +129,7 @@ export const runOptionDefinitions = {
   keepLogs: {
     flag: [
       '--keep-logs',
-      'with --system: keep the node logs of every trial (default: only for trials in which something went wrong)',
+      'with --system: keep the node logs of every trial (default: only for trials that ended with an error or missed a failover, not for a failed check)',
     ],
     code: z.boolean(),
   },
