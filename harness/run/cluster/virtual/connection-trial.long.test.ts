@@ -1,5 +1,5 @@
 /** Runs connection systems in virtual time, through the command line. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { ScenarioResult } from '../../../base/result.ts';
@@ -190,6 +190,12 @@ test.each([
   expect(readScenarios()[0]!.rows[0]!.metrics['bytes_sent']!.value).toBeGreaterThan(0);
 });
 
+function withClientThatConnectsTo(destination: string): string {
+  return `import { connect } from 'node:net';
+export { server, settings } from './heartbeat.mjs';
+export const client = ({ port }) => void connect(${destination});`;
+}
+
 test.each([
   {
     problem: 'another command',
@@ -205,6 +211,17 @@ test.each([
     problem: 'a server that does not listen',
     source: `export { client, settings } from './heartbeat.mjs';\nexport function server() {}`,
     expected: /the server did not listen on 10\.0\.0\.1:4000 within 30/,
+  },
+  {
+    problem: "the server's port on localhost",
+    source: withClientThatConnectsTo("port, 'localhost'"),
+    expected:
+      /TCP port 4000 of localhost, but the server.*broken\.mjs:3\n.*fix: connect to the `host` and `port`/s,
+  },
+  {
+    problem: 'another port on localhost',
+    source: withClientThatConnectsTo("port + 1, 'localhost'"),
+    expected: /TCP port 4001 of localhost, which belongs to another program.*fix: run it live/s,
   },
 ])('$problem ends the run with an explanation', async ({ source, expected }) => {
   const { exitCode, stderr } = await simulate(
@@ -235,4 +252,18 @@ test('each trial has random numbers of its own', async () => {
   const { crashes, typical, slowest } = readScenarios()[0]!.rows[0]!.figures;
   expect(crashes).toBe(8);
   expect(slowest! - typical!).toBeGreaterThan(200);
+});
+
+test('logs are kept after an error or with --keep-logs, but not after a failed check', async () => {
+  const cwd = createProject({
+    'prints.mjs': `${HEARTBEAT}\nconsole.log('loaded');`,
+    'throws.mjs': `export { server, settings } from './prints.mjs';\nexport const client = () => null.ping();`,
+  });
+  const log = join(cwd, 'out', 'latest', 'traces', 'silent.1', 'client.log');
+  expect((await simulate(cwd, ['silent'], './prints.mjs:neverChecks=true')).exitCode).toBe(1);
+  expect(existsSync(log)).toBe(false);
+  await simulate(cwd, ['silent', '--keep-logs'], './prints.mjs:neverChecks=true');
+  expect(readFileSync(log, 'utf8')).toContain('loaded');
+  expect((await simulate(cwd, ['silent'], './throws.mjs')).exitCode).toBe(64);
+  expect(readFileSync(log, 'utf8')).toContain('loaded');
 });

@@ -4,22 +4,30 @@ import { type CallSite, captureCallSite, locateProgram } from './call-site.ts';
 import { getCurrentProcess } from './current.ts';
 import type { VirtualProcess } from './process.ts';
 
+const RUN_LIVE_ADVICE = 'run it live, without --simulate';
+
 /**
  * Fails the simulation, even if the program catches the error.
  * @param what completes "it uses", as in "a child process"
  * @param origin where the program asked for it, if its frames may have left the stack
+ * @param fix the advice, if there is a better one than a live run
  */
-export function refuse(what: string, origin?: CallSite): never {
+export function refuse(what: string, origin?: CallSite, fix?: string): never {
   const owner = getCurrentProcess();
   if (!owner) throw new Error(`the harness uses ${what} in the process that simulates programs`);
   const where = locateProgram(captureCallSite()) ?? (origin && locateProgram(origin));
-  throw refuseProcess(owner, `it uses ${what}`, where);
+  throw refuseProcess(owner, `it uses ${what}`, where, fix);
 }
 
 /** Fails the simulation without throwing, and returns the error. */
-export function refuseProcess(owner: VirtualProcess, reason: string, where?: string): FlatlineError {
+export function refuseProcess(
+  owner: VirtualProcess,
+  reason: string,
+  where?: string,
+  fix: string = RUN_LIVE_ADVICE,
+): FlatlineError {
   const message = `${owner.host.name} cannot run in virtual time: ${reason}`;
-  const details = { where, fix: 'run it live, without --simulate' };
+  const details = { where, fix };
   owner.fail(new FlatlineError('unsupported', message, details));
   // The program gets a copy, because it may change an error that it catches.
   return new FlatlineError('unsupported', message, details);

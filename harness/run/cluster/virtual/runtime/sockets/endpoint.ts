@@ -95,14 +95,26 @@ export class SocketEndpoint {
     const protocolAndPort = `${this.#protocol} port ${port}`;
     if (!target) this.refuse(`the address ${address}, which is not a node`, address);
     if (isOwnHostAlias(address) && !boundPorts.get(this.host)?.has(protocolAndPort))
-      this.refuse(`${protocolAndPort} of localhost, which belongs to another program`, address);
+      this.#refuseLocalPort(protocolAndPort, address);
     return target.address;
   }
 
+  /** A client that looks for its server on localhost can be simulated once it uses the server's address. */
+  #refuseLocalPort(protocolAndPort: string, address: string): never {
+    const server = this.host.network.findHost('server');
+    if (server && boundPorts.get(server)?.has(protocolAndPort))
+      this.refuse(
+        `${protocolAndPort} of localhost, but the server has a host of its own`,
+        address,
+        'connect to the `host` and `port` that the client is given (in a command: {host} and {port})',
+      );
+    this.refuse(`${protocolAndPort} of localhost, which belongs to another program`, address);
+  }
+
   /** Refuses, and names the line that created the socket or requested something from `destination`. */
-  refuse(what: string, destination = ''): never {
+  refuse(what: string, destination = '', fix?: string): never {
     const hasProgramFrame = locateProgram(this.#createdAt) !== undefined;
-    return refuse(what, hasProgramFrame ? this.#createdAt : findRequestSite(this.owner, destination));
+    return refuse(what, hasProgramFrame ? this.#createdAt : findRequestSite(this.owner, destination), fix);
   }
 
   release(): void {
