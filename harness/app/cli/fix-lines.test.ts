@@ -44,3 +44,11 @@ test('an unknown scenario gets a suggestion and a pointer to the list, not every
     '  fix: run `flatline list scenarios` to see the built-in scenarios, or pass the path of a file: ./crsh.yaml',
   ]);
 });
+
+test('the name of a suite in place of a scenario points to --suite', async () => {
+  const { stderr } = await flatline(['run', 'connection']);
+  expect(stderr.split('\n')).toEqual([
+    'error: "connection" is a suite, not a scenario [unknown-name]',
+    "  fix: use --suite connection (in a config file or run(): suite: 'connection')",
+  ]);
+});

@@ -30,6 +30,8 @@ export const LEADER_TARGET_NAME = 'leader';
  */
 const MAX_NODES_WITH_LINK_LIST = 201;
 
+const CONNECTION_NODE_NAME = /^(server|client\d*)$/;
+
 /** Builds a scenario's nodes, links and names, and reports invalid groups as problems. */
 export function buildTopology(scenario: ScenarioBody): { topology: Topology; problems: ValidationProblem[] } {
   if ('watchers' in scenario.topology) return buildConnectionTopology(scenario, scenario.topology);
@@ -107,7 +109,7 @@ function addGroups(
     }
     members.forEach((member, i) => {
       if (nodes.includes(member)) return;
-      const message = `unknown node "${member}"${didYouMean(member, nodes)} (nodes: ${formatTruncatedList(nodes)})`;
+      const message = `unknown node "${member}"${suggestNode(member, nodes)} (nodes: ${formatTruncatedList(nodes)})`;
       problems.push({ path: ['groups', group, i], message });
     });
     names.set(group, members);
@@ -129,9 +131,17 @@ export function resolveNodeSelector(
     if (members) for (const node of members) chosen.add(node);
     else {
       const validNames = [...topology.names.keys()];
-      const message = `unknown node or group "${name}"${didYouMean(name, validNames)} (known: ${formatTruncatedList(validNames)})`;
+      const message = `unknown node or group "${name}"${suggestNode(name, validNames)} (known: ${formatTruncatedList(validNames)})`;
       problems.push({ path: typeof selector === 'string' ? path : [...path, i], message });
     }
   });
   return topology.nodes.filter((node) => chosen.has(node));
+}
+
+/** Returns a message suffix that says what an unknown name of a node may have meant. */
+function suggestNode(name: string, known: readonly string[]): string {
+  const isConnectionSystem = known.includes('server') && known.includes('client1');
+  return CONNECTION_NODE_NAME.test(name) && !isConnectionSystem
+    ? '; only a connection system has it, so pass its file with --system'
+    : didYouMean(name, known);
 }

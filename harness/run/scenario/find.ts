@@ -93,6 +93,11 @@ export async function resolveScenarioPath(name: string, from = '.', where?: stri
     : await findScenarioFile(resolve(from, 'scenarios'), name);
   const path = own ?? (await findScenarioFile(builtInFolder, name));
   if (path !== undefined) return path;
+  if (Object.hasOwn(await loadBuiltInSuites(), name))
+    throw new FlatlineError('unknown-name', `"${name}" is a suite, not a scenario`, {
+      where,
+      fix: `use --suite ${name} (in a config file or run(): suite: '${name}')`,
+    });
   const names = await listBuiltInScenarios();
   throw new FlatlineError('unknown-name', `unknown scenario "${name}"${didYouMean(name, names)}`, {
     where,
