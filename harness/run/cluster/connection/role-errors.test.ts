@@ -21,6 +21,24 @@ test('the quoted end of a log has no password, even where the quote begins insid
   expect(message).not.toContain('word');
 });
 
+test('an error of several lines is quoted below the headline, without colour codes', () => {
+  const message = 'Invalid options {\r\n  "timeout" \u001b[31m[1]\u001b[0m: 15\n}\n';
+  expect(roleThrewError(role, { message, stack: '' }).message.split('\n')).toEqual([
+    'the client failed',
+    '    Invalid options {',
+    '      "timeout" [1]: 15',
+    '    }',
+  ]);
+});
+
+test('the quoted end of a log has no colour codes', () => {
+  const logPath = join(createTestFolder(), 'client.log');
+  writeFileSync(logPath, '\u001b[31mfatal\u001b[0m: no route\n');
+  expect(roleExitedError({ ...role, logPath }, 'exit code 1').message).toBe(
+    'the client exited unexpectedly (exit code 1): fatal: no route',
+  );
+});
+
 test.each([
   ['heartbeat timeout', 'heartbeat timeout'],
   ['\u001b[31mlost\u001b[0m\r\n  <b>again</b>\u0007', 'lost <b>again</b>'],

@@ -29,15 +29,15 @@ export function roleThrewError(
   { file, role }: FailedRole,
   { message, stack }: { readonly message: string; readonly stack: string },
 ): FlatlineError {
-  return new FlatlineError('detector-failed', `the ${role} failed: ${redactSecrets(message)}`, {
+  return new FlatlineError('detector-failed', appendQuote(`the ${role} failed`, cleanOutput(message)), {
     where: findUserFrame(stack, file) ?? file,
   });
 }
 
 export function roleExitedError({ file, role, logPath }: FailedRole, exitReason: string): FlatlineError {
   const log = existsSync(logPath) ? readFileSync(logPath, 'utf8') : '';
-  const tail = redactSecrets(log.trim().slice(-MAX_SEARCHED_CHARACTERS)).slice(-MAX_LOG_TAIL_CHARACTERS);
-  const message = `the ${role} exited unexpectedly (${exitReason})${tail && `: ${tail}`}`;
+  const tail = cleanOutput(log.trim().slice(-MAX_SEARCHED_CHARACTERS)).slice(-MAX_LOG_TAIL_CHARACTERS);
+  const message = appendQuote(`the ${role} exited unexpectedly (${exitReason})`, tail);
   return new FlatlineError('detector-failed', message, { where: file });
 }
 
@@ -57,14 +57,23 @@ export function roleStartTimeoutError(
 
 /** Makes the reason that was passed to `down()` fit to be stored and shown: one short line without secrets. */
 export function cleanDropReason(reason: string): string {
-  const redacted = redactSecrets(stripVTControlCharacters(reason.slice(0, MAX_SEARCHED_CHARACTERS)));
+  const redacted = cleanOutput(reason.slice(0, MAX_SEARCHED_CHARACTERS));
   const line = redacted.replace(/[\s\p{Cc}]+/gu, ' ').trim();
   if (line.length <= MAX_REASON_CHARACTERS) return line;
   return `${line.slice(0, MAX_REASON_CHARACTERS - 1).toWellFormed()}…`;
 }
 
-/** Hides the passwords in a text, and the values of secret environment variables, which roles inherit. */
-function redactSecrets(text: string): string {
+/** Quotes several lines below the headline, because the error code is printed at the end of the first line. */
+function appendQuote(headline: string, quote: string): string {
+  if (quote === '') return headline;
+  const lines = quote.split(/\r?\n/);
+  if (lines.length === 1) return `${headline}: ${quote}`;
+  return [headline, ...lines.map((line) => `    ${line}`.trimEnd())].join('\n');
+}
+
+/** Removes colour codes, and hides passwords and the values of secret environment variables, which roles inherit. */
+function cleanOutput(printed: string): string {
+  const text = stripVTControlCharacters(printed).trim();
   return createSecretRedactor([text], process.env)(text);
 }
 
