@@ -1,6 +1,6 @@
 /** The chaos rule on detection: an observer never trusts a dead peer for longer than the bound at a time. */
 import { getMaxAddedDelay, targetsLinks, targetsNode } from '../../../base/effects.ts';
-import type { FaultEffect, Link, Ms } from '../../../base/model.ts';
+import type { FaultEffect, Link, LinkImpairment, Ms } from '../../../base/model.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import { getTrialLookups } from '../../../trace/lookups.ts';
@@ -10,8 +10,15 @@ import { shouldObserverDetectCrash } from '../real-systems/watchers.ts';
 import { findMinoritySpans } from './chaos-majority.ts';
 import { type ChaosOutcome, formatChaosTime, type JudgedPair } from './chaos-pairs.ts';
 
+interface CutSpan extends TimeSpan {
+  readonly cut: LinkImpairment['cut'];
+}
+
 /** The effects on a node that keep it from judging its peers in time. */
 const IMPAIRING_EFFECTS: readonly FaultEffect['kind'][] = ['paused', 'stalled', 'slow', 'clock', 'process'];
+
+/** The length of the span that stands for a moment. An empty span would divide nothing. */
+const INSTANT_MS: Ms = 0.001;
 
 /** Returns undefined if no observer faced a dead peer for as long as the bound. */
 export function judgeChaosDetection(
@@ -54,24 +61,38 @@ function findDeadSpans(trial: RecordedTrial, { observation, truth }: JudgedPair)
 }
 
 /** Returns the partitions of one direction of a link. */
-function findCutSpans(trial: RecordedTrial, link: Link): TimeSpan[] {
+function findCutSpans(trial: RecordedTrial, link: Link): CutSpan[] {
   return getTrialLookups(trial)
     .impairment(link)
     .flatMap(({ faultEvent, began, ended }) => {
       const { effect } = trial.plan.faultEvents[faultEvent]!;
-      return targetsLinks(effect) && effect.impairment.cut ? [{ from: began[1], until: ended[0] }] : [];
+      const cut = targetsLinks(effect) ? effect.impairment.cut : undefined;
+      return cut ? [{ from: began[1], until: ended[0], cut }] : [];
     });
+}
+
+/**
+ * Returns the moments at which a link delivers the messages that it held back, although the peer may be dead
+ * by then: when the partition ends, and when one that drops messages takes its place.
+ */
+function findReleases(trial: RecordedTrial, link: Link): TimeSpan[] {
+  const cuts = findCutSpans(trial, link);
+  const dropStarts = cuts.filter(({ cut }) => cut === 'drop').map(({ from }) => from);
+  return cuts
+    .filter(({ cut }) => cut === 'hold')
+    .flatMap(({ from, until }) => [...dropStarts.filter((at) => from < at && at < until), until])
+    .map((at) => ({ from: at, until: at + INSTANT_MS }));
 }
 
 /** Returns the spans in which the observer owes no suspicion. The bound starts anew after each of them. */
 function findExcusedSpans(trial: RecordedTrial, { observation }: JudgedPair): TimeSpan[] {
   const { link, life, from, until, opinions } = observation;
   const { pattern } = trial.plan;
-  const impaired = findImpairedSpans(trial, link);
-  if (!pattern?.counts || pattern.connection) return impaired;
+  const excused = mergeSpans([...findImpairedSpans(trial, link), ...findReleases(trial, link)]);
+  if (!pattern?.counts || pattern.connection) return excused;
   // A restarted node may never have met the peer. Its trust is only assumed until it states an opinion.
   const unacquainted = life > 0 ? [{ from, until: opinions[0]![1]?.at ?? until }] : [];
-  return mergeSpans([...impaired, ...unacquainted, ...findMinoritySpans(trial, link)]);
+  return mergeSpans([...excused, ...unacquainted, ...findMinoritySpans(trial, link)]);
 }
 
 function findImpairedSpans({ plan, faultRecords }: RecordedTrial, { to: observer }: Link): TimeSpan[] {

@@ -75,6 +75,24 @@ describe('detection', () => {
     expect(judge('detection', trial, [0, 2001])).toContain('took 501 ms');
   });
 
+  test('the bound starts anew when a link releases the messages that it held', () => {
+    const effect = { kind: 'impairment', links: [N1_TO_OBSERVER_LINK], impairment: { cut: 'hold' } } as const;
+    const overridden = withFaults(buildTestFaultEvent(effect, 1200, 2800), cut(1500, 2800));
+    expect(judge('detection', overridden, [0, 2000])).toBe('held');
+    expect(judge('detection', overridden, [0, 2001])).toContain('silent at 500ms');
+    const ended = buildLiteralTrial(
+      { faultEvents: [buildTestFaultEvent(effect, 1200, 1500)], links: [N1_TO_OBSERVER_LINK] },
+      {
+        nodes: [
+          buildTestNodeHistory('n1', { lives: [buildTestNodeLife(0, 1400, { crashed: true })] }),
+          buildTestNodeHistory('observer'),
+        ],
+      },
+    );
+    expect(judge('detection', ended, [0, 2000])).toBe('held');
+    expect(judge('detection', ended, [0, 2001])).toContain('down at 500ms');
+  });
+
   test('a protocol that decides by itself is excused while it reaches no majority', () => {
     const judgeCrash = (ids: string[], ...faults: FaultEvent[]): string => {
       const pattern: PatternConfiguration = { label: 'vote', name: 'vote', params: {}, counts: 'suspect' };
