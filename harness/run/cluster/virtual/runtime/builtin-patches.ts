@@ -1,5 +1,7 @@
 /**
- * Keeps a process's patches of built-in functions, such as `net.Socket.prototype.write`, from the others.
+ * Keeps a process's patches of built-in objects from the others: a replaced function such as
+ * `net.Socket.prototype.write`, a redefined global, or a value that is stored on `process`.
+ *
  * Searching for patches after every turn would be too slow, so only a patch made while modules load is known
  * to belong to a process. Any other patch is shared until the simulation ends, and causes a warning.
  */
@@ -12,23 +14,26 @@ import type { VirtualProcess } from './process.ts';
 
 const WATCHED_GLOBALS =
   'Array Buffer Date Error Function JSON Map Math Number Object Promise Reflect RegExp Set String console performance process';
-const WATCHED_MODULES = 'crypto dgram dns events fs http https module net stream timers tls';
+const WATCHED_MODULES =
+  'buffer crypto dgram dns events fs http http2 https module net os perf_hooks stream timers tls url util';
 /** The classes of those modules that carry heartbeats. */
 const WATCHED_CLASSES =
   'Agent ClientRequest Duplex IncomingMessage OutgoingMessage Readable Server ServerResponse Socket TLSSocket Writable';
 
+type Key = string | symbol;
+
 interface WatchedObject {
   readonly label: string;
   readonly target: object;
-  /** The function that each property should hold, or undefined for a property that is not watched. */
-  readonly expected: Map<string, unknown>;
+  /** The properties that the object has unless a program has changed it since the last search. */
+  readonly expected: Map<Key, PropertyDescriptor>;
 }
 
 export interface BuiltinPatch {
   readonly object: WatchedObject;
-  readonly key: string;
-  /** The function that is not in place: the original while the patch applies, and otherwise the patch. */
-  other: unknown;
+  readonly key: Key;
+  /** The property that is not in place: the original while the patch applies, and otherwise the patch. */
+  other: PropertyDescriptor | undefined;
 }
 
 const ownPatches = new ProcessLocal<BuiltinPatch[]>(() => []);
@@ -53,58 +58,86 @@ function listWatchedObjects(): WatchedObject[] {
   return [...labels].map(([target, label]) => ({ label, target, expected: new Map() }));
 }
 
-/** Does not call getters, many of which load a module. */
-function readFunction(target: object, key: string): unknown {
-  const value: unknown = Object.getOwnPropertyDescriptor(target, key)?.value;
-  return typeof value === 'function' ? value : undefined;
-}
-
-/** Takes the present functions for those of Node.js and the harness. */
+/** Takes the present properties for those of Node.js and the harness. */
 function acceptBuiltins(): void {
   watched ??= listWatchedObjects();
-  for (const { target, expected } of watched)
-    for (const key of Object.getOwnPropertyNames(target))
-      expected.set(key, isSwitchedProperty(target, key) ? undefined : readFunction(target, key));
+  for (const { target, expected } of watched) {
+    expected.clear();
+    for (const key of Reflect.ownKeys(target))
+      expected.set(key, Reflect.getOwnPropertyDescriptor(target, key)!);
+  }
 }
 
-/** Returns the patches that have been made since the last search. */
+function isSameProperty(a: PropertyDescriptor, b: PropertyDescriptor): boolean {
+  return Object.is(a.value, b.value) && a.get === b.get && a.set === b.set;
+}
+
+/** Whether Node.js has made the change itself, or another part of the runtime keeps it from other processes. */
+function isHarmless({ object: { target }, key, other }: BuiltinPatch): boolean {
+  if (isSwitchedProperty(target, key)) return true;
+  // New globals are separated after every turn.
+  if (!other) return target === globalThis;
+  // Node.js keeps counters and flags, such as `process._eventsCount`, under private names.
+  const isPrivate = typeof key === 'symbol' || key.startsWith('_');
+  if (isPrivate && 'value' in other && typeof other.value !== 'function') return true;
+  return isLazilyLoaded(target, key, other);
+}
+
+/** Many getters of Node.js load a module, and replace themselves with their result. */
+function isLazilyLoaded(target: object, key: Key, original: PropertyDescriptor): boolean {
+  const present = Reflect.getOwnPropertyDescriptor(target, key);
+  if (!original.get || present?.value === undefined) return false;
+  try {
+    return original.get.call(target) === present.value;
+  } catch {
+    // The getter of a prototype needs an instance.
+    return false;
+  } finally {
+    Reflect.defineProperty(target, key, present);
+  }
+}
+
+/** Returns the properties that have been added, changed or deleted since the last search. */
 function findPatches(): BuiltinPatch[] {
   const patches: BuiltinPatch[] = [];
   for (const object of watched ?? []) {
     const { target, expected } = object;
-    for (const key of Object.getOwnPropertyNames(target)) {
+    const keys = Reflect.ownKeys(target);
+    for (const key of expected.keys()) if (!Object.hasOwn(target, key)) keys.push(key);
+    for (const key of keys) {
       const original = expected.get(key);
-      if (original !== undefined && Reflect.get(target, key) === original) continue;
-      // New globals are separated after every turn.
-      if (original === undefined && (target === globalThis || expected.has(key))) continue;
-      const patched = readFunction(target, key);
-      if (patched === undefined || isSwitchedProperty(target, key)) continue;
-      expected.set(key, patched);
-      patches.push({ object, key, other: original });
+      const present = Reflect.getOwnPropertyDescriptor(target, key);
+      if (original && present && isSameProperty(original, present)) continue;
+      const patch = { object, key, other: original };
+      if (isHarmless(patch)) continue;
+      recordExpected(patch, present);
+      patches.push(patch);
     }
   }
   return patches;
 }
 
+function recordExpected({ object, key }: BuiltinPatch, descriptor: PropertyDescriptor | undefined): void {
+  if (descriptor) object.expected.set(key, descriptor);
+  else object.expected.delete(key);
+}
+
 /** Applies a patch that is not in place, and removes one that is. */
 function toggle(patch: BuiltinPatch): void {
   const { object, key, other } = patch;
-  const { target, expected } = object;
-  patch.other = readFunction(target, key);
-  if (other === undefined) {
-    if (!Reflect.deleteProperty(target, key)) markChildSpent();
-    expected.delete(key);
-    return;
-  }
-  const attributes = patch.other === undefined && { configurable: true, writable: true };
-  if (!Reflect.defineProperty(target, key, { value: other, ...attributes })) markChildSpent();
-  expected.set(key, other);
+  const { target } = object;
+  patch.other = Reflect.getOwnPropertyDescriptor(target, key);
+  const isDone = other ? Reflect.defineProperty(target, key, other) : Reflect.deleteProperty(target, key);
+  if (isDone) recordExpected(patch, other);
+  else markChildSpent();
 }
 
 function share(patch: BuiltinPatch, witness: VirtualProcess): void {
+  const { object, key, other } = patch;
+  const name = typeof key === 'symbol' ? `${object.label}[${String(key)}]` : `${object.label}.${key}`;
   sharedPatches.push(patch);
   witness.warnings.add(
-    `a program replaces ${patch.object.label}.${patch.key}, which in virtual time affects all nodes`,
+    `a program ${other ? 'replaces' : 'adds'} ${name}, which in virtual time affects all nodes`,
   );
 }
 
@@ -113,7 +146,7 @@ function warnOfSharedPatches(witness: VirtualProcess): void {
   for (const patch of findPatches()) share(patch, witness);
 }
 
-/** Starts to watch the built-in functions, and applies the shared patches of the same simulation. */
+/** Starts to watch the built-in objects, and applies the shared patches of the same simulation. */
 export function watchBuiltins(earlierPatches: readonly BuiltinPatch[]): void {
   acceptBuiltins();
   hasUnsearchedTurn = false;
@@ -145,7 +178,7 @@ function leave(owner: VirtualProcess): void {
   hasUnsearchedTurn = !isLoadingModules;
   isLoadingModules = false;
   for (const patch of found)
-    if (Object.getOwnPropertyDescriptor(patch.object.target, patch.key)!.configurable) patches.push(patch);
+    if (patch.object.expected.get(patch.key)?.configurable !== false) patches.push(patch);
     else share(patch, owner);
   if (patches.length > 0) patches.toReversed().forEach(toggle);
   // Loading a built-in module copies its functions to its named exports, which all processes share.

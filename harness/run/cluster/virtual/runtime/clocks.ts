@@ -1,10 +1,11 @@
 /** The wall clock and the monotonic clock, as programs read them. The harness reads the real ones. */
 import os from 'node:os';
 import type { Ms } from '../../../../base/model.ts';
-import { getCurrentProcess } from './current.ts';
+import { addContextSwitch, getCurrentProcess } from './current.ts';
 import { countTurns } from './event-loop.ts';
 import type { VirtualProcess } from './process.ts';
 import { refuse } from './refuse.ts';
+import { REAL_CLOCK, warnOfUse } from './unsimulated.ts';
 
 /** The clock does not advance within a turn, so a loop that waits for the clock never ends. A judgement call. */
 const MAX_CLOCK_READS_PER_TURN = 1_000_000;
@@ -75,6 +76,50 @@ function installTemporalClock(): void {
   });
 }
 
+/** Without a date, `Intl.DateTimeFormat` reads the clock without `Date`. */
+function installFormatterClock(): void {
+  const { prototype } = Intl.DateTimeFormat;
+  const { formatToParts } = prototype;
+  const bindFormat = Object.getOwnPropertyDescriptor(prototype, 'format')!.get!;
+  const readWallClock = Date.now;
+  prototype.formatToParts = function (date: Date | Ms = readWallClock()) {
+    return formatToParts.call(this, date);
+  };
+  Object.defineProperty(prototype, 'format', {
+    get() {
+      const format: Intl.DateTimeFormat['format'] = bindFormat.call(this);
+      return (date: Date | Ms = readWallClock()) => format(date);
+    },
+  });
+}
+
+/**
+ * An event keeps the real time of its creation. That tells its virtual time only during the same turn, which
+ * is when listeners read it.
+ */
+function installEventClock(): void {
+  const readRealStamp = Object.getOwnPropertyDescriptor(Event.prototype, 'timeStamp')!.get!;
+  const readRealClock = performance.now.bind(performance);
+  const stamps = new WeakMap<Event, Ms>();
+  let turnStart: Ms = 0;
+  addContextSwitch({
+    enter() {
+      turnStart = readRealClock();
+    },
+    leave: () => undefined,
+  });
+  Object.defineProperty(Event.prototype, 'timeStamp', {
+    get(this: Event): Ms {
+      const realStamp: Ms = readRealStamp.call(this);
+      const owner = getCurrentProcess();
+      if (!owner) return realStamp;
+      if (realStamp >= turnStart) stamps.set(this, toNanoseconds(owner.monotonicTime) / 1e6);
+      if (!stamps.has(this)) warnOfUse(owner, 'the timeStamp of an earlier Event', REAL_CLOCK);
+      return stamps.get(this) ?? realStamp;
+    },
+  });
+}
+
 /** As on Linux, the uptime of the machine includes its sleep, and ignores steps of the wall clock. */
 function installMachineUptime(): void {
   const { uptime } = os;
@@ -121,6 +166,8 @@ function installMonotonicClock(): void {
 export function installClocks(): void {
   installWallClock();
   installTemporalClock();
+  installFormatterClock();
+  installEventClock();
   installMachineUptime();
   installMonotonicClock();
 }

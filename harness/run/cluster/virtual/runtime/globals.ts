@@ -1,6 +1,7 @@
-/** Keeps the globals that a process creates or assigns from all other processes. */
-import { addContextSwitch, ProcessLocal } from './current.ts';
+/** Keeps the globals and settings that a process creates or assigns from all other processes. */
+import { addContextSwitch, defineLocalProperty, ProcessLocal } from './current.ts';
 import { markChildSpent } from './health.ts';
+import { listNodeSettings, type PropertyGroup } from './node-settings.ts';
 import type { VirtualProcess } from './process.ts';
 
 /** A property whose value is exchanged for each turn. */
@@ -13,11 +14,14 @@ interface SwitchedProperty {
 }
 
 /** The properties that programs and common libraries assign. */
-const ASSIGNED_PROPERTIES: readonly [target: object, keys: readonly string[]][] = [
+const ASSIGNED_PROPERTIES: readonly PropertyGroup[] = [
   [process, ['exitCode', 'mainModule', 'emit', 'exit', 'reallyExit']],
   [Error, ['stackTraceLimit', 'prepareStackTrace']],
   [console, ['log', 'info', 'warn', 'error', 'debug']],
 ];
+
+/** Node.js keeps a value that is assigned to one of these behind its getter, where no search can see it. */
+const ACCESSOR_GLOBALS = ['Buffer', 'crypto', 'navigator', 'performance'];
 
 /** The globals in which undici keeps the connection pool of `fetch`. The harness may have created them. */
 const DISPATCHER_KEYS = [1, 2].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
@@ -86,12 +90,17 @@ function removeGlobal(
 }
 
 export function installGlobals(): void {
-  for (const [target, keys] of ASSIGNED_PROPERTIES)
+  for (const [target, keys] of [...ASSIGNED_PROPERTIES, ...listNodeSettings()])
     for (const key of keys)
       switched.push({ target, key, initial: key === 'mainModule' ? undefined : Reflect.get(target, key) });
   for (const key of DISPATCHER_KEYS) {
     Reflect.defineProperty(globalThis, key, { writable: true });
     switched.push({ target: globalThis, key, initial: undefined });
+  }
+  for (const key of ACCESSOR_GLOBALS) {
+    if (!Object.getOwnPropertyDescriptor(globalThis, key)?.set) continue;
+    const initial: unknown = Reflect.get(globalThis, key);
+    defineLocalProperty(globalThis, key, () => initial);
   }
   addContextSwitch({ enter, leave });
 }

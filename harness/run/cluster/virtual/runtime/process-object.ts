@@ -3,6 +3,7 @@ import { addContextSwitch, defineLocalProperty, getCurrentProcess, ProcessLocal 
 import { handleIdleLoop } from './event-loop.ts';
 import { handleUncaughtError } from './exit.ts';
 import { type AnyFunction, realProcess } from './internals.ts';
+import { applyTimeZone } from './time-zone.ts';
 
 const LISTENER_METHODS = [
   'on',
@@ -53,15 +54,21 @@ function installListeners(): void {
 function installEnvironment(): void {
   const realEnvironment = process.env;
   const select = (): NodeJS.ProcessEnv => getCurrentProcess()?.env ?? realEnvironment;
+  const followTimeZone = (isChanged: boolean): boolean => {
+    const owner = getCurrentProcess();
+    if (owner) applyTimeZone(owner.env['TZ']);
+    return isChanged;
+  };
   const environment = new Proxy<NodeJS.ProcessEnv>(
     {},
     {
       get: (_, key) => Reflect.get(select(), key),
-      set: (_, key, value) => Reflect.set(select(), key, String(value)),
+      set: (_, key, value) => followTimeZone(Reflect.set(select(), key, String(value))),
       has: (_, key) => Reflect.has(select(), key),
       ownKeys: () => Reflect.ownKeys(select()),
-      deleteProperty: (_, key) => Reflect.deleteProperty(select(), key),
-      defineProperty: (_, key, descriptor) => Reflect.defineProperty(select(), key, descriptor),
+      deleteProperty: (_, key) => followTimeZone(Reflect.deleteProperty(select(), key)),
+      defineProperty: (_, key, descriptor) =>
+        followTimeZone(Reflect.defineProperty(select(), key, descriptor)),
       getOwnPropertyDescriptor: (_, key) => Reflect.getOwnPropertyDescriptor(select(), key),
     },
   );
@@ -107,6 +114,7 @@ export function installProcessObject(): void {
   installWorkingDirectory();
   defineLocalProperty(process, 'pid', ({ rng }) => MIN_PID + rng.fork('pid').below(MAX_PID - MIN_PID));
   defineLocalProperty(process, 'ppid', () => 1);
+  defineLocalProperty(process, 'title', () => 'node');
   defineLocalProperty(process, 'execArgv', () => []);
   defineLocalProperty(realProcess, 'send', () => undefined);
 }

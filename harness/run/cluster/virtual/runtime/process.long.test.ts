@@ -137,7 +137,7 @@ const results = await simulatePrograms({
     setTimeout(() => console.log(net.Socket.prototype.setNoDelay(), [].last?.()), 1);`),
   latePatch: alone(`setTimeout(() => { JSON.parse = () => 'patched'; }, 1);`),
   afterPatches: alone(`console.log(JSON.parse('1'), [].last, globalThis.late);`),
-  stored: alone(`process[Symbol.for('registry')] = new Map();`),
+  stored: alone(`setTimeout(() => { process[Symbol.for('registry')] = new Map(); }, 1);`),
   afterStored: alone(`console.log(process[Symbol.for('registry')]);`),
   files: pair(`
     import fs from 'node:fs';
@@ -304,7 +304,7 @@ describe('what processes could share', () => {
   });
 
   test('so does a value that is stored on `process`', () => {
-    expect(results.stored.warnings).toEqual([expect.stringContaining('adds Symbol(registry) to `process`')]);
+    expect(results.stored.warnings).toEqual([expect.stringContaining('adds process[Symbol(registry)]')]);
     expect(results.afterStored).toMatchObject({ log: ['0 a: undefined', '0 a exits with 0'], warnings: [] });
   });
 

@@ -6,7 +6,6 @@ import { releaseEventLoop, runTurn, settleHarness, takeOverEventLoop } from './e
 import { emitBeforeExit, exitIdleProcess } from './exit.ts';
 import { shareExistingGlobals } from './globals.ts';
 import type { TurnScheduler, VirtualProcess } from './process.ts';
-import { watchProcessProperties } from './process-properties.ts';
 import { findNextExpiry, hasDueTimer, hasReferencedTimer, runDueTimers } from './timers.ts';
 
 // Programs may replace the global.
@@ -70,7 +69,6 @@ export class ProcessScheduler implements TurnScheduler {
     if (this.#failure) throw this.#failure.error;
     await takeOverEventLoop();
     shareExistingGlobals();
-    const removeProcessProperties = watchProcessProperties();
     watchBuiltins(this.#sharedPatches);
     try {
       do {
@@ -80,7 +78,6 @@ export class ProcessScheduler implements TurnScheduler {
       releaseEventLoop();
       const [witness = this.#latest] = this.#alarms.keys();
       this.#sharedPatches = restoreBuiltins(witness);
-      removeProcessProperties(witness);
     }
   }
 
