@@ -43,6 +43,8 @@ let isLoadingModules = false;
 let hasUnsearchedTurn = false;
 
 function listWatchedObjects(): WatchedObject[] {
+  // This getter replaces itself with a new value at each call, so it would pass for a patch.
+  void process.allowedNodeEnvironmentFlags;
   const labels = new Map<object, string>([[globalThis, 'globalThis']]);
   const add = (label: string, target: object | undefined): void => {
     if (!target || labels.has(target)) return;

@@ -62,6 +62,7 @@ const UNSIMULATED = {
   'perf_hooks.monitorEventLoopDelay': 'perf_hooks.monitorEventLoopDelay()',
   'vm.Script.prototype.runInContext': "vm.runInNewContext('Date.now()')",
   'async_hooks.createHook': 'async_hooks.createHook({})',
+  'console.count': 'console.count()',
   'module.registerHooks': "process.getBuiltinModule('module').registerHooks({})",
   'the timeStamp of an earlier Event': "const event = new Event('e'); setTimeout(() => event.timeStamp, 1)",
 };
@@ -108,7 +109,7 @@ const results = await simulatePrograms({
   ordinary: alone(`setTimeout(async () => {
     for (const name of Object.getOwnPropertyNames(globalThis)) globalThis[name];
     for (const module of [${MODULES.split(' ')}]) ({ ...module });
-    console.group();
+    process.allowedNodeEnvironmentFlags.has('--trace-warnings');
     await new async_hooks.AsyncLocalStorage().run(1, async () => vm.runInThisContext('1'));
   }, 1);`),
   unsimulated: alone(Object.values(UNSIMULATED).join(';\n')),

@@ -56,8 +56,12 @@ const FUNCTIONS: readonly [difference: Difference, paths: readonly string[]][] =
     SHARED,
     [
       'async_hooks.createHook',
+      'console.count',
+      'console.group',
+      'console.time',
       'crypto.setEngine',
       'crypto.setFips',
+      'dns.setServers',
       'http.setGlobalProxyFromEnv',
       'module.registerHooks',
       'process.setUncaughtExceptionCaptureCallback',
