@@ -8,6 +8,7 @@ import { isLocalTimeText } from '../../harness/judge/explain/instant.ts';
 import { formatDamageNotes } from '../../harness/trace/damage.ts';
 import { createIncidentTimeFormatter, type IncidentTimeFormatter } from './clock.ts';
 import { describeReplayedData, renderAlternativesComparison } from './comparison.ts';
+import { renderFailedRules } from './failed-rules.ts';
 import { renderRecordingGapNotice } from './gap.ts';
 import { renderReplayMismatchWarning } from './mismatch.ts';
 import { renderAsciiTimeline } from './picture.ts';
@@ -220,7 +221,11 @@ function formatLostCount(count: number): string {
 
 /** Renders the complete output of `flatline explain`, wrapped at 80 characters. */
 export function renderExplanationLines(explanation: Explanation): string[] {
-  return [...renderReplayMismatchWarning(explanation), ...renderExplanationBody(explanation)];
+  return [
+    ...renderReplayMismatchWarning(explanation),
+    ...renderFailedRules(explanation),
+    ...renderExplanationBody(explanation),
+  ];
 }
 
 function renderExplanationBody(explanation: Explanation): string[] {
@@ -252,6 +257,7 @@ function renderExplanationBody(explanation: Explanation): string[] {
     ...reasons,
     ...describeWarmUp(explanation, clock),
     ...describeSimultaneousSilence(explanation),
+    ...describeTimeOrigin(explanation),
   ];
   return [
     ...renderRecordingGapNotice(explanation, clock),
@@ -276,6 +282,13 @@ function renderExplanationBody(explanation: Explanation): string[] {
     .join('\n')
     .trimEnd()
     .split('\n');
+}
+
+/** Says where the times count from, if the reader may compare them with those of a fault or a rule. */
+function describeTimeOrigin({ warmup, incident, failedRules }: Explanation): string[] {
+  const namesFault = incident !== undefined && 'until' in incident.cause;
+  if (!warmup || !(namesFault || failedRules)) return [];
+  return [`These times include the trial's warm-up of ${formatDurationTwoUnits(warmup)}.`];
 }
 
 function renderParagraph(text: string): string[] {

@@ -50,6 +50,8 @@ const FILES = {
   'cut.yaml': 'duration: 10s\nfaults: [{ fault: partition, at: 1s, for: 2s }]',
   'excused.yaml':
     'duration: 20s\ntruth: { partitioned: suspect }\nfaults: [{ fault: partition, at: 1s, for: 2s }]\nthresholds: { false_positives: <= 0 }',
+  'rules.yaml':
+    'chaos: { kinds: [], detection: 5s, recovery: 5s }\nwarmup: 5s\nduration: 20s\ntrials: 1\nfaults: [{ fault: pause, node: n1, at: 4s, for: 1s }]',
   'lossy.yaml': 'duration: 60s\nfaults: [{ fault: loss, rate: 20% }]\nthresholds: { false_positives: <= 10 }',
   'restart.yaml':
     'duration: 60s\ntopology: { shape: all-to-all, nodes: 4 }\nfaults: [{ fault: crash, node: n1, at: 2s, for: 3s }]\nthresholds: { false_positives: <= 0 }',
@@ -194,4 +196,15 @@ test('missed crashes are not reported as noticed in time', async () => {
   await flatline(['run', './restart.yaml', '--simulate', '-d', 'fixed:timeout=10s'], { cwd });
   const { stdout } = await flatline(['explain', 'latest'], { cwd });
   expect(stdout.replace(/\s+/g, ' ')).toContain('Missed crashes (not detected before the restart): 3.');
+});
+
+test('a failed rule of a chaos search comes first, and both kinds of time have their origin', async () => {
+  const cwd = project();
+  await flatline(['run', './rules.yaml', '--simulate', '-d', './grudge.ts', 'fixed:timeout=2s'], { cwd });
+  const { stdout } = await flatline(['explain', 'latest'], { cwd });
+  const text = stdout.replace(/\s+/g, ' ');
+  expect(text).toMatch(/^Failed rule: in rules, grudge violated "recovery: .* the faults ended at 5s, but/);
+  expect(text).toMatch(/count from the end of the warm-up.* again at 10\.00 s.* warm-up of 5 s\./);
+  expect((await explain(cwd, '-d', 'fixed')).failedRules).toBeUndefined();
+  expect((await explain(cwd, '--peer', 'n1')).failedRules).toBeUndefined();
 });

@@ -40,8 +40,12 @@ export interface Explanation {
   readonly counts?: RunErrorCounts;
   /** The rows of a run whose replayed counts differ from the stored counts. Absent if there are none. */
   readonly mismatches?: readonly ReplayMismatch[];
+  /** The rules of a chaos search that failed in the run. Absent if a time or a peer was requested. */
+  readonly failedRules?: readonly FailedRule[];
   /** The zero-based index of the trial. Only set when a run is explained. */
   readonly trial?: number;
+  /** The warm-up of that trial, which the times of the incident include. */
+  readonly warmup?: Ms;
   /** The wall-clock time from which the times of the incident count, in ms since the epoch, if known. */
   readonly startedAt?: number;
   /** The time zone for `--at` and for the times in the report, if the user specified it. */
@@ -113,6 +117,14 @@ export interface RunErrorCounts {
   readonly falsePositives: number;
   /** The number of missed crashes. A crash counts once for each observer that missed it. */
   readonly missedCrashes: number;
+}
+
+/** A rule of a chaos search that a configuration violated, in the words of the run's check. */
+export interface FailedRule {
+  readonly scenario: string;
+  readonly label: string;
+  readonly condition: string;
+  readonly why: string;
 }
 
 /** A row of a run whose replay yields other counts than the stored result. */

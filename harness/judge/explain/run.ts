@@ -1,5 +1,6 @@
 /** Explains an event in a flatline run, using the configurations that the run tested. */
 import type { Candidate, Ms } from '../../base/model.ts';
+import type { Result } from '../../base/result.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { ScenarioTraceReader } from '../../trace/run-traces.ts';
 import type { TracedScenarioRun } from '../../trace/trace.ts';
@@ -19,6 +20,7 @@ import {
   type SearchableTracePart,
   type TraceFileInfo,
 } from './explain.ts';
+import { listFailedRules } from './failed-rules.ts';
 import { parseAtFlag } from './instant.ts';
 import { findReplayMismatch, readRunResultForTrace, withDetectorErrorContext } from './replay-check.ts';
 import { buildPeerHistoriesFromTrial, type ExplainedRunSubject } from './run-stories.ts';
@@ -32,10 +34,15 @@ import { describeCandidateToExplain, type ExplainedConfiguration } from './setti
  */
 const MAX_EVENT_DISTANCE_INTERVALS = 60;
 
+interface ScenarioChapter extends SearchableTracePart {
+  /** The warm-up of each trial that has been read, by trial index. It can depend on the configuration. */
+  readonly warmups: ReadonlyMap<number, Ms>;
+}
+
 /** One configuration in one scenario, with the counts from its replay. */
 interface SearchedRow {
   readonly candidate: Candidate;
-  readonly chapter: SearchableTracePart;
+  readonly chapter: ScenarioChapter;
   readonly setting: ExplainedConfiguration;
   readonly interval: Ms;
   readonly counts: RunErrorCounts;
@@ -47,16 +54,26 @@ type RunOptions = EventSelectionOptions & { readonly detector?: string | undefin
 
 export async function explainRunEvent(parts: readonly TraceFileInfo[], options: RunOptions): Promise<Answer> {
   const mismatches: ReplayMismatch[] = [];
-  const answer = await searchRun(parts, options, (mismatch) => mismatches.push(mismatch));
-  return mismatches.length > 0 ? { ...answer, mismatches } : answer;
+  const result = readRunResultForTrace(parts[0]!.path);
+  const answer = await searchRun(parts, result, options, (mismatch) => mismatches.push(mismatch));
+  const { at, peer, detector } = options;
+  const isSelected = (candidate: Candidate): boolean =>
+    detector === undefined || isNamed(candidate, detector);
+  const failedRules =
+    result && at === undefined && peer === undefined ? listFailedRules(result, parts, isSelected) : [];
+  return {
+    ...answer,
+    ...(failedRules.length > 0 && { failedRules }),
+    ...(mismatches.length > 0 && { mismatches }),
+  };
 }
 
 async function searchRun(
   parts: readonly TraceFileInfo[],
+  result: Result | undefined,
   options: RunOptions,
   onMismatch: (mismatch: ReplayMismatch) => void,
 ): Promise<Answer> {
-  const result = readRunResultForTrace(parts[0]!.path);
   const tally = new DataVolumeCounter();
   const at = options.at === undefined ? undefined : parseAtFlag(options.at, undefined, 0);
   const wanted = { peer: options.peer, at };
@@ -101,15 +118,20 @@ async function searchRun(
   const counts = sumCounts(searched);
   if (!closeCall) return { ...buildExplanationHeader(searched.at(-1)!.setting), outcomes: [], basis, counts };
   const { chapter, setting, interval } = closeCall.row;
-  return { ...explainEvent({ event: closeCall.event, chapter }, [], setting, interval), basis, counts };
+  const explained = explainEvent({ event: closeCall.event, chapter }, [], setting, interval);
+  return withWarmup({ ...explained, basis, counts }, chapter);
 }
 
 function explainRowEvent(row: SearchedRow, event: EventToExplain): Promise<Answer> {
   const { candidate, chapter, setting, interval, counts } = row;
-  return withDetectorErrorContext(candidate, () => ({
-    ...explainEvent({ event, chapter }, [chapter], setting, interval),
-    counts,
-  }));
+  return withDetectorErrorContext(candidate, () =>
+    withWarmup({ ...explainEvent({ event, chapter }, [chapter], setting, interval), counts }, chapter),
+  );
+}
+
+function withWarmup(answer: Answer, { warmups }: ScenarioChapter): Answer {
+  const warmup = answer.trial === undefined ? undefined : warmups.get(answer.trial);
+  return warmup ? { ...answer, warmup } : answer;
 }
 
 function sumCounts(rows: readonly SearchedRow[]): RunErrorCounts {
@@ -123,12 +145,16 @@ function createScenarioChapter(
   path: string,
   run: TracedScenarioRun,
   subject: ExplainedRunSubject,
-): SearchableTracePart {
+): ScenarioChapter {
+  const warmups = new Map<number, Ms>();
   return {
     scenario: run.scenario.name,
+    warmups,
     *stories() {
-      for (const trial of new ScenarioTraceReader(path).trials())
+      for (const trial of new ScenarioTraceReader(path).trials()) {
+        warmups.set(trial.plan.trialIndex, trial.plan.scenario.warmup);
         yield* buildPeerHistoriesFromTrial(trial, subject);
+      }
     },
   };
 }
