@@ -237,9 +237,9 @@ const tlsProbes: Record<string, Probe> = {
   https: {
     server: () => https.createServer(credentials, (_request, response) => response.end('body')).listen(PORT),
     client: () =>
-      https.get(`https://server:${PORT}`, { ca: credentials.cert }, async (response) =>
-        log(await text(response)),
-      ),
+      https.get(`https://server:${PORT}`, { ca: credentials.cert }, (response) => {
+        void text(response).then(log);
+      }),
   },
   secureHttp2: {
     server: () =>
