@@ -13,13 +13,12 @@ phases:
   # A client that has read nothing for so long may give up the old connection as it wakes.
   - name: waking
     for: 0.5 timeout
-    faults:
-      - { fault: latency, delay: 0.3 timeout }
   - name: recovery
     for: 8 promise
     faults:
       # A leftover timer does harm only while a ping is under way, so the new connection is slow.
-      - { fault: latency, delay: 0.3 timeout }
+      # The handshake is spared: a library's time limit for connecting does not grow with `timeout`.
+      - { fault: latency, delay: 0.3 timeout, at: 0.25 promise }
     expect:
       - trusted: { nodes: all, within: 5 promise }
 thresholds:
