@@ -52,7 +52,9 @@ function judgeScenario(scenario: ScenarioResult, result: Result): ScenarioVerdic
   const { checks, invalid } = scenario;
   if (invalid.length > 0) return { scenario, verdict: 'INVALID' };
   const violated = checks.filter(({ verdict }) => verdict === 'fail');
-  const failed = violated.find((check) => decideCheckOutcome(check, result) === 'failed');
+  const failures = violated.filter((check) => decideCheckOutcome(check, result) === 'failed');
+  // An endless suspicion only invalidates a threshold. Another check can say which connection was missing.
+  const failed = failures.find(({ endless }) => !endless) ?? failures[0];
   if (failed) return { scenario, verdict: 'FAIL', check: failed };
   const known = findKnownFailure(scenario);
   if (known) return { scenario, verdict: 'KNOWN', check: known };

@@ -79,6 +79,27 @@ test('each planted bug fails its scenario', async () => {
   expect(failed.map(({ project }) => project)).toEqual(projects.map(({ name }) => name));
 });
 
+test('a fixed time limit for connecting does not fail a long timeout', async () => {
+  const impatient = HEARTBEAT.replace(
+    "  socket.write('hello\\n');",
+    "  socket.write('hello\\n');\n  setTimeout(() => isUp || socket.destroy(), 5000);",
+  );
+  expect(impatient).not.toBe(HEARTBEAT);
+  const cwd = createProject({ 'impatient.mjs': impatient });
+  const system = './impatient.mjs:interval=30s,timeout=30s';
+  const { stdout } = await flatline(['run', 'frozen', 'reconnect', '--system', system, '--simulate'], {
+    cwd,
+  });
+  expect(stdout).toContain('2 simulated scenarios: 2 passed.');
+});
+
+test('a client that never reconnects is reported as such', async () => {
+  const args = ['run', 'frozen', '--system', './heartbeat.mjs:neverReconnects=true', '--simulate'];
+  const { stdout } = await flatline(args, { cwd: createProject({}) });
+  expect(stdout.replace(/\s+/g, ' ')).toContain('FAIL frozen the client had no connection 5 s into');
+  expect(stdout).not.toContain('too little time');
+});
+
 const HEALED = { name: 'healed', for: '6s', expect: [{ trusted: { nodes: 'all' } }] };
 
 function buildScenario(fault: object, expectations: object[] = []): object {
