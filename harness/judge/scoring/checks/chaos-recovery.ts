@@ -29,7 +29,8 @@ export function judgeChaosRecovery(
     const since = opinion.flips.findLast((at) => at <= wrong.from) ?? observation.from;
     const end = wrong.until < tail.until ? formatChaosTime(trial, wrong.until) : 'the end of the trial';
     const reason = formatDropReason(trial, observation.link, since);
-    const suspicion = `${observer} suspected ${peer} from ${formatChaosTime(trial, since)}${reason} until ${end}`;
+    const state = trial.plan.pattern?.connection ? 'had no connection to' : 'suspected';
+    const suspicion = `${observer} ${state} ${peer} from ${formatChaosTime(trial, since)}${reason} until ${end}`;
     return { violation: `the faults ended at ${formatChaosTime(trial, calm)}, but ${suspicion}` };
   }
   const unheard = trial.silentPairs?.find(({ silence }) => silence > bound);

@@ -133,12 +133,12 @@ describe('recovery', () => {
   });
 });
 
-describe('stability', () => {
+describe('connection systems', () => {
   const toClient = { from: 'server', to: 'client' };
   const toServer = { from: 'client', to: 'server' };
 
   /** Judges a connection system whose last fault ends at 1500 ms. */
-  function judgeConnection(client: Ms[], server: Ms[], attempts: Ms[] = []): string {
+  function judgeConnection(client: Ms[], server: Ms[], attempts: Ms[] = [], rule = 'stability'): string {
     const connection = { interval: 100, timeout: 100, watchers: ['client'] } as const;
     const trial = buildLiteralTrial(
       {
@@ -152,8 +152,14 @@ describe('stability', () => {
         opened: { 'client-server': attempts },
       },
     );
-    return judge('stability', trial, client, server);
+    return judge(rule, trial, client, server);
   }
+
+  test('a client that does not reconnect fails on recovery', () => {
+    expect(judgeConnection([0, 1300], [0, 1300], [], 'recovery')).toBe(
+      'the faults ended at 500ms, but client had no connection to server from 300ms until the end of the trial',
+    );
+  });
 
   test('a new connection must not end, even within the recovery bound', () => {
     expect(judgeConnection([0, 1300, 1600], [0, 1300, 1590])).toBe('held');
