@@ -16,6 +16,17 @@ test('the late close of a replaced connection changes nothing, and the loss of i
   expect(changes).toEqual(['trust 0', 'suspect 1200']);
 });
 
+test('a connection that ends at once does not replace one that is still open', () => {
+  const { opinion, changes } = createOpinion();
+  opinion.up(0, 0);
+  opinion.up(1, 500);
+  opinion.down(1, 600);
+  opinion.up(2, 1000);
+  opinion.down(0, 1010);
+  opinion.down(2, 1020);
+  expect(changes).toEqual(['trust 0', 'suspect 1020']);
+});
+
 test('connections that come up during silence count from the heal, until the last is lost', () => {
   const { opinion, changes } = createOpinion();
   for (const connection of [0, 1, 2]) opinion.postpone(connection);

@@ -7,12 +7,15 @@ export class ConnectionOpinion {
   readonly #onChange: (opinion: Opinion, at: Ms) => void;
   /** The current connections, with the time at which each came up. */
   readonly #current = new Map<number, Ms>();
+  /** The open connections that were last replaced, with the time at which each came up. */
+  readonly #replaced = new Map<number, Ms>();
   /** The connections that came up while the link was silent. */
   readonly #postponed = new Set<number>();
 
   /**
    * @param overlap A new connection replaces those that are older than this, so that a dead connection that
-   * nobody has closed yet cannot hide the loss of its successor.
+   * nobody has closed yet cannot hide the loss of its successor. They count again if it ends within this
+   * time, because it may be a late handshake that the peer has long given up.
    */
   constructor(overlap: Ms, onChange: (opinion: Opinion, at: Ms) => void) {
     this.#overlap = overlap;
@@ -25,7 +28,12 @@ export class ConnectionOpinion {
 
   up(connection: number, at: Ms): void {
     const wasConnected = this.isConnected;
-    for (const [other, since] of this.#current) if (at - since > this.#overlap) this.#current.delete(other);
+    if ([...this.#current.values()].some((since) => at - since > this.#overlap)) this.#replaced.clear();
+    for (const [other, since] of this.#current) {
+      if (at - since <= this.#overlap) continue;
+      this.#current.delete(other);
+      this.#replaced.set(other, since);
+    }
     this.#current.set(connection, at);
     if (!wasConnected) this.#onChange('trust', at);
   }
@@ -45,6 +53,16 @@ export class ConnectionOpinion {
 
   down(connection: number, at: Ms): void {
     this.#postponed.delete(connection);
-    if (this.#current.delete(connection) && !this.isConnected) this.#onChange('suspect', at);
+    this.#replaced.delete(connection);
+    const since = this.#current.get(connection);
+    if (since === undefined) return;
+    this.#current.delete(connection);
+    if (this.isConnected) return;
+
+    if (at - since <= this.#overlap) {
+      for (const [other, upAt] of this.#replaced) this.#current.set(other, upAt);
+    }
+    this.#replaced.clear();
+    if (!this.isConnected) this.#onChange('suspect', at);
   }
 }
