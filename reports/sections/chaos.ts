@@ -28,7 +28,7 @@ interface RuleRow {
 /** Shows the violated rules, and then the bounds and verdicts of each configuration. */
 export function buildChaosSection(result: Result): ReportSection {
   const failed = describeFindings(result).flatMap(({ check }) => check ?? []);
-  const warnings = buildReliabilityNotes({ scenarios: result.scenarios.map(omitEarlyFaultWarnings) }).map(
+  const warnings = buildReliabilityNotes({ scenarios: result.scenarios.map(omitExpectedWarnings) }).map(
     (note) => createTextBlock(`Warning: ${note}`, 'warning'),
   );
   return {
@@ -43,9 +43,16 @@ export function buildChaosSection(result: Result): ReportSection {
   };
 }
 
-/** A search overlaps its faults on purpose, and its rules judge those that the metrics leave out. */
-function omitEarlyFaultWarnings(scenario: ScenarioResult): ScenarioResult {
-  return { ...scenario, warnings: scenario.warnings.filter(({ id }) => id !== 'early-faults') };
+/** The faults of a search overlap on purpose, and most are too short to detect. */
+function omitExpectedWarnings(scenario: ScenarioResult): ScenarioResult {
+  const failsDetection = (label: string | undefined): boolean =>
+    scenario.checks.some(
+      ({ row, rule, verdict }) => row === label && rule?.name === 'detection' && verdict === 'fail',
+    );
+  const warnings = scenario.warnings.filter(({ id, candidate }) =>
+    id === 'silent-members' ? failsDetection(candidate) : id !== 'early-faults',
+  );
+  return { ...scenario, warnings };
 }
 
 function buildRuleTable({ scenarios }: Result): TableBlock {
