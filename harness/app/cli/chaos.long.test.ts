@@ -149,3 +149,28 @@ test('the ws example of the guide raises no alarm in virtual time', async () => 
   ]);
   expect(run.output).toContain('All rules held in 20 simulated trials.');
 });
+
+test('the ws example of the guide needs its handshake timeout to recover', async () => {
+  const cwd = createTestFolder();
+  const packages = { ws: '8.23.4' };
+  linkReleases(await installReleases([packages]), packages, cwd);
+  const source = extractGuideExampleFiles('docs/connections.md')['heartbeat.js']!;
+  const files = {
+    'heartbeat.js': source,
+    'patient.js': source.replace(', { handshakeTimeout }', ''),
+    // The client reconnects while the server is paused, and the server dies before its answer arrives.
+    'scenarios/chaos.yaml': `
+      chaos: { kinds: [] }
+      duration: 140s
+      faults:
+        - { fault: pause, node: server, at: 1s, for: 8s }
+        - { fault: partition, from: server, to: client, ways: one, kind: drop, at: 8s, for: 4s }
+        - { fault: crash, node: server, exact: true, sockets: silent, at: 10s, for: 1s }`,
+  };
+  const run = await search(['--system', './heartbeat.js', '--system', './patient.js'], files, cwd);
+  expect(listVerdicts(run).filter((verdict) => verdict.includes('recovery'))).toEqual([
+    'heartbeat recovery pass',
+    'patient recovery fail',
+  ]);
+  expect(run.output).not.toContain('Warning');
+});
