@@ -4,7 +4,7 @@ import { pipeline } from 'node:stream/promises';
 import { stringify } from 'csv-stringify/sync';
 import { escapeCsvFormula } from '../../base/util/escape.ts';
 import { listObservations, type Trace } from '../trace.ts';
-import { type ExportFormat, getTrialNumber, hasSenderRestarts, iterateRowBlocks } from './define.ts';
+import { type ExportFormat, getExportedTrialNumber, hasSenderRestarts, iterateRowBlocks } from './define.ts';
 
 /** The CSV export format, which `flatline trace import` can read back. */
 const csv: ExportFormat = {
@@ -27,7 +27,10 @@ function* generateCsvChunks(trace: Trace): Generator<string> {
     stringify([[peer, ...(hasObservers ? [observer] : []), ...(hasTrials ? [trial] : [])]]);
   yield `seq,sent_ms,arrived_ms,${hasIncarnations ? 'incarnation,' : ''}${formatNameCells('peer', 'observer', 'trial')}`;
   const observations = trace.trials.flatMap((trial, i) =>
-    trial.observations.map((observation) => ({ trial: String(getTrialNumber(trial, i)), observation })),
+    trial.observations.map((observation) => ({
+      trial: String(getExportedTrialNumber(trial, i)),
+      observation,
+    })),
   );
   for (const { trial, observation } of observations) {
     const nameCells = formatNameCells(

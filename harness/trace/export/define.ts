@@ -97,6 +97,6 @@ export function hasSenderRestarts({ trials }: Trace): boolean {
  * @param index The trial's position in the trace. It is only a fallback, because a trace may hold just some
  * of a scenario's trials.
  */
-export function getTrialNumber(trial: Trial, index: number): number {
+export function getExportedTrialNumber(trial: Trial, index: number): number {
   return isRecordedTrial(trial) ? trial.plan.trialIndex + 1 : index + 1;
 }

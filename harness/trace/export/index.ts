@@ -9,7 +9,7 @@ import { didYouMean } from '../../base/util/suggest.ts';
 import { listObservations, type Trace } from '../trace.ts';
 import { isRecordedTrial } from '../trial.ts';
 import csv from './csv.ts';
-import { type ExportFormat, getTrialNumber } from './define.ts';
+import { type ExportFormat, getExportedTrialNumber } from './define.ts';
 import fltrace from './fltrace.ts';
 import npy from './npy.ts';
 import parquet from './parquet.ts';
@@ -74,9 +74,9 @@ export function filterTraceToLink(trace: Trace, name: string): Trace {
 
 /** Returns a copy of the trace that contains only the trial with this 1-based number. */
 export function filterTraceToTrial(trace: Trace, number: number): Trace {
-  const trials = trace.trials.filter((trial, i) => getTrialNumber(trial, i) === number);
+  const trials = trace.trials.filter((trial, i) => getExportedTrialNumber(trial, i) === number);
   if (trials.length > 0) return { ...trace, trials };
-  const trialNumbers = trace.trials.map(getTrialNumber);
+  const trialNumbers = trace.trials.map(getExportedTrialNumber);
   throw new FlatlineError('unknown-name', `the trace has no trial ${number}`, {
     where: 'flag --trial',
     fix: `use a number from ${trialNumbers[0]} to ${trialNumbers.at(-1)}`,

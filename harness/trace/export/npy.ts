@@ -7,7 +7,7 @@ import { getGroundTruth, getTimelineMarks } from '../trial.ts';
 import {
   countHeartbeatRows,
   type ExportFormat,
-  getTrialNumber,
+  getExportedTrialNumber,
   type HeartbeatRowBlock,
   hasSenderRestarts,
   iterateRowBlocks,
@@ -140,7 +140,7 @@ function buildAboutJson({ about, trials, unfinished }: Trace, folders: readonly 
     about,
     unfinished,
     trials: trials.map((trial, i) => ({
-      trial: getTrialNumber(trial, i),
+      trial: getExportedTrialNumber(trial, i),
       observations: trial.observations.map((observation) => {
         const { link, from, until, stalls } = observation;
         return { folder: folders[next++], link, from, until, stalls, rows: countHeartbeatRows(observation) };

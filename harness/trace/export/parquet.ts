@@ -4,7 +4,7 @@ import type { Link } from '../../base/model.ts';
 import type { Trace } from '../trace.ts';
 import {
   type ExportFormat,
-  getTrialNumber,
+  getExportedTrialNumber,
   type HeartbeatRowBlock,
   hasSenderRestarts,
   iterateRowBlocks,
@@ -56,7 +56,7 @@ function* iterateTraceBlocks({
   for (const [i, trial] of trials.entries())
     for (const observation of trial.observations)
       for (const rows of iterateRowBlocks(observation))
-        yield { link: observation.link, trial: getTrialNumber(trial, i), rows };
+        yield { link: observation.link, trial: getExportedTrialNumber(trial, i), rows };
 }
 
 function buildColumns(
