@@ -1,6 +1,7 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectWithTls } from 'node:tls';
 import type { Ms } from '../../../base/model.ts';
+import { sharedLookup } from '../../../base/util/shared-lookup.ts';
 import type { Ask, Endpoint, Say } from '../../../catalogue/systems/run/shared/define.ts';
 
 /**
@@ -36,9 +37,10 @@ export function createRequesterWithTimeout(timeout: Ms): Ask {
  * because the nodes that flatline starts use certificates that no authority knows.
  */
 function connectToEndpoint({ address: host, port, tls }: Endpoint): Socket {
-  if (!tls) return connect({ host, port });
+  const target = { host, port, lookup: sharedLookup };
+  if (!tls) return connect(target);
   const tlsOptions = tls === 'trusted' ? {} : { rejectUnauthorized: false };
-  return connectWithTls({ host, port, ...(isIP(host) === 0 && { servername: host }), ...tlsOptions });
+  return connectWithTls({ ...target, ...(isIP(host) === 0 && { servername: host }), ...tlsOptions });
 }
 
 /** Sends requests over one socket, and buffers each response until it is complete. */
