@@ -27,6 +27,9 @@ export const countUnrecordedMonitoringPairs = ({ quietPairs = 0 }: RecordedTrial
 export const findUnscoredCrashes = (): object => ({ handovers: [], unwatched: [] });
 export const extractTrialFailovers = (): never[] => [];
 export const listWriteDowntimes = (): never[] => [];
+export const listScoredFailovers = (): never[] => [];
+export const selectAnyClient = (): undefined => undefined;
+export const selectFirstClient = (): undefined => undefined;
 export const verifyFaultDeliveries = (): never[] => [];
 export const computePerTestSignificance = (): number => 0;
 export const buildScaledModelWarnings = (): never[] => [];

@@ -9,8 +9,18 @@ export type WriteDowntimes = {
   readonly unended: readonly Ms[];
 };
 
+/** The write downtimes after several faults, and the number of faults that say nothing about them. */
+export interface WriteDowntimeSummary extends WriteDowntimes {
+  /** The number of faults that count, including those that interrupted no write. */
+  readonly faults: number;
+  /** The number of faults that were left out because another node was still starting. */
+  readonly early: number;
+  /** The number of other faults that were left out because they struck during an outage. */
+  readonly duringOutage: number;
+}
+
 /** The write downtime that one fault caused in a real system. */
-export interface WriteOutage {
+export interface WriteInterruption {
   /** The time from the fault until a client could write again; 0 if writes never failed. */
   readonly time: Ms;
   /**
@@ -18,6 +28,15 @@ export interface WriteOutage {
    * was `healed`, or it was still down when the trace ended (`open`).
    */
   readonly end: 'took over' | 'healed' | 'open';
+  /**
+   * Set if the outage of an earlier fault had not ended when this fault struck. `time` and `end` then say
+   * nothing about this fault, and it is not scored.
+   */
+  readonly duringOutage?: true;
+}
+
+/** The write downtime and the lost writes of one client after one fault. */
+export interface WriteOutage extends WriteInterruption {
   /** The time during which the cluster acknowledged only writes that it later lost. */
   readonly forgotten: Ms;
 }
@@ -39,7 +58,12 @@ export interface Failover {
   readonly knownToAll?: Ms;
   /** The next leader, and the time until it took over. */
   readonly leader?: { readonly node: NodeId; readonly after: Ms };
-  /** The write downtime. Absent if the system accepts no writes. */
+  /**
+   * The write downtime of the cluster, which ends with the first acknowledgement to any client. Absent if the
+   * system accepts no writes, or if the trial was recorded before flatline had `write_downtime`.
+   */
+  readonly downtime?: WriteInterruption;
+  /** The write outage of the first client. Absent if the system accepts no writes. */
   readonly outage?: WriteOutage;
   /** The write downtime for clients with other request timeouts (`patience`). */
   readonly patient?: readonly (WriteOutage & { readonly patience: Ms })[];

@@ -161,7 +161,7 @@ export class RunningScenario {
     if (this.#isSimulated) assertHeapAvailable();
     // If a real system never replaced a failed node, keep the trial's logs, because the user will want to
     // find out why.
-    if ('plan' in trial && extractTrialFailovers(trial).some(hasFailedToFailOver))
+    if ('plan' in trial && extractTrialFailovers(trial).some((failover) => hasFailedToFailOver(failover)))
       keepTrialLogs(liveTrialFolder(this.#folder, this.#planned.id, trial.plan.trialIndex));
     try {
       const written = this.#recorder!.add(trial);

@@ -4,6 +4,10 @@ import {
   extractTrialFailovers,
   findFirstDetectionTime,
   listWriteDowntimes,
+  selectAnyClient,
+  selectClientWithTimeout,
+  selectFirstClient,
+  summarizeWriteDowntimes,
 } from './failovers.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
@@ -24,7 +28,10 @@ const isolation = (node) =>
  * Returns the failovers of a 60 s trial in which n1 is the first leader. Each fault is given as [events,
  * start, end].
  */
-function failoversAfter(faults, { failed = [], leaders = [[0, 'n1']], patient = undefined } = {}) {
+function failoversAfter(
+  faults,
+  { failed = [], leaders = [[0, 'n1']], patient = undefined, unwritable = undefined } = {},
+) {
   const all = faults.flatMap(([events, from, until, ready = until]) =>
     events.map((event) => ({ event, began: [from, from], ended: [until, ready] })),
   );
@@ -45,6 +52,7 @@ function failoversAfter(faults, { failed = [], leaders = [[0, 'n1']], patient = 
     product: {
       writes: { failed: failed.map(span) },
       leaders: leaders.map(([at, node]) => ({ at, node })),
+      unwritable: unwritable?.map(span),
       blind: [],
       patient: patient?.map(([patience, ...gaps]) => ({ patience, writes: { failed: gaps.map(span) } })),
     },
@@ -93,13 +101,13 @@ test('a kill on a link that has just become lossy is a kill, and is timed by its
 test('if nobody takes over before the node is back, nobody knows how long it would have taken', () => {
   const all = failoversAfter([[[crash('n1')], 10_000, 30_000]], { failed: [[10_000, 30_400]] });
   expect(all).toMatchObject([{ outage: { time: 20_400, end: 'healed' } }]);
-  expect(listWriteDowntimes(all)).toEqual([{ kind: 'censored', time: 20_000 }]);
+  expect(listWriteDowntimes(all, selectFirstClient)).toEqual([{ kind: 'censored', time: 20_000 }]);
 });
 
 test('a leader that only stood still goes on by itself', () => {
   const pause = { fault: 'pause', effect: { kind: 'paused', node: 'n1' } };
   const all = failoversAfter([[[pause], 10_000, 13_000]], { failed: [[10_000, 13_100]] });
-  expect(listWriteDowntimes(all)).toEqual([{ kind: 'detected', time: 3100 }]);
+  expect(listWriteDowntimes(all, selectFirstClient)).toEqual([{ kind: 'detected', time: 3100 }]);
 });
 
 test('a fault that strikes while another member is still starting does not count', () => {
@@ -117,6 +125,59 @@ test('a patient client has an outage of its own', () => {
     patient: [[5000, [10_000, 15_100]]],
   });
   expect(all).toMatchObject([{ outage: { time: 1500 }, patient: [{ patience: 5000, time: 5100 }] }]);
+});
+
+const TWO_CRASHES = [
+  [[crash('n1')], 10_000, 20_000],
+  [[crash('n2')], 30_000, 40_000],
+];
+
+test('a fault during an outage is left out, but only for the client that was still blocked', () => {
+  const all = failoversAfter(TWO_CRASHES, {
+    unwritable: [
+      [10_000, 11_000],
+      [30_000, 32_000],
+    ],
+    failed: [[10_000, 11_500]],
+    patient: [[900_000, [10_000, 60_000]]],
+  });
+  const summarize = (select) => summarizeWriteDowntimes(all, select);
+  const complete = { unended: [], faults: 2, early: 0, duringOutage: 0 };
+  expect(summarize(selectAnyClient)).toEqual({ ...complete, failed: [1000, 2000] });
+  expect(summarize(selectFirstClient)).toEqual({ ...complete, failed: [1500] });
+  expect(summarize(selectClientWithTimeout(900_000))).toEqual({
+    failed: [50_000],
+    unended: [50_000],
+    faults: 1,
+    early: 0,
+    duringOutage: 1,
+  });
+});
+
+test.each([
+  ['ends as the next fault strikes', [10_000, 30_000], [{ time: 20_000 }, { time: 0 }], undefined],
+  ['ends just after the next fault', [10_000, 30_001], [{ time: 20_001 }, { time: 0 }], true],
+  ['begins with the repair of a fault', [20_000, 35_000], [{ time: 15_000 }, { time: 0 }], true],
+  ['begins 3 s before a fault, on a busy host', [27_000, 35_000], [{ time: 0 }, { time: 5000 }], undefined],
+])('an outage that %s', (_, gap, downtimes, duringOutage) => {
+  const all = failoversAfter(TWO_CRASHES, { unwritable: [gap] });
+  expect(all.map(({ downtime }) => downtime)).toMatchObject(downtimes);
+  expect(all.map(({ downtime }) => downtime!.duringOutage)).toEqual([undefined, duringOutage]);
+});
+
+test('a fault that is both early and during an outage is left out once', () => {
+  const faults = [[[crash('n1')], 10_000, 20_000, 50_000], TWO_CRASHES[1]];
+  const all = failoversAfter(faults, { failed: [[10_000, 35_000]] });
+  expect(summarizeWriteDowntimes(all, selectFirstClient)).toMatchObject({
+    faults: 1,
+    early: 1,
+    duringOutage: 0,
+  });
+});
+
+test('a trace of an earlier version has no downtime of all clients, rather than one of zero', () => {
+  const all = failoversAfter(TWO_CRASHES, { failed: [[10_000, 11_500]] });
+  expect(summarizeWriteDowntimes(all, selectAnyClient)).toBeUndefined();
 });
 
 test('whoever suspected the member before has noticed nothing', () => {

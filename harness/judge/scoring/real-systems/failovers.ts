@@ -10,8 +10,15 @@ import {
   targetsLinks,
 } from '../../../base/effects.ts';
 import type { FaultEffect, FaultEvent, Ms } from '../../../base/model.ts';
-import type { Failover, MedianFailover, MedianWriteOutage } from '../../../base/result/failovers.ts';
-import type { Figures } from '../../../base/result/row.ts';
+import type {
+  Failover,
+  MedianFailover,
+  MedianWriteOutage,
+  WriteDowntimeSummary,
+  WriteDowntimes,
+  WriteInterruption,
+  WriteOutage,
+} from '../../../base/result/failovers.ts';
 import { findMax, findMin } from '../../../base/stats/arrays.ts';
 import {
   computeMedianDetectionTime,
@@ -20,8 +27,9 @@ import {
 } from '../../../base/stats/survival.ts';
 import type { OpinionTimeline } from '../../../trace/timeline.ts';
 import type { ActualFaultTiming, RecordedTrial } from '../../../trace/trace.ts';
+import type { ClientWriteSummary } from '../../../trace/writes.ts';
 import { findNodeRestartSpans } from '../truth.ts';
-import { computeOutagePerFault, type FaultTiming } from './write-downtime.ts';
+import { computeOutagePerFault, type FaultTiming, findFaultsDuringOutage } from './write-downtime.ts';
 
 /** A group of faults that began within one heartbeat interval, and that count as a single fault. */
 interface SimultaneousFaults extends FaultTiming {
@@ -36,11 +44,14 @@ export function extractTrialFailovers(trial: RecordedTrial): Failover[] {
   const { plan, product, end } = trial;
   if (!product) return [];
   const strikes = groupSimultaneousFaults(trial);
-  const { writes, patient = [], leaders } = product;
-  const outages = writes && computeOutagePerFault(strikes, writes, end.end);
+  const { writes, patient = [], unwritable, leaders } = product;
+  const outages = writes && listOutages(strikes, writes, end.end);
+  const downtimes =
+    unwritable &&
+    listOutages(strikes, { failed: unwritable }, end.end).map(({ forgotten: _, ...downtime }) => downtime);
   const patientClients = patient.map((client) => ({
     ...client,
-    outages: computeOutagePerFault(strikes, client.writes, end.end),
+    outages: listOutages(strikes, client.writes, end.end),
   }));
   const restarts = findNodeRestartSpans(trial);
   return strikes.map(({ at, healed, events }, i): Failover => {
@@ -60,6 +71,7 @@ export function extractTrialFailovers(trial: RecordedTrial): Failover[] {
       ...(next &&
         previousLeader !== undefined &&
         node === previousLeader && { leader: { node: next.node, after: next.at - at } }),
+      ...(downtimes && { downtime: downtimes[i]! }),
       ...(outages && { outage: outages[i]! }),
       ...(patientClients.length > 0 && {
         patient: patientClients.map(({ patience, outages: clientOutages }) => ({
@@ -73,6 +85,17 @@ export function extractTrialFailovers(trial: RecordedTrial): Failover[] {
       ...(Number.isFinite(healed) && { healed: healed - at }),
     };
   });
+}
+
+function listOutages(
+  strikes: readonly FaultTiming[],
+  writes: Pick<ClientWriteSummary, 'failed' | 'forgotten'>,
+  end: Ms,
+): WriteOutage[] {
+  const isDuringOutage = findFaultsDuringOutage(strikes, writes.failed);
+  return computeOutagePerFault(strikes, writes, end).map((outage, i) =>
+    isDuringOutage[i] ? { ...outage, duringOutage: true } : outage,
+  );
 }
 
 function groupSimultaneousFaults({ plan, faultRecords }: RecordedTrial): SimultaneousFaults[] {
@@ -161,22 +184,69 @@ export function shouldTriggerFailover({ kind }: Failover): boolean {
   return kind !== 'paused' && kind !== 'process' && kind !== 'other';
 }
 
+/** Selects whose write downtime to take from a failover. Returns undefined if that was not measured. */
+export type DowntimeSelector = (failover: Failover) => WriteInterruption | undefined;
+
+/** Selects the time until any client could write, which is the metric `write_downtime`. */
+export const selectAnyClient: DowntimeSelector = ({ downtime }) => downtime;
+
+/** Selects the outage of the first client, which is the metric `write_outage`. */
+export const selectFirstClient: DowntimeSelector = ({ outage }) => outage;
+
+/** Selects the outage of the further client that has this request timeout. */
+export function selectClientWithTimeout(timeout: Ms): DowntimeSelector {
+  return ({ patient }) => patient?.find(({ patience }) => patience === timeout);
+}
+
+/** Returns the faults whose write downtime counts: those that struck a complete cluster that took writes. */
+export function listScoredFailovers(failovers: readonly Failover[], select: DowntimeSelector): Failover[] {
+  return failovers.filter((failover) => {
+    const downtime = select(failover);
+    return downtime !== undefined && !downtime.duringOutage && !failover.early;
+  });
+}
+
 /**
  * Returns whether writes failed until the fault was repaired, although another node should have taken over.
  */
-export function hasFailedToFailOver(failover: Failover): boolean {
-  return failover.outage?.end === 'healed' && shouldTriggerFailover(failover);
+export function hasFailedToFailOver(failover: Failover, select = selectFirstClient): boolean {
+  return select(failover)?.end === 'healed' && shouldTriggerFailover(failover);
 }
 
-/** Returns the write downtime of each fault that made writes fail. */
-export function listWriteDowntimes(failovers: readonly Failover[]): DetectionOutcome[] {
-  return failovers.flatMap((failover): DetectionOutcome[] => {
-    const { outage, healed = 0 } = failover;
-    if (!outage || outage.time === 0) return [];
+/** Returns the write downtime of each scored fault that made writes fail. */
+export function listWriteDowntimes(
+  failovers: readonly Failover[],
+  select: DowntimeSelector,
+): DetectionOutcome[] {
+  return listScoredFailovers(failovers, select).flatMap((failover): DetectionOutcome[] => {
+    const { time, end } = select(failover)!;
+    if (time === 0) return [];
     // Without the repair the outage would have lasted longer, so its time is censored.
-    if (hasFailedToFailOver(failover)) return [{ kind: 'censored', time: healed }];
-    return [{ kind: outage.end === 'open' ? 'censored' : 'detected', time: outage.time }];
+    if (hasFailedToFailOver(failover, select)) return [{ kind: 'censored', time: failover.healed ?? 0 }];
+    return [{ kind: end === 'open' ? 'censored' : 'detected', time }];
   });
+}
+
+/**
+ * Collects the write downtimes, and counts the faults that were left out. Returns undefined if no fault has
+ * the selected measurement. `computeMedianOutage` gives the median of the summary.
+ */
+export function summarizeWriteDowntimes(
+  failovers: readonly Failover[],
+  select: DowntimeSelector,
+): WriteDowntimeSummary | undefined {
+  const measured = failovers.filter((failover) => select(failover) !== undefined);
+  if (measured.length === 0) return undefined;
+  const times = listWriteDowntimes(measured, select);
+  const faults = listScoredFailovers(measured, select).length;
+  const early = measured.filter((failover) => failover.early).length;
+  return {
+    failed: times.map(({ time }) => time),
+    unended: times.filter(({ kind }) => kind === 'censored').map(({ time }) => time),
+    faults,
+    early,
+    duringOutage: measured.length - faults - early,
+  };
 }
 
 /** Summarises the failovers with medians, separately for each kind of fault, in order of first occurrence. */
@@ -185,21 +255,23 @@ export function summarizeFailoversByKind(failovers: readonly Failover[]): Median
     failovers.filter(({ early }) => !early),
     ({ kind }) => kind,
   );
-  return [...kinds].map(([kind, ofKind]) => ({
-    kind,
-    faults: ofKind.length,
-    noticed: computeLowerMedian(ofKind.map(({ noticed }) => noticed)),
-    led: computeLowerMedian(ofKind.map(({ leader }) => leader?.after)),
-    ...(ofKind.some(({ outage }) => outage) && { writes: collectWriteDowntimes(ofKind) }),
-    unreplaced: ofKind.filter(hasFailedToFailOver).length,
-    forgotten: computeLowerMedian(ofKind.map(({ outage }) => outage?.forgotten)) ?? 0,
-    patient: (ofKind[0]!.patient ?? []).map(({ patience }, i) => ({
-      patience,
-      ...computeMedianOutage(
-        collectWriteDowntimes(ofKind.map((failover) => ({ ...failover, outage: failover.patient![i]! }))),
-      ),
-    })),
-  }));
+  return [...kinds].map(([kind, ofKind]) => {
+    const writes = summarizeWriteDowntimes(ofKind, selectFirstClient);
+    const scored = listScoredFailovers(ofKind, selectFirstClient);
+    return {
+      kind,
+      faults: ofKind.length,
+      noticed: computeLowerMedian(ofKind.map(({ noticed }) => noticed)),
+      led: computeLowerMedian(ofKind.map(({ leader }) => leader?.after)),
+      ...(writes && { writes: { failed: writes.failed, unended: writes.unended } }),
+      unreplaced: scored.filter((failover) => hasFailedToFailOver(failover)).length,
+      forgotten: computeLowerMedian(scored.map(({ outage }) => outage?.forgotten)) ?? 0,
+      patient: (ofKind[0]!.patient ?? []).map(({ patience }) => ({
+        patience,
+        ...computeMedianOutage(summarizeWriteDowntimes(ofKind, selectClientWithTimeout(patience))!),
+      })),
+    };
+  });
 }
 
 /** Returns the median of the known times. As for detection times, the lower of two middle values is taken. */
@@ -210,19 +282,10 @@ function computeLowerMedian(times: readonly (Ms | undefined)[]): Ms | null {
   return computeMedianDetectionTime(tabulateDetectionTimes(outcomes)) ?? null;
 }
 
-function collectWriteDowntimes(failovers: readonly Failover[]): Required<MedianFailover>['writes'] {
-  const times = listWriteDowntimes(failovers);
-  const unended = times.filter(({ kind }) => kind === 'censored');
-  return { failed: times.map(({ time }) => time), unended: unended.map(({ time }) => time) };
-}
-
 /**
  * Returns the median write downtime. `isLonger` is set if unfinished outages make the median a lower bound.
  */
-export function computeMedianOutage({
-  failed,
-  unended,
-}: Pick<Required<Figures>['writes'], 'failed' | 'unended'>): MedianWriteOutage {
+export function computeMedianOutage({ failed, unended }: WriteDowntimes): MedianWriteOutage {
   const typical =
     computeMedianDetectionTime(tabulateDetectionTimes(failed.map((time) => ({ kind: 'detected', time })))) ??
     null;

@@ -16,6 +16,12 @@ export interface FaultTiming {
 }
 
 /**
+ * A gap that began longer than this before a fault belongs to the previous fault. A judgement call: a busy
+ * host does not stall a client for so long.
+ */
+const MAX_GAP_BEFORE_FAULT_MS: Ms = 3000;
+
+/**
  * Returns the write outage that each fault caused. An outage belongs to the fault that was injected during
  * its gap, and lasts until a write succeeds again, even if other faults occur meanwhile.
  * @param strikes The faults, in chronological order.
@@ -40,6 +46,17 @@ export function computeOutagePerFault(
   });
 }
 
+/** Returns, for each fault, whether it struck during an outage that an earlier fault had caused. */
+export function findFaultsDuringOutage(
+  strikes: readonly FaultTiming[],
+  failed: readonly TimeSpan[],
+): boolean[] {
+  const gapsByFault = groupWriteGapsByFault(strikes, failed);
+  return strikes.map(({ at }, i) =>
+    gapsByFault.slice(0, i).some((gaps) => gaps.some(({ until }) => until > at)),
+  );
+}
+
 /** Returns, for each fault, the spans in which writes failed because of that fault. */
 export function groupWriteGapsByFault(
   strikes: readonly FaultTiming[],
@@ -51,7 +68,9 @@ export function groupWriteGapsByFault(
   const findCause = ({ from, until }: TimeSpan): FaultTiming | undefined => {
     const before = strikes.findLast(({ at }) => at <= from);
     if (before !== undefined && from - before.at < shortest) return before;
-    return strikes.find(({ at }) => from < at && at < until) ?? before;
+    const during = strikes.find(({ at }) => from < at && at < until);
+    if (during === undefined) return before;
+    return during.at - from > MAX_GAP_BEFORE_FAULT_MS ? (before ?? during) : during;
   };
   return strikes.map((strike) =>
     failed
