@@ -9,7 +9,7 @@ import { WRITE_INTERVAL_MS } from '../cluster/write-loop.ts';
 import type { ShellCommandRunner } from './commands.ts';
 import { getFailureOutputPattern } from './exit-codes.ts';
 import { createHttpWriter } from './http.ts';
-import { createPostgresWriter } from './postgres.ts';
+import { createPostgresWriter } from './postgres/writer.ts';
 import { extractFailureReason } from './shell.ts';
 import { createSystemAddressWriter } from './system-client.ts';
 import { type OutageWriter, substituteWriteNumber } from './writer.ts';
@@ -28,6 +28,8 @@ export interface OutageWriterOptions {
   readonly ok?: RegExp | undefined;
   /** How long a write may wait for its response before it counts as failed. */
   readonly patience: Ms;
+  /** Prints a line for the user, such as a warning about the address. */
+  say?(line: string): void;
 }
 
 const ADDRESS = /^(?:(?<method>[A-Z]+) )?(?<written>[a-z][\w-]*:\/\/.+)$/s;
@@ -55,7 +57,8 @@ export async function createOutageWriter(
   const address = parseUrlWithCredentials(url, 'flag --write');
   const { scheme } = address;
   if (/^https?$/.test(scheme)) return { ...createHttpWriter(method, address, options.ok), ...reader };
-  if (/^postgres(ql)?$/.test(scheme)) return { ...createPostgresWriter(address, patience), ...reader };
+  if (/^postgres(ql)?$/.test(scheme))
+    return { ...createPostgresWriter(address, (line) => options.say?.(`warning: ${line}`)), ...reader };
   return { ...(await createSystemAddressWriter(address, patience)), ...reader };
 }
 
