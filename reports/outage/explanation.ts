@@ -7,6 +7,7 @@ import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import type { OutageMeasurement, OutageResult } from '../../harness/judge/outage/result.ts';
 import { formatOutageCheckVerdict } from './report.ts';
+import { describeUnfinishedTry } from './unfinished.ts';
 
 const MILESTONE_LABELS: Readonly<Record<OutageMeasurement['milestones'][number]['what'], string>> = {
   noticed: 'detected',
@@ -21,6 +22,7 @@ export function renderOutageExplanation(measurement: OutageMeasurement, result: 
     failedChecks.join('\n'),
     describeLostWrites(result).join('\n'),
     describeLongestOutage(measurement, result),
+    result.unfinished ? describeUnfinishedTry(result.unfinished) : '',
   ];
   return paragraphs.filter((paragraph) => paragraph !== '').join('\n\n');
 }
@@ -45,7 +47,7 @@ function describeLongestOutage(
 ): string {
   const results = configurations.flatMap(({ tries }) => tries);
   const [longest] = results.toSorted((a, b) => b.failed - a.failed);
-  if (!longest) return 'Nothing was measured.';
+  if (!longest) return 'No trial finished.';
   // Order the recorded tries by configuration, so that their indexes match `results`.
   const recordedTries = configurations.flatMap((_, i) =>
     measurement.tries.filter(({ setting }) => setting === i),

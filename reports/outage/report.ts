@@ -33,6 +33,7 @@ import {
 } from '../model.ts';
 import { capitalizeFirstLetter, formatMedianDowntime } from '../text.ts';
 import { buildWriteDowntimeChart } from './chart.ts';
+import { describeUnfinishedTry } from './unfinished.ts';
 
 export function buildOutageReport(result: OutageResult): Report<OutageResult> {
   const { settings: configurations, commands, flatline, date, reasons } = result;
@@ -94,11 +95,18 @@ const MIN_REPORTED_DELAY_MS: Ms = 1000;
  */
 const MIN_NOTABLE_DURATION_MS: Ms = 200;
 
-function formatTitle({ settings: configurations, before, lost, confirmed }: OutageResult): string {
+function formatTitle({
+  settings: configurations,
+  before,
+  lost,
+  confirmed,
+  unfinished,
+}: OutageResult): string {
   const parts = configurations.map((configuration) => {
     const first = `${describeOutcome(configuration)}${describeRecovery(configuration)}.`;
     return [first, ...describeLongerOutages(configuration)].join(' ');
   });
+  if (unfinished) parts.push(describeUnfinishedTry(unfinished));
   if (before > 0)
     parts.push(`Writes had already failed for ${formatMeasuredSeconds(before)} before the first fault.`);
   if (lost) parts.push(`${lost} of ${confirmed} acknowledged writes ${lost === 1 ? 'was' : 'were'} lost.`);
@@ -150,7 +158,7 @@ function describeRecovery({ tries }: OutageConfigurationResult): string {
 
 function describeOutcome({ tries, typical, name }: OutageConfigurationResult): string {
   const whose = name === undefined ? '' : ` with ${name}`;
-  if (tries.length === 0) return `Nothing was measured${whose}`;
+  if (tries.length === 0) return `No trial finished${whose}`;
   const interrupted = tries.filter(({ failed }) => failed > 0);
   const among = pluralize(tries.length, 'trial');
   if (interrupted.length === 0) {

@@ -58,7 +58,8 @@ Exit codes
   0   the measurement finished, and no check failed
   1   a check failed (--max, --threshold, --max-lost), or the result is worse than the measurement given to --compare
   2   a check is inconclusive, and --inconclusive fail is set. Typical causes are too few trials, or a --break command that did not affect writes
-  3   the cluster was unhealthy, so no further faults were injected`;
+  3   the cluster was unhealthy, so no further faults were injected
+  69  a command failed, or the measurement could not be saved. The trials so far are still printed`;
 
 export function outageCommand(terminal: Terminal) {
   return new Command('outage')
@@ -239,13 +240,13 @@ interface OutageOutputOptions {
 }
 
 async function publishOutageResult(
-  { result, folder }: OutageMeasurementOutcome,
+  { result, folder, failure }: OutageMeasurementOutcome,
   { comparison, open, json }: OutageOutputOptions,
   terminal: Terminal,
 ): Promise<void> {
   const { buildOutageReport } = await import('../../../reports/outage/report.ts');
   const { renderMarkdownReport } = await import('../../../reports/markdown.ts');
-  const { printReportPaths, writeReports } = await import('./output.ts');
+  const { printReportPaths, warnIfReportUnwritten, writeReports } = await import('./output.ts');
   const resultWithComparison = comparison
     ? { ...result, comparisons: [comparison, ...result.comparisons] }
     : result;
@@ -258,7 +259,7 @@ async function publishOutageResult(
     'terminal',
     ...(terminal.env['GITHUB_ACTIONS'] ? [summary] : []),
   ];
-  const { paths } = await writeReports(
+  const { paths, unwritten } = await writeReports(
     buildOutageReport(resultWithComparison),
     formats,
     folder,
@@ -271,6 +272,8 @@ async function publishOutageResult(
     open,
     terminal,
   );
+  // A full disk that also ended the measurement is reported once, as the error.
+  if (unwritten?.code !== failure?.code) warnIfReportUnwritten({ unwritten }, terminal);
 }
 
 async function compareWith(earlier: OutageResult, now: OutageResult): Promise<OutageComparison> {

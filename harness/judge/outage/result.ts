@@ -2,12 +2,13 @@
  * Builds the result of `flatline outage`. The result can always be recomputed from the stored measurement.
  */
 
+import type { JournalReader } from '../../trace/journal.ts';
 import type { RecordedOutageTries } from '../../trace/outage/format.ts';
-import { openVerifiedWritesJournal } from '../../trace/outage/writes-journal.ts';
 import type { DetectionTimeSetting } from '../tuning/detection-setting.ts';
 import { checkOutageLimits, type OutageCheck, type OutageLimits } from './checks.ts';
 import { compareOutageMeasurements, type OutageComparison } from './comparison.ts';
 import { type OutageMeasurementSummary, summarizeOutageTries } from './tries.ts';
+import { summarizeUnfinishedTry, type UnfinishedOutageTry } from './unfinished.ts';
 
 const OUTAGE_SCHEMA = 'flatline-outage/1';
 
@@ -41,17 +42,16 @@ export interface OutageResult
     Pick<RecordedOutageTries, 'pace' | 'patience' | 'reasons'>,
     OutageMeasurementSummary {
   readonly schema: typeof OUTAGE_SCHEMA;
+  /** Set if the measurement ended during a try, for example because it was killed. */
+  readonly unfinished?: UnfinishedOutageTry;
   readonly checks: readonly OutageCheck[];
   readonly comparisons: readonly OutageComparison[];
 }
 
-/**
- * Computes the downtimes, checks and comparisons of a measurement.
- * @param folder The directory that contains the measurement's journal of writes.
- */
-export function computeOutageResult(recording: OutageMeasurement, folder: string): OutageResult {
+/** Computes the downtimes, checks and comparisons of a measurement from its journal of writes. */
+export function computeOutageResult(recording: OutageMeasurement, journal: JournalReader): OutageResult {
   const { flatline, date, commands, system, names, pace, patience, reasons } = recording;
-  const journal = openVerifiedWritesJournal(folder, recording);
+  const unfinished = summarizeUnfinishedTry(recording, journal);
   const figures = summarizeOutageTries(recording, journal, names.length > 0 ? names : [undefined]);
   const [first, ...others] = figures.settings;
   return {
@@ -63,6 +63,7 @@ export function computeOutageResult(recording: OutageMeasurement, folder: string
     pace,
     patience,
     ...figures,
+    ...(unfinished && { unfinished }),
     reasons,
     checks: figures.settings.flatMap((setting) => checkOutageLimits(setting, recording)),
     comparisons: others.map((other) =>

@@ -3,9 +3,10 @@
  * flatline.
  */
 import { fork } from 'node:child_process';
+import { FlatlineError } from '../../base/util/errors.ts';
 import { childProcessScriptPath } from '../../base/util/host.ts';
 import type { ChangeCommandResult, ChangeProcessRequest } from './changes-process.ts';
-import type { ShellCommandResult } from './shell.ts';
+import { extractFailureReason, type ShellCommandResult } from './shell.ts';
 
 /** A handle on the helper process that runs the commands that break and heal the cluster. */
 export interface ClusterChangeRunner {
@@ -19,6 +20,16 @@ export interface ClusterChangeRunner {
    */
   healWith(command: string | undefined): void;
   close(): Promise<void>;
+}
+
+/** Creates the error for a command that did not exit 0. */
+export function changeFailedError(flag: 'before' | 'break' | 'heal', end: ShellCommandResult): FlatlineError {
+  const consequence = flag === 'heal' ? ', so the fault may still be in place' : '';
+  const message = `the --${flag} command failed${consequence}: ${extractFailureReason(end)}`;
+  return new FlatlineError('command-failed', message, {
+    where: `flag --${flag}`,
+    fix: `run the command by hand: it must exit 0, but exited ${end.code}`,
+  });
 }
 
 export async function startClusterChangeRunner(): Promise<ClusterChangeRunner> {

@@ -8,7 +8,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../base/model.ts';
-import { FlatlineError } from '../../base/util/errors.ts';
+import { FlatlineError, writeFailedError } from '../../base/util/errors.ts';
 import { writeFilesAtomically } from '../../base/util/files.ts';
 import { isProcessRunning } from '../../base/util/host.ts';
 import { WRITES_JOURNAL_FILE } from '../../trace/outage/format.ts';
@@ -48,7 +48,13 @@ const POLL_INTERVAL_MS: Ms = 20;
 export async function lockDirectory(folder: string, now: number): Promise<() => void> {
   const name = `outage-${randomUUID()}.lock`;
   const self: LockOwner = { pid: process.pid, host: hostname(), startTime: readStartTime(process.pid) };
-  writeFilesAtomically(folder, { [name]: JSON.stringify(self) });
+  try {
+    writeFilesAtomically(folder, { [name]: JSON.stringify(self) });
+  } catch (error) {
+    // The error names the directory, because the name of the lock file means nothing to the user.
+    const fix = 'choose a writable directory with --out';
+    throw writeFailedError('cannot write to the directory', (error as FlatlineError).cause, folder, fix);
+  }
   const release = (): void => rmSync(join(folder, name), { force: true });
   for (let waited = 0; ; waited += POLL_INTERVAL_MS) {
     const [rival] = collectLiveLocks(folder, now).filter((lock) => lock.name !== name);

@@ -1,10 +1,10 @@
 /** Creates and reserves the output directory of an outage measurement. */
-import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { FlatlineError, writeFailedError } from '../../base/util/errors.ts';
 import { quoteShellArgument } from '../../base/util/escape.ts';
 import { ensureFolder } from '../../base/util/files.ts';
-import { TRIES_FILE, WRITES_JOURNAL_FILE } from '../../trace/outage/format.ts';
+import { type RecordedOutageTries, TRIES_FILE, WRITES_JOURNAL_FILE } from '../../trace/outage/format.ts';
 import { lockDirectory } from './directory-lock.ts';
 
 /**
@@ -31,20 +31,31 @@ export function createUniqueDirectory(path: string): string {
 }
 
 /**
- * Locks the directory for a new measurement, and deletes the journal of an earlier attempt that completed no
+ * Locks the directory for a new measurement, and deletes the files of an earlier attempt that completed no
  * try. Throws if the directory already contains a measurement.
  * @param now the current time, in ms since 1970
  * @returns a function that releases the directory
  */
 export async function reserveOutageDirectory(folder: string, now: number): Promise<() => void> {
   const release = await lockDirectory(folder, now);
-  if (existsSync(join(folder, TRIES_FILE))) {
+  if (hasFinishedTries(folder)) {
     release();
     throw new FlatlineError('invalid-value', 'this directory already contains a measurement', {
       where: `flag --out ${folder}`,
       fix: `choose another directory. To compare with the existing measurement, add --compare ${quoteShellArgument(folder)}`,
     });
   }
-  rmSync(join(folder, WRITES_JOURNAL_FILE), { force: true });
+  for (const name of [TRIES_FILE, WRITES_JOURNAL_FILE]) rmSync(join(folder, name), { force: true });
   return release;
+}
+
+function hasFinishedTries(folder: string): boolean {
+  const path = join(folder, TRIES_FILE);
+  if (!existsSync(path)) return false;
+  try {
+    return (JSON.parse(readFileSync(path, 'utf8')) as RecordedOutageTries).tries.length > 0;
+  } catch {
+    // A file that cannot be read may hold a result, so it must not be overwritten.
+    return true;
+  }
 }

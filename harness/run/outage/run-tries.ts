@@ -2,7 +2,6 @@
  * Runs the tries of `flatline outage`: breaks a cluster repeatedly with the user's commands while a client
  * writes to it.
  */
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../base/model.ts';
 import { findMax } from '../../base/stats/arrays.ts';
@@ -10,26 +9,23 @@ import type { Rng } from '../../base/stats/random.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
-import { type JournalRecord, JournalWriter } from '../../trace/journal.ts';
+import type { BufferedWritesJournal } from '../../trace/outage/buffered-journal.ts';
 import {
   type FailedRecovery,
   REPLICATION_GRACE_MS,
   type RecordedOutageTries,
   type RecordedOutageTry,
-  WRITES_JOURNAL_FILE,
 } from '../../trace/outage/format.ts';
-import { RunningChecksum } from '../../trace/outage/writes-journal.ts';
 import { LiveClock } from '../../trace/record/clock.ts';
 import { startOrphanReaper } from '../cluster/live/reaper.ts';
 import { ReadBackRecorder } from '../cluster/read-back.ts';
 import { WriteLoop } from '../cluster/write-loop.ts';
-import { type ClusterChangeRunner, startClusterChangeRunner } from './changes.ts';
+import { type ClusterChangeRunner, changeFailedError, startClusterChangeRunner } from './changes.ts';
 import { ShellCommandRunner } from './commands.ts';
 import { ClusterHealthTracker } from './health.ts';
 import { RedirectError } from './http.ts';
 import { LogMilestoneListener } from './listen.ts';
 import { describeMissingWrites, missingWritesError, unreadableWritesError } from './read-back-errors.ts';
-import { extractFailureReason } from './shell.ts';
 import { type AcknowledgedWrite, hasStreakOfStoredWrites } from './storage-check.ts';
 import type { OutageWriter } from './writer.ts';
 import { createOutageWriter, type OutageWriterOptions } from './writers.ts';
@@ -66,10 +62,14 @@ export interface OutageTriesOptions extends OutageWriterOptions {
   readonly random: Rng;
   /** The number of the first write. Numbers from earlier measurements may still be stored in the cluster. */
   readonly first: number;
-  /** A new directory in which the measurement is recorded. */
-  readonly folder: string;
+  readonly journal: BufferedWritesJournal;
   readonly stop: AbortSignal;
   say(line: string): void;
+  /**
+   * Saves the measurement so far, so that it survives if the process is killed. Called only while no fault is
+   * in place, so it may throw to end the measurement.
+   */
+  save(recorded: RecordedOutageTries): void;
   /** Called after each try. */
   tried?(recorded: RecordedOutageTries): void;
 }
@@ -85,8 +85,8 @@ interface ThresholdLimits {
 }
 
 /**
- * The tries that were recorded, with the error that ended the measurement early if a command failed or the
- * cluster did not recover.
+ * The tries that were recorded, with the error that ended the measurement early if a command failed, the
+ * cluster did not recover or the disk filled up.
  */
 export interface OutageTriesOutcome {
   readonly recorded: RecordedOutageTries;
@@ -138,14 +138,12 @@ class OutageTryRunner {
   readonly #options: OutageTriesOptions;
   readonly #tools: TryRunnerResources;
   readonly #clock = LiveClock.fromNow();
-  readonly #journal: JournalWriter;
   readonly #readings: ReadBackRecorder;
   readonly #loop: WriteLoop;
   readonly #logs: readonly LogMilestoneListener[];
   readonly #pace: Ms;
   readonly #tries: RecordedOutageTry[] = [];
   readonly #health: ClusterHealthTracker;
-  readonly #checksum = new RunningChecksum();
   #firstHealthyAt: Ms = 0;
   #lastWriteError: unknown;
   #newestAcknowledged = 0;
@@ -162,13 +160,7 @@ class OutageTryRunner {
     this.#tools = tools;
     const { writer } = tools;
     this.#pace = options.pace ?? writer.pace;
-    this.#journal = new JournalWriter(join(options.folder, WRITES_JOURNAL_FILE));
-    const journal = {
-      write: (record: JournalRecord): void => {
-        this.#journal.write(record);
-        this.#checksum.add(record);
-      },
-    };
+    const { journal } = options;
     this.#readings = new ReadBackRecorder(journal);
     this.#logs = options.logs.map((_, i) => new LogMilestoneListener(i, options.system!, this.#clock));
     const { patience, first } = options;
@@ -194,7 +186,8 @@ class OutageTryRunner {
   }
 
   async run(): Promise<OutageTriesOutcome> {
-    const { logs, stop } = this.#options;
+    const { logs, stop, save } = this.#options;
+    save(this.#recorded);
     for (const [i, log] of this.#logs.entries()) log.follow(logs[i]!, this.#tools.commands, this.#tools.over);
     this.#loop.start();
     let failure: FlatlineError | undefined;
@@ -209,13 +202,12 @@ class OutageTryRunner {
       else if (!stop.aborted) throw error;
     } finally {
       this.#loop.stop();
-      this.#journal.close();
     }
     return { recorded: this.#recorded, ...(failure && { failure }) };
   }
 
   async #tryAll(): Promise<void> {
-    const { before, times, stop, tried } = this.#options;
+    const { before, times, stop, save, tried } = this.#options;
     const setupCommands = before.length > 0 ? before : [undefined];
     // The configurations take turns, so that a change in the environment affects all of them equally.
     for (let i = 0; i < times * setupCommands.length && !stop.aborted; i++) {
@@ -224,6 +216,7 @@ class OutageTryRunner {
       const shouldContinue = await this.#try(setting);
       if (!stop.aborted) tried?.(this.#recorded);
       if (!shouldContinue) return;
+      save(this.#recorded);
     }
   }
 
@@ -232,33 +225,30 @@ class OutageTryRunner {
    * @returns whether the cluster accepts writes afterwards, so that the next try can run
    */
   async #try(setting: number): Promise<boolean> {
-    const { heal, spread, random, stop, say, gate } = this.#options;
+    const { heal, spread, random, stop, say, save, gate } = this.#options;
     await this.#readBeforeFault();
     do {
       await this.#waitUntilHealthy();
       await sleep(spread * random.float(), undefined, { signal: stop });
     } while (!this.#isHealthy());
     const struck = this.#clock.now();
+    save({ ...this.#recorded, unfinishedSince: struck });
     let broken = struck;
-    let healed: Ms | undefined;
     let afterFault: FailedRecovery | undefined;
     try {
       this.#tools.changes.healWith(heal);
       await this.#change('break', this.#options.break);
       broken = this.#clock.now();
       afterFault = await this.#awaitRecovery();
-    } finally {
-      // The cluster is healed even after Ctrl-C, and even if the --break command failed halfway.
-      if (heal !== undefined) {
-        if (stop.aborted) say(`healing the cluster first: ${heal}`);
-        healed = this.#clock.now();
-        // Once the heal command has started, it finishes even if flatline is killed, so it must not run a
-        // second time.
-        this.#tools.changes.healWith(undefined);
-        await this.#change('heal', heal);
-      }
+    } catch (error) {
+      // The cluster is healed even if the --break command failed halfway.
+      const alsoFailed = await this.#heal();
+      if (alsoFailed) say(alsoFailed.message);
+      throw error;
     }
-    const atEnd = healed === undefined ? afterFault : await this.#awaitRecovery();
+    const healed = heal === undefined ? undefined : this.#clock.now();
+    const healFailure = await this.#heal();
+    const atEnd = healed === undefined || healFailure ? afterFault : await this.#awaitRecovery();
     const gaveUp = afterFault ?? atEnd;
     this.#tries.push({
       setting,
@@ -269,6 +259,11 @@ class OutageTryRunner {
       ...(gaveUp && { gaveUp }),
       ...(stop.aborted && { isInterrupted: true }),
     });
+    if (healFailure) {
+      // The try still counts, because its downtime was measured before --heal ran.
+      if (!afterFault) await this.#readBack();
+      throw healFailure;
+    }
     if (stop.aborted) return false;
     const { end } = this.#tries.at(-1)!;
     // Writes that are still hanging are awaited, so that the journal shows how long they hung.
@@ -288,6 +283,21 @@ class OutageTryRunner {
       );
     }
     return atEnd === undefined;
+  }
+
+  /**
+   * Runs the --heal command, if there is one, even after Ctrl-C.
+   * @returns the error if the command failed
+   */
+  async #heal(): Promise<FlatlineError | undefined> {
+    const { heal, stop, say } = this.#options;
+    if (heal === undefined) return undefined;
+    if (stop.aborted) say(`healing the cluster first: ${heal}`);
+    // Once the heal command has started, it finishes even if flatline is killed, so it must not run a second
+    // time.
+    this.#tools.changes.healWith(undefined);
+    const end = await this.#tools.changes.make(heal);
+    return end.code === 0 ? undefined : changeFailedError('heal', end);
   }
 
   /**
@@ -482,13 +492,9 @@ class OutageTryRunner {
    * Runs a command that changes the cluster, and throws if it fails. The command is awaited even after
    * Ctrl-C, because it may still undo its own change.
    */
-  async #change(flag: 'before' | 'break' | 'heal', command: string): Promise<void> {
+  async #change(flag: 'before' | 'break', command: string): Promise<void> {
     const end = await this.#tools.changes.make(command);
-    if (end.code === 0) return;
-    throw new FlatlineError('command-failed', `the --${flag} command failed: ${extractFailureReason(end)}`, {
-      where: `flag --${flag}`,
-      fix: `run the command by hand: it must exit 0, but exited ${end.code}`,
-    });
+    if (end.code !== 0) throw changeFailedError(flag, end);
   }
 
   /**
@@ -537,7 +543,7 @@ class OutageTryRunner {
       milestones: this.#logs.flatMap(({ milestones }) => milestones).sort((a, b) => a.at - b.at),
       end: this.#clock.now(),
       ...(this.#readFailure !== undefined && { readFailure: this.#readFailure }),
-      journal: this.#checksum.value,
+      journal: this.#options.journal.checksum,
     };
   }
 }

@@ -29,6 +29,11 @@ export interface RecordedOutageTries {
   /** When the cluster first became healthy. */
   readonly well: Ms;
   readonly tries: readonly RecordedOutageTry[];
+  /**
+   * When the `--break` command of the next try started. Saved before each fault and removed after the try, so
+   * it remains only if the measurement ended in between.
+   */
+  readonly unfinishedSince?: Ms;
   readonly milestones: readonly FailoverLogMilestone[];
   readonly end: Ms;
   /** The most frequent reasons why writes failed, each with its count. */

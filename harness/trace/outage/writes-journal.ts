@@ -44,7 +44,7 @@ export function openVerifiedWritesJournal(folder: string, recorded: RecordedOuta
     if (error instanceof FlatlineError && error.fix !== undefined) throw error;
     throw damagedError(getErrorMessage(error));
   }
-  if (journal.length === 0) throw damagedError('the journal is empty');
+  if (journal.length === 0 && recorded.tries.length > 0) throw damagedError('the journal is empty');
   const problem = recorded.journal
     ? findChecksumProblem(journal, recorded.journal)
     : findConsistencyProblem(journal, recorded);

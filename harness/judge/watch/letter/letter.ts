@@ -2,7 +2,7 @@
  * Computes the weekly summary of `flatline letter`: what changed since the previous week, and whether to keep
  * the current settings.
  */
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { FlatlineError } from '../../../base/util/errors.ts';
@@ -60,6 +60,9 @@ export function requireLatestTraceHeader(
   { system, detector }: { readonly system?: string | undefined; readonly detector?: string | undefined },
 ): Partial<TraceMetadata> {
   const folderExists = existsSync(folder);
+  const fix = 'pass the directory that flatline watch records to';
+  if (folderExists && !statSync(folder).isDirectory())
+    throw new FlatlineError('invalid-file', 'this is a file, not a directory', { where: folder, fix });
   const parts = folderExists ? new TracePartsFolder(folder) : undefined;
   const about = parts?.all.at(-1)?.about;
   if (about || (folderExists && (system ?? detector) !== undefined)) return about ?? {};
@@ -67,10 +70,7 @@ export function requireLatestTraceHeader(
   throw new FlatlineError(
     'file-not-found',
     folderExists ? 'this directory contains no traces' : 'no such directory',
-    {
-      where: folder,
-      fix: 'pass the directory that flatline watch records to',
-    },
+    { where: folder, fix },
   );
 }
 
