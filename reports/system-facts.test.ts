@@ -20,6 +20,7 @@ const writesWith = (changes = {}) =>
     unended: [],
     faults: 4,
     lost: 0,
+    acknowledged: 2400,
     after: [crashes],
     ...changes,
   }) as never;
@@ -30,7 +31,7 @@ test('every time of a failover has a label and a statistic', () => {
     ['Client downtime', 'p50 over 5.03 s with a 5 s request timeout'],
     ['First suspicion', 'p50 2.20 s'],
     ['New leader after', 'p50 2.22 s'],
-    ['Lost writes', '0 acknowledged writes'],
+    ['Lost writes', 'none of 2400 acknowledged writes'],
   ]);
 });
 
@@ -43,7 +44,7 @@ test('a missing failover, a split brain and an outage without an end are named',
     ['No failover', '1 of 4 times after a crash (down until the node returned)'],
     ['Split brain', 'p50 16.3 s of acknowledged writes lost per partition'],
     ['No recovery', '1 outage lasted until the trial ended'],
-    ['Lost writes', '872 acknowledged writes'],
+    ['Lost writes', '872 of 2400 acknowledged writes (36.3%)'],
   ]);
 });
 

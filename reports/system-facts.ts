@@ -11,22 +11,20 @@ import { formatDurationSpaced, formatMeasuredSeconds } from '../harness/base/uti
 import { pluralize } from '../harness/base/util/text.ts';
 import { describeFaultKind, findClientsWithLongerDowntime, formatSecondsRange } from './failovers.ts';
 import { formatObservedLinkTime, formatRoundedNumber } from './quantities.ts';
+import { formatLostWriteCount } from './system-losses.ts';
 import { formatMedianDowntime } from './text.ts';
 
 export type SystemWriteResults = Extract<Finding, { readonly kind: 'writes failed' }>['systems'][number];
 export type LabelledSystemValue = readonly [label: string, value: string];
 
 export function buildWriteDowntimeFacts(writes: SystemWriteResults): LabelledSystemValue[] {
-  const { after = [], unended, lost } = writes;
+  const { after = [], unended } = writes;
   const facts: LabelledSystemValue[] = [['Write downtime', formatDowntime(writes)]];
   for (const failover of after) facts.push(...buildFailoverFacts(failover, after.length === 1));
   const unrecovered = unended.length - sum(after.map(({ unreplaced }) => unreplaced));
   if (unrecovered > 0)
     facts.push(['No recovery', `${pluralize(unrecovered, 'outage')} lasted until the trial ended`]);
-  facts.push([
-    'Lost writes',
-    lost === null ? 'not measured (the read-back failed)' : pluralize(lost, 'acknowledged write'),
-  ]);
+  facts.push(['Lost writes', formatLostWriteCount(writes)]);
   return facts;
 }
 

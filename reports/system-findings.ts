@@ -2,6 +2,7 @@
  * Builds the sentences for findings about real systems: write downtime, and the time until all nodes detect a
  * crash.
  */
+
 import type { Finding } from '../harness/base/result/findings.ts';
 import { quoteShellArgument } from '../harness/base/util/escape.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
@@ -9,6 +10,7 @@ import { flatlineCommandPrefix } from '../harness/base/util/host.ts';
 import { pluralize } from '../harness/base/util/text.ts';
 import type { ConfigurationSummary } from '../harness/judge/scoring/summary.ts';
 import { buildWriteDowntimeFacts } from './system-facts.ts';
+import { formatLossContext, formatSystemLossHeadline } from './system-losses.ts';
 import { capitalizeFirstLetter, formatAbbreviatedList, formatMedianDowntime } from './text.ts';
 
 type WritesFinding = Extract<Finding, { readonly kind: 'writes failed' }>;
@@ -23,28 +25,36 @@ export function describeWriteDowntime(
     ...(systems.length > 1 ? [`With ${nameOf(writes.candidate)} –`] : []),
     ...buildWriteDowntimeFacts(writes).map(([label, value]) => `${label}: ${value}.`),
   ]);
-  return { text: formatDowntimeHeadline(finding, nameOf), more: details.join(' ') };
+  const text = formatLossesHeadline(finding, nameOf) ?? formatDowntimeHeadline(finding, nameOf);
+  return { text, more: details.join(' ') };
+}
+
+/** Returns the headline about lost writes, or undefined if no system is known to have lost any. */
+function formatLossesHeadline({ scenario, systems }: WritesFinding, nameOf: NameLookup): string | undefined {
+  const sentences = systems
+    .filter(({ lost }) => lost)
+    .map((writes) => {
+      const system = systems.length > 1 ? nameOf(writes.candidate) : undefined;
+      return formatSystemLossHeadline(writes, formatLossContext(scenario, system));
+    });
+  return sentences.length === 0 ? undefined : sentences.join(' ');
 }
 
 function formatDowntimeHeadline({ scenario, systems }: WritesFinding, nameOf: NameLookup): string {
   const where = scenario === undefined ? '' : ` in ${scenario}`;
   const whose = (candidate: string): string => (systems.length > 1 ? ` with ${nameOf(candidate)}` : '');
-  const losses = systems.flatMap(({ candidate, lost }) => {
-    if (lost === null) return [`acknowledged writes could not be read back${whose(candidate)}`];
-    if (lost === 0) return [];
-    return [
-      `${pluralize(lost, 'acknowledged write')} ${lost === 1 ? 'was' : 'were'} lost${whose(candidate)}`,
-    ];
-  });
-  const loss = losses.join(', and ');
+  const unread = systems
+    .filter(({ lost }) => lost === null)
+    .map(({ candidate }) => `acknowledged writes could not be read back${whose(candidate)}`)
+    .join(', and ');
   if (systems.every(({ typical }) => typical === null))
-    return `No write downtime${where}${loss && `, but ${loss}`}.`;
+    return `No write downtime${where}${unread && `, but ${unread}`}.`;
   const times = systems.map((writes) => {
     const statistic = writes.failed.length > 1 ? 'p50 ' : '';
     const time = writes.typical === null ? 'none' : `${statistic}${formatMedianDowntime(writes)}`;
     return `${time}${whose(writes.candidate)}`;
   });
-  return `Write downtime${where}: ${formatAbbreviatedList(times)}.${loss && ` ${capitalizeFirstLetter(loss)}.`}`;
+  return `Write downtime${where}: ${formatAbbreviatedList(times)}.${unread && ` ${capitalizeFirstLetter(unread)}.`}`;
 }
 
 export function describeClusterWideDetection(

@@ -9,6 +9,7 @@
  *
  * This file imports nothing, so every other file can import it. docs/concepts.md defines the terms for users.
  */
+import type { WriteLossMitigations } from './loss-causes.ts';
 
 // Section 1: time, nodes and links.
 
@@ -118,6 +119,8 @@ export interface PatternConfiguration {
   readonly oneJudges?: true;
   /** Set if a node that shuts down gracefully tells the others, so that they need not suspect it. */
   readonly announcesShutdown?: true;
+  /** The settings of the real system that prevent or limit lost writes. Absent if none are known. */
+  readonly lossMitigations?: WriteLossMitigations;
   /** The heartbeat interval and transport of a real system or its model (default: those of the scenario). */
   readonly heartbeat?: Pick<ScenarioBody['heartbeat'], 'interval' | 'transport'>;
   /** Set for a connection system: its heartbeat settings, and the ends that must detect a dead peer. */

@@ -32,6 +32,11 @@ export class WriteReadBacks {
     return this.#times.at(-1);
   }
 
+  /** Returns the start time of the last read-back before `time`, or undefined if there was none. */
+  lastBefore(time: Ms): Ms | undefined {
+    return this.#times.findLast((readAt) => readAt < time);
+  }
+
   /** Returns whether a write was acknowledged before the last read-back and was missing from it. */
   isLost(seq: number, acknowledgedAt: Ms): boolean {
     return this.last !== undefined && acknowledgedAt <= this.last && !this.#stored.has(seq);

@@ -4,6 +4,7 @@ import type { Row } from '../../harness/base/result/row.ts';
 import type { Result } from '../../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import type { FindingStatement } from '../findings/statement.ts';
+import { buildLossBlocks } from '../lost-writes.ts';
 import { createTextBlock, type ReportBlock } from '../model.ts';
 import {
   buildDetectionFacts,
@@ -11,6 +12,7 @@ import {
   explainSampleSizeDifference,
   type LabelledSystemValue,
 } from '../system-facts.ts';
+import { describeTrialLoss } from '../system-losses.ts';
 
 /**
  * Builds the measurements that support a finding about real systems. Returns no blocks for any other finding.
@@ -24,14 +26,15 @@ export function buildRealSystemBlocks(
   return findings.flatMap((finding): ReportBlock[] => {
     if (finding.kind !== kind) return [];
     if (finding.kind === 'writes failed' && finding.scenario === about)
-      return finding.systems.map((writes) => {
+      return finding.systems.flatMap((writes) => {
         const row = findRow(writes.candidate);
-        return buildSystemBlock(
+        const block = buildSystemBlock(
           writes.candidate,
           buildWriteDowntimeFacts(writes),
           row,
           row && explainSampleSizeDifference(writes, row),
         );
+        return [block, ...buildLossBlocks((writes.losses ?? []).map((loss) => describeTrialLoss(loss)))];
       });
     if (finding.kind === 'known to all' && finding.scenario === about)
       return finding.systems.map(({ candidate, typical }) =>

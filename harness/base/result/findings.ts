@@ -3,6 +3,7 @@
 import type { Ms } from '../model.ts';
 import type { MedianFailover, MedianWriteOutage } from './failovers.ts';
 import type { BudgetVerdict, Figures, PersistentSuspicions } from './row.ts';
+import type { TrialWriteLoss } from './write-loss.ts';
 
 /**
  * A conclusion of a run, which reports put into words. Times are in ms. A `candidate` is the label of a row,
@@ -30,6 +31,10 @@ export type Finding =
            * results from flatline 0.2.0 and earlier.
            */
           readonly after?: readonly MedianFailover[];
+          /** The number of acknowledged writes. Absent in results of earlier versions. */
+          readonly acknowledged?: number;
+          /** The lost writes by trial and fault. Absent if there are none, and in results of earlier versions. */
+          readonly losses?: readonly TrialWriteLoss[];
         })[];
     }
   /**

@@ -1,9 +1,11 @@
 /** The results of one configuration in one scenario, as they are stored in `result.json`. */
+
 import type { Ms, PlannedPhase } from '../model.ts';
 import type { Estimate } from '../stats/intervals.ts';
 import type { DetectionTimesByOutcome } from '../stats/survival.ts';
 import type { Failover, WriteDowntimes } from './failovers.ts';
 import type { Incident } from './incident.ts';
+import type { TrialWriteLoss } from './write-loss.ts';
 
 /**
  * Values indexed by trial, and then by block of scored time. A run with many trials has a single block per
@@ -105,6 +107,8 @@ export interface Row {
   readonly modelOf?: string;
   /** The failovers of a real system. Absent for pooled rows. */
   readonly failovers?: readonly Failover[];
+  /** The lost writes of a real system, by trial and fault. Absent if there are none, and for pooled rows. */
+  readonly losses?: readonly TrialWriteLoss[];
   /** The error that the detector threw. If it is set, no metric of the row has a value. */
   readonly error?: string;
 }

@@ -37,6 +37,11 @@ export default defineSystem({
     // promoted.
     takes: (detectionTime, random) => detectionTime() + 1000 + 3000 * random(),
   },
+  // Measured (docs/failovers.md).
+  lossMitigations: {
+    'split-brain':
+      'Set synchronous_mode: true, so that the primary acknowledges a write only when a replica has it. Write downtime can be longer.',
+  },
   prefixes: ['dcs'],
   settings: {
     ttl: secondsSetting('30s', 'Time without a renewal before the leader lock expires and failover starts.', {

@@ -37,6 +37,13 @@ const redis = defineSystem({
   // Sentinel parses the timeout with `atoi` (sentinel.c), so `5s` means 5 ms.
   ignoresUnits: true,
   note: 'The model covers the time until one Sentinel marks the node as subjectively down. A failover also requires a quorum of Sentinels to agree.',
+  // Both were measured with Redis (docs/failovers.md).
+  lossMitigations: {
+    'split-brain':
+      'Set min-replicas-to-write 1 and min-replicas-max-lag 2 on every data server. A partitioned master then rejects writes after a few seconds, which limits the loss but does not prevent it.',
+    'restart-without-data':
+      'Set appendonly yes on every data server, so that a restarted master still has its data.',
+  },
   file: {
     name: 'sentinel.conf',
     format: 'words',

@@ -223,6 +223,7 @@ async function resolveRealSystem(
     ...(version !== undefined && { version }),
     ...((run.judges === 'leader' || run.judges === 'both') && { judgesLeader: true as const }),
     ...((run.judges === 'one' || run.judges === 'both') && { oneJudges: true as const }),
+    ...(system.lossMitigations && { lossMitigations: system.lossMitigations }),
     ...(run.announcesShutdown && { announcesShutdown: true as const }),
     ...mode,
   };

@@ -473,9 +473,9 @@ test('a graceful handover is neither a missed crash nor a run without faults', (
 
 test.each([
   [[0], 'No write downtime.'],
-  [[7], 'No write downtime, but 7 acknowledged writes were lost.'],
+  [[7], '7 acknowledged writes were lost.'],
   [[null], 'No write downtime, but acknowledged writes could not be read back.'],
-  [[0, 7], 'No write downtime, but 7 acknowledged writes were lost with fixed 2s.'],
+  [[0, 7], '7 acknowledged writes were lost (fixed 2s).'],
 ])('the headline names lost writes, and those that were not read back: %j', (losses, headline) => {
   const given = realRun(
     ...losses.map((lost) => ({ figures }: Row) => ({

@@ -46,6 +46,7 @@ export function buildRowWithoutFigures(
     }),
     ...(cluster && { traffic: computeTrafficRates(cluster) }),
     ...(cluster && cluster.failovers.length > 0 && { failovers: cluster.failovers }),
+    ...(cluster?.losses?.length && { losses: cluster.losses }),
     ...(modelOf !== undefined && { modelOf }),
   };
 }

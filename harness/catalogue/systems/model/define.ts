@@ -2,6 +2,7 @@
  * Types and helpers for defining a system: its heartbeat settings, the detector that models them, and its
  * settings file.
  */
+import type { WriteLossMitigations } from '../../../base/loss-causes.ts';
 import type { Ms, Transport } from '../../../base/model.ts';
 import { parseDuration } from '../../../base/util/units.ts';
 import type { ConnectionDescription } from '../connection/define.ts';
@@ -45,6 +46,8 @@ export interface System {
   readonly earlier?: string;
   /** The consequence of a false positive, such as "a job runs twice". */
   readonly falsePositive?: string;
+  /** For each cause of lost writes, the setting that prevents or limits it. Reports quote these sentences. */
+  readonly lossMitigations?: WriteLossMitigations;
   /** The name and format of the system's settings file. */
   readonly file?: SettingsFileDescription;
   /**

@@ -1,0 +1,88 @@
+/** Describes the acknowledged writes that a real system lost in `run --system`. */
+import type { TrialWriteLoss } from '../harness/base/result/write-loss.ts';
+import type { Result } from '../harness/base/result.ts';
+import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
+import { pluralize } from '../harness/base/util/text.ts';
+import { describeFaultKind, describeInjectedFault } from './failovers.ts';
+import { buildLossFacts, formatLossHeadline, formatLostShare, type LossDescription } from './lost-writes.ts';
+
+/** The write counts of one system. Results of earlier versions have only `lost`. */
+interface SystemWriteCounts {
+  readonly lost: number | null;
+  readonly acknowledged?: number;
+  readonly losses?: readonly TrialWriteLoss[];
+}
+
+/** Formats the value of the label "Lost writes". */
+export function formatLostWriteCount({ lost, acknowledged }: SystemWriteCounts): string {
+  if (lost === null) return 'not measured (the read-back failed)';
+  if (!acknowledged) return pluralize(lost, 'acknowledged write');
+  return lost === 0
+    ? `none of ${pluralize(acknowledged, 'acknowledged write')}`
+    : formatLostShare(lost, acknowledged);
+}
+
+/**
+ * Says how many writes a system lost, and after which fault.
+ * @param context names the scenario and the system, if the run has several
+ */
+export function formatSystemLossHeadline(
+  { lost, acknowledged, losses = [] }: SystemWriteCounts,
+  context: string,
+): string {
+  const faults = losses.flatMap(({ fault }) => fault ?? []);
+  const kinds = new Set(faults.map(({ failover }) => describeFaultKind(failover)));
+  const trials = [...new Set(losses.map(({ trialNumber }) => trialNumber))];
+  let where = '';
+  if (faults.length === losses.length && faults.length > 0)
+    where = ` after ${kinds.size === 1 ? [...kinds][0] : `${faults.length} faults`}`;
+  if (trials.length > 0)
+    where += trials.length === 1 ? ` in trial ${trials[0]}` : ` in ${trials.length} trials`;
+  return formatLossHeadline(
+    { lost: lost!, acknowledged },
+    `${where}${context}`,
+    faults.map(({ loss }) => loss),
+  );
+}
+
+/** @param context names the scenario and the system, if the run has several */
+export function describeTrialLoss(trialLoss: TrialWriteLoss, context = ''): LossDescription {
+  const { trialNumber, acknowledged, lost, fault } = trialLoss;
+  const trial = `Lost writes in trial ${trialNumber}${context}`;
+  const share = ['Share of trial', formatLostShare(lost, acknowledged)] as const;
+  if (!fault) {
+    const cause = ['Cause', 'Unknown: the recording does not show which fault lost them.'] as const;
+    return { title: trial, lost, facts: [share, cause] };
+  }
+  const { failover, loss } = fault;
+  return {
+    title: `${trial}: ${describeInjectedFault(failover)} at ${formatMeasuredSeconds(failover.at)}`,
+    lost,
+    facts: [share, ...buildLossFacts(loss, { leader: failover.node })],
+  };
+}
+
+/** A loss, with the words that tell its scenario and system from the others in the run. */
+export interface LocatedLoss {
+  readonly loss: TrialWriteLoss;
+  readonly context: string;
+}
+
+/** Returns the losses of all valid scenarios, the largest first. */
+export function collectRunLosses({ findings }: Pick<Result, 'findings'>): LocatedLoss[] {
+  return findings
+    .filter((finding) => finding.kind === 'writes failed')
+    .flatMap(({ scenario, systems }) =>
+      systems.flatMap(({ candidate, losses = [] }) => {
+        const context = formatLossContext(scenario, systems.length > 1 ? candidate : undefined);
+        return losses.map((loss) => ({ loss, context }));
+      }),
+    )
+    .sort((a, b) => b.loss.lost - a.loss.lost);
+}
+
+/** Names a scenario and a system in parentheses. Returns an empty string if neither needs to be named. */
+export function formatLossContext(scenario: string | undefined, system: string | undefined): string {
+  const names = [scenario, system].filter((name) => name !== undefined);
+  return names.length === 0 ? '' : ` (${names.join(', ')})`;
+}
