@@ -48,7 +48,10 @@ test('sockets connect through the shared lookup', async () => {
   const connectByName = async (): Promise<string | undefined> => {
     const socket = connect({ host: 'localhost', port, lookup: sharedLookup }).resume();
     await once(socket, 'connect');
-    return socket.remoteAddress;
+    const { remoteAddress } = socket;
+    // Closing the server would reset a connection that it has not accepted yet.
+    await once(socket, 'close');
+    return remoteAddress;
   };
   expect(await Promise.all([connectByName(), connectByName()])).toEqual(['127.0.0.1', '127.0.0.1']);
 });
