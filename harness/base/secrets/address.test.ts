@@ -24,6 +24,8 @@ test.each([
   ['redis://:pa@ss?x=1@db', { user: '', password: 'pa@ss?x=1' }, 'redis://db'],
   [' redis://db:6379\r', undefined, 'redis://db:6379'],
   ['postgres:///shop?host=/run', undefined, 'postgres:///shop?host=/run'],
+  ['postgres://:5433/shop?host=/run', undefined, 'postgres://:5433/shop?host=/run'],
+  ['postgres://:12/a@db/shop', { user: '', password: '12/a' }, 'postgres://db/shop'],
 ])('%s', (text, login, withoutLogin) => {
   expect(parseUrlWithCredentials(text, where)).toMatchObject({ login, withoutLogin });
 });

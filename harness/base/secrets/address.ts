@@ -90,8 +90,9 @@ function readAddress(scheme: string, body: string, loginEnd: number): ParsedAddr
   const hostsEnd = findAuthorityEnd(afterLogin);
   const hosts = afterLogin.slice(0, hostsEnd).split(',');
   const rest = afterLogin.slice(hostsEnd);
-  // libpq takes a missing host from PGHOST or ?host=, as in postgres:///shop.
-  const mayOmitHost = scheme.startsWith('postgres') && hostsEnd === 0;
+  // libpq takes a missing host from PGHOST or ?host=, as in postgres:///shop or postgres://:5433/shop.
+  const hasOnlyPort = /^:\d+(?:[/?][^@]*)?$/.test(afterLogin);
+  const mayOmitHost = scheme.startsWith('postgres') && (hostsEnd === 0 || hasOnlyPort);
   if (!(mayOmitHost || hosts.every(isHost)) || !mayFollowHosts(scheme, rest)) return undefined;
   return {
     scheme,
