@@ -119,7 +119,7 @@ function createPool(
     sslnegotiation: settings.tls.negotiation,
     channel_binding: settings.channelBinding,
     keep_alive: settings.keepaliveIdleSeconds,
-    connection: settings.startup as Partial<postgres.ConnectionParameters>,
+    connection: settings.startup,
     max: 1,
     prepare: false,
     fetch_types: false,
@@ -129,7 +129,8 @@ function createPool(
       // The library retries a closed connection or "too many clients" until its timeout has expired, which
       // hides the cause and the other hosts. It has read the 0 above by now, so this starts no timer.
       options.connect_timeout = -1;
-      return openSocket();
+      // The type of the library does not allow for the overloads of `Socket.end`.
+      return openSocket() as Promise<postgres.SocketLike>;
     },
     // These placeholders keep the library from reading the `PG*` variables, some of whose values it rejects.
     target_session_attrs: 'primary',
