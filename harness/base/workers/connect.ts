@@ -143,5 +143,7 @@ export function logReconnects(redis: Redis, { shown }: QueueAddress, say: (line:
  * removed.
  */
 export function isRedisOutOfMemory(error: unknown): boolean {
-  return /^OOM /.test(getErrorMessage(error));
+  // A transaction fails with EXECABORT for any refused command. ioredis attaches the refusals themselves.
+  const { previousErrors = [] } = Object(error) as { previousErrors?: readonly unknown[] };
+  return [error, ...previousErrors].some((cause) => /^(?:EXECABORT .*: )?OOM /.test(getErrorMessage(cause)));
 }

@@ -80,7 +80,7 @@ export async function serveWorkerJobs(options: ServeOptions): Promise<number> {
     if ((await redis.exists(redisKeys.run(data.run))) === 0) return;
     const outcome =
       stalledCounter < MAX_STALLS_PER_JOB ? await runJob(data) : encodeFailure(workersDiedError());
-    await sendResult(redis, data, outcome, sayFull);
+    await sendJobResult(redis, data, outcome, sayFull);
     if (outcome) computed++;
   };
   const startWorker = (trusted: boolean): Worker<QueuedJob> => {
@@ -148,12 +148,13 @@ function workersDiedError(): FlatlineError {
 }
 
 /**
- * Sends a job's outcome to its run, and retries while the server is out of memory.
+ * Sends a job's outcome to its run, and retries while the server is out of memory or aborts the transaction,
+ * as it does during a failover.
  * @param outcome the encoded outcome, or undefined to ask the run to resend the input
  */
-async function sendResult(
+export async function sendJobResult(
   redis: Redis,
-  { run, number }: QueuedJob,
+  { run, number }: Pick<QueuedJob, 'run' | 'number'>,
   outcome: Uint8Array | undefined,
   sayFull: () => void,
 ): Promise<void> {
@@ -168,10 +169,11 @@ async function sendResult(
       await push(result);
       return;
     } catch (error) {
-      if (!isRedisOutOfMemory(error) && !/EXECABORT/.test(getErrorMessage(error))) throw error;
-      // The server is out of memory. Wait for the run to free some by collecting results.
-      sayFull();
-      await push(SERVER_FULL_MARKER).catch(() => 'not even for this');
+      if (isRedisOutOfMemory(error)) {
+        // The run frees memory by collecting results.
+        sayFull();
+        await push(SERVER_FULL_MARKER).catch(() => 'not even for this');
+      } else if (!getErrorMessage(error).startsWith('EXECABORT')) throw error;
       await wait(500);
       if ((await redis.exists(redisKeys.run(run))) === 0) return;
     }
