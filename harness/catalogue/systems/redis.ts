@@ -95,6 +95,8 @@ export default {
           /FAIL message received from .* about (?<peer>[\da-f]{40})/,
         ],
         trust: [/Clear FAIL state for node (?<peer>[\da-f]{40})/],
+        // The winner logs the first line. In Redis 8.8, other nodes log the second.
+        promotions: [/Failover election won/, /A failover occurred in shard/],
         slow,
       }),
     }),

@@ -82,7 +82,9 @@ export class LogMilestoneListener {
     else if (run?.blind?.from.test(message)) this.isBlind = true;
     const events = [...log!.read(message), ...(run?.log?.read(message) ?? [])];
     if (events.some(({ state }) => state === 'suspect')) add('noticed');
-    const leads = run?.leads?.some((pattern) => pattern.test(message)) ?? false;
+    const leads = [...(run?.leads ?? []), ...(log!.promotions ?? [])].some((pattern) =>
+      pattern.test(message),
+    );
     if (leads || events.some(({ state }) => state === 'failover')) add('took over');
   }
 

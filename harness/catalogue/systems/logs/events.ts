@@ -17,6 +17,11 @@ export interface SystemLogParser {
   /** Set if the log reports failovers. A suspicion does not always lead to a failover. */
   readonly showsFailovers?: true;
   /**
+   * Lines that show that a replica was promoted. They time a failover but cannot count failovers, because
+   * not every node logs them.
+   */
+  readonly promotions?: readonly RegExp[];
+  /**
    * A regular expression for suspicions or recoveries that does not capture the peer's name, if there is one.
    * In a running system, such a line is about the node's only peer.
    */

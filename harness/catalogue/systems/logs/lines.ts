@@ -47,7 +47,7 @@ type Groups = Readonly<Record<string, string | undefined>>;
 
 /** Builds a log parser for `defineSystem()` from regular expressions. */
 export function logLines(lines: LogLines): SystemLogParser {
-  const { suspicion, means, heartbeats, cures, elections, each, routine } = lines;
+  const { suspicion, means, heartbeats, cures, elections, promotions, each, routine } = lines;
   const listPeers = ({ peer = '', port, peers }: Groups): string[] => {
     if (peers !== undefined && each) return Array.from(peers.matchAll(each), ([, name]) => name!);
     return [port === undefined ? peer : `${peer}:${port}`];
@@ -97,6 +97,7 @@ export function logLines(lines: LogLines): SystemLogParser {
     ...(heartbeats !== undefined && { heartbeats }),
     ...(cures && { cures }),
     ...(elections && { elections }),
+    ...(promotions && { promotions }),
     ...(routine && { isRoutine: (line: string) => routine.some((pattern) => pattern.test(line)) }),
     read: (line) =>
       rules.flatMap(([pattern, event]) => {
