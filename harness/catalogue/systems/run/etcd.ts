@@ -1,3 +1,4 @@
+import { getErrorMessage } from '../../../base/util/errors.ts';
 import type { Ask, Endpoint, Member, ProgramInstallSource, RealSystemDefinition } from './shared/define.ts';
 
 const CLIENT_PORT = 2379;
@@ -31,12 +32,17 @@ export const realEtcdSystem: RealSystemDefinition = {
     // Like etcd's own client, this client uses the first node that responds, and switches to another node
     // after a failure.
     async find(nodes, ask) {
+      let lastError: unknown;
       for (const { address } of nodes) {
         const to = { address, port: CLIENT_PORT };
-        const answer = await call(ask, to, '/v3/maintenance/status', {}).catch(() => undefined);
-        if (answer) return to;
+        try {
+          await call(ask, to, '/v3/maintenance/status', {});
+          return to;
+        } catch (error) {
+          lastError = error;
+        }
       }
-      throw new Error('no etcd member responded');
+      throw new Error(`no etcd member responded: ${getErrorMessage(lastError)}`);
     },
     async write(number, to, ask) {
       await call(ask, to, '/v3/kv/put', { key: btoa(`flatline/${number}`), value: '' });

@@ -1,3 +1,5 @@
+import { getErrorMessage } from '../../../base/util/errors.ts';
+import { splitHostAndPort } from '../../../base/util/host-and-port.ts';
 import { readIntAt } from './shared/big-endian.ts';
 import type { Ask, Endpoint, Member, RealSystemDefinition } from './shared/define.ts';
 import { findNewestLeader, type ReportedLeader } from './shared/newest-leader.ts';
@@ -41,12 +43,18 @@ export const realMongodbSystem: RealSystemDefinition = {
   client: {
     usual: { name: 'PyMongo 4.20', patience: 20_000 },
     async find(nodes, ask) {
+      let lastReason = '';
       for (const { address } of nodes) {
-        const reply = await command(ask, { address, port: PORT }, { hello: 1, $db: 'admin' }).catch(() => '');
-        const [primary, port] = findStringField(reply, 'primary')?.split(':') ?? [];
-        if (primary !== undefined) return { address: primary, port: Number(port) };
+        try {
+          const reply = await command(ask, { address, port: PORT }, { hello: 1, $db: 'admin' });
+          const primary = findStringField(reply, 'primary');
+          if (primary !== undefined) return splitHostAndPort(primary, PORT);
+          lastReason = `${address} knows none`;
+        } catch (error) {
+          lastReason = getErrorMessage(error);
+        }
       }
-      throw new Error('no member reports a primary');
+      throw new Error(`no member reports a primary: ${lastReason}`);
     },
     findNewest: (nodes, ask) => findNewestLeader(nodes, (member) => fetchLeaderView(member, ask)),
     async write(number, to, ask) {

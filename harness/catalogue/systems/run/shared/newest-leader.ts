@@ -2,7 +2,7 @@
  * Finds the current leader of a cluster, even if a deposed leader or a restarted node still names an earlier
  * leader.
  */
-import type { Endpoint, Member } from './define.ts';
+import type { Endpoint } from './define.ts';
 
 /** The leader according to one node. */
 export interface ReportedLeader {
@@ -16,9 +16,9 @@ export interface ReportedLeader {
  * respond, because the others may have elected a new leader.
  * @param fetchView resolves with undefined if the node responds but names no leader
  */
-export async function findNewestLeader(
-  nodes: readonly Member[],
-  fetchView: (member: Member) => Promise<ReportedLeader | undefined>,
+export async function findNewestLeader<Node>(
+  nodes: readonly Node[],
+  fetchView: (node: Node) => Promise<ReportedLeader | undefined>,
 ): Promise<Endpoint> {
   const replies = await Promise.allSettled(nodes.map(fetchView));
   const answers = replies.filter((reply) => reply.status === 'fulfilled').map(({ value }) => value);
