@@ -28,7 +28,8 @@ flatline injects no faults of its own: it only runs the commands that you pass.
 
 --write accepts
   a command    'psql -h db -c "insert into t values ({n})"'
-  an address   'POST https://shop.example/orders', redis://:password@db:6379, postgres://me:password@db1,db2/shop
+  an address   'POST https://shop.example/orders', redis://:password@db:6379,
+               'postgres://me:password@db1,db2/shop?sslmode=verify-full'
   a system     redis-sentinel://host1,host2,host3, etcd://…, mongodb://…
 
 {n} is replaced with a unique number for each write. Store it as a bigint, because it can overflow a signed
