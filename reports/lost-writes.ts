@@ -56,13 +56,13 @@ export function formatLossHeadline(
       ? pluralize(lost, 'acknowledged write')
       : `${lost} of ${pluralize(acknowledged, 'acknowledged write')}`;
   const wipes = losses.filter(isTotalLoss).length;
-  const times = losses.length > 1 ? ` ${wipes === 1 ? 'once' : `${wipes} times`}` : '';
-  const extent = wipes === 0 ? '' : ` The cluster lost all its data${times}.`;
+  const which = losses.length > 1 ? pluralize(wipes, 'fault') : 'The fault';
+  const extent = wipes === 0 ? '' : ` ${which} erased every earlier write.`;
   return `${count} ${lost === 1 ? 'was' : 'were'} lost${where}.${extent}`;
 }
 
 /** Whether a fault lost every write that the cluster had stored until then. */
-export function isTotalLoss({ storedBefore, lostBefore }: WriteLoss): boolean {
+function isTotalLoss({ storedBefore, lostBefore }: WriteLoss): boolean {
   return storedBefore > 0 && lostBefore === storedBefore;
 }
 

@@ -8,6 +8,8 @@ import type { MeasuredOverhead } from '../harness/base/measured.ts';
 export interface Report<R = unknown> {
   /** The headline. */
   readonly title: string;
+  /** The product that was measured, with its version if that is known. HTML pages show it at the top. */
+  readonly subject?: string;
   /** Details about how the results were produced, shown at the end. */
   readonly facts: readonly LabelledValue[];
   /** The body of the report. */

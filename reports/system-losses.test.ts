@@ -45,12 +45,12 @@ const partition: TrialWriteLoss = {
 test.each([
   [
     [wipe],
-    '83 of 2400 acknowledged writes were lost after a crash in trial 2. The cluster lost all its data.',
+    '83 of 2400 acknowledged writes were lost after a crash in trial 2. The fault erased every earlier write.',
   ],
   [[partition], '50 of 2400 acknowledged writes were lost after a partition in trial 1.'],
   [
     [wipe, partition],
-    '133 of 2400 acknowledged writes were lost after 2 faults in 2 trials. The cluster lost all its data once.',
+    '133 of 2400 acknowledged writes were lost after 2 faults in 2 trials. 1 fault erased every earlier write.',
   ],
   [[{ trialNumber: 3, acknowledged: 9, lost: 1 }], '1 of 2400 acknowledged writes was lost in trial 3.'],
 ])('the headline names the fault and the trial: %#', (losses, headline) => {
@@ -68,7 +68,7 @@ test('a loss has its trial, fault, share, cause and mitigation', () => {
     title: 'Lost writes in trial 2: n1 crashed at 4.00 s',
     lost: 83,
     facts: [
-      ['Share of trial', '83 of 830 acknowledged writes (10%)'],
+      ['Share', '83 of 830 acknowledged writes (10%)'],
       ['Lost', 'all 83 writes stored before the fault (100%)'],
       ['Acknowledged', 'from 3.90 s before until 0.02 s before the fault'],
       ['Cause', 'The leader n1 restarted empty before any other node took over.'],

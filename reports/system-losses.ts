@@ -49,7 +49,7 @@ export function formatSystemLossHeadline(
 export function describeTrialLoss(trialLoss: TrialWriteLoss, context = ''): LossDescription {
   const { trialNumber, acknowledged, lost, fault } = trialLoss;
   const trial = `Lost writes in trial ${trialNumber}${context}`;
-  const share = ['Share of trial', formatLostShare(lost, acknowledged)] as const;
+  const share = ['Share', formatLostShare(lost, acknowledged)] as const;
   if (!fault) {
     const cause = ['Cause', 'Unknown: the recording does not show which fault lost them.'] as const;
     return { title: trial, lost, facts: [share, cause] };

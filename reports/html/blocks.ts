@@ -12,11 +12,11 @@ import type {
 import { Html, html } from './markup.ts';
 
 /** Renders the body of a generic report page: the title, navigation links, the sections and a footer. */
-export async function renderSectionsPage({ title, facts, sections }: Report): Promise<Html> {
+export async function renderSectionsPage({ title, subject, facts, sections }: Report): Promise<Html> {
   const links = sections.flatMap(({ id, heading }) =>
     id === undefined ? [] : [renderLink(id, heading ?? '')],
   );
-  return html`<header><b>flatline</b></header>
+  return html`<header><b>flatline</b>${subject !== undefined && html`<span>${subject}</span>`}</header>
 <main class="sections">
 <h1${title.length > MAX_LARGE_HEADLINE_CHARS && html` class="long"`}>${renderWithUnbrokenNames(title)}</h1>
 ${links.length > 1 && html`<nav aria-label="Sections">${links}</nav>`}

@@ -33,14 +33,20 @@ import {
 } from '../model.ts';
 import { capitalizeFirstLetter, formatMedianDowntime } from '../text.ts';
 import { buildWriteDowntimeChart } from './chart.ts';
+import { buildOutageLossBlocks, formatOutageLossHeadline } from './lost-writes.ts';
 import { describeUnfinishedTry } from './unfinished.ts';
 
 export function buildOutageReport(result: OutageResult): Report<OutageResult> {
   const { settings: configurations, commands, flatline, date, reasons } = result;
+  const downtime = formatDowntimeSummary(result);
+  const lossHeadline = formatOutageLossHeadline(result);
+  const subject = result.system?.title;
   return {
-    title: prependNoticeToHeadline(result.system?.defaultsNotice, formatTitle(result)),
+    title: prependNoticeToHeadline(result.system?.defaultsNotice, lossHeadline ?? downtime),
+    ...(subject !== undefined && { subject }),
     files: buildReportFileNames('outage'),
     facts: [
+      ...(subject === undefined ? [] : [['system', subject] as const]),
       ...Object.entries(commands).flatMap(([flag, flagCommands]) =>
         flagCommands.map((command): [string, { text: string; code: true }] => [
           flag,
@@ -54,6 +60,8 @@ export function buildOutageReport(result: OutageResult): Report<OutageResult> {
       {
         blocks: [
           ...result.checks.filter(isFailed).map(buildCheckBlock),
+          ...buildOutageLossBlocks(result),
+          ...(lossHeadline === undefined ? [] : [createTextBlock(downtime)]),
           ...result.comparisons.map((comparison) => createTextBlock(describeOutageComparison(comparison))),
           ...configurations.flatMap((configuration) => [
             ...describePhases(configuration, result),
@@ -95,13 +103,7 @@ const MIN_REPORTED_DELAY_MS: Ms = 1000;
  */
 const MIN_NOTABLE_DURATION_MS: Ms = 200;
 
-function formatTitle({
-  settings: configurations,
-  before,
-  lost,
-  confirmed,
-  unfinished,
-}: OutageResult): string {
+function formatDowntimeSummary({ settings: configurations, before, unfinished }: OutageResult): string {
   const parts = configurations.map((configuration) => {
     const first = `${describeOutcome(configuration)}${describeRecovery(configuration)}.`;
     return [first, ...describeLongerOutages(configuration)].join(' ');
@@ -109,7 +111,6 @@ function formatTitle({
   if (unfinished) parts.push(describeUnfinishedTry(unfinished));
   if (before > 0)
     parts.push(`Writes had already failed for ${formatMeasuredSeconds(before)} before the first fault.`);
-  if (lost) parts.push(`${lost} of ${confirmed} acknowledged writes ${lost === 1 ? 'was' : 'were'} lost.`);
   return parts.join(' ');
 }
 

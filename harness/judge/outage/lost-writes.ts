@@ -1,8 +1,9 @@
 /** Attributes lost acknowledged writes to the tries of `flatline outage`. */
 import type { Ms } from '../../base/model.ts';
 import { type JournalReader, RECORD_KIND } from '../../trace/journal.ts';
-import { REPLICATION_GRACE_MS, type RecordedOutageTries } from '../../trace/outage/format.ts';
+import type { RecordedOutageTries } from '../../trace/outage/format.ts';
 import { WriteReadBacks } from '../../trace/readings.ts';
+import { REPLICATION_GRACE_MS } from '../../trace/writes.ts';
 
 export interface LostWriteCounts {
   /** The number of acknowledged writes that were missing when read back. */
@@ -27,6 +28,8 @@ export interface OutageTryLosses {
    * sequence number to time of acknowledgement.
    */
   readonly dropped: ReadonlyMap<number, Ms>;
+  /** When each lost write was acknowledged, in chronological order. */
+  readonly acknowledgedAt: readonly Ms[];
 }
 
 /**
@@ -45,6 +48,7 @@ export function attributeLostWritesToTries(
     lost: { total: 0, old: 0 },
     forgotten: 0,
     dropped: new Map<number, Ms>(),
+    acknowledgedAt: [] as Ms[],
   }));
   /** Returns the index of the last try that began before `time`, or 0 if none did. */
   const findTryBefore = (time: Ms): number =>
@@ -79,12 +83,14 @@ export function attributeLostWritesToTries(
     const cause = findResponsibleTry(seq, acknowledgedAt, laterWriteFoundAt);
     const tryLosses = losses[cause]!;
     tryLosses.lost.total++;
+    tryLosses.acknowledgedAt.push(acknowledgedAt);
     if (acknowledgedAt < tries[cause]!.struck - REPLICATION_GRACE_MS) tryLosses.lost.old++;
     if (foundAt === undefined && acknowledgedAt > tries[cause]!.struck)
       tryLosses.dropped.set(seq, acknowledgedAt);
     const previousAnswerAt = position === 0 ? journal.other(record) : journal.at(writes[position - 1]!);
     tryLosses.forgotten += acknowledgedAt - previousAnswerAt;
   }
+  for (const { acknowledgedAt } of losses) acknowledgedAt.reverse();
   return tries.map((recordedTry, i) =>
     last >= recordedTry.end || losses[i]!.lost.total > 0 ? losses[i]! : null,
   );

@@ -5,8 +5,8 @@
  */
 import type { Ms } from '../../base/model.ts';
 import { findMax } from '../../base/stats/arrays.ts';
-import { REPLICATION_GRACE_MS } from '../../trace/outage/format.ts';
 import { type TimeSpan, totalSpanDuration } from '../../trace/timeline.ts';
+import { REPLICATION_GRACE_MS } from '../../trace/writes.ts';
 
 export interface ProlongedOutage {
   /**

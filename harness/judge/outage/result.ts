@@ -2,6 +2,7 @@
  * Builds the result of `flatline outage`. The result can always be recomputed from the stored measurement.
  */
 
+import type { WriteLossMitigations } from '../../base/loss-causes.ts';
 import type { JournalReader } from '../../trace/journal.ts';
 import type { RecordedOutageTries } from '../../trace/outage/format.ts';
 import type { DetectionTimeSetting } from '../tuning/detection-setting.ts';
@@ -9,6 +10,7 @@ import { checkOutageLimits, type OutageCheck, type OutageLimits } from './checks
 import { compareOutageMeasurements, type OutageComparison } from './comparison.ts';
 import { type OutageMeasurementSummary, summarizeOutageTries } from './tries.ts';
 import { summarizeUnfinishedTry, type UnfinishedOutageTry } from './unfinished.ts';
+import { countVerifiedWrites, findOutageWriteLosses, type OutageWriteLoss } from './write-loss.ts';
 
 const OUTAGE_SCHEMA = 'flatline-outage/1';
 
@@ -30,6 +32,7 @@ export interface OutageMeasurementPlan extends OutageLimits {
     readonly flags?: string;
     /** A notice for the user, set if no value could be read from the system's settings file. */
     readonly defaultsNotice?: string;
+    readonly lossMitigations?: WriteLossMitigations;
   };
 }
 
@@ -44,6 +47,10 @@ export interface OutageResult
   readonly schema: typeof OUTAGE_SCHEMA;
   /** Set if the measurement ended during a try, for example because it was killed. */
   readonly unfinished?: UnfinishedOutageTry;
+  /** The tries that lost acknowledged writes. Absent if none did. */
+  readonly losses?: readonly OutageWriteLoss[];
+  /** The number of acknowledged writes that the last read-back found. Absent if nothing was read back. */
+  readonly verified?: number;
   readonly checks: readonly OutageCheck[];
   readonly comparisons: readonly OutageComparison[];
 }
@@ -54,6 +61,10 @@ export function computeOutageResult(recording: OutageMeasurement, journal: Journ
   const unfinished = summarizeUnfinishedTry(recording, journal);
   const figures = summarizeOutageTries(recording, journal, names.length > 0 ? names : [undefined]);
   const [first, ...others] = figures.settings;
+  const losses = findOutageWriteLosses(recording, journal, figures.settings, {
+    hasLogs: commands['log'] !== undefined,
+    mitigations: system?.lossMitigations,
+  });
   return {
     schema: OUTAGE_SCHEMA,
     flatline,
@@ -63,6 +74,8 @@ export function computeOutageResult(recording: OutageMeasurement, journal: Journ
     pace,
     patience,
     ...figures,
+    ...(losses.length > 0 && { losses }),
+    ...(figures.lost !== null && { verified: countVerifiedWrites(journal, recording.end) }),
     ...(unfinished && { unfinished }),
     reasons,
     checks: figures.settings.flatMap((setting) => checkOutageLimits(setting, recording)),

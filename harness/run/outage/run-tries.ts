@@ -10,13 +10,9 @@ import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import type { BufferedWritesJournal } from '../../trace/outage/buffered-journal.ts';
-import {
-  type FailedRecovery,
-  REPLICATION_GRACE_MS,
-  type RecordedOutageTries,
-  type RecordedOutageTry,
-} from '../../trace/outage/format.ts';
+import type { FailedRecovery, RecordedOutageTries, RecordedOutageTry } from '../../trace/outage/format.ts';
 import { LiveClock } from '../../trace/record/clock.ts';
+import { REPLICATION_GRACE_MS } from '../../trace/writes.ts';
 import { startOrphanReaper } from '../cluster/live/reaper.ts';
 import { ReadBackRecorder } from '../cluster/read-back.ts';
 import { WriteLoop } from '../cluster/write-loop.ts';

@@ -8,12 +8,6 @@ import { MIN_WRITE_OUTAGE_MS } from '../writes.ts';
 export const WRITES_JOURNAL_FILE = 'writes.journal';
 export const TRIES_FILE = 'tries.json';
 
-/**
- * Asynchronous replication can lose writes that were acknowledged within this time before a fault, but older
- * writes must survive. A judgement call: a longer grace period would hide real data loss.
- */
-export const REPLICATION_GRACE_MS: Ms = 1000;
-
 /** The SHA-256 checksum of the first `records` records of a journal. */
 export interface JournalChecksum {
   readonly records: number;

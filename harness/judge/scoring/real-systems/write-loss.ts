@@ -7,7 +7,7 @@ import { sumBy } from '../../../base/stats/arrays.ts';
 import { getTrialNumber } from '../../../base/trial-number.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { WriteBatch } from '../../../trace/write-batches.ts';
-import { MAX_REPLICATION_LAG_MS } from '../../../trace/writes.ts';
+import { REPLICATION_GRACE_MS } from '../../../trace/writes.ts';
 
 /**
  * Returns the lost writes of a trial, by fault. Writes that no single fault accounts for come last.
@@ -79,11 +79,11 @@ function findCause(failover: Failover, { from, until }: WriteLoss): WriteLossCau
   const { kind, wasLeader, leader, healed = Number.POSITIVE_INFINITY } = failover;
   if (!wasLeader) return undefined;
   const takeover: Ms = leader?.after ?? Number.POSITIVE_INFINITY;
-  const hasLostOldWrites = from < -MAX_REPLICATION_LAG_MS;
+  const hasLostOldWrites = from < -REPLICATION_GRACE_MS;
   if (kind === 'isolated')
     return leader && !hasLostOldWrites && from < takeover && until > 0 ? 'split-brain' : undefined;
-  if (kind !== 'killed' && kind !== 'silent' && kind !== 'stopped') return undefined;
-  const endsAtCrash = Math.abs(until) <= MAX_REPLICATION_LAG_MS;
+  if (kind === 'paused' || kind === 'other') return undefined;
+  const endsAtCrash = Math.abs(until) <= REPLICATION_GRACE_MS;
   if (!endsAtCrash) return undefined;
   if (healed < takeover) return hasLostOldWrites ? 'restart-without-data' : undefined;
   return leader && !hasLostOldWrites ? 'replication-lag' : undefined;

@@ -1,0 +1,66 @@
+/** Describes the acknowledged writes that the tries of `flatline outage` lost, or says that they lost none. */
+import { pluralize } from '../../harness/base/util/text.ts';
+import type { OutageResult } from '../../harness/judge/outage/result.ts';
+import type { OutageWriteLoss } from '../../harness/judge/outage/write-loss.ts';
+import {
+  buildLossBlocks,
+  buildLossFacts,
+  formatLossHeadline,
+  formatLostShare,
+  type LossDescription,
+} from '../lost-writes.ts';
+import { createTextBlock, type ReportBlock } from '../model.ts';
+import { buildWriteLossChart } from './loss-chart.ts';
+
+/** Returns the headline about lost writes, or undefined if none are known to be lost. */
+export function formatOutageLossHeadline(result: OutageResult): string | undefined {
+  const { lost, confirmed, losses = [] } = result;
+  if (!lost) return undefined;
+  const where = losses.length === 1 ? nameTrial(losses[0]!, result) : pluralize(losses.length, 'trial');
+  return formatLossHeadline(
+    { lost, acknowledged: confirmed },
+    losses.length > 0 ? ` in ${where}` : '',
+    losses,
+  );
+}
+
+/** Builds the blocks about lost writes. Returns none if the writes were never read back. */
+export function buildOutageLossBlocks(result: OutageResult): ReportBlock[] {
+  const { lost, losses = [], verified } = result;
+  if (lost === 0 && verified)
+    return [createTextBlock(`None of the ${pluralize(verified, 'acknowledged write')} read back was lost.`)];
+  if (losses.length === 0) return [];
+  const rows = losses.map((loss) => ({
+    name: nameTrial(loss, result),
+    loss,
+    tryResult: result.settings[loss.setting]!.tries[loss.trialNumber - 1]!,
+  }));
+  return [
+    {
+      kind: 'chart',
+      title: 'When the lost writes were acknowledged',
+      spec: () => buildWriteLossChart(rows),
+      narrow: () => buildWriteLossChart(rows, true),
+    },
+    ...buildLossBlocks(losses.map((loss) => describeOutageLoss(loss, result))),
+  ];
+}
+
+function describeOutageLoss(loss: OutageWriteLoss, result: OutageResult): LossDescription {
+  const { commands, confirmed } = result;
+  const unknownHint = commands['log'] ? undefined : 'With --system and --log, flatline can see failovers.';
+  return {
+    title: `Lost writes in ${nameTrial(loss, result)}`,
+    lost: loss.lost,
+    facts: [
+      ...(commands['break'] ?? []).map((text) => ['Fault', { text, code: true }] as const),
+      ['Share', formatLostShare(loss.lost, confirmed)],
+      ...buildLossFacts(loss, { unknownHint }),
+    ],
+  };
+}
+
+function nameTrial({ setting, trialNumber }: OutageWriteLoss, { settings }: OutageResult): string {
+  const { name } = settings[setting]!;
+  return `trial ${trialNumber}${name === undefined ? '' : ` with ${name}`}`;
+}
