@@ -452,6 +452,8 @@ class OutageTryRunner {
         : (unready ?? this.#health.trouble);
       const isFirst = !this.#health.hasWritten;
       const isOverdue = waited > limit + calm;
+      // A writer reports what only the user can fix, such as a missing privilege, as a FlatlineError.
+      if (isFirst && this.#lastWriteError instanceof FlatlineError) throw this.#lastWriteError;
       if (
         isFirst &&
         this.#lastWriteError instanceof RedirectError &&
