@@ -2,11 +2,10 @@
  * Checks that however a run ends, flatline prints the reason, saves the results, and leaves no process
  * running.
  */
-import { mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { execa } from 'execa';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
 import {
   buildLiveScenarioYaml,
@@ -18,6 +17,7 @@ import {
 import { createProcessStartLog } from '../../dev/testing/process-log.ts';
 import { countMatchingProcesses, findSurvivingProcesses } from '../../dev/testing/processes.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
+import { mountSmallDisk } from '../../dev/testing/small-disk.ts';
 
 async function completeRun() {
   const cwd = createTestFolder();
@@ -131,15 +131,7 @@ describe('a full disk', () => {
   test('stops the run with exit code 69', async ({ skip }) => {
     const cwd = createTestFolder();
     const small = join(cwd, 'out');
-    mkdirSync(small);
-    const mounted = await execa('mount', ['-t', 'tmpfs', '-o', 'size=48k', 'tmpfs', small], {
-      reject: false,
-    });
-    if (mounted.failed) skip('needs the right to mount a small disk');
-    onTestFinished(async () => {
-      await execa('umount', ['-l', small], { reject: false });
-      rmSync(small, { recursive: true, force: true });
-    });
+    await mountSmallDisk(small, '48k', skip);
     writeFileSync(
       join(cwd, 'long.yaml'),
       buildLiveScenarioYaml('40s').replace('interval: 100ms', 'interval: 10ms'),

@@ -220,7 +220,9 @@ async function prepareErrorForUser(error: unknown, argv: readonly string[]): Pro
   const secrets = hasLogin ? await import('../../base/secrets/hide.ts') : undefined;
   const hide = secrets?.createSecretRedactor(argv) ?? ((text: string): string => text);
   const flatlineError = asFlatlineError(error);
-  if (flatlineError.code !== 'out-of-memory') return secrets?.redactError(error, hide) ?? error;
+  // A bug keeps its original error, whose stack trace is printed.
+  const shown = flatlineError.code === 'internal' ? error : flatlineError;
+  if (flatlineError.code !== 'out-of-memory') return secrets?.redactError(shown, hide) ?? shown;
   return (await import('../../base/util/memory.ts')).withLargerHeapHint(flatlineError, argv.map(hide));
 }
 

@@ -103,6 +103,15 @@ describe.each([
   });
 });
 
+test('a journal without tries.json, as a kill in the first trial left it in 0.3.0, is recognised', async () => {
+  const folder = released();
+  rmSync(join(folder, TRIES_FILE));
+  expect(await report(folder)).toMatchObject({
+    exitCode: 64,
+    stderr: expect.stringContaining('[not-enough-data]'),
+  });
+});
+
 const down = { state: 'down', at: 35_000 } as const;
 
 test.each<[string, OutageFixtureOptions, OutageFixtureOptions, number]>([

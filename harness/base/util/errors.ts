@@ -32,7 +32,10 @@ export const errorCodes = {
     exit: EXIT_CODES.input,
     meaning: 'Two options conflict, or an option is given twice.',
   },
-  'file-not-found': { exit: EXIT_CODES.input, meaning: 'A file or directory does not exist.' },
+  'file-not-found': {
+    exit: EXIT_CODES.input,
+    meaning: 'A file or directory does not exist or cannot be read.',
+  },
   'file-exists': { exit: EXIT_CODES.input, meaning: 'The output file exists; nothing was overwritten.' },
   'invalid-file': { exit: EXIT_CODES.input, meaning: 'A file is corrupt, empty or in the wrong format.' },
   'unread-input': {
@@ -193,6 +196,34 @@ export function writeFailedError(what: string, error: unknown, where: string, fi
   );
 }
 
+const READING_SYSCALLS = ['open', 'stat', 'lstat', 'scandir', 'opendir', 'realpath', 'readlink'];
+const WRITING_SYSCALLS = ['mkdir', 'mkdtemp', 'rename', 'unlink', 'rm', 'rmdir', 'symlink', 'copyfile'];
+const PERMISSION_FIX = 'check its owner and permissions';
+/** The errors of the file system that the user can fix, each with its fix. */
+const FILE_SYSTEM_FIXES: Readonly<Record<string, string>> = {
+  EACCES: PERMISSION_FIX,
+  EPERM: PERMISSION_FIX,
+  EROFS: 'choose a writable directory with --out',
+  ENOTDIR: 'part of this path is a file: pass a directory, or move the file',
+};
+
+/**
+ * Converts an error of the file system that no caller has explained, such as a denied permission. Returns
+ * undefined for any other error.
+ */
+function asFileSystemError(error: unknown, where?: string): FlatlineError | undefined {
+  if (!(error instanceof Error)) return undefined;
+  const { code = '', syscall = '', path = where } = error as NodeJS.ErrnoException;
+  const fix = FILE_SYSTEM_FIXES[code];
+  if (fix === undefined) return asDiskFullError(error, path);
+  const details = { where: path, fix, cause: error };
+  if (code === 'EROFS' || WRITING_SYSCALLS.includes(syscall))
+    return new FlatlineError('write-failed', `cannot write: ${error.message}`, details);
+  if (READING_SYSCALLS.includes(syscall))
+    return new FlatlineError('file-not-found', `cannot access the path: ${error.message}`, details);
+  return undefined;
+}
+
 /** The fix that out-of-memory errors suggest. */
 export const REDUCE_WORKLOAD_HINT = 'run fewer hours, configurations or scenarios at once';
 
@@ -222,11 +253,13 @@ export function getErrorMessage(thrown: unknown): string {
 
 /**
  * Converts any thrown value to a `FlatlineError`, which is itself returned unchanged. A failed allocation
- * becomes an `out-of-memory` error, and anything else becomes an `internal` error.
+ * or an unusable file gets its own code, and anything else becomes an `internal` error.
  */
 export function asFlatlineError(error: unknown, where?: string): FlatlineError {
   if (error instanceof FlatlineError) return error;
-  const memoryError = asOutOfMemoryError(error);
-  if (memoryError) return memoryError;
-  return new FlatlineError('internal', getErrorMessage(error), { where, cause: error });
+  return (
+    asOutOfMemoryError(error) ??
+    asFileSystemError(error, where) ??
+    new FlatlineError('internal', getErrorMessage(error), { where, cause: error })
+  );
 }

@@ -3,13 +3,14 @@
  * intact.
  */
 import { createSocket } from 'node:dgram';
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { waitForWatchPorts } from '../../../dev/testing/printed-ports.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
+import { mountSmallDisk } from '../../../dev/testing/small-disk.ts';
 
 const bin = fileURLToPath(new URL('../bin.ts', import.meta.url));
 
@@ -17,10 +18,7 @@ test('on a full disk, which has its log too, it goes on, says so to Prometheus, 
   skip,
 }) => {
   const disk = join(createTestFolder(), 'disk');
-  mkdirSync(disk);
-  const mounted = await execa('mount', ['-t', 'tmpfs', '-o', 'size=8m', 'tmpfs', disk], { reject: false });
-  if (mounted.failed) skip('needs the right to mount a small disk');
-  onTestFinished(async () => void (await execa('umount', ['-l', disk], { reject: false })));
+  await mountSmallDisk(disk, '8m', skip);
   const flags = '-d fixed:timeout=300ms --interval 50ms --flush 100ms --udp 0 --metrics 0 -o rec --json';
   const command = `exec "$0" --conditions=flatline-source "$1" watch ${flags} > log`;
   const run = execa('sh', ['-c', command, process.execPath, bin], { cwd: disk, reject: false });

@@ -1,9 +1,8 @@
 /** Tests whole runs with real systems: a small system that starts quickly, and Redis Sentinel. */
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { execa } from 'execa';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { findTippingPoints } from '../../../app/api/cliff.ts';
 import type { Row } from '../../../base/result/row.ts';
 import type { Result } from '../../../base/result.ts';
@@ -14,6 +13,7 @@ import { countPreciselyTimedCrashes } from '../../../dev/testing/fault-checks.ts
 import { startLiveRun, waitForRecordedTime } from '../../../dev/testing/live-runs.ts';
 import { findSurvivingProcesses } from '../../../dev/testing/processes.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
+import { mountSmallDisk } from '../../../dev/testing/small-disk.ts';
 import { listRecordedSuspicions, readRealSystemTrials } from '../../../dev/testing/suspicions.ts';
 import { run } from '../../../index.ts';
 import { findOrInstallPrograms, listRequiredPrograms } from './install.ts';
@@ -148,10 +148,7 @@ describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''
   test('a full disk ends the run, and leaves nothing running', async ({ skip }) => {
     const cwd = createTestFolder();
     const disk = join(cwd, 'out');
-    mkdirSync(disk);
-    const mounted = await execa('mount', ['-t', 'tmpfs', '-o', 'size=64k', 'tmpfs', disk], { reject: false });
-    if (mounted.failed) skip('needs the right to mount a small disk');
-    onTestFinished(async () => void (await execa('umount', ['-l', disk], { reject: false })));
+    await mountSmallDisk(disk, '64k', skip);
     writeFileSync(join(cwd, 'long.yaml'), LONG);
     const full = await spawnFlatline(['run', 'long.yaml', '-o', 'out', '--system', small], { cwd });
     expect(full.stderr).toMatch(/error: the disk is full/);

@@ -4,7 +4,7 @@
  */
 import { readSync, writeSync } from 'node:fs';
 import type { Ms } from '../../../base/model.ts';
-import { asDiskFullError, asFlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
+import { asFlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import {
   CHANNEL_DESCRIPTOR,
   type MessageFromChild,
@@ -67,7 +67,7 @@ async function serve(): Promise<void> {
     const outcome = await runVirtualTrial(folder, reportProgress).catch(
       (error: unknown): VirtualTrialOutcome => ({
         how: 'failed',
-        error: (asDiskFullError(error, folder) ?? asFlatlineError(error, folder)).details,
+        error: asFlatlineError(error, folder).details,
       }),
     );
     tell({ kind: 'ended', outcome, isSpent: shouldReplaceChild() });
