@@ -1,32 +1,20 @@
 /** Tests `flatline doctor` on a machine that has no Toxiproxy and cannot download it. */
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
+import { startEnvironmentProxy } from '../../dev/testing/http-proxy.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 
-/** Routes every download to a local server that answers 503. Returns the paths that it was asked for. */
-async function failDownloads() {
-  const paths: string[] = [];
-  const server = createServer((request, response) => {
-    paths.push(request.url!);
-    response.writeHead(503).end();
-  }).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  const realFetch = fetch;
-  vi.stubGlobal('fetch', (url: string, options: RequestInit) =>
-    realFetch(`http://127.0.0.1:${port}${new URL(url).pathname}`, options),
-  );
-  onTestFinished(() => {
-    vi.unstubAllGlobals();
-    server.closeAllConnections();
-    server.close();
+/** Routes every download to a local proxy that answers 503. Returns the hosts that it was asked for. */
+async function failDownloads(): Promise<string[]> {
+  const hosts: string[] = [];
+  const { server } = await startEnvironmentProxy((_, response) => response.writeHead(503).end());
+  server.on('connect', (request, socket) => {
+    hosts.push(request.url!);
+    socket.end('HTTP/1.1 503 Service Unavailable\r\n\r\n');
   });
-  return paths;
+  return hosts;
 }
 
 /** Runs `doctor` with one directory as both the PATH and the cache. */
@@ -39,8 +27,9 @@ test('exits with 69 without any Toxiproxy, listing every way to get it and why e
   const downloads = await failDownloads();
   const { exitCode, stderr, stdout } = await doctorIn(createTestFolder());
   expect(exitCode).toBe(69);
-  expect(downloads).toEqual([expect.stringMatching(/\/download\/v2\.12\.0\/toxiproxy-server-\w+-\w+$/)]);
-  expect(stderr).toMatch(/PATH: [\s\S]*cache: [\s\S]*download: https:\S+: HTTP 503[\s\S]*go install: /);
+  expect(downloads).toEqual(['github.com:443']);
+  expect(stderr).toMatch(/\/download\/v2\.12\.0\/toxiproxy-server-\w+-\w+: /);
+  expect(stderr).toMatch(/PATH: .*cache: .*download: https:\S+: .*HTTP\/1\.1\s+503.*go install: /s);
   expect(stderr).toMatch(/TOXIPROXY_URL=[\s\S]*TOXIPROXY_BIN=[\s\S]*brew[\s\S]*github\.com[\s\S]*install Go/);
   expect(stdout).toMatch(/✗ network +Toxiproxy 2\.12\.0 not found/);
   expect(stdout).toMatch(/✗ sandbox .*real systems.*\n.*/);

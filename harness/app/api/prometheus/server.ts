@@ -1,6 +1,11 @@
 /**
- * An HTTP client for Prometheus. It contacts only the server that the user names, and follows no redirects.
+ * An HTTP client for Prometheus. It contacts only the server that the user names, or the proxy for that
+ * server, and follows no redirects.
  */
+import { pipeline } from 'node:stream';
+import { createGunzip } from 'node:zlib';
+import { describeProxyUse, findProxy } from '../../../base/http/proxy.ts';
+import { type HttpResponse, sendHttpRequest } from '../../../base/http/request.ts';
 import type { Ms } from '../../../base/model.ts';
 import {
   formatBasicAuthHeader,
@@ -65,8 +70,13 @@ export function createPrometheusClient(
   });
   const isProcess = /\/metrics(\/probes)?$/.test(url.pathname);
   const address = url.origin + url.pathname.replace(UI_OR_API_SUFFIX, '');
+  const headers = { 'accept-encoding': 'gzip', ...(authorization && { authorization }) };
+  const proxy = findProxy(url);
   const failure = (what: string, fix: string): FlatlineError =>
-    new FlatlineError('network-unavailable', hide(what), { where: address, fix });
+    new FlatlineError('network-unavailable', hide(what), {
+      where: address,
+      fix: proxy ? `${fix}. ${describeProxyUse(proxy)}` : fix,
+    });
   return {
     address,
     isMetricsEndpoint: isProcess,
@@ -76,13 +86,14 @@ export function createPrometheusClient(
       if (time !== undefined) parameters.set('time', String(time / 1000));
       const timeout = AbortSignal.timeout(patience);
       try {
-        const response = await fetch(`${address}${isProcess ? '' : '/api/v1/query'}?${parameters}`, {
-          redirect: 'manual',
+        const queryUrl = new URL(`${address}${isProcess ? '' : '/api/v1/query'}?${parameters}`);
+        const response = await sendHttpRequest(queryUrl, {
+          headers,
+          proxy,
           signal: AbortSignal.any(signal ? [signal, timeout] : [timeout]),
-          ...(authorization && { headers: { authorization } }),
         });
         const text = await readBody(response, address);
-        if (response.ok) return parsePrometheusSeries(text, address, URL_FIX);
+        if (response.status < 300) return parsePrometheusSeries(text, address, URL_FIX);
         throw failure(...describeHttpError(response, text, authorization !== undefined));
       } catch (error) {
         if (error instanceof FlatlineError)
@@ -109,10 +120,13 @@ function buildAuthorizationHeader(login: UrlCredentials | undefined, token: stri
   });
 }
 
-async function readBody({ body }: Response, address: string): Promise<string> {
+async function readBody({ body }: HttpResponse, address: string): Promise<string> {
+  // The callback ignores errors, because they also end the loop below.
+  const content: AsyncIterable<Uint8Array> =
+    body.headers['content-encoding'] === 'gzip' ? pipeline(body, createGunzip(), () => undefined) : body;
   const parts: Uint8Array[] = [];
   let size = 0;
-  for await (const part of body ?? []) {
+  for await (const part of content) {
     size += part.length;
     if (size > MAX_PROMETHEUS_RESPONSE_BYTES) throw responseTooLargeError(address);
     parts.push(part);
@@ -122,8 +136,7 @@ async function readBody({ body }: Response, address: string): Promise<string> {
 
 type Problem = [what: string, fix: string];
 
-function describeHttpError({ status, headers, url }: Response, text: string, hasLogin: boolean): Problem {
-  const to = status < 400 ? URL.parse(headers.get('location') ?? '', url) : null;
+function describeHttpError({ status, location: to }: HttpResponse, text: string, hasLogin: boolean): Problem {
   if (to)
     return [
       `this URL redirects to ${to.origin}${to.pathname}, and flatline does not follow redirects`,
@@ -133,6 +146,11 @@ function describeHttpError({ status, headers, url }: Response, text: string, has
     return [
       'this server requires the X-Scope-OrgID header',
       'save the response with curl -H and pass the file (see docs/prometheus.md)',
+    ];
+  if (status === 407)
+    return [
+      'the proxy requires authentication (407)',
+      'put the credentials in the URL of the proxy, as in http://me:password@proxy:3128',
     ];
   if (status === 401 || status === 403)
     return [
@@ -151,10 +169,10 @@ function describeHttpError({ status, headers, url }: Response, text: string, has
 }
 
 function describeConnectionError(error: unknown): Problem {
-  const cause = ((error as Error).cause ?? error) as NodeJS.ErrnoException;
+  const { code = '' } = error as NodeJS.ErrnoException;
   return [
-    `cannot reach Prometheus: ${getErrorMessage(cause) || cause.code}`,
-    /CERT|SIGNATURE/.test(cause.code ?? '')
+    `cannot reach Prometheus: ${getErrorMessage(error)}`,
+    /CERT|SIGNATURE/.test(code)
       ? 'set NODE_EXTRA_CA_CERTS to your CA certificate'
       : 'check the URL. In Kubernetes, use kubectl port-forward to reach Prometheus on localhost',
   ];

@@ -2,7 +2,9 @@
 import { createHash } from 'node:crypto';
 import { chmod, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { execa } from 'execa';
+import { openDownload } from '../../../../base/http/download.ts';
 import type { Ms } from '../../../../base/model.ts';
 import { createSecretRedactor } from '../../../../base/secrets/hide.ts';
 import { FlatlineError, getErrorMessage } from '../../../../base/util/errors.ts';
@@ -130,7 +132,7 @@ function notFoundError(failures: readonly string[]): Error {
       `  TOXIPROXY_URL=http://127.0.0.1:8474   use a running server (docker run --net=host ghcr.io/shopify/toxiproxy:${TOXIPROXY_VERSION})`,
       `  TOXIPROXY_BIN=/path/to/toxiproxy-server   from ${release}`,
       '  put toxiproxy-server on the PATH (brew tap shopify/shopify && brew install toxiproxy)',
-      '  allow access to github.com, so that flatline can download Toxiproxy',
+      '  allow access to github.com, or set HTTPS_PROXY, so that flatline can download Toxiproxy',
       '  install Go 1.23 or newer, so that flatline can build Toxiproxy',
     ].join('\n'),
   });
@@ -227,14 +229,10 @@ export async function downloadToxiproxyRelease(
     );
     const limits = [noResponse.signal, AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS)];
     const signal = AbortSignal.any(stop ? [stop, ...limits] : limits);
-    const response = await fetch(url, { signal })
-      .catch((error: Error) => {
-        const reason = error.cause instanceof Error ? error.cause.message : error.message;
-        throw new Error(`${url}: ${reason}`);
-      })
-      .finally(() => clearTimeout(timer));
-    if (!response.ok) throw new Error(`${url}: HTTP ${response.status}`);
-    const bytes = Buffer.from(await response.arrayBuffer());
+    const body = await openDownload(url, signal).finally(() => clearTimeout(timer));
+    const bytes = await buffer(body).catch((error: unknown) => {
+      throw new Error(`${url}: the download broke off: ${getErrorMessage(signal.reason ?? error)}`);
+    });
     if (computeSha256(bytes) !== pinned)
       throw new Error(`${url} does not match the pinned SHA-256, so the download was discarded`);
     const path = join(folder, 'download');
