@@ -21,6 +21,21 @@ test('each kind of fault has a row of its own', () => {
   ]);
 });
 
+test('a client that still hung from an earlier fault has no figure, rather than no downtime', () => {
+  const hung = { patience: 900_000, ...outage(0), duringOutage: true };
+  const blocked = { patience: 900_000, ...outage(256_000), end: 'open' };
+  const [table] = buildFailoverTables(
+    resultWith([
+      { kind: 'silent', downtime: outage(12_900), outage: outage(30_100), patient: [blocked] },
+      { kind: 'stopped', downtime: outage(0), outage: outage(700), patient: [hung] },
+    ]),
+  );
+  expect(table!.rows.map(({ cells }) => cells.map(({ text }) => text))).toEqual([
+    ['a host failure', '1', '12.9 s', '30.1 s', 'over 256.0 s'],
+    ['a graceful shutdown', '1', 'none', '0.70 s', 'not measured'],
+  ]);
+});
+
 test('a suspicion after a pause or a partition is marked as wrong, unless the scenario allows it', () => {
   const failovers = [
     { kind: 'silent', node: 'n2', noticed: 660 },

@@ -1,12 +1,22 @@
 /** Describes how real systems recovered from faults, in the same words for every report format. */
+
 import type { Ms } from '../harness/base/model.ts';
-import type { Failover, MedianFailover } from '../harness/base/result/failovers.ts';
+import type {
+  Failover,
+  MedianFailover,
+  MedianWriteOutage,
+  WriteInterruption,
+} from '../harness/base/result/failovers.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import { findMax, findMin } from '../harness/base/stats/arrays.ts';
 import { formatDurationSpaced, formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import {
   computeMedianOutage,
+  type DowntimeSelector,
+  selectClientWithTimeout,
+  selectFirstClient,
   summarizeFailoversByKind,
+  summarizeWriteDowntimes,
 } from '../harness/judge/scoring/real-systems/failovers.ts';
 import { groupScenarios } from '../harness/judge/scoring/summary.ts';
 import {
@@ -16,7 +26,12 @@ import {
   type TableBlock,
   type TableCell,
 } from './model.ts';
-import { formatMedianDowntime } from './text.ts';
+import {
+  type CountedDowntimes,
+  formatDowntimes,
+  getShownDowntimesOfKind,
+  getShownInterruption,
+} from './write-downtime.ts';
 
 interface FaultPhrases {
   /** The fault as a noun phrase that follows "after", such as `a crash`. */
@@ -56,19 +71,22 @@ export function formatSecondsRange(shortest: Ms, longest: Ms): string {
 const PROLONGED_DOWNTIME_RATIO = 1.1;
 
 /**
- * Returns the clients whose write downtime was clearly longer than the typical one, because they have a
- * longer request timeout.
+ * Returns the clients whose own downtime was clearly longer than that of the cluster. The first client has no
+ * `patience`, because results do not store its timeout.
  */
-export function findClientsWithLongerDowntime({
-  writes,
-  patient,
-}: MedianFailover): MedianFailover['patient'] {
-  const downtime = (writes && computeMedianOutage(writes).typical) ?? 0;
-  return patient.filter(({ typical }) => typical !== null && typical > PROLONGED_DOWNTIME_RATIO * downtime);
+export function findClientsWithLongerDowntime(
+  failover: MedianFailover,
+): (MedianWriteOutage & { readonly patience?: Ms })[] {
+  const { writes, patient } = failover;
+  const shown = getShownDowntimesOfKind(failover);
+  const downtime = (shown && computeMedianOutage(shown).typical) ?? 0;
+  const clients = writes ? [computeMedianOutage(writes), ...patient] : patient;
+  return clients.filter(({ typical }) => typical !== null && typical > PROLONGED_DOWNTIME_RATIO * downtime);
 }
 
 interface FailoverRow extends MedianFailover {
   readonly label: string;
+  readonly failovers: readonly Failover[];
   /** For each pause or partition that the system must tolerate, whether its node was suspected. */
   readonly wronglySuspected: readonly boolean[];
 }
@@ -98,7 +116,8 @@ export function buildFailoverTables({ scenarios }: Pick<Result, 'scenarios'>): T
         .flatMap(failoversIn)
         .filter(({ kind, early, node }) => kind === summary.kind && !early && node !== undefined)
         .map(({ noticed }) => noticed !== undefined);
-      return { ...summary, label, wronglySuspected };
+      const failovers = valid.flatMap(failoversIn).filter(({ kind }) => kind === summary.kind);
+      return { ...summary, label, failovers, wronglySuspected };
     });
   });
   // With a single kind of fault a table adds nothing, because the report's text already states all the
@@ -136,22 +155,24 @@ export function buildFailoverTables({ scenarios }: Pick<Result, 'scenarios'>): T
         ),
         defineNumberColumn(
           'write downtime p50',
-          ({ writes }) => buildDowntimeCell(writes),
-          'Median and range of the time during which writes failed, over the faults that interrupted writes.',
+          (row) => buildDowntimeCell(getShownDowntimesOfKind(row)),
+          'Median and range of the time until any client could write again, over the faults that interrupted writes.',
         ),
         defineNumberColumn(
           'write loss window p50',
           ({ forgotten }) => (forgotten === 0 ? '–' : formatMeasuredSeconds(Math.max(10, forgotten))),
           'Median length of the period in which every acknowledged write was later lost.',
         ),
+        defineNumberColumn(
+          'first client',
+          (row) => (row.anyClient ? buildClientCell(row, selectFirstClient) : '–'),
+          'Median write outage of the first client, whose request timeout is 0.5 s unless --patience sets it.',
+        ),
         ...patiences.map((patience) =>
           defineNumberColumn<FailoverRow>(
             `with ${formatDurationSpaced(patience)} timeout`,
-            ({ patient }) => {
-              const client = patient.find((entry) => entry.patience === patience);
-              return !client ? '–' : client.typical === null ? 'none' : formatMedianDowntime(client);
-            },
-            'Median write downtime of a client with this request timeout.',
+            (row) => buildClientCell(row, selectClientWithTimeout(patience)),
+            'Median write outage of a client with this request timeout.',
           ),
         ),
       ],
@@ -166,33 +187,36 @@ function mustTolerate({ truth }: ScenarioResult, kind: Failover['kind']): boolea
   return kind === 'isolated' && truth.partitioned === 'trust';
 }
 
-function buildDowntimeCell(writes: MedianFailover['writes']): string | TableCell {
-  if (!writes) return '–';
-  const { failed } = writes;
-  if (failed.length === 0) return 'none';
+function buildDowntimeCell(downtimes: CountedDowntimes | undefined): string | TableCell {
+  if (!downtimes) return '–';
+  const { failed } = downtimes;
+  const text = formatDowntimes(downtimes);
+  if (failed.length < 2) return text;
   const from = (findMin(failed) / 1000).toFixed(2);
   const to = (findMax(failed) / 1000).toFixed(2);
-  return {
-    text: formatMedianDowntime(computeMedianOutage(writes)),
-    ...(failed.length > 1 && { small: `${from}–${to}` }),
-  };
+  return { text, small: `${from}–${to}` };
+}
+
+function buildClientCell({ failovers }: FailoverRow, select: DowntimeSelector): string {
+  const downtimes = summarizeWriteDowntimes(failovers, select);
+  return downtimes ? formatDowntimes(downtimes) : '–';
 }
 
 /** Describes one failover step by step, with the time of each step since the fault. */
 export function describeFailoverTimeline(failover: Failover): string {
-  const { noticed, leader, outage } = failover;
+  const { noticed, leader } = failover;
+  const interruption = getShownInterruption(failover);
   const steps = [
     ...(noticed === undefined ? [] : [`first suspected after ${formatMeasuredSeconds(noticed)}`]),
     ...(leader ? [`${leader.node} became leader after ${formatMeasuredSeconds(leader.after)}`] : []),
-    ...(!outage
-      ? []
-      : [
-          outage.time === 0
-            ? 'no write downtime'
-            : outage.end === 'open'
-              ? 'writes did not recover before the trial ended'
-              : `writes recovered after ${formatMeasuredSeconds(outage.time)}`,
-        ]),
+    ...(interruption ? [describeInterruption(interruption)] : []),
   ];
   return `${describeInjectedFault(failover)}${steps.length > 0 ? `: ${steps.join(', ')}` : ''}.`;
+}
+
+function describeInterruption({ time, end, duringOutage }: WriteInterruption): string {
+  if (duringOutage) return 'writes were still failing after an earlier fault';
+  if (time === 0) return 'no write downtime';
+  if (end === 'open') return 'writes did not recover before the trial ended';
+  return `writes recovered after ${formatMeasuredSeconds(time)}`;
 }

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { buildDetectionFacts, buildWriteDowntimeFacts, explainSampleSizeDifference } from './system-facts.ts';
 
 const failed = [2070, 2310, 2500, 3290];
+const anyClient = { failed, unended: [], faults: 4, unreplaced: 0, early: 0, duringOutage: 0 };
 const crashes = {
   kind: 'killed',
   faults: 4,
@@ -21,6 +22,7 @@ const writesWith = (changes = {}) =>
     faults: 4,
     lost: 0,
     acknowledged: 2400,
+    anyClient,
     after: [crashes],
     ...changes,
   }) as never;
@@ -40,11 +42,31 @@ test('a missing failover, a split brain and an outage without an end are named',
     { ...crashes, unreplaced: 1, patient: [] },
     { ...crashes, kind: 'isolated', forgotten: 16_300, patient: [] },
   ];
-  expect(buildWriteDowntimeFacts(writesWith({ after, unended: [2500, 3290], lost: 872 })).slice(1)).toEqual([
+  expect(buildWriteDowntimeFacts(writesWith({ after, anyClient: { ...anyClient, unended: [2500, 3290] }, lost: 872 })).slice(1)).toEqual([
     ['No failover', '1 of 4 times after a crash (down until the node returned)'],
     ['Split brain', 'p50 16.3 s of acknowledged writes lost per partition'],
     ['No recovery', '1 outage lasted until the trial ended'],
     ['Lost writes', '872 of 2400 acknowledged writes (36.3%)'],
+  ]);
+});
+
+test('the write downtime is that of any client, and a slower first client is named', () => {
+  const sooner = { ...anyClient, failed: [1200], faults: 1, early: 1, duringOutage: 2 };
+  const after = [{ ...crashes, anyClient: sooner, unreplaced: 1, patient: [] }];
+  expect(buildWriteDowntimeFacts(writesWith({ anyClient: sooner, after }))).toEqual([
+    ['Write downtime', '1.20 s (1 of 1 fault interrupted writes)'],
+    ['Left out', '2 faults during an earlier outage, 1 fault while a node was still starting'],
+    ['Client downtime', 'p50 2.31 s for the first client'],
+    ['First suspicion', 'p50 2.20 s'],
+    ['New leader after', 'p50 2.22 s'],
+    ['Lost writes', 'none of 2400 acknowledged writes'],
+  ]);
+});
+
+test('a result of an earlier version says that its downtime is that of one client', () => {
+  expect(buildWriteDowntimeFacts(writesWith({ anyClient: undefined }))[0]).toEqual([
+    'Write downtime',
+    'p50 2.31 s (range 2.07–3.29 s; 4 of 4 faults interrupted the first client)',
   ]);
 });
 

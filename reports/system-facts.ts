@@ -3,25 +3,30 @@
  * time and false positives.
  */
 
-import type { MedianFailover } from '../harness/base/result/failovers.ts';
+import type { MedianFailover, WriteDowntimeSummary } from '../harness/base/result/failovers.ts';
 import type { Finding } from '../harness/base/result/findings.ts';
 import type { Figures, Row } from '../harness/base/result/row.ts';
 import { findMax, findMin, sum } from '../harness/base/stats/arrays.ts';
 import { formatDurationSpaced, formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { pluralize } from '../harness/base/util/text.ts';
+import { computeMedianOutage } from '../harness/judge/scoring/real-systems/failovers.ts';
 import { describeFaultKind, findClientsWithLongerDowntime, formatSecondsRange } from './failovers.ts';
 import { formatObservedLinkTime, formatRoundedNumber } from './quantities.ts';
 import { formatLostWriteCount } from './system-losses.ts';
 import { formatMedianDowntime } from './text.ts';
+import { getShownDowntimes, getShownDowntimesOfKind } from './write-downtime.ts';
 
 export type SystemWriteResults = Extract<Finding, { readonly kind: 'writes failed' }>['systems'][number];
 export type LabelledSystemValue = readonly [label: string, value: string];
 
 export function buildWriteDowntimeFacts(writes: SystemWriteResults): LabelledSystemValue[] {
-  const { after = [], unended } = writes;
+  const { after = [], anyClient } = writes;
   const facts: LabelledSystemValue[] = [['Write downtime', formatDowntime(writes)]];
+  const omissions = anyClient && describeOmittedFaults(anyClient);
+  if (omissions) facts.push(['Left out', omissions]);
   for (const failover of after) facts.push(...buildFailoverFacts(failover, after.length === 1));
-  const unrecovered = unended.length - sum(after.map(({ unreplaced }) => unreplaced));
+  const unreplaced = sum(after.map((failover) => getShownDowntimesOfKind(failover)?.unreplaced ?? 0));
+  const unrecovered = getShownDowntimes(writes).unended.length - unreplaced;
   if (unrecovered > 0)
     facts.push(['No recovery', `${pluralize(unrecovered, 'outage')} lasted until the trial ended`]);
   facts.push(['Lost writes', formatLostWriteCount(writes)]);
@@ -29,11 +34,25 @@ export function buildWriteDowntimeFacts(writes: SystemWriteResults): LabelledSys
 }
 
 function formatDowntime(writes: SystemWriteResults): string {
-  const { failed, faults } = writes;
-  const proportion = `${failed.length} of ${pluralize(faults, 'fault')} interrupted writes`;
-  if (writes.typical === null) return `none (${proportion})`;
-  if (failed.length === 1) return `${formatMedianDowntime(writes)} (${proportion})`;
-  return `p50 ${formatMedianDowntime(writes)} (range ${formatSecondsRange(findMin(failed), findMax(failed))}; ${proportion})`;
+  const downtimes = getShownDowntimes(writes);
+  const { failed, faults } = downtimes;
+  if (faults === 0) return 'not measured';
+  const whose = writes.anyClient ? 'writes' : 'the first client';
+  const proportion = `${failed.length} of ${pluralize(faults, 'fault')} interrupted ${whose}`;
+  if (failed.length === 0) return `none (${proportion})`;
+  const median = formatMedianDowntime(computeMedianOutage(downtimes));
+  if (failed.length === 1) return `${median} (${proportion})`;
+  return `p50 ${median} (range ${formatSecondsRange(findMin(failed), findMax(failed))}; ${proportion})`;
+}
+
+/** Returns an empty string if no fault was left out. */
+function describeOmittedFaults({ early, duringOutage }: WriteDowntimeSummary): string {
+  return [
+    duringOutage > 0 && `${pluralize(duringOutage, 'fault')} during an earlier outage`,
+    early > 0 && `${pluralize(early, 'fault')} while a node was still starting`,
+  ]
+    .filter(Boolean)
+    .join(', ');
 }
 
 /**
@@ -42,14 +61,15 @@ function formatDowntime(writes: SystemWriteResults): string {
  * separate table shows them.
  */
 function buildFailoverFacts(failover: MedianFailover, isOnlyKind: boolean): LabelledSystemValue[] {
-  const { kind, faults, noticed, led, unreplaced, forgotten } = failover;
+  const { kind, noticed, led, forgotten } = failover;
+  const { faults = 0, unreplaced = 0 } = getShownDowntimesOfKind(failover) ?? {};
   const event = isOnlyKind ? '' : ` after ${describeFaultKind(failover)}`;
   const facts = findClientsWithLongerDowntime(failover).map((client): LabelledSystemValue => {
-    const timeout = formatDurationSpaced(client.patience);
-    return [
-      'Client downtime',
-      `p50 ${formatMedianDowntime(client)} with a ${timeout} request timeout${event}`,
-    ];
+    const whose =
+      client.patience === undefined
+        ? 'for the first client'
+        : `with a ${formatDurationSpaced(client.patience)} request timeout`;
+    return ['Client downtime', `p50 ${formatMedianDowntime(client)} ${whose}${event}`];
   });
   if (isOnlyKind && noticed !== null)
     facts.push(['First suspicion', `p50 ${formatMeasuredSeconds(noticed)}`]);
@@ -92,14 +112,13 @@ const CRASH_KINDS: readonly MedianFailover['kind'][] = ['killed', 'silent', 'sto
  * Returns a sentence that explains why the number of crashes behind the detection time differs from the
  * number of faults behind the write downtime. Returns undefined if the numbers are equal.
  */
-export function explainSampleSizeDifference(
-  { faults, after = [] }: SystemWriteResults,
-  row: Row,
-): string | undefined {
+export function explainSampleSizeDifference(writes: SystemWriteResults, row: Row): string | undefined {
+  const { after = [] } = writes;
+  const { faults } = getShownDowntimes(writes);
   const { crashes } = row.figures;
   if (crashes === faults) return undefined;
   if (crashes > faults)
-    return 'There are more crashes than faults: simultaneous crashes count as one fault, and write downtime excludes faults injected while a node was restarting.';
+    return 'There are more crashes than faults: simultaneous crashes count as one fault, and write downtime excludes faults injected during an outage or while a node was restarting.';
   const otherKinds = after.filter(({ kind }) => !CRASH_KINDS.includes(kind));
   const hasShutdowns = after.some(({ kind }) => kind === 'stopped');
   const reasons: readonly (readonly [count: number, reason: string])[] = [

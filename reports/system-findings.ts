@@ -11,7 +11,8 @@ import { pluralize } from '../harness/base/util/text.ts';
 import type { ConfigurationSummary } from '../harness/judge/scoring/summary.ts';
 import { buildWriteDowntimeFacts } from './system-facts.ts';
 import { formatLossContext, formatSystemLossHeadline } from './system-losses.ts';
-import { capitalizeFirstLetter, formatAbbreviatedList, formatMedianDowntime } from './text.ts';
+import { capitalizeFirstLetter, formatAbbreviatedList } from './text.ts';
+import { formatDowntimes, getShownDowntimes } from './write-downtime.ts';
 
 type WritesFinding = Extract<Finding, { readonly kind: 'writes failed' }>;
 type NameLookup = (label: string) => string;
@@ -47,12 +48,12 @@ function formatDowntimeHeadline({ scenario, systems }: WritesFinding, nameOf: Na
     .filter(({ lost }) => lost === null)
     .map(({ candidate }) => `acknowledged writes could not be read back${whose(candidate)}`)
     .join(', and ');
-  if (systems.every(({ typical }) => typical === null))
+  if (systems.map(getShownDowntimes).every(({ failed, faults }) => faults > 0 && failed.length === 0))
     return `No write downtime${where}${unread && `, but ${unread}`}.`;
   const times = systems.map((writes) => {
-    const statistic = writes.failed.length > 1 ? 'p50 ' : '';
-    const time = writes.typical === null ? 'none' : `${statistic}${formatMedianDowntime(writes)}`;
-    return `${time}${whose(writes.candidate)}`;
+    const downtimes = getShownDowntimes(writes);
+    const statistic = downtimes.failed.length > 1 ? 'p50 ' : '';
+    return `${statistic}${formatDowntimes(downtimes)}${whose(writes.candidate)}`;
   });
   return `Write downtime${where}: ${formatAbbreviatedList(times)}.${unread && ` ${capitalizeFirstLetter(unread)}.`}`;
 }

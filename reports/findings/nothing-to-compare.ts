@@ -60,7 +60,7 @@ export function describeNothingToCompare(
           : formatAbbreviatedList(candidates.map(nameOf), 'or');
       const also =
         unwatched.length > 0 &&
-        `With ${formatAbbreviatedList(unwatched.map(nameOf))}, the observers of these nodes had crashed too.`;
+        `With ${formatAbbreviatedList(unwatched.map(nameOf))}, these nodes had no running observer.`;
       const [event, todo] =
         reason === 'restarted first'
           ? [
@@ -78,8 +78,8 @@ export function describeNothingToCompare(
     }
     case 'watchers crashed':
       return {
-        text: `Most crashes${where} could not be detected, because the nodes that monitor the crashed node had crashed too.`,
-        more: 'Crash fewer nodes at a time.',
+        text: `Most crashes${where} could not be detected, because no running node was monitoring the crashed node.`,
+        more: 'Either its observers crashed too, or they had not heard from it yet.',
       };
     case 'live peers suspected':
       if (findIncompleteConfigurations(compared).length > 0) return describeIncomparable(compared, where);

@@ -50,7 +50,9 @@ function omitExpectedWarnings(scenario: ScenarioResult): ScenarioResult {
       ({ row, rule, verdict }) => row === label && rule?.name === 'detection' && verdict === 'fail',
     );
   const warnings = scenario.warnings.filter(({ id, candidate }) =>
-    id === 'silent-members' ? failsDetection(candidate) : id !== 'early-faults',
+    id === 'silent-members'
+      ? failsDetection(candidate)
+      : !['early-faults', 'faults-during-outage'].includes(id),
   );
   return { ...scenario, warnings };
 }

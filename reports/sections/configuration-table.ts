@@ -1,4 +1,5 @@
 /** The configurations table of a run. Every report format shows the same rows in the same order. */
+
 import type { Ms } from '../../harness/base/model.ts';
 import type { Figures } from '../../harness/base/result/row.ts';
 import type { ScenarioResult } from '../../harness/base/result.ts';
@@ -12,7 +13,6 @@ import {
 } from '../../harness/judge/scoring/answer.ts';
 import { exceedsBudget } from '../../harness/judge/scoring/choice.ts';
 import { chooseDetectionStatistic } from '../../harness/judge/scoring/detection-statistic.ts';
-import { computeMedianOutage } from '../../harness/judge/scoring/real-systems/failovers.ts';
 import {
   isPartitionSweep,
   summarizePartitionDetection,
@@ -42,7 +42,8 @@ import {
   formatRateWithConfidenceInterval,
   formatRoundedNumber,
 } from '../quantities.ts';
-import { formatMedianDetectionTime, formatMedianDowntime } from '../text.ts';
+import { formatMedianDetectionTime } from '../text.ts';
+import { formatDowntimes, getShownDowntimes } from '../write-downtime.ts';
 import { buildSystemOverheadTable } from './system-overhead.ts';
 
 const ALL_OPTIMAL_NOTE = 'Every row is Pareto-optimal: no other configuration is better in every respect.';
@@ -74,8 +75,8 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the r
       defineTextColumn('configuration', ({ name }) => name),
       defineNumberColumn(
         'write downtime',
-        ({ writes }) => (writes ? formatMedianDowntime(computeMedianOutage(writes)) : '–'),
-        'Median write downtime of the faults that interrupted writes.',
+        ({ writes }) => (writes ? formatDowntimes(getShownDowntimes(writes)) : '–'),
+        'Median time until any client could write again, over the faults that interrupted writes.',
       ),
       defineNumberColumn(
         'detection p50',

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { buildRealSystemBlocks, isRedundantWithSystemBlock } from './real-systems.ts';
 
-const writes = { candidate: 'etcd', typical: 2000, failed: [2000], unended: [], faults: 1, lost: 0 };
+const downtimes = { failed: [2000], unended: [], faults: 1 };
+const writes = { candidate: 'etcd', typical: 2000, ...downtimes, anyClient: downtimes, lost: 0 };
 const scenarioWith = (title: string, typical: number) => ({
   title,
   rows: [

@@ -28,6 +28,8 @@ export const findUnscoredCrashes = (): object => ({ handovers: [], unwatched: []
 export const extractTrialFailovers = (): never[] => [];
 export const listWriteDowntimes = (): never[] => [];
 export const listScoredFailovers = (): never[] => [];
+export const summarizeWriteDowntimes = (): undefined => undefined;
+export const poolWriteDowntimes = (): undefined => undefined;
 export const selectAnyClient = (): undefined => undefined;
 export const selectFirstClient = (): undefined => undefined;
 export const verifyFaultDeliveries = (): never[] => [];

@@ -13,6 +13,8 @@ export type WriteDowntimes = {
 export interface WriteDowntimeSummary extends WriteDowntimes {
   /** The number of faults that count, including those that interrupted no write. */
   readonly faults: number;
+  /** The number of faults after which no node took over before the fault was healed. */
+  readonly unreplaced: number;
   /** The number of faults that were left out because another node was still starting. */
   readonly early: number;
   /** The number of other faults that were left out because they struck during an outage. */
@@ -81,9 +83,11 @@ export interface MedianFailover {
   readonly noticed: Ms | null;
   /** The median time until another node became the leader; null if none did. */
   readonly led: Ms | null;
-  /** The write downtimes. Absent if the system accepts no writes. */
+  /** The times until any client could write. Absent without writes, and in results of earlier versions. */
+  readonly anyClient?: WriteDowntimeSummary;
+  /** The write outages of the first client. Absent if the system accepts no writes. */
   readonly writes?: WriteDowntimes;
-  /** The number of faults after which no node took over before the fault was healed. */
+  /** The number of faults after which the first client could not write until the fault was healed. */
   readonly unreplaced: number;
   /** The time during which the cluster acknowledged only writes that it later lost. */
   readonly forgotten: Ms;

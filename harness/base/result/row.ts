@@ -3,7 +3,7 @@
 import type { Ms, PlannedPhase } from '../model.ts';
 import type { Estimate } from '../stats/intervals.ts';
 import type { DetectionTimesByOutcome } from '../stats/survival.ts';
-import type { Failover, WriteDowntimes } from './failovers.ts';
+import type { Failover, WriteDowntimeSummary, WriteDowntimes } from './failovers.ts';
 import type { Incident } from './incident.ts';
 import type { TrialWriteLoss } from './write-loss.ts';
 
@@ -178,12 +178,14 @@ export interface Figures {
     /** The bytes that a node sends per second; null if unknown, as for models. */
     readonly traffic: number | null;
   };
-  /** The effect of faults on writes. Set only for real systems that a client can write to. */
+  /** The effect of faults on the first client's writes. Set only for real systems that accept writes. */
   readonly writes?: WriteDowntimes & {
     /** The total number of faults, including those that did not affect writes. */
     readonly faults: number;
     /** The number of acknowledged writes that were missing later; null if they could not be read back. */
     readonly lost: number | null;
+    /** The times until any client could write (`write_downtime`). Absent in results of earlier versions. */
+    readonly anyClient?: WriteDowntimeSummary;
   };
   /** The median detection time of each phase that had crashes. */
   readonly phases: readonly { readonly phase: string; readonly typical: Ms | null }[];

@@ -18,6 +18,7 @@ export function buildTestEvidence(overrides: Partial<Evidence> = {}): Evidence {
     firstCrashes: packCrashOutcomes([]),
     unreachable: noEvents,
     retrust: noEvents,
+    downtimes: noEvents,
     outages: noEvents,
     stretches: [],
     maxPairsPerFault: 1,

@@ -70,6 +70,7 @@ const evidence = buildCrashEvidence(
     unreachable: events([310], [320], [330]),
     retrust: events([10, 60], [20, 70], [30, 80]),
     outages: events([1100], [1200], [1300], [1400], [1500]),
+    downtimes: events([600], [700], [800], [900]),
     struck: 10,
     lateness,
     stateBytes: 256,
@@ -110,6 +111,8 @@ describe('each metric has its value, unit and direction', () => {
     // observer of each partition.
     ['retrust_time_p50', 30, 'ms', 'lower'],
     ['convergence_time_p50', 70, 'ms', 'lower'],
+    ['write_downtime_p50', 700, 'ms', 'lower'],
+    ['write_downtime_p99', 900, 'ms', 'lower'],
     ['write_outage_p50', 1300, 'ms', 'lower'],
     ['write_outage_p99', 1500, 'ms', 'lower'],
     ['write_outages', 5, 'count', 'lower'],
@@ -204,6 +207,8 @@ describe('the table', () => {
       'query_accuracy',
       'unreachable_time_p50',
       'retrust_time_p50',
+      'write_downtime_p50',
+      'write_downtime_p99',
       'write_outage_p50',
       'write_outage_p99',
       'write_outages',
@@ -221,6 +226,7 @@ describe('the table', () => {
       false_positive_rate: 'false positives',
       query_accuracy: 'time in suspicion',
       unreachable_time_p50: 'intervals',
+      write_downtime_p50: 'intervals',
       messages_sent: 'sizes',
       bytes_sent: 'sizes',
       wire_bytes_sent: 'sizes',
@@ -288,6 +294,7 @@ describe('a threshold', () => {
     ['query_accuracy', {}, 0.99],
     ['unreachable_time', {}, 320],
     ['retrust_time', {}, 30],
+    ['write_downtime', {}, 700],
     ['write_outage', {}, 1300],
     ['write_outages', {}, 5],
   ] as const)('on %s %j measures %d', (id, given, value) => {
@@ -333,6 +340,7 @@ describe('a threshold', () => {
     // A one-sided bound on the median needs 5 partitions, because 0.5^5 < 0.05 < 0.5^4.
     ['unreachable_time', {}, { of: 'partitions', least: 5 }],
     ['retrust_time', {}, { of: 'partitions', least: 5 }],
+    ['write_downtime', {}, { of: 'crashes', least: 5 }],
     ['write_outage', {}, { of: 'crashes', least: 5 }],
     ['write_outages', {}, { of: 'crashes' }],
   ])('on %s %j needs its smallest sample', (id, given, sample) => {

@@ -1,4 +1,5 @@
 /** Builds a candidate's row in a result from its evidence. */
+
 import type { Ms } from '../../base/model.ts';
 import type { Figures, Row } from '../../base/result/row.ts';
 import { EMPTY_ESTIMATE } from '../../base/result/values.ts';
@@ -15,6 +16,7 @@ import type { Evidence } from './aggregation/evidence.ts';
 import type { ClusterEvidence } from './cluster.ts';
 import type { TraceReplayMeasurements } from './metric.ts';
 import { perCandidateMetrics } from './metrics.ts';
+import { selectAnyClient, summarizeWriteDowntimes } from './real-systems/failovers.ts';
 
 type RowWithoutFigures = Omit<Row, 'figures' | 'detectionTimes'>;
 type RowName = Pick<Row, 'label' | 'detector' | 'title' | 'params' | 'modelOf'>;
@@ -95,14 +97,21 @@ export function addFiguresToRow(
 }
 
 function summarizeWrites(
-  { metrics }: RowWithoutFigures,
+  { metrics, failovers = [] }: RowWithoutFigures,
   outages: EventDetectionStats | undefined,
 ): Figures['writes'] {
   const { n: faults } = metrics['write_outages'] ?? {};
   if (!outages || faults === undefined) return undefined;
   const ended = expandFrequencies(outages.times.detected);
   const unended = expandFrequencies(outages.times.censored);
-  return { failed: [...ended, ...unended], unended, faults, lost: metrics['writes_lost']?.value ?? null };
+  const anyClient = summarizeWriteDowntimes(failovers, selectAnyClient);
+  return {
+    failed: [...ended, ...unended],
+    unended,
+    faults,
+    lost: metrics['writes_lost']?.value ?? null,
+    ...(anyClient && { anyClient }),
+  };
 }
 
 /** Lists each duration of a frequency table as often as it occurred, rounded to whole microseconds. */

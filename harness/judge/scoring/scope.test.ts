@@ -89,6 +89,7 @@ describe('two links with partitions, and three pairs to which nothing happened',
       unreachable: [[wait(1200, 100), wait(1400, 180)], [wait(2200, 90)]],
       retrust: [[wait(1200, 50), wait(1400, 20)]],
       outages: [],
+      downtimes: [],
       struck: 0,
       unwatched: 0,
       stretches: [

@@ -9,6 +9,7 @@ import { findMax } from '../../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { collectValidFailovers, describeFailoverTimeline, describeInjectedFault } from '../../failovers.ts';
 import { collectRunLosses } from '../../system-losses.ts';
+import { getShownInterruption } from '../../write-downtime.ts';
 import { type Html, html } from '../markup.ts';
 import { renderFaultTimeline, type TimelineLane } from './fault-timeline.ts';
 import type { RunPageContext } from './page.ts';
@@ -41,16 +42,21 @@ ${others.length > 0 && html`<details><summary>${others.length} more</summary><ul
 function findMedianFailover(failovers: readonly Failover[]): Failover | undefined {
   const getLength = (failover: Failover): number =>
     getWriteRecoveryTime(failover) ?? failover.leader?.after ?? Number.MAX_VALUE;
-  const disruptive = failovers.filter(({ early, outage, leader }) => !early && (outage?.time || leader));
+  const disruptive = failovers.filter((failover) => {
+    const outage = getShownInterruption(failover);
+    return !failover.early && !outage?.duringOutage && (outage?.time || failover.leader);
+  });
   return disruptive.toSorted((a, b) => getLength(a) - getLength(b))[Math.floor((disruptive.length - 1) / 2)];
 }
 
-function getWriteRecoveryTime({ outage }: Failover): Ms | undefined {
+function getWriteRecoveryTime(failover: Failover): Ms | undefined {
+  const outage = getShownInterruption(failover);
   return outage && outage.end !== 'open' ? outage.time : undefined;
 }
 
 function renderTimeline(failover: Failover): Html {
-  const { node = 'the cluster', noticed, leader, outage } = failover;
+  const { node = 'the cluster', noticed, leader } = failover;
+  const outage = getShownInterruption(failover);
   const recoveryTime = getWriteRecoveryTime(failover);
   const until = 1.25 * findMax([noticed, leader?.after, outage?.time].flatMap((time) => time ?? []));
   const from = -0.15 * until;

@@ -60,6 +60,7 @@ export const realKafkaSystem: RealSystemDefinition = {
   // Kafka has a leader for each partition. Failover is measured for the partition to which the client writes.
   leads: [/Leader flatline-0 with topic id .* starts at leader epoch/],
   client: {
+    concurrent: true,
     usual: { name: 'Kafka’s Java producer', patience: 30_000 },
     async find(nodes, ask) {
       const to = { address: nodes[0]!.address, port: CLIENT_PORT };

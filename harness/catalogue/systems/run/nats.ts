@@ -38,6 +38,7 @@ export const realNatsSystem: RealSystemDefinition = {
   // JetStream has a leader for each stream. Failover is measured for the stream to which the client writes.
   leads: [/new stream leader for '\$G > flatline'/],
   client: {
+    concurrent: true,
     usual: { name: 'nats.go 1.48', patience: 5000 },
     async find(nodes, ask) {
       const to = { address: nodes[0]!.address, port: CLIENT_PORT };

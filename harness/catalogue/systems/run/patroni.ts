@@ -57,6 +57,7 @@ export const realPatroniSystem: RealSystemDefinition = {
   },
   settle: 12_000,
   client: {
+    concurrent: true,
     // libpq has no timeout of its own, and Linux gives up on the connection after about 15 minutes.
     usual: { name: 'libpq', patience: 900_000 },
     find: findPrimary,

@@ -47,6 +47,7 @@ export const realRabbitmqSystem: RealSystemDefinition = {
   leads: [/queue 'flatline' in vhost '\/': candidate -> leader/],
   /** The client uses STOMP, a text protocol that ships with RabbitMQ. */
   client: {
+    concurrent: true,
     find: async (nodes) => ({ address: nodes[0]!.address, port: STOMP_PORT }),
     async write(number, to, ask) {
       await send(ask, to, `write ${number}`);

@@ -60,6 +60,7 @@ export function defineRealSentinelSystem(
  */
 export function createSentinelClient(master: string): SystemClient {
   return {
+    concurrent: true,
     usual: { name: 'redis-py 8.2', patience: 5000 },
     find: (nodes, ask) => findMaster(nodes, ask, master),
     findNewest: (nodes, ask) => findNewestLeader(nodes, (member) => fetchLeaderView(member, ask, master)),

@@ -53,6 +53,7 @@ export const realZookeeperSystem: RealSystemDefinition = {
   judges: 'both',
   leads: [/Have quorum of supporters/],
   client: {
+    concurrent: true,
     // Like ZooKeeper's own client, this client uses any node, and switches to another node after a failure.
     find: async ([first]) => ({ address: first!.address, port: CLIENT_PORT }),
     async write(number, to, ask) {

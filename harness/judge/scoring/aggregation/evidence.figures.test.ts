@@ -31,6 +31,7 @@ const FIRST: ScopeScore = {
   ],
   retrust: [[{ cut: 5, time: 15, seen: true }]],
   outages: [{ kind: 'detected', time: 700 }],
+  downtimes: [{ kind: 'detected', time: 600 }],
   stretches: [{ count: [1], observedTime: [2000], suspected: [30] }],
   maxPairsPerFault: 4,
 };
@@ -43,6 +44,7 @@ const SECOND: ScopeScore = {
   unreachable: [],
   retrust: [[{ cut: 7, time: 25, seen: true }]],
   outages: [],
+  downtimes: [],
   stretches: [{ count: [0], observedTime: [1000], suspected: [0] }],
   maxPairsPerFault: 2,
 };

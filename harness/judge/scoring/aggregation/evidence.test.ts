@@ -27,6 +27,7 @@ function trial(index: number): ScopeScore {
     crashes,
     unreachable: [[{ cut: 5, time: random.float(), seen: true }]],
     retrust: [],
+    downtimes: [],
     outages: [],
     stretches: [{ count: amounts(2), observedTime, suspected: observedTime.map((time) => time / 2) }],
     maxPairsPerFault: 1,

@@ -36,8 +36,10 @@ export interface Evidence
   readonly unreachable: EventDetectionStats;
   /** The statistics of how long observers took to trust a peer again after a partition healed. */
   readonly retrust: EventDetectionStats;
-  /** The write downtime after each fault. Empty unless the subject is a real system. */
+  /** The first client's write outage after each fault. Empty unless the subject is a real system. */
   readonly outages: EventDetectionStats;
+  /** The time until any client could write after each fault. Empty unless the subject is a real system. */
+  readonly downtimes: EventDetectionStats;
   /**
    * How long after its deadline each suspicion was raised. Suspicions that an injected stall delayed are left
    * out.
@@ -61,6 +63,7 @@ const emptyEvidenceTotals = (plannedTrials: number) => ({
   unreachable: new EventDetectionTally(),
   retrust: new EventDetectionTally(),
   outages: new EventDetectionTally(),
+  downtimes: new EventDetectionTally(),
   maxPairsPerFault: new MaxTally(1),
   longestPersistent: new MaxTally(0),
   first: new FirstTrialsBuffer(),
@@ -89,6 +92,7 @@ export class EvidenceTally extends CompositeTally<ReturnType<typeof emptyEvidenc
     for (const waits of score.unreachable) all.unreachable.add(waits.map(waitToOutcome));
     for (const waits of score.retrust) all.retrust.add(waits.map(waitToOutcome));
     for (const outage of score.outages) all.outages.add([outage]);
+    for (const downtime of score.downtimes) all.downtimes.add([downtime]);
     all.maxPairsPerFault.join(score.maxPairsPerFault);
     all.longestPersistent.join(score.longestPersistent);
     all.first.add({ index: trialIndex, crashes });
@@ -103,14 +107,25 @@ export class EvidenceTally extends CompositeTally<ReturnType<typeof emptyEvidenc
     extra: Pick<Evidence, 'lateness' | 'stateBytes' | 'random' | 'cluster' | 'heartbeats'>,
     withColumns: boolean,
   ): Evidence {
-    const { sums, crashes, unreachable, retrust, outages, maxPairsPerFault, longestPersistent, first, time } =
-      this.all;
+    const {
+      sums,
+      crashes,
+      unreachable,
+      retrust,
+      outages,
+      downtimes,
+      maxPairsPerFault,
+      longestPersistent,
+      first,
+      time,
+    } = this.all;
     return {
       ...sums.sums(),
       crashes: crashes.crashes(),
       unreachable: unreachable.events(),
       retrust: retrust.events(),
       outages: outages.events(),
+      downtimes: downtimes.events(),
       firstCrashes: packCrashOutcomes(
         first.parts.flatMap((trial) => groupObservationsByEvent(trial.crashes, ({ crash }) => crash)),
       ),
@@ -143,6 +158,7 @@ export function poolEvidence(scenarios: readonly Evidence[], random: Rng): Evide
     unreachable: sumEventDetectionStats(scenarios.map(({ unreachable }) => unreachable)),
     retrust: sumEventDetectionStats(scenarios.map(({ retrust }) => retrust)),
     outages: sumEventDetectionStats(scenarios.map(({ outages }) => outages)),
+    downtimes: sumEventDetectionStats(scenarios.map(({ downtimes }) => downtimes)),
     stretches: scenarios.flatMap(({ stretches }) => stretches),
     maxPairsPerFault: Math.max(...scenarios.map((evidence) => evidence.maxPairsPerFault)),
     longestPersistent: Math.max(...scenarios.map(({ longestPersistent }) => longestPersistent)),

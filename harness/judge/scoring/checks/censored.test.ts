@@ -43,7 +43,12 @@ function evidenceOf(waits: readonly CrashOutcome[]): Evidence {
   const tally = new EventDetectionTally();
   for (const wait of waits) tally.add([wait]);
   const events = tally.events();
-  return buildCrashEvidence(waits, { unreachable: events, retrust: events, outages: events });
+  return buildCrashEvidence(waits, {
+    unreachable: events,
+    retrust: events,
+    outages: events,
+    downtimes: events,
+  });
 }
 
 describe.each([
@@ -53,6 +58,7 @@ describe.each([
   'unreachable_time',
   'retrust_time',
   'convergence_time',
+  'write_downtime',
   'write_outage',
 ])('%s', (metric) => {
   test('passes a healthy subject, although the scenario waits for less than the limit', () => {

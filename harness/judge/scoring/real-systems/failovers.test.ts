@@ -142,13 +142,14 @@ test('a fault during an outage is left out, but only for the client that was sti
     patient: [[900_000, [10_000, 60_000]]],
   });
   const summarize = (select) => summarizeWriteDowntimes(all, select);
-  const complete = { unended: [], faults: 2, early: 0, duringOutage: 0 };
+  const complete = { unended: [], faults: 2, unreplaced: 0, early: 0, duringOutage: 0 };
   expect(summarize(selectAnyClient)).toEqual({ ...complete, failed: [1000, 2000] });
   expect(summarize(selectFirstClient)).toEqual({ ...complete, failed: [1500] });
   expect(summarize(selectClientWithTimeout(900_000))).toEqual({
     failed: [50_000],
     unended: [50_000],
     faults: 1,
+    unreplaced: 0,
     early: 0,
     duringOutage: 1,
   });

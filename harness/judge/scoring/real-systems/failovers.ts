@@ -19,7 +19,7 @@ import type {
   WriteInterruption,
   WriteOutage,
 } from '../../../base/result/failovers.ts';
-import { findMax, findMin } from '../../../base/stats/arrays.ts';
+import { findMax, findMin, sumBy } from '../../../base/stats/arrays.ts';
 import {
   computeMedianDetectionTime,
   type DetectionOutcome,
@@ -238,14 +238,27 @@ export function summarizeWriteDowntimes(
   const measured = failovers.filter((failover) => select(failover) !== undefined);
   if (measured.length === 0) return undefined;
   const times = listWriteDowntimes(measured, select);
-  const faults = listScoredFailovers(measured, select).length;
+  const scored = listScoredFailovers(measured, select);
   const early = measured.filter((failover) => failover.early).length;
   return {
     failed: times.map(({ time }) => time),
     unended: times.filter(({ kind }) => kind === 'censored').map(({ time }) => time),
-    faults,
+    faults: scored.length,
+    unreplaced: scored.filter((failover) => hasFailedToFailOver(failover, select)).length,
     early,
-    duringOutage: measured.length - faults - early,
+    duringOutage: measured.length - scored.length - early,
+  };
+}
+
+/** Combines the write downtimes of several scenarios. */
+export function poolWriteDowntimes(summaries: readonly WriteDowntimeSummary[]): WriteDowntimeSummary {
+  return {
+    failed: summaries.flatMap(({ failed }) => failed),
+    unended: summaries.flatMap(({ unended }) => unended),
+    faults: sumBy(summaries, ({ faults }) => faults),
+    unreplaced: sumBy(summaries, ({ unreplaced }) => unreplaced),
+    early: sumBy(summaries, ({ early }) => early),
+    duringOutage: sumBy(summaries, ({ duringOutage }) => duringOutage),
   };
 }
 
@@ -256,6 +269,10 @@ export function summarizeFailoversByKind(failovers: readonly Failover[]): Median
     ({ kind }) => kind,
   );
   return [...kinds].map(([kind, ofKind]) => {
+    const anyClient = summarizeWriteDowntimes(
+      failovers.filter((failover) => failover.kind === kind),
+      selectAnyClient,
+    );
     const writes = summarizeWriteDowntimes(ofKind, selectFirstClient);
     const scored = listScoredFailovers(ofKind, selectFirstClient);
     return {
@@ -263,8 +280,9 @@ export function summarizeFailoversByKind(failovers: readonly Failover[]): Median
       faults: ofKind.length,
       noticed: computeLowerMedian(ofKind.map(({ noticed }) => noticed)),
       led: computeLowerMedian(ofKind.map(({ leader }) => leader?.after)),
+      ...(anyClient && { anyClient }),
       ...(writes && { writes: { failed: writes.failed, unended: writes.unended } }),
-      unreplaced: scored.filter((failover) => hasFailedToFailOver(failover)).length,
+      unreplaced: writes?.unreplaced ?? 0,
       forgotten: computeLowerMedian(scored.map(({ outage }) => outage?.forgotten)) ?? 0,
       patient: (ofKind[0]!.patient ?? []).map(({ patience }) => ({
         patience,

@@ -19,6 +19,12 @@ export interface WriteClientConfig {
   readonly journal: string;
   /** The client's request timeout. */
   readonly patience: Ms;
+  /** If set, the client writes on a schedule instead of waiting for each response. */
+  readonly overlapping?: {
+    readonly interval: Ms;
+    /** The timeout of the requests that look up the node to write to. */
+    readonly findTimeout: Ms;
+  };
   /**
    * The sequence number of the first write. Later writes add `step`, so that no two clients write the same
    * number.
@@ -40,7 +46,7 @@ async function writeContinuously(
   config: WriteClientConfig,
   control: ClientProcessControl,
 ): Promise<void> {
-  const { members, journal: path, patience, first, step } = config;
+  const { members, journal: path, patience, overlapping, first, step } = config;
   await performFirstWrite(client, config, control);
   control.tell('ready');
   const clock = new LiveClock(await control.origin);
@@ -50,10 +56,15 @@ async function writeContinuously(
     journal,
     first: first + step,
     step,
-    pace: WRITE_INTERVAL_MS,
-    // `SystemClient` guarantees that only one write is pending at a time.
-    atOnce: 1,
-    write: createSystemWriter(client, members, createRequesterWithTimeout(patience)),
+    pace: overlapping?.interval ?? WRITE_INTERVAL_MS,
+    // The request timeouts limit the number of overlapping writes.
+    atOnce: overlapping ? Number.POSITIVE_INFINITY : 1,
+    write: createSystemWriter(
+      client,
+      members,
+      createRequesterWithTimeout(patience),
+      createRequesterWithTimeout(overlapping?.findTimeout ?? patience),
+    ),
   });
   loop.start();
   await control.over;

@@ -7,6 +7,7 @@ import type { SystemClient } from '../../../catalogue/systems/run/shared/define.
 import {
   CLIENT_JOURNAL_FILE,
   journalNameForClientTimeout,
+  OVERLAPPING_CLIENT_JOURNAL_FILE,
   READ_BACK_JOURNAL_FILE,
 } from '../../../trace/live-trial.ts';
 import { FIND_LEADER_TIMEOUT_MS } from '../system-processes.ts';
@@ -38,17 +39,28 @@ interface ClientsSetup extends Pick<ReadClientConfig, 'system' | 'quiet'> {
   /** The trial's directory. */
   readonly folder: string;
   /**
-   * The request timeouts, with one writer for each. Metrics and thresholds use the first writer. Defaults to
+   * The request timeouts, with one writer for each. `write_outage` uses the first writer. Defaults to
    * `DEFAULT_REQUEST_TIMEOUT_MS`, plus the timeout of the system's usual client.
    */
   readonly patience: readonly Ms[] | undefined;
 }
 
 /**
- * The request timeout of the client whose writes the metrics use. The value is a judgement call: with a
+ * The request timeout of the client that `write_outage` describes. The value is a judgement call: with a
  * longer timeout, the client is slower to find a node that has taken over.
  */
 const DEFAULT_REQUEST_TIMEOUT_MS: Ms = 500;
+
+/**
+ * The client that sees the first acknowledgement after a fault. A client that sends one write at a time can
+ * miss it: with a short timeout it gives up on slow acknowledgements, and with a long one it waits for the
+ * failed node. MongoDB acknowledges only every 2 s after a host failure. The values are a judgement call: at
+ * most about 50 writes are pending, which stays below the connection limits of the built-in systems.
+ */
+const OVERLAPPING_CLIENT: Pick<WriteClientConfig, 'patience' | 'overlapping'> = {
+  patience: 5000,
+  overlapping: { interval: 100, findTimeout: DEFAULT_REQUEST_TIMEOUT_MS },
+};
 
 export function startSystemClients(
   members: SystemNodeManager,
@@ -61,14 +73,12 @@ export function startSystemClients(
     return { ready: noop(), go: () => undefined, findLeader: noop, failure, end: noop };
   }
   const common = { system, members: members.all };
-  const timeouts = patience ?? [DEFAULT_REQUEST_TIMEOUT_MS, ...(client.usual ? [client.usual.patience] : [])];
-  const writers = timeouts.map((timeout, i) =>
+  const writers = listWriteClients(client, patience, folder).map((writer, i, all) =>
     startProcess<WriteClientConfig>(network, 'client', {
       ...common,
-      journal: join(folder, i === 0 ? CLIENT_JOURNAL_FILE : journalNameForClientTimeout(timeout)),
-      patience: timeout,
+      ...writer,
       first: i + 1,
-      step: timeouts.length,
+      step: all.length,
     }),
   );
   const reader = startProcess<ReadClientConfig>(network, 'reader', {
@@ -98,6 +108,20 @@ export function startSystemClients(
       await reader.end();
     },
   };
+}
+
+function listWriteClients(
+  { usual, concurrent }: SystemClient,
+  patience: ClientsSetup['patience'],
+  folder: string,
+): Pick<WriteClientConfig, 'journal' | 'patience' | 'overlapping'>[] {
+  const timeouts = patience ?? [DEFAULT_REQUEST_TIMEOUT_MS, ...(usual ? [usual.patience] : [])];
+  const blocking = timeouts.map((timeout, i) => ({
+    journal: join(folder, i === 0 ? CLIENT_JOURNAL_FILE : journalNameForClientTimeout(timeout)),
+    patience: timeout,
+  }));
+  if (!concurrent) return blocking;
+  return [...blocking, { ...OVERLAPPING_CLIENT, journal: join(folder, OVERLAPPING_CLIENT_JOURNAL_FILE) }];
 }
 
 function startProcess<O extends WriteClientConfig | ReadClientConfig>(

@@ -182,6 +182,11 @@ export interface SystemClient {
   /** Set if reading consumes the data. flatline then reads only at the end of the trial. */
   readonly readsOnce?: true;
   /**
+   * Set if `find` and `write` may be called while earlier calls are pending. flatline then also sends
+   * overlapping writes, so that `write_downtime` does not depend on a request timeout.
+   */
+  readonly concurrent?: true;
+  /**
    * The system's most common client library and its default request timeout. flatline runs a second client
    * with that timeout.
    */
