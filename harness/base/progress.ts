@@ -1,6 +1,8 @@
 /** The callbacks through which a run reports its progress to the caller. */
+
 import type { EarlyStop, HeartbeatOrigin, Ms, PlannedScenario, TrialPlan } from './model.ts';
 import type { Result } from './result.ts';
+import { getTrialNumber } from './trial-number.ts';
 
 /** Receives the progress of a run. */
 export interface Progress {
@@ -70,10 +72,11 @@ export interface TrialProgressInfo {
  */
 export function describeTrialForProgress(
   { title, again, candidates }: Pick<PlannedScenario, 'title' | 'again' | 'candidates'>,
-  { trialIndex, repetition = trialIndex, scenario, pattern, end: length }: TrialPlan,
+  plan: TrialPlan,
 ): TrialProgressInfo {
+  const { trialIndex, scenario, pattern, end: length } = plan;
   const name = { scenario: title, length, again };
   if (!pattern?.isProduct) return { ...name, trialIndex, trialCount: scenario.trials };
   const trialCount = scenario.trials / candidates.length;
-  return { ...name, trialIndex: repetition, trialCount, system: pattern.label };
+  return { ...name, trialIndex: getTrialNumber(plan) - 1, trialCount, system: pattern.label };
 }

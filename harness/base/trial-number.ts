@@ -3,8 +3,7 @@
  * a trial is not the number that somebody who passed `--trials` expects.
  */
 import type { PatternConfiguration, TrialPlan } from './model.ts';
-
-type NumberedPlan = Pick<TrialPlan, 'trialIndex' | 'repetition' | 'pattern'>;
+import type { ScenarioResult } from './result.ts';
 
 /** Whether this protocol carries the simulated heartbeats of a model, in a run of real systems. */
 export function isModelPattern(pattern: PatternConfiguration | undefined): boolean {
@@ -12,12 +11,33 @@ export function isModelPattern(pattern: PatternConfiguration | undefined): boole
 }
 
 /** Returns the number of a trial, counted from 1. Each real system and each model counts its own trials. */
-export function getTrialNumber({ trialIndex, repetition = trialIndex, pattern }: NumberedPlan): number {
-  return (pattern?.isProduct || isModelPattern(pattern) ? repetition : trialIndex) + 1;
+export function getTrialNumber({ trialIndex, repetition, pattern, scenario }: TrialPlan): number {
+  if (repetition === undefined || !(pattern?.isProduct || isModelPattern(pattern))) return trialIndex + 1;
+  // A scenario that replays a trial of a chaos search starts at the repetition of that trial.
+  const firstRepetition = (scenario.chaos?.trial ?? 1) - 1;
+  return repetition - firstRepetition + 1;
+}
+
+type ScenarioRows = Pick<ScenarioResult, 'cluster' | 'rows'>;
+
+/** Like `getTrialNumber`, for the index of a trial in a stored result. */
+export function getTrialNumberInResult({ cluster, rows }: ScenarioRows, trialIndex: number): number {
+  return Math.floor(trialIndex / (cluster === 'real' ? rows.length : 1)) + 1;
+}
+
+/** Counts the trials of a scenario as `--trials` does: for one real system, and without those of its model. */
+export function countTrialsPerSystem({
+  cluster,
+  rows,
+  trialCount,
+}: ScenarioRows & Pick<ScenarioResult, 'trialCount'>): ScenarioResult['trialCount'] {
+  if (cluster !== 'real' || rows.length === 0) return trialCount;
+  const planned = Math.ceil(trialCount.planned / rows.length);
+  return { planned, completed: Math.floor(trialCount.completed / rows.length) };
 }
 
 /** Names a trial in a sentence, as in `trial 2` or `simulated trial 2 of the model of etcd`. */
-export function formatTrialName(plan: NumberedPlan): string {
+export function formatTrialName(plan: TrialPlan): string {
   const name = `trial ${getTrialNumber(plan)}`;
   return isModelPattern(plan.pattern) ? `simulated ${name} of the ${plan.pattern!.label}` : name;
 }

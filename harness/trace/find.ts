@@ -1,8 +1,10 @@
 /** Resolves a file path, directory or run id to traces. */
+
 import { existsSync, statSync } from 'node:fs';
 import { FlatlineError } from '../base/util/errors.ts';
 import { escapeToSingleLine } from '../base/util/escape.ts';
 import { UNFINISHED_SUFFIX } from './format.ts';
+import { withModelOrigin } from './model-heartbeats.ts';
 import { readTraceParts, TracePartsFolder } from './parts.ts';
 import { readTrace } from './read.ts';
 import { listRunSearchPaths } from './run-folder.ts';
@@ -52,5 +54,6 @@ export function resolveTracePaths(name: string, out: string): string[] {
 export function openTrace(path: string): Trace {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats?.isDirectory()) return readTraceParts(path);
-  return stats ? readTrace(path) : readScenarioTrace(path);
+  const trace = stats ? readTrace(path) : readScenarioTrace(path);
+  return { ...trace, about: withModelOrigin(trace.about, trace.run) };
 }

@@ -236,7 +236,7 @@ test('has all live trials after a kill, each once, and removes their folders at 
   const { plans } = planTestTrials({ ...rough, trials: 3 });
   const scenario: PlannedScenario = { ...buildTestPlannedScenario(plans, candidates), cluster: 'live' };
   const recorder = ScenarioTraceWriter.create(run, scenario, SIMULATOR_ENGINE_INFO);
-  const folders = plans.map(({ trialIndex }) => liveTrialFolder(run, 'test', trialIndex));
+  const folders = plans.map((plan) => liveTrialFolder(run, scenario, plan));
   for (const [i, plan] of plans.entries()) {
     await writeScriptedTrial(folders[i]!, { plan, candidates });
     if (i < 2) recorder.add(readLiveTrial(folders[i]!));

@@ -1,7 +1,9 @@
 /** Writes and reads the traces of a run: one file per scenario, with all of its trials in plan order. */
+
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { EarlyStop, PlannedScenario, PlannedTrials, TrialPlan } from '../base/model.ts';
+import type { Candidate, EarlyStop, PlannedScenario, PlannedTrials, TrialPlan } from '../base/model.ts';
+import { getTrialNumber } from '../base/trial-number.ts';
 import { FlatlineError } from '../base/util/errors.ts';
 import { toPortableFileName } from '../base/util/files.ts';
 import { UNFINISHED_SUFFIX } from './format.ts';
@@ -27,13 +29,26 @@ export function scenarioTracePath(run: string, id: string): string {
 }
 
 /** Returns the directory that holds a live trial's files until the trial is written to the trace. */
-export function liveTrialFolder(run: string, id: string, trialIndex: number): string {
-  return trialFolderPath(scenarioTracePath(run, id), trialIndex);
+export function liveTrialFolder(
+  run: string,
+  { id, candidates }: Pick<PlannedScenario, 'id' | 'candidates'>,
+  plan: TrialPlan,
+): string {
+  return trialFolderPath(scenarioTracePath(run, id), candidates, plan);
 }
 
-function trialFolderPath(trace: string, trialIndex: number): string {
-  return `${trace.slice(0, -TRACE_EXTENSION.length)}.${trialIndex + 1}`;
+/**
+ * Names a trial's directory after the trial's number, as in `crash.2`. Each real system counts its own
+ * trials, so a run of several systems adds the system, as in `crash.2@etcd`.
+ */
+function trialFolderPath(trace: string, candidates: readonly Candidate[], plan: TrialPlan): string {
+  const path = `${trace.slice(0, -TRACE_EXTENSION.length)}.${getTrialNumber(plan)}`;
+  const systems = candidates.filter(({ pattern }) => pattern?.isProduct);
+  if (!plan.pattern?.isProduct || systems.length < 2) return path;
+  return `${path}@${toPortableFileName(plan.pattern.label).replaceAll(' ', ',')}`;
 }
+
+const TRIAL_FOLDER_SUFFIX = /^\d+(@.+)?$/;
 
 /** Returns whether a trace exists at this path, finished or not. */
 export function traceExists(path: string): boolean {
@@ -70,6 +85,7 @@ export interface RecordedTrialGroup {
 export class ScenarioTraceWriter {
   readonly #path: string;
   readonly #isLive: boolean;
+  readonly #candidates: readonly Candidate[];
   readonly #writer: TraceWriter;
   /** The trial indexes, in the order in which they must be written. */
   readonly #order: readonly number[];
@@ -90,6 +106,7 @@ export class ScenarioTraceWriter {
     this.#path = path;
     this.#groupSize = groupSize;
     this.#isLive = run.cluster !== 'simulated';
+    this.#candidates = run.candidates;
     this.#writer = new TraceWriter(path, about, run);
     this.#order = trials;
   }
@@ -124,7 +141,7 @@ export class ScenarioTraceWriter {
     const trialIndex = 'packed' in trial ? trial.trials[0]! : trial.plan.trialIndex;
     this.#waiting.set(trialIndex, trial);
     if (!('packed' in trial) && trial.end.how === 'failed')
-      this.#failed.add(trialFolderPath(this.#path, trialIndex));
+      this.#failed.add(trialFolderPath(this.#path, this.#candidates, trial.plan));
     const written: (RecordedTrial | RecordedTrialGroup)[] = [];
     for (let next = this.#next(); next; next = this.#next()) {
       this.#waiting.delete(this.#order[this.#writtenCount]!);
@@ -263,18 +280,22 @@ export class ScenarioTraceReader {
     } finally {
       this.#file.close();
     }
-    for (const folder of this.#live)
-      if (!written.has(readTrialPlan(folder).trialIndex)) yield readLiveTrial(folder);
+    const unwritten = this.#live
+      .map((folder) => ({ folder, trialIndex: readTrialPlan(folder).trialIndex }))
+      .filter(({ trialIndex }) => !written.has(trialIndex))
+      .sort((a, b) => a.trialIndex - b.trialIndex);
+    for (const { folder } of unwritten) yield readLiveTrial(folder);
   }
 }
 
-/** Lists the directories of the live trials next to a trace file, in trial order. */
+/** Lists the directories of the live trials next to a trace file, sorted by name. */
 function listLiveTrialFolders(path: string): string[] {
   const traces = join(path, '..');
   const id = path.slice(0, -TRACE_EXTENSION.length);
-  return readdirSync(traces)
-    .map((name) => join(traces, name))
-    .filter((folder) => folder.startsWith(`${id}.`) && /^\d+$/.test(folder.slice(id.length + 1)))
+  return readdirSync(traces, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => join(traces, name))
+    .filter((folder) => folder.startsWith(`${id}.`) && TRIAL_FOLDER_SUFFIX.test(folder.slice(id.length + 1)))
     .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
 }
 

@@ -5,7 +5,9 @@
  * applies these rules to each heartbeat. All code that scores a trace of `flatline watch` applies them
  * through `removeWatchPauses`.
  */
+
 import type { Ms } from '../base/model.ts';
+import { sumBy } from '../base/stats/arrays.ts';
 import { roundToMicroseconds } from '../base/util/units.ts';
 import {
   findRecordingGaps,
@@ -51,7 +53,7 @@ const JITTER_FRACTION = 0.05;
  * A heartbeat that is read within this fraction of an interval after a pause counts as buffered during the
  * pause. The value is a judgement call.
  */
-const BUFFER_DRAIN_FRACTION = 0.1;
+export const BUFFER_DRAIN_FRACTION = 0.1;
 
 /**
  * Maps one peer's heartbeats to a timeline that does not advance while the observer is paused. Sequence
@@ -206,12 +208,17 @@ export class PauseCompensator {
   }
 }
 
+export interface TraceWithoutPauses extends Trace {
+  /** The total length of the pauses of `flatline watch` that were removed from the times of this trace. */
+  readonly subtractedPauses?: Ms;
+}
+
 /**
  * Returns a trace of `flatline watch` as one trial, without the time in which that process was not listening.
  * Other traces are returned unchanged. They were recorded on the node that detects failures, so a pause there
  * affects the real detector too.
  */
-export function removeWatchPauses(trace: Trace): Trace {
+export function removeWatchPauses(trace: Trace): TraceWithoutPauses {
   return trace.about.watched ? removePausesAndGaps(mergeWatchTrace(trace)) : trace;
 }
 
@@ -220,7 +227,7 @@ export function removeWatchPauses(trace: Trace): Trace {
  * observation ends at its last heartbeat, because it is unknown whether the peer was alive afterwards. Only
  * one observation's heartbeats are in memory at a time.
  */
-export function removePausesAndGaps(recording: MergedWatchTrace): Trace {
+export function removePausesAndGaps(recording: MergedWatchTrace): TraceWithoutPauses {
   const { about, unfinished, parts, damaged, trials } = recording;
   const breaks = listPausesAndGaps(recording);
   const store = new SingleEntryCache();
@@ -257,6 +264,7 @@ export function removePausesAndGaps(recording: MergedWatchTrace): Trace {
     trials: [{ ...trials[0], observations }],
     ...(parts && { parts }),
     ...(damaged && { damaged }),
+    subtractedPauses: sumBy(recording.pauses, ({ from, until }) => until - from),
   };
 }
 

@@ -16,17 +16,18 @@ export interface IncidentTimeFormatter {
 /**
  * Creates the time formatter for the event that `flatline explain` describes.
  * @param startedAt the start of the trace in ms since 1970; if undefined, times are shown as offsets
+ * @param trial the name of the trial in a run, such as `trial 2`
  */
 export function createIncidentTimeFormatter(
   startedAt: number | undefined,
   interval: Ms,
-  trial?: number,
+  trial?: string,
   timeZone = 'UTC',
 ): IncidentTimeFormatter {
   const digits = interval < 1000 ? 2 : 0;
   if (startedAt === undefined) {
     const since = (at: Ms): string => formatSeconds(at, Math.max(1, digits));
-    const start = trial === undefined ? 'the trace' : `trial ${trial + 1}`;
+    const start = trial ?? 'the trace';
     return {
       on: (at) => `at ${since(at)} in ${start}`,
       short: since,

@@ -1,11 +1,17 @@
 /** Builds the text of `flatline explain`: what happened in an incident from a trace, and why. */
+
 import type { Ms } from '../../harness/base/model.ts';
 import type { Incident } from '../../harness/base/result/incident.ts';
-import { formatDurationInWords, formatDurationTwoUnits } from '../../harness/base/util/format-time.ts';
+import {
+  formatDurationInWords,
+  formatDurationTwoUnits,
+  formatMeasuredSeconds,
+} from '../../harness/base/util/format-time.ts';
 import { pluralize, wrapText } from '../../harness/base/util/text.ts';
 import type { Explanation } from '../../harness/judge/explain/explain.ts';
 import { isLocalTimeText } from '../../harness/judge/explain/instant.ts';
 import { formatDamageNotes } from '../../harness/trace/damage.ts';
+import { formatModelHeartbeatsNotice } from '../../harness/trace/model-heartbeats.ts';
 import { createIncidentTimeFormatter, type IncidentTimeFormatter } from './clock.ts';
 import { describeReplayedData, renderAlternativesComparison } from './comparison.ts';
 import { renderFailedRules } from './failed-rules.ts';
@@ -224,6 +230,9 @@ export function renderExplanationLines(explanation: Explanation): string[] {
   return [
     ...renderReplayMismatchWarning(explanation),
     ...renderFailedRules(explanation),
+    ...(explanation.modelOf === undefined
+      ? []
+      : renderParagraph(formatModelHeartbeatsNotice([explanation.modelOf]))),
     ...renderExplanationBody(explanation),
   ];
 }
@@ -234,7 +243,6 @@ function renderExplanationBody(explanation: Explanation): string[] {
     setting: configuration,
     basis,
     startedAt,
-    trial,
     scenario,
     outcomes,
     nothing,
@@ -247,7 +255,12 @@ function renderExplanationBody(explanation: Explanation): string[] {
     const text = basis.heartbeats === 0 ? 'The trace has no heartbeats.' : `${calm} ${few}`;
     return [...wrapText(text, WIDTH), ...renderDamageNotes(explanation)];
   }
-  const clock = createIncidentTimeFormatter(startedAt, incident.interval, trial, timeZone);
+  const clock = createIncidentTimeFormatter(
+    startedAt,
+    incident.interval,
+    formatExplainedTrial(explanation),
+    timeZone,
+  );
   const [headline = '', ...reasons] =
     describeWatchedCrash(explanation, clock) ??
     describeIncident(incident, configuration, clock, explanation.suspectedAt);
@@ -255,6 +268,7 @@ function renderExplanationBody(explanation: Explanation): string[] {
   const preface = nothing ? `No peer was suspected at ${formatRequestedTime(explanation)}.` : calm;
   const details = [
     ...reasons,
+    ...describeWatchPauses(explanation),
     ...describeWarmUp(explanation, clock),
     ...describeSimultaneousSilence(explanation),
     ...describeTimeOrigin(explanation),
@@ -282,6 +296,24 @@ function renderExplanationBody(explanation: Explanation): string[] {
     .join('\n')
     .trimEnd()
     .split('\n');
+}
+
+function formatExplainedTrial({ trial, trialNumber, modelOf }: Explanation): string | undefined {
+  if (trial === undefined) return undefined;
+  return `${modelOf === undefined ? '' : 'simulated '}trial ${trialNumber ?? trial + 1}`;
+}
+
+/** Says that the gaps are shorter than the arrival times suggest, and how long the peer was really silent. */
+function describeWatchPauses({ watchPauses, incident, outcomes }: Explanation): string[] {
+  if (!watchPauses) return [];
+  const { total, wholeGap } = watchPauses;
+  const sentences = [
+    `The watch itself was paused for ${formatMeasuredSeconds(total)} during these heartbeats, and that time is subtracted from the gaps shown here.`,
+  ];
+  if (wholeGap === undefined) return sentences;
+  sentences.push(`With those pauses, ${incident!.peer} was silent for ${formatMeasuredSeconds(wholeGap)}.`);
+  if (outcomes.length > 0) sentences.push('The alternatives are judged on that whole gap.');
+  return sentences;
 }
 
 /** Says where the times count from, if the reader may compare them with those of a fault or a rule. */

@@ -163,6 +163,7 @@ function buildBasisNote(result: SystemRecommendationResult, system: System): Rep
           `Only the newest ${parts.read} of ${parts.of} traces in the directory were used: flatline reads at most ${MAX_LOADED_HEARTBEATS / 1e6} million heartbeats, all with the same interval.`,
         ]
       : []),
+    ...(result.caveats ?? []),
     ...formatDamageNotes(result.damaged),
     ...(every > 1
       ? [

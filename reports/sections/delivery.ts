@@ -1,5 +1,6 @@
 import type { MeasuredFaultEffect, ScenarioResult } from '../../harness/base/result.ts';
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
+import { getTrialNumberInResult } from '../../harness/base/trial-number.ts';
 import { formatThreeDigits } from '../../harness/base/util/units.ts';
 import {
   buildTable,
@@ -17,11 +18,14 @@ const ALL_LINKS = 'all links';
  * Builds the tables that compare the requested loss, delay and bandwidth of a scenario's faults with what was
  * delivered, for all links together and for each link.
  */
-export function buildFaultDeliveryBlocks({ delivery, deliveriesLeftOut }: ScenarioResult): ReportBlock[] {
+export function buildFaultDeliveryBlocks(scenario: ScenarioResult): ReportBlock[] {
+  const { delivery, deliveriesLeftOut } = scenario;
   if (delivery.length === 0) return [];
   const combined = delivery.filter(({ link }) => link === ALL_LINKS);
   const perLink = delivery.filter(({ link }) => link !== ALL_LINKS);
-  const hasSeveralTrials = delivery.some(({ trialIndex }) => trialIndex > 0);
+  const hasSeveralTrials = delivery.some(
+    ({ trialIndex }) => getTrialNumberInResult(scenario, trialIndex) > 1,
+  );
   // Bandwidth is limited per link, so the row for all links shows the range of their rates.
   const getRates = (entry: MeasuredFaultEffect) => {
     const links = delivery.filter(
@@ -34,7 +38,9 @@ export function buildFaultDeliveryBlocks({ delivery, deliveriesLeftOut }: Scenar
   const columns: readonly ColumnDefinition<MeasuredFaultEffect>[] = [
     defineTextColumn('phase', ({ phase }) => phase),
     {
-      ...defineNumberColumn('trial', ({ trialIndex }) => (hasSeveralTrials ? String(trialIndex + 1) : '')),
+      ...defineNumberColumn('trial', ({ trialIndex }) =>
+        hasSeveralTrials ? String(getTrialNumberInResult(scenario, trialIndex)) : '',
+      ),
       minor: true,
     },
     { ...defineTextColumn('link', ({ link }) => (link === ALL_LINKS ? '' : link)), minor: true },

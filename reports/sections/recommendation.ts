@@ -38,6 +38,7 @@ export function buildDetectorRecommendationReport(result: TuneResult): Report<Tu
     if (today) return `${CURRENT_CONFIGURATION_MARKER} ${spec}  (current)`;
     return i === recommended ? `→ ${spec}` : spec;
   };
+  const caveats = new Set([...(chosenOn.caveats ?? []), ...(testTrace?.caveats ?? [])]);
   const explained = rows.filter(({ today }, i) => today || i === recommended);
   return {
     title: formatHeadline(result),
@@ -60,6 +61,7 @@ export function buildDetectorRecommendationReport(result: TuneResult): Report<Tu
       {
         heading: 'Current configurations and the best of each detector',
         blocks: [
+          ...[...caveats].map((line) => createTextBlock(line, 'warning')),
           ...(decision === 'too little data'
             ? buildLongerTraceInstructions(needed, chosenOn.about.interval, undefined, chosenOn.about.watched)
             : []),

@@ -1,7 +1,9 @@
 /** One-line summaries of a scenario's setup and overhead, shared by all report formats. */
+
 import { getReportedOrigin } from '../../harness/base/model.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
+import { countTrialsPerSystem } from '../../harness/base/trial-number.ts';
 import { formatRoundedSeconds } from '../../harness/base/util/format-time.ts';
 import { summarizeHeartbeatSetup } from '../heartbeat-setup.ts';
 import { formatValueWithUnit } from '../text.ts';
@@ -11,7 +13,8 @@ import { formatValueWithUnit } from '../text.ts';
  * s · seed 1".
  */
 export function formatScenarioSetup(scenario: ScenarioResult): string {
-  const { cluster, topology, transport, trialCount, cutShort, seed } = scenario;
+  const { cluster, topology, transport, cutShort, seed } = scenario;
+  const trialCount = countTrialsPerSystem(scenario);
   const duration = formatTrialLength(scenario);
   const times = trialCount.planned === 1 ? '' : ` × ${trialCount.completed} of ${trialCount.planned}`;
   const trials = cluster === 'recorded' ? [duration] : [duration + times, `seed ${seed}`];

@@ -10,7 +10,6 @@ import { startToxiproxy } from '../../run/cluster/live/toxiproxy/engine.ts';
 import { provisionToxiproxy } from '../../run/cluster/live/toxiproxy/install.ts';
 import { JournalReader } from '../../trace/journal.ts';
 import { readLiveTrial } from '../../trace/live-trial.ts';
-import { liveTrialFolder } from '../../trace/run-traces.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { readLatestResult, spawnFlatline } from './cli.ts';
 import { listDescendantProcesses } from './processes.ts';
@@ -67,7 +66,7 @@ export async function waitForRecordedTime(cwd: string, length: Ms): Promise<void
 /** Reads what the first trial of `long.yaml` has recorded so far. */
 export function readRunningTrial(cwd: string): RecordedTrial {
   const runs = join(cwd, 'out', 'runs');
-  return readLiveTrial(liveTrialFolder(join(runs, readdirSync(runs)[0]!), 'long', 0));
+  return readLiveTrial(join(runs, readdirSync(runs)[0]!, 'traces', 'long.1'));
 }
 
 /** Lists the temporary files, such as `*.part`, that a run left behind. */

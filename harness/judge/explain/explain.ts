@@ -2,6 +2,7 @@
  * Explains why a configuration suspected a live peer, or detected a crash late. Finds the event in a trace
  * and reports which configuration would have prevented it.
  */
+
 import type { Ms, NodeId } from '../../base/model.ts';
 import type { Incident, IncidentCause } from '../../base/result/incident.ts';
 import { partitionPoint } from '../../base/stats/arrays.ts';
@@ -19,6 +20,7 @@ import { type ConfigurationOutcome, chooseRemedy, replayEventWithConfiguration }
 import type { ScorablePeerHistory } from './run-stories.ts';
 import { type EventCriteria, EventSearch, type EventToExplain } from './search.ts';
 import type { ExplainedConfiguration } from './settings.ts';
+import { describeSubtractedPauses, type SubtractedWatchPauses } from './watch-pauses.ts';
 
 const EXPLANATION_SCHEMA = 'flatline-explanation/1';
 
@@ -44,6 +46,10 @@ export interface Explanation {
   readonly failedRules?: readonly FailedRule[];
   /** The zero-based index of the trial. Only set when a run is explained. */
   readonly trial?: number;
+  /** The number of that trial as the text shows it. A real system and its model each count their own trials. */
+  readonly trialNumber?: number;
+  /** Set if the heartbeats were simulated for the model of a real system: the label of that system. */
+  readonly modelOf?: string;
   /** The warm-up of that trial, which the times of the incident include. */
   readonly warmup?: Ms;
   /** The wall-clock time from which the times of the incident count, in ms since the epoch, if known. */
@@ -78,6 +84,8 @@ export interface Explanation {
    * which delayed the suspicion.
    */
   readonly suspectedAt?: Ms;
+  /** Set if pauses of `flatline watch` were subtracted from the gaps of the incident. */
+  readonly watchPauses?: SubtractedWatchPauses;
   /** Set if the detector was still warming up, so that the suspicion does not count as a false positive. */
   readonly isEarly?: true;
   /**
@@ -279,6 +287,7 @@ export function explainEvent(
   const outcomes = alternatives.map((alternative, i) =>
     replayEventWithConfiguration(event, alternative, searches[i]!.tried),
   );
+  const watchPauses = describeSubtractedPauses(event, incident);
   const remedy = outcomes.length > 0 ? chooseRemedy(event.kind, outcomes) : undefined;
   return {
     ...buildExplanationHeader(setting),
@@ -286,6 +295,7 @@ export function explainEvent(
     ...(event.story.trial !== undefined && { trial: event.story.trial }),
     ...(chapter.startedAt !== undefined && { startedAt: chapter.startedAt }),
     incident,
+    ...(watchPauses && { watchPauses }),
     ...describeSuspicion(event, incident),
     ...describeCrashAftermath(event),
     ...(silence.isShared && { together: silence.together }),

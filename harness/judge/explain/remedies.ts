@@ -2,12 +2,14 @@
  * Replays a silence with alternative configurations, and picks the configuration that would have handled it
  * better.
  */
+
 import type { Ms } from '../../base/model.ts';
 import type { HeartbeatObstacle } from '../../base/result/incident.ts';
 import { type ReplayedDeadlinesAndSuspicions, replayPeerIncarnation } from '../scoring/incident.ts';
 import { SILENCE_MARGIN } from '../tuning/silence-margin.ts';
 import type { WatchedConfiguration } from '../watch/settings.ts';
 import { type ConfigurationReplayTotals, type EventToExplain, SLOW_DETECTION_FACTOR } from './search.ts';
+import { getSubtractedSilence } from './watch-pauses.ts';
 
 /** How one configuration would have handled the explained event. */
 export interface ConfigurationOutcome extends ConfigurationReplayTotals {
@@ -23,7 +25,7 @@ export interface ConfigurationOutcome extends ConfigurationReplayTotals {
   readonly wait: Ms;
 }
 
-/** Replays the silence of an event with one configuration. */
+/** Replays the whole silence of an event with one configuration, including pauses of the watch within it. */
 export function replayEventWithConfiguration(
   event: EventToExplain,
   setting: WatchedConfiguration,
@@ -37,15 +39,21 @@ export function replayEventWithConfiguration(
   const wait = Math.max(0, judged.deadlines[row]! - story.at[row]!);
   const suspects = ({ suspicions }: ReplayedDeadlinesAndSuspicions): boolean =>
     suspicions.some(({ until }) => until > story.at[row]!);
+  const subtracted = getSubtractedSilence(event);
+  const wholeFactor = subtracted > 0 ? 1 + subtracted / (story.at[row + 1]! - story.at[row]!) : 1;
+  const isSuspected = suspects(subtracted > 0 ? judge(wholeFactor) : judged);
   const outcome =
     kind === 'slow detection' || kind === 'detection'
       ? 'noticed'
-      : suspects(judged)
+      : isSuspected
         ? 'suspected'
-        : suspects(judge(SILENCE_MARGIN))
+        : suspects(judge(wholeFactor * SILENCE_MARGIN))
           ? 'just avoided'
           : 'avoided';
-  return { name, isToday, ...totals, outcome, wait };
+  // The totals come from a replay without the pauses, which lacks this false positive.
+  const isUncounted = outcome === 'suspected' && !suspects(judged) && story.isScored(event.from);
+  const falsePositives = totals.falsePositives + (isUncounted ? 1 : 0);
+  return { name, isToday, ...totals, falsePositives, outcome, wait };
 }
 
 /**

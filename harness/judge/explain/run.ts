@@ -1,7 +1,9 @@
 /** Explains an event in a flatline run, using the configurations that the run tested. */
+
 import type { Candidate, Ms } from '../../base/model.ts';
 import type { Result } from '../../base/result.ts';
 import { sum } from '../../base/stats/arrays.ts';
+import { getTrialNumber } from '../../base/trial-number.ts';
 import { ScenarioTraceReader } from '../../trace/run-traces.ts';
 import type { TracedScenarioRun } from '../../trace/trace.ts';
 import { splitLabelIntoNameAndParams } from '../candidates/label.ts';
@@ -35,8 +37,14 @@ import { describeCandidateToExplain, type ExplainedConfiguration } from './setti
 const MAX_EVENT_DISTANCE_INTERVALS = 60;
 
 interface ScenarioChapter extends SearchableTracePart {
-  /** The warm-up of each trial that has been read, by trial index. It can depend on the configuration. */
-  readonly warmups: ReadonlyMap<number, Ms>;
+  /** The trials that have been read, by trial index. */
+  readonly trials: ReadonlyMap<number, TrialFacts>;
+}
+
+interface TrialFacts {
+  readonly number: number;
+  /** The warm-up, which can depend on the configuration. */
+  readonly warmup: Ms;
 }
 
 /** One configuration in one scenario, with the counts from its replay. */
@@ -85,8 +93,9 @@ async function searchRun(
   for (const { path, run, about } of selectTraces(options.detector, parts).toReversed()) {
     const { interval } = about;
     for (const [i, candidate] of (await selectCandidates(run!, options.detector, interval)).entries()) {
+      const modelled = run!.candidates.find(({ label }) => label === candidate.modelOf);
       const setting = await withDetectorErrorContext(candidate, () =>
-        describeCandidateToExplain(candidate, interval),
+        describeCandidateToExplain(candidate, interval, modelled?.pattern?.file),
       );
       const chapter = createScenarioChapter(path, run!, await loadSubject(candidate, run!));
       const { found, closest, counts } = await withDetectorErrorContext(candidate, () =>
@@ -108,30 +117,32 @@ async function searchRun(
     const { event, row } = nearest;
     if (event.away <= MAX_EVENT_DISTANCE_INTERVALS * row.interval) return explainRowEvent(row, event);
     const place = { kind: event.kind, peer: event.story.link.from, at: event.story.time(event.from) };
-    return {
-      ...buildExplanationHeader(row.setting),
-      outcomes: [],
-      basis,
-      nothing: { at: options.at, nearest: place },
-    };
+    const nothing = { at: options.at, nearest: place };
+    return withRowFacts({ ...buildExplanationHeader(row.setting), outcomes: [], basis, nothing }, row);
   }
   const counts = sumCounts(searched);
   if (!closeCall) return { ...buildExplanationHeader(searched.at(-1)!.setting), outcomes: [], basis, counts };
   const { chapter, setting, interval } = closeCall.row;
   const explained = explainEvent({ event: closeCall.event, chapter }, [], setting, interval);
-  return withWarmup({ ...explained, basis, counts }, chapter);
+  return withRowFacts({ ...explained, basis, counts }, closeCall.row);
 }
 
 function explainRowEvent(row: SearchedRow, event: EventToExplain): Promise<Answer> {
   const { candidate, chapter, setting, interval, counts } = row;
   return withDetectorErrorContext(candidate, () =>
-    withWarmup({ ...explainEvent({ event, chapter }, [chapter], setting, interval), counts }, chapter),
+    withRowFacts({ ...explainEvent({ event, chapter }, [chapter], setting, interval), counts }, row),
   );
 }
 
-function withWarmup(answer: Answer, { warmups }: ScenarioChapter): Answer {
-  const warmup = answer.trial === undefined ? undefined : warmups.get(answer.trial);
-  return warmup ? { ...answer, warmup } : answer;
+/** Adds the number and the warm-up of the answer's trial, and whether its heartbeats belong to a model. */
+function withRowFacts(answer: Answer, { chapter, candidate: { modelOf } }: SearchedRow): Answer {
+  const trial = answer.trial === undefined ? undefined : chapter.trials.get(answer.trial);
+  return {
+    ...answer,
+    ...(trial && { trialNumber: trial.number }),
+    ...(trial && trial.warmup > 0 && { warmup: trial.warmup }),
+    ...(modelOf !== undefined && { modelOf }),
+  };
 }
 
 function sumCounts(rows: readonly SearchedRow[]): RunErrorCounts {
@@ -146,13 +157,14 @@ function createScenarioChapter(
   run: TracedScenarioRun,
   subject: ExplainedRunSubject,
 ): ScenarioChapter {
-  const warmups = new Map<number, Ms>();
+  const trials = new Map<number, TrialFacts>();
   return {
     scenario: run.scenario.name,
-    warmups,
+    trials,
     *stories() {
       for (const trial of new ScenarioTraceReader(path).trials()) {
-        warmups.set(trial.plan.trialIndex, trial.plan.scenario.warmup);
+        const { plan } = trial;
+        trials.set(plan.trialIndex, { number: getTrialNumber(plan), warmup: plan.scenario.warmup });
         yield* buildPeerHistoriesFromTrial(trial, subject);
       }
     },

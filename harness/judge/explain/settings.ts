@@ -53,14 +53,18 @@ export async function describeSystemToExplain(
   };
 }
 
-/** Describes a detector or a row of a run for `explain`, together with its alternatives. */
+/**
+ * Describes a detector or a row of a run for `explain`, together with its alternatives.
+ * @param systemFile For the model of a user's system: the file that defines the system.
+ */
 export async function describeCandidateToExplain(
   candidate: Candidate,
   interval: Ms,
+  systemFile?: string,
 ): Promise<ExplainedConfiguration> {
   const decides = candidate.pattern?.counts !== undefined;
   if (candidate.label.startsWith(SYSTEM_MODEL_PREFIX) && !decides)
-    return describeSystemRow(candidate, interval);
+    return describeSystemRow(candidate, interval, systemFile);
   const definition = await loadDetector(candidate);
   const memory = definition.memory?.(candidate.params);
   return {
@@ -105,10 +109,14 @@ function listGenericRemedies(
 /**
  * Describes the model of a system in a run, whose times may be scaled to the scenario's heartbeat interval.
  */
-async function describeSystemRow(candidate: Candidate, interval: Ms): Promise<ExplainedConfiguration> {
+async function describeSystemRow(
+  candidate: Candidate,
+  interval: Ms,
+  file: string | undefined,
+): Promise<ExplainedConfiguration> {
   const [, name = '', params = ''] =
     /^system:(\S+?)(?: ×\S+)?((?: [^\s=]+=\S+)*)$/.exec(candidate.label) ?? [];
-  const { system } = await loadSystem(name, process.cwd());
+  const { system } = await loadSystem(file ?? name, process.cwd());
   const assignments = parseAssignments(params.split(' ').filter(Boolean));
   const settingTexts = Object.fromEntries(assignments.map(({ name, value = '' }) => [name, value]));
   const parsed = parseSystemSettingValues(system, settingTexts);

@@ -2,6 +2,7 @@
  * Builds the heartbeat history of each peer from a trace of `flatline watch`, consistent with the events that
  * the command logged.
  */
+
 import type { Ms } from '../../base/model.ts';
 import { type MergedWatchTrace, toWallClockTime } from '../../trace/one-recording.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
@@ -24,6 +25,7 @@ import {
   requireDownsamplingFactor,
   unpackSenderLives,
 } from './stories.ts';
+import { findSilencesInPauses, listWatchPauses } from './watch-pauses.ts';
 
 /** The event log of `flatline watch`, with the facts that decide which of its events apply to a replay. */
 interface WatchLog {
@@ -56,6 +58,7 @@ interface MonitoringPeriod {
   /** The logged events that ended a suspicion of the peer. Undefined if no event log is available. */
   readonly returns: readonly WatchEvent[] | undefined;
   readonly told: NonNullable<ReplayablePeerHistory['told']>;
+  readonly watchPauses: NonNullable<ReplayablePeerHistory['watchPauses']>;
 }
 
 const NEVER = Number.POSITIVE_INFINITY;
@@ -79,6 +82,7 @@ export function* buildPeerHistoriesFromWatch(
   const silent = findOpenSuspicions(events);
   const byPeer = Map.groupBy(events.filter(isSuspicionEndEvent), ({ peer }) => peer);
   const gaps = listUnrecordedSpans(recording, isNewest ? NEVER : undefined);
+  const pauses = listWatchPauses(recording);
   for (const [i, observation] of listObservations(steady).entries()) {
     const { link, until } = stays[i]!;
     const next = stays[i + 1];
@@ -92,6 +96,10 @@ export function* buildPeerHistoriesFromWatch(
       again,
       suspected: isNewest && again === undefined ? (silent.get(link.from) ?? null) : undefined,
       returns: told && returns,
+      watchPauses: {
+        spans: pauses,
+        silences: pauses.length > 0 ? findSilencesInPauses(recording, stays[i]!.heard) : [],
+      },
       told: returns
         .filter(
           (event) =>
@@ -112,7 +120,7 @@ export function* buildPeerHistoriesFromWatch(
  * that the closures in a history do not keep the trace's other heartbeats in memory.
  */
 function buildHistoriesForPeriod(stay: MonitoringPeriod, interval: Ms): ReplayablePeerHistory[] {
-  const { lives, clock, returns, told } = stay;
+  const { lives, clock, returns, told, watchPauses } = stay;
   const time = (peerTime: Ms): Ms => toWallClockTime(clock, peerTime);
   const isLogged = (at: Ms): boolean =>
     returns?.some((event) => event.at > at && event.at - event.silence - EVENT_TIME_TOLERANCE_MS <= at) ??
@@ -126,6 +134,7 @@ function buildHistoriesForPeriod(stay: MonitoringPeriod, interval: Ms): Replayab
     return {
       ...life,
       met: [],
+      watchPauses,
       time,
       isScored,
       ...(next

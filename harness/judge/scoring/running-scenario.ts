@@ -162,7 +162,7 @@ export class RunningScenario {
     // If a real system never replaced a failed node, keep the trial's logs, because the user will want to
     // find out why.
     if ('plan' in trial && extractTrialFailovers(trial).some((failover) => hasFailedToFailOver(failover)))
-      keepTrialLogs(liveTrialFolder(this.#folder, this.#planned.id, trial.plan.trialIndex));
+      keepTrialLogs(liveTrialFolder(this.#folder, this.#planned, trial.plan));
     try {
       const written = this.#recorder!.add(trial);
       if (this.#isSimulated || this.#checkEarlyStop) this.#unscored.push(...written);

@@ -48,6 +48,15 @@ export interface ReplayablePeerHistory extends PeerIncarnationHistory {
    */
   readonly told?: readonly (TimeSpan & { readonly byToday: boolean })[];
   /**
+   * The pauses of `flatline watch`, which the times of this history leave out. Their own times are measured
+   * from the start of the trace.
+   */
+  readonly watchPauses?: {
+    readonly spans: readonly TimeSpan[];
+    /** The parts of these pauses in which the peer's heartbeats are known to have been missing. */
+    readonly silences: readonly { readonly at: Ms; readonly length: Ms }[];
+  };
+  /**
    * Returns whether a suspicion that begins at this time would be a false positive. In a run, the scoring
    * rules decide which suspicions count.
    */

@@ -1,6 +1,8 @@
 /** Detects conditions that make a run invalid: broken scoring, or a machine that was too slow. */
+
 import type { Detector } from '../../base/detector.ts';
 import type { Scenario } from '../../base/model.ts';
+import { formatTrialName } from '../../base/trial-number.ts';
 import { formatDurationAbbreviated } from '../../base/util/format-time.ts';
 import { formatPercent } from '../../base/util/units.ts';
 import { mergeSpans, subtractSpans } from '../../trace/timeline.ts';
@@ -40,7 +42,7 @@ export function findScoringSelfCheckProblem(
     };
     const problem = checkNeverSuspectsScore(score(never), view) ?? checkAlwaysSuspectsScore(score(always));
     if (problem)
-      return `self-check failed in trial ${trial.plan.trialIndex + 1}, ${link.from} → ${link.to}: ${problem}`;
+      return `self-check failed in ${formatTrialName(trial.plan)}, ${link.from} → ${link.to}: ${problem}`;
   }
   return undefined;
 }

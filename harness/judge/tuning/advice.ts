@@ -3,11 +3,13 @@
  * heartbeat settings. The current settings stay unless others prove better, with a safety margin, on the
  * whole trace and on each half of it.
  */
+
 import type { Ms } from '../../base/model.ts';
 import { flatlineVersion, getMachineInfo } from '../../base/util/host.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import { listTunableSettings } from '../../catalogue/systems/model/suggested-values.ts';
 import type { SystemWithCurrentValues } from '../../catalogue/systems/settings/current.ts';
+import { listHeartbeatCaveats } from '../../trace/caveats.ts';
 import { countHeartbeats } from '../../trace/trace.ts';
 import { type DecisionOption, decideKeepOrChange, MIN_TRACE_DURATIONS_FOR_CHANGE } from './decision.ts';
 import { explainRejectedLongTimeout } from './fitting.ts';
@@ -53,6 +55,7 @@ export async function recommendSystemSettings(
   const silences = listSilencesLongestFirst(input);
   const closest = decision === 'no setting' ? findOptionClosestToTargets(targets, options) : undefined;
   const refused = closest && explainRejectedLongTimeout(system, today, recording);
+  const caveats = listHeartbeatCaveats(trace);
   return {
     schema: SYSTEM_RECOMMENDATION_SCHEMA,
     flatline: flatlineVersion(),
@@ -61,6 +64,7 @@ export async function recommendSystemSettings(
     title: system.title,
     file,
     about: trace.about,
+    ...(caveats.length > 0 && { caveats }),
     ...(trace.parts && { parts: trace.parts }),
     ...(trace.damaged && { damaged: trace.damaged }),
     ...countHeartbeats(trace),

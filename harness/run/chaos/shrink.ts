@@ -1,8 +1,10 @@
 /** The step of a run that reduces the failures of its chaos searches to scenario files. */
+
 import { setImmediate as turn } from 'node:timers/promises';
 import type { PlannedScenario } from '../../base/model.ts';
 import type { ShrunkFailure } from '../../base/result/shrunk.ts';
 import type { Result, ScenarioResult } from '../../base/result.ts';
+import { getTrialNumber } from '../../base/trial-number.ts';
 import { getErrorMessage } from '../../base/util/errors.ts';
 import { runsInVirtualTime } from '../../judge/candidates/connection-systems.ts';
 import { ScenarioTraceReader, scenarioTracePath } from '../../trace/run-traces.ts';
@@ -42,7 +44,7 @@ export async function shrinkChaosFailures(
       if (shrunk.some((known) => isSameFailure(known, describeFailure(found)))) continue;
       reductions++;
       const { planned, violation } = found;
-      const trial = found.plan.trialIndex + 1;
+      const trial = getTrialNumber(found.plan);
       const name = `trial ${trial} of ${planned.title} for ${violation.candidate.label}`;
       progress.log(`shrinking ${name}`);
       const { plan, isPartial } = await reduceFailedTrial(planned, found, replayer);

@@ -2,11 +2,13 @@
  * Replays a trace as a scenario's network: at each moment, the links reproduce the delay and loss of a
  * recorded link.
  */
+
 import type { FaultSpec, Ms, ScenarioBody } from '../../base/model.ts';
 import { median, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { openTraces } from '../../trace/find.ts';
+import { formatModelHeartbeatsNotice, listModelledSystems } from '../../trace/model-heartbeats.ts';
 import { DEFAULT_OUTPUT_FOLDER } from '../../trace/run-folder.ts';
 import { listObservations, type Observation } from '../../trace/trace.ts';
 import { removeWatchPauses } from '../../trace/without-pauses.ts';
@@ -35,21 +37,29 @@ export function withNetworkFromTrace(body: ScenarioBody, file: string): Scenario
   const lengths = phases.map((phase) => phase.for);
   const before = sum([warmup, ...lengths.slice(0, first)]);
   const end = sum([warmup, ...lengths]);
-  const { sent, worst } = findWorstLink(file, phase.for / 2);
+  const { sent, worst, systems } = findWorstLink(file, phase.for / 2);
   const start = worst.sentAt + worst.silence / 2 - (before + phase.for / 2);
+  const notice = systems.length > 0 ? ` ${formatModelHeartbeatsNotice(systems)}` : '';
   return {
     ...body,
-    description: `${body.description} The links replay ${file} around a gap of ${formatDuration(worst.silence)}.`,
+    description: `${body.description} The links replay ${file} around a gap of ${formatDuration(worst.silence)}.${notice}`,
     background: [...background, ...buildReplayFaults(sent, start, end)],
   };
+}
+
+interface WorstLink {
+  readonly sent: readonly SentHeartbeat[];
+  readonly worst: SentHeartbeat;
+  /** The real systems for whose models the heartbeats were simulated. */
+  readonly systems: readonly string[];
 }
 
 /**
  * Finds the recorded link with the longest silence of at most `maxSilence`, which leaves room in the phase
  * for normal heartbeats.
  */
-function findWorstLink(file: string, maxSilence: Ms) {
-  let worstSoFar: { readonly sent: readonly SentHeartbeat[]; readonly worst: SentHeartbeat } | undefined;
+function findWorstLink(file: string, maxSilence: Ms): WorstLink {
+  let worstSoFar: WorstLink | undefined;
   let shortest = Infinity;
   for (const trace of openTraces(file, DEFAULT_OUTPUT_FOLDER).map(removeWatchPauses)) {
     if (trace.about.sendTimes === 'unknown')
@@ -61,7 +71,7 @@ function findWorstLink(file: string, maxSilence: Ms) {
       const sent = listSentHeartbeats(observation);
       for (const heartbeat of sent) {
         if (heartbeat.silence <= maxSilence && heartbeat.silence > (worstSoFar?.worst.silence ?? -1))
-          worstSoFar = { sent, worst: heartbeat };
+          worstSoFar = { sent, worst: heartbeat, systems: listModelledSystems(trace.run) };
         shortest = Math.min(shortest, heartbeat.silence);
       }
     }

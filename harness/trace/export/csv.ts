@@ -28,7 +28,7 @@ function* generateCsvChunks(trace: Trace): Generator<string> {
   yield `seq,sent_ms,arrived_ms,${hasIncarnations ? 'incarnation,' : ''}${formatNameCells('peer', 'observer', 'trial')}`;
   const observations = trace.trials.flatMap((trial, i) =>
     trial.observations.map((observation) => ({
-      trial: String(getExportedTrialNumber(trial, i)),
+      trial: String(getExportedTrialNumber(trace, trial, i)),
       observation,
     })),
   );

@@ -1,7 +1,10 @@
 /**
  * The interface that export formats implement, and helpers that turn a trace's heartbeats into table rows.
  */
+
 import type { Ms } from '../../base/model.ts';
+import { getTrialNumber } from '../../base/trial-number.ts';
+import { listModelledSystems } from '../model-heartbeats.ts';
 import type { Observation, Trace, Trial } from '../trace.ts';
 import { isRecordedTrial } from '../trial.ts';
 
@@ -93,10 +96,12 @@ export function hasSenderRestarts({ trials }: Trace): boolean {
 }
 
 /**
- * Returns the 1-based number of a trial.
+ * Returns the 1-based number of a trial. With several models, the trials of all of them are numbered in the
+ * order of the plan, because an export has no other column to tell them apart.
  * @param index The trial's position in the trace. It is only a fallback, because a trace may hold just some
  * of a scenario's trials.
  */
-export function getExportedTrialNumber(trial: Trial, index: number): number {
-  return isRecordedTrial(trial) ? trial.plan.trialIndex + 1 : index + 1;
+export function getExportedTrialNumber({ run }: Trace, trial: Trial, index: number): number {
+  if (!isRecordedTrial(trial)) return index + 1;
+  return listModelledSystems(run).length === 1 ? getTrialNumber(trial.plan) : trial.plan.trialIndex + 1;
 }

@@ -74,9 +74,9 @@ export function filterTraceToLink(trace: Trace, name: string): Trace {
 
 /** Returns a copy of the trace that contains only the trial with this 1-based number. */
 export function filterTraceToTrial(trace: Trace, number: number): Trace {
-  const trials = trace.trials.filter((trial, i) => getExportedTrialNumber(trial, i) === number);
+  const trials = trace.trials.filter((trial, i) => getExportedTrialNumber(trace, trial, i) === number);
   if (trials.length > 0) return { ...trace, trials };
-  const trialNumbers = trace.trials.map(getExportedTrialNumber);
+  const trialNumbers = trace.trials.map((trial, i) => getExportedTrialNumber(trace, trial, i));
   throw new FlatlineError('unknown-name', `the trace has no trial ${number}`, {
     where: 'flag --trial',
     fix: `use a number from ${trialNumbers[0]} to ${trialNumbers.at(-1)}`,

@@ -134,13 +134,14 @@ function toSafeFolderName(text: string): string {
   return name;
 }
 
-function buildAboutJson({ about, trials, unfinished }: Trace, folders: readonly string[]) {
+function buildAboutJson(trace: Trace, folders: readonly string[]) {
+  const { about, trials, unfinished } = trace;
   let next = 0;
   return {
     about,
     unfinished,
     trials: trials.map((trial, i) => ({
-      trial: getExportedTrialNumber(trial, i),
+      trial: getExportedTrialNumber(trace, trial, i),
       observations: trial.observations.map((observation) => {
         const { link, from, until, stalls } = observation;
         return { folder: folders[next++], link, from, until, stalls, rows: countHeartbeatRows(observation) };

@@ -50,13 +50,13 @@ const NO_ROWS: HeartbeatRowBlock = {
 };
 const NO_LINK = { from: '', to: '' };
 
-function* iterateTraceBlocks({
-  trials,
-}: Trace): Generator<{ link: Link; trial: number; rows: HeartbeatRowBlock }> {
-  for (const [i, trial] of trials.entries())
+function* iterateTraceBlocks(
+  trace: Trace,
+): Generator<{ link: Link; trial: number; rows: HeartbeatRowBlock }> {
+  for (const [i, trial] of trace.trials.entries())
     for (const observation of trial.observations)
       for (const rows of iterateRowBlocks(observation))
-        yield { link: observation.link, trial: getExportedTrialNumber(trial, i), rows };
+        yield { link: observation.link, trial: getExportedTrialNumber(trace, trial, i), rows };
 }
 
 function buildColumns(

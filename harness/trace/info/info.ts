@@ -1,9 +1,12 @@
 /** Computes the statistics of a trace: losses, gaps, delays, and whether the nominal interval is right. */
+
 import { linkName, type Ms } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import type { Histogram } from '../../base/stats/histogram.ts';
 import { formatDuration, formatDurationFiveDigits } from '../../base/util/format-time.ts';
+import { listHeartbeatCaveats } from '../caveats.ts';
 import { formatDamageNotes } from '../damage.ts';
+import { listHeartbeatTrials } from '../model-heartbeats.ts';
 import { findRecordingGaps, mergeWatchTrace, toWallClockTime } from '../one-recording.ts';
 import type { TimeSpan } from '../timeline.ts';
 import { type GroundTruthEvent, listObservations, type Trace, type TraceMetadata } from '../trace.ts';
@@ -28,7 +31,7 @@ const ENDED_EARLY_NOTE =
 export interface TraceInfo {
   readonly about: TraceMetadata;
   readonly unfinished: boolean;
-  /** The number of trials. All trials share one time axis. */
+  /** The number of trials, without those of a real system that has a model. They share one time axis. */
   readonly trials: number;
   readonly from: Ms;
   readonly until: Ms;
@@ -59,7 +62,7 @@ export interface TraceInfo {
  */
 export function computeTraceInfo(stored: Trace, lastEventAt?: number): TraceInfo {
   const recording = stored.about.watched ? mergeWatchTrace(stored) : undefined;
-  const trace = recording ?? stored;
+  const trace = recording ?? { ...stored, trials: listHeartbeatTrials(stored) };
   const { about, trials, unfinished } = trace;
   const toDate = (at: Ms): number => about.startedAt! + toWallClockTime(recording!.clock, at);
   // A trace from an earlier version ends at its last heartbeat, so the watch may have run for longer.
@@ -118,6 +121,7 @@ export function computeTraceInfo(stored: Trace, lastEventAt?: number): TraceInfo
     links,
     histogram: buildGapHistogram(combined.gaps, about.interval),
     notes: [
+      ...listHeartbeatCaveats(trace),
       ...formatDamageNotes(trace.damaged),
       ...(hasEndedEarly ? [ENDED_EARLY_NOTE] : []),
       ...buildNotes(about, unfinished, links),

@@ -2,10 +2,12 @@
  * Shows the longest false positives of each configuration: what happened, the preceding heartbeats, and the
  * command that explains the event in full.
  */
+
 import type { Ms } from '../../../harness/base/model.ts';
 import type { Incident } from '../../../harness/base/result/incident.ts';
 import type { Row } from '../../../harness/base/result/row.ts';
 import type { ScenarioResult } from '../../../harness/base/result.ts';
+import { getTrialNumberInResult } from '../../../harness/base/trial-number.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { pluralize } from '../../../harness/base/util/text.ts';
 import type { ConfigurationSummary } from '../../../harness/judge/scoring/summary.ts';
@@ -77,7 +79,9 @@ function renderFalsePositive(
   { setting: configuration, scenario, longest }: FalsePositive,
   { result }: RunPageContext,
 ): Html {
-  const { trial, lasted, incident } = longest;
+  const { lasted, incident } = longest;
+  const number = getTrialNumberInResult(scenario, longest.trial);
+  const trial = `${configuration.modelOf === undefined ? '' : 'simulated '}trial ${number}`;
   const clock = createIncidentTimeFormatter(undefined, incident.interval, trial);
   const explanation = describeIncident(
     incident,
@@ -86,7 +90,7 @@ function renderFalsePositive(
   ).join(' ');
   const where = result.scenarios.length > 1 ? ` in ${scenario.title}` : '';
   const command = buildExplainCommandLine(result, configuration.label, { scenario, longest });
-  return html`<details><summary>${configuration.name}: ${formatMeasuredSeconds(lasted)}${where} <span>${incident.peer}, trial ${trial + 1}</span></summary>
+  return html`<details><summary>${configuration.name}: ${formatMeasuredSeconds(lasted)}${where} <span>${incident.peer}, ${trial}</span></summary>
 <p>${explanation}</p>${incident.heartbeats.length > 0 && renderHeartbeatDiagram(incident)}${command && html`<p class="fine">Find a fix: <code>${command}</code></p>`}</details>
 `;
 }

@@ -2,6 +2,7 @@ import { basename, resolve } from 'node:path';
 import { Command, Option } from '@commander-js/extra-typings';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { escapeForTerminal, escapeToSingleLine } from '../../../base/util/escape.ts';
+import { listHeartbeatCaveats } from '../../../trace/caveats.ts';
 import { formatDamageNotes } from '../../../trace/damage.ts';
 import { anonymizeTrace } from '../../../trace/export/anonymous.ts';
 import {
@@ -12,6 +13,7 @@ import {
   filterTraceToTrial,
 } from '../../../trace/export/index.ts';
 import { openTrace, resolveTracePaths } from '../../../trace/find.ts';
+import { listHeartbeatTrials } from '../../../trace/model-heartbeats.ts';
 import { countHeartbeats } from '../../../trace/trace.ts';
 import {
   CONFIG_FLAG_HELP,
@@ -55,7 +57,9 @@ export function exportCommand(terminal: Terminal) {
         resolveTracePaths(named, resolveRunsFolder(await loadConfigFromFlag(config))),
       );
       const whole = openTrace(source);
-      const trialTrace = trial === undefined ? whole : filterTraceToTrial(whole, trial);
+      // Only flatline's own format can hold the trials of a real system, which have no heartbeats.
+      const all = to === 'fltrace' && !isAnonymous ? whole : { ...whole, trials: listHeartbeatTrials(whole) };
+      const trialTrace = trial === undefined ? all : filterTraceToTrial(all, trial);
       const part = link === undefined ? trialTrace : filterTraceToLink(trialTrace, link);
       const trace = isAnonymous ? anonymizeTrace(part, whole) : part;
       const format = exportFormats[to];
@@ -69,6 +73,8 @@ export function exportCommand(terminal: Terminal) {
         });
       if (trace.unfinished) terminal.log('this trace is unfinished, so only the completed part is exported');
       formatDamageNotes(whole.damaged).forEach(terminal.log);
+      const caveats = listHeartbeatCaveats(whole);
+      caveats.forEach(terminal.log);
       if (to !== 'fltrace' && trace.about.sendTimes === 'unknown')
         terminal.log('send times are unknown, so sent_ms contains the arrival time');
       await runInterruptibly(terminal, 'stopping; nothing is saved', (stop) =>
@@ -76,7 +82,7 @@ export function exportCommand(terminal: Terminal) {
       );
       const { heard, lost } = countHeartbeats(trace);
       const summary = json
-        ? JSON.stringify({ path, format: to, heard, lost })
+        ? JSON.stringify({ path, format: to, heard, lost, ...(caveats.length > 0 && { caveats }) })
         : escapeForTerminal(`wrote ${escapeToSingleLine(path)}: ${heard} heartbeats received, ${lost} lost`);
       terminal.print(summary);
     });

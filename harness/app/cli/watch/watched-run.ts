@@ -83,7 +83,7 @@ export class LiveRunViewModel {
       name,
       plan: planned.planOf(name.trialIndex),
       watch: new LiveTrialWatcher(
-        liveTrialFolder(this.#folder, planned.id, name.trialIndex),
+        liveTrialFolder(this.#folder, planned, planned.planOf(name.trialIndex)),
         planned.planOf(name.trialIndex),
         settings,
         this.#startedAt + start,

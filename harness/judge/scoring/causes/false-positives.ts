@@ -222,7 +222,7 @@ export const falsePositiveConcentrationCauses: readonly FailedCheckCause<Weighte
       )
         return undefined;
       const span = largestBurst.at(-1)!.at - largestBurst[0]!.at;
-      return `${falsePositives.countOf(largestBurst)} occurred in a single ${formatDurationAbbreviated(span)} burst in trial ${largestBurst[0]!.trial + 1}`;
+      return `${falsePositives.countOf(largestBurst)} occurred in a single ${formatDurationAbbreviated(span)} burst in trial ${largestBurst[0]!.trial}`;
     },
   },
   {

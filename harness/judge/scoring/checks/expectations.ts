@@ -2,10 +2,12 @@
  * Reads and checks expectations: which nodes must be suspected or trusted in a phase, by how many observers,
  * and how soon.
  */
+
 import * as z from 'zod';
 import type { Expectation, Link, Ms, Scenario, WithSourceLocation } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import { CompositeTally } from '../../../base/stats/tally.ts';
+import { getTrialNumber } from '../../../base/trial-number.ts';
 import { formatDurationAbbreviated, formatDurationExact } from '../../../base/util/format-time.ts';
 import type { ValidationProblem } from '../../../base/util/problems.ts';
 import { positiveDuration } from '../../../base/util/units.ts';
@@ -101,7 +103,8 @@ export function readExpectations(scenario: Scenario): {
 
 /** The outcome of one expectation in one trial. */
 export interface ExpectationOutcome {
-  readonly trialIndex: number;
+  /** The number of the trial, as users see it. */
+  readonly trial: number;
   /** A description of how the expectation was violated. Undefined if it was met. */
   readonly violation: string | undefined;
 }
@@ -120,10 +123,10 @@ export function judgeExpectation(
   if (trial.end.end < expectation.until) return undefined;
   if (expectation.rule) {
     const outcome = judgeChaosRule(expectation.rule, trial, pairs, opinions);
-    return outcome && { trialIndex: trial.plan.trialIndex, violation: outcome.violation };
+    return outcome && { trial: getTrialNumber(trial.plan), violation: outcome.violation };
   }
   return {
-    trialIndex: trial.plan.trialIndex,
+    trial: getTrialNumber(trial.plan),
     violation: describeViolation(expectation, trial, pairs, opinions),
   };
 }
@@ -145,10 +148,10 @@ export class ExpectationTally extends CompositeTally<ReturnType<typeof emptyExpe
 
   add(judged: ExpectationOutcome | undefined): void {
     if (!judged) return;
-    const { trialIndex, violation } = judged;
+    const { trial, violation } = judged;
     this.all.relevant++;
     if (violation === undefined) this.all.kept++;
-    else this.all.first ??= { trial: trialIndex + 1, violation };
+    else this.all.first ??= { trial, violation };
   }
 
   check(row: string): CheckResult {

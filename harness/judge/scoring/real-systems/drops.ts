@@ -1,6 +1,8 @@
 /** Says which end of a connection system violated a check, when, and for which reason. */
+
 import type { Expectation, Link, Ms, NodeId, PlannedScenario } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
+import { formatTrialName } from '../../../base/trial-number.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import type { ConnectionDrop, RecordedTrial } from '../../../trace/trace.ts';
 import { listCountedFalsePositives } from '../counted-false-positives.ts';
@@ -31,7 +33,7 @@ export function addDropsToChecks(
     for (const trial of rereadTrials()) {
       const drop = findFirstWrongDrop(trial, getOpinions(trial), index, check.phase);
       if (!drop) continue;
-      const trialName = scenario.trials > 1 ? `trial ${trial.plan.trialIndex + 1}` : 'the trial';
+      const trialName = scenario.trials > 1 ? formatTrialName(trial.plan) : 'the trial';
       return { ...check, why: `${check.why}; ${describeDrop(drop, trialName)}` };
     }
     return check;

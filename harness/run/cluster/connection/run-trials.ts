@@ -85,7 +85,7 @@ async function runAll(
 
   const runOne = async (planned: RequestedScenario, plan: TrialPlan, attempt = 1): Promise<void> => {
     const name = describeTrialForProgress(planned, plan);
-    const folder = liveTrialFolder(runFolder, planned.id, plan.trialIndex);
+    const folder = liveTrialFolder(runFolder, planned, plan);
     try {
       await waves.join(countSlots(plan), async (waitForWave) => {
         if (stop.aborted) return;
@@ -115,7 +115,7 @@ async function runAll(
   const runRound = async (planned: RequestedScenario, round: readonly number[]): Promise<void> => {
     await Promise.all(round.map((trialIndex) => runOne(planned, planned.planOf(trialIndex))));
     for (const trialIndex of round) {
-      const folder = liveTrialFolder(runFolder, planned.id, trialIndex);
+      const folder = liveTrialFolder(runFolder, planned, planned.planOf(trialIndex));
       if (!isLiveTrialFolder(folder)) continue;
       if (keepLogs) keepTrialLogs(folder);
       const trial = readLiveTrial(folder);

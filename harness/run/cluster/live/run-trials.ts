@@ -56,7 +56,7 @@ async function runAll(
   let failure: FlatlineError | undefined;
   const runOne = async (planned: LiveRequest['scenarios'][number], plan: TrialPlan): Promise<void> => {
     const name = describeTrialForProgress(planned, plan);
-    const folder = liveTrialFolder(runFolder, planned.id, plan.trialIndex);
+    const folder = liveTrialFolder(runFolder, planned, plan);
     try {
       const started = (): void => progress.begun(name);
       const end = await runLiveTrial(plan, planned.candidates, folder, { ...resources, stop }, started);
@@ -80,7 +80,7 @@ async function runAll(
   const runExclusively = <T>(work: () => Promise<T>): Promise<T> => slots.use(slots.size, work);
   await Promise.all(
     scenarios.map((planned) => {
-      const { id, trials, planOf, look, record } = planned;
+      const { trials, planOf, look, record } = planned;
       const schedule = (plan: TrialPlan): Promise<void> =>
         slots.use(countSlots(plan), async () => {
           if (!stop.aborted) await runOne(planned, plan);
@@ -93,7 +93,7 @@ async function runAll(
           await Promise.all(round.map(planOf).map(schedule));
           await runExclusively(async () => {
             for (const trialIndex of round) {
-              const folder = liveTrialFolder(runFolder, id, trialIndex);
+              const folder = liveTrialFolder(runFolder, planned, planned.planOf(trialIndex));
               if (isLiveTrialFolder(folder)) record(readLiveTrial(folder));
             }
           });

@@ -46,7 +46,7 @@ export async function runRealSystemTrials(
   const reaper = await startOrphanReaper();
   await Promise.all(
     scenarios.map((planned) => {
-      const { id, trials, planOf, look, record, skip } = planned;
+      const { trials, planOf, look, record, skip } = planned;
       let isSkipped = false;
       const runOne = async (plan: TrialPlan, folder: string): Promise<void> => {
         const name = describeTrialForProgress(planned, plan);
@@ -84,7 +84,7 @@ export async function runRealSystemTrials(
           const firstTrialStarted = Promise.withResolvers<void>();
           const plans = round.map(planOf);
           const running = plans.filter(usesRealSystem).map(async (plan) => {
-            const folder = liveTrialFolder(runFolder, id, plan.trialIndex);
+            const folder = liveTrialFolder(runFolder, planned, plan);
             await slots.use(1, async () => {
               if (stop.aborted || isSkipped) return;
               hasBegun = true;

@@ -57,7 +57,7 @@ async function runAll(
       return;
     }
     const name = describeTrialForProgress(planned, plan);
-    const folder = liveTrialFolder(runFolder, planned.id, plan.trialIndex);
+    const folder = liveTrialFolder(runFolder, planned, plan);
     let reached: Ms = 0;
     const advanceTo = (time: Ms): void => {
       simulatedTime += time - reached;

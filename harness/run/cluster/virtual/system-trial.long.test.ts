@@ -112,7 +112,7 @@ test('a node has several processes and keeps its files, and `form` chooses the l
     ['stopped', 'n3', true],
   ]);
   const readLog = (node: string): string =>
-    readFileSync(join(folder, `traces/scenario.2/${node}.log`), 'utf8');
+    readFileSync(join(folder, `traces/scenario.1/${node}.log`), 'utf8');
   expect(readLog('n1')).toContain('ready after start 2');
   expect(readLog('n2')).not.toContain('ready after start 2');
   expect(readLog('n3')).toContain('stopped gracefully\nready\nready after start 2');
