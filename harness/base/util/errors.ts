@@ -248,6 +248,9 @@ function asOutOfMemoryError(error: unknown): FlatlineError | undefined {
 }
 
 export function getErrorMessage(thrown: unknown): string {
+  // If no address of a host name accepts a connection, Node.js reports the causes without a message.
+  if (thrown instanceof AggregateError && thrown.message === '')
+    return thrown.errors.map(getErrorMessage).join(', ');
   return thrown instanceof Error ? thrown.message : String(thrown);
 }
 
