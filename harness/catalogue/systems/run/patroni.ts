@@ -16,7 +16,7 @@ export const realPatroniSystem: RealSystemDefinition = {
       oldest: '3.2',
       pypi: ['patroni[etcd3]==4.1.5', 'psycopg[binary]==3.3.10'],
       megabytes: 15,
-      debian: 'patroni',
+      // No `debian` package is named, because Debian 12 has 3.0.2, which is older than `oldest`.
     },
     {
       program: 'postgres',

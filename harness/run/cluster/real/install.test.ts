@@ -68,6 +68,7 @@ test('what fails or is interrupted leaves nothing', async () => {
 test.each([
   ['etcd', /apt-get install etcd-server.* micromamba/],
   ['memberlist', /install Go/],
+  ['patroni', /^install Python/],
   ['pekko', /default-jre/],
 ])('%s names the package that is missing', async (name, fix) => {
   const [wanted] = listRequiredPrograms(systems[name]!);
