@@ -27,7 +27,9 @@ host all all all scram-sha-256
 async function findPostgresFolder(): Promise<string | undefined> {
   if ((await checkSandboxSupport()) || (await execa('openssl', ['version'], { reject: false })).failed)
     return undefined;
-  const wanted = listRequiredPrograms(systems['patroni']!).filter(({ needed }) => needed.program === 'postgres');
+  const wanted = listRequiredPrograms(systems['patroni']!).filter(
+    ({ needed }) => needed.program === 'postgres',
+  );
   const [program] = await findOrInstallPrograms(wanted, () => undefined).catch(() => []);
   return program?.folder;
 }

@@ -105,3 +105,9 @@ test.each(['require', 'verify-full'])('sslmode=%s never logs in without TLS', as
   const writer = createWriter(`postgres://me@${await startServerAs('primary')}/db?sslmode=${mode}`);
   expect(await write(writer)).toContain('does not support SSL');
 });
+
+test('reads back from the primary, even if any session may write', async () => {
+  const hosts = `${await startServerAs('standby')},${await startServerAs('primary')}`;
+  const writer = createWriter(`postgres://${hosts}?target_session_attrs=any`);
+  await expect(writer.read!(new AbortController().signal)).rejects.toThrow('asked the primary');
+});

@@ -29,11 +29,17 @@ export function createPostgresWriter(address: ParsedAddress, warn: (message: str
         await insertWriteNumber(session.sql, number).finally(session.close);
       }),
     async read(stop) {
-      const connectTimeout = settings.connectTimeout ?? READ_CONNECT_TIMEOUT_MS;
-      const { session } = await findPostgresSession({ ...settings, connectTimeout }, settings.hosts, stop);
+      const { session } = await findPostgresSession(adaptForReading(settings), settings.hosts, stop);
       return selectWriteNumbers(session.sql).finally(session.close);
     },
   };
+}
+
+/** A read-back avoids standbys, because a write that has not reached one yet would count as lost. */
+function adaptForReading(settings: PostgresSettings): PostgresSettings {
+  const { hosts, wantedSession, connectTimeout = READ_CONNECT_TIMEOUT_MS } = settings;
+  const mayReachStandby = hosts.length > 1 && wantedSession !== 'read-write';
+  return { ...settings, connectTimeout, wantedSession: mayReachStandby ? 'primary' : wantedSession };
 }
 
 /**
