@@ -74,7 +74,7 @@ function describeLongestOutage(
       : [[healed - zero, `--heal: ${measurement.commands['heal']![0]}`] as const]),
   ];
   return [
-    `Trial ${tries.indexOf(longest) + 1} of ${tries.length}${name === undefined ? '' : ` with ${name}`} had the longest write downtime: ${longest.isLonger ? 'over ' : ''}${formatMeasuredSeconds(longest.failed)}.`,
+    `Trial ${tries.indexOf(longest) + 1} of ${tries.length}${name === undefined ? '' : ` with ${name}`} had the longest write downtime: ${longest.isLonger ? 'over ' : ''}${formatMeasuredSeconds(longest.failed)}${longest.shard === undefined ? '' : `, for ${longest.shard}`}.`,
     '',
     ...events
       .toSorted(([a], [b]) => a - b)

@@ -34,6 +34,7 @@ import {
 import { capitalizeFirstLetter, formatMedianDowntime } from '../text.ts';
 import { buildWriteDowntimeChart } from './chart.ts';
 import { buildOutageLossBlocks, formatOutageLossHeadline } from './lost-writes.ts';
+import { describeShards } from './shards.ts';
 import { describeUnfinishedTry } from './unfinished.ts';
 
 export function buildOutageReport(result: OutageResult): Report<OutageResult> {
@@ -64,6 +65,7 @@ export function buildOutageReport(result: OutageResult): Report<OutageResult> {
           ...(lossHeadline === undefined ? [] : [createTextBlock(downtime)]),
           ...result.comparisons.map((comparison) => createTextBlock(describeOutageComparison(comparison))),
           ...configurations.flatMap((configuration) => [
+            ...describeShards(configuration),
             ...describePhases(configuration, result),
             ...describeLossWindow(configuration),
             ...describeLateDowntime(configuration),
@@ -368,7 +370,9 @@ function buildTriesSection(configuration: OutageConfigurationResult, result: Out
             : undefined,
         narrow: () => buildWriteDowntimeChart(configuration, result.settings, true),
       },
-      buildTable(tries, COLUMNS, { notes: buildTableNotes(configuration, result) }),
+      buildTable(tries, tries.some(({ shards }) => shards) ? SHARDED_COLUMNS : COLUMNS, {
+        notes: buildTableNotes(configuration, result),
+      }),
     ],
   };
 }
@@ -434,9 +438,15 @@ const COLUMNS: readonly ColumnDefinition<OutageTryResult>[] = [
   defineMinorColumn('timeouts', ({ unanswered }) => String(unanswered), 'Writes that timed out.'),
 ];
 
+const SHARDED_COLUMNS: readonly ColumnDefinition<OutageTryResult>[] = COLUMNS.toSpliced(
+  1,
+  0,
+  defineTextColumn('worst shard', ({ shard }) => shard ?? '–'),
+);
+
 function buildTableNotes({ tries }: OutageConfigurationResult, { pace }: OutageResult): string[] {
   const errors = tries.filter(({ failed }) => failed > 0).map(({ error }) => error);
-  const often = `A write started every ${formatDurationSpaced(pace)}`;
+  const often = `A write${tries.some(({ shards }) => shards) ? ' to each shard' : ''} started every ${formatDurationSpaced(pace)}`;
   return [
     errors.length === 0
       ? `${often}, so outages shorter than ${formatMeasuredSeconds(Math.max(200, 3 * pace))} are not visible.`

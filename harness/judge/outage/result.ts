@@ -8,7 +8,8 @@ import type { RecordedOutageTries } from '../../trace/outage/format.ts';
 import type { DetectionTimeSetting } from '../tuning/detection-setting.ts';
 import { checkOutageLimits, type OutageCheck, type OutageLimits } from './checks.ts';
 import { compareOutageMeasurements, type OutageComparison } from './comparison.ts';
-import { type OutageMeasurementSummary, summarizeOutageTries } from './tries.ts';
+import { summarizeOutageShards } from './shards.ts';
+import type { OutageMeasurementSummary } from './tries.ts';
 import { summarizeUnfinishedTry, type UnfinishedOutageTry } from './unfinished.ts';
 import { countVerifiedWrites, findOutageWriteLosses, type OutageWriteLoss } from './write-loss.ts';
 
@@ -59,7 +60,7 @@ export interface OutageResult
 export function computeOutageResult(recording: OutageMeasurement, journal: JournalReader): OutageResult {
   const { flatline, date, commands, system, names, pace, patience, reasons } = recording;
   const unfinished = summarizeUnfinishedTry(recording, journal);
-  const figures = summarizeOutageTries(recording, journal, names.length > 0 ? names : [undefined]);
+  const figures = summarizeOutageShards(recording, journal, names.length > 0 ? names : [undefined]);
   const [first, ...others] = figures.settings;
   const losses = findOutageWriteLosses(recording, journal, figures.settings, {
     hasLogs: commands['log'] !== undefined,

@@ -105,6 +105,14 @@ export interface OutageTryResult {
    * failed again after it seemed to have recovered.
    */
   readonly later: Ms;
+  /** The shard with the longest downtime, which `failed` and `gaps` describe. Absent without an outage. */
+  readonly shard?: string;
+  /** The outcome for each shard. Both fields are absent unless the cluster has several shards. */
+  readonly shards?: readonly OutageShardResult[];
+}
+
+export interface OutageShardResult extends Pick<OutageTryResult, 'failed' | 'lost'> {
+  readonly name: string;
 }
 
 /** The tries of one configuration. Each `--before` command defines a configuration. */
@@ -330,7 +338,7 @@ function toOutcomes(tries: readonly OutageTryResult[]): DetectionOutcome[] {
     .map(({ failed, isLonger }) => ({ kind: isLonger ? 'censored' : 'detected', time: failed }));
 }
 
-function computeTypicalDowntime(tries: readonly OutageTryResult[]): MedianWriteOutage {
+export function computeTypicalDowntime(tries: readonly OutageTryResult[]): MedianWriteOutage {
   const outcomes = toOutcomes(tries);
   const unended = outcomes.filter(({ kind }) => kind === 'censored').map(({ time }) => time);
   return computeMedianOutage({ failed: outcomes.map(({ time }) => time), unended });

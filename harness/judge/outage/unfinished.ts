@@ -2,7 +2,7 @@
 import type { Ms } from '../../base/model.ts';
 import type { JournalReader } from '../../trace/journal.ts';
 import type { RecordedOutageTries } from '../../trace/outage/format.ts';
-import { summarizeOutageTries } from './tries.ts';
+import { summarizeOutageShards } from './shards.ts';
 
 /**
  * What the journal shows of a try that never ended. Such a try counts in no statistic or check, because the
@@ -27,6 +27,6 @@ export function summarizeUnfinishedTry(
   let end = struck;
   for (let i = 0; i < journal.length; i++) end = Math.max(end, journal.at(i));
   const asOnlyTry = { ...recorded, tries: [{ setting: 0, struck, broken: struck, end }], end };
-  const { settings } = summarizeOutageTries(asOnlyTry, journal, [undefined]);
+  const { settings } = summarizeOutageShards(asOnlyTry, journal, [undefined]);
   return { number: tries.length + 1, observed: end - struck, failed: settings[0]!.tries[0]!.failed };
 }

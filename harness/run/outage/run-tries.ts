@@ -15,15 +15,15 @@ import { LiveClock } from '../../trace/record/clock.ts';
 import { REPLICATION_GRACE_MS } from '../../trace/writes.ts';
 import { startOrphanReaper } from '../cluster/live/reaper.ts';
 import { ReadBackRecorder } from '../cluster/read-back.ts';
-import { WriteLoop } from '../cluster/write-loop.ts';
 import { type ClusterChangeRunner, changeFailedError, startClusterChangeRunner } from './changes.ts';
 import { ShellCommandRunner } from './commands.ts';
-import { ClusterHealthTracker } from './health.ts';
 import { RedirectError } from './http.ts';
 import { LogMilestoneListener } from './listen.ts';
 import { describeMissingWrites, missingWritesError, unreadableWritesError } from './read-back-errors.ts';
+import { ShardWrites } from './shard-writes.ts';
 import { type AcknowledgedWrite, hasStreakOfStoredWrites } from './storage-check.ts';
-import type { OutageWriter } from './writer.ts';
+import { waitForOutageWriter } from './wait-for-writer.ts';
+import { FIRST_WRITE_NOTICE_DELAY_MS, type OutageWriter } from './writer.ts';
 import { createOutageWriter, type OutageWriterOptions } from './writers.ts';
 
 /** The options of an outage measurement. */
@@ -96,7 +96,6 @@ const RETRY_INTERVAL_MS: Ms = 1000;
  * has ever succeeded, because the write command may be wrong.
  */
 const WAIT_NOTICE_DELAY_MS: Ms = 30_000;
-const FIRST_WRITE_NOTICE_DELAY_MS: Ms = 3000;
 const MAX_RECORDED_REASONS = 5;
 /**
  * How often reading the writes back is attempted if the measurement has thresholds. A cluster that has just
@@ -112,7 +111,10 @@ export async function runOutageTries(options: OutageTriesOptions): Promise<Outag
   const over = new AbortController();
   let changes: ClusterChangeRunner | undefined;
   try {
-    const writer = await createOutageWriter(options, commands, over.signal);
+    const writer = await waitForOutageWriter(
+      () => createOutageWriter(options, commands, over.signal),
+      options,
+    );
     changes = await startClusterChangeRunner();
     return await new OutageTryRunner(options, { writer, commands, changes, over: over.signal }).run();
   } finally {
@@ -135,11 +137,10 @@ class OutageTryRunner {
   readonly #tools: TryRunnerResources;
   readonly #clock = LiveClock.fromNow();
   readonly #readings: ReadBackRecorder;
-  readonly #loop: WriteLoop;
+  readonly #writes: ShardWrites;
   readonly #logs: readonly LogMilestoneListener[];
   readonly #pace: Ms;
   readonly #tries: RecordedOutageTry[] = [];
-  readonly #health: ClusterHealthTracker;
   #firstHealthyAt: Ms = 0;
   #lastWriteError: unknown;
   #newestAcknowledged = 0;
@@ -159,25 +160,21 @@ class OutageTryRunner {
     const { journal } = options;
     this.#readings = new ReadBackRecorder(journal);
     this.#logs = options.logs.map((_, i) => new LogMilestoneListener(i, options.system!, this.#clock));
-    const { patience, first } = options;
-    this.#loop = new WriteLoop({
+    const { patience, first, calm } = options;
+    if (writer.shards) journal.markAsSharded();
+    this.#writes = new ShardWrites({
       clock: this.#clock,
       journal,
+      writer,
       first,
       pace: this.#pace,
       patience,
-      atOnce: writer.atOnce,
-      write: (number, stop) => writer.write(number, stop),
+      calm,
       done: (write, why) => {
         this.#lastWriteError = why;
         if (write.isStored) this.#newestAcknowledged = Math.max(this.#newestAcknowledged, write.seq);
         if (write.isStored) this.#acknowledged.push({ seq: write.seq, at: write.at });
-        this.#health.recordWrite(write, why);
       },
-    });
-    this.#health = new ClusterHealthTracker(this.#clock, this.#loop, {
-      pace: this.#pace,
-      calm: options.calm,
     });
   }
 
@@ -185,11 +182,11 @@ class OutageTryRunner {
     const { logs, stop, save } = this.#options;
     save(this.#recorded);
     for (const [i, log] of this.#logs.entries()) log.follow(logs[i]!, this.#tools.commands, this.#tools.over);
-    this.#loop.start();
+    this.#writes.start();
     let failure: FlatlineError | undefined;
     try {
       await this.#waitUntilHealthy();
-      this.#firstHealthyAt = this.#health.recoveredAt;
+      this.#firstHealthyAt = this.#writes.recoveredAt;
       await this.#tryAll();
     } catch (error) {
       // The tries that completed before the error still count.
@@ -197,7 +194,7 @@ class OutageTryRunner {
       if (error instanceof FlatlineError) failure = error;
       else if (!stop.aborted) throw error;
     } finally {
-      this.#loop.stop();
+      this.#writes.stop();
     }
     return { recorded: this.#recorded, ...(failure && { failure }) };
   }
@@ -263,7 +260,7 @@ class OutageTryRunner {
     if (stop.aborted) return false;
     const { end } = this.#tries.at(-1)!;
     // Writes that are still hanging are awaited, so that the journal shows how long they hung.
-    while (!stop.aborted && (this.#loop.waitingSince ?? end) < end) await sleep(HEALTH_POLL_INTERVAL_MS);
+    while (!stop.aborted && (this.#writes.waitingSince ?? end) < end) await sleep(HEALTH_POLL_INTERVAL_MS);
     const acknowledged = this.#newestAcknowledged;
     await this.#readBack();
     const isDiscarding = !atEnd && gate && !(await this.#awaitStoredWrites(acknowledged));
@@ -275,7 +272,7 @@ class OutageTryRunner {
     if (atEnd) {
       const waited = formatDuration(this.#recoveryLimit);
       say(
-        `the cluster has not recovered after ${waited}, so the remaining trials are skipped: ${this.#health.trouble}`,
+        `the cluster has not recovered after ${waited}, so the remaining trials are skipped: ${this.#writes.trouble}`,
       );
     }
     return atEnd === undefined;
@@ -384,7 +381,7 @@ class OutageTryRunner {
    * only cause.
    */
   #isHealthy(): boolean {
-    return this.#health.isHealthy && !this.#logs.some((log) => log.isBlind);
+    return this.#writes.isHealthy && !this.#logs.some((log) => log.isBlind);
   }
 
   /**
@@ -402,7 +399,7 @@ class OutageTryRunner {
    */
   async #awaitRecovery(): Promise<FailedRecovery | undefined> {
     const { stop, calm, gate } = this.#options;
-    const health = this.#health;
+    const health = this.#writes;
     const limit = this.#recoveryLimit;
     const from = this.#clock.now();
     // The fault may take effect a moment later or not at all, so only writes from this point on show a
@@ -423,7 +420,7 @@ class OutageTryRunner {
    * are --before commands, because one of them may be the cause.
    */
   #recordRelapse(): void {
-    if (this.#options.before.length === 0 && !this.#health.hasFullyRecovered)
+    if (this.#options.before.length === 0 && !this.#writes.hasFullyRecovered)
       this.#giveUpOnLastTry('relapsed');
   }
 
@@ -449,8 +446,8 @@ class OutageTryRunner {
       const waited = this.#clock.now() - from;
       const why = this.#logs.some((log) => log.isBlind)
         ? 'a node has suspended failure detection after a process pause'
-        : (unready ?? this.#health.trouble);
-      const isFirst = !this.#health.hasWritten;
+        : (unready ?? this.#writes.trouble);
+      const isFirst = !this.#writes.hasWritten;
       const isOverdue = waited > limit + calm;
       // A writer reports what only the user can fix, such as a missing privilege, as a FlatlineError.
       if (isFirst && this.#lastWriteError instanceof FlatlineError) throw this.#lastWriteError;
@@ -530,10 +527,12 @@ class OutageTryRunner {
   }
 
   get #recorded(): RecordedOutageTries {
-    const reasons = [...this.#health.reasons].sort(([, a], [, b]) => b - a).slice(0, MAX_RECORDED_REASONS);
+    const reasons = [...this.#writes.reasons].sort(([, a], [, b]) => b - a).slice(0, MAX_RECORDED_REASONS);
     const { patience } = this.#options;
+    const { shards } = this.#tools.writer;
     return {
       pace: this.#pace,
+      ...(shards && { shards }),
       patience,
       well: this.#firstHealthyAt,
       tries: [...this.#tries],

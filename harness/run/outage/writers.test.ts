@@ -1,5 +1,5 @@
 import { createServer as createHttpServer } from 'node:http';
-import { type AddressInfo, createServer, type Server } from 'node:net';
+import type { AddressInfo, Server } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { ShellCommandRunner } from './commands.ts';
 import { createOutageWriter } from './writers.ts';
@@ -18,34 +18,6 @@ async function portOf(server: Server): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-/** Starts a fake Redis that requires a password and stores numbers. It also answers as its own Sentinel. */
-async function redis(password: string): Promise<{ port: number; stored: number[] }> {
-  const stored: number[] = [];
-  const server = createServer((socket) => {
-    let isKnown = password === '';
-    socket.on('data', (data) => {
-      const text = data.toString();
-      const words = text.match(/[^\s*$]+/g)!.filter((_, i) => text[0] !== '*' || i % 2 === 0);
-      const [name] = text[0] === '*' ? words.slice(1) : words;
-      if (name === 'AUTH') {
-        isKnown = words.at(-1) === password;
-        socket.write(isKnown ? '+OK\r\n' : '-WRONGPASS no\r\n');
-      } else if (!isKnown) socket.write('-NOAUTH Authentication required.\r\n');
-      else if (name === 'SENTINEL') {
-        const { port } = server.address() as AddressInfo;
-        socket.write(
-          words[2] === 'shop' ? `*2\r\n$9\r\n127.0.0.1\r\n$${String(port).length}\r\n${port}\r\n` : '*-1\r\n',
-        );
-      } else {
-        stored.push(Number(words[2]));
-        socket.write(':1\r\n');
-      }
-    });
-    socket.on('error', () => undefined);
-  });
-  return { port: await portOf(server), stored };
-}
-
 /** Writes the number 17, and returns "stored" or the error message. */
 async function write(to: string, ok?: RegExp): Promise<string> {
   const writer = await createOutageWriter(
@@ -59,13 +31,11 @@ async function write(to: string, ok?: RegExp): Promise<string> {
   );
 }
 
-test('logs in to Redis, also through a Sentinel with a port and a master of its own', async () => {
-  const { port, stored } = await redis('p@ss');
-  expect(await write(`redis://:p%40ss@127.0.0.1:${port}`)).toBe('stored');
-  expect(await write(`redis-sentinel://:p%40ss@127.0.0.1:1,127.0.0.1:${port}/shop`)).toBe('stored');
-  expect(stored).toEqual([17, 17]);
-  expect(await write(`redis://:wrong@127.0.0.1:${port}`)).toMatch(/^WRONGPASS/);
-  expect(await write(`redis://127.0.0.1:${port}`)).toMatch(/NOAUTH/);
+test('an address is not taken for a command, whatever its scheme contains', async () => {
+  await expect(write('mongodb+srv://me:secret@localhost/shop')).rejects.toMatchObject({
+    code: 'unsupported',
+  });
+  await expect(write('redis+sentinel://localhost/shop/x')).rejects.toMatchObject({ code: 'invalid-value' });
 });
 
 test('sends the number and the login of an address over HTTP', async () => {

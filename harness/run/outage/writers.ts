@@ -10,6 +10,7 @@ import type { ShellCommandRunner } from './commands.ts';
 import { getFailureOutputPattern } from './exit-codes.ts';
 import { createHttpWriter } from './http.ts';
 import { createPostgresWriter } from './postgres/writer.ts';
+import { interpretRedisAddress, isRedisScheme } from './redis/address.ts';
 import { extractFailureReason } from './shell.ts';
 import { createSystemAddressWriter } from './system-client.ts';
 import { type OutageWriter, substituteWriteNumber } from './writer.ts';
@@ -32,7 +33,7 @@ export interface OutageWriterOptions {
   say?(line: string): void;
 }
 
-const ADDRESS = /^(?:(?<method>[A-Z]+) )?(?<written>[a-z][\w-]*:\/\/.+)$/s;
+const ADDRESS = /^(?:(?<method>[A-Z]+) )?(?<written>[a-z][\w+.-]*:\/\/.+)$/s;
 
 /**
  * Returns whether the writer for these options can list the stored writes. Commands, client programs and HTTP
@@ -57,9 +58,15 @@ export async function createOutageWriter(
   const address = parseUrlWithCredentials(url, 'flag --write');
   const { scheme } = address;
   if (/^https?$/.test(scheme)) return { ...createHttpWriter(method, address, options.ok), ...reader };
-  if (/^postgres(ql)?$/.test(scheme))
-    return { ...createPostgresWriter(address, (line) => options.say?.(`warning: ${line}`)), ...reader };
-  return { ...(await createSystemAddressWriter(address, patience)), ...reader };
+  const warn = (line: string): void => options.say?.(`warning: ${line}`);
+  if (/^postgres(ql)?$/.test(scheme)) return { ...createPostgresWriter(address, warn), ...reader };
+  if (isRedisScheme(scheme)) {
+    // ioredis is loaded only when it is needed.
+    const { createRedisWriter } = await import('./redis/writer.ts');
+    const writer = await createRedisWriter(interpretRedisAddress(address), patience, over, warn);
+    return { ...writer, ...reader };
+  }
+  return { ...(await createSystemAddressWriter(address, patience, warn)), ...reader };
 }
 
 function createCommandWriter(

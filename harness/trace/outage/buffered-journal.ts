@@ -11,6 +11,7 @@ import {
   JournalReader,
   type JournalRecord,
   RECORD_BYTES,
+  SHARDED_JOURNAL_VERSION,
 } from '../journal.ts';
 import { type JournalChecksum, WRITES_JOURNAL_FILE } from './format.ts';
 import { RunningChecksum } from './writes-journal.ts';
@@ -34,6 +35,11 @@ export class BufferedWritesJournal {
       throw this.#writeError(error);
     }
     this.#buffer(JOURNAL_HEADER);
+  }
+
+  /** Declares that the journal holds the writes to several shards. Call this before anything is flushed. */
+  markAsSharded(): void {
+    encodeJournalRecord({ ...JOURNAL_HEADER, seq: SHARDED_JOURNAL_VERSION }, this.#bytes);
   }
 
   /** Appends a record. Never throws: a record that cannot be written to disk waits for the next flush. */

@@ -18,6 +18,11 @@ export interface JournalChecksum {
 export interface RecordedOutageTries {
   /** The time between two writes. */
   readonly pace: Ms;
+  /**
+   * The names of the shards, if the cluster has several. `pace` then applies to each, and the journal has
+   * `SHARDED_JOURNAL_VERSION`.
+   */
+  readonly shards?: readonly string[];
   /** How long the client waits for a response. */
   readonly patience: Ms;
   /** When the cluster first became healthy. */
