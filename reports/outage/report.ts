@@ -36,6 +36,7 @@ import { buildWriteDowntimeChart } from './chart.ts';
 import { buildOutageLossBlocks, formatOutageLossHeadline } from './lost-writes.ts';
 import { describeShards } from './shards.ts';
 import { describeUnfinishedTry } from './unfinished.ts';
+import { buildTimeoutAdvice } from './timeout-advice.ts';
 
 export function buildOutageReport(result: OutageResult): Report<OutageResult> {
   const { settings: configurations, commands, flatline, date, reasons } = result;
@@ -218,7 +219,9 @@ function describePhases(
           ),
           // Give no timeout advice if configurations are being compared. Each is set up by a `--before`
           // command, and flatline cannot tell which value that command sets.
-          ...(system && name === undefined ? buildTimeoutAdvice(system, detectedAfter, medianTry) : []),
+          ...(system && name === undefined
+            ? buildTimeoutAdvice(system, detectedAfter, medianTry.failed)
+            : []),
         ]
       : []),
     ...(system && detectedAfter === undefined
@@ -271,44 +274,6 @@ function buildTimelineBlock(summary: string, tryResult: OutageTryResult, detecte
     isLogLate(tryResult) ? `${resumed}, before the log named a new leader` : resumed,
   ]);
   return { kind: 'details', summary, open: true, blocks: [{ kind: 'facts', facts }] };
-}
-
-function buildTimeoutAdvice(
-  { name, setting, flags = `--system ${name}` }: NonNullable<OutageResult['system']>,
-  detectedAfter: Ms,
-  { failed }: OutageTryResult,
-): ReportBlock[] {
-  if (!setting) return [];
-  const value = formatDurationSpaced(setting.value);
-  if (detectedAfter < setting.noticed / 2)
-    return [
-      createTextBlock(
-        `${setting.name} (${value}) had no effect: the fault was detected immediately, as happens when a crashed process closes its sockets. A host failure would be detected after about ${formatMeasuredSeconds(setting.noticed)}.`,
-      ),
-    ];
-  if (detectedAfter / failed < 0.3)
-    return [
-      createTextBlock(
-        `Detection is not the bottleneck: ${formatMeasuredSeconds(failed - detectedAfter)} of the ${formatMeasuredSeconds(failed)} downtime came after detection, and ${setting.name} does not affect that part.`,
-      ),
-    ];
-  const { shorter } = setting;
-  const gain = shorter
-    ? ` With ${formatDurationSpaced(shorter.value)}, the downtime would be about ${formatMeasuredSeconds(Math.max(0, failed - shorter.saves))}.`
-    : '';
-  return [
-    createTextBlock(
-      `${setting.name} (${value}) accounts for ${formatMeasuredSeconds(Math.min(detectedAfter, failed))} of the ${formatMeasuredSeconds(failed)} downtime. A lower value can save at most that much.${gain}`,
-    ),
-    ...(shorter
-      ? [
-          createTextBlock(
-            `To see how many false positives a lower value would cause, run: flatline tune ${flags}`,
-            'aside',
-          ),
-        ]
-      : []),
-  ];
 }
 
 /**
