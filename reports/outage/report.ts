@@ -284,9 +284,10 @@ function describeLossWindow({ tries, name }: OutageConfigurationResult): ReportB
   const longest = findMax(tries.map(({ forgotten }) => forgotten ?? 0));
   if (longest < MIN_NOTABLE_DURATION_MS) return [];
   const which = name === undefined ? '' : `With ${name}: `;
+  const acknowledger = tries.some(({ shards }) => shards) ? 'one shard' : 'the cluster';
   return [
     createTextBlock(
-      `${which}For up to ${formatMeasuredSeconds(longest)}, every write that the cluster acknowledged was later lost.`,
+      `${which}For up to ${formatMeasuredSeconds(longest)}, every write that ${acknowledger} acknowledged was later lost.`,
       'warning',
     ),
   ];
