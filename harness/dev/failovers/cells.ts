@@ -1,44 +1,71 @@
 /**
  * Formats the cells of the failover tables. In `3.20 s (2.90–3.40, 5)`, the numbers are the median, the range
- * and the number of faults.
+ * and the number of faults. The faults of one cell must be of the same kind, such as crashes.
  */
 import type { Ms } from '../../base/model.ts';
+import type { Failover } from '../../base/result/failovers.ts';
 import { findMax, findMin } from '../../base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../base/util/format-time.ts';
-import { computeMedianOutage, summarizeFailoversByKind } from '../../judge/scoring/real-systems/failovers.ts';
+import {
+  computeMedianOutage,
+  type DowntimeSelector,
+  selectAnyClient,
+  summarizeWriteDowntimes,
+} from '../../judge/scoring/real-systems/failovers.ts';
 import { MIN_WRITE_OUTAGE_MS } from '../../trace/writes.ts';
-import type { MeasuredFailover } from './data.ts';
 
-/**
- * Formats a table cell with the write downtime and the lost writes. All `faults` must be of the same kind,
- * such as crashes.
- */
-export function formatWriteDowntimeCell(faults: readonly MeasuredFailover[]): string {
-  const [typical] = summarizeFailoversByKind(faults.map((fault) => ({ ...fault, trial: 0 })));
-  if (!typical?.writes) return NOT_MEASURED;
-  const { failed } = typical.writes;
-  const { typical: time, isLonger } = computeMedianOutage(typical.writes);
-  const cell =
-    failed.length === 0
-      ? `none (${faults.length})`
-      : formatCell(failed, faults.length, `${isLonger ? 'over ' : ''}${formatMeasuredSeconds(time)}`);
-  // A partitioned node may acknowledge writes that are later lost.
-  const lost = faults
-    .map(({ outage }) => outage!.forgotten)
-    .filter((length) => length >= MIN_WRITE_OUTAGE_MS);
-  if (lost.length === 0) return cell;
-  const lostText = `${formatMeasuredSeconds(computeMedian(lost))} of writes lost`;
-  return failed.length === 0 ? formatCell(lost, faults.length, lostText) : `${cell}, ${lostText}`;
+const NOT_MEASURED = 'not measured yet';
+
+/** Formats the time until any client could write again, and the lost writes. */
+export function formatWriteDowntimeCell(faults: readonly Failover[]): string {
+  const downtime = formatClientDowntimeCell(faults, selectAnyClient);
+  const lost = formatLostWrites(faults);
+  return lost === undefined ? downtime : `${downtime}; ${lost}`;
+}
+
+/** Formats the time until the selected client could write again. */
+export function formatClientDowntimeCell(faults: readonly Failover[], select: DowntimeSelector): string {
+  const summary = summarizeWriteDowntimes(faults, limitToFaultLength(select));
+  if (!summary) return NOT_MEASURED;
+  const leftOut = summary.duringOutage > 0 ? `; ${summary.duringOutage} left out` : '';
+  if (summary.faults === 0) return `${NOT_MEASURED}${leftOut}`;
+  if (summary.failed.length === 0) {
+    // A single client has no outage if its write only waits for the failover, however long that takes.
+    const text = select === selectAnyClient ? `under ${MIN_WRITE_OUTAGE_MS / 1000} s` : 'no outage';
+    return `${text} (${summary.faults})${leftOut}`;
+  }
+  const { typical, isLonger } = computeMedianOutage(summary);
+  const median = `${isLonger ? 'over ' : ''}${formatMeasuredSeconds(typical)}`;
+  return `${median} ${formatRange(summary.failed, summary.faults)}${leftOut}`;
 }
 
 /**
- * Formats a table cell with the write downtime of a second client, which uses the default request timeout of
- * a common client library.
+ * Ends an outage that lasted to the end of the trial with its fault. Otherwise its lower bound would show
+ * only how much of the trial was left.
  */
-export function formatDefaultClientDowntimeCell(faults: readonly MeasuredFailover[]): string {
-  return formatWriteDowntimeCell(
-    faults.map(({ outage: _, patient = [], ...fault }) => ({ ...fault, outage: patient[0]! })),
-  );
+function limitToFaultLength(select: DowntimeSelector): DowntimeSelector {
+  return (failover) => {
+    const downtime = select(failover);
+    const { healed = Number.POSITIVE_INFINITY } = failover;
+    return downtime?.end === 'open' && downtime.time >= healed ? { ...downtime, end: 'healed' } : downtime;
+  };
+}
+
+/** States the lost writes together with the length of the fault, on which their amount can depend. */
+function formatLostWrites(faults: readonly Failover[]): string | undefined {
+  const losses = faults
+    .map(({ outage, healed }) => ({ lost: outage?.forgotten ?? 0, length: healed! }))
+    .filter(({ lost }) => lost >= MIN_WRITE_OUTAGE_MS);
+  if (losses.length === 0) return undefined;
+  const length = formatMeasuredSeconds(computeMedian(losses.map((loss) => loss.length)));
+  const fault = `the ${length} ${faults[0]!.kind === 'isolated' ? 'partition' : 'fault'}`;
+  const outlastsFault = losses.every((loss) => loss.lost >= loss.length);
+  const times = losses.map((loss) => (outlastsFault ? loss.lost - loss.length : loss.lost));
+  const median = formatMeasuredSeconds(computeMedian(times));
+  const text = outlastsFault
+    ? `lost all writes during ${fault} and ${median} more`
+    : `lost ${median} of writes in ${fault}`;
+  return `${text} ${formatRange(times, faults.length)}`;
 }
 
 /**
@@ -46,29 +73,26 @@ export function formatDefaultClientDowntimeCell(faults: readonly MeasuredFailove
  * @param getTime returns undefined if the event never happened
  */
 export function formatEventTimeCell(
-  faults: readonly MeasuredFailover[],
-  getTime: (fault: MeasuredFailover) => Ms | undefined,
+  faults: readonly Failover[],
+  getTime: (fault: Failover) => Ms | undefined,
 ): string {
+  if (faults.length === 0) return NOT_MEASURED;
   const times = faults.flatMap((fault) => getTime(fault) ?? []);
-  return faults.length === 0
-    ? NOT_MEASURED
-    : formatCell(times, faults.length, formatMeasuredSeconds(computeMedian(times)));
+  if (times.length === 0) return `never (${faults.length})`;
+  return `${formatMeasuredSeconds(computeMedian(times))} ${formatRange(times, faults.length)}`;
 }
 
 /**
- * Returns the median of some detection times. It uses the same method as the median write downtime, so that a
- * table never shows the detection later than the recovery of writes.
+ * Returns the median of some times. It uses the same method as the median write downtime, so that a table
+ * never shows the detection later than the recovery of writes.
  */
 function computeMedian(times: readonly Ms[]): Ms | null {
   return computeMedianOutage({ failed: times, unended: [] }).typical;
 }
 
-const NOT_MEASURED = 'not measured yet';
-
-function formatCell(times: readonly Ms[], faults: number, typical: string): string {
-  if (times.length === 0) return `never (${faults})`;
+function formatRange(times: readonly Ms[], faults: number): string {
   const number = times.length === faults ? String(faults) : `${times.length} of ${faults}`;
   const from = formatMeasuredSeconds(findMin(times)).replace(' s', '');
   const to = formatMeasuredSeconds(findMax(times)).replace(' s', '');
-  return `${typical} (${times.length > 1 ? `${from}–${to}, ` : ''}${number})`;
+  return `(${times.length > 1 ? `${from}–${to}, ` : ''}${number})`;
 }

@@ -1,6 +1,8 @@
 /** The format of docs/failovers.json, which records how each system reacted to each fault. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import type { Failover } from '../../base/result/failovers.ts';
+import { FlatlineError } from '../../base/util/errors.ts';
+import { MAX_LOAD_PER_CORE } from './products.ts';
 
 export interface SystemFailoverResults {
   /** The name of the system, as passed to `--system`. */
@@ -19,16 +21,48 @@ export interface SystemFailoverResults {
 export interface FailoverTrialResult {
   /** The date of the trial, as in 2026-12-24. */
   readonly date: string;
-  /** The host's load average per core at the end of the trial. Above 1, processes had to wait for a CPU. */
-  readonly load: number;
+  /** The highest 1-minute load average per core during the trial. */
+  readonly peakLoad: number;
+  /** Set if the system ran alone, because its trials had overloaded the host beside another system. */
+  readonly alone?: true;
   readonly failovers: readonly MeasuredFailover[];
 }
 
 export type MeasuredFailover = Omit<Failover, 'trial'>;
 
-/** Reads the stored measurements in file order. Returns an empty list if the file does not exist. */
+/** Returns whether a fault struck a complete cluster that took writes, and so counts as a sample. */
+export function isCountedFailover({ early, downtime }: MeasuredFailover): boolean {
+  return !early && !downtime?.duringOutage;
+}
+
+export function listCountedFailovers(
+  trials: readonly FailoverTrialResult[],
+  kind: Failover['kind'],
+): Failover[] {
+  return trials.flatMap(({ failovers }, trial) =>
+    failovers
+      .filter((failover) => failover.kind === kind && isCountedFailover(failover))
+      .map((failover) => ({ ...failover, trial })),
+  );
+}
+
+/**
+ * Reads the stored measurements in file order. Returns an empty list if the file does not exist.
+ * @throws if a trial exceeds the load limit, so that such a trial is never published
+ */
 export function readFailoverResults(file: string): SystemFailoverResults[] {
-  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as SystemFailoverResults[]) : [];
+  if (!existsSync(file)) return [];
+  const stored = JSON.parse(readFileSync(file, 'utf8')) as SystemFailoverResults[];
+  const overloaded = stored.find(
+    ({ trials }) => !trials.every(({ peakLoad }) => peakLoad < MAX_LOAD_PER_CORE),
+  );
+  if (overloaded)
+    throw new FlatlineError(
+      'invalid-file',
+      `a trial of ${overloaded.system} has no peakLoad below ${MAX_LOAD_PER_CORE}`,
+      { where: file, fix: 'delete that trial, and run npm run failovers' },
+    );
+  return stored;
 }
 
 /** Writes the measurements as JSON with one fault per line, so that a diff shows what is new. */
@@ -37,5 +71,5 @@ export function writeFailoverResults(file: string, systems: readonly SystemFailo
     `${JSON.stringify(about).slice(0, -1)},"failovers":[\n${failovers.map((failover) => JSON.stringify(failover)).join(',\n')}]}`;
   const formatSystem = ({ trials, ...about }: SystemFailoverResults): string =>
     `${JSON.stringify(about).slice(0, -1)},"trials":[\n${trials.map(formatTrial).join(',\n')}]}`;
-  writeFileSync(file, `[\n${systems.map(formatSystem).join(',\n')}\n]\n`);
+  writeFileSync(file, systems.length === 0 ? '[]\n' : `[\n${systems.map(formatSystem).join(',\n')}\n]\n`);
 }

@@ -1,42 +1,40 @@
-/** Runs failover trials on one system until there are enough valid samples for each kind of fault. */
-import { readFileSync } from 'node:fs';
-import { availableParallelism, loadavg } from 'node:os';
-import { join } from 'node:path';
-import { parse } from 'yaml';
+/** Installs a system, and describes its remaining failover trials to the scheduler. */
+import { execaNode } from 'execa';
+import type { Ms } from '../../base/model.ts';
 import { hashJson } from '../../base/util/hash.ts';
-import { packageRoot } from '../../base/util/host.ts';
-import { parseDuration } from '../../base/util/units.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { getDefaultSettingValues, type System } from '../../catalogue/systems/model/define.ts';
 import { buildFirstNodeProcesses } from '../../catalogue/systems/run/shared/processes.ts';
-import { type RunOptions, run } from '../../index.ts';
+import { REAL_SYSTEM_CAPABILITIES } from '../../run/cluster/cluster.ts';
 import { findOrInstallPrograms, listRequiredPrograms } from '../../run/cluster/real/install.ts';
+import { DEFAULT_SETTLE_MS } from '../../run/cluster/system-processes.ts';
+import { loadScenario } from '../../run/scenario/load.ts';
 import { PUBLISHED_RESULTS_SEED } from '../scripts.ts';
 import type { FailoverTrialResult, SystemFailoverResults } from './data.ts';
-import { FAILOVER_FAULT_KINDS, FAILOVER_SCENARIO_NAME, MIN_SAMPLES_PER_FAULT_KIND } from './products.ts';
+import { FAILOVER_FAULT_KINDS, HEAVY_SYSTEM_NAMES } from './products.ts';
+import { buildScenarioWithFaultKinds, planRemainingTrials, readFailoverScenarioText } from './scenario.ts';
+import type { SystemWork } from './schedule.ts';
+import type { FailoverTrialMessage, FailoverTrialOutcome, FailoverTrialRequest } from './trial-process.ts';
 
-/**
- * The limit on trials per system. A fault that strikes while a node is still starting gives no valid sample,
- * so a system may need more trials than `MIN_SAMPLES_PER_FAULT_KIND`.
- */
-const MAX_TRIALS = 12;
+/** The time to start a cluster, read the writes back and score the trial. Judgement calls. */
+const TRIAL_OVERHEAD_MS = { light: 20_000, heavy: 45_000 };
 
 export interface MeasureFailoversOptions {
   readonly stop: AbortSignal;
   readonly log: (line: string) => void;
-  /** Called after each trial. */
+  /** Called after each trial that counts. */
   readonly save: (results: SystemFailoverResults) => void;
 }
 
 /**
- * Runs the trials that a system still needs, and saves the results after each trial.
+ * Installs the programs of a system, and returns the trials that it still needs.
  * @param previous earlier results, which are kept unless the program versions or the setup changed
  */
-export async function measureSystemFailovers(
+export async function prepareSystemWork(
   name: string,
   previous: SystemFailoverResults | undefined,
   { stop, log, save }: MeasureFailoversOptions,
-): Promise<void> {
+): Promise<SystemWork<FailoverTrialOutcome>> {
   const system = systems[name]!;
   const provisioned = await findOrInstallPrograms(listRequiredPrograms(system), log, stop);
   const about = {
@@ -45,90 +43,77 @@ export async function measureSystemFailovers(
     setup: hashSetup(system),
   };
   const isSame = previous && hashJson({ ...about, trials: previous.trials }) === hashJson(previous);
-  const trials = isSame ? [...previous.trials] : [];
-  for (let i = trials.length; i < MAX_TRIALS && !hasEnoughFailoverSamples(trials); i++) {
-    log(`${name}: trial ${i + 1}`);
-    const scenario =
-      i < MIN_SAMPLES_PER_FAULT_KIND
-        ? FAILOVER_SCENARIO_NAME
-        : buildScenarioWithFaultKinds(findUndersampledKinds(trials));
-    trials.push(await measureTrial(name, scenario, PUBLISHED_RESULTS_SEED + i, stop, log));
-    save({ ...about, trials });
-  }
+  if (previous && !isSame)
+    log(`${name}: its programs or its setup changed, so it is measured from the start`);
+  const trials: FailoverTrialResult[] = isSame ? [...previous.trials] : [];
+  const isHeavy = HEAVY_SYSTEM_NAMES.includes(name);
+  const overhead = TRIAL_OVERHEAD_MS[isHeavy ? 'heavy' : 'light'] + (system.run!.settle ?? DEFAULT_SETTLE_MS);
+  const lengths = await listPlannedLengths(name);
+  return {
+    name,
+    isHeavy,
+    mustRunAlone: trials.some(({ alone }) => alone),
+    estimateTrials: () =>
+      planRemainingTrials(name, trials).map(({ length }) => lengths[length - 1]! + overhead),
+    runTrial(signal, onMeasuring) {
+      const kinds = planRemainingTrials(name, trials)[0]!;
+      log(`${name}: trial ${trials.length + 1} (${kinds.join(', ')})`);
+      const request: FailoverTrialRequest = {
+        system: name,
+        scenario: buildScenarioWithFaultKinds(kinds),
+        seed: PUBLISHED_RESULTS_SEED + trials.length,
+      };
+      return runTrialProcess(request, signal, onMeasuring, log);
+    },
+    save({ date, failovers }, { peakLoad, mustRunAlone }) {
+      trials.push({ date, peakLoad, ...(mustRunAlone && { alone: true }), failovers });
+      save({ ...about, trials });
+    },
+  };
 }
 
 /** Hashes the scenario and how the system is started, so that stale results can be recognized. */
 function hashSetup(system: System): string {
   const processes = buildFirstNodeProcesses(system, getDefaultSettingValues(system));
-  return hashJson([readScenarioText(), system.run!.members, processes]).slice(0, 8);
+  return hashJson([readFailoverScenarioText(), system.run!.members, processes]).slice(0, 8);
 }
 
-const readScenarioText = (): string =>
-  readFileSync(join(packageRoot(), 'scenarios', `${FAILOVER_SCENARIO_NAME}.yaml`), 'utf8');
-
-type Kind = (typeof FAILOVER_FAULT_KINDS)[number];
-
-function findUndersampledKinds(trials: readonly FailoverTrialResult[]): Kind[] {
-  const counted = trials.flatMap(({ failovers }) => failovers).filter(({ early }) => !early);
-  return FAILOVER_FAULT_KINDS.filter(
-    (kind) => counted.filter((failover) => failover.kind === kind).length < MIN_SAMPLES_PER_FAULT_KIND,
+/** Returns the length of a trial with one fault, two faults and so on, as stretched for the system. */
+function listPlannedLengths(system: string): Promise<Ms[]> {
+  return Promise.all(
+    FAILOVER_FAULT_KINDS.map(async (_, i) => {
+      const scenario = buildScenarioWithFaultKinds(FAILOVER_FAULT_KINDS.slice(0, i + 1));
+      const planned = await loadScenario(scenario, REAL_SYSTEM_CAPABILITIES, {
+        systems: { written: [system], folder: '.', where: 'npm run failovers' },
+      });
+      return planned.planOf(0).end;
+    }),
   );
 }
 
-export const hasEnoughFailoverSamples = (trials: readonly FailoverTrialResult[]): boolean =>
-  findUndersampledKinds(trials).length === 0;
-
-/**
- * Returns the failover scenario with only the given kinds of fault, in reverse order. Some nodes need minutes
- * to recover from a fault, as Pekko's do after a host failure. In the usual order, the faults after such a
- * fault would never yield a valid sample.
- */
-export function buildScenarioWithFaultKinds(kinds: readonly Kind[]): NonNullable<RunOptions['scenario']> {
-  const fullScenario = parse(readScenarioText()) as { phases: [{ for: string; faults: { at: string }[] }] };
-  const [phase] = fullScenario.phases;
-  const faults = kinds
-    .toReversed()
-    .map((kind, i) => ({ ...phase.faults[FAILOVER_FAULT_KINDS.indexOf(kind)]!, at: phase.faults[i]!.at }));
-  const length = parseDuration(phase.faults[kinds.length]?.at ?? phase.for)!;
-  return {
-    ...fullScenario,
-    name: FAILOVER_SCENARIO_NAME,
-    phases: [{ ...phase, for: `${length}ms`, faults }],
-  } as NonNullable<RunOptions['scenario']>;
-}
-
-async function measureTrial(
-  system: string,
-  scenario: NonNullable<RunOptions['scenario']>,
-  seed: number,
-  signal: AbortSignal,
+async function runTrialProcess(
+  request: FailoverTrialRequest,
+  stop: AbortSignal,
+  onMeasuring: (isMeasuring: boolean) => void,
   log: MeasureFailoversOptions['log'],
-): Promise<FailoverTrialResult> {
-  const { json } = await run({
-    scenario,
-    system,
-    seed,
-    trials: 1,
-    jobs: 1,
-    signal,
-    log,
-    // Keep the logs and the report, which explain why a system behaved as it did.
-    out: join(packageRoot(), '.flatline'),
-    keepLogs: true,
-    reporters: ['html'],
+): Promise<FailoverTrialOutcome> {
+  const child = execaNode(new URL('trial-process.ts', import.meta.url), {
+    ipcInput: request as never,
+    cancelSignal: stop,
+    gracefulCancel: true,
+    stderr: 'inherit',
+    reject: false,
+    // Ctrl-C then reaches only this process, which stops the child.
+    detached: true,
   });
-  const [{ rows, invalid }] = json.scenarios as [(typeof json.scenarios)[number]];
-  if (invalid.length > 0) throw new Error(`the trial is invalid: ${invalid.join('; ')}`);
-  return {
-    date: json.startedAt.slice(0, 10),
-    load: Number((loadavg()[1]! / availableParallelism()).toFixed(1)),
-    failovers: rows[0]!.failovers!.map(({ trial: _, ...failover }) => roundNumbers(failover)),
-  };
-}
-
-function roundNumbers<T>(value: T): T {
-  const text = JSON.stringify(value, (_, field: unknown) =>
-    typeof field === 'number' ? Math.round(field) : field,
-  );
-  return JSON.parse(text) as T;
+  for await (const message of child.getEachMessage() as AsyncIterable<FailoverTrialMessage>) {
+    if (message.kind === 'measuring') onMeasuring(message.isMeasuring);
+    else if (message.kind === 'failed') throw new Error(message.reason);
+    else {
+      log(`${request.system}: the logs are in ${message.folder}`);
+      return message.outcome;
+    }
+  }
+  const { signal, exitCode } = await child;
+  throw new Error(`the trial’s process exited unexpectedly (${signal ?? `exit code ${exitCode}`})`);
 }

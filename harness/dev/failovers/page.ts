@@ -1,17 +1,27 @@
 /** Renders the tables of docs/failovers.md, which show how each system reacted to each fault. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { median } from '../../base/stats/arrays.ts';
-import { formatDurationAbbreviated } from '../../base/util/format-time.ts';
+import type { Failover } from '../../base/result/failovers.ts';
+import { findMax, median } from '../../base/stats/arrays.ts';
+import { formatDurationAbbreviated, formatMeasuredSeconds } from '../../base/util/format-time.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { systems } from '../../catalogue/systems/index.ts';
+import { selectClientWithTimeout, selectFirstClient } from '../../judge/scoring/real-systems/failovers.ts';
 import { replaceGeneratedSection } from '../generated-part.ts';
-import { formatDefaultClientDowntimeCell, formatEventTimeCell, formatWriteDowntimeCell } from './cells.ts';
-import { type MeasuredFailover, readFailoverResults, type SystemFailoverResults } from './data.ts';
+import { formatClientDowntimeCell, formatEventTimeCell, formatWriteDowntimeCell } from './cells.ts';
+import {
+  isCountedFailover,
+  listCountedFailovers,
+  readFailoverResults,
+  type SystemFailoverResults,
+} from './data.ts';
 import {
   FAILOVER_FAULT_KINDS,
   FAILOVER_SCENARIO_NAME,
   FAILOVER_SYSTEM_NAMES,
+  type FailoverFaultKind,
+  MAX_CONCURRENT_SYSTEMS,
+  MAX_LOAD_PER_CORE,
   MIN_SAMPLES_PER_FAULT_KIND,
 } from './products.ts';
 
@@ -31,7 +41,7 @@ export function insertFailoverTables(page: string, measured: readonly SystemFail
 }
 
 export function renderFailoverTables(measured: readonly SystemFailoverResults[]): string {
-  const allSystems = FAILOVER_SYSTEM_NAMES.map(
+  const all = FAILOVER_SYSTEM_NAMES.map(
     (system): SystemFailoverResults =>
       measured.find((results) => results.system === system) ?? {
         system,
@@ -40,146 +50,173 @@ export function renderFailoverTables(measured: readonly SystemFailoverResults[])
         trials: [],
       },
   );
-  const withTrials = allSystems.filter(({ trials }) => trials.length > 0);
-  const withDefaultClient = withTrials.filter((results) => getClient(results)?.usual);
+  const stores = all.filter(getClient);
+  const others = all.filter((results) => !getClient(results));
+  const mongodb = all.find(({ system }) => system === 'mongodb')!;
   return [
+    `**Every trial ran at a load below ${MAX_LOAD_PER_CORE} per core, with at most ${MAX_CONCURRENT_SYSTEMS} systems on the host.** The load is the 1-minute load average divided by the number of cores, and is read every second from the time the cluster is ready. A trial that reached the limit was discarded and repeated. *Peak load* is the highest load in any trial of the row.`,
     '### Write downtime',
-    'Measured by a client with a 0.5 s request timeout.',
-    renderTable('system', allSystems.filter(getClient), formatSystemName, formatWriteDowntimeCell),
+    'The time from the fault until the first acknowledgement to any client (`write_downtime`).',
+    renderTable(
+      'system',
+      stores.map((results) => ({ name: formatStoreName(results), results, cell: formatWriteDowntimeCell })),
+    ),
     '### Time until all nodes detected the fault',
     'These systems only track which nodes are in the cluster. They accept no writes, so they have no write downtime.',
     renderTable(
       'system',
-      allSystems.filter((results) => !getClient(results)),
-      formatSystemName,
-      formatDetectedByAllCell,
+      others.map((results) => ({ name: formatSystemName(results), results, cell: formatDetectedByAllCell })),
     ),
-    ...(withDefaultClient.length > 0
-      ? [
-          '### Write downtime with a default client',
-          'Measured by a second client that uses the default request timeout of a common client library.',
-          renderTable(
-            'system and client',
-            withDefaultClient,
-            formatSystemAndClient,
-            formatDefaultClientDowntimeCell,
-          ),
-        ]
-      : []),
-    ...(withTrials.length > 0
-      ? [
-          '### Time to first suspicion',
-          'The time until any other node suspected the targeted node.',
-          renderTable('system', withTrials, formatSystemName, formatFirstSuspicionCell),
-          '### Host load during the measurements',
-          renderLoadTable(withTrials),
-        ]
-      : []),
+    '### Downtime of a single client',
+    'The time until one client could write again, by its request timeout. The rows with 0.5 s are the metric `write_outage`. All clients are flatline’s own. A client library with the same timeout can be faster or slower, because it finds the new leader in its own way.',
+    renderTable(
+      'system and client',
+      stores.flatMap((results) =>
+        listClientCells(results).map(({ name, cell }) => ({
+          name: `${formatStoreName(results)}: ${name}`,
+          results,
+          cell,
+        })),
+      ),
+    ),
+    '### Election and first write in MongoDB',
+    'MongoDB can elect a primary long before it acknowledges a majority write. All times count from the fault.',
+    renderTable(formatStoreName(mongodb), [
+      { name: 'new primary elected', results: mongodb, cell: formatNewLeaderCell },
+      { name: 'first write acknowledged', results: mongodb, cell: formatWriteDowntimeCell },
+      { name: 'first write acknowledged within 0.5 s', results: mongodb, cell: formatFirstClientCell },
+    ]),
+    '### Time to first suspicion',
+    'The time until any other node suspected the targeted node.',
+    renderTable(
+      'system',
+      all.map((results) => ({ name: formatSystemName(results), results, cell: formatFirstSuspicionCell })),
+    ),
+    '### Faults and trials',
+    'How long each fault lasted (median), and how many faults were left out of all tables.',
+    renderTrialsTable(all),
   ].join('\n\n');
 }
 
 /** Renders the results of one system as a table with a row for each kind of fault. */
 export function renderSystemFailoverTable(results: SystemFailoverResults): string {
-  const client = getClient(results);
-  const columns: readonly (readonly [string, Cell])[] = [
-    client ? ['write downtime', formatWriteDowntimeCell] : ['detected by all nodes', formatDetectedByAllCell],
-    ...(client?.usual
-      ? [[`write downtime with ${formatDefaultClient(results)}`, formatDefaultClientDowntimeCell] as const]
-      : []),
-    ['first suspicion', formatFirstSuspicionCell],
+  const columns: readonly NamedCell[] = [
+    getClient(results)
+      ? { name: 'write downtime', cell: formatWriteDowntimeCell }
+      : { name: 'detected by all nodes', cell: formatDetectedByAllCell },
+    ...listClientCells(results).slice(1),
+    { name: 'first suspicion', cell: formatFirstSuspicionCell },
   ];
+  const command = `npx flatline run ${FAILOVER_SCENARIO_NAME} --trials ${MIN_SAMPLES_PER_FAULT_KIND} --system ${results.system}`;
   return [
-    formatRow([formatSystemName(results), ...columns.map(([head]) => head)]),
+    formatRow([formatStoreName(results), ...columns.map(({ name }) => name)]),
     formatRow(['---', ...columns.map(() => '---')]),
     ...FAILOVER_FAULT_KINDS.map((kind) =>
       formatRow([
         FAULT_HEADINGS[kind],
-        ...columns.map(([, cell]) => cell(listValidFailovers(results, kind))),
+        ...columns.map(({ cell }) => cell(listCountedFailovers(results.trials, kind))),
       ]),
     ),
     '',
     '```sh',
-    `${formatRunCommand(results)}  # measured at a load of ${computeMedianLoad(results)} runnable processes per core`,
+    `${command}  # measured at a peak load of ${formatPeakLoad(results)} per core`,
     '```',
   ].join('\n');
 }
 
-type Cell = (faults: readonly MeasuredFailover[]) => string;
+type Cell = (faults: readonly Failover[]) => string;
+
+interface NamedCell {
+  readonly name: string;
+  readonly cell: Cell;
+}
+
+interface TableRow extends NamedCell {
+  readonly results: SystemFailoverResults;
+}
 
 const formatFirstSuspicionCell: Cell = (faults) => formatEventTimeCell(faults, (fault) => fault.noticed);
 const formatDetectedByAllCell: Cell = (faults) => formatEventTimeCell(faults, (fault) => fault.knownToAll);
+const formatNewLeaderCell: Cell = (faults) => formatEventTimeCell(faults, (fault) => fault.leader?.after);
+const formatFirstClientCell: Cell = (faults) => formatClientDowntimeCell(faults, selectFirstClient);
 const getClient = ({ system }: SystemFailoverResults) => systems[system]!.run!.client;
 const formatRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
 
-/** Returns the failovers of one kind, except those whose fault struck while a node was still starting. */
-function listValidFailovers(
-  { trials }: SystemFailoverResults,
-  kind: MeasuredFailover['kind'],
-): MeasuredFailover[] {
-  return trials.flatMap(({ failovers }) =>
-    failovers.filter((failover) => failover.kind === kind && !failover.early),
-  );
-}
-
-const FAULT_HEADINGS: Readonly<Record<(typeof FAILOVER_FAULT_KINDS)[number], string>> = {
+const FAULT_HEADINGS: Readonly<Record<FailoverFaultKind, string>> = {
   killed: 'crash (SIGKILL)',
   silent: 'host failure',
   isolated: 'partition',
   stopped: 'graceful shutdown (SIGTERM)',
 };
 
-function renderTable(
-  title: string,
-  rowResults: readonly SystemFailoverResults[],
-  rowName: (results: SystemFailoverResults) => string,
-  cell: Cell,
-): string {
-  const rows = rowResults.map((results) => [
-    rowName(results),
-    ...FAILOVER_FAULT_KINDS.map((kind) => cell(listValidFailovers(results, kind))),
-  ]);
+/** Lists a system's clients by their timeouts. No client library runs, so none is named. */
+function listClientCells(results: SystemFailoverResults): NamedCell[] {
+  const client = getClient(results);
+  if (!client) return [];
+  const first = { name: 'a client with a 0.5 s timeout', cell: formatFirstClientCell };
+  if (!client.usual) return [first];
+  const { patience } = client.usual;
   return [
-    formatRow([title, ...FAILOVER_FAULT_KINDS.map((kind) => FAULT_HEADINGS[kind])]),
-    '|---|---|---|---|---|',
-    ...rows.map(formatRow),
+    first,
+    {
+      name: `a client with a ${formatDurationAbbreviated(patience)} timeout`,
+      cell: (faults) => formatClientDowntimeCell(faults, selectClientWithTimeout(patience)),
+    },
+  ];
+}
+
+function renderTable(title: string, rows: readonly TableRow[]): string {
+  return [
+    formatRow([title, ...FAILOVER_FAULT_KINDS.map((kind) => FAULT_HEADINGS[kind]), 'peak load']),
+    '|---|---|---|---|---|--:|',
+    ...rows.map(({ name, results, cell }) =>
+      formatRow([
+        name,
+        ...FAILOVER_FAULT_KINDS.map((kind) => cell(listCountedFailovers(results.trials, kind))),
+        formatPeakLoad(results),
+      ]),
+    ),
   ].join('\n');
+}
+
+function renderTrialsTable(all: readonly SystemFailoverResults[]): string {
+  const rows = all.map((results) => {
+    const faults = results.trials.flatMap(({ failovers }) => failovers);
+    const length = median(faults.filter(isCountedFailover).flatMap(({ healed }) => healed ?? []));
+    const early = faults.filter((fault) => fault.early).length;
+    const duringOutage = faults.filter((fault) => !isCountedFailover(fault)).length - early;
+    return formatRow([
+      formatStoreName(results),
+      `\`${results.system}\``,
+      length === undefined ? '–' : formatMeasuredSeconds(length),
+      ...[results.trials.length, faults.length, early, duringOutage].map(String),
+    ]);
+  });
+  return [
+    '| system | `--system` | fault length | trials | faults | left out: a node was starting | left out: during an outage |',
+    '|---|---|--:|--:|--:|--:|--:|',
+    ...rows,
+  ].join('\n');
+}
+
+/** The part of a system that takes the writes, if it is not the part whose failure detector is measured. */
+const STORE_TITLES: Readonly<Record<string, string>> = { 'nats:route': 'NATS JetStream' };
+
+function formatStoreName(results: SystemFailoverResults): string {
+  return formatSystemName(results, STORE_TITLES[results.system]);
 }
 
 /**
  * Formats a system's name, as in `Patroni 4.1.5 with postgres 17.10`. An unmeasured system has no versions.
  */
-function formatSystemName({ system, programs: [main = '', ...others] }: SystemFailoverResults): string {
-  const title = systems[system]!.title.replace(/ \(.*\)$/, '');
+function formatSystemName(
+  { system, programs: [main = '', ...others] }: SystemFailoverResults,
+  title = systems[system]!.title.replace(/ \(.*\)$/, ''),
+): string {
   const name = [title, ...main.split(' ').slice(1)].join(' ');
   return others.length > 0 ? `${name} with ${others.join(' and ')}` : name;
 }
 
-function formatDefaultClient(results: SystemFailoverResults): string {
-  const { name, patience } = getClient(results)!.usual!;
-  return `${name} (${formatDurationAbbreviated(patience)} timeout)`;
-}
-
-const formatSystemAndClient = (results: SystemFailoverResults): string =>
-  `${formatSystemName(results)}: ${formatDefaultClient(results)}`;
-
-function formatRunCommand({ system }: SystemFailoverResults): string {
-  return `npx flatline run ${FAILOVER_SCENARIO_NAME} --trials ${MIN_SAMPLES_PER_FAULT_KIND} --system ${system}`;
-}
-
-/** Returns the median load over a system's trials, in runnable processes per core. */
-function computeMedianLoad({ trials }: SystemFailoverResults): number {
-  return median(trials.map(({ load }) => load))!;
-}
-
-function renderLoadTable(rowResults: readonly SystemFailoverResults[]): string {
-  const rows = rowResults.map((results) => [
-    formatSystemName(results),
-    `\`${results.system}\``,
-    String(computeMedianLoad(results)),
-  ]);
-  return [
-    formatRow(['system', '`--system`', 'runnable processes per core (median over trials)']),
-    '|---|---|--:|',
-    ...rows.map(formatRow),
-  ].join('\n');
+function formatPeakLoad({ trials }: SystemFailoverResults): string {
+  return trials.length === 0 ? '–' : findMax(trials.map(({ peakLoad }) => peakLoad)).toFixed(2);
 }

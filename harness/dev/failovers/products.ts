@@ -26,3 +26,21 @@ export const FAILOVER_FAULT_KINDS = [
  * more samples give a steadier median, but `npm run failovers` already takes hours.
  */
 export const MIN_SAMPLES_PER_FAULT_KIND = 5;
+
+export type FailoverFaultKind = (typeof FAILOVER_FAULT_KINDS)[number];
+
+/**
+ * A trial counts only if the host's 1-minute load average per core stayed below this value. The value is a
+ * judgement call: above 1, processes wait for a CPU, but starting a node briefly needs more.
+ */
+export const MAX_LOAD_PER_CORE = 1.5;
+export const MAX_CONCURRENT_SYSTEMS = 2;
+
+/** The systems whose nodes run on the JVM or the Erlang VM, and need much CPU time to start. */
+export const HEAVY_SYSTEM_NAMES: readonly string[] = ['kafka:broker', 'pekko', 'rabbitmq:nodes', 'zookeeper'];
+
+/**
+ * The systems that get the host failure last, because it spoils the faults after it. A Pekko node needs
+ * minutes to rejoin, and Patroni's client with the long timeout can hang until the trial ends.
+ */
+export const HOST_FAILURE_LAST_SYSTEM_NAMES: readonly string[] = ['patroni', 'pekko'];
