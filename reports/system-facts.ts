@@ -64,7 +64,10 @@ function buildFailoverFacts(failover: MedianFailover, isOnlyKind: boolean): Labe
   const { kind, noticed, led, forgotten } = failover;
   const { faults = 0, unreplaced = 0 } = getShownDowntimesOfKind(failover) ?? {};
   const event = isOnlyKind ? '' : ` after ${describeFaultKind(failover)}`;
-  const facts = findClientsWithLongerDowntime(failover).map((client): LabelledSystemValue => {
+  const clients = findClientsWithLongerDowntime(failover).filter(
+    ({ patience }) => isOnlyKind || patience !== undefined,
+  );
+  const facts = clients.map((client): LabelledSystemValue => {
     const whose =
       client.patience === undefined
         ? 'for the first client'

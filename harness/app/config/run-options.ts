@@ -119,7 +119,7 @@ export const runOptionDefinitions = {
   patience: {
     flag: [
       '--patience <time...>',
-      'with --system: start one writing client for each of these request timeouts, such as 500ms 5s. Thresholds apply to the first client. By default, one client uses 500ms, and a second one uses the timeout of the system’s usual client library, if that is known',
+      'with --system: start one writing client for each of these request timeouts, such as 500ms 5s. The metric write_outage describes the first client. By default, one client uses 500ms, and a second one uses the timeout of the system’s usual client library, if that is known',
     ],
     ...forCodeAndProject(
       z.array(durationOrMsSchema).min(1).max(8),

@@ -28,6 +28,7 @@ export const realEtcdSystem: RealSystemDefinition = {
   judges: 'leader',
   leads: [/elected leader (?<peer>\w+)/, /changed leader from \w+ to (?<peer>\w+)/],
   client: {
+    concurrent: true,
     usual: { name: 'etcdctl 3.6', patience: 5000 },
     // Like etcd's own client, this client uses the first node that responds, and switches to another node
     // after a failure.

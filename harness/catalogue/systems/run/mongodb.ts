@@ -41,6 +41,7 @@ export const realMongodbSystem: RealSystemDefinition = {
     /"Transition to primary complete/,
   ],
   client: {
+    concurrent: true,
     usual: { name: 'PyMongo 4.20', patience: 20_000 },
     async find(nodes, ask) {
       let lastReason = '';

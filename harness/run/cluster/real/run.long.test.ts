@@ -180,7 +180,7 @@ test.skipIf(missing)(
         faults: [{ fault: 'crash', node: 'senders', at: '1s', for: '12s', exact: true }],
       },
     });
-    const { figures, failovers } = json.scenarios[0]!.rows[0]!;
+    const { figures, failovers, metrics } = json.scenarios[0]!.rows[0]!;
     const crashes = countPreciselyTimedCrashes(readRealSystemTrials(folder!));
     expect(figures).toMatchObject({ crashes, unnoticed: 0, writes: { faults: 4 } });
     expect(Math.max(...failovers!.map(({ noticed }) => noticed!))).toBeGreaterThan(900);
@@ -193,6 +193,11 @@ test.skipIf(missing)(
     expect(replaced.some(({ time }) => time < 11_000)).toBe(true);
     expect(replaced.map(({ forgotten }) => forgotten)).toEqual([0, 0, 0, 0]);
     expect(figures.writes!.lost).toBe(0);
+    // No client can write before the Sentinels' timeout, and the metric is the lower of the middle values.
+    const downtimes = failovers!.map(({ downtime }) => downtime!.time).sort((a, b) => a - b);
+    expect(downtimes[0]).toBeGreaterThan(900);
+    expect(metrics['write_downtime_p50']!.value).toBeCloseTo(downtimes[1]!, 2);
+    expect(figures.writes!.anyClient).toMatchObject({ faults: 4, early: 0, duringOutage: 0 });
   },
 );
 
