@@ -15,7 +15,7 @@ export interface RedisLogin {
 
 export interface RedisAddress {
   readonly scheme: string;
-  /** What the scheme says the hosts are. With `any`, they may be plain servers or nodes of a Redis Cluster. */
+  /** What the scheme says the hosts are. With `any`, they may be plain servers or a Redis Cluster. */
   readonly topology: 'any' | 'cluster' | 'sentinel';
   readonly nodes: readonly HostAndPort[];
   readonly tls: boolean;

@@ -1,4 +1,4 @@
-/** The built-in writer for Redis and Valkey: a single server, Sentinels, or every shard of a Redis Cluster. */
+/** The built-in writer for Redis and Valkey: plain servers, Sentinels or a Redis Cluster. */
 import type { Ms } from '../../../base/model.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { findShardOfWrite } from '../../../trace/outage/shards.ts';
