@@ -112,12 +112,8 @@ const UNSUPPORTED_PARAMETERS: readonly UnsupportedParameter[] = [
   { name: 'tcp_user_timeout', reason: `${NO_SOCKET_OPTION}; --patience limits each write`, except: /^0$/ },
 ];
 
-/**
- * Matches the server settings that can affect an insert, and those of extensions, whose names have a dot.
- * libpq takes settings only in `options`, but released versions of flatline took them as parameters.
- */
-const SERVER_SETTING =
-  /^(?:search_path|role|synchronous_commit|timezone|datestyle|default_transaction_\w+|(?:statement|lock|transaction|idle_session|idle_in_transaction_session)_timeout|\w+\.[\w.]+)$/i;
+/** Matches the server settings of PostgreSQL 18 that resemble a parameter of libpq, but are not misspelt. */
+const LOOKALIKE_SERVER_SETTING = /^(?:tcp_keepalives_(?:count|idle|interval)|wal_compression)$/i;
 
 /** Matches options of the `postgres` library that released versions of flatline accepted in an address. */
 const LIBRARY_OPTION =
@@ -223,9 +219,15 @@ export class LibpqParameters {
     else if (isLibpqParameter(name)) this.#inAddress.set(name, value);
     else if (name === 'ssl') this.#inAddress.set('sslmode', SSL_MODE_BY_BOOLEAN.get(value) ?? value);
     else if (name === 'requiressl') this.#inAddress.set('sslmode', value === '1' ? 'require' : 'prefer');
-    else if (SERVER_SETTING.test(name)) this.serverSettings[name] = value;
     else if (LIBRARY_OPTION.test(name)) this.#warn(`ignored the parameter ${name}: libpq does not have it`);
-    else throw unknownParameterError(name);
+    else this.#readServerSetting(name, value);
+  }
+
+  /** libpq takes server settings only in `options`, but released versions of flatline took them here too. */
+  #readServerSetting(name: string, value: string): void {
+    rejectMisspeltParameter(name);
+    this.serverSettings[name] = value;
+    this.#warn(`libpq has no parameter ${name}, so it is sent to the server as a setting`);
   }
 }
 
@@ -233,13 +235,12 @@ function isLibpqParameter(name: string): name is LibpqParameter {
   return Object.hasOwn(VARIABLE_BY_PARAMETER, name);
 }
 
-function unknownParameterError(name: string): FlatlineError {
+function rejectMisspeltParameter(name: string): void {
   const closest = findClosestName(name, Object.keys(VARIABLE_BY_PARAMETER));
-  return new FlatlineError('unknown-name', `"${name}" is not a connection parameter of PostgreSQL`, {
+  if (!closest || LOOKALIKE_SERVER_SETTING.test(name) || name.includes('.')) return;
+  throw new FlatlineError('unknown-name', `"${name}" is not a connection parameter of PostgreSQL`, {
     where: WRITE_FLAG,
-    fix: closest
-      ? `did you mean ${closest}?`
-      : `remove it. If it is a server setting, write options=-c%20${name}%3D…`,
+    fix: `did you mean ${closest}?`,
   });
 }
 

@@ -80,6 +80,15 @@ test.each([
   expect(kinds).toEqual(expected);
 });
 
+test.each(['work_mem', 'tcp_keepalives_idle', 'app.user', 'constructor'])(
+  'sends the unknown parameter %s as a server setting, as released versions did, and says so',
+  (name) => {
+    const { startup, warnings } = read(`postgres://db/shop?${name}=64`);
+    expect(Object.entries(startup)).toContainEqual([name, '64']);
+    expect(warnings).toEqual([expect.stringContaining(name)]);
+  },
+);
+
 test('names each parameter and variable that it ignores', () => {
   const address = 'postgres://db?keepalives_count=3&tcp_user_timeout=9&max=1&oauth_client_secret=hunter2';
   const { warnings } = read(address, { PGSERVICE: 'shop', PGSSLROOTCERT: '/nonexistent/ca.pem' });
@@ -96,7 +105,6 @@ test('names each parameter and variable that it ignores', () => {
 
 test.each([
   ['sslmod=verify-full', 'unknown-name', 'sslmod'],
-  ['constructor=1', 'unknown-name', 'constructor'],
   ['sslmode=verify', 'invalid-value', 'sslmode'],
   ['sslmode', 'invalid-value', 'no value'],
   ['target_session_attrs=master', 'invalid-value', 'target_session_attrs'],
