@@ -25,6 +25,7 @@ function measure(options: OutageFixtureOptions, log?: readonly number[]) {
   const measurement = {
     ...recording,
     system,
+    server: 'Store 1.2',
     commands: { break: ['./break.sh'], ...(log && { log: ['tail -f log'] }) },
     milestones: (log ?? []).map((at) => ({ what: 'took over' as const, at, log: 0, line: '' })),
   };
@@ -82,7 +83,7 @@ test('a measurement that lost nothing counts the writes that were read back, and
   const report = buildOutageReport(measure({ isDown }));
   expect(renderMarkdownReport(report)).toContain('None of the 531 acknowledged writes read back was lost.');
   expect((await renderSectionsPage({ ...report, sections: [] })).text).toContain(
-    '<span>Some Store</span></header>',
+    '<span>Some Store (Store 1.2)</span></header>',
   );
 });
 

@@ -35,14 +35,14 @@ import { capitalizeFirstLetter, formatMedianDowntime } from '../text.ts';
 import { buildWriteDowntimeChart } from './chart.ts';
 import { buildOutageLossBlocks, formatOutageLossHeadline } from './lost-writes.ts';
 import { describeShards } from './shards.ts';
-import { describeUnfinishedTry } from './unfinished.ts';
 import { buildTimeoutAdvice } from './timeout-advice.ts';
+import { describeUnfinishedTry } from './unfinished.ts';
 
 export function buildOutageReport(result: OutageResult): Report<OutageResult> {
   const { settings: configurations, commands, flatline, date, reasons } = result;
   const downtime = formatDowntimeSummary(result);
   const lossHeadline = formatOutageLossHeadline(result);
-  const subject = result.system?.title;
+  const subject = nameProduct(result);
   return {
     title: prependNoticeToHeadline(result.system?.defaultsNotice, lossHeadline ?? downtime),
     ...(subject !== undefined && { subject }),
@@ -79,6 +79,11 @@ export function buildOutageReport(result: OutageResult): Report<OutageResult> {
     ],
     result,
   };
+}
+
+/** Names the system that the user gave, and the server that answered, as in `Redis Sentinel (Redis 8.8.0)`. */
+function nameProduct({ system, server }: OutageResult): string | undefined {
+  return system && server !== undefined ? `${system.title} (${server})` : (system?.title ?? server);
 }
 
 export function buildOutageComparisonReport(comparison: OutageComparison): Report<OutageComparison> {

@@ -43,7 +43,7 @@ export interface OutageMeasurement extends OutageMeasurementPlan, RecordedOutage
 /** The result of `flatline outage`, as plain JSON. */
 export interface OutageResult
   extends Omit<OutageMeasurementPlan, 'names' | keyof OutageLimits>,
-    Pick<RecordedOutageTries, 'pace' | 'patience' | 'reasons'>,
+    Pick<RecordedOutageTries, 'pace' | 'patience' | 'reasons' | 'server'>,
     OutageMeasurementSummary {
   readonly schema: typeof OUTAGE_SCHEMA;
   /** Set if the measurement ended during a try, for example because it was killed. */
@@ -72,6 +72,7 @@ export function computeOutageResult(recording: OutageMeasurement, journal: Journ
     date,
     commands,
     ...(system && { system }),
+    ...(recording.server !== undefined && { server: recording.server }),
     pace,
     patience,
     ...figures,

@@ -2,6 +2,7 @@
  * Runs the tries of `flatline outage`: breaks a cluster repeatedly with the user's commands while a client
  * writes to it.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../base/model.ts';
 import { findMax } from '../../base/stats/arrays.ts';
@@ -18,6 +19,7 @@ import { ReadBackRecorder } from '../cluster/read-back.ts';
 import { type ClusterChangeRunner, changeFailedError, startClusterChangeRunner } from './changes.ts';
 import { ShellCommandRunner } from './commands.ts';
 import { RedirectError } from './http.ts';
+import { identifyServer } from './identify.ts';
 import { LogMilestoneListener } from './listen.ts';
 import { describeMissingWrites, missingWritesError, unreadableWritesError } from './read-back-errors.ts';
 import { ShardWrites } from './shard-writes.ts';
@@ -141,6 +143,7 @@ class OutageTryRunner {
   readonly #logs: readonly LogMilestoneListener[];
   readonly #pace: Ms;
   readonly #tries: RecordedOutageTry[] = [];
+  #server: string | undefined;
   #firstHealthyAt: Ms = 0;
   #lastWriteError: unknown;
   #newestAcknowledged = 0;
@@ -187,6 +190,7 @@ class OutageTryRunner {
     try {
       await this.#waitUntilHealthy();
       this.#firstHealthyAt = this.#writes.recoveredAt;
+      this.#server = await identifyServer(this.#tools.writer, stop);
       await this.#tryAll();
     } catch (error) {
       // The tries that completed before the error still count.
@@ -534,6 +538,7 @@ class OutageTryRunner {
       pace: this.#pace,
       ...(shards && { shards }),
       patience,
+      ...(this.#server !== undefined && { server: this.#server }),
       well: this.#firstHealthyAt,
       tries: [...this.#tries],
       reasons,

@@ -30,6 +30,8 @@ export interface OutageWriter {
   readonly shards?: readonly string[];
   /** Writes a number, and resolves when the cluster has stored it. */
   write(number: number, stop: AbortSignal): Promise<void>;
+  /** Asks the server for its name and version, such as `Redis 8.8.0`. Absent if the writer cannot. */
+  identify?(stop: AbortSignal): Promise<string | undefined>;
   /** Returns all stored numbers. Absent if the writer cannot read. */
   read?(stop: AbortSignal): Promise<readonly number[]>;
 }

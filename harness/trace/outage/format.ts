@@ -25,6 +25,8 @@ export interface RecordedOutageTries {
   readonly shards?: readonly string[];
   /** How long the client waits for a response. */
   readonly patience: Ms;
+  /** The name and version that the server reported, such as `Redis 8.8.0`. Absent if it reported none. */
+  readonly server?: string;
   /** When the cluster first became healthy. */
   readonly well: Ms;
   readonly tries: readonly RecordedOutageTry[];

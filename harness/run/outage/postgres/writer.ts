@@ -28,6 +28,12 @@ export function createPostgresWriter(address: ParsedAddress, warn: (message: str
         order.hosts = rotateList(order.hosts, order.hosts.indexOf(host));
         await insertWriteNumber(session.sql, number).finally(session.close);
       }),
+    async identify(stop) {
+      const { session } = await findPostgresSession(settings, settings.hosts, stop);
+      const [row] = await session.sql`SELECT version()`.finally(session.close);
+      // The text starts with the name and the version, and continues with the platform.
+      return /^\S+ [\d.]+/.exec(String(row?.['version']))?.[0];
+    },
     async read(stop) {
       const { session } = await findPostgresSession(adaptForReading(settings), settings.hosts, stop);
       return selectWriteNumbers(session.sql).finally(session.close);

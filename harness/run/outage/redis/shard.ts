@@ -73,6 +73,17 @@ export class RedisShardClient {
     }
   }
 
+  /** Returns the name and version of the master. Valkey also reports a `redis_version`, for compatibility. */
+  async identify(stop: AbortSignal): Promise<string | undefined> {
+    const limits = { timeout: READ_FIND_TIMEOUT_MS, stop };
+    const master = await this.#shard.findMaster(0, limits);
+    const info = await this.#send({ master }, limits, (redis) => redis.info('server'));
+    const valkey = /^valkey_version:([\d.]+)/m.exec(info)?.[1];
+    if (valkey !== undefined) return `Valkey ${valkey}`;
+    const version = /^redis_version:([\d.]+)/m.exec(info)?.[1];
+    return version && `Redis ${version}`;
+  }
+
   /**
    * Sends a command, and follows the redirects of Redis Cluster. MOVED names the new master of the slot. ASK
    * applies to one command only, while the slot is migrating.

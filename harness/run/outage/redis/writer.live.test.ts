@@ -66,6 +66,15 @@ describe.skipIf(program === undefined)('the Redis writer', () => {
     });
   });
 
+  test('reports the name and version of the server', async () => {
+    const { stdout } = await execa(program!, ['--version']);
+    const [, name, version] = /^(\w+) server v=([\d.]+)/i.exec(stdout)!;
+    await withRedisServer(program!, async (server) => {
+      const writer = await createWriter(`redis://${PASSWORD}@${hostOf(server)}`);
+      expect(await writer.identify!(never)).toBe(`${name} ${version}`);
+    });
+  });
+
   test('says why a server cannot be used', async () => {
     await withRedisServer(program!, async (server) => {
       const host = hostOf(server);

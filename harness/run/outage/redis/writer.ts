@@ -40,6 +40,7 @@ export async function createRedisWriter(
     atOnce: 200,
     ...(names.length > 1 && { shards: names }),
     write: (number, stop) => clients[findShardOfWrite(number, clients.length)]!.write(number, stop),
+    identify: (stop) => clients[0]!.identify(stop),
     async read(stop) {
       const stored = await Promise.all(clients.map((client) => client.read(AbortSignal.any([stop]))));
       return stored.flat();
