@@ -127,6 +127,7 @@ function formatDowntimeSummary({ settings: configurations, before, unfinished }:
  * `--heal`. They can fail a check although the headline's values are within the limit.
  */
 function describeLongerOutages({ tries }: OutageConfigurationResult): string[] {
+  if (tries.length === 0) return [];
   const headlineDowntime = findMax(tries.map(({ failed }) => failed));
   const later = findMax(tries.map(getDowntimeAfterRepair));
   const prolonged = tries.flatMap((tryResult) => tryResult.prolonged ?? []);

@@ -148,7 +148,7 @@ test('a measurement that is killed in its first trial can be reported, but not c
   for (const command of ['report', 'explain'])
     expect(await flatline([command, folder])).toMatchObject({
       exitCode: 0,
-      stdout: expect.stringMatching(/Trial 1 did not finish.* write downtime of at least \d/),
+      stdout: expect.stringMatching(/^No trial finished\.\s+Trial 1 did not finish.* at least \d/),
     });
   expect(await flatline(['compare', folder, folder])).toMatchObject({
     exitCode: 64,
