@@ -42,7 +42,11 @@ test('a missing failover, a split brain and an outage without an end are named',
     { ...crashes, unreplaced: 1, patient: [] },
     { ...crashes, kind: 'isolated', forgotten: 16_300, patient: [] },
   ];
-  expect(buildWriteDowntimeFacts(writesWith({ after, anyClient: { ...anyClient, unended: [2500, 3290] }, lost: 872 })).slice(1)).toEqual([
+  expect(
+    buildWriteDowntimeFacts(
+      writesWith({ after, anyClient: { ...anyClient, unended: [2500, 3290] }, lost: 872 }),
+    ).slice(1),
+  ).toEqual([
     ['No failover', '1 of 4 times after a crash (down until the node returned)'],
     ['Split brain', 'p50 16.3 s of acknowledged writes lost per partition'],
     ['No recovery', '1 outage lasted until the trial ended'],

@@ -31,6 +31,7 @@ export const listScoredFailovers = (): never[] => [];
 export const summarizeWriteDowntimes = (): undefined => undefined;
 export const poolWriteDowntimes = (): undefined => undefined;
 export const selectAnyClient = (): undefined => undefined;
+export const selectClientWithTimeout = (): undefined => undefined;
 export const selectFirstClient = (): undefined => undefined;
 export const verifyFaultDeliveries = (): never[] => [];
 export const computePerTestSignificance = (): number => 0;
