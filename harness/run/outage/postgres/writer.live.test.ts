@@ -129,6 +129,14 @@ describe.skipIf(programs === undefined)('a real PostgreSQL', () => {
     expect(await write(query)).toMatch(expected);
   });
 
+  test('reports the name and version of the server', async () => {
+    const address = parseUrlWithCredentials(`postgres://me:hunter2@127.0.0.1:${port}/postgres`, 'test');
+    const [row] = await admin`SHOW server_version`;
+    const writer = createPostgresWriter(address, () => undefined);
+    const version = String(row!['server_version']).split(' ')[0];
+    expect(await writer.identify!(new AbortController().signal)).toBe(`PostgreSQL ${version}`);
+  });
+
   test('several first writes share one new table', async () => {
     await admin`CREATE DATABASE fresh`;
     const writes = Array.from({ length: 5 }, () => write('dbname=fresh'));
