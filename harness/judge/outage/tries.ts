@@ -111,7 +111,7 @@ export interface OutageTryResult {
   readonly shards?: readonly OutageShardResult[];
 }
 
-export interface OutageShardResult extends Pick<OutageTryResult, 'failed' | 'lost'> {
+interface OutageShardResult extends Pick<OutageTryResult, 'failed' | 'lost'> {
   readonly name: string;
 }
 
