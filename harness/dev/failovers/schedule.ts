@@ -29,7 +29,7 @@ export interface SystemWork<Outcome> {
   save(outcome: Outcome, conditions: TrialConditions): void;
 }
 
-export interface TrialConditions {
+interface TrialConditions {
   readonly peakLoad: number;
   readonly mustRunAlone: boolean;
 }
