@@ -89,7 +89,7 @@ describe('causes of false positives', () => {
     ],
     ['delayed', () => ({ next: { delay: 300, sentBefore: true } }), /delayed in transit \(median 300 ms\)/],
     ['not-sent', () => ({ next: { delay: 1, sentBefore: false } }), /sent no heartbeat for 250 ms/],
-    ['burst', (i) => ({ trial: 2, at: 5000 + 10 * i }), /occurred in a single 80 ms burst in trial 3$/],
+    ['burst', (i) => ({ trial: 3, at: 5000 + 10 * i }), /occurred in a single 80 ms burst in trial 3$/],
     [
       'phase',
       () => ({ phase: 'storm' }),

@@ -12,6 +12,7 @@ const END = 60_000;
 const plan = {
   trialIndex: 3,
   repetition: 1,
+  scenario: {},
   pattern: { isProduct: true, lossMitigations: { 'restart-without-data': 'Keep the data.' } },
 };
 
