@@ -13,14 +13,14 @@ import {
   summarizeWriteDowntimes,
 } from '../../judge/scoring/real-systems/failovers.ts';
 import { MIN_WRITE_OUTAGE_MS } from '../../trace/writes.ts';
+import type { FailoverWithLoss } from './data.ts';
 
 const NOT_MEASURED = 'not measured yet';
 
 /** Formats the time until any client could write again, and the lost writes. */
-export function formatWriteDowntimeCell(faults: readonly Failover[]): string {
+export function formatWriteDowntimeCell(faults: readonly FailoverWithLoss[]): string {
   const downtime = formatClientDowntimeCell(faults, selectAnyClient);
-  const lost = formatLostWrites(faults);
-  return lost === undefined ? downtime : `${downtime}; ${lost}`;
+  return [downtime, formatLostWrites(faults), formatTotalLosses(faults)].filter(Boolean).join('; ');
 }
 
 /** Formats the time until the selected client could write again. */
@@ -51,10 +51,21 @@ function limitToFaultLength(select: DowntimeSelector): DowntimeSelector {
   };
 }
 
+function hasLostAllData({ loss }: FailoverWithLoss): boolean {
+  return loss !== undefined && loss.lostBefore > 0 && loss.lostBefore === loss.storedBefore;
+}
+
+/** Counts the faults that lost all earlier writes. Their amount would show only when the fault struck. */
+function formatTotalLosses(faults: readonly FailoverWithLoss[]): string | undefined {
+  const count = faults.filter(hasLostAllData).length;
+  return count === 0 ? undefined : `lost all data (${count} of ${faults.length})`;
+}
+
 /** States the lost writes together with the length of the fault, on which their amount can depend. */
-function formatLostWrites(faults: readonly Failover[]): string | undefined {
+function formatLostWrites(faults: readonly FailoverWithLoss[]): string | undefined {
   const losses = faults
-    .map(({ outage, healed }) => ({ lost: outage?.forgotten ?? 0, length: healed! }))
+    .filter((fault) => !hasLostAllData(fault))
+    .map(({ loss, healed }) => ({ lost: loss ? loss.until - loss.from : 0, length: healed! }))
     .filter(({ lost }) => lost >= MIN_WRITE_OUTAGE_MS);
   if (losses.length === 0) return undefined;
   const length = formatMeasuredSeconds(computeMedian(losses.map((loss) => loss.length)));

@@ -1,6 +1,8 @@
 /** The format of docs/failovers.json, which records how each system reacted to each fault. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import type { Failover } from '../../base/result/failovers.ts';
+import type { Row } from '../../base/result/row.ts';
+import type { WriteLoss } from '../../base/result/write-loss.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { MAX_LOAD_PER_CORE } from './products.ts';
 
@@ -25,10 +27,41 @@ export interface FailoverTrialResult {
   readonly peakLoad: number;
   /** Set if the system ran alone, because its trials had overloaded the host beside another system. */
   readonly alone?: true;
+  /**
+   * The number of the first client's acknowledged writes that were lost. Null if they could not be read back,
+   * and absent if the system accepts no writes.
+   */
+  readonly lostWrites?: number | null;
   readonly failovers: readonly MeasuredFailover[];
 }
 
-export type MeasuredFailover = Omit<Failover, 'trial'>;
+export interface FailoverWithLoss extends Failover {
+  /**
+   * The writes that this fault lost. `outage.forgotten` cannot replace it, because that also covers writes
+   * that a later fault wiped out.
+   */
+  readonly loss?: Omit<WriteLoss, 'mitigation'>;
+}
+
+export type MeasuredFailover = Omit<FailoverWithLoss, 'trial'>;
+
+/** Returns what is stored of the result of a run with one trial. */
+export function extractTrialMeasurements({
+  failovers = [],
+  losses = [],
+  metrics,
+}: Pick<Row, 'failovers' | 'losses' | 'metrics'>): Pick<FailoverTrialResult, 'lostWrites' | 'failovers'> {
+  const hasWrites = failovers.some(({ outage }) => outage);
+  return {
+    ...(hasWrites && { lostWrites: metrics['writes_lost']?.value ?? null }),
+    failovers: failovers.map(({ trial: _, ...failover }) => {
+      const found = losses.find(({ fault }) => fault?.failover.at === failover.at)?.fault;
+      if (!found) return failover;
+      const { mitigation: __, ...loss } = found.loss;
+      return { ...failover, loss };
+    }),
+  };
+}
 
 /** Returns whether a fault struck a complete cluster that took writes, and so counts as a sample. */
 export function isCountedFailover({ early, downtime }: MeasuredFailover): boolean {
@@ -38,7 +71,7 @@ export function isCountedFailover({ early, downtime }: MeasuredFailover): boolea
 export function listCountedFailovers(
   trials: readonly FailoverTrialResult[],
   kind: Failover['kind'],
-): Failover[] {
+): FailoverWithLoss[] {
   return trials.flatMap(({ failovers }, trial) =>
     failovers
       .filter((failover) => failover.kind === kind && isCountedFailover(failover))

@@ -4,7 +4,7 @@ import { systems } from '../../catalogue/systems/index.ts';
 import { selectClientWithTimeout } from '../../judge/scoring/real-systems/failovers.ts';
 import { createTestFolder } from '../testing/projects.ts';
 import { formatClientDowntimeCell, formatEventTimeCell, formatWriteDowntimeCell } from './cells.ts';
-import { readFailoverResults, writeFailoverResults } from './data.ts';
+import { extractTrialMeasurements, readFailoverResults, writeFailoverResults } from './data.ts';
 import { insertFailoverTables, renderFailoverTables, renderSystemFailoverTable } from './page.ts';
 import { FAILOVER_FAULT_KINDS, FAILOVER_SYSTEM_NAMES } from './products.ts';
 import { buildScenarioWithFaultKinds, hasEnoughFailoverSamples, planRemainingTrials } from './scenario.ts';
@@ -44,14 +44,46 @@ test('a cell has the median, the range and the number of faults', () => {
 });
 
 test('lost writes are stated with the length of the partition', () => {
-  const losing = (forgotten: number) =>
-    fault(0, { kind: 'isolated', healed: 42_900, outage: { ...outage(0), forgotten } });
+  const losing = (until: number) =>
+    fault(0, {
+      kind: 'isolated',
+      healed: 42_900,
+      loss: { from: 0, until, storedBefore: 900, lostBefore: 0 },
+    });
   expect(formatWriteDowntimeCell([53_100, 53_500, 53_700].map(losing))).toBe(
     'under 0.2 s (3); lost all writes during the 42.9 s partition and 10.6 s more (10.2–10.8, 3)',
   );
   expect(formatWriteDowntimeCell([16_300, 0].map(losing))).toBe(
     'under 0.2 s (2); lost 16.3 s of writes in the 42.9 s partition (1 of 2)',
   );
+});
+
+test('a fault that loses all data is not blamed on the fault before it', () => {
+  const crash = fault(1000, { at: 5000, outage: { ...outage(1000), forgotten: 52_000 } });
+  const wipe = fault(1000, { at: 58_000 });
+  const loss = { lost: 2800, storedBefore: 2800, lostBefore: 2800, from: -58_000, until: -10 };
+  const { lostWrites, failovers } = extractTrialMeasurements({
+    failovers: [crash, wipe],
+    losses: [{ trialNumber: 1, acknowledged: 9000, lost: 2800, fault: { failover: wipe, loss } }],
+    metrics: { writes_lost: { value: 2800 } },
+  });
+  expect(lostWrites).toBe(2800);
+  expect(failovers.map((failover) => formatWriteDowntimeCell([{ ...failover, trial: 0 }]))).toEqual([
+    '1.00 s (1)',
+    '1.00 s (1); lost all data (1 of 1)',
+  ]);
+});
+
+test.each([
+  [[0, 7], '7'],
+  [[0, null], '0; 1 of 2 trials not checked'],
+  [[null, null], 'not checked'],
+])('trials that lost %j writes are summed up as "%s"', (counts, text) => {
+  const trials = counts.map((value) => ({
+    ...trial(),
+    ...extractTrialMeasurements({ failovers: trial().failovers, metrics: { writes_lost: { value } } }),
+  }));
+  expect(renderFailoverTables([resultsOf('etcd', trials)])).toContain(`| 2 | 8 | 0 | 0 | ${text} |`);
 });
 
 test('a hung client is bounded by the fault, and its later faults are left out', () => {

@@ -65,8 +65,8 @@ export async function prepareSystemWork(
       };
       return runTrialProcess(request, signal, onMeasuring, log);
     },
-    save({ date, failovers }, { peakLoad, mustRunAlone }) {
-      trials.push({ date, peakLoad, ...(mustRunAlone && { alone: true }), failovers });
+    save(outcome, { peakLoad, mustRunAlone }) {
+      trials.push({ ...outcome, peakLoad, ...(mustRunAlone && { alone: true }) });
       save({ ...about, trials });
     },
   };

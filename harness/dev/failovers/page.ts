@@ -1,8 +1,7 @@
 /** Renders the tables of docs/failovers.md, which show how each system reacted to each fault. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Failover } from '../../base/result/failovers.ts';
-import { findMax, median } from '../../base/stats/arrays.ts';
+import { findMax, median, sumBy } from '../../base/stats/arrays.ts';
 import { formatDurationAbbreviated, formatMeasuredSeconds } from '../../base/util/format-time.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { systems } from '../../catalogue/systems/index.ts';
@@ -10,6 +9,7 @@ import { selectClientWithTimeout, selectFirstClient } from '../../judge/scoring/
 import { replaceGeneratedSection } from '../generated-part.ts';
 import { formatClientDowntimeCell, formatEventTimeCell, formatWriteDowntimeCell } from './cells.ts';
 import {
+  type FailoverWithLoss,
   isCountedFailover,
   listCountedFailovers,
   readFailoverResults,
@@ -56,7 +56,7 @@ export function renderFailoverTables(measured: readonly SystemFailoverResults[])
   return [
     `**Every trial ran at a load below ${MAX_LOAD_PER_CORE} per core, with at most ${MAX_CONCURRENT_SYSTEMS} systems on the host.** The load is the 1-minute load average divided by the number of cores, and is read every second from the time the cluster is ready. A trial that reached the limit was discarded and repeated. *Peak load* is the highest load in any trial of the row.`,
     '### Write downtime',
-    'The time from the fault until the first acknowledgement to any client (`write_downtime`).',
+    'The longest time after the fault in which no client got an acknowledgement (`write_downtime`). It starts with the fault, unless the old leader keeps acknowledging writes, as it can in a partition.',
     renderTable(
       'system',
       stores.map((results) => ({ name: formatStoreName(results), results, cell: formatWriteDowntimeCell })),
@@ -93,7 +93,7 @@ export function renderFailoverTables(measured: readonly SystemFailoverResults[])
       all.map((results) => ({ name: formatSystemName(results), results, cell: formatFirstSuspicionCell })),
     ),
     '### Faults and trials',
-    'How long each fault lasted (median), and how many faults were left out of all tables.',
+    'How long each fault lasted (median), how many faults were left out of all tables, and how many acknowledged writes of the client with the 0.5 s timeout were lost in all trials.',
     renderTrialsTable(all),
   ].join('\n\n');
 }
@@ -124,7 +124,7 @@ export function renderSystemFailoverTable(results: SystemFailoverResults): strin
   ].join('\n');
 }
 
-type Cell = (faults: readonly Failover[]) => string;
+type Cell = (faults: readonly FailoverWithLoss[]) => string;
 
 interface NamedCell {
   readonly name: string;
@@ -190,13 +190,23 @@ function renderTrialsTable(all: readonly SystemFailoverResults[]): string {
       `\`${results.system}\``,
       length === undefined ? '–' : formatMeasuredSeconds(length),
       ...[results.trials.length, faults.length, early, duringOutage].map(String),
+      formatLostWriteCount(results),
     ]);
   });
   return [
-    '| system | `--system` | fault length | trials | faults | left out: a node was starting | left out: during an outage |',
-    '|---|---|--:|--:|--:|--:|--:|',
+    '| system | `--system` | fault length | trials | faults | left out: a node was starting | left out: during an outage | lost writes |',
+    '|---|---|--:|--:|--:|--:|--:|--:|',
     ...rows,
   ].join('\n');
+}
+
+function formatLostWriteCount({ trials }: SystemFailoverResults): string {
+  const withWrites = trials.filter(({ lostWrites }) => lostWrites !== undefined);
+  if (withWrites.length === 0) return '–';
+  const unchecked = withWrites.filter(({ lostWrites }) => lostWrites === null).length;
+  if (unchecked === withWrites.length) return 'not checked';
+  const lost = sumBy(withWrites, ({ lostWrites }) => lostWrites ?? 0);
+  return unchecked === 0 ? String(lost) : `${lost}; ${unchecked} of ${withWrites.length} trials not checked`;
 }
 
 /** The part of a system that takes the writes, if it is not the part whose failure detector is measured. */

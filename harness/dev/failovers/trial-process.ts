@@ -9,7 +9,7 @@ import { getErrorMessage } from '../../base/util/errors.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { run } from '../../index.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
-import type { FailoverTrialResult } from './data.ts';
+import { extractTrialMeasurements, type FailoverTrialResult } from './data.ts';
 
 export interface FailoverTrialRequest {
   readonly system: string;
@@ -17,7 +17,7 @@ export interface FailoverTrialRequest {
   readonly seed: number;
 }
 
-export type FailoverTrialOutcome = Pick<FailoverTrialResult, 'date' | 'failovers'>;
+export type FailoverTrialOutcome = Pick<FailoverTrialResult, 'date' | 'lostWrites' | 'failovers'>;
 
 export type FailoverTrialMessage =
   | { readonly kind: 'measuring'; readonly isMeasuring: boolean }
@@ -48,10 +48,10 @@ async function runAndScore(request: FailoverTrialRequest, signal: AbortSignal): 
   });
   const { rows, invalid } = json.scenarios[0]!;
   if (invalid.length > 0) throw new Error(`the trial in ${folder} is invalid: ${invalid.join('; ')}`);
-  const failovers = rows[0]!.failovers!.map(({ trial: _, ...failover }) => roundNumbers(failover));
-  if (failovers.some(({ outage, downtime }) => outage && !downtime))
+  const outcome = { date: json.startedAt.slice(0, 10), ...roundNumbers(extractTrialMeasurements(rows[0]!)) };
+  if (outcome.failovers.some(({ outage, downtime }) => outage && !downtime))
     throw new Error(`the trial in ${folder} has writes, but no write downtime`);
-  await send({ kind: 'scored', outcome: { date: json.startedAt.slice(0, 10), failovers }, folder: folder! });
+  await send({ kind: 'scored', outcome, folder: folder! });
 }
 
 function roundNumbers<T>(value: T): T {
