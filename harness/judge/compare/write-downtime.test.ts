@@ -1,0 +1,44 @@
+import { expect, test } from 'vitest';
+import type { Ms } from '../../base/model.ts';
+import type { Row } from '../../base/result/row.ts';
+import { buildComparisonSide, DEFAULT_TEST_COMPARE_OPTIONS } from '../../dev/testing/comparisons.ts';
+import { buildTestEvidence } from '../../dev/testing/literal-evidence.ts';
+import { EventDetectionTally } from '../scoring/aggregation/events.ts';
+import { requireMetric } from '../scoring/metrics.ts';
+import { compareSides } from './compare.ts';
+import type { ComparisonSide } from './result.ts';
+
+/** Estimates the write metrics of faults whose downtimes are 10 ms apart. */
+function measure(shortest: Ms, faults = 20): Row['metrics'] {
+  const tally = new EventDetectionTally();
+  for (let i = 0; i < faults; i++) tally.add([{ kind: 'detected', time: shortest + 10 * i }]);
+  const evidence = buildTestEvidence({ downtimes: tally.events() });
+  const estimate = (quantile: number) => requireMetric('write_downtime').compute(evidence, { quantile });
+  return { write_downtime_p50: estimate(0.5), write_downtime_p99: estimate(0.99) };
+}
+
+function buildSide(metrics: Row['metrics']): ComparisonSide {
+  const side = buildComparisonSide({ etcd: {} }, { cluster: 'real' });
+  const scenario = side.scenarios[0]!;
+  return { ...side, scenarios: [{ ...scenario, rows: [{ ...scenario.rows[0]!, metrics }] }] };
+}
+
+function listVerdicts(a: Row['metrics'], b: Row['metrics']): string[] {
+  const { scenarios } = compareSides(buildSide(a), buildSide(b), DEFAULT_TEST_COMPARE_OPTIONS);
+  return scenarios[0]!.rows[0]!.comparisons.filter(({ metric }) => metric.startsWith('write_')).map(
+    ({ metric, verdict }) => `${metric}: ${verdict}`,
+  );
+}
+
+test.each([
+  ['doubles', measure(5000), measure(10_000), 'worse'],
+  ['halves', measure(10_000), measure(5000), 'better'],
+  ['stays the same', measure(5000), measure(5020), 'no difference'],
+  ['doubles in a single fault', measure(5000, 1), measure(10_000, 1), 'inconclusive'],
+])('only the median gets a verdict if write downtime %s', (_, a, b, verdict) => {
+  expect(listVerdicts(a, b)).toEqual([`write_downtime_p50: ${verdict}`]);
+});
+
+test('a result from before write_downtime gets no verdict on it', () => {
+  expect(listVerdicts({ write_outage_p50: { value: 1000 } }, measure(5000))).toEqual([]);
+});
