@@ -91,6 +91,7 @@ describe('two links with partitions, and three pairs to which nothing happened',
       outages: [],
       downtimes: [],
       struck: 0,
+      unscoredFaults: 0,
       unwatched: 0,
       stretches: [
         {
@@ -207,6 +208,7 @@ describe('failovers of a real system', () => {
     expect(scoped.failovers.map(({ at }) => at)).toEqual([1000, 1600, 2200]);
     expect(sumPairScores(scoped, [])).toMatchObject({
       struck: 2,
+      unscoredFaults: 1,
       outages: [{ kind: 'detected', time: 300 }],
     });
   });

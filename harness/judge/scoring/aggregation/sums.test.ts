@@ -13,6 +13,7 @@ const times = (factor: number) => ({
   reachable: 14 * factor,
   suspectedReachable: 15 * factor,
   struck: 16 * factor,
+  unscoredFaults: 17 * factor,
   allowed: 25 * factor,
   unwatched: 21 * factor,
   persistent: { count: 17 * factor, endless: 18 * factor },

@@ -41,6 +41,8 @@ export interface CandidateSums {
   readonly suspectedReachable: Ms;
   /** The number of faults that were injected while a client was writing to a real system. */
   readonly struck: number;
+  /** The number of further such faults, which hit during an outage or while a node was starting. */
+  readonly unscoredFaults: number;
 }
 
 export interface FalsePositiveCounts extends Readonly<Record<FalsePositiveCause, number>> {
@@ -72,6 +74,7 @@ export const ZERO_CANDIDATE_SUMS: CandidateSums = {
   reachable: 0,
   suspectedReachable: 0,
   struck: 0,
+  unscoredFaults: 0,
 };
 
 /**

@@ -85,6 +85,14 @@ describe.each([
   });
 });
 
+test.each([
+  ['every fault was left out', { struck: 0, unscoredFaults: 2 }, 'inconclusive'],
+  ['one fault counts', { struck: 1, unscoredFaults: 2 }, 'pass'],
+  ['the scenario has no faults', {}, 'pass'],
+])('a limit on the number of write outages if %s', (_, faults, verdict) => {
+  expect(check('write_outages', '< 1', buildTestEvidence(faults)).verdict).toBe(verdict);
+});
+
 describe('the share of undetected crashes', () => {
   test.each([
     // P(X >= 5) = 0.043 and P(X >= 4) = 0.133 for X ~ Binomial(20, 0.1)
