@@ -57,12 +57,18 @@ export const realRabbitmqSystem: RealSystemDefinition = {
     async read(from, ask) {
       // The queue preserves order, so this marker is the last message that the subscription delivers.
       await send(ask, from, 'end');
-      const subscribe = `SUBSCRIBE\nid:0\nack:client\n${QUEUE_HEADERS}\n\n\0`;
+      const subscribe = `SUBSCRIBE\nid:0\nack:client\nprefetch-count:${MAX_PREFETCH}\n${QUEUE_HEADERS}\n\n\0`;
       const messages = await talk(ask, from, subscribe, (answer) => answer.includes('\n\nend\0'));
       return Array.from(messages.matchAll(/\n\nwrite (\d+)\0/g), ([, number]) => Number(number));
     },
   },
 };
+
+/**
+ * The largest prefetch count that AMQP allows. Without one, a quorum queue stops after 2,000 unacknowledged
+ * messages. The reader acknowledges none, so that a failed read can be repeated.
+ */
+const MAX_PREFETCH = 65_535;
 
 /** The STOMP headers for a quorum queue, which is replicated with Raft so that messages survive a crash. */
 const QUEUE_HEADERS = 'destination:/queue/flatline\ndurable:true\nauto-delete:false\nx-queue-type:quorum';

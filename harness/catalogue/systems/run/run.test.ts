@@ -155,3 +155,18 @@ test('two writes to NATS wait in inboxes of their own, so that neither takes the
   for (const number of [1, 2]) await client!.write(number, { address: 'n1', port: 4222 }, ask as never);
   expect(new Set(inboxes).size).toBe(2);
 });
+
+test('RabbitMQ’s reader gets more than the 2,000 messages that a quorum queue delivers by default', async () => {
+  const queue = [...Array.from({ length: 3000 }, (_, i) => `write ${i + 1}`), 'end'];
+  const ask = async (_: unknown, request: string, isWhole: (answer: Uint8Array) => boolean) => {
+    const prefetch = Number(/^prefetch-count:(\d+)$/m.exec(request)?.[1] ?? 2000);
+    const frames = request.includes('SUBSCRIBE')
+      ? queue.slice(0, prefetch).map((body) => `MESSAGE\n\n${body}\0`)
+      : ['RECEIPT\nreceipt-id:stored\n\n\0'];
+    const answer = new TextEncoder().encode(frames.join(''));
+    if (!isWhole(answer)) throw new Error('no answer in time');
+    return answer;
+  };
+  const { client } = systems['rabbitmq:nodes']!.run!;
+  expect(await client!.read({ address: 'n1', port: 61_613 }, ask as never)).toHaveLength(3000);
+});
