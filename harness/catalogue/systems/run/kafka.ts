@@ -95,6 +95,12 @@ const PRODUCE = [0, 3] as const;
 const FETCH = [1, 4] as const;
 const METADATA = [3, 1] as const;
 
+/**
+ * How long the broker may wait for its replicas. It is longer than any usual request timeout, so that each
+ * client's own timeout decides when it gives up.
+ */
+const REPLICATION_TIMEOUT_MS = 3_600_000;
+
 /** The encoded limit on the number of bytes that a fetch returns. */
 const MAX_FETCH_BYTES = encodeInt(1e9);
 
@@ -120,7 +126,7 @@ async function call(
 async function produce(ask: Ask, to: Endpoint, value: string): Promise<void> {
   const noTransaction = encodeInt(-1, 2);
   const allReplicas = encodeInt(-1, 2);
-  const timeout = encodeInt(500);
+  const timeout = encodeInt(REPLICATION_TIMEOUT_MS);
   const partition = [...encodeInt(1), ...encodeInt(0), ...withLengthPrefix(encodeBatch(value))];
   const options = [...noTransaction, ...allReplicas, ...timeout];
   const answer = await call(ask, to, PRODUCE, [
