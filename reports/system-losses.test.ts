@@ -64,7 +64,7 @@ test('results of earlier versions have only the count', () => {
 });
 
 test('a loss has its trial, fault, share, cause and mitigation', () => {
-  expect(describeTrialLoss(wipe)).toEqual({
+  expect(describeTrialLoss({ loss: wipe, warmup: 3000 })).toEqual({
     title: 'Lost writes in trial 2: n1 crashed at 4.00 s',
     lost: 83,
     facts: [
@@ -73,12 +73,16 @@ test('a loss has its trial, fault, share, cause and mitigation', () => {
       ['Acknowledged', 'from 3.90 s before until 0.02 s before the fault'],
       ['Cause', 'The leader n1 restarted empty before any other node took over.'],
       ['Mitigation', 'Set appendonly yes.'],
+      ['Fault time', '4.00 s into the trial, including its warm-up of 3 s'],
     ],
   });
 });
 
 test('an unknown cause is called unknown, and has no mitigation', () => {
-  expect(describeTrialLoss(partition).facts.at(-1)).toEqual(['Cause', expect.stringMatching(/^Unknown/)]);
+  expect(describeTrialLoss({ loss: partition }).facts.at(-1)).toEqual([
+    'Cause',
+    expect.stringMatching(/^Unknown/),
+  ]);
 });
 
 test('only the three largest losses are described in full', () => {
@@ -89,6 +93,31 @@ test('only the three largest losses are described in full', () => {
     { summary: 'loss 2' },
     { text: 'Smaller losses: loss 1 (1 write).' },
   ]);
+});
+
+async function renderLoss(loss: TrialWriteLoss): Promise<string> {
+  const result = {
+    findings: [{ kind: 'writes failed', scenario: 'b', systems: [{ candidate: 'redis', losses: [loss] }] }],
+    scenarios: [
+      { title: 'a', warmup: 1000 },
+      { title: 'b', warmup: 2000 },
+    ],
+  };
+  return (await renderLostWritesSection({ result } as never))!.text;
+}
+
+test('the page marks a bar of lost writes only if it begins before the picture does', async () => {
+  const cutOff = await renderLoss({
+    ...wipe,
+    fault: { ...wipe.fault!, failover: { ...crash, healed: 500 } },
+  });
+  expect(cutOff).toContain('>◀ 83 acknowledged<');
+  expect(cutOff).toContain('the lost writes begin 3.90 s before the fault');
+  expect(await renderLoss(partition)).not.toContain('◀');
+});
+
+test('the page names the warm-up of the scenario that lost the writes', async () => {
+  expect(await renderLoss(wipe)).toContain('including its warm-up of 2 s');
 });
 
 test('the page draws the fault that lost the most writes, and marks the harmless one as another', async () => {

@@ -1,7 +1,8 @@
 /** Describes the acknowledged writes that a real system lost in `run --system`. */
+import type { Ms } from '../harness/base/model.ts';
 import type { TrialWriteLoss } from '../harness/base/result/write-loss.ts';
 import type { Result } from '../harness/base/result.ts';
-import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
+import { formatDurationSpaced, formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { pluralize } from '../harness/base/util/text.ts';
 import { describeFaultKind, describeInjectedFault } from './failovers.ts';
 import { buildLossFacts, formatLossHeadline, formatLostShare, type LossDescription } from './lost-writes.ts';
@@ -45,8 +46,7 @@ export function formatSystemLossHeadline(
   );
 }
 
-/** @param context names the scenario and the system, if the run has several */
-export function describeTrialLoss(trialLoss: TrialWriteLoss, context = ''): LossDescription {
+export function describeTrialLoss({ loss: trialLoss, context = '', warmup }: LocatedLoss): LossDescription {
   const { trialNumber, acknowledged, lost, fault } = trialLoss;
   const trial = `Lost writes in trial ${trialNumber}${context}`;
   const share = ['Share', formatLostShare(lost, acknowledged)] as const;
@@ -55,27 +55,38 @@ export function describeTrialLoss(trialLoss: TrialWriteLoss, context = ''): Loss
     return { title: trial, lost, facts: [share, cause] };
   }
   const { failover, loss } = fault;
-  return {
-    title: `${trial}: ${describeInjectedFault(failover)} at ${formatMeasuredSeconds(failover.at)}`,
-    lost,
-    facts: [share, ...buildLossFacts(loss, { leader: failover.node })],
-  };
+  const time = formatMeasuredSeconds(failover.at);
+  const facts = [share, ...buildLossFacts(loss, { leader: failover.node })];
+  // `at` in a scenario file counts from the end of the warm-up, so readers expect a smaller time.
+  if (warmup)
+    facts.push([
+      'Fault time',
+      `${time} into the trial, including its warm-up of ${formatDurationSpaced(warmup)}`,
+    ]);
+  return { title: `${trial}: ${describeInjectedFault(failover)} at ${time}`, lost, facts };
 }
 
-/** A loss, with the words that tell its scenario and system from the others in the run. */
+/** A loss, with what its description needs to know about the run. */
 export interface LocatedLoss {
   readonly loss: TrialWriteLoss;
-  readonly context: string;
+  /** Names the scenario and the system, if the run has several. */
+  readonly context?: string;
+  /** The length of the scenario's warm-up. */
+  readonly warmup?: Ms | undefined;
 }
 
 /** Returns the losses of all valid scenarios, the largest first. */
-export function collectRunLosses({ findings }: Pick<Result, 'findings'>): LocatedLoss[] {
+export function collectRunLosses({
+  findings,
+  scenarios,
+}: Pick<Result, 'findings' | 'scenarios'>): LocatedLoss[] {
   return findings
     .filter((finding) => finding.kind === 'writes failed')
     .flatMap(({ scenario, systems }) =>
       systems.flatMap(({ candidate, losses = [] }) => {
         const context = formatLossContext(scenario, systems.length > 1 ? candidate : undefined);
-        return losses.map((loss) => ({ loss, context }));
+        const warmup = scenarios.find(({ title }) => scenario === undefined || title === scenario)?.warmup;
+        return losses.map((loss) => ({ loss, context, warmup }));
       }),
     )
     .sort((a, b) => b.loss.lost - a.loss.lost);

@@ -34,7 +34,10 @@ export function buildRealSystemBlocks(
           row,
           row && explainSampleSizeDifference(writes, row),
         );
-        return [block, ...buildLossBlocks((writes.losses ?? []).map((loss) => describeTrialLoss(loss)))];
+        const losses = (writes.losses ?? []).map((loss) =>
+          describeTrialLoss({ loss, warmup: scenario?.warmup }),
+        );
+        return [block, ...buildLossBlocks(losses)];
       });
     if (finding.kind === 'known to all' && finding.scenario === about)
       return finding.systems.map(({ candidate, typical }) =>

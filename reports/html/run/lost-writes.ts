@@ -2,6 +2,7 @@
 import type { Failover } from '../../../harness/base/result/failovers.ts';
 import type { WriteLoss } from '../../../harness/base/result/write-loss.ts';
 import { findMax } from '../../../harness/base/stats/arrays.ts';
+import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { pluralize } from '../../../harness/base/util/text.ts';
 import { describeInjectedFault } from '../../failovers.ts';
 import { buildLossBlocks } from '../../lost-writes.ts';
@@ -14,7 +15,7 @@ import type { RunPageContext } from './page.ts';
 /** Returns undefined if no writes were lost, or if an earlier version did not store where. */
 export async function renderLostWritesSection({ result }: RunPageContext): Promise<Html | undefined> {
   const losses = collectRunLosses(result);
-  const [largest, ...others] = losses.map(({ loss, context }) => describeTrialLoss(loss, context));
+  const [largest, ...others] = losses.map(describeTrialLoss);
   if (!largest) return undefined;
   const { fault } = losses[0]!.loss;
   return html`<section aria-labelledby="lost-writes:"><h2 id="lost-writes:">${largest.title}</h2>
@@ -59,10 +60,14 @@ function renderLossTimeline(failover: Failover, loss: WriteLoss): Html {
     });
   const lostUntil = Math.max(loss.until, from + MIN_LOSS_BAR_SHARE * (until - from));
   const lostFrom = Math.min(loss.from, lostUntil - MIN_LOSS_BAR_SHARE * (until - from));
+  const isCutOff = loss.from < from;
   lanes.push({
     name: 'lost writes',
-    bars: [['failing', lostFrom, lostUntil, `${loss.lost} acknowledged`]],
+    bars: [['failing', lostFrom, lostUntil, `${isCutOff ? '◀ ' : ''}${loss.lost} acknowledged`]],
   });
   const description = `${describeInjectedFault(failover)}, which lost ${pluralize(loss.lost, 'acknowledged write')}.`;
-  return renderFaultTimeline(lanes, { from, until }, description);
+  const note =
+    isCutOff &&
+    html`<p class="aside">◀ The bar is cut off: the lost writes begin ${formatMeasuredSeconds(-loss.from)} before the fault.</p>`;
+  return html`${renderFaultTimeline(lanes, { from, until }, description)}${note}`;
 }
