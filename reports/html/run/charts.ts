@@ -61,9 +61,20 @@ ${parts}${omitted > 0 && html`<p class="aside">Charts are omitted for ${omitted}
 }
 
 /** Whether a group has more to show than the numbers that its headline states. */
-function needsChart(group: DisplayedScenarioGroup): boolean {
+export function needsChart(group: DisplayedScenarioGroup): boolean {
   if (isPartitionSweep(group)) return measuresFalsePositives(group);
+  if (isUndetectedSystemRun(group)) return false;
   return hasDetectionTimes(group) || group.configurations.length > 1;
+}
+
+/** Whether real systems missed every crash and had no false positives, so that neither axis has a value. */
+function isUndetectedSystemRun({ scenarios, configurations }: DisplayedScenarioGroup): boolean {
+  return (
+    scenarios.every(({ cluster }) => cluster === 'real') &&
+    configurations.every(
+      ({ crashes, slowest, falsePositives }) => crashes > 0 && slowest === null && falsePositives === 0,
+    )
+  );
 }
 
 async function renderGroupCharts(
