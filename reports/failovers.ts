@@ -1,12 +1,7 @@
 /** Describes how real systems recovered from faults, in the same words for every report format. */
 
 import type { Ms } from '../harness/base/model.ts';
-import type {
-  Failover,
-  MedianFailover,
-  MedianWriteOutage,
-  WriteInterruption,
-} from '../harness/base/result/failovers.ts';
+import type { Failover, MedianFailover, WriteInterruption } from '../harness/base/result/failovers.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import { findMax, findMin } from '../harness/base/stats/arrays.ts';
 import { formatDurationSpaced, formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
@@ -70,18 +65,13 @@ export function formatSecondsRange(shortest: Ms, longest: Ms): string {
  */
 const PROLONGED_DOWNTIME_RATIO = 1.1;
 
-/**
- * Returns the clients whose own downtime was clearly longer than that of the cluster. The first client has no
- * `patience`, because results do not store its timeout.
- */
-export function findClientsWithLongerDowntime(
-  failover: MedianFailover,
-): (MedianWriteOutage & { readonly patience?: Ms })[] {
-  const { writes, patient } = failover;
+/** Returns the clients after the first whose own downtime was clearly longer than that of the cluster. */
+export function findClientsWithLongerDowntime(failover: MedianFailover): MedianFailover['patient'] {
   const shown = getShownDowntimesOfKind(failover);
   const downtime = (shown && computeMedianOutage(shown).typical) ?? 0;
-  const clients = writes ? [computeMedianOutage(writes), ...patient] : patient;
-  return clients.filter(({ typical }) => typical !== null && typical > PROLONGED_DOWNTIME_RATIO * downtime);
+  return failover.patient.filter(
+    ({ typical }) => typical !== null && typical > PROLONGED_DOWNTIME_RATIO * downtime,
+  );
 }
 
 interface FailoverRow extends MedianFailover {
@@ -166,7 +156,7 @@ export function buildFailoverTables({ scenarios }: Pick<Result, 'scenarios'>): T
         defineNumberColumn(
           'first client',
           (row) => (row.anyClient ? buildClientCell(row, selectFirstClient) : '–'),
-          'Median write outage of the first client, whose request timeout is 0.5 s unless --patience sets it.',
+          'Median write outage of the first client (write_outage), whose request timeout is 0.5 s unless --patience sets it.',
         ),
         ...patiences.map((patience) =>
           defineNumberColumn<FailoverRow>(

@@ -30,6 +30,7 @@ const writesWith = (changes = {}) =>
 test('every time of a failover has a label and a statistic', () => {
   expect(buildWriteDowntimeFacts(writesWith())).toEqual([
     ['Write downtime', 'p50 2.31 s (range 2.07–3.29 s; 4 of 4 faults interrupted writes)'],
+    ['Client downtime', 'p50 2.31 s for the first client (write_outage)'],
     ['Client downtime', 'p50 over 5.03 s with a 5 s request timeout'],
     ['First suspicion', 'p50 2.20 s'],
     ['New leader after', 'p50 2.22 s'],
@@ -47,6 +48,7 @@ test('a missing failover, a split brain and an outage without an end are named',
       writesWith({ after, anyClient: { ...anyClient, unended: [2500, 3290] }, lost: 872 }),
     ).slice(1),
   ).toEqual([
+    ['Client downtime', 'p50 2.31 s for the first client (write_outage)'],
     ['No failover', '1 of 4 times after a crash (down until the node returned)'],
     ['Split brain', 'p50 16.3 s of acknowledged writes lost per partition'],
     ['No recovery', '1 outage lasted until the trial ended'],
@@ -54,13 +56,13 @@ test('a missing failover, a split brain and an outage without an end are named',
   ]);
 });
 
-test('the write downtime is that of any client, and a slower first client is named', () => {
+test('the write downtime is that of any client, and the first client has its own line', () => {
   const sooner = { ...anyClient, failed: [1200], faults: 1, early: 1, duringOutage: 2 };
   const after = [{ ...crashes, anyClient: sooner, unreplaced: 1, patient: [] }];
   expect(buildWriteDowntimeFacts(writesWith({ anyClient: sooner, after }))).toEqual([
     ['Write downtime', '1.20 s (1 of 1 fault interrupted writes)'],
     ['Left out', '2 faults during an earlier outage, 1 fault while a node was still starting'],
-    ['Client downtime', 'p50 2.31 s for the first client'],
+    ['Client downtime', 'p50 2.31 s for the first client (write_outage)'],
     ['First suspicion', 'p50 2.20 s'],
     ['New leader after', 'p50 2.22 s'],
     ['Lost writes', 'none of 2400 acknowledged writes'],

@@ -14,7 +14,7 @@ import { describeFaultKind, findClientsWithLongerDowntime, formatSecondsRange } 
 import { formatObservedLinkTime, formatRoundedNumber } from './quantities.ts';
 import { formatLostWriteCount } from './system-losses.ts';
 import { formatMedianDowntime } from './text.ts';
-import { getShownDowntimes, getShownDowntimesOfKind } from './write-downtime.ts';
+import { formatDowntimes, getShownDowntimes, getShownDowntimesOfKind } from './write-downtime.ts';
 
 export type SystemWriteResults = Extract<Finding, { readonly kind: 'writes failed' }>['systems'][number];
 export type LabelledSystemValue = readonly [label: string, value: string];
@@ -24,6 +24,8 @@ export function buildWriteDowntimeFacts(writes: SystemWriteResults): LabelledSys
   const facts: LabelledSystemValue[] = [['Write downtime', formatDowntime(writes)]];
   const omissions = anyClient && describeOmittedFaults(anyClient);
   if (omissions) facts.push(['Left out', omissions]);
+  if (anyClient && writes.failed.length > 0)
+    facts.push(['Client downtime', `p50 ${formatDowntimes(writes)} for the first client (write_outage)`]);
   for (const failover of after) facts.push(...buildFailoverFacts(failover, after.length === 1));
   const unreplaced = sum(after.map((failover) => getShownDowntimesOfKind(failover)?.unreplaced ?? 0));
   const unrecovered = getShownDowntimes(writes).unended.length - unreplaced;
@@ -64,14 +66,8 @@ function buildFailoverFacts(failover: MedianFailover, isOnlyKind: boolean): Labe
   const { kind, noticed, led, forgotten } = failover;
   const { faults = 0, unreplaced = 0 } = getShownDowntimesOfKind(failover) ?? {};
   const event = isOnlyKind ? '' : ` after ${describeFaultKind(failover)}`;
-  const clients = findClientsWithLongerDowntime(failover).filter(
-    ({ patience }) => isOnlyKind || patience !== undefined,
-  );
-  const facts = clients.map((client): LabelledSystemValue => {
-    const whose =
-      client.patience === undefined
-        ? 'for the first client'
-        : `with a ${formatDurationSpaced(client.patience)} request timeout`;
+  const facts = findClientsWithLongerDowntime(failover).map((client): LabelledSystemValue => {
+    const whose = `with a ${formatDurationSpaced(client.patience)} request timeout`;
     return ['Client downtime', `p50 ${formatMedianDowntime(client)} ${whose}${event}`];
   });
   if (isOnlyKind && noticed !== null)

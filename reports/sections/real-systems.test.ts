@@ -24,6 +24,7 @@ test('a block has the detection time of its own scenario', () => {
   const blocks = buildRealSystemBlocks(result, { kind: 'writes failed', text: '', about: 'shutdown' });
   const facts = [
     ['Write downtime', '2.00 s (1 of 1 fault interrupted writes)'],
+    ['Client downtime', 'p50 2.00 s for the first client (write_outage)'],
     ['Lost writes', '0 acknowledged writes'],
     ['Detection time', 'p50 0.05 s, max 0.05 s (1 of 1 crash detected)'],
   ];

@@ -166,6 +166,14 @@ test.each([
   expect(messages).toEqual(message ? [expect.stringMatching(message)] : []);
 });
 
+test.each([
+  ['10s', /--observe \S+ The crashes last at most 2 s\. .* make faults last longer than 10 s/],
+  ['1s', /--observe \S+$/],
+])('crashes of 2 s, too few for write_downtime p(99) < %s', (limit, message) => {
+  const thresholds = { write_downtime: `p(99) < ${limit}` };
+  expect(messagesFor({ phases: crashes, thresholds })).toEqual([expect.stringMatching(message)]);
+});
+
 test('a crash without a restart lasts until the trial ends, and so does a partition', () => {
   const phases = [
     { name: 'cut', for: '10s', faults: [{ fault: 'partition', for: '3s' }] },

@@ -105,13 +105,31 @@ function describeTooShortFaults(limit: Threshold, planned: PlannedTrials): strin
   const words = requireMetric(limit.metric).timed?.words;
   const kind = words?.lastAsLongAs;
   if (!words || !kind) return undefined;
-  const lengths = sampleTrialPlans(planned).flatMap((plan) =>
-    findScoredFaults(plan, limit.tags.phase)[kind].map(({ from, until }) => until - from),
-  );
+  const lengths = listFaultLengths(limit, planned, kind);
   if (lengths.length === 0 || findMax(lengths) >= limit.value) return undefined;
   const longest = formatDurationAbbreviated(findMax(lengths));
   const wanted = formatDurationAbbreviated(limit.value);
   return `${limit.text} allows more time than the ${kind} last (at most ${longest}), so a detector that needs more than ${longest} cannot pass. To test the limit itself, ${words.lengthen(wanted)}.`;
+}
+
+function listFaultLengths(limit: Threshold, planned: PlannedTrials, kind: 'crashes' | 'partitions'): Ms[] {
+  return sampleTrialPlans(planned).flatMap((plan) =>
+    findScoredFaults(plan, limit.tags.phase)[kind].map(({ from, until }) => until - from),
+  );
+}
+
+/**
+ * Returns a sentence to append to the advice to run longer, if all crashes end before a limit on write
+ * downtime does. Otherwise returns an empty string.
+ */
+function adviseLongerCrashes(limit: Threshold, planned: PlannedTrials): string {
+  const { timed, ofWrites } = requireMetric(limit.metric);
+  if (!timed || !ofWrites) return '';
+  const lengths = listFaultLengths(limit, planned, 'crashes');
+  if (lengths.length === 0 || findMax(lengths) >= limit.value) return '';
+  const longest = formatDurationAbbreviated(findMax(lengths));
+  const remedy = timed.words.lengthen(formatDurationAbbreviated(limit.value));
+  return ` The crashes last at most ${longest}. If a failover takes longer, more trials will not help: ${remedy}.`;
 }
 
 /**
@@ -160,7 +178,8 @@ function describeTooSmallSample(
     trials > MAX_TRIALS_PER_SCENARIO
       ? `That would take more than ${MAX_TRIALS_PER_SCENARIO} trials, so make the phases longer.`
       : `Run it with --observe ${formatScoredTime(trials, sumScoredTime(planOf(planned[0]!).phases))}.`;
-  return `${limit.text} needs ${amount(Math.ceil(least))} ${unit}; this run has ${amount(Math.floor(amountPlanned))}. ${more}`;
+  const advice = adviseLongerCrashes(limit, { trials: planned, planOf });
+  return `${limit.text} needs ${amount(Math.ceil(least))} ${unit}; this run has ${amount(Math.floor(amountPlanned))}. ${more}${advice}`;
 }
 
 /** The largest number of trials that one scenario may run. */
