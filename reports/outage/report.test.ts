@@ -64,6 +64,11 @@ test('a log that is later than clients tells no time of a takeover', () => {
   expect(saidWith(3700)).not.toContain('New leader');
 });
 
+test('a late failed write is dated, and not described as lasting trouble', () => {
+  const { said } = reportOn([{ tries: [{ ...failover, trouble: 9930 }], typical: { typical: 3200 } }]);
+  expect(said).toContain('the last failed or slow write came about 9.93 s after the first one');
+});
+
 test('the charts of two settings have the same axis', () => {
   const settings = [3200, 6000].map((until) => ({
     name: String(until),

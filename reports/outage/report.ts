@@ -249,7 +249,7 @@ function describePhases(
       : trouble > recoveryTime + MIN_REPORTED_DELAY_MS
         ? [
             createTextBlock(
-              `${which}In trial ${tries.indexOf(medianTry) + 1}, individual writes kept failing or were slow for ${formatMeasuredSeconds(trouble)}.`,
+              `${which}In trial ${tries.indexOf(medianTry) + 1}, the last failed or slow write came about ${formatMeasuredSeconds(trouble)} after the first one.`,
             ),
           ]
         : []),
@@ -324,7 +324,8 @@ export function formatOutageCheckVerdict({
   setting: configuration,
 }: OutageCheck): string {
   const which = configuration === undefined ? '' : ` with ${configuration}`;
-  const name = limit.replace(/ for each try$/, ' per trial');
+  // The text of a check is fixed for programs, so it is translated into today's terms here.
+  const name = limit.replace(/ for each try$/, ' per trial').replace(/^write_outage /, 'write_downtime ');
   return `${VERDICT_LABELS[verdict]}: ${name}${which}. ${capitalizeFirstLetter(why)}.`;
 }
 

@@ -122,7 +122,7 @@ export function outageCommand(terminal: Terminal) {
     )
     .option(
       '--pace <time>',
-      'interval between writes (default: 100ms if --write is a command, otherwise 20ms)',
+      'interval between writes (default: 100ms for a command or PostgreSQL, otherwise 20ms; longer for a Redis Cluster with over five shards)',
       parseDurationFlag,
     )
     .option(
@@ -296,17 +296,30 @@ function appendFlagValue(value: string, previous: readonly string[] = []): strin
   return [...previous, value];
 }
 
+const DOWNTIME_METRIC = 'write_downtime';
+/** Matches a limit that begins with a metric: a name that has an underscore or is followed by a colon. */
+const METRIC_PREFIX = /^\s*(?<metric>[a-z]+_\w+|\w+(?=\s*:))\s*:?\s*(?<expression>.*)$/s;
+
 async function parseDowntimeThreshold(text: string) {
   const { isLimitParseError, parseLimitExpression } = await import(
     '../../judge/scoring/checks/limit-expression.ts'
   );
   const { thresholdMetrics } = await import('../../judge/scoring/metrics.ts');
-  const limit = parseLimitExpression(text, 'write_outage', thresholdMetrics['write_outage']!);
-  if (!isLimitParseError(limit)) return { text: `write_outage ${text}`, limit };
-  const fix = text.includes('writes_lost')
-    ? 'limit lost writes with --max-lost, such as --max-lost 0'
-    : limit.fix;
-  throw new FlatlineError('invalid-value', limit.message, { where: 'flag --threshold', fix });
+  const where = 'flag --threshold';
+  const { metric = DOWNTIME_METRIC, expression = text } = METRIC_PREFIX.exec(text)?.groups ?? {};
+  if (metric !== DOWNTIME_METRIC) {
+    const fix =
+      metric === 'writes_lost'
+        ? 'limit lost writes with --max-lost, such as --max-lost 0'
+        : "omit the name, as in --threshold 'p(50) < 10s'";
+    const message = `--threshold limits only ${DOWNTIME_METRIC}, not ${metric}`;
+    throw new FlatlineError('invalid-value', message, { where, fix });
+  }
+  const limit = parseLimitExpression(expression, metric, thresholdMetrics[metric]!);
+  if (isLimitParseError(limit))
+    throw new FlatlineError('invalid-value', limit.message, { where, fix: limit.fix });
+  // Programs identify the check by this text, so it keeps the released name. Reports show write_downtime.
+  return { text: `write_outage ${expression}`, limit };
 }
 
 function outageExitCode(

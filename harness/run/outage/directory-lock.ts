@@ -3,7 +3,7 @@
  * ignored.
  */
 import { randomUUID } from 'node:crypto';
-import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -36,6 +36,8 @@ const MAX_IDLE_MS: Ms = 30_000;
  */
 const WITHDRAWAL_WAIT_MS: Ms = 500;
 const POLL_INTERVAL_MS: Ms = 20;
+/** The errors from creating a directory, or a file in it, if a file is in the way. */
+const FILE_IN_PATH_CODES = ['ENOTDIR', 'EEXIST'];
 
 /**
  * Locks a directory, or throws if another measurement holds the lock. Each contender creates its own lock
@@ -53,7 +55,12 @@ export async function lockDirectory(folder: string, now: number): Promise<() => 
   } catch (error) {
     // The error names the directory, because the name of the lock file means nothing to the user.
     const fix = 'choose a writable directory with --out';
-    throw writeFailedError('cannot write to the directory', (error as FlatlineError).cause, folder, fix);
+    const { cause } = error as FlatlineError;
+    if (FILE_IN_PATH_CODES.includes((cause as NodeJS.ErrnoException).code ?? '')) {
+      const message = `${existsSync(folder) ? 'this path' : 'part of this path'} is a file, not a directory`;
+      throw new FlatlineError('write-failed', message, { where: `flag --out ${folder}`, fix, cause });
+    }
+    throw writeFailedError('cannot write to the directory', cause, folder, fix);
   }
   const release = (): void => rmSync(join(folder, name), { force: true });
   for (let waited = 0; ; waited += POLL_INTERVAL_MS) {

@@ -19,6 +19,16 @@ test('a directory is reserved until it is released', async () => {
   expect(readdirSync(folder)).toEqual([]);
 });
 
+test.each([
+  ['', 'this path is a file, not a directory'],
+  ['below', 'part of this path is a file, not a directory'],
+])('a file in place of the directory is named as such: %j', async (below, message) => {
+  const file = join(createTestFolder(), 'file');
+  writeFileSync(file, '');
+  const reserved = reserveOutageDirectory(join(file, below), Date.now());
+  await expect(reserved).rejects.toMatchObject({ code: 'write-failed', message });
+});
+
 function lockedBy(owner: object | undefined): string {
   const folder = createTestFolder();
   writeFileSync(join(folder, 'outage-0.lock'), JSON.stringify(owner) ?? '');

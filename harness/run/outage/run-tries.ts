@@ -25,8 +25,8 @@ import { describeMissingWrites, missingWritesError, unreadableWritesError } from
 import { ShardWrites } from './shard-writes.ts';
 import { type AcknowledgedWrite, hasStreakOfStoredWrites } from './storage-check.ts';
 import { waitForOutageWriter } from './wait-for-writer.ts';
-import { FIRST_WRITE_NOTICE_DELAY_MS, type OutageWriter } from './writer.ts';
-import { createOutageWriter, type OutageWriterOptions } from './writers.ts';
+import { FIRST_WRITE_NOTICE_DELAY_MS, type OutageWriter, UNHEALTHY_ADDRESS_FIX } from './writer.ts';
+import { createOutageWriter, type OutageWriterOptions, writesToAddress } from './writers.ts';
 
 /** The options of an outage measurement. */
 export interface OutageTriesOptions extends OutageWriterOptions {
@@ -479,7 +479,10 @@ class OutageTryRunner {
           `the cluster did not become healthy within ${formatDuration(limit)}, so ${outcome}: ${why}`,
           {
             where: `flag --${unready ? 'ready' : client === undefined ? 'write' : 'client'}`,
-            fix: 'run the command by hand, or increase --limit',
+            fix:
+              !unready && writesToAddress(this.#options)
+                ? UNHEALTHY_ADDRESS_FIX
+                : 'run the command by hand, or increase --limit',
           },
         );
       }

@@ -3,7 +3,9 @@ import type { Ms } from '../../base/model.ts';
 import type { ParsedAddress } from '../../base/secrets/address.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { splitHostAndPort } from '../../base/util/host-and-port.ts';
-import { loadSystem } from '../../catalogue/systems/model/load.ts';
+import { didYouMean } from '../../base/util/suggest.ts';
+import { systems } from '../../catalogue/systems/index.ts';
+import { loadSystemOrProblem } from '../../catalogue/systems/model/load.ts';
 import type { Ask, Endpoint, Member, Say, SystemClient } from '../../catalogue/systems/run/shared/define.ts';
 import { createRequesterWithTimeout } from '../cluster/real/ask.ts';
 import { createSystemReader, createSystemWriter } from '../cluster/system-writes.ts';
@@ -56,11 +58,37 @@ export async function createSystemAddressWriter(
 }
 
 async function loadClient(scheme: string): Promise<SystemClient> {
-  const { run } = (await loadSystem(scheme, process.cwd())).system;
+  const loaded = await loadSystemOrProblem(scheme, process.cwd());
+  if ('message' in loaded)
+    throw loaded.error.code === 'unknown-name'
+      ? unknownSchemeError(scheme)
+      : FlatlineError.from(loaded.error);
+  const { run } = loaded.system;
   if (run?.client) return run.client;
   throw new FlatlineError('unsupported', `flatline has no client for ${scheme}`, {
     where: 'flag --write',
     fix: "write with a command instead, such as --write 'mycli put key {n}'",
+  });
+}
+
+/** The usual schemes of the writers that do not use the client of a system. */
+const WRITER_SCHEMES = [
+  'http',
+  'https',
+  'postgres',
+  'redis',
+  'rediss',
+  'redis-cluster',
+  'redis-sentinel',
+  'valkey',
+];
+
+function unknownSchemeError(scheme: string): FlatlineError {
+  const withClient = Object.keys(systems).filter((name) => systems[name]!.run?.client);
+  const known = [...new Set([...WRITER_SCHEMES, ...withClient])];
+  return new FlatlineError('unknown-name', `unknown scheme "${scheme}"${didYouMean(scheme, known)}`, {
+    where: 'flag --write',
+    fix: `write with a command, or use one of these schemes: ${known.join(', ')}`,
   });
 }
 

@@ -3,7 +3,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
-import { ClusterUnavailableError, FIRST_WRITE_NOTICE_DELAY_MS, type OutageWriter } from './writer.ts';
+import {
+  ClusterUnavailableError,
+  FIRST_WRITE_NOTICE_DELAY_MS,
+  type OutageWriter,
+  UNHEALTHY_ADDRESS_FIX,
+} from './writer.ts';
 
 const CONNECT_RETRY_INTERVAL_MS: Ms = 200;
 
@@ -30,7 +35,7 @@ export async function waitForOutageWriter(
         throw new FlatlineError(
           'invalid-run',
           `the cluster did not become healthy within ${formatDuration(limit)}, so no fault was injected: ${error.message}`,
-          { where: 'flag --write', fix: 'check the address and the login, or increase --limit' },
+          { where: 'flag --write', fix: UNHEALTHY_ADDRESS_FIX },
         );
       if (!hasNotified && waited > FIRST_WRITE_NOTICE_DELAY_MS) {
         say(`no write has succeeded yet: ${error.message}`);

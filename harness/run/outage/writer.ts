@@ -1,4 +1,5 @@
 import type { Ms } from '../../base/model.ts';
+import { FlatlineError } from '../../base/util/errors.ts';
 
 /**
  * While a client looks for the node that accepts writes, it skips a node that takes longer than this to
@@ -16,6 +17,20 @@ export const FIRST_WRITE_NOTICE_DELAY_MS: Ms = 3000;
 
 /** A writer could not be created because the cluster is not available. A later attempt may succeed. */
 export class ClusterUnavailableError extends Error {}
+
+/**
+ * Every host that was asked rejected the login. Before the first successful write, this ends the measurement,
+ * because more attempts could lock the account. Later, it is an ordinary failed write.
+ */
+export class RejectedLoginError extends FlatlineError {
+  constructor(message: string, cause?: unknown) {
+    const fix = 'the login was rejected: check the user and the password';
+    super('invalid-run', message, { where: 'flag --write', fix, cause });
+  }
+}
+
+/** The advice if writes to an address do not succeed within `--limit`. */
+export const UNHEALTHY_ADDRESS_FIX = 'check the address and the login, or increase --limit';
 
 /** Writes numbers to the cluster that `flatline outage` measures, and reads them back if it can. */
 export interface OutageWriter {

@@ -54,3 +54,14 @@ test('sends the number and the login of an address over HTTP', async () => {
 test('a client that has no passwords refuses one', async () => {
   await expect(write('etcd://me:secret@127.0.0.1')).rejects.toMatchObject({ code: 'unsupported' });
 });
+
+test.each([
+  ['postgress', 'postgres'],
+  ['htp', 'http'],
+  ['mongo', 'mongodb'],
+])('the scheme %s gets the suggestion %s', async (typed, meant) => {
+  await expect(write(`${typed}://127.0.0.1`)).rejects.toMatchObject({
+    code: 'unknown-name',
+    message: `unknown scheme "${typed}"; did you mean "${meant}"?`,
+  });
+});

@@ -35,6 +35,11 @@ export interface OutageWriterOptions {
 
 const ADDRESS = /^(?:(?<method>[A-Z]+) )?(?<written>[a-z][\w+.-]*:\/\/.+)$/s;
 
+/** Returns whether a built-in client performs the writes, as opposed to a command or program of the user. */
+export function writesToAddress({ write = '', client }: OutageWriterOptions): boolean {
+  return client === undefined && ADDRESS.test(write);
+}
+
 /**
  * Returns whether the writer for these options can list the stored writes. Commands, client programs and HTTP
  * addresses need `read` for that.

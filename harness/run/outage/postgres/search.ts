@@ -1,8 +1,12 @@
 /** Tries the hosts of an address in turn until one offers the kind of session that the address asks for. */
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
+import { RejectedLoginError } from '../writer.ts';
 import { formatPostgresHost, openPostgresSession, type PostgresSession } from './session.ts';
 import type { PostgresHost, PostgresSessionKind, PostgresSettings } from './settings.ts';
+
+/** The SQLSTATE for a wrong password. */
+const INVALID_PASSWORD = '28P01';
 
 type ExactSessionKind = Exclude<PostgresSessionKind, 'prefer-standby'>;
 
@@ -13,7 +17,7 @@ interface ServerRole {
 
 /**
  * Returns a session with the first suitable host. The caller must close it.
- * @throws an error that gives the reason for each host
+ * @throws an error that gives the reason for each host: a `RejectedLoginError` if all reject the password
  */
 export async function findPostgresSession(
   settings: PostgresSettings,
@@ -38,7 +42,14 @@ export async function findPostgresSession(
   const reasons = settings.hosts.map(
     (host) => `${formatPostgresHost(host)}: ${describeFailure(failures.get(host))}`,
   );
-  throw new AggregateError(failures.values(), reasons.join('; '));
+  const error = new AggregateError(failures.values(), reasons.join('; '));
+  throw error.errors.every(isWrongPassword) ? new RejectedLoginError(error.message, error) : error;
+}
+
+/** A host's failure can hold two attempts, with and without TLS, of which only one got to the password. */
+function isWrongPassword(error: unknown): boolean {
+  if (error instanceof AggregateError) return error.errors.some(isWrongPassword);
+  return (error as NodeJS.ErrnoException).code === INVALID_PASSWORD;
 }
 
 async function openSessionOfKind(

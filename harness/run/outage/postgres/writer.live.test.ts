@@ -137,6 +137,15 @@ describe.skipIf(programs === undefined)('a real PostgreSQL', () => {
     expect(await writer.identify!(new AbortController().signal)).toBe(`PostgreSQL ${version}`);
   });
 
+  test('a wrong password ends the measurement without waiting for --limit', async () => {
+    const address = `postgres://me:hunter3@127.0.0.1:${port}/postgres`;
+    const flags = ['--write', address, '--break', 'true', '--limit', '1h', '-o', createTestFolder()];
+    const { exitCode, stderr } = await flatline(['outage', ...flags]);
+    expect(exitCode).toBe(3);
+    expect(stderr).toContain('password authentication failed');
+    expect(stderr).not.toContain('hunter3');
+  });
+
   test('several first writes share one new table', async () => {
     await admin`CREATE DATABASE fresh`;
     const writes = Array.from({ length: 5 }, () => write('dbname=fresh'));

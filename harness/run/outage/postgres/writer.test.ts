@@ -2,7 +2,7 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { parseUrlWithCredentials } from '../../../base/secrets/address.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
-import type { OutageWriter } from '../writer.ts';
+import { type OutageWriter, RejectedLoginError } from '../writer.ts';
 import { createPostgresWriter } from './writer.ts';
 
 const SSL_REQUEST_BYTES = 8;
@@ -99,6 +99,16 @@ test('gives the reason for each host, without retrying any', async () => {
   expect(await write(createWriter(`postgres://me@${closing},${full},${standby}/db`))).toBe(
     `${closing}: the server closed the connection; ${full}: too many clients; ${standby}: the server is a standby`,
   );
+});
+
+test('gives up on a password only if every host rejects it', async () => {
+  const rejection = [encode('E', 'SFATAL\0C28P01\0Mwrong password\0\0')];
+  const [first, second] = [await startServer(rejection), await startServer(rejection)];
+  const closing = await listen((socket) => socket.end());
+  const writeTo = (hosts: string): Promise<void> =>
+    createWriter(`postgres://me@${hosts}/db`).write(1, new AbortController().signal);
+  await expect(writeTo(`${first},${second}`)).rejects.toThrow(RejectedLoginError);
+  await expect(writeTo(`${first},${closing}`)).rejects.toThrow(AggregateError);
 });
 
 test.each(['require', 'verify-full'])('sslmode=%s never logs in without TLS', async (mode) => {

@@ -12,6 +12,7 @@ import type { Ms } from '../../../base/model.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import { formatHostAndPort, type HostAndPort } from '../../../base/util/host-and-port.ts';
 import { sharedLookup } from '../../../base/util/shared-lookup.ts';
+import { RejectedLoginError } from '../writer.ts';
 import type { RedisAddress, RedisLogin } from './address.ts';
 
 export interface RedisRequestLimits {
@@ -28,6 +29,10 @@ class RedisTimeoutError extends Error {}
 /** Returns whether the server answered with this error, as opposed to being unreachable. */
 export function isRedisReplyError(error: unknown): boolean {
   return error instanceof ReplyError;
+}
+
+export function isWrongRedisPassword(error: unknown): boolean {
+  return getErrorMessage(error).startsWith('WRONGPASS');
 }
 
 /** Connects to a node without logging in, calls `use`, and closes the connection. */
@@ -76,8 +81,9 @@ export function withRedisSession<T>(
       return await use(redis);
     } catch (error) {
       const why = getErrorMessage(error);
+      if (isWrongRedisPassword(error)) throw new RejectedLoginError(why, error);
       if (!why.startsWith('NOAUTH')) throw error;
-      throw new Error(`${why} Put the password in the address: ${scheme}://:$PASSWORD@…`);
+      throw new RejectedLoginError(`${why} Put the password in the address: ${scheme}://:$PASSWORD@…`);
     }
   });
 }
@@ -156,10 +162,13 @@ export async function askRedisNodesInTurn<T>(
     }
   }
   const cause = errors.findLast((error) => !isConnectionFailure(error)) ?? errors.at(-1);
-  throw nodes.length === 1 ? cause : new Error(`${problem}: ${getErrorMessage(cause)}`, { cause });
+  if (nodes.length === 1) throw cause;
+  const message = `${problem}: ${getErrorMessage(cause)}`;
+  const isRejectedByAll = errors.every((error) => error instanceof RejectedLoginError);
+  throw isRejectedByAll ? new RejectedLoginError(message, cause) : new Error(message, { cause });
 }
 
 function isConnectionFailure(error: unknown): boolean {
   if (error instanceof RedisConnectionClosedError || error instanceof RedisTimeoutError) return true;
-  return error instanceof Error && 'code' in error;
+  return error instanceof Error && 'code' in error && !(error instanceof RejectedLoginError);
 }

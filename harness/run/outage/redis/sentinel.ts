@@ -4,9 +4,11 @@ import { getErrorMessage } from '../../../base/util/errors.ts';
 import type { HostAndPort } from '../../../base/util/host-and-port.ts';
 import { findNewestLeader } from '../../../catalogue/systems/run/shared/newest-leader.ts';
 import { rotateList } from '../../cluster/system-writes.ts';
+import { RejectedLoginError } from '../writer.ts';
 import type { RedisAddress } from './address.ts';
 import {
   askRedisNodesInTurn,
+  isWrongRedisPassword,
   logInToRedis,
   type RedisRequestLimits,
   withRedisConnection,
@@ -60,13 +62,14 @@ function askSentinel<T>(
       return await ask(redis);
     } catch (error) {
       if (!/^NO(?:AUTH|PERM)/.test(getErrorMessage(error))) throw error;
-      if (!login) throw new Error(`${getErrorMessage(error)} ${SENTINEL_LOGIN_FIX}`);
+      if (!login) throw new RejectedLoginError(`${getErrorMessage(error)} ${SENTINEL_LOGIN_FIX}`);
     }
     try {
       await logInToRedis(redis, login);
     } catch (error) {
       const why = `the Sentinel refused the login: ${getErrorMessage(error)}`;
-      throw new Error(address.sentinelLogin ? why : `${why} ${SENTINEL_LOGIN_FIX}`);
+      const message = address.sentinelLogin ? why : `${why} ${SENTINEL_LOGIN_FIX}`;
+      throw isWrongRedisPassword(error) ? new RejectedLoginError(message, error) : new Error(message);
     }
     return ask(redis);
   });

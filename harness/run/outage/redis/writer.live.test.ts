@@ -14,7 +14,7 @@ import {
   withRedisServer,
 } from '../../../dev/testing/redis.ts';
 import { PortPool } from '../../cluster/live/ports.ts';
-import { ClusterUnavailableError, type OutageWriter } from '../writer.ts';
+import { ClusterUnavailableError, type OutageWriter, RejectedLoginError } from '../writer.ts';
 import { interpretRedisAddress } from './address.ts';
 import { createRedisWriter } from './writer.ts';
 
@@ -87,6 +87,26 @@ describe.skipIf(program === undefined)('the Redis writer', () => {
       await expect(createWriter(`redis://${host}`)).rejects.toThrow(ClusterUnavailableError);
       await expect(createWriter(`redis://${host}`)).rejects.toThrow(/ECONNREFUSED/);
     });
+  });
+
+  test('gives up on a login only if every host rejects it', async () => {
+    await withRedisServer(program!, (first) =>
+      withRedisServer(program!, async (second) => {
+        const hosts = `${hostOf(first)},${hostOf(second)}`;
+        await expect(createWriter(`redis://${hosts}`)).rejects.toThrow(RejectedLoginError);
+        await expect(createWriter(`redis://:wrong@${hosts}`)).rejects.toThrow(RejectedLoginError);
+        const sentinels = [await startSentinel(first), await startSentinel(first, 'requirepass own')];
+        for (const sentinel of sentinels) {
+          const writer = await createWriter(`redis-sentinel://:wrong@${sentinel}/shop`);
+          await expect
+            .poll(() => writer.write(1, never).catch((error: unknown) => error), POLL)
+            .toBeInstanceOf(RejectedLoginError);
+        }
+        await second.stop();
+        await expect(createWriter(`redis://:wrong@${hosts}`)).rejects.toThrow(ClusterUnavailableError);
+        await expect(createWriter(`redis://:wrong@${hosts}`)).rejects.toThrow('WRONGPASS');
+      }),
+    );
   });
 
   test('needs no permission beyond its two commands, and passes over a replica', async () => {

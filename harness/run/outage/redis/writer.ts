@@ -16,7 +16,7 @@ const MIN_CONNECTION_INTERVAL_MS: Ms = 4;
 
 /**
  * Connects to the address to learn its shards.
- * @throws a `ClusterUnavailableError` if no host answers or accepts the login
+ * @throws a `ClusterUnavailableError` if a later attempt may succeed, for example if no host answers
  */
 export async function createRedisWriter(
   address: RedisAddress,
