@@ -136,8 +136,8 @@ describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''
     const [id] = readdirSync(join(cwd, 'out', 'runs'));
     // The nodes' data directories can be large, so they must be removed even after SIGKILL.
     const traces = join(cwd, 'out', 'runs', id!, 'traces');
-    await expect.poll(() => readdirSync(traces, { recursive: true }).map(String)).not.toContain('long.2/n1');
-    expect(readdirSync(traces, { recursive: true }).map(String)).toContain('long.2/n1.log');
+    await expect.poll(() => readdirSync(traces, { recursive: true }).map(String)).not.toContain('long.1/n1');
+    expect(readdirSync(traces, { recursive: true }).map(String)).toContain('long.1/n1.log');
     const { stdout } = await spawnFlatline(['report', join('out', 'runs', id!), '--json'], { cwd });
     const { state, scenarios } = JSON.parse(stdout) as Result;
     expect(state).toBe('interrupted');
