@@ -66,6 +66,8 @@ export interface RunOptions {
    * first timeout (default: 500 ms, plus the timeout of the system's usual client).
    */
   readonly patience?: readonly (string | Ms)[] | undefined;
+  /** With `system`: the interval between the writes of each client, up to 80 ms (default: 20 ms). */
+  readonly pace?: string | Ms | undefined;
   /**
    * With `system` and `out`: keep the node logs of every trial (default: only for trials that ended with an
    * error or missed a failover, not for a failed check).

@@ -126,6 +126,13 @@ export const runOptionDefinitions = {
       'With `system`: client request timeouts. Each timeout gets its own client (default: 500ms, plus the timeout of the system’s usual client).',
     ),
   },
+  pace: {
+    flag: [
+      '--pace <time>',
+      'with --system: interval between the writes of each client, up to 80ms. A longer interval puts less load on the host, but measures write downtime less precisely (default: 20ms)',
+    ],
+    code: durationOrMsSchema,
+  },
   keepLogs: {
     flag: [
       '--keep-logs',

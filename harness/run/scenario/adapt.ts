@@ -49,6 +49,7 @@ export function adaptScenario(
   const scenario: Scenario = {
     ...body,
     ...(overrides.patience && { patience: overrides.patience }),
+    ...(overrides.pace !== undefined && { pace: overrides.pace }),
     ...resolveTrialCount(body, overrides),
     name: source.name,
     file: source.file,

@@ -116,6 +116,7 @@ export function formatRerunCommand(
     budget,
     systems,
     patience,
+    pace,
     network,
     ignoreUnread,
     useDefaults,
@@ -135,6 +136,7 @@ export function formatRerunCommand(
     ...(systems?.settings === undefined ? [] : [`--settings ${quoteShellArgument(systems.settings)}`]),
     ...formatUnreadInputFlags({ ignoreUnread, useDefaults }),
     ...(patience ? [`--patience ${patience.map(formatDurationExact).join(' ')}`] : []),
+    ...(pace === undefined ? [] : [`--pace ${formatDurationExact(pace)}`]),
     ...(network === undefined ? [] : [`--network ${quoteShellArgument(network)}`]),
   ].join(' ');
 }

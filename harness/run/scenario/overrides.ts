@@ -3,6 +3,7 @@
 import type { Ms } from '../../base/model.ts';
 import type { UnreadInputOptions } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
+import { formatDurationExact } from '../../base/util/format-time.ts';
 import {
   type RequestedRealSystems,
   rejectOptionsIncompatibleWithRealSystems,
@@ -37,11 +38,20 @@ export interface ScenarioOverrides extends UnreadInputOptions {
   readonly systems?: RequestedRealSystems | undefined;
   /** The request timeouts of the clients that write to real systems. */
   readonly patience?: readonly Ms[] | undefined;
+  /** The interval between the writes of each of these clients. */
+  readonly pace?: Ms | undefined;
   /** A trace whose delays and losses the links replay, or a list of regions to spread the nodes over. */
   readonly network?: string | undefined;
   /** Thresholds that apply in addition to the scenario's own. */
   readonly imposed?: readonly SharedThresholds[] | undefined;
 }
+
+/** The overrides that configure the write clients of a real system, and what each sets. */
+const WRITE_CLIENT_OPTIONS = { patience: 'a request timeout', pace: 'a write interval' } as const;
+type WriteClientOption = keyof typeof WRITE_CLIENT_OPTIONS;
+
+/** One failed write leaves a gap of two intervals, which must stay well below `MIN_WRITE_OUTAGE_MS`. */
+const MAX_PACE_MS: Ms = 80;
 
 /** The project in which a scenario runs. */
 export interface ProjectContext {
@@ -90,6 +100,7 @@ export async function rejectConflictingOverrides({
 }: ScenarioLoadRequest): Promise<void> {
   const { cluster } = capabilities;
   if (overrides.systems) {
+    rejectSlowPace(overrides);
     if (overrides.interval) rejectIntervalWithSystems(overrides.systems);
     await rejectOptionsIncompatibleWithRealSystems(overrides.systems, { ...overrides, cluster });
     return;
@@ -100,11 +111,27 @@ export async function rejectConflictingOverrides({
       fix: 'add the system, such as --system redis-sentinel',
     });
   }
-  if (overrides.patience) {
-    const message = 'a request timeout applies only to the clients of a real system';
+  const option = findWriteClientOption(overrides);
+  if (option) {
+    const message = `${WRITE_CLIENT_OPTIONS[option]} applies only to the clients of a real system`;
     throw new FlatlineError('missing-value', message, {
-      where: 'flag --patience',
+      where: `flag --${option}`,
       fix: 'add a system, such as --system redis-sentinel',
     });
   }
+}
+
+/** Returns the name of an override that configures the write clients of a real system, if one is set. */
+export function findWriteClientOption(overrides: ScenarioOverrides): WriteClientOption | undefined {
+  const names = Object.keys(WRITE_CLIENT_OPTIONS) as WriteClientOption[];
+  return names.find((name) => overrides[name] !== undefined);
+}
+
+function rejectSlowPace({ pace }: ScenarioOverrides): void {
+  if (pace === undefined || pace <= MAX_PACE_MS) return;
+  const message = `with a write every ${formatDurationExact(pace)}, one failed write could count as an outage`;
+  throw new FlatlineError('invalid-value', message, {
+    where: 'flag --pace',
+    fix: `use ${formatDurationExact(MAX_PACE_MS)} or less`,
+  });
 }

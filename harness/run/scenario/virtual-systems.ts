@@ -5,7 +5,7 @@ import { buildNodeProcesses, listPlaceholderNodes } from '../../catalogue/system
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
 import { requireMetric } from '../../judge/scoring/metrics.ts';
 import { parseNodeCommand } from '../cluster/virtual/node-command.ts';
-import type { ScenarioOverrides } from './overrides.ts';
+import { findWriteClientOption, type ScenarioOverrides } from './overrides.ts';
 
 const RUN_LIVE = 'run it live, without --simulate';
 
@@ -34,12 +34,13 @@ export function rejectUnsimulatedCommands({ configured, patterns, modelAdvice }:
 export function rejectUnsimulatedWrites(
   { configured }: ResolvedRealSystems,
   { thresholds }: ScenarioChecks,
-  { patience }: ScenarioOverrides,
+  overrides: ScenarioOverrides,
 ): void {
   const withClient = configured.find(({ system }) => system.run?.client);
   const threshold = thresholds.find(({ metric }) => requireMetric(metric).ofWrites);
-  if (!withClient || (!threshold && !patience)) return;
-  const request = threshold ? `the threshold on ${threshold.metric}` : '--patience';
+  const option = findWriteClientOption(overrides);
+  if (!withClient || (!threshold && !option)) return;
+  const request = threshold ? `the threshold on ${threshold.metric}` : `--${option}`;
   throw createRefusal(
     `the \`client\` of ${withClient.system.title} cannot run in virtual time, but ${request} needs its writes`,
     RUN_LIVE,

@@ -19,9 +19,10 @@ export interface WriteClientConfig {
   readonly journal: string;
   /** The client's request timeout. */
   readonly patience: Ms;
+  /** The interval between writes. */
+  readonly pace: Ms;
   /** If set, the client writes on a schedule instead of waiting for each response. */
   readonly overlapping?: {
-    readonly interval: Ms;
     /** The timeout of the requests that look up the node to write to. */
     readonly findTimeout: Ms;
   };
@@ -46,7 +47,7 @@ async function writeContinuously(
   config: WriteClientConfig,
   control: ClientProcessControl,
 ): Promise<void> {
-  const { members, journal: path, patience, overlapping, first, step } = config;
+  const { members, journal: path, patience, pace, overlapping, first, step } = config;
   await performFirstWrite(client, config, control);
   control.tell('ready');
   const clock = new LiveClock(await control.origin);
@@ -56,7 +57,7 @@ async function writeContinuously(
     journal,
     first: first + step,
     step,
-    pace: overlapping?.interval ?? WRITE_INTERVAL_MS,
+    pace,
     // The request timeouts limit the number of overlapping writes.
     atOnce: overlapping ? Number.POSITIVE_INFINITY : 1,
     write: createSystemWriter(

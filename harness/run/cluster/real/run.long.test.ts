@@ -222,3 +222,16 @@ test.skipIf(missing)(
     expect(figures.writes!.lost).toBeGreaterThan(0);
   },
 );
+
+test.skipIf(missing)(`pace slows the client's writes${missing ? `: ${missing}` : ''}`, async () => {
+  const { json } = await run({
+    system: sentinel,
+    pace: '80ms',
+    reporters: [],
+    scenario: { warmup: '1s', duration: '3s' },
+  });
+  // The trial lasts 4 s, which is 200 writes at the default pace. A busy machine can only skip writes.
+  const { n: acknowledged } = json.scenarios[0]!.rows[0]!.metrics['writes_lost']!;
+  expect(acknowledged).toBeGreaterThan(25);
+  expect(acknowledged).toBeLessThanOrEqual(4000 / 80 + 1);
+});

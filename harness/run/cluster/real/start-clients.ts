@@ -11,6 +11,7 @@ import {
   READ_BACK_JOURNAL_FILE,
 } from '../../../trace/live-trial.ts';
 import { FIND_LEADER_TIMEOUT_MS } from '../system-processes.ts';
+import { WRITE_INTERVAL_MS } from '../write-loop.ts';
 import { createRequesterWithTimeout } from './ask.ts';
 import type { WriteClientConfig } from './client.ts';
 import type { SystemNodeManager } from './members.ts';
@@ -43,6 +44,8 @@ interface ClientsSetup extends Pick<ReadClientConfig, 'system' | 'quiet'> {
    * `DEFAULT_REQUEST_TIMEOUT_MS`, plus the timeout of the system's usual client.
    */
   readonly patience: readonly Ms[] | undefined;
+  /** The interval between the writes of each of these writers. Defaults to `WRITE_INTERVAL_MS`. */
+  readonly pace: Ms | undefined;
 }
 
 /**
@@ -57,23 +60,25 @@ const DEFAULT_REQUEST_TIMEOUT_MS: Ms = 500;
  * failed node. MongoDB acknowledges only every 2 s after a host failure. The values are a judgement call: at
  * most about 50 writes are pending, which stays below the connection limits of the built-in systems.
  */
-const OVERLAPPING_CLIENT: Pick<WriteClientConfig, 'patience' | 'overlapping'> = {
+const OVERLAPPING_CLIENT: Pick<WriteClientConfig, 'patience' | 'pace' | 'overlapping'> = {
   patience: 5000,
-  overlapping: { interval: 100, findTimeout: DEFAULT_REQUEST_TIMEOUT_MS },
+  pace: 100,
+  overlapping: { findTimeout: DEFAULT_REQUEST_TIMEOUT_MS },
 };
 
 export function startSystemClients(
   members: SystemNodeManager,
   network: NamespaceNetwork,
-  { system, client, folder, quiet, patience }: ClientsSetup,
+  setup: ClientsSetup,
 ): StartedClients {
+  const { system, client, folder, quiet } = setup;
   if (!client) {
     const failure = new Promise<never>(() => undefined);
     const noop = async (): Promise<void> => undefined;
     return { ready: noop(), go: () => undefined, findLeader: noop, failure, end: noop };
   }
   const common = { system, members: members.all };
-  const writers = listWriteClients(client, patience, folder).map((writer, i, all) =>
+  const writers = listWriteClients(client, setup).map((writer, i, all) =>
     startProcess<WriteClientConfig>(network, 'client', {
       ...common,
       ...writer,
@@ -112,13 +117,13 @@ export function startSystemClients(
 
 function listWriteClients(
   { usual, concurrent }: SystemClient,
-  patience: ClientsSetup['patience'],
-  folder: string,
-): Pick<WriteClientConfig, 'journal' | 'patience' | 'overlapping'>[] {
+  { patience, pace = WRITE_INTERVAL_MS, folder }: ClientsSetup,
+): Pick<WriteClientConfig, 'journal' | 'patience' | 'pace' | 'overlapping'>[] {
   const timeouts = patience ?? [DEFAULT_REQUEST_TIMEOUT_MS, ...(usual ? [usual.patience] : [])];
   const blocking = timeouts.map((timeout, i) => ({
     journal: join(folder, i === 0 ? CLIENT_JOURNAL_FILE : journalNameForClientTimeout(timeout)),
     patience: timeout,
+    pace,
   }));
   if (!concurrent) return blocking;
   return [...blocking, { ...OVERLAPPING_CLIENT, journal: join(folder, OVERLAPPING_CLIENT_JOURNAL_FILE) }];

@@ -82,6 +82,7 @@ export async function runTrialInSandbox({
       folder,
       quiet: findQuietTimesBeforeFaults(plan.faultEvents),
       patience: plan.scenario.patience,
+      pace: plan.scenario.pace,
     });
     await Promise.race([clients.ready, clients.failure, members.failure, aborted]);
     const server = system.run!.judges === 'all' ? undefined : findSoleServerNode(network);

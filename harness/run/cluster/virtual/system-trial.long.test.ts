@@ -176,6 +176,14 @@ test.each([
   });
 });
 
+test('planning refuses --pace, because the client does not write', async () => {
+  const system = writeClusterDefinition({ transport: 'udp', run: CLIENT });
+  await expect(simulate({ system, scenario: CRASH_AND_PARTITION, pace: 50 })).rejects.toMatchObject({
+    code: 'conflicting-options',
+    message: expect.stringContaining('--pace needs its writes'),
+  });
+});
+
 test('a process that exits or never becomes ready makes the run invalid', async () => {
   const { invalid } = await simulate({
     system: [
