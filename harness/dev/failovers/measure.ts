@@ -11,7 +11,7 @@ import { DEFAULT_SETTLE_MS } from '../../run/cluster/system-processes.ts';
 import { loadScenario } from '../../run/scenario/load.ts';
 import { PUBLISHED_RESULTS_SEED } from '../scripts.ts';
 import type { FailoverTrialResult, SystemFailoverResults } from './data.ts';
-import { FAILOVER_FAULT_KINDS, HEAVY_SYSTEM_NAMES } from './products.ts';
+import { FAILOVER_FAULT_KINDS, FAILOVER_PACE_MS, HEAVY_SYSTEM_NAMES } from './products.ts';
 import { buildScenarioWithFaultKinds, planRemainingTrials, readFailoverScenarioText } from './scenario.ts';
 import type { SystemWork } from './schedule.ts';
 import type { FailoverTrialMessage, FailoverTrialOutcome, FailoverTrialRequest } from './trial-process.ts';
@@ -72,10 +72,10 @@ export async function prepareSystemWork(
   };
 }
 
-/** Hashes the scenario and how the system is started, so that stale results can be recognized. */
+/** Hashes the scenario, the pace and how the system is started, so that stale results can be recognized. */
 function hashSetup(system: System): string {
   const processes = buildFirstNodeProcesses(system, getDefaultSettingValues(system));
-  return hashJson([readFailoverScenarioText(), system.run!.members, processes]).slice(0, 8);
+  return hashJson([readFailoverScenarioText(), FAILOVER_PACE_MS, system.run!.members, processes]).slice(0, 8);
 }
 
 /** Returns the length of a trial with one fault, two faults and so on, as stretched for the system. */

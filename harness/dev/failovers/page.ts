@@ -17,6 +17,7 @@ import {
 } from './data.ts';
 import {
   FAILOVER_FAULT_KINDS,
+  FAILOVER_PACE_MS,
   FAILOVER_SCENARIO_NAME,
   FAILOVER_SYSTEM_NAMES,
   type FailoverFaultKind,
@@ -107,7 +108,8 @@ export function renderSystemFailoverTable(results: SystemFailoverResults): strin
     ...listClientCells(results).slice(1),
     { name: 'first suspicion', cell: formatFirstSuspicionCell },
   ];
-  const command = `npx flatline run ${FAILOVER_SCENARIO_NAME} --trials ${MIN_SAMPLES_PER_FAULT_KIND} --system ${results.system}`;
+  const pace = getClient(results) ? ` --pace ${FAILOVER_PACE_MS}ms` : '';
+  const command = `npx flatline run ${FAILOVER_SCENARIO_NAME} --trials ${MIN_SAMPLES_PER_FAULT_KIND}${pace} --system ${results.system}`;
   return [
     formatRow([formatStoreName(results), ...columns.map(({ name }) => name)]),
     formatRow(['---', ...columns.map(() => '---')]),

@@ -1,4 +1,5 @@
 /** The systems and faults that `npm run failovers` measures. */
+import type { Ms } from '../../base/model.ts';
 import type { Failover } from '../../base/result/failovers.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 
@@ -35,9 +36,20 @@ export type FailoverFaultKind = (typeof FAILOVER_FAULT_KINDS)[number];
  */
 export const MAX_LOAD_PER_CORE = 1.5;
 export const MAX_CONCURRENT_SYSTEMS = 2;
+/**
+ * The interval between the writes of each client (`--pace`). At the default interval, etcd or MongoDB alone
+ * can exceed `MAX_LOAD_PER_CORE` on two cores.
+ */
+export const FAILOVER_PACE_MS: Ms = 80;
 
-/** The systems whose nodes run on the JVM or the Erlang VM, and need much CPU time to start. */
-export const HEAVY_SYSTEM_NAMES: readonly string[] = ['kafka:broker', 'pekko', 'rabbitmq:nodes', 'zookeeper'];
+/** The systems whose nodes need much CPU time to start, or to catch up after a restart. */
+export const HEAVY_SYSTEM_NAMES: readonly string[] = [
+  'kafka:broker',
+  'mongodb',
+  'pekko',
+  'rabbitmq:nodes',
+  'zookeeper',
+];
 
 /**
  * The systems that get the host failure last, because it spoils the faults after it. A Pekko node needs

@@ -10,6 +10,7 @@ import { packageRoot } from '../../base/util/host.ts';
 import { run } from '../../index.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { extractTrialMeasurements, type FailoverTrialResult } from './data.ts';
+import { FAILOVER_PACE_MS } from './products.ts';
 
 export interface FailoverTrialRequest {
   readonly system: string;
@@ -34,6 +35,7 @@ async function runAndScore(request: FailoverTrialRequest, signal: AbortSignal): 
     ...request,
     trials: 1,
     jobs: 1,
+    pace: FAILOVER_PACE_MS,
     signal,
     // The logs explain why a system behaved as it did. `flatline report` can render the run later.
     out: join(packageRoot(), '.flatline'),
