@@ -46,6 +46,7 @@ export const FAILOVER_PACE_MS: Ms = 80;
 export const HEAVY_SYSTEM_NAMES: readonly string[] = [
   'kafka:broker',
   'mongodb',
+  'patroni',
   'pekko',
   'rabbitmq:nodes',
   'zookeeper',
