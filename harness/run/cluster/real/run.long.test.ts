@@ -230,8 +230,9 @@ test.skipIf(missing)(`pace slows the client's writes${missing ? `: ${missing}` :
     reporters: [],
     scenario: { warmup: '1s', duration: '3s' },
   });
-  // The trial lasts 4 s, which is 200 writes at the default pace. A busy machine can only skip writes.
+  // The client starts 100 ms before the 4 s trial, which gives over 200 writes at the default pace. A busy
+  // machine can only skip writes.
   const { n: acknowledged } = json.scenarios[0]!.rows[0]!.metrics['writes_lost']!;
   expect(acknowledged).toBeGreaterThan(25);
-  expect(acknowledged).toBeLessThanOrEqual(4000 / 80 + 1);
+  expect(acknowledged).toBeLessThanOrEqual(4100 / 80 + 1);
 });
