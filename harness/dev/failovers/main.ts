@@ -134,7 +134,10 @@ await runMeasurementScript(undefined, async (_workers, stop) => {
     log: logWithTime,
   }).run();
   logRemainingTrials(works);
-  stop.throwIfAborted();
+  if (stop.aborted)
+    throw new FlatlineError('interrupted', 'interrupted; all finished trials are saved', {
+      fix: 'run the command again, without --again, to resume',
+    });
   process.stdout.write(`${renderFailoverTables(readFailoverResults(FAILOVERS_JSON_PATH))}\n`);
   const incomplete = works.filter(
     (work) =>
