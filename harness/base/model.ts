@@ -371,7 +371,7 @@ export interface ScenarioBody {
   readonly stretch?: boolean | undefined;
   /** The request timeouts of the clients that write to a real system. */
   readonly patience?: readonly Ms[] | undefined;
-  /** The interval between the writes of each of these clients. */
+  /** The interval between the writes of each of these clients, unless it is the default. */
   readonly pace?: Ms | undefined;
   readonly background: FaultSpec[];
   readonly phases: readonly {

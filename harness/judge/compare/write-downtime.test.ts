@@ -42,3 +42,17 @@ test.each([
 test('a result from before write_downtime gets no verdict on it', () => {
   expect(listVerdicts({ write_outage_p50: { value: 1000 } }, measure(5000))).toEqual([]);
 });
+
+test('refuses runs whose clients wrote at different paces, and names the flag', () => {
+  const standard = buildSide(measure(5000));
+  const scenario = standard.scenarios[0]!;
+  const slow = { ...standard, scenarios: [{ ...scenario, content: { ...scenario.content, pace: '89ab' } }] };
+  expect(() => compareSides(standard, slow, DEFAULT_TEST_COMPARE_OPTIONS)).toThrow(
+    expect.objectContaining({
+      code: 'not-comparable',
+      message: expect.stringMatching(/differ in pace$/),
+      fix: 'compare runs of the same scenario, both with the same --pace or both without',
+    }),
+  );
+  expect(compareSides(slow, slow, DEFAULT_TEST_COMPARE_OPTIONS).scenarios).toHaveLength(1);
+});

@@ -4,6 +4,7 @@ import { sumBy } from '../../base/stats/arrays.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
 import { MAX_TRIALS_PER_SCENARIO } from '../../judge/scoring/checks/sample-size.ts';
 import { isRegionListSpec, resolveRegionList } from '../../trace/generate/regions/regions.ts';
+import { WRITE_INTERVAL_MS } from '../cluster/write-loop.ts';
 import { adaptScenarioToInterval, type IntervalAdaptedScenario } from './at-interval.ts';
 import { placeNodesInRegions } from './between-regions.ts';
 import { fitScenarioToSystems } from './fit.ts';
@@ -46,10 +47,11 @@ export function adaptScenario(
     adaptScenarioToInterval(withProtocols, currentInterval!, intervals, ownFaults, replaysNetwork);
   const body = retimed ? applyNetwork(retimed.body, network) : atOwnInterval;
 
+  const { pace = WRITE_INTERVAL_MS } = overrides;
   const scenario: Scenario = {
     ...body,
     ...(overrides.patience && { patience: overrides.patience }),
-    ...(overrides.pace !== undefined && { pace: overrides.pace }),
+    ...(pace !== WRITE_INTERVAL_MS && { pace }),
     ...resolveTrialCount(body, overrides),
     name: source.name,
     file: source.file,

@@ -25,3 +25,9 @@ test.each([
     where,
   });
 });
+
+test('the default pace leaves the scenario unchanged, so that its results stay comparable', async () => {
+  const explicit = await loadScenario('failover', REAL_SYSTEM_CAPABILITIES, { systems, pace: 20 });
+  const implicit = await loadScenario('failover', REAL_SYSTEM_CAPABILITIES, { systems });
+  expect(explicit.scenario).toStrictEqual(implicit.scenario);
+});

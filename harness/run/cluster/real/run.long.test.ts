@@ -235,4 +235,6 @@ test.skipIf(missing)(`pace slows the client's writes${missing ? `: ${missing}` :
   const { n: acknowledged } = json.scenarios[0]!.rows[0]!.metrics['writes_lost']!;
   expect(acknowledged).toBeGreaterThan(25);
   expect(acknowledged).toBeLessThanOrEqual(4100 / 80 + 1);
+  // `compare` refuses two results unless all hashes of their content are equal.
+  expect(json.scenarios[0]!.content).toHaveProperty('pace');
 });
