@@ -20,7 +20,9 @@ const NOT_MEASURED = 'not measured yet';
 /** Formats the time until any client could write again, and the lost writes. */
 export function formatWriteDowntimeCell(faults: readonly FailoverWithLoss[]): string {
   const downtime = formatClientDowntimeCell(faults, selectAnyClient);
-  return [downtime, formatLostWrites(faults), formatTotalLosses(faults)].filter(Boolean).join('; ');
+  const losses = [formatLostWrites(faults), formatTotalLosses(faults)].flatMap((text) => text ?? []);
+  // Bold type keeps a short downtime from looking like a good result.
+  return [downtime, ...losses.map((text) => `**${text}**`)].join('; ');
 }
 
 /** Formats the time until the selected client could write again. */
@@ -73,10 +75,10 @@ function formatLostWrites(faults: readonly FailoverWithLoss[]): string | undefin
   const outlastsFault = losses.every((loss) => loss.lost >= loss.length);
   const times = losses.map((loss) => (outlastsFault ? loss.lost - loss.length : loss.lost));
   const median = formatMeasuredSeconds(computeMedian(times));
-  const text = outlastsFault
-    ? `lost all writes during ${fault} and ${median} more`
-    : `lost ${median} of writes in ${fault}`;
-  return `${text} ${formatRange(times, faults.length)}`;
+  const range = formatRange(times, faults.length);
+  return outlastsFault
+    ? `lost all writes during ${fault} and ${median} more ${range}`
+    : `lost ${median} ${range} of writes in ${fault}`;
 }
 
 /**

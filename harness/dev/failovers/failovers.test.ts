@@ -51,10 +51,10 @@ test('lost writes are stated with the length of the partition', () => {
       loss: { from: 0, until, storedBefore: 900, lostBefore: 0 },
     });
   expect(formatWriteDowntimeCell([53_100, 53_500, 53_700].map(losing))).toBe(
-    'under 0.2 s (3); lost all writes during the 42.9 s partition and 10.6 s more (10.2–10.8, 3)',
+    'under 0.2 s (3); **lost all writes during the 42.9 s partition and 10.6 s more (10.2–10.8, 3)**',
   );
   expect(formatWriteDowntimeCell([16_300, 0].map(losing))).toBe(
-    'under 0.2 s (2); lost 16.3 s of writes in the 42.9 s partition (1 of 2)',
+    'under 0.2 s (2); **lost 16.3 s (1 of 2) of writes in the 42.9 s partition**',
   );
 });
 
@@ -70,7 +70,7 @@ test('a fault that loses all data is not blamed on the fault before it', () => {
   expect(lostWrites).toBe(2800);
   expect(failovers.map((failover) => formatWriteDowntimeCell([{ ...failover, trial: 0 }]))).toEqual([
     '1.00 s (1)',
-    '1.00 s (1); lost all data (1 of 1)',
+    '1.00 s (1); **lost all data (1 of 1)**',
   ]);
 });
 
@@ -154,7 +154,7 @@ test('what is stored comes back, and is all that the page needs', () => {
   expect(page).toContain(
     `| etcd 3.4: a client with a 0.5 s timeout |${' 2.00 s (2.00–2.00, 2) |'.repeat(4)}`,
   );
-  expect(page).toContain('| etcd 3.4 | `etcd` | 9.00 s | 5 | 20 | 4 | 8 |');
+  expect(page).toContain('| etcd 3.4 | `etcd` | 3 | 2026-12-24 | 9.00 s | 5 | 20 | 4 | 8 |');
   expect(page).toContain(`| NATS JetStream |${' not measured yet |'.repeat(4)} – |`);
 });
 

@@ -190,14 +190,16 @@ function renderTrialsTable(all: readonly SystemFailoverResults[]): string {
     return formatRow([
       formatStoreName(results),
       `\`${results.system}\``,
+      String(systems[results.system]!.run!.members),
+      results.trials.at(-1)?.date ?? '–',
       length === undefined ? '–' : formatMeasuredSeconds(length),
       ...[results.trials.length, faults.length, early, duringOutage].map(String),
       formatLostWriteCount(results),
     ]);
   });
   return [
-    '| system | `--system` | fault length | trials | faults | left out: a node was starting | left out: during an outage | lost writes |',
-    '|---|---|--:|--:|--:|--:|--:|--:|',
+    '| system | `--system` | nodes | last trial | fault length | trials | faults | left out: a node was starting | left out: during an outage | lost writes |',
+    '|---|---|--:|---|--:|--:|--:|--:|--:|--:|',
     ...rows,
   ].join('\n');
 }
