@@ -20,6 +20,8 @@ test.each([
   ['postgres://db:5432/shop?user=me@server', undefined, 'postgres://db:5432/shop?user=me@server'],
   ['postgres://me:pw@db/sh@op', { user: 'me', password: 'pw' }, 'postgres://db/sh@op'],
   ['postgres://me:12#a@db/shop', { user: 'me', password: '12#a' }, 'postgres://db/shop'],
+  ['postgres://me:p@ss/w0rd@db/shop', { user: 'me', password: 'p@ss/w0rd' }, 'postgres://db/shop'],
+  ['postgres://me:p@ss/w0rd@a:1,b:2', { user: 'me', password: 'p@ss/w0rd' }, 'postgres://a:1,b:2'],
   ['redis-sentinel://a,b/my@master', undefined, 'redis-sentinel://a,b/my@master'],
   ['redis://:pa@ss?x=1@db', { user: '', password: 'pa@ss?x=1' }, 'redis://db'],
   [' redis://db:6379\r', undefined, 'redis://db:6379'],

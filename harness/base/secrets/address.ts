@@ -116,6 +116,8 @@ function mayFollowHosts(scheme: string, rest: string): boolean {
   if (!rest.includes('@') || /^https?$/.test(scheme)) return true;
   // In a Redis URL, only a database number can follow the host.
   if (/^(?:redis|valkey)s?$/.test(scheme)) return false;
+  // A database name is not followed by a port or a path, as in `postgres://me:p@ss/word@db:5432/shop`.
+  if (scheme.startsWith('postgres') && /^\/[^?#]*@[^?#]*(?::\d|\/)/.test(rest)) return false;
   // The @ may be in the name of a database or master, or in a parameter such as `?user=me@server`.
   return /^(?:\/|\?\w+=)/.test(rest);
 }
