@@ -20,6 +20,18 @@ test('reads a result', () => {
   expect(readStoredResult(folder, '.')).toMatchObject({ result: { id: SAMPLE_RUN_RESULT.id }, folder });
 });
 
+test('an unknown run names the newest outage measurement, which `latest` does not cover', () => {
+  const out = createTestFolder();
+  const folders = ['2026-12-02T080000', '2026-12-01T080000'].map((date) => join(out, 'outage', date));
+  for (const folder of folders) {
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(join(folder, 'tries.json'), '{}');
+  }
+  expect(() => readStoredResult('latest', out)).toThrow(
+    expect.objectContaining({ fix: expect.stringContaining(`flatline outage is ${folders[0]}`) }),
+  );
+});
+
 test.each([
   '',
   'null',

@@ -1,8 +1,9 @@
 /** Reads the stored result of a run, including results that earlier versions wrote. */
-import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { globSync, readFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { RESULT_SCHEMA, type Result } from '../../base/result.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
+import { TRIES_FILE } from '../../trace/outage/format.ts';
 import { DAMAGED_RUN_HINT, findResultFile, listResultSearchPaths } from '../../trace/run-folder.ts';
 import { rejectNonRunOutput } from './other-output.ts';
 import { backfillDetectionP99 } from './p99.ts';
@@ -22,8 +23,18 @@ export function readStoredResult(run: string, out: string): { result: Result; fo
   }
   throw new FlatlineError('unknown-name', `unknown run "${run}"`, {
     where: `searched ${listResultSearchPaths(run, out).slice(1).join(', ')}`,
-    fix: 'pass a run id, a run directory, the path of a result.json, or latest',
+    fix: `pass a run id, a run directory, the path of a result.json, or latest${suggestNewestOutage(out)}`,
   });
+}
+
+/** `latest` means the newest run, so a measurement of `flatline outage` has to be named by its directory. */
+function suggestNewestOutage(out: string): string {
+  // The directories are named by their date.
+  const newest = globSync(`*/${TRIES_FILE}`, { cwd: join(out, 'outage') })
+    .sort()
+    .at(-1);
+  if (newest === undefined) return '';
+  return `. The newest measurement of flatline outage is ${join(out, 'outage', dirname(newest))}`;
 }
 
 function parseResult(text: string, file: string): Result {
