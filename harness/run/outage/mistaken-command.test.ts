@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import { rejectMistakenWriteCommand } from './mistaken-command.ts';
 
 test.each([
-  ['host=127.0.0.1 port=5432 dbname=shop user=app password=x', 'only key=value pairs'],
-  [` host=db password='a b&c' options="-c x=1"\r\n`, 'only key=value pairs'],
-  ['Host=db;Username=app;Password=x;', 'only key=value pairs'],
-  ['DATABASE_URL=postgres://app:x@db/shop', 'only key=value pairs'],
+  ['host=127.0.0.1 port=5432 dbname=shop user=app password=x', 'only assignments'],
+  [` host=db password='a b&c' options="-c x=1"\r\n`, 'only assignments'],
+  ['Host=db;Username=app;Password=x;', 'only assignments'],
+  ['DATABASE_URL=postgres://app:x@db/shop', 'only assignments'],
   ['jdbc:postgresql://db:5432/shop?user=app&password=x', 'JDBC'],
   ['127.0.0.1:23200/orders/{n}', 'no scheme'],
   ['POST shop.example:8080/orders/{n}', 'no scheme'],

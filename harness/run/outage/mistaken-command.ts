@@ -17,7 +17,7 @@ interface Mistake {
 const MISTAKES: readonly Mistake[] = [
   {
     pattern: new RegExp(`^(?:[A-Za-z_]\\w*=${PLAIN_WORD}(?:[\\s;]+|$))+$`),
-    message: 'this text has only key=value pairs, so as a command it would set variables and write nothing',
+    message: 'this text has only assignments, so as a command it would set variables and write nothing',
     fix: `write a connection string as an address, such as ${POSTGRES_EXAMPLE}, or add the command that writes`,
   },
   {

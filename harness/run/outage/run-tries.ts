@@ -24,8 +24,9 @@ import { LogMilestoneListener } from './listen.ts';
 import { describeMissingWrites, missingWritesError, unreadableWritesError } from './read-back-errors.ts';
 import { ShardWrites } from './shard-writes.ts';
 import { type AcknowledgedWrite, hasStreakOfStoredWrites } from './storage-check.ts';
+import { suggestFixForUnhealthyAddress } from './unhealthy-advice.ts';
 import { waitForOutageWriter } from './wait-for-writer.ts';
-import { FIRST_WRITE_NOTICE_DELAY_MS, type OutageWriter, UNHEALTHY_ADDRESS_FIX } from './writer.ts';
+import { FIRST_WRITE_NOTICE_DELAY_MS, type OutageWriter } from './writer.ts';
 import { createOutageWriter, type OutageWriterOptions, writesToAddress } from './writers.ts';
 
 /** The options of an outage measurement. */
@@ -434,7 +435,7 @@ class OutageTryRunner {
   }
 
   async #waitUntilHealthy(): Promise<void> {
-    const { limit, calm, ready, stop, say, client } = this.#options;
+    const { limit, calm, ready, stop, say, client, write = '' } = this.#options;
     const { commands } = this.#tools;
     const from = this.#clock.now();
     let hasNotified = false;
@@ -481,7 +482,7 @@ class OutageTryRunner {
             where: `flag --${unready ? 'ready' : client === undefined ? 'write' : 'client'}`,
             fix:
               !unready && writesToAddress(this.#options)
-                ? UNHEALTHY_ADDRESS_FIX
+                ? suggestFixForUnhealthyAddress(write, why)
                 : 'run the command by hand, or increase --limit',
           },
         );

@@ -3,16 +3,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
-import {
-  ClusterUnavailableError,
-  FIRST_WRITE_NOTICE_DELAY_MS,
-  type OutageWriter,
-  UNHEALTHY_ADDRESS_FIX,
-} from './writer.ts';
+import { suggestFixForUnhealthyAddress } from './unhealthy-advice.ts';
+import { ClusterUnavailableError, FIRST_WRITE_NOTICE_DELAY_MS, type OutageWriter } from './writer.ts';
 
 const CONNECT_RETRY_INTERVAL_MS: Ms = 200;
 
 interface WriterWaitOptions {
+  readonly write?: string | undefined;
   readonly limit: Ms;
   readonly stop: AbortSignal;
   say(line: string): void;
@@ -21,7 +18,7 @@ interface WriterWaitOptions {
 /** Calls `create` until the cluster is available, or throws once `limit` has passed. */
 export async function waitForOutageWriter(
   create: () => Promise<OutageWriter>,
-  { limit, stop, say }: WriterWaitOptions,
+  { write = '', limit, stop, say }: WriterWaitOptions,
 ): Promise<OutageWriter> {
   const from = performance.now();
   let hasNotified = false;
@@ -35,7 +32,7 @@ export async function waitForOutageWriter(
         throw new FlatlineError(
           'invalid-run',
           `the cluster did not become healthy within ${formatDuration(limit)}, so no fault was injected: ${error.message}`,
-          { where: 'flag --write', fix: UNHEALTHY_ADDRESS_FIX },
+          { where: 'flag --write', fix: suggestFixForUnhealthyAddress(write, error.message) },
         );
       if (!hasNotified && waited > FIRST_WRITE_NOTICE_DELAY_MS) {
         say(`no write has succeeded yet: ${error.message}`);

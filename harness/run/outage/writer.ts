@@ -29,9 +29,6 @@ export class RejectedLoginError extends FlatlineError {
   }
 }
 
-/** The advice if writes to an address do not succeed within `--limit`. */
-export const UNHEALTHY_ADDRESS_FIX = 'check the address and the login, or increase --limit';
-
 /** Writes numbers to the cluster that `flatline outage` measures, and reads them back if it can. */
 export interface OutageWriter {
   /** The default time between two writes. */

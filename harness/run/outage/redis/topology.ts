@@ -30,7 +30,7 @@ export async function discoverRedisShards(
   if (mode.kind === 'sentinel')
     throw unusableAddressError(
       'this address leads to a Sentinel',
-      'write it as redis-sentinel://host1,host2,host3/mymaster',
+      `write it as redis${address.tls ? 's' : ''}-sentinel://host1,host2,host3/mymaster`,
     );
   if (mode.kind === 'standalone') {
     if (topology === 'cluster')
