@@ -85,7 +85,9 @@ export function buildLossFacts(
     ['Acknowledged', describePeriod(loss)],
     [
       'Cause',
-      cause ? describeCause(cause, loss, leader) : [UNKNOWN_LOSS_CAUSE, unknownHint ?? []].flat().join(' '),
+      cause
+        ? describeLossCause(cause, loss, leader)
+        : [UNKNOWN_LOSS_CAUSE, unknownHint ?? []].flat().join(' '),
     ],
   ];
   if (mitigation !== undefined) facts.push(['Mitigation', mitigation]);
@@ -119,7 +121,7 @@ function describePeriod({ lost, from, until }: WriteLoss): string {
     : `from ${formatOffset(from)} until ${formatOffset(until)} the fault`;
 }
 
-function describeCause(cause: WriteLossCause, loss: WriteLoss, leader: string | undefined): string {
+export function describeLossCause(cause: WriteLossCause, loss: WriteLoss, leader?: string): string {
   const who = leader === undefined ? 'The leader' : `The leader ${leader}`;
   switch (cause) {
     case 'split-brain':

@@ -6,6 +6,7 @@ import type { Ms } from '../../harness/base/model.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import type { OutageMeasurement, OutageResult } from '../../harness/judge/outage/result.ts';
+import { describeLossCause } from '../lost-writes.ts';
 import { formatOutageCheckVerdict } from './report.ts';
 import { describeUnfinishedTry } from './unfinished.ts';
 
@@ -31,12 +32,19 @@ export function renderOutageExplanation(measurement: OutageMeasurement, result: 
  * Lists the lost writes after every injected fault, because the fault with the longest outage may not be the
  * one that lost writes.
  */
-function describeLostWrites({ settings: configurations }: OutageResult): string[] {
-  return configurations.flatMap(({ name, tries }) =>
+function describeLostWrites({ settings: configurations, losses = [] }: OutageResult): string[] {
+  return configurations.flatMap(({ name, tries }, configuration) =>
     tries.flatMap(({ lost }, i) => {
       if (!lost?.total) return [];
       const which = `Trial ${i + 1} of ${tries.length}${name === undefined ? '' : ` with ${name}`}`;
-      return `${which} lost ${pluralize(lost.total, 'acknowledged write')}: ${lost.old} acknowledged over 1 s before the fault, and ${lost.total - lost.old} acknowledged later.`;
+      const loss = losses.find(
+        ({ setting, trialNumber }) => setting === configuration && trialNumber === i + 1,
+      );
+      return [
+        `${which} lost ${pluralize(lost.total, 'acknowledged write')}: ${lost.old} acknowledged over 1 s before the fault, and ${lost.total - lost.old} acknowledged later.`,
+        ...(loss?.cause ? [`  Cause: ${describeLossCause(loss.cause, loss)}`] : []),
+        ...(loss?.mitigation ? [`  Mitigation: ${loss.mitigation}`] : []),
+      ];
     }),
   );
 }

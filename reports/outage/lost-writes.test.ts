@@ -5,6 +5,7 @@ import { computeOutageResult } from '../../harness/judge/outage/result.ts';
 import { openVerifiedWritesJournal } from '../../harness/trace/outage/writes-journal.ts';
 import { renderSectionsPage } from '../html/blocks.ts';
 import { renderMarkdownReport } from '../markdown.ts';
+import { renderOutageExplanation } from './explanation.ts';
 import { buildOutageReport } from './report.ts';
 
 /** The second of two tries strikes at this time. A write is acknowledged every 100 ms. */
@@ -77,6 +78,30 @@ test.each<[string | undefined, string, OutageFixtureOptions, (readonly number[])
   [undefined, 'old writes are lost in a failover', { isDown, isMissing: isWiped }, [FAULT + 1500]],
 ])('the cause is %s if %s', (cause, _, options, log) => {
   expect(measure(options, log).losses!.map((loss) => loss.cause)).toEqual([cause]);
+});
+
+test.each([
+  [true, 'continues to the last read-back', (at: number) => at > FAULT],
+  [false, 'ends before the last read-back', isSplit],
+  [false, 'covers only earlier writes', isWiped],
+])('a warning that the loss can be larger is %s if the loss %s', (isExpected, _, isMissing) => {
+  const markdown = renderMarkdownReport(buildOutageReport(measure({ isMissing })));
+  expect(markdown.includes('Writes were still being lost at the end of trial 2')).toBe(isExpected);
+});
+
+test('explain gives the cause and the mitigation of a loss', () => {
+  const options = { isDown, isMissing: isWiped };
+  const { recording } = readOutageMeasurement(writeOutageFixture({ tries: [{}, {}], ...options }))!;
+  expect(renderOutageExplanation(recording, measure(options, []))).toContain(
+    'later.\n  Cause: The leader restarted empty before any other node took over.\n  Mitigation: Keep a log.',
+  );
+});
+
+test('an interrupted trial is named as the reason for unchecked writes, instead of --read', () => {
+  const result = measure({ isDown, tries: [{}, { isInterrupted: true }], readings: [35_000] });
+  const markdown = renderMarkdownReport(buildOutageReport(result));
+  expect(markdown).toContain('Lost writes were not checked in the interrupted trial.');
+  expect(markdown).not.toContain('--read');
 });
 
 test('a measurement that lost nothing counts the writes that were read back, and names the product', async () => {

@@ -43,6 +43,14 @@ export function buildOutageLossBlocks(result: OutageResult): ReportBlock[] {
       narrow: () => buildWriteLossChart(rows, true),
     },
     ...buildLossBlocks(losses.map((loss) => describeOutageLoss(loss, result))),
+    ...losses
+      .filter(({ wasOngoing }) => wasOngoing)
+      .map((loss) =>
+        createTextBlock(
+          `Writes were still being lost at the end of ${nameTrial(loss, result)}, so the loss can be larger. Increase --calm to measure all of it.`,
+          'warning',
+        ),
+      ),
   ];
 }
 

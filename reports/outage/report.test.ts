@@ -91,7 +91,7 @@ test.each<[Partial<OutageTryResult>, string]>([
   ],
   [
     { prolonged: [{ kind: 'unstored', time: 12_000, error: 40, isLater: false }] },
-    ' No write was stored for 12.0 s.',
+    ' No write was stored for 12.0 s, not counting up to 1 s that replication lag can explain.',
   ],
 ])('the headline names what lasted longer than the failover: %j', (more, addition) => {
   const settings = [{ tries: [{ ...failover, ...more }], typical: { typical: 3200 } }];

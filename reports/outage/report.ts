@@ -147,7 +147,9 @@ function describeLongerOutages({ tries }: OutageConfigurationResult): string[] {
       `Apart from brief successes, writes failed for ${formatMeasuredSeconds(longest('intermittent'))}.`,
     );
   if (longest('unstored') > worthNaming)
-    sentences.push(`No write was stored for ${formatMeasuredSeconds(longest('unstored'))}.`);
+    sentences.push(
+      `No write was stored for ${formatMeasuredSeconds(longest('unstored'))}, not counting up to 1 s that replication lag can explain.`,
+    );
   return sentences;
 }
 
@@ -231,7 +233,12 @@ function describePhases(
         ]
       : []),
     ...(system && detectedAfter === undefined
-      ? [createTextBlock(`${which}The ${system.title} logs show no suspicion during the outage.`, 'aside')]
+      ? [
+          createTextBlock(
+            `${which}The ${system.title} logs show no suspicion during the outage of trial ${tries.indexOf(medianTry) + 1}.`,
+            'aside',
+          ),
+        ]
       : []),
     ...(gaps.length > 1
       ? [
@@ -424,13 +431,19 @@ function buildTableNotes({ tries }: OutageConfigurationResult, { pace }: OutageR
     errors.length === 0
       ? `${often}, so outages shorter than ${formatMeasuredSeconds(Math.max(200, 3 * pace))} are not visible.`
       : `${often}, so each downtime is accurate to within ${formatMeasuredSeconds(findMax(errors))}.`,
-    ...(tries.every(({ lost }) => lost)
-      ? []
-      : ['Lost writes were not checked in trials without a read-back (see --read).']),
+    ...describeUncheckedTries(tries),
     ...(tries.some(isLogLate)
       ? ['The “new leader” time comes from a log, so it can be later than the recovery of writes.']
       : []),
   ];
+}
+
+function describeUncheckedTries(tries: readonly OutageTryResult[]): string[] {
+  const unchecked = tries.filter(({ lost }) => !lost);
+  if (unchecked.length === 0) return [];
+  return unchecked.every(({ isInterrupted }) => isInterrupted)
+    ? ['Lost writes were not checked in the interrupted trial.']
+    : ['Lost writes were not checked in trials without a read-back (see --read).'];
 }
 
 function buildWriteErrorsSection({ reasons }: OutageResult): ReportSection {

@@ -9,8 +9,10 @@ import type { Ms } from '../../base/model.ts';
 import type { InconclusivePolicy } from '../../base/result/checks.ts';
 import { EXIT_CODES, type ExitCode, FlatlineError } from '../../base/util/errors.ts';
 import { formatDateIso, formatSeconds } from '../../base/util/format-time.ts';
+import { pluralize } from '../../base/util/text.ts';
 import type { OutageComparison } from '../../judge/outage/comparison.ts';
 import type { OutageResult } from '../../judge/outage/result.ts';
+import type { OutageTryResult } from '../../judge/outage/tries.ts';
 import type { OutageMeasurementOutcome } from '../api/outage.ts';
 import { inconclusivePolicySchema } from '../config/run-options.ts';
 import {
@@ -185,7 +187,11 @@ export function outageCommand(terminal: Terminal) {
         const date = new Date(Date.now());
         const folder = out ?? join('.flatline', 'outage', formatDateIso(date).replaceAll(':', ''));
         const count = times * Math.max(1, before.length);
-        await runInterruptibly(terminal, 'stopping after the cluster is healed', async (stop) => {
+        const stopping =
+          flags.heal === undefined
+            ? 'stopping; without --heal, an injected fault stays in place'
+            : 'stopping after the cluster is healed';
+        await runInterruptibly(terminal, stopping, async (stop) => {
           const measured = await measureOutages({
             ...flags,
             before,
@@ -206,10 +212,7 @@ export function outageCommand(terminal: Terminal) {
             tried: ({ settings: tried }) => {
               const done = tried.flatMap(({ tries }) => tries).length;
               const last = tried[(done - 1) % tried.length]!.tries.at(-1)!;
-              const time = `${last.isLonger ? 'over ' : ''}${formatSeconds(last.failed, 2)}`;
-              terminal.log(
-                `  trial ${done} of ${count}: write downtime ${time}${last.unrecovered ? ', not recovered' : ''}`,
-              );
+              terminal.log(`  trial ${done} of ${count}: ${summarizeTry(last)}`);
             },
           });
           const { result, failure } = measured;
@@ -233,6 +236,13 @@ export function outageCommand(terminal: Terminal) {
  * that never recovers.
  */
 const DEFAULT_RECOVERY_LIMIT_MS: Ms = 120_000;
+
+function summarizeTry({ failed, isLonger, unrecovered, lost }: OutageTryResult): string {
+  const parts = [`write downtime ${isLonger ? 'over ' : ''}${formatSeconds(failed, 2)}`];
+  if (unrecovered) parts.push('not recovered');
+  if (lost?.total) parts.push(`${pluralize(lost.total, 'acknowledged write')} missing`);
+  return parts.join(', ');
+}
 
 interface OutageOutputOptions {
   readonly comparison: OutageComparison | undefined;

@@ -40,7 +40,7 @@ const redis = defineSystem({
   // Both were measured with Redis (docs/failovers.md).
   lossMitigations: {
     'split-brain':
-      'Set min-replicas-to-write 1 and min-replicas-max-lag 2 on every data server. A partitioned master then rejects writes after a few seconds, which limits the loss but does not prevent it.',
+      'Set min-replicas-to-write 1 and min-replicas-max-lag 2 on every data server. A master that has lost its replicas then rejects writes after a few seconds, which limits the loss but does not prevent it.',
     'restart-without-data':
       'Set appendonly yes on every data server, so that a restarted master still has its data.',
   },

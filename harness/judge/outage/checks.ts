@@ -196,8 +196,9 @@ function judgeLosses(
   }
   if (!isComplete) {
     const verdict = maxLost === undefined ? 'pass' : 'inconclusive';
-    if (!lost)
-      return { verdict, why: 'lost writes were not checked, because nothing was read back (--read)' };
+    const isInterrupted = tries.length > 0 && tries.every((tryResult) => tryResult.isInterrupted);
+    const reason = isInterrupted ? 'the measurement was interrupted' : 'nothing was read back (--read)';
+    if (!lost) return { verdict, why: `lost writes were not checked, because ${reason}` };
     return { verdict, why: `${wereLost(lost.total)}, but the writes of the last trial were not read back` };
   }
   if (lost.total === 0) return { verdict: 'pass', why: 'no acknowledged write was lost' };

@@ -16,6 +16,8 @@ export interface OutageWriteLoss extends WriteLoss {
   readonly setting: number;
   /** The number of the try within its configuration, counted from 1. */
   readonly trialNumber: number;
+  /** Set if no later write was found either, so that the loss may have continued after the measurement. */
+  readonly wasOngoing?: true;
 }
 
 /** What is known about the cluster besides its writes. */
@@ -33,6 +35,8 @@ export function findOutageWriteLosses(
   { hasLogs, mitigations }: LossContext,
 ): OutageWriteLoss[] {
   const acknowledgements = listAcknowledgements(journal);
+  const readings = new WriteReadBacks(journal);
+  const lastFound = acknowledgements.findLast(({ seq }) => readings.firstFoundAt(seq) !== undefined);
   let lostEarlier: readonly Ms[] = [];
   return attributeLostWritesToTries(recorded, journal).flatMap((losses, i) => {
     const times = losses?.acknowledgedAt ?? [];
@@ -49,7 +53,13 @@ export function findOutageWriteLosses(
     };
     lostEarlier = [...lostEarlier, ...times];
     const cause = hasLogs ? findCause(measured, configurations[setting]!.tries[position]!) : undefined;
-    return { setting, trialNumber: position + 1, ...addLossCause(measured, cause, mitigations) };
+    const wasOngoing = measured.until > REPLICATION_GRACE_MS && (lastFound?.at ?? 0) < times.at(-1)!;
+    return {
+      setting,
+      trialNumber: position + 1,
+      ...addLossCause(measured, cause, mitigations),
+      ...(wasOngoing && { wasOngoing }),
+    };
   });
 }
 
