@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { Ms } from '../../base/model.ts';
-import { FlatlineError } from '../../base/util/errors.ts';
+import { asDiskFullError, FlatlineError } from '../../base/util/errors.ts';
 import { escapeForTerminal } from '../../base/util/escape.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import type { Member, NodeProcessSpec } from '../../catalogue/systems/run/shared/define.ts';
@@ -47,13 +47,17 @@ export function isCommandCalled(command: readonly string[], name: string): boole
 }
 
 const STACK_FRAME = /^\s+at \S/;
+const DISK_FULL = /no space left on device/i;
 
 /** Keeps the last lines of a process's output for an error message, without the frames of stack traces. */
 export class OutputTail {
   readonly #lines: string[] = [];
+  /** Whether any line reported a full disk. A long stack trace can follow that line. */
+  hasReportedFullDisk = false;
 
   add(line: string): void {
     const text = escapeForTerminal(stripVTControlCharacters(line).trim()).slice(0, MAX_QUOTED_LINE_CHARS);
+    this.hasReportedFullDisk ||= DISK_FULL.test(line);
     if (text !== '' && !STACK_FRAME.test(line)) this.#lines.push(text);
     if (this.#lines.length > MAX_QUOTED_LINES) this.#lines.shift();
   }
@@ -86,6 +90,10 @@ export function createUnexpectedExitError(
   { command }: NodeProcessSpec,
   { reason, tail, log }: { readonly reason: string; readonly tail: OutputTail; readonly log: string },
 ): FlatlineError {
+  if (tail.hasReportedFullDisk) {
+    const cause = new Error(`${command[0]} on ${name} logged "no space left on device" and exited`);
+    return asDiskFullError(Object.assign(cause, { code: 'ENOSPC' }), log)!;
+  }
   return new FlatlineError(
     'invalid-run',
     `${command[0]} on ${name} exited unexpectedly (${reason})${tail.describe()}; see ${log}`,

@@ -1,0 +1,12 @@
+import { expect, test } from 'vitest';
+import { createUnexpectedExitError, OutputTail } from './system-processes.ts';
+
+test.each([
+  ['C | etcdserver: create wal error: no space left on device', 'disk-full'],
+  ['C | etcdserver: create wal error: permission denied', 'invalid-run'],
+])('a node that logs "%s" and exits after a long stack trace gives the error %s', (line, code) => {
+  const tail = new OutputTail();
+  for (const text of [line, ...Array(20).fill('main.main()')]) tail.add(text);
+  const exit = { reason: 'exit code 2', tail, log: 'n1.log' };
+  expect(createUnexpectedExitError({ name: 'n1' }, { command: ['etcd'] }, exit).code).toBe(code);
+});
