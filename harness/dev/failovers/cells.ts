@@ -25,8 +25,17 @@ export function formatWriteDowntimeCell(faults: readonly FailoverWithLoss[]): st
   return [downtime, ...losses.map((text) => `**${text}**`)].join('; ');
 }
 
+/** Formats the downtime of one client. A short one misleads if the cluster lost writes, so the cell says so. */
+export function formatSingleClientCell(
+  faults: readonly FailoverWithLoss[],
+  select: DowntimeSelector,
+): string {
+  const hasLoss = (formatLostWrites(faults) ?? formatTotalLosses(faults)) !== undefined;
+  return `${formatClientDowntimeCell(faults, select)}${hasLoss ? '; **writes were lost**' : ''}`;
+}
+
 /** Formats the time until the selected client could write again. */
-export function formatClientDowntimeCell(faults: readonly Failover[], select: DowntimeSelector): string {
+function formatClientDowntimeCell(faults: readonly Failover[], select: DowntimeSelector): string {
   const summary = summarizeWriteDowntimes(faults, limitToFaultLength(select));
   if (!summary) return NOT_MEASURED;
   const leftOut = summary.duringOutage > 0 ? `; ${summary.duringOutage} left out` : '';

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { systems } from '../../catalogue/systems/index.ts';
-import { selectClientWithTimeout } from '../../judge/scoring/real-systems/failovers.ts';
+import { selectClientWithTimeout, selectFirstClient } from '../../judge/scoring/real-systems/failovers.ts';
 import { createTestFolder } from '../testing/projects.ts';
-import { formatClientDowntimeCell, formatEventTimeCell, formatWriteDowntimeCell } from './cells.ts';
+import { formatEventTimeCell, formatSingleClientCell, formatWriteDowntimeCell } from './cells.ts';
 import { extractTrialMeasurements, readFailoverResults, writeFailoverResults } from './data.ts';
 import { insertFailoverTables, renderFailoverTables, renderSystemFailoverTable } from './page.ts';
 import { FAILOVER_FAULT_KINDS, FAILOVER_SYSTEM_NAMES } from './products.ts';
@@ -56,6 +56,9 @@ test('lost writes are stated with the length of the partition', () => {
   expect(formatWriteDowntimeCell([16_300, 0].map(losing))).toBe(
     'under 0.2 s (2); **lost 16.3 s (1 of 2) of writes in the 42.9 s partition**',
   );
+  expect(formatSingleClientCell([losing(53_100)], selectFirstClient)).toBe(
+    'no outage (1); **writes were lost**',
+  );
 });
 
 test('a fault that loses all data is not blamed on the fault before it', () => {
@@ -88,7 +91,7 @@ test.each([
 
 test('a hung client is bounded by the fault, and its later faults are left out', () => {
   const cell = (...outages: object[]) =>
-    formatClientDowntimeCell(
+    formatSingleClientCell(
       outages.map((client) => fault(1000, { patient: [{ patience: 5000, ...client }] })),
       selectClientWithTimeout(5000),
     );

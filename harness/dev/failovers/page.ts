@@ -7,7 +7,7 @@ import { packageRoot } from '../../base/util/host.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { selectClientWithTimeout, selectFirstClient } from '../../judge/scoring/real-systems/failovers.ts';
 import { replaceGeneratedSection } from '../generated-part.ts';
-import { formatClientDowntimeCell, formatEventTimeCell, formatWriteDowntimeCell } from './cells.ts';
+import { formatEventTimeCell, formatSingleClientCell, formatWriteDowntimeCell } from './cells.ts';
 import {
   type FailoverWithLoss,
   isCountedFailover,
@@ -85,7 +85,11 @@ export function renderFailoverTables(measured: readonly SystemFailoverResults[])
     renderTable(formatStoreName(mongodb), [
       { name: 'new primary elected', results: mongodb, cell: formatNewLeaderCell },
       { name: 'first write acknowledged', results: mongodb, cell: formatWriteDowntimeCell },
-      { name: 'first write acknowledged within 0.5 s', results: mongodb, cell: formatFirstClientCell },
+      {
+        name: 'first write of the client with the 0.5 s timeout',
+        results: mongodb,
+        cell: formatFirstClientCell,
+      },
     ]),
     '### Time to first suspicion',
     'The time until any other node suspected the targeted node.',
@@ -140,7 +144,7 @@ interface TableRow extends NamedCell {
 const formatFirstSuspicionCell: Cell = (faults) => formatEventTimeCell(faults, (fault) => fault.noticed);
 const formatDetectedByAllCell: Cell = (faults) => formatEventTimeCell(faults, (fault) => fault.knownToAll);
 const formatNewLeaderCell: Cell = (faults) => formatEventTimeCell(faults, (fault) => fault.leader?.after);
-const formatFirstClientCell: Cell = (faults) => formatClientDowntimeCell(faults, selectFirstClient);
+const formatFirstClientCell: Cell = (faults) => formatSingleClientCell(faults, selectFirstClient);
 const getClient = ({ system }: SystemFailoverResults) => systems[system]!.run!.client;
 const formatRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
 
@@ -162,7 +166,7 @@ function listClientCells(results: SystemFailoverResults): NamedCell[] {
     first,
     {
       name: `a client with a ${formatDurationAbbreviated(patience)} timeout`,
-      cell: (faults) => formatClientDowntimeCell(faults, selectClientWithTimeout(patience)),
+      cell: (faults) => formatSingleClientCell(faults, selectClientWithTimeout(patience)),
     },
   ];
 }
@@ -214,7 +218,10 @@ function formatLostWriteCount({ trials }: SystemFailoverResults): string {
 }
 
 /** The part of a system that takes the writes, if it is not the part whose failure detector is measured. */
-const STORE_TITLES: Readonly<Record<string, string>> = { 'nats:route': 'NATS JetStream' };
+const STORE_TITLES: Readonly<Record<string, string>> = {
+  'nats:route': 'NATS JetStream',
+  'rabbitmq:nodes': 'RabbitMQ quorum queue',
+};
 
 function formatStoreName(results: SystemFailoverResults): string {
   return formatSystemName(results, STORE_TITLES[results.system]);
