@@ -72,6 +72,11 @@ test.for([1, 2])(
     expect(later.exitCode, later.stderr).toBe(0);
     expect(countRefusedWrites(later.stdout)).toEqual(Array(trial - 1).fill(REFUSED_WRITES));
     expect(JSON.parse(later.stdout).unfinished.number).toBe(trial);
+
+    const compared = await flatline(['compare', disk, disk]);
+    expect(compared.stderr).toContain(
+      trial === 1 ? 'no trial' : 'trial 2 did not finish, and is not compared',
+    );
   },
 );
 

@@ -295,3 +295,24 @@ test.each([
   expect(verdictsOf({ ...order, isDown: (at) => isProlonged(at) && at % 4000 > 0 })).toEqual([verdict]);
   expect(verdictsOf({ ...order, isMissing: isProlonged })).toEqual([verdict]);
 });
+
+test.each([
+  [12_000, 'fail', 'trial 2 did not finish, but its write downtime had reached 12.0 s'],
+  [3000, 'inconclusive', 'trial 2 did not finish;'],
+])('a measurement that is killed %i ms into an outage cannot pass --max: %s', (killedAfter, verdict, why) => {
+  const isDown = (at: number): boolean => (at > 20_000 && at < 22_000) || at > 40_000;
+  expect(resultOf({ isDown, killedAfter }).checks).toMatchObject([
+    { verdict, why: expect.stringContaining(why) },
+  ]);
+});
+
+test('a measurement that is killed during a trial cannot pass --max-lost', () => {
+  const options = { max: undefined, maxLost: 0, readings: [35_000] };
+  expect(verdictsOf(options)).toEqual(['pass']);
+  expect(verdictsOf({ ...options, killedAfter: 1000 })).toEqual(['inconclusive']);
+});
+
+test('an interrupt is named as the reason why lost writes were not checked', () => {
+  const [check] = resultOf({ tries: [{ isInterrupted: true }] }).checks;
+  expect(check!.why).toContain('lost writes were not checked, because the measurement was interrupted');
+});

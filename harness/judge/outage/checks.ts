@@ -17,6 +17,7 @@ import {
   type OutageConfigurationResult,
   type OutageTryResult,
 } from './tries.ts';
+import type { UnfinishedOutageTry } from './unfinished.ts';
 
 export interface OutageLimits {
   /** The longest write downtime that any single try may have. */
@@ -44,15 +45,20 @@ export function getLongestAcceptedOutage({ max = 0, threshold }: OutageLimits): 
   return Math.max(max, threshold?.limit.value ?? 0);
 }
 
-/** Checks the tries of one configuration against the limits. Returns no checks if the user set no limit. */
+/**
+ * Checks the tries of one configuration against the limits. Returns no checks if the user set no limit.
+ * @param unfinished This configuration's try that was in progress when the measurement ended, if any.
+ */
 export function checkOutageLimits(
   { name, tries }: OutageConfigurationResult,
-  recording: OutageLimits & Pick<RecordedOutageTries, 'readFailure'>,
+  recording: OutageLimits & Pick<RecordedOutageTries, 'readFailure' | 'pace'>,
+  unfinished?: UnfinishedOutageTry,
 ): OutageCheck[] {
-  const { max, threshold, maxLost, readFailure } = recording;
+  const { max, threshold, maxLost, readFailure, pace } = recording;
   const hasTimeLimit = max !== undefined || threshold !== undefined;
   if (!hasTimeLimit && maxLost === undefined) return [];
-  const recovery = judgeRecovery(tries, getLongestAcceptedOutage(recording));
+  const recovery =
+    judgeRecovery(tries, getLongestAcceptedOutage(recording)) ?? (unfinished && judgeUnfinished(unfinished));
   const losses = judgeLosses(tries, maxLost, readFailure);
   const checks: OutageCheck[] = [];
   const add = (text: string, judgements: readonly Judgement[]): void => {
@@ -75,7 +81,9 @@ export function checkOutageLimits(
   const prolonged = tries.flatMap((tryResult) => tryResult.prolonged ?? []).filter(isDowntime);
   const judged = tries.map((tryResult) => withProlongedOutages(tryResult, isDowntime));
   if (max !== undefined) {
-    const judgement = explainProlonged(judgeMaxDowntime(judged, max), prolonged, max);
+    const judgement =
+      (unfinished && failIfOverLimit(unfinished, max, pace)) ??
+      explainProlonged(judgeMaxDowntime(judged, max), prolonged, max);
     add(`the limit of ${max / 1000} s for each try`, [unlessUnrecovered(judgement), ...notes]);
   }
   if (threshold) {
@@ -173,6 +181,18 @@ function judgeRecovery(tries: readonly OutageTryResult[], longestAccepted: Ms): 
     verdict: 'fail',
     why: `in trial ${failed.number}${when}, the cluster ${NOT_RECOVERED[failed.state]}`,
   };
+}
+
+/** A timeout in CI is most likely to kill the very try that hangs, so the other tries cannot pass a limit. */
+function judgeUnfinished({ number }: UnfinishedOutageTry): Judgement {
+  return { verdict: 'inconclusive', why: `trial ${number} did not finish` };
+}
+
+function failIfOverLimit({ number, failed }: UnfinishedOutageTry, max: Ms, pace: Ms): Judgement | undefined {
+  // Each end of an outage is uncertain by up to `pace`.
+  if (failed - 2 * pace <= max) return undefined;
+  const why = `trial ${number} did not finish, but its write downtime had reached ${formatSeconds(failed, 1)}`;
+  return { verdict: 'fail', why };
 }
 
 function judgeLosses(

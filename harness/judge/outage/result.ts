@@ -66,6 +66,8 @@ export function computeOutageResult(recording: OutageMeasurement, journal: Journ
     hasLogs: commands['log'] !== undefined,
     mitigations: system?.lossMitigations,
   });
+  // The configurations take turns, so an unfinished try belongs to this one.
+  const nextSetting = recording.tries.length % figures.settings.length;
   return {
     schema: OUTAGE_SCHEMA,
     flatline,
@@ -80,7 +82,9 @@ export function computeOutageResult(recording: OutageMeasurement, journal: Journ
     ...(figures.lost !== null && { verified: countVerifiedWrites(journal, recording.end) }),
     ...(unfinished && { unfinished }),
     reasons,
-    checks: figures.settings.flatMap((setting) => checkOutageLimits(setting, recording)),
+    checks: figures.settings.flatMap((setting, i) =>
+      checkOutageLimits(setting, recording, i === nextSetting ? unfinished : undefined),
+    ),
     comparisons: others.map((other) =>
       compareOutageMeasurements([first!.name!, first!], [other.name!, other]),
     ),

@@ -5,8 +5,8 @@ import type { RecordedOutageTries } from '../../trace/outage/format.ts';
 import { summarizeOutageShards } from './shards.ts';
 
 /**
- * What the journal shows of a try that never ended. Such a try counts in no statistic or check, because the
- * journal lacks the writes that were still pending.
+ * What the journal shows of a try that never ended. Such a try counts in no statistic and cannot pass a
+ * check, because the journal lacks the writes that were still pending.
  */
 export interface UnfinishedOutageTry {
   /** The position of the try among the tries of all configurations, counting from 1. */
