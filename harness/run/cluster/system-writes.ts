@@ -59,6 +59,21 @@ export function createSystemReader(
   };
 }
 
+/**
+ * Repeats a failed read until it has started with each member once, because the first member may be the one
+ * that is down. Rejects with the last error.
+ * @param read Calls a reader of `createSystemReader`, which starts with the next member after each failure.
+ */
+export async function readFromAnyMember<T>(members: readonly Member[], read: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await read();
+    } catch (error) {
+      if (attempt >= members.length) throw error;
+    }
+  }
+}
+
 /** Returns a copy of the list, rotated left by `offset` positions. */
 export function rotateList<T>(items: readonly T[], offset: number): T[] {
   const first = offset % items.length;

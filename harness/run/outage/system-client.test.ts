@@ -62,6 +62,27 @@ test.skipIf(!hasIpv6)(
   },
 );
 
+/** Returns the host and port of an etcd member that answers a read with `range`. */
+async function startEtcdMember(range: { readonly status: number; readonly body: object }): Promise<string> {
+  const member = createHttpServer(({ url }, response) => {
+    if (url === '/v3/kv/range') response.writeHead(range.status).end(JSON.stringify(range.body));
+    else response.end('{}');
+  });
+  return `127.0.0.1:${await listen(member, '127.0.0.1')}`;
+}
+
+test('reads the writes back from the last member if the others cannot serve the read', async () => {
+  const isolated = await startEtcdMember({ status: 503, body: { error: 'etcdserver: no leader' } });
+  const healthy = await startEtcdMember({ status: 200, body: { kvs: [{ key: btoa('flatline/17') }] } });
+  const read = async (hosts: readonly string[], stop = new AbortController().signal) => {
+    const address = parseUrlWithCredentials(`etcd://${hosts.join(',')}`, 'test');
+    return (await createSystemAddressWriter(address, 30_000)).read!(stop);
+  };
+  expect(await read([isolated, isolated, healthy])).toEqual([17]);
+  await expect(read([isolated, isolated, isolated])).rejects.toThrow('no leader');
+  await expect(read([isolated, healthy], AbortSignal.abort(new Error('Ctrl-C')))).rejects.toThrow('Ctrl-C');
+});
+
 test('keeps the reason why no member is usable', async () => {
   const member = await startBrokenMember();
   await expect(write(`mongodb://${member}`)).rejects.toThrow(`${member} closed the connection`);

@@ -8,7 +8,7 @@ import { systems } from '../../catalogue/systems/index.ts';
 import { loadSystemOrProblem } from '../../catalogue/systems/model/load.ts';
 import type { Ask, Endpoint, Member, Say, SystemClient } from '../../catalogue/systems/run/shared/define.ts';
 import { createRequesterWithTimeout } from '../cluster/real/ask.ts';
-import { createSystemReader, createSystemWriter } from '../cluster/system-writes.ts';
+import { createSystemReader, createSystemWriter, readFromAnyMember } from '../cluster/system-writes.ts';
 import { WRITE_INTERVAL_MS } from '../cluster/write-loop.ts';
 import { FIND_TIMEOUT_MS, type OutageWriter, READ_FIND_TIMEOUT_MS, READ_TIMEOUT_MS } from './writer.ts';
 
@@ -53,7 +53,11 @@ export async function createSystemAddressWriter(
     pace: WRITE_INTERVAL_MS,
     atOnce: 200,
     write: createSystemWriter(client, members, createAsk(patience), askForFind),
-    read: () => readStored(createAsk(READ_TIMEOUT_MS), createAsk(READ_FIND_TIMEOUT_MS)),
+    read: (stop) =>
+      readFromAnyMember(members, () => {
+        stop.throwIfAborted();
+        return readStored(createAsk(READ_TIMEOUT_MS), createAsk(READ_FIND_TIMEOUT_MS));
+      }),
   };
 }
 

@@ -8,7 +8,7 @@ import type { Member, SystemClient } from '../../../catalogue/systems/run/shared
 import { JournalWriter } from '../../../trace/journal.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
 import { ReadBackRecorder } from '../read-back.ts';
-import { createSystemReader } from '../system-writes.ts';
+import { createSystemReader, readFromAnyMember } from '../system-writes.ts';
 import { createRequesterWithTimeout } from './ask.ts';
 import { type ClientProcessControl, runClientProcess } from './client-orders.ts';
 
@@ -59,7 +59,7 @@ async function readAll(
   const deadline = clock.now() + FINAL_READ_TIMEOUT_MS;
   while (clock.now() < deadline) {
     try {
-      await read(FINAL_READ_TIMEOUT_MS);
+      await readFromAnyMember(members, () => read(FINAL_READ_TIMEOUT_MS));
       break;
     } catch {
       await sleep(RETRY_DELAY_MS);
