@@ -88,7 +88,8 @@ const WRITER_SCHEMES = [
 ];
 
 function unknownSchemeError(scheme: string): FlatlineError {
-  const withClient = Object.keys(systems).filter((name) => systems[name]!.run?.client);
+  // The name of a variant, such as `kafka:broker`, cannot be a scheme.
+  const withClient = Object.keys(systems).filter((name) => !name.includes(':') && systems[name]!.run?.client);
   const known = [...new Set([...WRITER_SCHEMES, ...withClient])];
   return new FlatlineError('unknown-name', `unknown scheme "${scheme}"${didYouMean(scheme, known)}`, {
     where: 'flag --write',

@@ -2,7 +2,7 @@ import { createServer as createHttpServer } from 'node:http';
 import type { AddressInfo, Server } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { ShellCommandRunner } from './commands.ts';
-import { createOutageWriter } from './writers.ts';
+import { createOutageWriter, writesToAddress } from './writers.ts';
 
 const nobody = {
   watch: () => undefined,
@@ -64,4 +64,14 @@ test.each([
     code: 'unknown-name',
     message: `unknown scheme "${typed}"; did you mean "${meant}"?`,
   });
+});
+
+test('every scheme that the error for an unknown one lists makes an address', async () => {
+  const { fix } = await write('gopher://127.0.0.1').catch((error) => error);
+  const schemes: string[] = fix.split('schemes: ')[1].split(', ');
+  expect(schemes).toContain('zookeeper');
+  const runAsCommands = schemes.filter(
+    (scheme) => !writesToAddress({ write: `${scheme}://db`, patience: 1 }),
+  );
+  expect(runAsCommands).toEqual([]);
 });
