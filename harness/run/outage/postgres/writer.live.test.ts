@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parseUrlWithCredentials } from '../../../base/secrets/address.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
+import { createCertificate, hasOpenssl } from '../../../dev/testing/certificates.ts';
 import { flatline } from '../../../dev/testing/cli.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { waitForStreamOutput } from '../../../dev/testing/redis.ts';
@@ -25,8 +26,7 @@ host all all all scram-sha-256
 
 /** Returns the directory of the PostgreSQL programs, or undefined if a server cannot be started here. */
 async function findPostgresFolder(): Promise<string | undefined> {
-  if ((await checkSandboxSupport()) || (await execa('openssl', ['version'], { reject: false })).failed)
-    return undefined;
+  if ((await checkSandboxSupport()) || !(await hasOpenssl())) return undefined;
   const wanted = listRequiredPrograms(systems['patroni']!).filter(
     ({ needed }) => needed.program === 'postgres',
   );
@@ -49,20 +49,14 @@ describe.skipIf(programs === undefined)('a real PostgreSQL', () => {
     return execa('unshare', command, { cwd: folder, stdin: 'ignore', env: { LC_ALL: 'C' } });
   }
 
-  async function createCertificate(name: string, more: readonly string[] = []): Promise<void> {
-    const request = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2'.split(' ');
-    const files = ['-subj', `/CN=${name}`, '-keyout', `${name}.key`, '-out', `${name}.crt`];
-    await execa('openssl', [...request, ...files, ...more], { cwd: folder });
-  }
-
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'flatline-pg-'));
     port = await (await PortPool.open()).take();
     const signed = ['-CA', 'ca.crt', '-CAkey', 'ca.key'];
-    await createCertificate('ca');
-    await createCertificate('stranger');
-    await createCertificate('certified', signed);
-    await createCertificate('db.test', [...signed, '-addext', 'subjectAltName=DNS:db.test']);
+    await createCertificate(folder, 'ca');
+    await createCertificate(folder, 'stranger');
+    await createCertificate(folder, 'certified', signed);
+    await createCertificate(folder, 'db.test', [...signed, '-addext', 'subjectAltName=DNS:db.test']);
     await runAsOrdinaryUser('initdb', ['-D', 'data', '-U', 'admin', '--no-sync']);
     writeFileSync(join(folder, 'data/pg_hba.conf'), ACCESS_RULES);
     writeFileSync(join(folder, 'pgpass'), `127.0.0.1:${port}:*:me:hunter2\n`, { mode: 0o600 });
