@@ -20,9 +20,8 @@ updates:
         patterns: [oxlint, oxlint-tsgolint]
       parquet:
         patterns: [hyparquet, hyparquet-writer]
-      # The bundled fontkit imports dfa, which is installed beside the package.
       pdf:
-        patterns: [pdfkit, '@types/pdfkit', fontkit, dfa]
+        patterns: [pdfkit, '@types/pdfkit', fontkit]
       stryker:
         patterns: ['@stryker-mutator/*']
       vega:

@@ -1,5 +1,5 @@
 /** Identifies the npm libraries that bundled files come from, and collects their licences. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../base/util/host.ts';
 
@@ -17,6 +17,9 @@ const INLINED_LIBRARIES: Readonly<Record<string, readonly string[]>> = {
   'd3-delaunay': ['delaunator', 'robust-predicates'],
   pdfkit: ['@noble/ciphers', '@noble/hashes'],
 };
+
+/** The notices of libraries that declare a licence, but publish no licence file. */
+const SUPPLIED_LICENCES_FOLDER = join(import.meta.dirname, 'licences');
 
 /** One version of an npm package, as installed in this clone. */
 export interface NpmPackage {
@@ -74,6 +77,10 @@ function formatRelease({ name, version }: NpmPackage): string {
 
 function readLicenceText({ name, directory }: NpmPackage): string {
   const file = readdirSync(directory).find((entry) => /^(un)?licen[cs]e/i.test(entry));
-  if (!file) throw new Error(`${name} has no licence file, so leave it in "dependencies"`);
-  return readFileSync(join(directory, file), 'utf8').trim();
+  const path = file ? join(directory, file) : join(SUPPLIED_LICENCES_FOLDER, `${name}.txt`);
+  if (!existsSync(path))
+    throw new Error(
+      `${name} has no licence file. Write its notice to ${path}, or leave it in "dependencies"`,
+    );
+  return readFileSync(path, 'utf8').trim();
 }

@@ -3,7 +3,7 @@
  * The `dependencies` and `peerDependencies` in package.json are not bundled:
  * - zod, because users write schemas with it and need its types;
  * - piscina, because it starts a worker from one of its own files;
- * - toxiproxy-node-client and dfa (part of fontkit), because they have no licence text to copy;
+ * - toxiproxy-node-client, because it has no licence text to copy;
  * - the peer dependencies, because PNG figures need a megabyte of code that few users want.
  */
 import { readdirSync, writeFileSync } from 'node:fs';
