@@ -164,12 +164,16 @@ const DOWNLOAD_TIMEOUT_MS = 120_000;
 /** The timeout for the download's response headers. Some networks drop packets silently. */
 const RESPONSE_TIMEOUT_MS = 10_000;
 
-/** SHA-256 of the release binaries, as Shopify's own Homebrew formula pins them. */
+/**
+ * SHA-256 of the release binaries, as Shopify's own Homebrew formula pins them. The formula lacks Windows.
+ * That checksum is from the tool manifest of the flameox project, whose other four equal the formula's.
+ */
 const RELEASE_CHECKSUMS: Readonly<Record<string, string>> = {
   'linux-amd64': '556d891134a3c582dc1e1a3f7335fd55142e5965769855a00b944e13e48302fc',
   'linux-arm64': '53e770c1c3035b5a9f1bc629fce537db1f95f62b26f4ebe6e756afd701cf077c',
   'darwin-amd64': '9625bba4bd96117eedae49f982aba4c2f462b268dd406c9ff18186f9b1ef8afe',
   'darwin-arm64': 'aa299966b52f16a8594f1cd0d1e9049dc2e8fe2c04a90c19860e2719b2b95d15',
+  'windows-amd64': 'e32f4cb58e62e844d4b5d47613525a5bdeea15c39fa22c9f413c756275ac0ba8',
 };
 
 /**
@@ -206,6 +210,20 @@ export async function buildToxiproxyWithGo(log: InstallLogger, stop?: AbortSigna
   });
 }
 
+interface ReleaseAsset {
+  readonly file: string;
+  readonly sha256: string;
+}
+
+/** Returns the release binary for a platform, as Node.js names it. Throws if none is pinned. */
+export function getPinnedReleaseAsset(platform: NodeJS.Platform, arch: NodeJS.Architecture): ReleaseAsset {
+  const isWindows = platform === 'win32';
+  const goPlatform = `${isWindows ? 'windows' : platform}-${arch === 'x64' ? 'amd64' : arch}`;
+  const sha256 = RELEASE_CHECKSUMS[goPlatform];
+  if (!sha256) throw new Error(`no pinned release for ${platform} on ${arch}, so this platform needs Go`);
+  return { file: `toxiproxy-server-${goPlatform}${isWindows ? '.exe' : ''}`, sha256 };
+}
+
 /** Downloads the release and verifies its pinned checksum. */
 export async function downloadToxiproxyRelease(
   log: InstallLogger,
@@ -213,11 +231,8 @@ export async function downloadToxiproxyRelease(
   from: string = RELEASE_URL,
   responseTimeout: Ms = RESPONSE_TIMEOUT_MS,
 ): Promise<InstalledBinary> {
-  const architecture = { x64: 'amd64', arm64: 'arm64' }[process.arch as string];
-  const platform = `${process.platform}-${architecture}`;
-  const pinned = RELEASE_CHECKSUMS[platform];
-  if (!pinned) throw new Error(`no pinned release for ${process.platform} on ${process.arch}`);
-  const url = `${from}/toxiproxy-server-${platform}`;
+  const asset = getPinnedReleaseAsset(process.platform, process.arch);
+  const url = `${from}/${asset.file}`;
   const hasGo = (await which('go')) !== undefined;
   const announce: InstallLogger = (line, work) =>
     log(line, hasGo ? work.catch(() => 'download failed; building with Go instead') : work);
@@ -233,9 +248,10 @@ export async function downloadToxiproxyRelease(
     const bytes = await buffer(body).catch((error: unknown) => {
       throw new Error(`${url}: the download broke off: ${getErrorMessage(signal.reason ?? error)}`);
     });
-    if (computeSha256(bytes) !== pinned)
+    if (computeSha256(bytes) !== asset.sha256)
       throw new Error(`${url} does not match the pinned SHA-256, so the download was discarded`);
-    const path = join(folder, 'download');
+    // Windows runs a file only if it has the extension of a program.
+    const path = join(folder, `download${EXECUTABLE_EXTENSION}`);
     await writeFile(path, bytes);
     return path;
   });
