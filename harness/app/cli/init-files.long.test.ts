@@ -36,14 +36,14 @@ test('creates a project that runs, with a workflow that works from end to end', 
   writeFileSync(config, virtual);
   const { jobs } = parse(readFileSync(join(cwd, '.github/workflows/flatline.yml'), 'utf8')) as Workflow;
   const summary = join(cwd, 'summary');
-  // Runs the flatline commands of a workflow job, with `npx flatline` replaced by this repository's source.
+  // Runs the flatline commands of a workflow job, with npx replaced by this repository's source.
   const shell = async (job: string, shard: number): Promise<string> => {
     const lines = jobs[job]!.steps.flatMap(({ run = '' }) => (/flatline (run|merge)/.test(run) ? [run] : []));
     const bin = join(packageRoot(), 'harness/app/cli/bin.ts');
     const script = lines
       .join('\n')
       .replace(/\$\{\{ matrix\.shard \}\}/g, String(shard))
-      .replaceAll('npx flatline', `"${process.execPath}" --conditions=flatline-source "${bin}"`);
+      .replaceAll('npx --no -- flatline', `"${process.execPath}" --conditions=flatline-source "${bin}"`);
     const env = { ...ofGithub, GITHUB_STEP_SUMMARY: summary };
     const done = await execa('bash', ['-ec', script], { cwd, env, reject: false });
     expect(done.exitCode, done.stderr).toBe(0);
@@ -124,7 +124,9 @@ test('puts the workflow of a package below the root of a repository where GitHub
 test('--connection creates a heartbeat file, and a config file and a workflow that run it', async () => {
   const cwd = project();
   mkdirSync(join(cwd, '.git'));
-  const { stdout } = await flatline(['init', '--connection', '--no-install', '-o', 'chat'], { cwd });
+  const { stdout, stderr } = await flatline(['init', '--connection', '--no-install', '-o', 'chat'], { cwd });
+  expect(stderr).toBe('');
+  expect(stdout).not.toContain('git init');
   expect(stdout.match(/(?<=^created ).*/gm)).toEqual([
     'chat/flatline.config.ts',
     'chat/heartbeat.mjs',
@@ -136,10 +138,23 @@ test('--connection creates a heartbeat file, and a config file and a workflow th
   const text = readFileSync(join(cwd, '.github/workflows/flatline-chat.yml'), 'utf8');
   const { defaults, jobs } = parse(text) as Workflow & { defaults: unknown };
   expect(defaults).toEqual({ run: { 'working-directory': 'chat' } });
-  expect(jobs['run']!.steps.flatMap(({ run }) => run ?? [])).toEqual(['npm ci', 'npx flatline run']);
+  expect(jobs['run']!.steps.flatMap(({ run }) => run ?? [])).toEqual(['npm ci', 'npx --no -- flatline run']);
 
   const listed = await flatline(['run', '--config', 'chat/flatline.config.ts', '--list'], { cwd });
   expect(listed.stdout.match(/^heartbeat › /gm)).toHaveLength(18);
+});
+
+test('outside a repository, says that the directory of the project must become the root', async () => {
+  const cwd = project();
+  const { stdout, stderr } = await flatline(['init', '--connection', '--no-install', '-o', 'chat'], { cwd });
+  expect(stderr).toMatch(
+    /^warning: .*Make chat the root.*\n {2}at: chat\/\.github\/workflows\/flatline\.yml$/,
+  );
+  expect(stdout).toMatch(/^ {2}cd chat && git init .*\n {2}git add /m);
+
+  const here = await flatline(['init', '--connection', '--no-install'], { cwd });
+  expect(here.stderr).toBe('');
+  expect(here.stdout).toMatch(/^ {2}git init .*\n {2}git add /m);
 });
 
 /** Globs for all GitHub workflows that this repository uses, generates or shows in its docs. */

@@ -1,4 +1,5 @@
 # Tests the heartbeat of heartbeat.mjs through Toxiproxy, and fails if a scenario fails.
+# `npx --no` runs the project's own flatline, and never installs a package of that name from the registry.
 name: flatline
 on:
   pull_request:
@@ -21,7 +22,7 @@ jobs:
           key: flatline-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('**/flatline.config.ts') }}
           restore-keys: flatline-${{ runner.os }}-${{ runner.arch }}-
       # Annotates failed checks, and writes the job summary, junit.xml and report.html.
-      - run: npx flatline run
+      - run: npx --no -- flatline run
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:

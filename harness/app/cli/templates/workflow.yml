@@ -1,4 +1,5 @@
 # Runs the scenarios on two machines, merges the results, and fails if a check fails.
+# `npx --no` runs the project's own flatline, and never installs a package of that name from the registry.
 name: flatline
 on:
   pull_request:
@@ -24,10 +25,13 @@ jobs:
           path: ~/.cache/flatline
           key: flatline-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('**/flatline.config.ts') }}
           restore-keys: flatline-${{ runner.os }}-${{ runner.arch }}-
-      - run: npx flatline doctor
-      - run: npx flatline detectors check ./my-detector.ts
+      - run: npx --no -- flatline doctor
+      - run: npx --no -- flatline detectors check ./my-detector.ts
       # Exit codes 1 to 3 (failed, inconclusive, invalid) are ignored here: the report job evaluates the checks across all shards.
-      - run: npx flatline run --shard ${{ matrix.shard }}/2 --reporter terminal || test $? -le 3
+      # npx also exits 1 if it cannot start flatline, so the step checks that a run was completed.
+      - run: |
+          npx --no -- flatline run --shard ${{ matrix.shard }}/2 --reporter terminal || test $? -le 3
+          test -e .flatline/latest
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
@@ -49,7 +53,7 @@ jobs:
           pattern: shard-*
           path: shards
       # Annotates failed checks, and writes the job summary, junit.xml and report.html.
-      - run: npx flatline merge shards/*
+      - run: npx --no -- flatline merge shards/*
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:

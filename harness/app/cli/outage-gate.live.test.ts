@@ -15,7 +15,7 @@ import {
 } from '../../dev/testing/outage-subject.ts';
 
 const guide = readFileSync(join(packageRoot(), 'docs/outage.md'), 'utf8');
-const example = /^- run: npx flatline outage .*$/m.exec(guide)![0];
+const example = /^- run: npx --no -- flatline outage .*$/m.exec(guide)![0];
 const CI_LIMITS = [
   ...example.matchAll(/(--(?:max|max-lost|threshold|inconclusive)) (?:'([^']*)'|(\S+))/g),
 ].flatMap(([, flag, quoted, plain]) => [flag!, quoted ?? plain!]);
