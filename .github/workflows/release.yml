@@ -8,8 +8,10 @@ permissions:
 jobs:
   test:
     uses: ./.github/workflows/test.yml
+  nightly:
+    uses: ./.github/workflows/nightly.yml
   publish:
-    needs: test
+    needs: [test, nightly]
     runs-on: ubuntu-latest
     timeout-minutes: 10
     permissions:

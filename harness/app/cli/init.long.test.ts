@@ -9,21 +9,11 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { packageRoot } from '../../base/util/host.ts';
 import { runWorkflowJob, type WorkflowJob } from '../../dev/testing/github.ts';
+import { getInitialisedRepository } from '../../dev/testing/package.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 
-const git = (cwd: string, ...args: readonly string[]) =>
-  execa('git', ['-c', 'user.name=flatline', '-c', 'user.email=flatline@example.org', ...args], { cwd });
-
 test('the workflow passes in a clean clone, right after init', async () => {
-  const repository = createTestFolder();
-  await git(repository, 'init', '-q', '-b', 'main');
-  // Like many real projects, this repository ignores archives.
-  writeTestFiles(repository, { '.gitignore': '*.tgz\nnode_modules\n' });
-  const bin = join(packageRoot(), 'harness/app/cli/bin.ts');
-  await execa(process.execPath, ['--conditions=flatline-source', bin, 'init', '-o', repository]);
-  await git(repository, 'add', '.');
-  await git(repository, 'commit', '-q', '-m', 'test: heartbeats');
-
+  const repository = await getInitialisedRepository();
   const workflow = readFileSync(join(repository, '.github/workflows/flatline.yml'), 'utf8');
   const { jobs } = parse(workflow) as { jobs: Record<string, WorkflowJob> };
   const artifacts = createTestFolder();
@@ -44,8 +34,7 @@ test('the workflow passes in a clean clone, right after init', async () => {
     for (const { step, exitCode, output } of await runWorkflowJob(jobs[job]!, machine(shard)))
       expect(exitCode, `${step}\n${output}`).toBe(0);
   expect(readFileSync(summary, 'utf8')).toContain('my-detector');
-  // The timeout allows for npm with an empty cache, and for live runs in two CI jobs.
-}, 400_000);
+});
 
 test('the action runs scenarios and files of a project that does not have flatline', async () => {
   const workspace = createTestFolder();

@@ -2,8 +2,8 @@
  * Tests the published package as a user gets it: packed, unpacked into an empty project, and run there with
  * the user's own files.
  */
-import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
@@ -11,9 +11,9 @@ import { packageRoot } from '../../base/util/host.ts';
 import type { SbomComponent } from '../../dev/sbom.ts';
 import { flatline, LOG_MODULES_NODE_OPTION, parseLoadedPackages } from '../../dev/testing/cli.ts';
 import { extractGuideExampleFiles } from '../../dev/testing/guides.ts';
-import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
+import { installPackedFlatline } from '../../dev/testing/package.ts';
+import { writeTestFiles } from '../../dev/testing/projects.ts';
 import { findLibrariesInSourceMaps } from '../../dev/testing/source-maps.ts';
-import { provisionPinnedNode } from './pinned-node/install.ts';
 
 /** The example files in the guides, which include a detector, a fault, a reporter, scenarios and a test. */
 const guides = [
@@ -23,34 +23,8 @@ const guides = [
 
 const root = packageRoot();
 
-/** Creates an empty project with the packed flatline package in its node_modules. */
-async function installPackage() {
-  const project = createTestFolder();
-  const { stdout } = await execa('npm', ['pack', '--json', '--pack-destination', project], { cwd: root });
-  // Skip the output of npm's scripts, which precedes the JSON.
-  const [{ filename }] = JSON.parse(stdout.slice(stdout.indexOf('[\n'))) as [{ filename: string }];
-  const modules = join(project, 'node_modules');
-  mkdirSync(join(modules, 'flatline'), { recursive: true });
-  await execa('tar', ['xzf', filename, '--strip-components=1', '-C', 'node_modules/flatline'], {
-    cwd: project,
-  });
-  // Link the production dependencies where npm would install them, so that no registry is needed.
-  const { packages } = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')) as {
-    packages: Record<string, { dev?: true }>;
-  };
-  for (const path of Object.keys(packages)) {
-    if (!path.startsWith('node_modules') || packages[path]!.dev || !existsSync(join(root, path))) continue;
-    mkdirSync(dirname(join(project, path)), { recursive: true });
-    symlinkSync(join(root, path), join(project, path));
-  }
-  // `npm init` creates a CommonJS package.
-  writeFileSync(join(project, 'package.json'), '{ "type": "commonjs" }\n');
-  const bin = join(modules, 'flatline', 'dist', 'harness', 'app', 'cli', 'bin.js');
-  return { project, modules, bin };
-}
-
 test('the files of all guides work in an empty project', async () => {
-  const { project, modules, bin } = await installPackage();
+  const { project, modules, bin } = await installPackedFlatline();
   const files = Object.assign({}, ...guides) as Record<string, string>;
   writeTestFiles(project, files);
   // The flatline package does not include Vitest, so link it separately.
@@ -142,8 +116,7 @@ void run({ scenario: 'crash' }).then((result) => result.candidate('phi').detecti
     ['6', 'simulat'],
     ['7', 'p95'],
   ]);
-  // The timeout allows for building the package and for a live run.
-}, 300_000);
+});
 
 /**
  * Dependencies of bundled libraries that are not bundled themselves. Only the libraries' command lines,
@@ -166,7 +139,7 @@ interface LockedPackage {
 }
 
 test('the SBOM and the licences name exactly the libraries in the package', async () => {
-  const { modules } = await installPackage();
+  const { modules } = await installPackedFlatline();
   const readPacked = (path: string): string => readFileSync(join(modules, 'flatline', path), 'utf8');
   const { components } = JSON.parse(readPacked('dist/sbom.cdx.json')) as { components: SbomComponent[] };
   const listed = (isBundled: boolean): string[] =>
@@ -199,35 +172,4 @@ test('the SBOM and the licences name exactly the libraries in the package', asyn
     .flatMap(([, { dependencies = {} }]) => Object.keys(dependencies));
   const unlisted = new Set(declared).difference(new Set(components.map(({ name }) => name)));
   expect([...unlisted].sort()).toEqual(UNUSED_DEPENDENCIES);
-}, 300_000);
-
-const NODE_20_INTEGRITY = {
-  'linux-arm64':
-    'sha512-LCXJnNTFiyGuYBw2gZSI5OBFMbkjAPt8sqD/NKrWoE2QmDgSubTqFng6GaNJ9EJ8HpxBMGcWWpbbcs4Vo+CnGg==',
-  'linux-x64':
-    'sha512-PeHQM8wAdmHtZA1mBocygZxs5LiUWtsJezQTkBd0iY987KpGrD1O2tVEydvMZiuXceRanxt7rjTnDEBwOPujoQ==',
-}[`${process.platform}-${process.arch}`];
-
-test.runIf(NODE_20_INTEGRITY)(
-  'under Node.js 20, the command installs the pinned Node.js, and run() refuses',
-  async () => {
-    const release = { name: `node-linux-${process.arch}`, version: '20.20.2', integrity: NODE_20_INTEGRITY! };
-    const node20 = await provisionPinnedNode(release, () => undefined, new AbortController().signal);
-    const { project, bin } = await installPackage();
-    const options = { cwd: project, env: { XDG_CACHE_HOME: join(project, 'cache') }, reject: false } as const;
-    // Node.js 20 cannot load a TypeScript detector, so the run succeeds only on the newer Node.js that
-    // flatline installs.
-    const created = await execa(node20, [bin, 'detectors', 'new', 'mine'], options);
-    expect(created.stderr).toMatch(/^installing Node\.js 24.*\nNode\.js v20\.20\.2 is too old/);
-    const run = await execa(
-      node20,
-      [bin, 'run', 'crash', '-d', './mine.ts', '--simulate', '--json'],
-      options,
-    );
-    expect(run.stderr).toMatch(/^Node\.js v20\.20\.2 is too old/);
-    expect([run.exitCode, (JSON.parse(run.stdout) as Result).scenarios.length]).toEqual([0, 1]);
-    const program = "import { run } from 'flatline'; await run({ scenario: 'crash', simulate: true });";
-    const imported = await execa(node20, ['--input-type=module', '-e', program], options);
-    expect(imported.stderr).toContain('flatline needs Node.js 22.18 or newer, but this is v20.20.2');
-  },
-);
+});

@@ -1,4 +1,4 @@
-/** Opens every page of the built site from its files, as readers do. */
+/** Opens the built site from its files, as readers do. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -18,38 +18,17 @@ import {
 } from '../../../docs/learn/lab/playground.ts';
 import { describeInChromium } from '../testing/browser.ts';
 import { buildSiteForTests } from './built.ts';
+import {
+  defineSitePageTests,
+  findAccessibilityViolations,
+  hasExperiments,
+  listSitePages,
+  REPRESENTATIVE_PAGES,
+} from './page-tests.ts';
 
 const site = await buildSiteForTests();
 
-const everyPage = readdirSync(site, { recursive: true, encoding: 'utf8' }).filter((name) =>
-  name.endsWith('.html'),
-);
-/** The many system pages are all alike, so only their index and every 25th page are tested. */
-const pages = everyPage
-  .sort()
-  .filter((path, i) => !path.startsWith('systems/') || path === 'systems/index.html' || i % 25 === 0);
-/** The pages with experiments: the playground, the standings, the chapters and the short tour. */
-const withLabs = pages.filter((path) => /^(index|standings|learn\/(\d.*|short))\.html$/.test(path));
-
-/** Starts all experiments, answers each question, and expands all collapsed sections. */
-async function openAll(page: Page): Promise<void> {
-  for (const button of await page.locator('[data-wake]').all()) await button.click();
-  for (const lab of await page.locator('.lab[id]').all()) {
-    await lab.scrollIntoViewIfNeeded();
-    await page.locator(`#${await lab.getAttribute('id')}[data-ready]`).waitFor({ timeout: 30_000 });
-  }
-  await page.evaluate(`{
-    for (const lab of document.querySelectorAll('.lab.asks')) lab.querySelector('.row button').click();
-    for (const one of document.querySelectorAll('details')) one.open = true;
-  }`);
-}
-
-/** Returns the accessibility violations of a page. */
-const obstacles = (page: Page): Promise<string[]> =>
-  page.evaluate<string[]>(
-    `axe.run({ resultTypes: ['violations'], preload: false }).then(({ violations }) => violations.flatMap(({ id, nodes }) =>
-      nodes.slice(0, 5).map(({ target, failureSummary }) => id + ': ' + target + ' ' + failureSummary)))`,
-  );
+const everyPage = listSitePages(site);
 
 const textAt = (path: string): string => readFileSync(join(site, path), 'utf8');
 const sizes = new Map<string, number>();
@@ -134,7 +113,7 @@ describeInChromium((_, visit) => {
     ).toBeLessThan(500);
     await page.clock.resume();
     await page.evaluate(axe.source);
-    expect([...(await obstacles(page)), ...problems]).toEqual([]);
+    expect([...(await findAccessibilityViolations(page)), ...problems]).toEqual([]);
     await page.close();
   });
 
@@ -206,7 +185,7 @@ describeInChromium((_, visit) => {
     await page.close();
   });
 
-  test.each(withLabs.filter((path) => path.startsWith('learn/')))(
+  test.each(everyPage.filter((path) => hasExperiments(path) && path.startsWith('learn/')))(
     '%s is printed with all answers and pictures, and without buttons',
     async (path) => {
       const { page } = await visit(site, path);
@@ -230,52 +209,7 @@ describeInChromium((_, visit) => {
     await page.close();
   });
 
-  test.each(pages)(
-    '%s fits, is accessible and asks no other host, wide and narrow, light and dark',
-    async (path) => {
-      const { page, problems } = await visit(site, path);
-      await openAll(page);
-      await page.evaluate(axe.source);
-      for (const width of [1280, 390]) {
-        await page.setViewportSize({ width, height: 900 });
-        expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(width);
-        // Colours do not depend on the viewport width, so each width checks one colour scheme.
-        await page.emulateMedia({ colorScheme: width === 390 ? 'dark' : 'light' });
-        expect(await obstacles(page)).toEqual([]);
-      }
-      expect(problems).toEqual([]);
-      await page.close();
-    },
-  );
-
-  test.each(withLabs)('%s: the keyboard reaches each control', async (path) => {
-    const { page } = await visit(site, path);
-    await openAll(page);
-    const controls = await page.evaluate<number>(`{
-      window.missed = new Set([...document.querySelectorAll('a[href], button, input, select, summary')]
-        .filter((control) => !control.disabled && control.checkVisibility({ visibilityProperty: true })));
-      addEventListener('focusin', ({ target }) => missed.delete(target));
-      missed.size;
-    }`);
-    expect(controls).toBeGreaterThan(10);
-    // Scrollable code blocks and tables are tab stops too.
-    const others = await page.locator('[tabindex="0"]').count();
-    // Tabbing may start in the middle of the page, and leaves the page once when it wraps around.
-    for (let i = 0; i < controls + others + 5; i++) await page.keyboard.press('Tab');
-    expect(await page.evaluate('[...missed].map((control) => control.outerHTML.slice(0, 100))')).toEqual([]);
-    await page.close();
-  });
-
-  test.each(pages)('%s is complete without JavaScript', async (path) => {
-    const { page, problems } = await visit(site, path, { scripts: false });
-    expect(await page.locator('h1').count()).toBe(1);
-    expect(await page.locator('.needs-js:visible, details.found:not([open])').count()).toBe(0);
-    const stills = await page.locator('div.still').all();
-    if (withLabs.includes(path)) expect(stills.length).toBeGreaterThan(0);
-    for (const still of stills) expect(await still.locator('svg:visible').count()).toBeGreaterThan(0);
-    expect(problems).toEqual([]);
-    await page.close();
-  });
+  defineSitePageTests(visit, site, REPRESENTATIVE_PAGES);
 
   test.each([
     ['index.html', 'write detector', 'guides/detectors.html'],

@@ -1,29 +1,13 @@
 import { expect, test } from 'vitest';
 import { publishedStandings } from '../../../docs/learn/lab/standings.ts';
-import { Rng } from '../../base/stats/random.ts';
 import { findBrokenSiteLinks } from '../site/links.ts';
 import { buildSitePages } from '../site/pages.ts';
-import { SYSTEM_CANDIDATE_PREFIX } from './data.ts';
-import { expectPointReproduces, expectSuiteRowReproduces } from './repeat.ts';
+import { expectPointReproduces } from './repeat.ts';
 
-const random = new Rng(1, 'points of the standings');
-const pick = (count: number): number => Math.floor(random.float() * count);
-
-test('twenty points, with the commands that the page offers for them', { timeout: 900_000 }, async () => {
-  for (let i = 0; i < 20; i++) {
-    const isSystem = i % 3 === 2;
-    const all = publishedStandings.results.filter(
-      ({ candidate, points }) =>
-        candidate.startsWith(SYSTEM_CANDIDATE_PREFIX) === isSystem && points.length > 0,
-    );
-    const measured = all[pick(all.length)]!;
-    await expectPointReproduces(publishedStandings, measured, pick(measured.points.length));
-  }
-});
-
-test('a row of the standard suite, with its command', { timeout: 300_000 }, async () => {
-  const { settings } = publishedStandings.suite;
-  await expectSuiteRowReproduces(settings[pick(settings.length)]!);
+// The nightly tests repeat twenty points and a row of the suite.
+test('a point, with the command that the page offers for it', async () => {
+  const measured = publishedStandings.results.find(({ points }) => points.length > 0);
+  await expectPointReproduces(publishedStandings, measured, 0);
 });
 
 test('no link of the site leads nowhere', async () => {

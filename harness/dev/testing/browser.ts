@@ -15,7 +15,7 @@ type OpenedPage = ReturnType<typeof openPage>;
 type Options = { readonly scripts: boolean };
 type OpenHtml = (html: string, colorScheme?: 'light' | 'dark', options?: Options) => OpenedPage;
 /** Opens a page of a built site. A request for anything outside the site is reported as a problem. */
-type VisitSite = (site: string, path: string, options?: Options) => OpenedPage;
+export type VisitSite = (site: string, path: string, options?: Options) => OpenedPage;
 
 /**
  * Defines a test suite whose tests get functions that open pages in Chromium. The suite is skipped if

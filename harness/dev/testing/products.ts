@@ -23,9 +23,13 @@ const findSkipReason = async (name: string): Promise<string | undefined> =>
     (error: unknown) => getErrorMessage(error),
   ));
 
+/** Leaves time to install the system on a new machine. */
+const TEST_TIMEOUT_MS = 900_000;
+
 export function defineRealSystemCrashTests(names: readonly string[]): void {
   test.for(names)(
     '%s notices a machine that falls silent, about when its model says',
+    { timeout: TEST_TIMEOUT_MS },
     async (name, { skip }) => {
       const skipReason = await findSkipReason(name);
       skip(skipReason !== undefined, skipReason);

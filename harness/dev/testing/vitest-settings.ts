@@ -1,9 +1,7 @@
 /** Settings that `vitest.config.ts` shares with mutation testing. */
 
-export const LIVE_TEST_GLOB = '**/*.live.test.ts';
-export const LONG_TEST_GLOB = '**/*.long.test.ts';
 /** The globs of all tests that are not unit tests. */
-export const SLOW_TEST_GLOBS: readonly string[] = [LIVE_TEST_GLOB, LONG_TEST_GLOB];
+export const SLOW_TEST_GLOBS: readonly string[] = ['**/*.live.test.ts', '**/*.long.test.ts'];
 
 export const TEST_WORKER_NODE_FLAGS: readonly string[] = [
   // Resolve `import … from 'flatline'` to the sources.

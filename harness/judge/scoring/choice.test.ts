@@ -1,6 +1,6 @@
 /**
  * Tests the choice of the best configuration on hand-written results. `choice.long.test.ts` tests it on
- * simulated runs.
+ * random results, and `choice.nightly.long.test.ts` on simulated runs.
  */
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../base/result/checks.ts';

@@ -1,40 +1,4 @@
-/** The simulation relies on internals of Node.js, so it is tested on the oldest and the newest release. */
-import { copyFileSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { execa } from 'execa';
-import { expect, test } from 'vitest';
-import { packageRoot } from '../../../base/util/host.ts';
-import { installReleases, linkReleases } from '../../../dev/corpus/packages.ts';
-import { readLatestResult } from '../../../dev/testing/cli.ts';
-import { createTestFolder } from '../../../dev/testing/projects.ts';
+/** The oldest supported release of Node.js. The nightly tests have the newest. */
+import { defineNodeVersionTest } from '../../../dev/testing/node-versions.ts';
 
-const VERSIONS = ['22.18.0', '26.15.1'];
-const NODE_PACKAGE = `node-linux-${process.arch}`;
-const SCENARIOS = ['silent', 'slow-upload', 'client-stall', 'reconnect'];
-
-async function simulate(node: string) {
-  const cwd = createTestFolder();
-  copyFileSync(join(packageRoot(), 'harness/dev/testing/subjects/heartbeat.js'), join(cwd, 'heartbeat.mjs'));
-  const flatline = ['--conditions=flatline-source', join(packageRoot(), 'harness/app/cli/bin.ts')];
-  const flags = ['--system', './heartbeat.mjs:onlyPongsCount=false|true', '--simulate', '--out', 'out'];
-  const reporters = ['--reporter', 'json', '--reporter', 'csv'];
-  const { exitCode, stderr } = await execa(node, [...flatline, 'run', ...SCENARIOS, ...flags, ...reporters], {
-    cwd,
-    reject: false,
-  });
-  expect(exitCode, stderr).toBe(1);
-  const { id, scenarios } = readLatestResult(cwd);
-  const failed = scenarios.filter(({ checks }) => checks.some(({ verdict }) => verdict === 'fail'));
-  expect(failed.map(({ name }) => name)).toEqual(['slow-upload']);
-  return readFileSync(join(cwd, 'out/latest/metrics.csv'), 'utf8').replaceAll(id, '');
-}
-
-test.skipIf(process.platform !== 'linux')('every supported Node.js gives the same metrics', async () => {
-  const expected = await simulate(process.execPath);
-  for (const version of VERSIONS) {
-    const release = { [NODE_PACKAGE]: version };
-    const folder = createTestFolder();
-    linkReleases(await installReleases([release]), release, folder);
-    expect(await simulate(join(folder, 'node_modules', NODE_PACKAGE, 'bin/node')), version).toBe(expected);
-  }
-});
+defineNodeVersionTest('22.18.0');

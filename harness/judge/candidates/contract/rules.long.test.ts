@@ -14,7 +14,7 @@ import { resolveCandidatesByName } from '../resolve.ts';
 import { buildContractChecks, contractOf } from './index.ts';
 
 describe.each(Object.values(detectors))('$name', (definition) => {
-  // `flatline detectors check` uses a million heartbeats, which would be too slow for the unit tests.
+  // `flatline detectors check` uses a million heartbeats, as `index.long.test.ts` does.
   for (const { sentence, check } of contractOf(definition, { manyHeartbeats: 200_000 }))
     test(sentence, check);
 });

@@ -1,0 +1,11 @@
+/** Checks that all outputs of a run agree, for the suites and the largest scenarios. */
+import { test } from 'vitest';
+import {
+  expectSameFigures,
+  isNightlySelection,
+  listSelectionsWithFigures,
+} from '../../dev/testing/same-figures.ts';
+
+const selections = await listSelectionsWithFigures();
+
+test.each(selections.filter(isNightlySelection))('%s', expectSameFigures);

@@ -1,0 +1,135 @@
+/** Follows the README and Getting started from top to bottom, in a shell. */
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { elideOutputLikeGuide } from './guides.ts';
+import { writeTestFiles } from './projects.ts';
+import { type CommandStep, readWalkthroughSteps, type WalkthroughStep } from './walkthrough.ts';
+
+/** The source from which both pages install flatline. */
+const DOCUMENTED_SOURCE = 'git+file:///path/to/flatline';
+
+export function isCommandStep(step: WalkthroughStep, start: string): step is CommandStep {
+  return step.kind === 'command' && step.command.startsWith(start);
+}
+
+export function startsRealSystem(step: WalkthroughStep): boolean {
+  return isCommandStep(step, 'npx flatline run crash --system');
+}
+
+/** The steps of a page before, during and after the installation of flatline into the user's project. */
+type PageSteps = Readonly<Record<'inClone' | 'install' | 'inProject', readonly WalkthroughStep[]>>;
+
+function splitAtInstallation(page: string): PageSteps {
+  const steps = readWalkthroughSteps(page);
+  const start = steps.findIndex((step) => isCommandStep(step, 'npm init'));
+  const end = steps.findIndex((step) => isCommandStep(step, 'npm install')) + 1;
+  return { inClone: steps.slice(0, start), install: steps.slice(start, end), inProject: steps.slice(end) };
+}
+
+export const README_STEPS: PageSteps = splitAtInstallation('README.md');
+export const GETTING_STARTED_STEPS: PageSteps = splitAtInstallation('docs/getting-started.md');
+
+function shell(command: string, cwd: string, env: Record<string, string> = {}) {
+  const fromTestRunner = /^(CI|GITHUB_.*|FORCE_COLOR|NODE_OPTIONS|npm_(?!config_registry).*)$/;
+  const inherited = Object.entries(process.env).filter(([name]) => !fromTestRunner.test(name));
+  return execa('sh', ['-c', command], {
+    cwd,
+    reject: false,
+    stdin: 'ignore',
+    timeout: 800_000,
+    extendEnv: false,
+    env: {
+      ...Object.fromEntries(inherited),
+      NO_COLOR: '1',
+      npm_config_prefer_offline: 'true',
+      GIT_AUTHOR_NAME: 'test',
+      GIT_AUTHOR_EMAIL: 'test@example.com',
+      GIT_COMMITTER_NAME: 'test',
+      GIT_COMMITTER_EMAIL: 'test@example.com',
+      ...env,
+    },
+  });
+}
+
+async function runCommand({ command, exitCode, output }: CommandStep, cwd: string): Promise<void> {
+  const ran = await shell(command, cwd);
+  expect(ran.exitCode, `${command}\n${ran.stdout}\n${ran.stderr}`).toBe(exitCode);
+  if (output === undefined) return;
+  // A live run gives different values every time, so compare only the labels of its results.
+  const isLive = / run /.test(command) && !command.includes('--simulate');
+  const labels = (text: string): string[] => text.match(/^ *[A-Z][a-z]+( [a-z]+)*(?= {2})/gm) ?? [];
+  if (isLive) {
+    expect(labels(output)).not.toEqual([]);
+    expect(labels(ran.stdout)).toEqual(expect.arrayContaining(labels(output)));
+  } else {
+    expect(elideOutputLikeGuide(ran.stdout, output)).toBe(output);
+  }
+}
+
+function replaceInFile(cwd: string, path: string, before: string, after: string): void {
+  const text = readFileSync(join(cwd, path), 'utf8');
+  expect(text).toContain(before);
+  writeTestFiles(cwd, { [path]: text.replace(before, after) });
+}
+
+export async function followSteps(steps: readonly WalkthroughStep[], cwd: string): Promise<void> {
+  expect(steps).not.toEqual([]);
+  for (const step of steps) {
+    if (step.kind === 'command') await runCommand(step, cwd);
+    else if (step.kind === 'file') writeTestFiles(cwd, { [step.path]: step.content });
+    else replaceInFile(cwd, step.path, step.before, step.after);
+  }
+}
+
+export function runSetupCommand(command: string, cwd: string): Promise<void> {
+  return runCommand({ kind: 'command', command, exitCode: 0 }, cwd);
+}
+
+/**
+ * Defines the tests of the steps that take place in the user's project.
+ * @param prepareSource returns what `npm install` installs flatline from
+ * @returns a function that creates one more project, as a Git repository with a remote
+ */
+export function defineNewUserTests(prepareSource: () => Promise<string>): (name: string) => Promise<string> {
+  const work = mkdtempSync(join(tmpdir(), 'flatline-walkthrough-'));
+  const installed = join(work, 'installed');
+  afterAll(() => rmSync(work, { recursive: true, force: true }));
+
+  beforeAll(async () => {
+    const source = await prepareSource();
+    const steps = README_STEPS.install.map((step) =>
+      step.kind === 'command' ? { ...step, command: step.command.replace(DOCUMENTED_SOURCE, source) } : step,
+    );
+    mkdirSync(installed);
+    await followSteps(steps, installed);
+  }, 900_000);
+
+  async function createProject(name: string): Promise<string> {
+    const cwd = join(work, name);
+    cpSync(installed, cwd, { recursive: true, verbatimSymlinks: true });
+    await runSetupCommand(`git init --bare ../${name}.git && git init -b main`, cwd);
+    await runSetupCommand(`git remote add origin ../${name}.git && git config push.default current`, cwd);
+    return cwd;
+  }
+
+  test('follows the README', async () => {
+    const steps = README_STEPS.inProject.filter((step) => !startsRealSystem(step));
+    await followSteps(steps, await createProject('readme'));
+  });
+
+  test('follows Getting started to a green CI job, which a short timeout turns red', async () => {
+    const cwd = await createProject('getting-started');
+    await followSteps(GETTING_STARTED_STEPS.inProject, cwd);
+
+    replaceInFile(cwd, 'scenarios/gc.yaml', 'timeout=700ms', 'timeout=300ms');
+    const onGitHub = { CI: 'true', GITHUB_ACTIONS: 'true' };
+    const red = await shell('npx flatline run --project simulated', cwd, onGitHub);
+    expect(red.exitCode).toBe(1);
+    expect(red.stdout).toMatch(/^::error file=scenarios\/gc\.yaml,line=11,.*false_positive_rate < 5\/h/m);
+  });
+
+  return createProject;
+}

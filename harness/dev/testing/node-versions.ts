@@ -1,0 +1,39 @@
+/** The simulation relies on internals of Node.js, so it is tested on other releases than the pinned one. */
+import { copyFileSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+import { packageRoot } from '../../base/util/host.ts';
+import { installReleases, linkReleases } from '../corpus/packages.ts';
+import { readLatestResult } from './cli.ts';
+import { createTestFolder } from './projects.ts';
+
+const NODE_PACKAGE = `node-linux-${process.arch}`;
+const SCENARIOS = ['silent', 'slow-upload', 'client-stall', 'reconnect'];
+
+async function simulate(node: string): Promise<string> {
+  const cwd = createTestFolder();
+  copyFileSync(join(packageRoot(), 'harness/dev/testing/subjects/heartbeat.js'), join(cwd, 'heartbeat.mjs'));
+  const flatline = ['--conditions=flatline-source', join(packageRoot(), 'harness/app/cli/bin.ts')];
+  const flags = ['--system', './heartbeat.mjs:onlyPongsCount=false|true', '--simulate', '--out', 'out'];
+  const reporters = ['--reporter', 'json', '--reporter', 'csv'];
+  const { exitCode, stderr } = await execa(node, [...flatline, 'run', ...SCENARIOS, ...flags, ...reporters], {
+    cwd,
+    reject: false,
+  });
+  expect(exitCode, stderr).toBe(1);
+  const { id, scenarios } = readLatestResult(cwd);
+  const failed = scenarios.filter(({ checks }) => checks.some(({ verdict }) => verdict === 'fail'));
+  expect(failed.map(({ name }) => name)).toEqual(['slow-upload']);
+  return readFileSync(join(cwd, 'out/latest/metrics.csv'), 'utf8').replaceAll(id, '');
+}
+
+export function defineNodeVersionTest(version: string): void {
+  test.skipIf(process.platform !== 'linux')(`Node.js ${version} gives the same metrics`, async () => {
+    const release = { [NODE_PACKAGE]: version };
+    const folder = createTestFolder();
+    linkReleases(await installReleases([release]), release, folder);
+    const node = join(folder, 'node_modules', NODE_PACKAGE, 'bin/node');
+    expect(await simulate(node)).toBe(await simulate(process.execPath));
+  });
+}

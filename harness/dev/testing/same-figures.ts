@@ -1,0 +1,150 @@
+/**
+ * Checks that all outputs of a run agree: the headline, the table below it, `metrics.csv`, `run()` and
+ * thresholds. The tests parse the printed text, so they do not depend on which code computed it.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse } from 'csv-parse/sync';
+import { expect } from 'vitest';
+import type { Result } from '../../base/result.ts';
+import { run } from '../../index.ts';
+import { groupScenarios } from '../../judge/scoring/summary.ts';
+import { listBuiltInScenarios, loadBuiltInSuites } from '../../run/scenario/find.ts';
+import { flatline } from './cli.ts';
+import { createTestFolder } from './projects.ts';
+
+interface PrintedRow {
+  readonly name: string;
+  readonly typical?: string | undefined;
+  readonly falsePositives: number;
+}
+
+/**
+ * Parses the table below the headline. Cells are separated by two spaces, and the last header line names the
+ * columns.
+ */
+function tableIn(printed: string): PrintedRow[] {
+  const lines = printed.split('\n');
+  const first = lines.findIndex((line) => /^configuration {2}/.test(line));
+  const heads = lines[first]!.trimEnd().split(/ {2,}/);
+  const rows: PrintedRow[] = [];
+  for (const line of lines.slice(first + 1)) {
+    const cells = line.split(/ {2,}/);
+    if (cells.length < heads.indexOf('positives') + 1) return rows;
+    const typical = heads.indexOf('p50');
+    rows.push({
+      name: cells[0]!,
+      ...(typical > 0 && { typical: cells[typical] }),
+      falsePositives: Number(cells[heads.indexOf('positives')]!.replaceAll(',', '')),
+    });
+  }
+  return rows;
+}
+
+/**
+ * Checks the headline's claims about the first configuration that it names against that configuration's table
+ * row.
+ */
+function claimsOf(headline: string, { falsePositives, typical }: PrintedRow): void {
+  if (/without false positives|no false positives?\b/.test(headline))
+    expect(falsePositives, headline).toBe(0);
+  const [, counted] = / ([\d,]+) false positives? in /.exec(headline) ?? [];
+  if (counted !== undefined) expect(Number(counted.replaceAll(',', '')), headline).toBe(falsePositives);
+  const [, after] = /\(p50 ([\d.]+ s)/.exec(headline) ?? [];
+  if (after !== undefined) expect(after, headline).toBe(typical);
+}
+
+interface CsvRow {
+  readonly candidate: string;
+  readonly phase: string;
+  readonly interval_ms: string;
+  readonly false_positives: string;
+  readonly detection_time_p50_ms: string;
+}
+
+const shown = (ms: string): string => `${(Number(ms) / 1000).toFixed(Number(ms) < 9995 ? 2 : 1)} s`;
+const SIMULATED = { simulate: '2m', seed: 7 } as const;
+
+/**
+ * Returns whether the arguments select a scenario with thousands of nodes. Running every protocol on such a
+ * scenario takes minutes.
+ */
+const hasManyNodes = (selection: string): boolean => /scale|crash-of/.test(selection);
+
+/** Lists the built-in scenarios and suites whose figures can be compared, as arguments of `flatline run`. */
+export async function listSelectionsWithFigures(): Promise<string[]> {
+  // The scenarios for connection systems need a system, and the summary of `chaos` shows no figures.
+  const { connection, ...simulatedSuites } = await loadBuiltInSuites();
+  const scenarios = await listBuiltInScenarios();
+  return [
+    ...scenarios.filter((name) => name !== 'chaos' && !connection!.scenarios.includes(name)),
+    ...Object.keys(simulatedSuites).map((name) => `--suite ${name}`),
+  ];
+}
+
+/**
+ * Returns whether only the nightly tests check a selection: the suites, which repeat the scenarios, except
+ * the demo's; thousands of nodes; and the models of all systems, except in one scenario.
+ */
+export function isNightlySelection(selection: string): boolean {
+  return /^(--suite (?!first-minute$)|crash-of-1000|systems-(?!rough$))/.test(selection);
+}
+
+export async function expectSameFigures(title: string): Promise<void> {
+  const named = title.split(' ');
+  const cwd = createTestFolder();
+  const { stdout } = await flatline(
+    [
+      'run',
+      ...named,
+      ...(hasManyNodes(title) ? ['-p', 'swim', 'ring'] : []),
+      '--no-config',
+      '--simulate',
+      SIMULATED.simulate,
+      '--seed',
+      String(SIMULATED.seed),
+    ],
+    { cwd },
+  );
+  const read = (file: string): string => readFileSync(join(cwd, '.flatline/latest', file), 'utf8');
+  const result = JSON.parse(read('result.json')) as Result;
+  const table = tableIn(stdout);
+  const [, featuredInterval] = /^Configurations with a heartbeat every (\d+) ms$/m.exec(stdout) ?? [];
+  const csv = (parse(read('metrics.csv'), { columns: true }) as CsvRow[]).filter(
+    ({ phase, interval_ms }) => phase === '' && interval_ms === (featuredInterval ?? interval_ms),
+  );
+  const labels = new Map(
+    groupScenarios(result.scenarios).flatMap(({ configurations }) =>
+      configurations.map(({ name, label }) => [name, label]),
+    ),
+  );
+
+  expect(table.length).toBeGreaterThan(0);
+  for (const { name, typical, falsePositives } of table) {
+    const own = csv.filter(({ candidate }) => candidate === labels.get(name));
+    expect(
+      own.reduce((sum, row) => sum + Number(row.false_positives), 0),
+      name,
+    ).toBe(falsePositives);
+    const [only, another] = own;
+    if (typical !== undefined && !another && only!.detection_time_p50_ms !== '')
+      expect(shown(only!.detection_time_p50_ms), name).toBe(typical);
+  }
+
+  const headline = stdout.split('\n\n')[0]!.replaceAll('\n', ' ');
+  const first = table
+    .filter(({ name }) => headline.toLowerCase().includes(name.toLowerCase()))
+    .sort((a, b) => headline.toLowerCase().indexOf(a.name) - headline.toLowerCase().indexOf(b.name))[0];
+  if (first) claimsOf(headline, first);
+
+  const scenario = named[0]!;
+  if (scenario === '--suite') return;
+  const limits = { false_positives: '<= 1', detection_time: 'p(50) < 1s' };
+  const protocols = hasManyNodes(title) ? { patterns: ['swim', 'ring'] } : {};
+  const { json } = await run({ scenario, ...protocols, ...SIMULATED, thresholds: limits });
+  for (const { row, condition, measured } of json.scenarios[0]!.checks) {
+    const own = csv.find(({ candidate }) => candidate === row)!;
+    const figure = condition.startsWith('false') ? own.false_positives : own.detection_time_p50_ms;
+    expect(String(measured?.value ?? ''), `${row}: ${condition}`).toBe(figure);
+  }
+}

@@ -1,0 +1,85 @@
+/**
+ * Runs Vitest projects in two lanes at once, because one Vitest process runs its projects only in turn. Tests
+ * in real time mostly wait, and tests that compute use the time between at a lower priority.
+ */
+import { constants, getPriority, setPriority } from 'node:os';
+import { execa } from 'execa';
+import { packageRoot } from '../../base/util/host.ts';
+
+/**
+ * Halves the CPU share of a computing test while live tests have work. With a much lower priority, a wave of
+ * starting processes would starve computing tests into their timeouts. A judgement call.
+ */
+const COMPUTE_NICENESS = 3;
+
+/** Names of projects in vitest.config.ts. */
+export interface Lanes {
+  /** These projects run first, with nothing beside them. */
+  readonly exclusive: readonly string[];
+  readonly realTime: readonly string[];
+  readonly compute: readonly string[];
+}
+
+export const QUICK_PROJECTS: readonly string[] = ['unit', 'smoke'];
+export const LONG_LANES: Lanes = {
+  exclusive: ['exclusive'],
+  realTime: ['measured', 'live'],
+  compute: ['long'],
+};
+export const NIGHTLY_LANES: Lanes = {
+  exclusive: ['nightly-exclusive'],
+  realTime: ['nightly-live'],
+  compute: ['nightly-long'],
+};
+
+export interface VitestRequest {
+  /** Further arguments of `vitest run`, such as file names or `--shard=1/4`. */
+  readonly args: readonly string[];
+  readonly stop: AbortSignal;
+}
+
+/** Returns whether all tests passed. */
+export async function runLanes(lanes: Lanes, request: VitestRequest): Promise<boolean> {
+  const exclusiveOutcome = await runVitestProjects(lanes.exclusive, request);
+  const outcomes = await Promise.all([
+    runVitestProjects(lanes.realTime, request),
+    runVitestProjects(lanes.compute, request, COMPUTE_NICENESS),
+  ]);
+  return [exclusiveOutcome, ...outcomes].every((hasPassed) => hasPassed);
+}
+
+/** Returns whether all tests passed. */
+export async function runVitestProjects(
+  projects: readonly string[],
+  { args, stop }: VitestRequest,
+  niceness = 0,
+): Promise<boolean> {
+  if (stop.aborted) return false;
+  const selection = projects.map((name) => `--project=${name}`);
+  // If the arguments match no file of these projects, Vitest would print a page of patterns.
+  if (args.length > 0 && (await matchesNoFile([...selection, ...args]))) return true;
+  const vitest = execa('vitest', ['run', ...selection, '--passWithNoTests', ...args], {
+    cwd: packageRoot(),
+    preferLocal: true,
+    reject: false,
+    stdin: 'ignore',
+    buffer: false,
+    cancelSignal: stop,
+  });
+  // Through a pipe, Vitest does not redraw its progress over the lines of the other lane.
+  vitest.stdout.pipe(process.stdout, { end: false });
+  vitest.stderr.pipe(process.stderr, { end: false });
+  // The workers, and the processes that they start, inherit the priority.
+  if (vitest.pid !== undefined)
+    setPriority(vitest.pid, Math.min(getPriority() + niceness, constants.priority.PRIORITY_LOW));
+  return !(await vitest).failed;
+}
+
+async function matchesNoFile(args: readonly string[]): Promise<boolean> {
+  const { failed, stdout } = await execa('vitest', ['list', '--filesOnly', ...args], {
+    cwd: packageRoot(),
+    preferLocal: true,
+    reject: false,
+  });
+  return !failed && stdout.trim() === '';
+}

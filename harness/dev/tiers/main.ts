@@ -1,0 +1,127 @@
+/**
+ * The entry point of `npm test`, `test:long`, `test:nightly`, `test:changed` and `test:times`, and of the
+ * summary of `.ci/run`.
+ */
+
+import { execa } from 'execa';
+import { createProcessTerminal, runInterruptibly } from '../../app/cli/terminal.ts';
+import { FlatlineError } from '../../base/util/errors.ts';
+import { packageRoot } from '../../base/util/host.ts';
+import { pluralize } from '../../base/util/text.ts';
+import { openSharedBuilds } from '../testing/shared-builds.ts';
+import { findAffectedTests } from './affected.ts';
+import { listChangedFiles, readRepositoryScripts } from './changes.ts';
+import { LONG_LANES, NIGHTLY_LANES, QUICK_PROJECTS, runLanes, runVitestProjects } from './lanes.ts';
+import { mergeRecordedTimes, readRecordedTimes, saveRecordedTimes } from './recorded-times.ts';
+import { readTestResults } from './results.ts';
+import { formatTestSummary } from './summary.ts';
+
+const terminal = createProcessTerminal();
+
+/** Runs tests and prints their summary. A run in which no test ran has not passed. */
+async function runAndSummarise(runTests: (stop: AbortSignal) => Promise<boolean>): Promise<boolean> {
+  const startedAt = Date.now();
+  process.once('exit', openSharedBuilds());
+  const hasPassed = await runInterruptibly(terminal, 'stopping', async (stop) => {
+    const outcome = await runTests(stop);
+    stop.throwIfAborted();
+    return outcome;
+  });
+  const results = readTestResults().filter(({ endedAt }) => endedAt >= startedAt);
+  if (hasPassed && results.length === 0) {
+    throw new FlatlineError('unknown-name', 'no test file of this tier matches the arguments', {
+      fix: '`npx vitest run NAME` runs the files of any tier whose path contains NAME',
+    });
+  }
+  terminal.print(formatTestSummary(results, !hasPassed));
+  return hasPassed;
+}
+
+/**
+ * Runs the type checker, the linters and the quick tests at once. That lets the type checker use one thread,
+ * which halves its CPU time.
+ */
+function runQuickTier(args: readonly string[]): Promise<boolean> {
+  terminal.log('checking types and style, and running tests');
+  return runInterruptibly(terminal, 'stopping', async (stop) => {
+    const outcomes = await Promise.all([
+      runCheckScript('typecheck', stop),
+      runCheckScript('lint', stop),
+      runVitestProjects(QUICK_PROJECTS, { args, stop }),
+    ]);
+    stop.throwIfAborted();
+    const failed = ['npm run typecheck', 'npm run lint', 'the tests'].filter((_, index) => !outcomes[index]);
+    if (failed.length > 0) terminal.log(`FAILED: ${failed.join(', ')}`);
+    return failed.length === 0;
+  });
+}
+
+/** Runs a script of package.json, and prints its output in one piece. Returns whether it passed. */
+async function runCheckScript(script: string, stop: AbortSignal): Promise<boolean> {
+  const { failed, all } = await execa('npm', ['run', '--silent', script], {
+    cwd: packageRoot(),
+    all: true,
+    reject: false,
+    stdin: 'ignore',
+    cancelSignal: stop,
+  });
+  if (!stop.aborted) terminal.print(failed ? `${script} failed:\n${all}` : `${script} passed`);
+  return !failed;
+}
+
+/** @param args an optional commit, and then `--list` or flags of Vitest */
+async function runChangedTests(args: readonly string[]): Promise<boolean> {
+  const hasCommit = args[0] !== undefined && !args[0].startsWith('-');
+  const commit = hasCommit ? args[0]! : 'HEAD';
+  const flags = args.slice(hasCommit ? 1 : 0);
+  const changed = await listChangedFiles(packageRoot(), commit);
+  const { tests, unreached } = findAffectedTests(await readRepositoryScripts(packageRoot()), changed);
+  terminal.log(
+    `${pluralize(changed.length, 'file')} changed since ${commit}: ${pluralize(tests.length, 'test file')} to run`,
+  );
+  for (const path of unreached) terminal.warn({ message: 'no test is known to read this file', where: path });
+  if (tests.length === 0) return true;
+  if (flags.includes('--list')) {
+    terminal.print(tests.join('\n'));
+    return true;
+  }
+  return runAndSummarise(async (stop) => {
+    const request = { args: [...tests, ...flags], stop };
+    // A slower tier would only repeat the failure of a quicker one, much later.
+    return (
+      (await runVitestProjects(QUICK_PROJECTS, request)) &&
+      (await runLanes(LONG_LANES, request)) &&
+      (await runLanes(NIGHTLY_LANES, request))
+    );
+  });
+}
+
+async function runCommand(command: string, args: readonly string[]): Promise<boolean> {
+  switch (command) {
+    case 'quick':
+      return runQuickTier(args);
+    case 'long':
+      return runAndSummarise((stop) => runLanes(LONG_LANES, { args, stop }));
+    case 'nightly':
+      return runAndSummarise((stop) => runLanes(NIGHTLY_LANES, { args, stop }));
+    case 'changed':
+      return runChangedTests(args);
+    case 'times': {
+      const results = readTestResults();
+      saveRecordedTimes(mergeRecordedTimes(readRecordedTimes(), results));
+      terminal.print(`recorded the latest results of ${pluralize(results.length, 'test file')}`);
+      return true;
+    }
+    case 'summary':
+      terminal.print(formatTestSummary(readTestResults(), args.includes('--failed')));
+      return true;
+    default:
+      throw new Error(`unknown command ${command}`);
+  }
+}
+
+const [command = '', ...args] = process.argv.slice(2);
+process.exitCode = await runCommand(command, args).then(
+  (hasPassed) => (hasPassed ? 0 : 1),
+  (error: unknown) => terminal.fail(error),
+);

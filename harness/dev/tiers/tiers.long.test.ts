@@ -1,0 +1,68 @@
+/** Tests the set-up of Vitest with real Vitest processes. */
+import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+import { packageRoot } from '../../base/util/host.ts';
+import { createTestFolder, writeTestFiles } from '../testing/projects.ts';
+import { listChangedFiles, readRepositoryScripts } from './changes.ts';
+import { LONG_LANES, NIGHTLY_LANES, QUICK_PROJECTS } from './lanes.ts';
+import { toRepositoryPath } from './results.ts';
+
+const root = packageRoot();
+
+test('each test file belongs to exactly one project, and each project to a tier', async () => {
+  const { stdout } = await execa('vitest', ['list', '--filesOnly', '--json'], {
+    cwd: root,
+    preferLocal: true,
+  });
+  const listed = JSON.parse(stdout);
+  const files = (await readRepositoryScripts(root)).filter(({ path }) => path.endsWith('.test.ts'));
+  expect(listed.map(({ file }) => toRepositoryPath(file)).sort()).toEqual(
+    files.map(({ path }) => path).sort(),
+  );
+
+  const inTiers = [QUICK_PROJECTS, Object.values(LONG_LANES), Object.values(NIGHTLY_LANES)].flat(2);
+  expect([...new Set(listed.map(({ projectName }) => projectName))].sort()).toEqual(inTiers.sort());
+});
+
+test('the results count a failed test, a failed hook and a file that does not load', async () => {
+  const cwd = createTestFolder();
+  const results = createTestFolder();
+  symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'));
+  const vitest = "import { beforeAll, describe, expect, test } from 'vitest';";
+  writeTestFiles(cwd, {
+    'vitest.config.mjs': `import { keepTestResults } from '${join(import.meta.dirname, 'results.ts')}';
+      export default { plugins: [keepTestResults()] };`,
+    'a.test.js': `${vitest} test('good', () => {}); test.skip('later'); test('bad', () => expect(1).toBe(2));`,
+    'b.test.js': `${vitest} describe('suite', () => { beforeAll(() => { throw new Error('no'); }); test('x', () => {}); });`,
+    'c.test.js': "throw new Error('cannot load');",
+  });
+  const env = { FLATLINE_TEST_RESULTS: results };
+  await execa('vitest', ['run', '--reporter=dot'], { cwd, env, preferLocal: true, reject: false });
+  const saved = readdirSync(results).map((name) => JSON.parse(readFileSync(join(results, name), 'utf8')));
+  expect(saved).toMatchObject([
+    {
+      passed: 1,
+      skipped: 1,
+      failures: [{ name: 'bad', message: expect.stringContaining('expected 1 to be 2') }],
+    },
+    { passed: 0, failures: [{ name: 'suite' }] },
+    { passed: 0, failures: [{ name: '', message: expect.stringContaining('cannot load') }] },
+  ]);
+});
+
+test('changes include edited, renamed and untracked files, and an unknown commit is an error', async () => {
+  const cwd = createTestFolder();
+  const git = (...args) =>
+    execa('git', ['-c', 'user.name=test', '-c', 'user.email=test@localhost', ...args], { cwd });
+  writeTestFiles(cwd, { '.gitignore': 'ignored.ts', 'same.ts': '1', 'edited.ts': '2', 'old.ts': '3' });
+  await git('init');
+  await git('add', '.');
+  await git('commit', '-m', 'first');
+  await git('mv', 'old.ts', 'new.ts');
+  await git('commit', '-m', 'second');
+  writeTestFiles(cwd, { 'edited.ts': '4', 'ü ntracked.ts': '', 'ignored.ts': '' });
+  expect(await listChangedFiles(cwd, 'HEAD~1')).toEqual(['edited.ts', 'new.ts', 'old.ts', 'ü ntracked.ts']);
+  await expect(listChangedFiles(cwd, 'mian')).rejects.toMatchObject({ code: 'unknown-name' });
+});

@@ -1,0 +1,47 @@
+/** Follows the README and Getting started, with the package installed from a fresh clone. */
+import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { afterAll, describe, expect, test } from 'vitest';
+import { packageRoot } from '../base/util/host.ts';
+import { checkSandboxSupport } from '../run/cluster/real/sandbox-problem.ts';
+import {
+  defineNewUserTests,
+  followSteps,
+  isCommandStep,
+  README_STEPS,
+  runSetupCommand,
+  startsRealSystem,
+} from './testing/new-user.ts';
+
+const root = packageRoot();
+const work = mkdtempSync(join(tmpdir(), 'flatline-clone-'));
+const clone = join(work, 'flatline');
+afterAll(() => rmSync(work, { recursive: true, force: true }));
+
+/** Builds a git repository from the working tree, so that uncommitted changes are tested too. */
+async function createClone() {
+  const { stdout } = await execa('git', ['ls-files', '-z', '-co', '--exclude-standard'], { cwd: root });
+  const paths = stdout.split('\0').filter((path) => path !== '' && existsSync(join(root, path)));
+  for (const path of paths) cpSync(join(root, path), join(clone, path));
+  await runSetupCommand('git init -b main && git add --all && git commit --quiet --message tree', clone);
+  return `git+file://${clone}`;
+}
+
+const noSandbox = await checkSandboxSupport();
+
+describe.skipIf(!existsSync(join(root, '.git')))('a new user', () => {
+  const createProject = defineNewUserTests(createClone);
+
+  test('runs the demo in a clone', async () => {
+    // Skip the README's `npm test` step, because `.ci/run` runs it.
+    const steps = README_STEPS.inClone.filter((step) => !isCommandStep(step, 'npm test'));
+    await followSteps(steps, clone);
+    expect(existsSync(join(clone, '.flatline/latest/report.html'))).toBe(true);
+  });
+
+  test.skipIf(noSandbox)('starts the real system of the README', async () => {
+    await followSteps(README_STEPS.inProject.filter(startsRealSystem), await createProject('real-system'));
+  });
+});

@@ -1,4 +1,0 @@
-import { TESTED_SYSTEM_GROUPS } from '../../../dev/testing/install-products.ts';
-import { defineRealSystemCrashTests } from '../../../dev/testing/products.ts';
-
-defineRealSystemCrashTests(TESTED_SYSTEM_GROUPS.small);
