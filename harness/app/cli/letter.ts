@@ -24,7 +24,7 @@ Examples
     flatline letter
 
   Print the weekly summary every Monday at 08:00 (a crontab line):
-    0 8 * * 1  cd /srv/flatline && npx flatline letter
+    0 8 * * 1  cd /srv/flatline && npx --no -- flatline letter
 
 Exit codes (the same as for flatline tune)
   0  no change of settings is recommended

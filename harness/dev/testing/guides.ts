@@ -55,9 +55,9 @@ export function createGuideProject(guide: string): string {
 export function extractGuideCommands(guide: string): string[] {
   const blocks = readGuideText(guide).matchAll(/^```(?:sh|console)\n([\s\S]*?)^```$/gm);
   return [...blocks].flatMap(([, lines]) =>
-    [...lines!.replaceAll('\\\n', '').matchAll(/^(?:\$ )?npx flatline (.*?)(?: {2,}#.*)?$/gm)].map(
-      ([, command]) => command!,
-    ),
+    [
+      ...lines!.replaceAll('\\\n', '').matchAll(/^(?:\$ )?npx (?:--no -- )?flatline (.*?)(?: {2,}#.*)?$/gm),
+    ].map(([, command]) => command!),
   );
 }
 
