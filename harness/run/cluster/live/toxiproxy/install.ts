@@ -166,7 +166,8 @@ const RESPONSE_TIMEOUT_MS = 10_000;
 
 /**
  * SHA-256 of the release binaries, as Shopify's own Homebrew formula pins them. The formula lacks Windows.
- * That checksum is from the tool manifest of the flameox project, whose other four equal the formula's.
+ * That checksum is from src/flameox/adapters/toxiproxy.py of https://github.com/morluto/flameox, whose other
+ * four equal the formula's.
  */
 const RELEASE_CHECKSUMS: Readonly<Record<string, string>> = {
   'linux-amd64': '556d891134a3c582dc1e1a3f7335fd55142e5965769855a00b944e13e48302fc',
