@@ -105,16 +105,20 @@ test('finds the same as the command line', async () => {
 });
 
 test('writes nothing without `out`', async () => {
+  const cwd = createTestFolder();
   const temporary = createTestFolder();
   vi.stubEnv('TMPDIR', temporary);
   onTestFinished(() => void vi.unstubAllEnvs());
-  const here = readdirSync('.');
+  // Other test files write to the repository meanwhile, so the run gets its own working directory.
+  const previous = process.cwd();
+  process.chdir(cwd);
+  onTestFinished(() => process.chdir(previous));
   const { folder, json } = await run({ ...crash, detectors: ['fixed'] });
   expect([folder, json.report, readdirSync(temporary), readdirSync('.')]).toEqual([
     undefined,
     undefined,
     [],
-    here,
+    [],
   ]);
 });
 

@@ -1,6 +1,6 @@
 /**
- * A Vitest global setup that installs Toxiproxy while the unit tests run. The first installation takes
- * minutes, which is longer than the live tests wait.
+ * A Vitest global setup that starts to install Toxiproxy at once. A build with Go takes minutes, which
+ * `npm test` can spend on the unit tests.
  */
 import { provisionToxiproxy } from '../../run/cluster/live/toxiproxy/install.ts';
 

@@ -32,7 +32,7 @@ function splitAtInstallation(page: string): PageSteps {
 export const README_STEPS: PageSteps = splitAtInstallation('README.md');
 export const GETTING_STARTED_STEPS: PageSteps = splitAtInstallation('docs/getting-started.md');
 
-function shell(command: string, cwd: string, env: Record<string, string> = {}) {
+function runInShell(command: string, cwd: string, env: Record<string, string> = {}) {
   const fromTestRunner = /^(CI|GITHUB_.*|FORCE_COLOR|NODE_OPTIONS|npm_(?!config_registry).*)$/;
   const inherited = Object.entries(process.env).filter(([name]) => !fromTestRunner.test(name));
   return execa('sh', ['-c', command], {
@@ -55,7 +55,7 @@ function shell(command: string, cwd: string, env: Record<string, string> = {}) {
 }
 
 async function runCommand({ command, exitCode, output }: CommandStep, cwd: string): Promise<void> {
-  const ran = await shell(command, cwd);
+  const ran = await runInShell(command, cwd);
   expect(ran.exitCode, `${command}\n${ran.stdout}\n${ran.stderr}`).toBe(exitCode);
   if (output === undefined) return;
   // A live run gives different values every time, so compare only the labels of its results.
@@ -126,7 +126,7 @@ export function defineNewUserTests(prepareSource: () => Promise<string>): (name:
 
     replaceInFile(cwd, 'scenarios/gc.yaml', 'timeout=700ms', 'timeout=300ms');
     const onGitHub = { CI: 'true', GITHUB_ACTIONS: 'true' };
-    const red = await shell('npx flatline run --project simulated', cwd, onGitHub);
+    const red = await runInShell('npx flatline run --project simulated', cwd, onGitHub);
     expect(red.exitCode).toBe(1);
     expect(red.stdout).toMatch(/^::error file=scenarios\/gc\.yaml,line=11,.*false_positive_rate < 5\/h/m);
   });

@@ -23,7 +23,7 @@ interface PrintedRow {
  * Parses the table below the headline. Cells are separated by two spaces, and the last header line names the
  * columns.
  */
-function tableIn(printed: string): PrintedRow[] {
+function parsePrintedTable(printed: string): PrintedRow[] {
   const lines = printed.split('\n');
   const first = lines.findIndex((line) => /^configuration {2}/.test(line));
   const heads = lines[first]!.trimEnd().split(/ {2,}/);
@@ -45,7 +45,7 @@ function tableIn(printed: string): PrintedRow[] {
  * Checks the headline's claims about the first configuration that it names against that configuration's table
  * row.
  */
-function claimsOf(headline: string, { falsePositives, typical }: PrintedRow): void {
+function expectHeadlineAgrees(headline: string, { falsePositives, typical }: PrintedRow): void {
   if (/without false positives|no false positives?\b/.test(headline))
     expect(falsePositives, headline).toBe(0);
   const [, counted] = / ([\d,]+) false positives? in /.exec(headline) ?? [];
@@ -62,11 +62,11 @@ interface CsvRow {
   readonly detection_time_p50_ms: string;
 }
 
-const shown = (ms: string): string => `${(Number(ms) / 1000).toFixed(Number(ms) < 9995 ? 2 : 1)} s`;
+const formatAsPrinted = (ms: string): string => `${(Number(ms) / 1000).toFixed(Number(ms) < 9995 ? 2 : 1)} s`;
 const SIMULATED = { simulate: '2m', seed: 7 } as const;
 
 /**
- * Returns whether the arguments select a scenario with thousands of nodes. Running every protocol on such a
+ * Returns whether a selection has a scenario with thousands of nodes. Running every protocol on such a
  * scenario takes minutes.
  */
 const hasManyNodes = (selection: string): boolean => /scale|crash-of/.test(selection);
@@ -90,14 +90,14 @@ export function isNightlySelection(selection: string): boolean {
   return /^(--suite (?!first-minute$)|crash-of-1000|systems-(?!rough$))/.test(selection);
 }
 
-export async function expectSameFigures(title: string): Promise<void> {
-  const named = title.split(' ');
+export async function expectSameFigures(selection: string): Promise<void> {
+  const args = selection.split(' ');
   const cwd = createTestFolder();
   const { stdout } = await flatline(
     [
       'run',
-      ...named,
-      ...(hasManyNodes(title) ? ['-p', 'swim', 'ring'] : []),
+      ...args,
+      ...(hasManyNodes(selection) ? ['-p', 'swim', 'ring'] : []),
       '--no-config',
       '--simulate',
       SIMULATED.simulate,
@@ -108,7 +108,7 @@ export async function expectSameFigures(title: string): Promise<void> {
   );
   const read = (file: string): string => readFileSync(join(cwd, '.flatline/latest', file), 'utf8');
   const result = JSON.parse(read('result.json')) as Result;
-  const table = tableIn(stdout);
+  const table = parsePrintedTable(stdout);
   const [, featuredInterval] = /^Configurations with a heartbeat every (\d+) ms$/m.exec(stdout) ?? [];
   const csv = (parse(read('metrics.csv'), { columns: true }) as CsvRow[]).filter(
     ({ phase, interval_ms }) => phase === '' && interval_ms === (featuredInterval ?? interval_ms),
@@ -128,19 +128,19 @@ export async function expectSameFigures(title: string): Promise<void> {
     ).toBe(falsePositives);
     const [only, another] = own;
     if (typical !== undefined && !another && only!.detection_time_p50_ms !== '')
-      expect(shown(only!.detection_time_p50_ms), name).toBe(typical);
+      expect(formatAsPrinted(only!.detection_time_p50_ms), name).toBe(typical);
   }
 
   const headline = stdout.split('\n\n')[0]!.replaceAll('\n', ' ');
   const first = table
     .filter(({ name }) => headline.toLowerCase().includes(name.toLowerCase()))
     .sort((a, b) => headline.toLowerCase().indexOf(a.name) - headline.toLowerCase().indexOf(b.name))[0];
-  if (first) claimsOf(headline, first);
+  if (first) expectHeadlineAgrees(headline, first);
 
-  const scenario = named[0]!;
+  const scenario = args[0]!;
   if (scenario === '--suite') return;
   const limits = { false_positives: '<= 1', detection_time: 'p(50) < 1s' };
-  const protocols = hasManyNodes(title) ? { patterns: ['swim', 'ring'] } : {};
+  const protocols = hasManyNodes(selection) ? { patterns: ['swim', 'ring'] } : {};
   const { json } = await run({ scenario, ...protocols, ...SIMULATED, thresholds: limits });
   for (const { row, condition, measured } of json.scenarios[0]!.checks) {
     const own = csv.find(({ candidate }) => candidate === row)!;

@@ -1,4 +1,6 @@
-import { describe, expect, test } from 'vitest';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
 import { findAffectedTests } from './affected.ts';
 import { readRepositoryScripts } from './changes.ts';
@@ -63,10 +65,11 @@ test('types and comments select nothing, and a cycle ends', () => {
   });
 });
 
-describe('in this repository', async () => {
-  const scripts = await readRepositoryScripts(packageRoot());
-
-  const unrelated = scripts.find(({ path }) => path.endsWith('/tiers/summary.test.ts')).path;
+describe.skipIf(!existsSync(join(packageRoot(), '.git')))('in this repository', () => {
+  let scripts = [];
+  beforeAll(async () => {
+    scripts = await readRepositoryScripts(packageRoot());
+  });
 
   // The paths are split, so that this file does not count as a reader of them.
   test.each([
@@ -78,6 +81,19 @@ describe('in this repository', async () => {
   ])('%s selects %s, and not the tests of a helper', (changed, expected) => {
     const { tests } = findAffectedTests(scripts, [`harness/${changed}.ts`]);
     expect(tests).toContain(`harness/${expected}.test.ts`);
-    expect(tests).not.toContain(unrelated);
+    expect(tests).not.toContain(scripts.find(({ path }) => path.endsWith('/tiers/summary.test.ts')).path);
+  });
+
+  test('a fixture with a computed name selects its test', () => {
+    const fixture = scripts.find(({ path }) => path.endsWith('/tcp-member.js')).path;
+    expect(findAffectedTests(scripts, [fixture]).tests).toContainEqual(
+      expect.stringContaining('/system-trial.'),
+    );
+  });
+
+  test('a set-up file of Vitest selects every test', () => {
+    const setup = scripts.find(({ path }) => path.endsWith('/share-compile-cache.ts')).path;
+    const allTests = scripts.filter(({ path }) => path.endsWith('.test.ts'));
+    expect(findAffectedTests(scripts, [setup]).tests).toHaveLength(allTests.length);
   });
 });

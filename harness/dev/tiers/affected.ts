@@ -6,8 +6,8 @@ import { listReferencedPaths } from './references.ts';
 /** Every test depends on these files. */
 const GLOBAL_INPUTS = ['package.json', 'package-lock.json', 'vitest.config.ts'];
 
-/** The files that run the build through npm, so that their code does not name it. */
 const BUILD_SCRIPT = 'harness/dev/build.ts';
+/** The files that run the build through npm, so that their code does not name it. */
 const USERS_OF_BUILD = ['harness/dev/testing/package.ts', 'harness/dev/walkthrough.nightly.long.test.ts'];
 
 export interface AffectedTests {

@@ -3,6 +3,7 @@
  * in real time mostly wait, and tests that compute use the time between at a lower priority.
  */
 import { constants, getPriority, setPriority } from 'node:os';
+import { join } from 'node:path';
 import { execa } from 'execa';
 import { packageRoot } from '../../base/util/host.ts';
 
@@ -11,6 +12,9 @@ import { packageRoot } from '../../base/util/host.ts';
  * starting processes would starve computing tests into their timeouts. A judgement call.
  */
 const COMPUTE_NICENESS = 3;
+
+/** Started without the shim of npm, which on Windows allows too short a command line for many file names. */
+const VITEST_SCRIPT = join(packageRoot(), 'node_modules/vitest/vitest.mjs');
 
 /** Names of projects in vitest.config.ts. */
 export interface Lanes {
@@ -58,9 +62,8 @@ export async function runVitestProjects(
   const selection = projects.map((name) => `--project=${name}`);
   // If the arguments match no file of these projects, Vitest would print a page of patterns.
   if (args.length > 0 && (await matchesNoFile([...selection, ...args]))) return true;
-  const vitest = execa('vitest', ['run', ...selection, '--passWithNoTests', ...args], {
+  const vitest = execa(process.execPath, [VITEST_SCRIPT, 'run', ...selection, '--passWithNoTests', ...args], {
     cwd: packageRoot(),
-    preferLocal: true,
     reject: false,
     stdin: 'ignore',
     buffer: false,
@@ -76,9 +79,8 @@ export async function runVitestProjects(
 }
 
 async function matchesNoFile(args: readonly string[]): Promise<boolean> {
-  const { failed, stdout } = await execa('vitest', ['list', '--filesOnly', ...args], {
+  const { failed, stdout } = await execa(process.execPath, [VITEST_SCRIPT, 'list', '--filesOnly', ...args], {
     cwd: packageRoot(),
-    preferLocal: true,
     reject: false,
   });
   return !failed && stdout.trim() === '';

@@ -13,12 +13,34 @@ import { findAffectedTests } from './affected.ts';
 import { listChangedFiles, readRepositoryScripts } from './changes.ts';
 import { LONG_LANES, NIGHTLY_LANES, QUICK_PROJECTS, runLanes, runVitestProjects } from './lanes.ts';
 import { mergeRecordedTimes, readRecordedTimes, saveRecordedTimes } from './recorded-times.ts';
-import { readTestResults } from './results.ts';
+import { readTestResults, type TestFileResult } from './results.ts';
 import { formatTestSummary } from './summary.ts';
+
+/**
+ * The type checker and the type-aware linter are Go programs. With one thread and rarer garbage collection,
+ * they need about 40 % less CPU time, and the tests use the other cores meanwhile.
+ */
+const THRIFTY_GO_RUNTIME = { GOMAXPROCS: '1', GOGC: '400' };
 
 const terminal = createProcessTerminal();
 
-/** Runs tests and prints their summary. A run in which no test ran has not passed. */
+function readResultsSince(startedAt: number): TestFileResult[] {
+  return readTestResults().filter(({ endedAt }) => endedAt >= startedAt);
+}
+
+/** A run in which no test ran has not passed. */
+function requirePassedTest(results: readonly TestFileResult[]): void {
+  if (results.some(({ passed }) => passed > 0)) return;
+  throw new FlatlineError(
+    'unknown-name',
+    'no test ran: the arguments match none in this tier, or all were skipped',
+    {
+      fix: '`npx vitest run NAME` runs the files of any tier whose path contains NAME',
+    },
+  );
+}
+
+/** Runs tests, prints their summary, and returns whether they passed. */
 async function runAndSummarise(runTests: (stop: AbortSignal) => Promise<boolean>): Promise<boolean> {
   const startedAt = Date.now();
   process.once('exit', openSharedBuilds());
@@ -27,21 +49,15 @@ async function runAndSummarise(runTests: (stop: AbortSignal) => Promise<boolean>
     stop.throwIfAborted();
     return outcome;
   });
-  const results = readTestResults().filter(({ endedAt }) => endedAt >= startedAt);
-  if (hasPassed && results.length === 0) {
-    throw new FlatlineError('unknown-name', 'no test file of this tier matches the arguments', {
-      fix: '`npx vitest run NAME` runs the files of any tier whose path contains NAME',
-    });
-  }
+  const results = readResultsSince(startedAt);
+  if (hasPassed) requirePassedTest(results);
   terminal.print(formatTestSummary(results, !hasPassed));
   return hasPassed;
 }
 
-/**
- * Runs the type checker, the linters and the quick tests at once. That lets the type checker use one thread,
- * which halves its CPU time.
- */
+/** Runs the type checker, the linters and the quick tests at once. */
 function runQuickTier(args: readonly string[]): Promise<boolean> {
+  const startedAt = Date.now();
   terminal.log('checking types and style, and running tests');
   return runInterruptibly(terminal, 'stopping', async (stop) => {
     const outcomes = await Promise.all([
@@ -52,6 +68,7 @@ function runQuickTier(args: readonly string[]): Promise<boolean> {
     stop.throwIfAborted();
     const failed = ['npm run typecheck', 'npm run lint', 'the tests'].filter((_, index) => !outcomes[index]);
     if (failed.length > 0) terminal.log(`FAILED: ${failed.join(', ')}`);
+    else requirePassedTest(readResultsSince(startedAt));
     return failed.length === 0;
   });
 }
@@ -64,16 +81,26 @@ async function runCheckScript(script: string, stop: AbortSignal): Promise<boolea
     reject: false,
     stdin: 'ignore',
     cancelSignal: stop,
+    env: THRIFTY_GO_RUNTIME,
   });
   if (!stop.aborted) terminal.print(failed ? `${script} failed:\n${all}` : `${script} passed`);
   return !failed;
 }
 
-/** @param args an optional commit, and then `--list` or flags of Vitest */
+/** @param args an optional commit, `--list`, and flags of Vitest in the form `--name=value` */
 async function runChangedTests(args: readonly string[]): Promise<boolean> {
-  const hasCommit = args[0] !== undefined && !args[0].startsWith('-');
-  const commit = hasCommit ? args[0]! : 'HEAD';
-  const flags = args.slice(hasCommit ? 1 : 0);
+  const flags = args.filter((arg) => arg.startsWith('-'));
+  const [commit = 'HEAD', surplus] = args.filter((arg) => !arg.startsWith('-'));
+  if (surplus !== undefined) {
+    throw new FlatlineError(
+      'conflicting-options',
+      `expected one commit, but got "${commit}" and "${surplus}"`,
+      {
+        where: 'npm run test:changed',
+        fix: 'write the flags of Vitest with an equals sign, as in --bail=1',
+      },
+    );
+  }
   const changed = await listChangedFiles(packageRoot(), commit);
   const { tests, unreached } = findAffectedTests(await readRepositoryScripts(packageRoot()), changed);
   terminal.log(

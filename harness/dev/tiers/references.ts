@@ -13,16 +13,20 @@ const PATH_LITERAL = /['"`]([\w./@-]+)(?=['"`?*]|\$\{)/g;
 /** The literal segments at the start of a call such as `join(packageRoot(), 'docs', 'ci.md')`. */
 const JOINED_SEGMENTS = /\b((?:join|resolve)\([\w.()]+, )('[^']+'(?:, '[^']+')+)/g;
 
+/** A use of the file's own directory that no literal name follows, so it can lead to any file there. */
+const COMPUTED_NEIGHBOUR = /import\.meta\.dirname(?!, ')/;
+
 /** Returns the files and directories that `source` may read, from the root. Most of them do not exist. */
 export function listReferencedPaths(source: SourceFile): string[] {
   const code = source.text
     .replace(ERASED_CODE, '')
     .replace(JOINED_SEGMENTS, (_, call: string, segments: string) => call + segments.replaceAll("', '", '/'));
   const locatesNeighbours = code.includes('import.meta.');
-  const isDevelopmentCode = /^harness\/dev\/|\.test\.ts$/.test(source.path);
+  const isDevelopmentCode = /^harness\/dev\/|\.test\.ts$|^vitest\.config\.ts$/.test(source.path);
   const locatesRoot = code.includes('packageRoot()');
 
   const paths: string[] = [];
+  if (isDevelopmentCode && COMPUTED_NEIGHBOUR.test(code)) paths.push(posix.dirname(source.path));
   for (const literal of new Set([...code.matchAll(PATH_LITERAL)].map(([, text]) => text!))) {
     const neighbour = normalise(posix.join(posix.dirname(source.path), literal));
     const isAncestor = neighbour === '.' || source.path.startsWith(`${neighbour}/`);

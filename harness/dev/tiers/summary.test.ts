@@ -4,11 +4,14 @@ import { formatTestSummary } from './summary.ts';
 const FAST = { path: 'fast.test.ts', seconds: 1.2, passed: 3, skipped: 1, failures: [] };
 const SLOW = { path: 'slow.long.test.ts', seconds: 80, passed: 2, skipped: 0, failures: [] };
 
-test('lists the slowest files first, and ends with the counts', () => {
+test('lists the slowest files and the skipped tests, and ends with the counts', () => {
   expect(formatTestSummary([FAST, SLOW], false).split('\n')).toEqual([
     'Slowest test files:',
     '    80 s  slow.long.test.ts',
     '     1 s  fast.test.ts',
+    '',
+    'Skipped tests:',
+    '       1  fast.test.ts',
     '',
     '5 passed, 0 failed',
   ]);

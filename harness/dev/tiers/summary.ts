@@ -6,7 +6,7 @@ const MAX_SLOWEST_FILES = 15;
 const MAX_MESSAGE_LINES = 12;
 
 /**
- * Returns the slowest files, the failures, and a last line such as "12 passed, 0 failed".
+ * Returns the slowest files, the skipped tests, the failures, and a last line such as "12 passed, 0 failed".
  * @param hasStepFailed whether a command failed. If no test did, as after a lint error or an unhandled
  * rejection, that counts as one failure.
  */
@@ -20,10 +20,19 @@ export function formatTestSummary(results: readonly TestFileResult[], hasStepFai
   );
   if (hasStepFailed && failures.length === 0)
     failures.push(formatFailure('outside the tests', 'See the output above.'));
-  const counts = `${sumBy(results, ({ passed }) => passed)} passed, ${failures.length} failed`;
-  return [...(slowest.length > 0 ? ['Slowest test files:', ...slowest, ''] : []), ...failures, counts].join(
-    '\n',
-  );
+  const skips = results
+    .filter(({ skipped }) => skipped > 0)
+    .map(({ path, skipped }) => `${String(skipped).padStart(8)}  ${path}`);
+  return [
+    ...formatList('Slowest test files:', slowest),
+    ...formatList('Skipped tests:', skips),
+    ...failures,
+    `${sumBy(results, ({ passed }) => passed)} passed, ${failures.length} failed`,
+  ].join('\n');
+}
+
+function formatList(title: string, lines: readonly string[]): string[] {
+  return lines.length > 0 ? [title, ...lines, ''] : [];
 }
 
 function formatFailure(title: string, message: string): string {

@@ -1,5 +1,5 @@
 /** Tests the set-up of Vitest with real Vitest processes. */
-import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
@@ -11,20 +11,23 @@ import { toRepositoryPath } from './results.ts';
 
 const root = packageRoot();
 
-test('each test file belongs to exactly one project, and each project to a tier', async () => {
-  const { stdout } = await execa('vitest', ['list', '--filesOnly', '--json'], {
-    cwd: root,
-    preferLocal: true,
-  });
-  const listed = JSON.parse(stdout);
-  const files = (await readRepositoryScripts(root)).filter(({ path }) => path.endsWith('.test.ts'));
-  expect(listed.map(({ file }) => toRepositoryPath(file)).sort()).toEqual(
-    files.map(({ path }) => path).sort(),
-  );
+test.skipIf(!existsSync(join(root, '.git')))(
+  'each test file belongs to exactly one project, and each project to a tier',
+  async () => {
+    const { stdout } = await execa('vitest', ['list', '--filesOnly', '--json'], {
+      cwd: root,
+      preferLocal: true,
+    });
+    const listed = JSON.parse(stdout);
+    const files = (await readRepositoryScripts(root)).filter(({ path }) => path.endsWith('.test.ts'));
+    expect(listed.map(({ file }) => toRepositoryPath(file)).sort()).toEqual(
+      files.map(({ path }) => path).sort(),
+    );
 
-  const inTiers = [QUICK_PROJECTS, Object.values(LONG_LANES), Object.values(NIGHTLY_LANES)].flat(2);
-  expect([...new Set(listed.map(({ projectName }) => projectName))].sort()).toEqual(inTiers.sort());
-});
+    const inTiers = [QUICK_PROJECTS, Object.values(LONG_LANES), Object.values(NIGHTLY_LANES)].flat(2);
+    expect([...new Set(listed.map(({ projectName }) => projectName))].sort()).toEqual(inTiers.sort());
+  },
+);
 
 test('the results count a failed test, a failed hook and a file that does not load', async () => {
   const cwd = createTestFolder();
