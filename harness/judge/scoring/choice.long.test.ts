@@ -1,9 +1,10 @@
-/** Tests the choice of the best configuration on results that are drawn from known true values. */
+/** Tests the choice of the best configuration on results drawn from known true values, and on short runs. */
 import { expect, test } from 'vitest';
 import type { ScenarioResult } from '../../base/result.ts';
 import { poissonInterval } from '../../base/stats/intervals.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { replaceRowCrashes, SAMPLE_RUN_RESULT } from '../../dev/testing/results.ts';
+import { run } from '../../index.ts';
 import { chooseBestConfiguration } from './choice.ts';
 import { groupScenarios } from './summary.ts';
 
