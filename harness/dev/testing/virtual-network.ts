@@ -4,6 +4,9 @@ import { EventQueue } from '../../run/cluster/simulated/event-queue.ts';
 import { VirtualNetwork } from '../../run/cluster/virtual/network/network.ts';
 import type { TcpConnection } from '../../run/cluster/virtual/network/tcp.ts';
 
+/** Vitest cannot interrupt a synchronous loop, so a timer that repeats forever would hang the whole run. */
+const MAX_EVENTS = 5_000_000;
+
 const TEST_SERVER_PORT = 80;
 
 export class TestNetwork {
@@ -53,7 +56,8 @@ export class TestNetwork {
   /** Runs events until the condition holds, and returns how long that took. */
   measureUntil(condition: () => unknown): Ms {
     const start = this.queue.now();
-    while (!condition()) {
+    for (let events = 0; !condition(); events++) {
+      if (events === MAX_EVENTS) throw new Error(`the condition does not hold after ${MAX_EVENTS} events`);
       if (this.queue.run(1) === 0) throw new Error('no event is left, and the condition does not hold');
     }
     return this.queue.now() - start;
