@@ -166,8 +166,8 @@ const RESPONSE_TIMEOUT_MS = 10_000;
 
 /**
  * SHA-256 of the release binaries, as Shopify's own Homebrew formula pins them. The formula lacks Windows.
- * That checksum is from src/flameox/adapters/toxiproxy.py of https://github.com/morluto/flameox, whose other
- * four equal the formula's.
+ * That checksum is from https://github.com/morluto/flameox, and a build of the release's tag reproduces it:
+ * Go 1.23.0, with the flags of .goreleaser.yml and the directories of GitHub's runner.
  */
 const RELEASE_CHECKSUMS: Readonly<Record<string, string>> = {
   'linux-amd64': '556d891134a3c582dc1e1a3f7335fd55142e5965769855a00b944e13e48302fc',
