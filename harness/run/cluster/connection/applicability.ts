@@ -1,7 +1,9 @@
 /** Finds the faults that the file of a connection system does not allow. Some show only once it has connected. */
+
 import { getSendingNode, targetsNode } from '../../../base/effects.ts';
 import type { FaultEffect, NodeId, TrialPlan } from '../../../base/model.ts';
 import { getNodeRole } from '../../../catalogue/systems/connection/define.ts';
+import { getTestedSystem } from './tested-system.ts';
 
 /** The effects that need code inside the process, and what flatline does for each. */
 const IN_PROCESS_EFFECTS: { readonly [kind in FaultEffect['kind']]?: string } = {
@@ -15,16 +17,17 @@ const IN_PROCESS_EFFECTS: { readonly [kind in FaultEffect['kind']]?: string } = 
  * @param senders the ends that passed a send function to `up()`
  */
 export function explainIfInapplicable(
-  { faultEvents, pattern }: Pick<TrialPlan, 'faultEvents' | 'pattern'>,
+  plan: Pick<TrialPlan, 'faultEvents' | 'pattern'>,
   senders: readonly NodeId[],
 ): string | undefined {
-  for (const { effect } of faultEvents) {
+  const { commands, isSimulated } = getTestedSystem(plan);
+  for (const { effect } of plan.faultEvents) {
     const action = IN_PROCESS_EFFECTS[effect.kind];
     if (action === undefined || !targetsNode(effect)) continue;
     const role = getNodeRole(effect.node);
     const sends = getSendingNode(effect) !== undefined;
     // In virtual time, the event loop and the clocks of a command are flatline's.
-    if (pattern!.connection!.commands?.includes(role) && (sends || !pattern!.virtualTime))
+    if (commands.includes(role) && (sends || !isSimulated))
       return `the ${role} is a command, so flatline cannot ${action}`;
     if (sends && !senders.includes(effect.node)) return `the ${role} passes no send function to up()`;
   }

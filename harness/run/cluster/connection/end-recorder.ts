@@ -1,4 +1,5 @@
 /** Turns what one end of a connection system reports into opinions, and records them in its journals. */
+
 import { join } from 'node:path';
 import type { Ms, NodeId, Opinion, TrialPlan } from '../../../base/model.ts';
 import { type ConnectionRole, getNodeRole } from '../../../catalogue/systems/connection/define.ts';
@@ -7,6 +8,7 @@ import { JOURNAL_OPINION_STATES, JournalWriter, RECORD_KIND } from '../../../tra
 import { type ClientLinks, PeerOpinions } from './peers.ts';
 import { cleanDropReason } from './role-errors.ts';
 import type { RoleEvent } from './role-messages.ts';
+import { getTestedSystem } from './tested-system.ts';
 
 export interface EndRecorderOptions {
   readonly node: NodeId;
@@ -60,7 +62,7 @@ export class EndRecorder {
   }
 
   get isWatcher(): boolean {
-    return this.#options.plan.pattern!.connection!.watchers.includes(this.role);
+    return getTestedSystem(this.#options.plan).watchers.includes(this.role);
   }
 
   /** Starts to record, at time 0 of the clock. */
@@ -76,7 +78,7 @@ export class EndRecorder {
       node,
       peers: this.#peers,
       network,
-      timeout: plan.pattern!.connection!.timeout,
+      timeout: getTestedSystem(plan).timeout,
       onChange: (peer, opinion, at) => {
         if (this.#clock) this.#recordOpinion(peer, opinion, this.#toTrialTime(at));
       },

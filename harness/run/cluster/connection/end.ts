@@ -1,4 +1,5 @@
 /** One end of a connection in a live trial: its process, which crashes replace, and its overhead. */
+
 import type { Ms, NodeId } from '../../../base/model.ts';
 import { RECORD_KIND } from '../../../trace/journal.ts';
 import type { LiveClock } from '../../../trace/record/clock.ts';
@@ -7,6 +8,7 @@ import { EndRecorder, type EndRecorderOptions } from './end-recorder.ts';
 import { buildOverheadRecords } from './overhead.ts';
 import { launchRole, type RoleProcess } from './role.ts';
 import type { RoleCounters } from './role-messages.ts';
+import { getTestedSystem } from './tested-system.ts';
 
 interface EndOptions extends EndRecorderOptions {
   /** The port on which the server listens, or to which the client connects. */
@@ -41,9 +43,9 @@ export class ConnectionEnd {
     const { recorder } = this;
     const opinions = recorder.createOpinions();
     const launched = await launchRole({
-      file: plan.pattern!.file!,
+      file: getTestedSystem(plan).file,
       role: recorder.role,
-      settings: plan.pattern!.params as Record<string, number>,
+      settings: getTestedSystem(plan).settings,
       logPath: recorder.logPath,
       reaper,
       onEvent: (event) => recorder.recordEvent(opinions, event),
@@ -77,7 +79,7 @@ export class ConnectionEnd {
     this.longestLag = Math.max(this.longestLag, counters.longestLag);
     if (!journal || journal !== this.recorder.journal) return;
     // Commands are not measured, and the other end alone would understate the overhead.
-    if (this.#options.plan.pattern!.connection!.commands) return;
+    if (getTestedSystem(this.#options.plan).commands.length > 0) return;
     const records = buildOverheadRecords(counters, this.#lastCounters ?? counters, this.#clock!.now());
     for (const record of records) journal.write(record);
     this.#lastCounters = counters;

@@ -1,10 +1,12 @@
 /** The network of a trial: a link from each client to the server. */
+
 import { randomUUID } from 'node:crypto';
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import type { ToxiproxyApiClient } from '../live/toxiproxy/client.ts';
 import { DuplexLink } from './link.ts';
 import { type ClientLinks, unknownClientError } from './peers.ts';
 import { ClientRelays } from './relay.ts';
+import { getTestedSystem } from './tested-system.ts';
 
 export class ConnectionNetwork implements ClientLinks {
   /** The link of each client. Filled by `open`. */
@@ -17,11 +19,11 @@ export class ConnectionNetwork implements ClientLinks {
   #isClosed = false;
 
   /** @param portByNode the port on which the server listens, and the port to which each client connects */
-  constructor(control: ToxiproxyApiClient, { pattern }: TrialPlan, portByNode: ReadonlyMap<NodeId, number>) {
+  constructor(control: ToxiproxyApiClient, plan: TrialPlan, portByNode: ReadonlyMap<NodeId, number>) {
     this.#control = control;
     this.#portByNode = portByNode;
     this.#clients = [...portByNode.keys()].filter((node) => node !== 'server');
-    const needsRelays = this.#clients.length > 1 && pattern!.connection!.watchers.includes('server');
+    const needsRelays = this.#clients.length > 1 && getTestedSystem(plan).watchers.includes('server');
     this.#relays = needsRelays ? new ClientRelays(portByNode.get('server')!) : undefined;
   }
 

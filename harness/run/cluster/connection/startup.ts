@@ -1,9 +1,11 @@
 /** The start of a trial of a connection system: time 0 is when its ends have connected. */
+
 import { getSendingNode } from '../../../base/effects.ts';
 import type { Ms, TrialPlan } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import type { EndRecorder } from './end-recorder.ts';
+import { getTestedSystem } from './tested-system.ts';
 
 /** How long the ends may take to connect, unless five times the interval plus the timeout is longer. */
 const MAX_CONNECT_TIME_MS: Ms = 15_000;
@@ -17,16 +19,16 @@ interface StartupClock {
 /** Resolves when every client and every watcher have called `up()`. */
 export async function waitUntilConnected(
   ends: readonly EndRecorder[],
-  { pattern }: TrialPlan,
+  plan: TrialPlan,
   clock: StartupClock,
 ): Promise<void> {
-  const { interval, timeout } = pattern!.connection!;
+  const { file, interval, timeout } = getTestedSystem(plan);
   const limit = Math.max(MAX_CONNECT_TIME_MS, 5 * (interval + timeout));
   const deadline = clock.now() + limit;
   for (;;) {
     const waiting = ends.findLast((end) => !end.isConnected && (end.isWatcher || end.role === 'client'));
     if (!waiting) return;
-    if (clock.now() > deadline) throw notConnectedError(waiting, limit, pattern!.file!);
+    if (clock.now() > deadline) throw notConnectedError(waiting, limit, file);
     await clock.sleep(CONNECT_POLL_PERIOD_MS);
   }
 }
@@ -34,13 +36,13 @@ export async function waitUntilConnected(
 /** Gives a server that must send traffic, but is not a watcher, one timeout to call `up()`. */
 export async function waitForSenders(
   ends: readonly EndRecorder[],
-  { faultEvents, pattern }: TrialPlan,
+  plan: TrialPlan,
   clock: StartupClock,
 ): Promise<void> {
   const mustSend = ends.filter(({ node }) =>
-    faultEvents.some(({ effect }) => getSendingNode(effect) === node),
+    plan.faultEvents.some(({ effect }) => getSendingNode(effect) === node),
   );
-  const deadline = clock.now() + pattern!.connection!.timeout;
+  const deadline = clock.now() + getTestedSystem(plan).timeout;
   while (mustSend.some((end) => !end.isConnected) && clock.now() < deadline)
     await clock.sleep(CONNECT_POLL_PERIOD_MS);
 }

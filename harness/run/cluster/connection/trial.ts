@@ -1,4 +1,5 @@
 /** Runs one trial of a connection system, and records it in a directory. */
+
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -23,6 +24,7 @@ import { findLongestFaultLag, lacksTimedCrash } from './fault-timing.ts';
 import { findLagLimit } from './lag-limit.ts';
 import { ConnectionNetwork } from './network.ts';
 import { waitForSenders, waitUntilConnected } from './startup.ts';
+import { getTestedSystem } from './tested-system.ts';
 import type { WaitForWave } from './waves.ts';
 
 const SAMPLE_PERIOD_MS: Ms = 1000;
@@ -176,15 +178,12 @@ async function injectAndRecord(
   return changes;
 }
 
-function rejectBusyHost(
-  { pattern, faultEvents }: TrialPlan,
-  changes: readonly FaultStartOrEnd[],
-  processLag: Ms,
-): void {
+function rejectBusyHost(plan: TrialPlan, changes: readonly FaultStartOrEnd[], processLag: Ms): void {
+  const { faultEvents } = plan;
   if (lacksTimedCrash(faultEvents, changes))
     throw new HostInterferenceError('injecting a crash took too long to time its detection (a busy host)');
   const lag = Math.max(processLag, findLongestFaultLag(faultEvents, changes));
-  const limit = findLagLimit(faultEvents, pattern!.connection!.timeout);
+  const limit = findLagLimit(faultEvents, getTestedSystem(plan).timeout);
   if (lag <= limit) return;
   throw new HostInterferenceError(
     `timers were ${formatDuration(Math.round(lag))} late, and the scenario tolerates ${formatDuration(Math.round(limit))} (a busy host, or code that blocks the event loop)`,

@@ -1,7 +1,9 @@
 /** Injects faults into programs that run in virtual time, and into the network between them. */
+
 import type { ApplicationTraffic, Link, LinkImpairment, Ms, NodeId } from '../../../base/model.ts';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
 import type { Cluster, UndoFault } from '../cluster.ts';
+import { testsConnectionSystem } from '../connection/tested-system.ts';
 import { ProcessFaultInjector } from '../process-faults.ts';
 import type { VirtualMachine } from './machine.ts';
 import type { ProgramSimulation } from './simulation.ts';
@@ -91,7 +93,7 @@ export class VirtualCluster implements Cluster {
     const { network, plan } = this.#simulation;
     const { reset, ...lasting } = impairment;
     // As in a live run, the reset of a connection system spares the connections that are opened afterwards.
-    const resetsOnce = reset && plan.pattern?.connection;
+    const resetsOnce = reset && testsConnectionSystem(plan);
     if (resetsOnce) network.impair(links, { reset })();
     const undo = network.impair(links, resetsOnce ? lasting : impairment);
     return async () => undo();

@@ -1,4 +1,5 @@
 /** One end of a connection in virtual time: its machine, its role, which crashes replace, and its traffic. */
+
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { ApplicationTraffic, Ms, NodeId } from '../../../base/model.ts';
 import { type JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';
@@ -6,6 +7,7 @@ import { EndRecorder } from '../connection/end-recorder.ts';
 import type { ClientLinks } from '../connection/peers.ts';
 import { MAX_ROLE_START_TIME_MS, roleStartTimeoutError } from '../connection/role-errors.ts';
 import type { RoleAddress } from '../connection/role-messages.ts';
+import { getTestedSystem } from '../connection/tested-system.ts';
 import type { VirtualNode } from './cluster.ts';
 import { VirtualRole } from './connection-role.ts';
 import type { VirtualMachine } from './machine.ts';
@@ -49,7 +51,7 @@ export class VirtualEnd implements VirtualNode {
     while (!role.hasStarted || !this.machine.host.isListening(SERVER_PORT)) {
       if (queue.now() > deadline)
         throw roleStartTimeoutError(
-          { file: plan.pattern!.file!, role: 'server' },
+          { file: getTestedSystem(plan).file, role: 'server' },
           this.#address,
           MAX_ROLE_START_TIME_MS,
         );

@@ -1,4 +1,5 @@
 /** One incarnation of the server or of a client of a connection system, in virtual time. */
+
 import { dirname } from 'node:path';
 import type { ApplicationTraffic } from '../../../base/model.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
@@ -10,6 +11,7 @@ import { ReportedConnections } from '../connection/role-connections.ts';
 import { type LoadedRole, selectRole } from '../connection/role-definition.ts';
 import { roleExitedError, roleThrewError } from '../connection/role-errors.ts';
 import type { RoleAddress } from '../connection/role-messages.ts';
+import { getTestedSystem } from '../connection/tested-system.ts';
 import type { VirtualMachine } from './machine.ts';
 import { parseNodeCommand, resolveMainFile } from './node-command.ts';
 import type { VirtualExit, VirtualProcess } from './runtime/process.ts';
@@ -43,7 +45,7 @@ export class VirtualRole {
     const { scheduler, queue, plan } = simulation;
     const { opinions } = recorder;
     this.#options = options;
-    this.#file = plan.pattern!.file!;
+    this.#file = getTestedSystem(plan).file;
     this.#connections = new ReportedConnections(
       (event) => {
         // The monotonic clock of a simulated process is its own, so the event needs the time of the simulation.
@@ -88,7 +90,11 @@ export class VirtualRole {
   /** Runs in the role's process. */
   async #start(): Promise<void> {
     const { simulation, recorder } = this.#options;
-    const selection = { file: this.#file, role: recorder.role, settings: simulation.plan.pattern!.params };
+    const selection = {
+      file: this.#file,
+      role: recorder.role,
+      settings: getTestedSystem(simulation.plan).settings,
+    };
     const { definition, settings } = selectRole(await importUserModule(this.#file), selection);
     if (typeof definition === 'function') await definition(this.#context, settings);
     else simulation.scheduler.callHarness(() => this.#replaceWithCommand(definition, settings));

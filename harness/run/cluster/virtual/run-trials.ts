@@ -1,6 +1,6 @@
 /** Runs the trials of systems in virtual time. The results do not depend on the number of child processes. */
 import { rmSync } from 'node:fs';
-import type { Ms, TrialPlan } from '../../../base/model.ts';
+import { type Ms, selectClusterForPattern, type TrialPlan } from '../../../base/model.ts';
 import { describeTrialForProgress } from '../../../base/progress.ts';
 import { asDiskFullError, asFlatlineError, EXIT_CODES, FlatlineError } from '../../../base/util/errors.ts';
 import { hasTrialEnded, readLiveTrial } from '../../../trace/live-trial.ts';
@@ -52,7 +52,7 @@ async function runAll(
 
   const runOne = async (planned: RequestedScenario, plan: TrialPlan): Promise<void> => {
     // A system's model is a detector, which needs no child process.
-    if (!plan.pattern!.isProduct) {
+    if (selectClusterForPattern('real', plan.pattern) === 'simulated') {
       planned.record(await simulateTrial(plan, { stopped: isHalted, reached: () => undefined }));
       return;
     }

@@ -1,6 +1,8 @@
 /** Runs one trial in the child process, with the runner for its kind of system. */
+
 import type { Ms } from '../../../base/model.ts';
 import { readTrialPlan } from '../../../trace/live-trial.ts';
+import { testsConnectionSystem } from '../connection/tested-system.ts';
 import type { VirtualTrialOutcome } from './channel.ts';
 import { runVirtualConnectionTrial } from './connection-trial.ts';
 import { ProgramSimulation } from './simulation.ts';
@@ -15,6 +17,6 @@ export async function runVirtualTrial(
   onStep: (reached: Ms) => void,
 ): Promise<VirtualTrialOutcome> {
   const simulation = new ProgramSimulation(readTrialPlan(folder), folder);
-  const runner = simulation.plan.pattern!.connection ? runVirtualConnectionTrial : runVirtualSystemTrial;
+  const runner = testsConnectionSystem(simulation.plan) ? runVirtualConnectionTrial : runVirtualSystemTrial;
   return simulation.run(runner, () => onStep(simulation.now()));
 }

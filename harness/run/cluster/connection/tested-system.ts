@@ -1,0 +1,33 @@
+/** The connection system that a trial tests. */
+import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
+
+export interface TestedConnectionSystem {
+  /** The absolute path of the user's module. */
+  readonly file: string;
+  /** Overrides the settings of the file. A boolean setting also accepts 0 and 1. */
+  readonly settings: Readonly<Record<string, number | boolean>>;
+  readonly interval: Ms;
+  readonly timeout: Ms;
+  readonly watchers: readonly ConnectionRole[];
+  /** The roles that are commands instead of functions. */
+  readonly commands: readonly NodeId[];
+  readonly isSimulated: boolean;
+}
+
+export function testsConnectionSystem({ pattern }: Pick<TrialPlan, 'pattern'>): boolean {
+  return pattern?.connection !== undefined;
+}
+
+export function getTestedSystem({ pattern }: Pick<TrialPlan, 'pattern'>): TestedConnectionSystem {
+  const { interval, timeout, watchers, commands = [] } = pattern!.connection!;
+  return {
+    file: pattern!.file!,
+    settings: pattern!.params as TestedConnectionSystem['settings'],
+    interval,
+    timeout,
+    watchers,
+    commands,
+    isSimulated: pattern!.virtualTime === true,
+  };
+}
