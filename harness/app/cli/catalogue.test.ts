@@ -1,7 +1,7 @@
 /** Checks that the descriptions of faults and suites in `flatline list` are true. */
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
-import { LIVE_CAPABILITIES } from '../../run/cluster/cluster.ts';
+import { LIVE_CAPABILITIES } from '../../run/cluster/capabilities.ts';
 import { describeScenario } from '../../run/scenario/describe.ts';
 import { loadBuiltInSuites } from '../../run/scenario/find.ts';
 import { buildCatalogue } from './catalogue.ts';

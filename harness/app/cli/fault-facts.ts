@@ -14,7 +14,7 @@ import {
   LIVE_CAPABILITIES,
   listRequiredCapabilities,
   SIMULATED_CAPABILITIES,
-} from '../../run/cluster/cluster.ts';
+} from '../../run/cluster/capabilities.ts';
 import { planTrials } from '../../run/scenario/plan.ts';
 import { scenarioSchemaWithCustomFaults } from '../../run/scenario/schema.ts';
 import type { GroundTruthEvent } from '../../trace/trace.ts';

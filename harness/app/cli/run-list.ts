@@ -13,7 +13,7 @@ import { sum } from '../../base/stats/arrays.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { flatlineCommandPrefix } from '../../base/util/host.ts';
 import { pluralize } from '../../base/util/text.ts';
-import { CAPABILITIES_BY_CLUSTER } from '../../run/cluster/cluster.ts';
+import { CAPABILITIES_BY_CLUSTER } from '../../run/cluster/capabilities.ts';
 import type { PlannedTraceReplay } from '../../run/recorded.ts';
 import { describeLengthenedCrashes } from '../../run/scenario/at-interval.ts';
 import type { SelectedRunPlan } from '../config/select.ts';

@@ -5,7 +5,7 @@ import { hashJson } from '../../base/util/hash.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { getDefaultSettingValues, type System } from '../../catalogue/systems/model/define.ts';
 import { buildFirstNodeProcesses } from '../../catalogue/systems/run/shared/processes.ts';
-import { REAL_SYSTEM_CAPABILITIES } from '../../run/cluster/cluster.ts';
+import { REAL_SYSTEM_CAPABILITIES } from '../../run/cluster/capabilities.ts';
 import { findOrInstallPrograms, listRequiredPrograms } from '../../run/cluster/real/install.ts';
 import { DEFAULT_SETTLE_MS } from '../../run/cluster/system-processes.ts';
 import { loadScenario } from '../../run/scenario/load.ts';

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { expect } from 'vitest';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { LIVE_CAPABILITIES } from '../../run/cluster/cluster.ts';
+import { LIVE_CAPABILITIES } from '../../run/cluster/capabilities.ts';
 import { loadScenario } from '../../run/scenario/load.ts';
 import { createTestFolder } from './projects.ts';
 

@@ -30,7 +30,7 @@ import { TradeoffCurveAccumulator } from '../../judge/tuning/curve.ts';
 import { toReplayableLife } from '../../judge/tuning/heartbeats.ts';
 import { type ReplayTask, sumReplayObservedTime } from '../../judge/tuning/replay-input.ts';
 import { runReplayTask } from '../../judge/tuning/task.ts';
-import { SIMULATED_CAPABILITIES } from '../../run/cluster/cluster.ts';
+import { SIMULATED_CAPABILITIES } from '../../run/cluster/capabilities.ts';
 import { runSimulatedTrials } from '../../run/cluster/simulated/run-trials.ts';
 import { SIMULATOR_ENGINE_INFO } from '../../run/cluster/simulated/trial.ts';
 import { resolveTrialCount } from '../../run/scenario/adapt.ts';

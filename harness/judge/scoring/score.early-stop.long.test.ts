@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { silentProgress } from '../../base/progress.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
-import { SIMULATED_CAPABILITIES } from '../../run/cluster/cluster.ts';
+import { SIMULATED_CAPABILITIES } from '../../run/cluster/capabilities.ts';
 import type { RunOutcome } from '../../run/request.ts';
 import { runPlanned } from '../../run/run.ts';
 import { loadScenario } from '../../run/scenario/load.ts';

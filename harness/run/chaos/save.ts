@@ -5,7 +5,11 @@ import type { ChaosBounds, Ms, TrialPlan } from '../../base/model.ts';
 import type { ShrunkFailure } from '../../base/result/shrunk.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { writeFilesAtomically } from '../../base/util/files.ts';
-import { LIVE_CAPABILITIES, REAL_SYSTEM_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
+import {
+  LIVE_CAPABILITIES,
+  REAL_SYSTEM_CAPABILITIES,
+  SIMULATED_CAPABILITIES,
+} from '../cluster/capabilities.ts';
 import { InapplicableScenarioError } from '../scenario/inapplicable.ts';
 import { loadScenario } from '../scenario/load.ts';
 import type { ScenarioOverrides } from '../scenario/overrides.ts';

@@ -60,7 +60,7 @@ export function injectFaults(
           : faultEvent;
         const act = async (): Promise<void> => {
           if (getSendingNode(actual.effect) !== undefined) await linkFaults.waitFor(actual.from);
-          undo = await startFault(cluster, actual, plan.end);
+          undo = await (startFault(cluster, actual, plan.end) ?? rejectUnsupportedEffect(actual.effect));
         };
         beginning = apply(index, 'began', act, leader);
         linkFaults.add(faultEvent, beginning);
@@ -81,30 +81,35 @@ export function injectFaults(
   });
 }
 
-function startFault(cluster: Cluster, { effect, from, until }: FaultEvent, end: Ms): Promise<UndoFault> {
+/** Returns undefined if the cluster has no method for the effect. */
+function startFault(
+  cluster: Cluster,
+  { effect, from, until }: FaultEvent,
+  end: Ms,
+): Promise<UndoFault> | undefined {
   switch (effect.kind) {
     case 'down':
       return cluster.kill(effect.node, effect.silent ?? false, effect.grace);
     case 'paused':
       if (!effect.asleep) return cluster.pause(effect.node);
-      return cluster.sleep?.(effect.node) ?? rejectUnsupportedEffect(effect);
+      return cluster.sleep?.(effect.node);
     case 'process':
-      return cluster.killProcess(effect.node, effect.process);
+      return cluster.killProcess?.(effect.node, effect.process);
     case 'busy':
-      return cluster.busy(effect.cores);
+      return cluster.busy?.(effect.cores);
     case 'impairment':
       return cluster.impairment(effect.links, effect.impairment);
     case 'slow':
-      return cluster.slow(effect.node, effect.law);
+      return cluster.slow?.(effect.node, effect.law);
     case 'clock':
-      return cluster.clock(effect.node);
+      return cluster.clock?.(effect.node);
     case 'stalled':
-      return cluster.stall(effect.node, Math.min(until, end) - from);
+      return cluster.stall?.(effect.node, Math.min(until, end) - from);
     case 'wall-clock':
-      return cluster.stepWallClock?.(effect.node, effect.by) ?? rejectUnsupportedEffect(effect);
+      return cluster.stepWallClock?.(effect.node, effect.by);
     case 'traffic': {
       const { node, bytes, perSecond, burst } = effect;
-      return cluster.traffic?.(node, { bytes, perSecond, burst }) ?? rejectUnsupportedEffect(effect);
+      return cluster.traffic?.(node, { bytes, perSecond, burst });
     }
   }
 }

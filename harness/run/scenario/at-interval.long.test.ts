@@ -3,7 +3,7 @@ import { fc, test as prop } from '@fast-check/vitest';
 import { expect, test } from 'vitest';
 import { getCrashedNode, getMinEffectDuration } from '../../base/effects.ts';
 import { buildAllTrialPlans, type Ms, type PlannedScenario } from '../../base/model.ts';
-import { SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
+import { SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { readScenarioInterval } from './describe.ts';
 import { findSuite, listBuiltInScenarios } from './find.ts';
 import { loadScenario } from './load.ts';

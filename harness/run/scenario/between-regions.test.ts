@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { runFromOptions } from '../../app/api/run.ts';
 import { targetsLinks } from '../../base/effects.ts';
-import { LIVE_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
+import { LIVE_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { loadScenario } from './load.ts';
 import type { ScenarioOverrides } from './overrides.ts';
 

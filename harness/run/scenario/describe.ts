@@ -1,7 +1,7 @@
 /** Answers questions about a scenario without loading its detectors and checks. */
 
 import type { Ms } from '../../base/model.ts';
-import type { ClusterCapabilities } from '../cluster/cluster.ts';
+import type { ClusterCapabilities } from '../cluster/capabilities.ts';
 import { referToBuiltInScenario } from './find.ts';
 import { parseScenario } from './parse.ts';
 import { planTrials } from './plan.ts';

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { getCrashedNode, moveEffectToNode } from '../../base/effects.ts';
 import { buildAllTrialPlans, type PlannedScenario } from '../../base/model.ts';
 import { createModuleSource } from '../../base/util/source-file.ts';
-import { REAL_SYSTEM_CAPABILITIES } from '../cluster/cluster.ts';
+import { REAL_SYSTEM_CAPABILITIES } from '../cluster/capabilities.ts';
 import { loadScenario } from './load.ts';
 
 const load = (scenario: string, ...written: string[]) =>

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { collectScenarioErrors, SCENARIO_YAML_HEADER } from '../../dev/testing/invalid-scenarios.ts';
 import { buildTestScenario } from '../../dev/testing/scenarios.ts';
-import { SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
+import { SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { resolveTrialCount } from './adapt.ts';
 import { loadScenario } from './load.ts';
 import { type ScenarioInput, scenarioSchema } from './schema.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { REAL_SYSTEM_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
+import { REAL_SYSTEM_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { loadScenario } from './load.ts';
 
 const systems = { written: ['etcd'], folder: '.', where: 'flag --system' };

@@ -10,7 +10,7 @@ import {
 } from '../../judge/candidates/real-systems.ts';
 import type { ParsedDetectors } from '../../judge/candidates/resolve.ts';
 import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
-import type { ClusterCapabilities } from '../cluster/cluster.ts';
+import type { ClusterCapabilities } from '../cluster/capabilities.ts';
 import { rejectIntervalWithSystems } from './interval-conflicts.ts';
 import type { ParsedScenario } from './parse.ts';
 import type { ScenarioInput } from './schema.ts';

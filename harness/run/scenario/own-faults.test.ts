@@ -8,7 +8,7 @@ import { faults } from '../../catalogue/faults/index.ts';
 import { collectScenarioErrors } from '../../dev/testing/invalid-scenarios.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { createManifest } from '../../trace/run-folder.ts';
-import { LIVE_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
+import { LIVE_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { readScenarioName } from './find.ts';
 import { loadScenario } from './load.ts';
 import { resolveCustomFaults } from './own-faults.ts';

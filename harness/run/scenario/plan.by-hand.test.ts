@@ -15,7 +15,7 @@ import { Rng } from '../../base/stats/random.ts';
 import { defineFault, type FaultContext, type TimedEffect } from '../../catalogue/faults/define.ts';
 import { faults } from '../../catalogue/faults/index.ts';
 import { buildTestScenario, planFirstTestTrial, planTestTrials } from '../../dev/testing/scenarios.ts';
-import type { UnsupportedCapabilityCheck } from '../cluster/cluster.ts';
+import type { UnsupportedCapabilityCheck } from '../cluster/capabilities.ts';
 import { planPhases, planTrials } from './plan.ts';
 import type { FaultInput, ScenarioInput } from './schema.ts';
 

@@ -12,7 +12,7 @@ import {
   SCENARIO_YAML_HEADER,
 } from '../../dev/testing/invalid-scenarios.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
-import { SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
+import { SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { loadScenario } from './load.ts';
 
 test('reports a misspelt key once, with the nearest valid name', async () => {

@@ -10,7 +10,7 @@ import {
   writeTestTrace,
 } from '../../dev/testing/traces.ts';
 import type { TraceMetadata } from '../../trace/trace.ts';
-import { SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
+import { SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { loadScenario } from './load.ts';
 
 /**

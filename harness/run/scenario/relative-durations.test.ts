@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { PatternConfiguration } from '../../base/model.ts';
-import { SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
+import { SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { loadScenario } from './load.ts';
 import type { ScenarioOverrides } from './overrides.ts';
 import { parseScenario } from './parse.ts';

@@ -13,7 +13,7 @@ import {
 } from '../../dev/testing/traces.ts';
 import { scenarioTracePath } from '../../trace/run-traces.ts';
 import type { Trace, TraceMetadata } from '../../trace/trace.ts';
-import { LIVE_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/cluster.ts';
+import { LIVE_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { loadScenario } from './load.ts';
 
 const SCENARIO = `description: a test of distributions

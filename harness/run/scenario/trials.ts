@@ -6,8 +6,7 @@ import { formatDuration } from '../../base/util/format-time.ts';
 import type { ValidationProblem } from '../../base/util/problems.ts';
 import { HOUR } from '../../base/util/units.ts';
 import { MAX_TRIALS_PER_SCENARIO } from '../../judge/scoring/checks/sample-size.ts';
-import type { ClusterCapabilities, UnsupportedCapabilityCheck } from '../cluster/cluster.ts';
-import { findConnectionLimitation } from '../cluster/connection/capabilities.ts';
+import type { ClusterCapabilities, UnsupportedCapabilityCheck } from '../cluster/capabilities.ts';
 import { type AdaptedScenario, sumScoredPhases } from './adapt.ts';
 import { formatIntervals } from './interval-option.ts';
 import type { ScenarioLoadRequest } from './overrides.ts';
@@ -41,7 +40,6 @@ export function planScenarioTrials(
     throw observedTimeTooLongError(scenario, flags.observe);
   const { ownFaults, source } = parsed;
   const refuses: UnsupportedCapabilityCheck = (capability) => {
-    if (patterns[0]?.connection && !capabilities.virtualTime) return findConnectionLimitation(capability);
     const reason = capabilities.refuses(capability, scenario.heartbeat.transport);
     return reason && modelAdvice && capability === 'clock' ? `${reason}; ${modelAdvice}` : reason;
   };

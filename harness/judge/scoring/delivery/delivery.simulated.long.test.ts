@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { fc, planTestTrials, prop, scenarioArbitrary } from '../../../dev/testing/scenarios.ts';
 import { simulateTestTrial } from '../../../dev/testing/simulated.ts';
 import { collectDeliveryChecks } from '../../../dev/testing/trials.ts';
-import { SIMULATED_CAPABILITIES } from '../../../run/cluster/cluster.ts';
+import { SIMULATED_CAPABILITIES } from '../../../run/cluster/capabilities.ts';
 import type { FaultInput, ScenarioInput } from '../../../run/scenario/schema.ts';
 
 function plansOf(given: Partial<ScenarioInput>, seed = 42) {

@@ -1,16 +1,10 @@
 /** Finds the faults that the file of a connection system does not allow. Some show only once it has connected. */
 
 import { getSendingNode, targetsNode } from '../../../base/effects.ts';
-import type { FaultEffect, NodeId, TrialPlan } from '../../../base/model.ts';
+import type { NodeId, TrialPlan } from '../../../base/model.ts';
 import { getNodeRole } from '../../../catalogue/systems/connection/define.ts';
+import { findCommandLimitation } from '../capabilities.ts';
 import { getTestedSystem } from './tested-system.ts';
-
-/** The effects that need code inside the process, and what flatline does for each. */
-const IN_PROCESS_EFFECTS: { readonly [kind in FaultEffect['kind']]?: string } = {
-  stalled: 'block its event loop',
-  'wall-clock': 'step its wall clock',
-  traffic: 'make it send messages',
-};
 
 /**
  * Returns why a trial cannot run, or undefined if it can.
@@ -21,14 +15,14 @@ export function explainIfInapplicable(
   senders: readonly NodeId[],
 ): string | undefined {
   const { commands, isSimulated } = getTestedSystem(plan);
+  // In virtual time, the event loop and the clocks of a command are flatline's.
+  const mode = isSimulated ? 'virtualCommand' : 'liveCommand';
   for (const { effect } of plan.faultEvents) {
-    const action = IN_PROCESS_EFFECTS[effect.kind];
-    if (action === undefined || !targetsNode(effect)) continue;
+    if (!targetsNode(effect)) continue;
     const role = getNodeRole(effect.node);
+    const limitation = commands.includes(role) ? findCommandLimitation(effect, mode) : undefined;
+    if (limitation !== undefined) return `the ${role} is a command, so ${limitation}`;
     const sends = getSendingNode(effect) !== undefined;
-    // In virtual time, the event loop and the clocks of a command are flatline's.
-    if (commands.includes(role) && (sends || !isSimulated))
-      return `the ${role} is a command, so flatline cannot ${action}`;
     if (sends && !senders.includes(effect.node)) return `the ${role} passes no send function to up()`;
   }
   return undefined;

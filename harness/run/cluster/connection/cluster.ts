@@ -127,7 +127,7 @@ export class ConnectionCluster implements Cluster {
   }
 }
 
-/** Planning refuses these faults, using `findConnectionLimitation`. */
+/** Planning refuses these faults, using `LIVE_CONNECTION_CAPABILITIES`. */
 function rejectUnsupported(capability: string): Promise<never> {
   return Promise.reject(new Error(`not supported with a connection system: ${capability}`));
 }

@@ -1,11 +1,4 @@
-import {
-  type ClusterCapability,
-  type Link,
-  type LinkImpairment,
-  linkName,
-  type Ms,
-  type NodeId,
-} from '../../../base/model.ts';
+import { type Link, type LinkImpairment, linkName, type Ms, type NodeId } from '../../../base/model.ts';
 import { combineImpairments } from '../../../catalogue/faults/define.ts';
 import type { Cluster, UndoFault } from '../cluster.ts';
 import { ProcessFaultInjector } from '../process-faults.ts';
@@ -67,10 +60,6 @@ export class LiveCluster implements Cluster {
     });
   }
 
-  killProcess(): Promise<UndoFault> {
-    return Promise.reject(new Error('a node has only one process'));
-  }
-
   pause(node: NodeId): Promise<UndoFault> {
     return this.#faults.pause(node);
   }
@@ -111,14 +100,6 @@ export class LiveCluster implements Cluster {
     return change((link) => link.impairments.delete(added));
   }
 
-  slow(): Promise<UndoFault> {
-    return rejectUnsupported('slow');
-  }
-
-  clock(): Promise<UndoFault> {
-    return rejectUnsupported('clock');
-  }
-
   async #hideDisconnects(node: NodeId, isHidden: boolean): Promise<void> {
     const outgoingLinks = [...this.#links.values()].filter(({ link }) => link.from === node);
     await Promise.all(outgoingLinks.map(({ network }) => network.hideEnd(isHidden)));
@@ -128,14 +109,6 @@ export class LiveCluster implements Cluster {
   async close(): Promise<void> {
     await Promise.all([...this.#burners].map((end) => end()));
   }
-}
-
-/**
- * Rejects a fault that live runs do not support. Scenario validation normally catches this first, using
- * `LIVE_CAPABILITIES`.
- */
-function rejectUnsupported(capability: ClusterCapability): Promise<never> {
-  return Promise.reject(new Error(`not supported in a live run: ${capability}`));
 }
 
 /** Queues an update that applies the link's combined impairments, as they are when the update runs. */

@@ -1,4 +1,4 @@
-import type { ClusterCapability, Link, LinkImpairment, Ms, NodeId } from '../../../base/model.ts';
+import type { Link, LinkImpairment, Ms, NodeId } from '../../../base/model.ts';
 import type { Cluster, UndoFault } from '../cluster.ts';
 import { startCpuBurner } from '../live/burners.ts';
 import { ProcessFaultInjector } from '../process-faults.ts';
@@ -58,18 +58,6 @@ export class RealSystemCluster implements Cluster {
     return async () => void (await Promise.all(burners.map(({ end }) => end())));
   }
 
-  stall(_node: NodeId, _length: Ms): Promise<UndoFault> {
-    return rejectUnsupported('stall');
-  }
-
-  slow(): Promise<UndoFault> {
-    return rejectUnsupported('slow');
-  }
-
-  clock(): Promise<UndoFault> {
-    return rejectUnsupported('clock');
-  }
-
   leader(): NodeId | undefined {
     const { leader, all } = this.#members;
     return leader === undefined ? undefined : all[leader - 1]!.name;
@@ -78,12 +66,4 @@ export class RealSystemCluster implements Cluster {
   #getNodeNumber(node: NodeId): number {
     return this.#members.all.find(({ name }) => name === node)!.number;
   }
-}
-
-/**
- * Rejects a fault that real systems do not support. Scenario validation normally catches this first, using
- * `REAL_SYSTEM_CAPABILITIES`.
- */
-function rejectUnsupported(capability: ClusterCapability): Promise<never> {
-  return Promise.reject(new Error(`not supported with a real system: ${capability}`));
 }

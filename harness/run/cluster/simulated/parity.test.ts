@@ -6,7 +6,7 @@ import { computeParityMetrics, listParityDifferences } from '../../../dev/testin
 import { fc, planTestTrials, prop, scenarioArbitrary } from '../../../dev/testing/scenarios.ts';
 import { simulateTestTrial } from '../../../dev/testing/simulated.ts';
 import { collectDeliveryChecks } from '../../../dev/testing/trials.ts';
-import { SIMULATED_CAPABILITIES, type UnsupportedCapabilityCheck } from '../cluster.ts';
+import { SIMULATED_CAPABILITIES, type UnsupportedCapabilityCheck } from '../capabilities.ts';
 
 definePushParityTests('simulated', { count: 0, detection: 5 });
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SIMULATED_CAPABILITIES } from '../../cluster/cluster.ts';
+import { SIMULATED_CAPABILITIES } from '../../cluster/capabilities.ts';
 import { loadScenario } from '../load.ts';
 import type { ScenarioInput } from '../schema.ts';
 import { buildReplayScenario } from './replay.ts';

@@ -1,0 +1,268 @@
+/** The faults that each kind of cluster supports, and its limits on the size of a scenario. */
+import type {
+  ClusterCapability,
+  ClusterKind,
+  FaultEffect,
+  LinkImpairment,
+  Ms,
+  Transport,
+} from '../../base/model.ts';
+import { HOUR } from '../../base/util/units.ts';
+
+/** What runs on the nodes of a cluster, and whether it runs in real time. */
+type ClusterMode =
+  /** flatline's own nodes, as processes behind Toxiproxy. */
+  | 'live'
+  /** flatline's own nodes, in the simulator. */
+  | 'simulated'
+  /** A real system in network namespaces. Its packets are relayed one by one, so all link faults work. */
+  | 'liveSystem'
+  /** A cluster from `defineSystem` in virtual time. Links carry single packets, so all link faults work. */
+  | 'virtualSystem'
+  /** A connection system behind Toxiproxy. */
+  | 'liveConnection'
+  /** A connection system in virtual time, on the same links as a `virtualSystem`. */
+  | 'virtualConnection';
+
+/** An end of a connection system that is a command instead of a function. It lacks more than its cluster. */
+type CommandMode = 'liveCommand' | 'virtualCommand';
+
+/** The reasons why a capability is missing. A mode or transport without a reason has the capability. */
+type Limitations = { readonly [where in ClusterMode | CommandMode | Transport | 'windows']?: string };
+
+const CONNECTION_SYSTEM_FIX = 'use --system with a file that exports `server` and `client`';
+
+const ONE_PROCESS_PER_NODE =
+  'flatline’s own nodes have only one process; use the crash fault, or start a real system with --system';
+const NO_SLEEP =
+  'only a simulated machine can sleep; leave out `host`, or use --simulate with a --system in Node.js';
+const NO_VIRTUAL_CPU_LOAD =
+  'computing takes no virtual time, so CPU load has no effect; use the stall fault, or run it live';
+const NO_FINE_BANDWIDTH = 'Toxiproxy limits bandwidth to whole kB/s, so `rate` must be a whole number';
+const NO_SLOW_PROGRAMS = 'flatline cannot add random processing delays to your code; use the stall fault';
+const NO_PROGRAM_CLOCKS = 'flatline cannot move the timers of your code; use clock-jump with `clock: wall`';
+const NO_WALL_CLOCK = `flatline cannot step the wall clock of these nodes apart from their timers; ${CONNECTION_SYSTEM_FIX}`;
+const NO_TRAFFIC = `flatline cannot make these nodes send application messages; ${CONNECTION_SYSTEM_FIX}`;
+const NO_COMMAND_TRAFFIC = 'flatline cannot make it send messages';
+
+/**
+ * Every refusal of a fault comes from this table. The transports `oneshot` and `stream` limit only flatline's
+ * own nodes, whose simulated links follow the same rules of TCP as the live ones. `windows` adds to `live`
+ * on that platform.
+ */
+const LIMITATIONS: Readonly<Record<ClusterCapability, Limitations>> = {
+  kill: {},
+  pause: {
+    windows: 'Windows cannot pause a process; use the stall fault, or --simulate',
+  },
+  sleep: {
+    live: NO_SLEEP,
+    simulated: NO_SLEEP,
+    liveSystem: NO_SLEEP,
+    liveConnection: 'only a simulated machine can sleep; leave out `host`, or use --simulate',
+  },
+  process: {
+    live: ONE_PROCESS_PER_NODE,
+    simulated: ONE_PROCESS_PER_NODE,
+    liveConnection: 'each end of a connection is one process; use the crash fault',
+    virtualConnection: 'each simulated node is one process; use the crash fault',
+  },
+  stall: {
+    liveSystem:
+      'flatline cannot block a thread in a real system; use the pause fault, which stops the whole process',
+    liveCommand: 'flatline cannot block its event loop',
+  },
+  busy: {
+    virtualSystem: NO_VIRTUAL_CPU_LOAD,
+    virtualConnection: NO_VIRTUAL_CPU_LOAD,
+  },
+  delay: {},
+  loss: {
+    liveConnection:
+      'Toxiproxy cannot lose single packets of a TCP connection; use --simulate, latency or a partition',
+    stream:
+      'the stream transport cannot lose individual heartbeats, because TCP retransmits them; use transport oneshot, or burst-loss with lossGood 0% and lossBad 100%',
+  },
+  drop: {},
+  hold: {},
+  refuse: {},
+  bandwidth: {
+    oneshot:
+      'the oneshot transport cannot share bandwidth, because each heartbeat has its own connection; use transport stream',
+  },
+  'fine-bandwidth': {
+    live: `${NO_FINE_BANDWIDTH}; use --simulate`,
+    liveConnection: NO_FINE_BANDWIDTH,
+  },
+  reset: {},
+  'delay-law': {
+    live: 'Toxiproxy cannot draw delays from a distribution, and supports only whole milliseconds with uniform jitter; use --simulate',
+    liveConnection:
+      'Toxiproxy cannot draw delays from a distribution; use --simulate, or latency with jitter',
+  },
+  duplicate: {
+    live: 'Toxiproxy cannot duplicate heartbeats, because TCP delivers each byte once; use --simulate',
+    liveConnection: 'TCP delivers each byte of a connection once',
+    stream:
+      'the stream transport cannot duplicate heartbeats, because TCP delivers each byte once and in order; use transport oneshot',
+  },
+  reorder: {
+    live: 'Toxiproxy cannot delay individual heartbeats, only all heartbeats on a link; use --simulate',
+    liveConnection: 'TCP delivers the bytes of a connection in order; use --simulate, or latency with jitter',
+    stream:
+      'the stream transport cannot reorder heartbeats, because TCP delivers each byte once and in order; use transport oneshot',
+  },
+  slow: {
+    live: 'flatline cannot add random processing delays to a live process (the busy and stall faults do work live); use --simulate',
+    liveSystem: 'flatline cannot add random processing delays to a real system; use the pause or busy fault',
+    virtualSystem: NO_SLOW_PROGRAMS,
+    liveConnection: NO_SLOW_PROGRAMS,
+    virtualConnection: NO_SLOW_PROGRAMS,
+  },
+  clock: {
+    live: 'a live process cannot have its own clock, because all processes share the host’s clock; use --simulate',
+    liveSystem: 'all nodes share this machine’s clock',
+    virtualSystem: NO_PROGRAM_CLOCKS,
+    liveConnection: NO_PROGRAM_CLOCKS,
+    virtualConnection: NO_PROGRAM_CLOCKS,
+  },
+  'wall-clock': {
+    live: NO_WALL_CLOCK,
+    simulated: NO_WALL_CLOCK,
+    liveSystem: NO_WALL_CLOCK,
+    liveCommand: 'flatline cannot step its wall clock',
+  },
+  traffic: {
+    live: NO_TRAFFIC,
+    simulated: NO_TRAFFIC,
+    liveSystem: NO_TRAFFIC,
+    virtualSystem: NO_TRAFFIC,
+    liveCommand: NO_COMMAND_TRAFFIC,
+    virtualCommand: NO_COMMAND_TRAFFIC,
+  },
+};
+
+/** The faults that a kind of cluster supports, and its limits on the size of a scenario. */
+export interface ClusterCapabilities {
+  readonly cluster: ClusterKind;
+  /** Set if the cluster runs the programs of a real system in virtual time. */
+  readonly virtualTime?: true;
+  /**
+   * Returns the reason why the cluster does not support a capability on this transport, or undefined if the
+   * capability is supported.
+   */
+  refuses(capability: ClusterCapability, transport: Transport): string | undefined;
+  readonly maxNodes: number;
+  /** Maximum total duration of all trials of a scenario. */
+  readonly maxDuration: Ms;
+}
+
+/**
+ * Returns the reason why a cluster does not support a capability, or undefined if the capability is
+ * supported.
+ */
+export type UnsupportedCapabilityCheck = (capability: ClusterCapability) => string | undefined;
+
+export const LIVE_CAPABILITIES: ClusterCapabilities = {
+  cluster: 'live',
+  refuses(capability, transport) {
+    const reasons = LIMITATIONS[capability];
+    const platformReason = process.platform === 'win32' ? reasons.windows : undefined;
+    return reasons.live ?? platformReason ?? reasons[transport];
+  },
+  maxNodes: 201,
+  maxDuration: 24 * HOUR,
+};
+
+export const SIMULATED_CAPABILITIES: ClusterCapabilities = {
+  cluster: 'simulated',
+  refuses: (capability, transport) => LIMITATIONS[capability].simulated ?? LIMITATIONS[capability][transport],
+  maxNodes: 100_000,
+  maxDuration: 8_760_000 * HOUR,
+};
+
+export const REAL_SYSTEM_CAPABILITIES: ClusterCapabilities = {
+  cluster: 'real',
+  refuses: (capability) => LIMITATIONS[capability].liveSystem,
+  maxNodes: 250,
+  maxDuration: 24 * HOUR,
+};
+
+export const LIVE_CONNECTION_CAPABILITIES: ClusterCapabilities = {
+  ...REAL_SYSTEM_CAPABILITIES,
+  refuses: (capability) => LIMITATIONS[capability].liveConnection,
+};
+
+export const VIRTUAL_CONNECTION_CAPABILITIES: ClusterCapabilities = {
+  cluster: 'real',
+  virtualTime: true,
+  refuses: (capability) => LIMITATIONS[capability].virtualConnection,
+  /** A server and 100 clients. */
+  maxNodes: 101,
+  /** A judgement call: at about ten virtual hours per CPU second, a small cluster needs hours for this. */
+  maxDuration: 100_000 * HOUR,
+};
+
+export const VIRTUAL_SYSTEM_CAPABILITIES: ClusterCapabilities = {
+  ...VIRTUAL_CONNECTION_CAPABILITIES,
+  refuses: (capability) => LIMITATIONS[capability].virtualSystem,
+};
+
+export const CAPABILITIES_BY_CLUSTER: Readonly<Record<ClusterKind, ClusterCapabilities>> = {
+  live: LIVE_CAPABILITIES,
+  simulated: SIMULATED_CAPABILITIES,
+  real: REAL_SYSTEM_CAPABILITIES,
+};
+
+/** Returns what flatline cannot do to a command that an effect targets, or undefined if the effect works. */
+export function findCommandLimitation(effect: FaultEffect, mode: CommandMode): string | undefined {
+  return listRequiredCapabilities(effect)
+    .map((capability) => LIMITATIONS[capability][mode])
+    .find((reason) => reason !== undefined);
+}
+
+/** Returns the capabilities that a cluster needs in order to inject a fault effect. */
+export function listRequiredCapabilities(effect: FaultEffect): ClusterCapability[] {
+  switch (effect.kind) {
+    case 'down':
+      return ['kill'];
+    case 'paused':
+      return [effect.asleep ? 'sleep' : 'pause'];
+    case 'stalled':
+      return ['stall'];
+    case 'impairment':
+      return listImpairmentCapabilities(effect.impairment);
+    case 'process':
+    case 'busy':
+    case 'slow':
+    case 'clock':
+    case 'wall-clock':
+    case 'traffic':
+      return [effect.kind];
+  }
+}
+
+function listImpairmentCapabilities({
+  delay,
+  jitter,
+  loss,
+  cut,
+  rate,
+  reset,
+  draws = [],
+  ...others
+}: LinkImpairment): ClusterCapability[] {
+  others satisfies Record<string, never>;
+  return [
+    ...(delay || jitter ? (['delay'] as const) : []),
+    // Total loss works on a single TCP connection, but partial loss must be decided per heartbeat.
+    ...(loss ? [loss === 1 ? ('drop' as const) : ('loss' as const)] : []),
+    ...(cut ? [cut] : []),
+    ...(rate ? (['bandwidth'] as const) : []),
+    ...(rate && !Number.isInteger(rate) ? (['fine-bandwidth'] as const) : []),
+    ...(reset ? (['reset'] as const) : []),
+    ...draws.map(({ adds, share }) =>
+      adds === 'copy' ? 'duplicate' : share < 1 ? ('reorder' as const) : ('delay-law' as const),
+    ),
+  ];
+}
