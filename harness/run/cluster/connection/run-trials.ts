@@ -2,18 +2,19 @@
 import { availableParallelism } from 'node:os';
 import { targetsHost } from '../../../base/effects.ts';
 import type { Ms, TrialPlan } from '../../../base/model.ts';
-import { describeTrialForProgress } from '../../../base/progress.ts';
-import { type FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
-import { isLiveTrialFolder, readLiveTrial } from '../../../trace/live-trial.ts';
-import { keepTrialLogs, liveTrialFolder } from '../../../trace/run-traces.ts';
 import { PortPool } from '../live/ports.ts';
 import { startOrphanReaper } from '../live/reaper.ts';
-import { toFatalError } from '../live/run-trials.ts';
 import { ToxiproxyApiClient } from '../live/toxiproxy/client.ts';
 import { openToxiproxyServer } from '../live/toxiproxy/engine.ts';
 import { TOXIPROXY_VERSION, type ToxiproxyLocation } from '../live/toxiproxy/install.ts';
 import { Semaphore } from '../semaphore.ts';
-import { type RunTrialsRequest, runTrialsInRounds } from '../trials.ts';
+import {
+  type DrivenTrialsOutcome,
+  type DrivenTrialsRequest,
+  type RequestedScenario,
+  TrialDriver,
+} from '../trial-driver.ts';
+import { runTrialsInRounds } from '../trials.ts';
 import { type ConnectionTrialResources, HostInterferenceError, runConnectionTrial } from './trial.ts';
 import { TrialWaves } from './waves.ts';
 
@@ -30,22 +31,15 @@ const CONNECT_CPU_TIME_MS: Ms = 300;
 /** How often a trial runs before a busy host makes it invalid. A judgement call. */
 const MAX_ATTEMPTS = 3;
 
-interface ConnectionTrialsRequest extends RunTrialsRequest {
+interface ConnectionTrialsRequest extends DrivenTrialsRequest {
   readonly toxiproxy: ToxiproxyLocation;
-  readonly keepLogs?: boolean | undefined;
 }
 
-type RequestedScenario = RunTrialsRequest['scenarios'][number];
-
-/**
- * Runs the trials of all scenarios against connection systems.
- * @returns The fatal error that ended the run early, if any. The failure of a single trial is reported with
- * that trial.
- */
+/** Runs the trials of all scenarios against connection systems. */
 export async function runConnectionTrials(
   request: ConnectionTrialsRequest,
   runFolder: string,
-): Promise<{ readonly failure: FlatlineError | undefined }> {
+): Promise<DrivenTrialsOutcome> {
   const reaper = await startOrphanReaper();
   try {
     const ports = await PortPool.open();
@@ -54,8 +48,10 @@ export async function runConnectionTrials(
     try {
       request.begin({ name: `toxiproxy ${TOXIPROXY_VERSION}`, origin: request.toxiproxy.origin });
       const loading = new Semaphore(2 * availableParallelism());
-      const resources = { control, proxyDied: server.died, ports, reaper, loading };
-      return { failure: await runAll(request, runFolder, resources) };
+      const driver = new TrialDriver(request, runFolder);
+      const resources = { control, proxyDied: server.died, ports, reaper, loading, stop: driver.stop };
+      await runAll(request, driver, resources);
+      return driver.outcome;
     } finally {
       control.close();
       await server.stop();
@@ -66,13 +62,11 @@ export async function runConnectionTrials(
 }
 
 async function runAll(
-  { scenarios, jobs, stop: userStop, progress, keepLogs }: ConnectionTrialsRequest,
-  runFolder: string,
-  resources: Omit<ConnectionTrialResources, 'stop'>,
-): Promise<FlatlineError | undefined> {
-  const fatalError = new AbortController();
-  const stop = AbortSignal.any([userStop, fatalError.signal]);
-  let failure: FlatlineError | undefined;
+  { scenarios, jobs, progress }: ConnectionTrialsRequest,
+  driver: TrialDriver,
+  resources: ConnectionTrialResources,
+): Promise<void> {
+  const { stop } = driver;
   const waves = new TrialWaves(jobs ?? MAX_PROCESSES, CONNECT_CPU_TIME_MS / availableParallelism());
   const countSlots = ({ nodes, faultEvents }: TrialPlan): number => {
     // A trial that puts CPU load on the host must run alone.
@@ -83,43 +77,33 @@ async function runAll(
   /** Why a trial was last repeated, by its directory. */
   const repeatReasons = new Map<string, string>();
 
-  const runOne = async (planned: RequestedScenario, plan: TrialPlan, attempt = 1): Promise<void> => {
-    const name = describeTrialForProgress(planned, plan);
-    const folder = liveTrialFolder(runFolder, planned, plan);
-    try {
-      await waves.join(countSlots(plan), async (waitForWave) => {
-        if (stop.aborted) return;
-        const hooks = {
-          waitForWave,
-          started: () => progress.begun(name),
-          skip: (reason: string) => planned.skip?.(reason),
-        };
-        const how = await runConnectionTrial(plan, folder, { ...resources, stop }, hooks);
-        // A skipped trial has not begun, so it does not end either. The report gives the reason.
-        if (how !== 'skipped') progress.ended(name, how);
-      });
-    } catch (error) {
-      if (error instanceof HostInterferenceError && attempt < MAX_ATTEMPTS && !stop.aborted) {
-        progress.log(`${planned.title}: repeating a trial, because ${error.message}`);
-        repeatReasons.set(folder, error.message);
-        return runOne(planned, plan, attempt + 1);
+  const runOne = (planned: RequestedScenario, plan: TrialPlan): Promise<void> =>
+    driver.run(planned, plan, async ({ folder, started }) => {
+      const skip = (reason: string): void => planned.skip?.(reason);
+      for (let attempt = 1; ; attempt++) {
+        try {
+          const how = await waves.join(countSlots(plan), async (waitForWave) =>
+            stop.aborted
+              ? 'skipped'
+              : runConnectionTrial(plan, folder, resources, { waitForWave, started, skip }),
+          );
+          return how === 'skipped' ? 'not-begun' : how;
+        } catch (error) {
+          if (!(error instanceof HostInterferenceError) || attempt === MAX_ATTEMPTS || stop.aborted)
+            throw error;
+          progress.log(`${planned.title}: repeating a trial, because ${error.message}`);
+          repeatReasons.set(folder, error.message);
+        }
       }
-      const fatal = toFatalError(error, runFolder);
-      // A fatal error is reported once for the whole run, not for each trial.
-      progress.ended(name, 'failed', fatal ? undefined : getErrorMessage(error));
-      failure ??= fatal;
-      if (fatal) fatalError.abort();
-    }
-  };
+    });
 
   const runRound = async (planned: RequestedScenario, round: readonly number[]): Promise<void> => {
-    await Promise.all(round.map((trialIndex) => runOne(planned, planned.planOf(trialIndex))));
-    for (const trialIndex of round) {
-      const folder = liveTrialFolder(runFolder, planned, planned.planOf(trialIndex));
-      if (!isLiveTrialFolder(folder)) continue;
-      if (keepLogs) keepTrialLogs(folder);
-      const trial = readLiveTrial(folder);
-      const repeatedBecause = repeatReasons.get(folder);
+    const plans = round.map(planned.planOf);
+    await Promise.all(plans.map((plan) => runOne(planned, plan)));
+    for (const plan of plans) {
+      const trial = driver.collect(planned, plan);
+      if (!trial) continue;
+      const repeatedBecause = repeatReasons.get(driver.getFolder(planned, plan));
       planned.record(repeatedBecause ? { ...trial, end: { ...trial.end, repeatedBecause } } : trial);
     }
   };
@@ -134,5 +118,4 @@ async function runAll(
       ),
     ),
   );
-  return failure;
 }

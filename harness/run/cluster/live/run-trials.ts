@@ -2,13 +2,9 @@
 import { availableParallelism } from 'node:os';
 import { targetsHost } from '../../../base/effects.ts';
 import type { TrialPlan } from '../../../base/model.ts';
-import { describeTrialForProgress } from '../../../base/progress.ts';
-import { asFlatlineError, EXIT_CODES, FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
-import { isLiveTrialFolder, readLiveTrial } from '../../../trace/live-trial.ts';
-import { liveTrialFolder } from '../../../trace/run-traces.ts';
 import { Semaphore } from '../semaphore.ts';
+import { type DrivenTrialsOutcome, type RequestedScenario, TrialDriver } from '../trial-driver.ts';
 import { type RunTrialsRequest, runTrialsInRounds } from '../trials.ts';
-import { NetworkEngineDiedError } from './network.ts';
 import { PortPool } from './ports.ts';
 import { startOrphanReaper } from './reaper.ts';
 import { openToxiproxyEngine } from './toxiproxy/engine.ts';
@@ -22,13 +18,8 @@ interface LiveRequest extends RunTrialsRequest {
 /**
  * Runs the trials of all scenarios on live processes.
  * @param folder The run's directory.
- * @returns The fatal error that ended the run early, if any. The failure of a single trial is reported with
- * that trial.
  */
-export async function runLiveTrials(
-  request: LiveRequest,
-  folder: string,
-): Promise<{ readonly failure: FlatlineError | undefined }> {
+export async function runLiveTrials(request: LiveRequest, folder: string): Promise<DrivenTrialsOutcome> {
   const reaper = await startOrphanReaper();
   try {
     const ports = await PortPool.open();
@@ -36,8 +27,9 @@ export async function runLiveTrials(
     const { name, origin } = engine;
     request.begin({ name, origin });
     try {
-      const failure = await runAll(request, folder, { engine, ports, reaper });
-      return { failure };
+      const driver = new TrialDriver(request, folder);
+      await runAll(request, driver, { engine, ports, reaper, stop: driver.stop });
+      return driver.outcome;
     } finally {
       await engine.close();
     }
@@ -47,28 +39,16 @@ export async function runLiveTrials(
 }
 
 async function runAll(
-  { scenarios, jobs, stop: userStop, progress }: LiveRequest,
-  runFolder: string,
-  resources: Omit<SharedTrialResources, 'stop'>,
-): Promise<FlatlineError | undefined> {
-  const fatalError = new AbortController();
-  const stop = AbortSignal.any([userStop, fatalError.signal]);
-  let failure: FlatlineError | undefined;
-  const runOne = async (planned: LiveRequest['scenarios'][number], plan: TrialPlan): Promise<void> => {
-    const name = describeTrialForProgress(planned, plan);
-    const folder = liveTrialFolder(runFolder, planned, plan);
-    try {
-      const started = (): void => progress.begun(name);
-      const end = await runLiveTrial(plan, planned.candidates, folder, { ...resources, stop }, started);
-      progress.ended(name, end.how);
-    } catch (error) {
-      const fatal = toFatalError(error, runFolder);
-      // A fatal error is reported once for the whole run, not for each trial.
-      progress.ended(name, 'failed', fatal ? undefined : getErrorMessage(error));
-      failure ??= fatal;
-      if (fatal) fatalError.abort();
-    }
-  };
+  { scenarios, jobs }: LiveRequest,
+  driver: TrialDriver,
+  resources: SharedTrialResources,
+): Promise<void> {
+  const { stop } = driver;
+  const runOne = (planned: RequestedScenario, plan: TrialPlan): Promise<void> =>
+    driver.run(planned, plan, async ({ folder, started }) => {
+      const end = await runLiveTrial(plan, planned.candidates, folder, resources, started);
+      return end.how;
+    });
   const slots = new Semaphore(jobs ?? MAX_NODES_PER_CORE * availableParallelism());
   /** Returns how many semaphore slots a trial takes: one with `--jobs`, and otherwise one per node. */
   const countSlots = ({ nodes, faultEvents }: TrialPlan): number => {
@@ -93,25 +73,14 @@ async function runAll(
           await Promise.all(round.map(planOf).map(schedule));
           await runExclusively(async () => {
             for (const trialIndex of round) {
-              const folder = liveTrialFolder(runFolder, planned, planned.planOf(trialIndex));
-              if (isLiveTrialFolder(folder)) record(readLiveTrial(folder));
+              const trial = driver.collect(planned, planOf(trialIndex));
+              if (trial) record(trial);
             }
           });
         },
       );
     }),
   );
-  return failure;
-}
-
-/** Returns the error if it must end the whole run, or undefined if it affects only one trial. */
-export function toFatalError(error: unknown, folder: string): FlatlineError | undefined {
-  if (error instanceof NetworkEngineDiedError) {
-    const fix = 'repeat the run; its trace is kept, but marked as invalid';
-    return new FlatlineError('invalid-run', error.message, { where: folder, fix, cause: error });
-  }
-  const flatlineError = asFlatlineError(error, folder);
-  return flatlineError.exit === EXIT_CODES.invalid ? undefined : flatlineError;
 }
 
 /**

@@ -4,18 +4,18 @@ import { join } from 'node:path';
 import { type Ms, selectClusterForPattern, type TrialPlan } from '../../../base/model.ts';
 import { describeTrialForProgress } from '../../../base/progress.ts';
 import { findMax, sum } from '../../../base/stats/arrays.ts';
-import { asFlatlineError, EXIT_CODES, FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
+import { asFlatlineError, FlatlineError } from '../../../base/util/errors.ts';
 import { ensureFolder } from '../../../base/util/files.ts';
 import { formatDurationMinutesSeconds } from '../../../base/util/format-time.ts';
 import { childProcessScriptPath } from '../../../base/util/host.ts';
-import { isLiveTrialFolder, readLiveTrial, writeTrialPlan } from '../../../trace/live-trial.ts';
-import { keepTrialLogs, liveTrialFolder } from '../../../trace/run-traces.ts';
+import { writeTrialPlan } from '../../../trace/live-trial.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { openChildLogFile } from '../live/processes.ts';
 import { startOrphanReaper } from '../live/reaper.ts';
 import { Semaphore } from '../semaphore.ts';
 import { simulateTrial } from '../simulated/simulate.ts';
 import { isTerminalSignal, waitForPossibleInterrupt } from '../terminal-signals.ts';
+import { type DrivenTrialsOutcome, type DrivenTrialsRequest, TrialDriver } from '../trial-driver.ts';
 import { type RunTrialsRequest, runTrialsInRounds } from '../trials.ts';
 import type { MessageFromSandbox, MessageToSandbox } from './messages.ts';
 import type { ProvisionedPrograms } from './provision.ts';
@@ -24,57 +24,42 @@ import { startInSandbox } from './sandbox.ts';
 /**
  * Runs the trials of all scenarios against real systems. A trial that throws an error with the code
  * `unsupported` skips its scenario.
- * @returns The fatal error that ended the run early, if any. The failure of a single trial is reported with
- * that trial.
  */
 export async function runRealSystemTrials(
-  request: RunTrialsRequest & {
-    readonly programs: ProvisionedPrograms;
-    readonly keepLogs?: boolean | undefined;
-  },
+  request: DrivenTrialsRequest & { readonly programs: ProvisionedPrograms },
   runFolder: string,
-): Promise<{ readonly failure: FlatlineError | undefined }> {
-  const { scenarios, jobs, stop: userStop, progress, begin, programs, keepLogs } = request;
+): Promise<DrivenTrialsOutcome> {
+  const { scenarios, jobs, progress, begin, programs } = request;
   const concurrency = jobs ?? availableParallelism();
   logTimeEstimate(request, concurrency);
   const allCandidates = scenarios.flatMap(({ candidates }) => candidates);
   begin(programs.engineOf(allCandidates.flatMap(({ pattern }) => pattern ?? [])));
-  const fatalError = new AbortController();
-  const stop = AbortSignal.any([userStop, fatalError.signal]);
-  let failure: FlatlineError | undefined;
+  const driver = new TrialDriver(request, runFolder);
+  const { stop } = driver;
   const slots = new Semaphore(concurrency);
   const reaper = await startOrphanReaper();
   await Promise.all(
     scenarios.map((planned) => {
       const { trials, planOf, look, record, skip } = planned;
       let isSkipped = false;
-      const runOne = async (plan: TrialPlan, folder: string): Promise<void> => {
-        const name = describeTrialForProgress(planned, plan);
-        // A system's data directories can be large, and are not needed after the trial.
-        for (const { id: node } of plan.nodes) reaper.remove(join(folder, node));
-        try {
-          progress.ended(
-            name,
-            await runInSandbox(plan, folder, programs.foldersOf(plan.pattern!), stop, {
-              started: () => progress.begun(name),
+      const runOne = (plan: TrialPlan): Promise<void> =>
+        driver.run(planned, plan, async ({ folder, started }) => {
+          // A system's data directories can be large, and are not needed after the trial.
+          for (const { id: node } of plan.nodes) reaper.remove(join(folder, node));
+          try {
+            return await runInSandbox(plan, folder, programs.foldersOf(plan.pattern!), stop, {
+              started,
               say: (line) => progress.log(line),
-            }),
-          );
-        } catch (error) {
-          const flatlineError = asFlatlineError(error, runFolder);
-          if (skip && flatlineError.code === 'unsupported') {
+            });
+          } catch (error) {
+            const { code, message } = asFlatlineError(error, runFolder);
+            if (!skip || code !== 'unsupported') throw error;
             isSkipped = true;
-            skip(flatlineError.message);
-            progress.ended(name, 'skipped', flatlineError.message);
-            return;
+            skip(message);
+            progress.ended(describeTrialForProgress(planned, plan), 'skipped', message);
+            return 'not-begun';
           }
-          const isFatal = flatlineError.exit !== EXIT_CODES.invalid;
-          progress.ended(name, 'failed', isFatal ? undefined : getErrorMessage(error));
-          if (!isFatal) return;
-          failure ??= flatlineError;
-          fatalError.abort();
-        }
-      };
+        });
       let hasBegun = false;
       return runTrialsInRounds(
         trials,
@@ -84,16 +69,14 @@ export async function runRealSystemTrials(
           const firstTrialStarted = Promise.withResolvers<void>();
           const plans = round.map(planOf);
           const running = plans.filter(usesRealSystem).map(async (plan) => {
-            const folder = liveTrialFolder(runFolder, planned, plan);
             await slots.use(1, async () => {
               if (stop.aborted || isSkipped) return;
               hasBegun = true;
               firstTrialStarted.resolve();
-              await runOne(plan, folder);
+              await runOne(plan);
             });
-            if (!isLiveTrialFolder(folder)) return;
-            if (keepLogs) keepTrialLogs(folder);
-            record(readLiveTrial(folder));
+            const trial = driver.collect(planned, plan);
+            if (trial) record(trial);
           });
           await Promise.race([firstTrialStarted.promise, Promise.all(running)]);
           const models = plans.filter((plan) => !usesRealSystem(plan));
@@ -107,7 +90,7 @@ export async function runRealSystemTrials(
     }),
   );
   await reaper.close();
-  return { failure };
+  return driver.outcome;
 }
 
 /** The estimated time for a system's nodes to start and discover each other. */

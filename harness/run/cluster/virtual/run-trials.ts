@@ -1,52 +1,46 @@
 /** Runs the trials of systems in virtual time. The results do not depend on the number of child processes. */
 import { rmSync } from 'node:fs';
 import { type Ms, selectClusterForPattern, type TrialPlan } from '../../../base/model.ts';
-import { describeTrialForProgress } from '../../../base/progress.ts';
-import { asDiskFullError, asFlatlineError, EXIT_CODES, FlatlineError } from '../../../base/util/errors.ts';
+import { asDiskFullError, asFlatlineError, FlatlineError } from '../../../base/util/errors.ts';
 import { hasTrialEnded, readLiveTrial } from '../../../trace/live-trial.ts';
-import { keepTrialLogs, liveTrialFolder } from '../../../trace/run-traces.ts';
 import { Semaphore } from '../semaphore.ts';
 import { simulateTrial } from '../simulated/simulate.ts';
-import { type RunTrialsRequest, runTrialsInRounds } from '../trials.ts';
+import {
+  type DrivenTrialsOutcome,
+  type DrivenTrialsRequest,
+  type RequestedScenario,
+  TrialDriver,
+} from '../trial-driver.ts';
+import { runTrialsInRounds } from '../trials.ts';
 import { VirtualTrialPool } from './pool.ts';
 
 /** The name and origin under which the simulation of programs appears as the engine in results. */
 const VIRTUAL_ENGINE_INFO = { name: 'a model of TCP and UDP', origin: 'virtual time' } as const;
 
-interface VirtualTrialsRequest extends RunTrialsRequest {
-  readonly keepLogs?: boolean | undefined;
-}
-
-type RequestedScenario = RunTrialsRequest['scenarios'][number];
-
-/**
- * @returns The fatal error that ended the run early, if any. The failure of a single trial is reported with
- * that trial.
- */
 export async function runVirtualTrials(
-  request: VirtualTrialsRequest,
+  request: DrivenTrialsRequest,
   runFolder: string,
-): Promise<{ readonly failure: FlatlineError | undefined }> {
-  const pool = await VirtualTrialPool.open({ jobs: request.jobs, stop: request.stop });
+): Promise<DrivenTrialsOutcome> {
+  const driver = new TrialDriver(request, runFolder);
+  const pool = await VirtualTrialPool.open({ jobs: request.jobs, stop: driver.stop });
   try {
     request.begin(VIRTUAL_ENGINE_INFO);
-    return { failure: await runAll(request, runFolder, pool) };
+    await runAll(request, runFolder, driver, pool);
+    return driver.outcome;
   } finally {
     await pool.close();
   }
 }
 
 async function runAll(
-  { scenarios, stop, progress, keepLogs }: VirtualTrialsRequest,
+  { scenarios, progress }: DrivenTrialsRequest,
   runFolder: string,
+  driver: TrialDriver,
   pool: VirtualTrialPool,
-): Promise<FlatlineError | undefined> {
-  let failure: FlatlineError | undefined;
-  const isHalted = (): boolean => stop.aborted || failure !== undefined;
-  const fail = (error: unknown): void => {
-    failure ??= asDiskFullError(error, runFolder) ?? asFlatlineError(error, runFolder);
-    void pool.halt();
-  };
+): Promise<void> {
+  const isHalted = (): boolean => driver.stop.aborted;
+  const fail = (error: unknown): void =>
+    driver.fail(asDiskFullError(error, runFolder) ?? asFlatlineError(error, runFolder));
   let simulatedTime: Ms = 0;
   progress.advancing?.(() => simulatedTime);
 
@@ -56,8 +50,7 @@ async function runAll(
       planned.record(await simulateTrial(plan, { stopped: isHalted, reached: () => undefined }));
       return;
     }
-    const name = describeTrialForProgress(planned, plan);
-    const folder = liveTrialFolder(runFolder, planned, plan);
+    const folder = driver.getFolder(planned, plan);
     let reached: Ms = 0;
     const advanceTo = (time: Ms): void => {
       simulatedTime += time - reached;
@@ -71,19 +64,16 @@ async function runAll(
       );
       if (variant && !isHalted()) outcome = await pool.record(variant, folder);
     }
-    if (outcome.how === 'skipped') planned.skip?.(outcome.reason);
-    else if (outcome.how === 'failed') {
-      const error = FlatlineError.from(outcome.error);
-      // A fatal error is reported once for the whole run, not for each trial.
-      const isFatal = error.exit !== EXIT_CODES.invalid;
-      progress.ended(name, 'failed', isFatal ? undefined : error.message);
-      if (isFatal) fail(error);
-    } else progress.ended(name, outcome.how);
+    await driver.run(planned, plan, async () => {
+      if (outcome.how === 'failed') throw FlatlineError.from(outcome.error);
+      if (outcome.how !== 'skipped') return outcome.how;
+      planned.skip?.(outcome.reason);
+      return 'not-begun';
+    });
 
     // The journals of a child that was killed do not say how far the trial got.
     if (!hasTrialEnded(folder)) return rmSync(folder, { recursive: true, force: true });
-    if (keepLogs) keepTrialLogs(folder);
-    planned.record(readLiveTrial(folder));
+    planned.record(driver.collect(planned, plan)!);
   };
 
   // A plan is built only when a child is free, because all plans of a long run would take too much memory.
@@ -100,5 +90,4 @@ async function runAll(
       ),
     ),
   );
-  return failure;
 }
