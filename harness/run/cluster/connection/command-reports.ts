@@ -1,10 +1,7 @@
 /** Turns the lines and the exits of a role that is a command into calls of `up()` and `down()`. */
 import { stripVTControlCharacters } from 'node:util';
-import type { Ms } from '../../../base/model.ts';
 import type { ConnectionCommand, ConnectionContext } from '../../../catalogue/systems/connection/define.ts';
 
-/** The pause before a program that reports a lost connection by exiting is started again. */
-export const COMMAND_RESTART_DELAY_MS: Ms = 200;
 /** Matches `{port}` and `{interval:s}`, but not the shell's `${port}`. */
 const PLACEHOLDER = /(?<!\$)\{([\w.-]+)(:s)?\}/g;
 

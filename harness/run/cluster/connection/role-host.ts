@@ -1,16 +1,14 @@
 /** The entry point of a role's process. It runs the user's server or client, and carries out orders. */
-import { dirname } from 'node:path';
 import { setImmediate as nextCheckPhase } from 'node:timers/promises';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import { importUserModule } from '../../../base/util/modules.ts';
 import { signalProcessGroup } from '../../../base/util/process-group.ts';
-import type { ConnectionContext } from '../../../catalogue/systems/connection/define.ts';
-import { RoleCommand } from './role-command.ts';
-import { ReportedConnections } from './role-connections.ts';
+import { createLiveLauncher } from './role-command.ts';
 import { type LoadedRole, selectRole } from './role-definition.ts';
 import { EventLoopLagMeter } from './role-lag.ts';
 import { ListenerWatch } from './role-listening.ts';
 import type { MessageFromRole, MessageToRole, RoleAddress, RoleCounters } from './role-messages.ts';
+import { RoleRuntime } from './role-runtime.ts';
 import { SocketMeter } from './role-sockets.ts';
 import { installSteppableDate } from './role-wall-clock.ts';
 
@@ -22,13 +20,19 @@ const lag = new EventLoopLagMeter();
 // Lag counts from the first socket, because a role may import its library when it starts.
 const sockets = new SocketMeter(() => lag.start());
 const listeners = new ListenerWatch();
-const connections = new ReportedConnections(
-  (event) => {
+const runtime = new RoleRuntime({
+  onEvent(event) {
     lag.start();
     tell({ kind: 'role-event', event });
   },
-  () => tell({ kind: 'unmatched-down' }),
-);
+  onUnmatchedDown: () => tell({ kind: 'unmatched-down' }),
+  onFailure: reportFailure,
+  runCommand(supervisor) {
+    const stopped = supervisor.run(createLiveLauncher(supervisor));
+    stopped.then(() => signalProcessGroup(process.pid, 'SIGKILL'), reportFailure);
+  },
+});
+const { connections } = runtime;
 /** The functions that stop traffic, by the ID of the order that started it. */
 const trafficStoppers = new Map<number, () => void>();
 let loaded: LoadedRole | undefined;
@@ -49,25 +53,11 @@ function reportFailure(thrown: unknown): void {
   });
 }
 
-async function start({ file, role, definition, settings }: LoadedRole, address: RoleAddress): Promise<void> {
-  const context: ConnectionContext = {
-    host: address.host,
-    port: address.port,
-    up: (connection, send) => connections.up(connection, send),
-    down: (connection, reason) => connections.down(connection, reason),
-  };
+async function start(role: LoadedRole, address: RoleAddress): Promise<void> {
   // Until the server is known to listen, only the probe for that can connect.
-  connections.isMuted = role === 'server';
-  if (typeof definition === 'function') {
-    const returned = Promise.resolve(definition(context, settings));
-    // A client may reconnect in a loop that never returns.
-    if (role === 'server') await returned;
-    else returned.catch(reportFailure);
-  } else {
-    const command = new RoleCommand(definition, context, settings, dirname(file));
-    command.run().then(() => signalProcessGroup(process.pid, 'SIGKILL'), reportFailure);
-  }
-  if (role === 'server') await listeners.waitFor(address);
+  connections.isMuted = role.role === 'server';
+  await runtime.start(role, address);
+  if (role.role === 'server') await listeners.waitFor(address);
   connections.isMuted = false;
   cpuAtStart = process.cpuUsage();
 }

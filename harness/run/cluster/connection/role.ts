@@ -9,6 +9,7 @@ import { signalProcessGroup } from '../../../base/util/process-group.ts';
 import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
 import { PortTakenError } from '../live/processes.ts';
 import type { OrphanProcessReaper } from '../live/reaper.ts';
+import { describeExit } from './command-supervisor.ts';
 import {
   MAX_ROLE_START_TIME_MS,
   roleExitedError,
@@ -94,7 +95,7 @@ export class RoleProcess {
     this.#child.on('message', (message: MessageFromRole | null) => this.#onMessage(message));
     this.ended = new Promise((resolve) => {
       this.#child.on('close', (code, signal) => {
-        this.#onExit(signal ? `signal ${signal}` : `exit code ${code}`);
+        this.#onExit(describeExit({ code, signal }));
         resolve();
       });
     });

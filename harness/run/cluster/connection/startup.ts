@@ -4,6 +4,7 @@ import { getSendingNode } from '../../../base/effects.ts';
 import type { Ms, TrialPlan } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
+import { explainIfInapplicable } from './applicability.ts';
 import type { EndRecorder } from './end-recorder.ts';
 import { getTestedSystem } from './tested-system.ts';
 
@@ -16,8 +17,23 @@ interface StartupClock {
   sleep(length: Ms): Promise<void>;
 }
 
+/**
+ * Resolves when the ends, which have been started, are ready for time 0.
+ * @returns why the scenario cannot apply to the system, if it cannot
+ */
+export async function waitUntilReady(
+  ends: readonly EndRecorder[],
+  plan: TrialPlan,
+  clock: StartupClock,
+): Promise<string | undefined> {
+  await waitUntilConnected(ends, plan, clock);
+  await waitForSenders(ends, plan, clock);
+  const senders = ends.filter(({ canSend }) => canSend).map(({ node }) => node);
+  return explainIfInapplicable(plan, senders);
+}
+
 /** Resolves when every client and every watcher have called `up()`. */
-export async function waitUntilConnected(
+async function waitUntilConnected(
   ends: readonly EndRecorder[],
   plan: TrialPlan,
   clock: StartupClock,
@@ -34,7 +50,7 @@ export async function waitUntilConnected(
 }
 
 /** Gives a server that must send traffic, but is not a watcher, one timeout to call `up()`. */
-export async function waitForSenders(
+async function waitForSenders(
   ends: readonly EndRecorder[],
   plan: TrialPlan,
   clock: StartupClock,

@@ -17,13 +17,12 @@ import { PortTakenError } from '../live/processes.ts';
 import type { OrphanProcessReaper } from '../live/reaper.ts';
 import type { ToxiproxyApiClient } from '../live/toxiproxy/client.ts';
 import type { Semaphore } from '../semaphore.ts';
-import { explainIfInapplicable } from './applicability.ts';
 import { ConnectionCluster } from './cluster.ts';
 import { ConnectionEnd } from './end.ts';
 import { findLongestFaultLag, lacksTimedCrash } from './fault-timing.ts';
 import { findLagLimit } from './lag-limit.ts';
 import { ConnectionNetwork } from './network.ts';
-import { waitForSenders, waitUntilConnected } from './startup.ts';
+import { waitUntilReady } from './startup.ts';
 import { getTestedSystem } from './tested-system.ts';
 import type { WaitForWave } from './waves.ts';
 
@@ -78,9 +77,10 @@ export async function runConnectionTrial(
   failure.catch(() => undefined);
   void resources.proxyDied.then((reason) => onFailure(new NetworkEngineDiedError(reason)));
   const stopped = once(stop, 'abort');
-  const unlessEnded = async (work: Promise<unknown>): Promise<void> => {
+  const unlessEnded = async <T>(work: Promise<T>): Promise<T> => {
     await Promise.race([failure, work, stopped]);
     stop.throwIfAborted();
+    return work;
   };
 
   const portByNode = new Map<NodeId, number>();
@@ -112,11 +112,7 @@ export async function runConnectionTrial(
       now: () => sinceStart.now(),
       sleep: (length: Ms) => sleep(length, undefined, { signal: stop }),
     };
-    await unlessEnded(waitUntilConnected(recorders, plan, startupClock));
-
-    await unlessEnded(waitForSenders(recorders, plan, startupClock));
-    const senders = recorders.filter(({ canSend }) => canSend).map(({ node }) => node);
-    const skipReason = explainIfInapplicable(plan, senders);
+    const skipReason = await unlessEnded(waitUntilReady(recorders, plan, startupClock));
     if (skipReason !== undefined) {
       skip(skipReason);
       finish('interrupted');

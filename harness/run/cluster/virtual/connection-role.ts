@@ -1,16 +1,14 @@
 /** One incarnation of the server or of a client of a connection system, in virtual time. */
 
-import { dirname } from 'node:path';
 import type { ApplicationTraffic } from '../../../base/model.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import { importUserModule } from '../../../base/util/modules.ts';
-import type { ConnectionCommand, ConnectionContext } from '../../../catalogue/systems/connection/define.ts';
-import { COMMAND_RESTART_DELAY_MS, CommandReports } from '../connection/command-reports.ts';
+import { type CommandSupervisor, describeExit } from '../connection/command-supervisor.ts';
 import type { EndRecorder } from '../connection/end-recorder.ts';
-import { ReportedConnections } from '../connection/role-connections.ts';
-import { type LoadedRole, selectRole } from '../connection/role-definition.ts';
+import { selectRole } from '../connection/role-definition.ts';
 import { roleExitedError, roleThrewError } from '../connection/role-errors.ts';
 import type { RoleAddress } from '../connection/role-messages.ts';
+import { RoleRuntime } from '../connection/role-runtime.ts';
 import { getTestedSystem } from '../connection/tested-system.ts';
 import type { VirtualMachine } from './machine.ts';
 import { parseNodeCommand, resolveMainFile } from './node-command.ts';
@@ -28,12 +26,11 @@ interface VirtualRoleOptions {
 }
 
 export class VirtualRole {
-  /** Whether the role's function has returned, or its command has been started. */
+  /** Whether the server's function has returned, or a client or a command has been started. */
   hasStarted = false;
   readonly #options: VirtualRoleOptions;
   readonly #file: string;
-  readonly #connections: ReportedConnections;
-  readonly #context: ConnectionContext;
+  readonly #runtime: RoleRuntime;
   /** The process that loads the user's module, and runs the role unless that is a command. */
   readonly #host: VirtualProcess;
   #isCommand = false;
@@ -41,25 +38,22 @@ export class VirtualRole {
 
   /** Starts the role. If it fails, so does the simulation. */
   constructor(options: VirtualRoleOptions) {
-    const { simulation, machine, recorder, address, onLine, onConnect } = options;
+    const { simulation, machine, recorder, onLine, onConnect } = options;
     const { scheduler, queue, plan } = simulation;
     const { opinions } = recorder;
     this.#options = options;
     this.#file = getTestedSystem(plan).file;
-    this.#connections = new ReportedConnections(
-      (event) => {
+    const onFailure = (thrown: unknown): void => scheduler.callHarness(() => this.#fail(thrown));
+    this.#runtime = new RoleRuntime({
+      onEvent: (event) => {
         // The monotonic clock of a simulated process is its own, so the event needs the time of the simulation.
         const at = BigInt(Math.round(1e6 * queue.now()));
         this.#reportToHarness(() => recorder.recordEvent(opinions, { ...event, at }));
       },
-      () => this.#reportToHarness(() => recorder.recordUnmatchedDown()),
-    );
-    this.#context = {
-      host: address.host,
-      port: address.port,
-      up: (connection, send) => this.#connections.up(connection, send),
-      down: (connection, reason) => this.#connections.down(connection, reason),
-    };
+      onUnmatchedDown: () => this.#reportToHarness(() => recorder.recordUnmatchedDown()),
+      onFailure,
+      runCommand: (supervisor) => scheduler.callHarness(() => this.#replaceWithCommand(supervisor)),
+    });
     this.#host = machine.launch({
       env: process.env,
       onLine,
@@ -68,9 +62,7 @@ export class VirtualRole {
     });
     // As in a live run, the process stays when the role has nothing left to do.
     this.#host.handles.add({ hasRef: () => true, release: () => undefined });
-    this.#host.post(() => {
-      this.#start().catch((thrown: unknown) => scheduler.callHarness(() => this.#fail(thrown)));
-    });
+    this.#host.post(() => void this.#start().catch(onFailure));
   }
 
   /** Makes the exit of the role's processes expected. */
@@ -82,56 +74,46 @@ export class VirtualRole {
   startTraffic(traffic: ApplicationTraffic): () => void {
     let stop: (() => void) | undefined;
     this.#host.post(() => {
-      stop = this.#connections.startTraffic(traffic);
+      stop = this.#runtime.connections.startTraffic(traffic);
     });
     return () => this.#host.post(() => stop?.());
   }
 
   /** Runs in the role's process. */
   async #start(): Promise<void> {
-    const { simulation, recorder } = this.#options;
+    const { simulation, recorder, address } = this.#options;
     const selection = {
       file: this.#file,
       role: recorder.role,
       settings: getTestedSystem(simulation.plan).settings,
     };
-    const { definition, settings } = selectRole(await importUserModule(this.#file), selection);
-    if (typeof definition === 'function') await definition(this.#context, settings);
-    else simulation.scheduler.callHarness(() => this.#replaceWithCommand(definition, settings));
+    await this.#runtime.start(selectRole(await importUserModule(this.#file), selection), address);
     this.hasStarted = true;
   }
 
-  #replaceWithCommand(definition: ConnectionCommand, settings: LoadedRole['settings']): void {
+  #replaceWithCommand(supervisor: CommandSupervisor): void {
     const { simulation, machine, recorder, onLine, onConnect } = this.#options;
     this.#isCommand = true;
     this.#host.kill();
-    const reports = new CommandReports(definition, this.#context, settings);
-    const written = typeof definition.command === 'string' ? reports.words[0]! : reports.words;
-    const command = parseNodeCommand(written, `the ${recorder.role}`);
-    const cwd = dirname(this.#file);
-    const mainFile = resolveMainFile(command, cwd);
-    const launch = (): void => {
-      if (this.#isStopping) return;
-      const launched = machine.launch({
-        cwd,
-        argv: [mainFile, ...command.args],
-        env: { ...process.env, ...command.environment },
-        onLine: (line) => onLine(reports.readLine(line)),
-        onConnect,
-        onExit,
-      });
-      launched.importFile(mainFile);
-    };
-    const onExit = (how: VirtualExit): void => {
-      if (this.#isStopping) return;
-      try {
-        reports.readExit(describeExit(how));
-        void simulation.sleep(COMMAND_RESTART_DELAY_MS).then(launch);
-      } catch (error) {
-        this.#fail(how.error ?? error);
-      }
-    };
-    launch();
+    const command = parseNodeCommand(supervisor.command, `the ${recorder.role}`);
+    const mainFile = resolveMainFile(command, supervisor.folder);
+    const stopped = supervisor.run({
+      isStopping: () => this.#isStopping,
+      sleep: (length) => simulation.sleep(length),
+      launch: (readLine) =>
+        new Promise((onExit) => {
+          const launched = machine.launch({
+            cwd: supervisor.folder,
+            argv: [mainFile, ...command.args],
+            env: { ...process.env, ...command.environment },
+            onLine: (line) => onLine(readLine(line)),
+            onConnect,
+            onExit,
+          });
+          launched.importFile(mainFile);
+        }),
+    });
+    stopped.catch((thrown: unknown) => this.#fail(thrown));
   }
 
   /** The code after a `process.exit()` that was caught still runs, and must not be heard. */
@@ -155,8 +137,4 @@ export class VirtualRole {
     const failed = { file: this.#file, role: recorder.role, logPath: recorder.logPath };
     simulation.fail(roleThrewError(failed, { message: String(message), stack: String(stack) }));
   }
-}
-
-function describeExit({ code, signal }: VirtualExit): string {
-  return signal ? `signal ${signal}` : `exit code ${code}`;
 }

@@ -1,9 +1,8 @@
 /** Runs one trial of a connection system in virtual time. */
 
 import type { Ms, NodeId } from '../../../base/model.ts';
-import { explainIfInapplicable } from '../connection/applicability.ts';
 import { type ClientLinks, unknownClientError } from '../connection/peers.ts';
-import { waitForSenders, waitUntilConnected } from '../connection/startup.ts';
+import { waitUntilReady } from '../connection/startup.ts';
 import { getTestedSystem } from '../connection/tested-system.ts';
 import type { VirtualTrialOutcome } from './channel.ts';
 import { VirtualCluster } from './cluster.ts';
@@ -19,10 +18,7 @@ export async function runVirtualConnectionTrial(simulation: ProgramSimulation): 
 
   const recorders = ends.map(({ recorder }) => recorder);
   const startupClock = { now: () => queue.now(), sleep: (length: Ms) => simulation.sleep(length) };
-  await waitUntilConnected(recorders, plan, startupClock);
-  await waitForSenders(recorders, plan, startupClock);
-  const senders = recorders.filter(({ canSend }) => canSend).map(({ node }) => node);
-  const reason = explainIfInapplicable(plan, senders);
+  const reason = await waitUntilReady(recorders, plan, startupClock);
   if (reason !== undefined) return { how: 'skipped', reason };
 
   const clock = simulation.begin();

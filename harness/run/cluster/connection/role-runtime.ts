@@ -1,0 +1,44 @@
+/** Runs the user's server or client inside its process. Live runs and virtual time share this code. */
+import { dirname } from 'node:path';
+import type { ConnectionContext } from '../../../catalogue/systems/connection/define.ts';
+import { CommandSupervisor } from './command-supervisor.ts';
+import { ReportedConnections } from './role-connections.ts';
+import type { LoadedRole } from './role-definition.ts';
+import type { RoleAddress, RoleEvent } from './role-messages.ts';
+
+/** What differs between a real process and a process in virtual time. */
+interface RolePlatform {
+  onEvent(event: RoleEvent): void;
+  /** Called if `down()` gets a value that `up()` never got, while a connection is up. */
+  onUnmatchedDown(): void;
+  /** Called if the role fails after `start` has resolved. */
+  onFailure(thrown: unknown): void;
+  /** Must call `supervisor.run`. */
+  runCommand(supervisor: CommandSupervisor): void;
+}
+
+export class RoleRuntime {
+  readonly connections: ReportedConnections;
+  readonly #platform: RolePlatform;
+
+  constructor(platform: RolePlatform) {
+    this.#platform = platform;
+    this.connections = new ReportedConnections(platform.onEvent, platform.onUnmatchedDown);
+  }
+
+  /** Resolves when the server's function has returned, or when a client or a command has been started. */
+  async start({ file, role, definition, settings }: LoadedRole, { host, port }: RoleAddress): Promise<void> {
+    const context: ConnectionContext = {
+      host,
+      port,
+      up: (connection, send) => this.connections.up(connection, send),
+      down: (connection, reason) => this.connections.down(connection, reason),
+    };
+    if (typeof definition !== 'function')
+      return this.#platform.runCommand(new CommandSupervisor(definition, context, settings, dirname(file)));
+    const returned = Promise.resolve(definition(context, settings));
+    // A client may reconnect in a loop that never returns.
+    if (role === 'server') await returned;
+    else returned.catch(this.#platform.onFailure);
+  }
+}
