@@ -76,63 +76,100 @@ export interface Candidate {
 }
 
 /**
- * A protocol with its parameter values. A real system is represented as a protocol that forms its own
- * opinions.
+ * What the nodes of a trial run: a protocol, a real system, or the model of one. `subject.ts` answers questions
+ * about it, and `trace/stored-pattern.ts` converts it to and from its stored form.
  */
-export interface PatternConfiguration {
-  /** The protocol's name with its parameters, such as `swim helpers=1`. Unique within a scenario. */
+export type PatternConfiguration = ProtocolConfiguration | ModelConfiguration | RealSystemConfiguration;
+
+export type RealSystemConfiguration = ClusterSystemConfiguration | ConnectionSystemConfiguration;
+
+interface PatternProperties {
+  /** The name with its parameters, such as `swim helpers=1`. Unique within a scenario. */
   readonly label: string;
   readonly name: string;
-  /** The absolute path of a user's protocol. Absent for built-in protocols. */
+  /** The absolute path of a user's protocol or system. Absent for built-in ones. */
   readonly file?: string;
   readonly params: Record<string, unknown>;
   /**
-   * For a protocol with its own failure detection, such as SWIM: whether scoring counts a peer as suspected
-   * from the state `suspect`, or only from `dead`. Absent if the protocol only delivers heartbeats to a
-   * detector.
+   * If the nodes have their own failure detection, as in SWIM: whether scoring counts a peer as suspected from
+   * the state `suspect`, or only from `dead`. Absent if they only deliver heartbeats to a detector.
    */
   readonly counts?: 'suspect' | 'dead';
-  /**
-   * The longest time that the protocol needs to trust a peer again once the peer is up and reachable. If the
-   * protocol only delivers heartbeats, this is the time until the first heartbeat arrives. Absent if unknown,
-   * as in traces from flatline 0.3 and earlier.
-   */
-  readonly allowance?: Ms;
-  /** Set if the protocol declares no allowance, so that flatline estimated `allowance` from its timers. */
-  readonly isAllowanceEstimate?: true;
-  /** Set if the nodes are the processes of a real system. `name` is then the name of that system. */
-  readonly isProduct?: true;
-  /** Set if the real system's programs run unchanged in virtual time, on a simulated network. */
-  readonly virtualTime?: true;
+  /** Absent if unknown, as in traces from flatline 0.3 and earlier. */
+  readonly allowance?: PatternAllowance;
+}
+
+/**
+ * The longest time that nodes need to trust a peer again once the peer is up and reachable. If they only
+ * deliver heartbeats, this is the time until the first heartbeat arrives.
+ */
+export interface PatternAllowance {
+  readonly duration: Ms;
+  /** Whether the subject declares no allowance, so that flatline estimated it from the subject's timers. */
+  readonly isEstimate: boolean;
+}
+
+/** A protocol with its parameter values. */
+export interface ProtocolConfiguration extends PatternProperties {
+  readonly kind: 'protocol';
+}
+
+/** The protocol that carries the simulated heartbeats of a system's model, in a run of real systems. */
+export interface ModelConfiguration extends PatternProperties {
+  readonly kind: 'model';
+  readonly heartbeat: SystemHeartbeat;
+}
+
+/** The heartbeat interval and transport of a real system. They replace those of the scenario. */
+export type SystemHeartbeat = Pick<ScenarioBody['heartbeat'], 'interval' | 'transport'>;
+
+/** Whether the programs of a real system run as processes, or unchanged in virtual time on a simulated network. */
+export type SystemMode = 'live' | 'virtual';
+
+interface RealSystemProperties extends PatternProperties {
+  readonly counts: 'suspect';
+  readonly heartbeat: SystemHeartbeat;
+  readonly mode: SystemMode;
+}
+
+/**
+ * A role that limits which nodes monitor which. All other nodes monitor the `leader`, and the `controller`
+ * monitors all other nodes.
+ */
+export type MonitoringRole = 'leader' | 'controller';
+
+/** A real system whose nodes form a cluster, such as etcd, or a user's system from `defineSystem`. */
+export interface ClusterSystemConfiguration extends RealSystemProperties {
+  readonly kind: 'cluster';
+  /** Whether a client writes to the system in this run. */
+  readonly hasClient: boolean;
+  /** Empty if the system's definition declares none. */
+  readonly roles: readonly MonitoringRole[];
+  /** Whether a node that shuts down gracefully tells the others, so that they need not suspect it. */
+  readonly announcesShutdown: boolean;
+  /** The version to start, such as `7.2` (default: the installed version). */
+  readonly version?: string;
+  /** The settings that prevent or limit lost writes. Absent if none are known. */
+  readonly lossMitigations?: WriteLossMitigations;
   /**
    * The message that tells the user that the system runs with its defaults. Set only if the settings file
    * contained no setting that flatline knows.
    */
   readonly defaultsNotice?: string;
-  /** Set if the real system has no client that writes to it, so that write downtime cannot be measured. */
-  readonly lacksClient?: true;
-  /** The version of the real system to start, such as `7.2` (default: the installed version). */
-  readonly version?: string;
-  /** Set if the system's nodes detect only the crash of their leader. */
-  readonly judgesLeader?: true;
-  /** Set if a single node of the system, such as a controller, detects each crash. */
-  readonly oneJudges?: true;
-  /** Set if a node that shuts down gracefully tells the others, so that they need not suspect it. */
-  readonly announcesShutdown?: true;
-  /** The settings of the real system that prevent or limit lost writes. Absent if none are known. */
-  readonly lossMitigations?: WriteLossMitigations;
-  /** The heartbeat interval and transport of a real system or its model (default: those of the scenario). */
-  readonly heartbeat?: Pick<ScenarioBody['heartbeat'], 'interval' | 'transport'>;
-  /** Set for a connection system: its heartbeat settings, and the ends that must detect a dead peer. */
-  readonly connection?: {
-    readonly interval: Ms;
-    readonly timeout: Ms;
-    readonly watchers: readonly ('server' | 'client')[];
-    /** The number of clients. Absent if there is one. */
-    readonly clients?: number;
-    /** The ends that are commands instead of functions. Absent if there are none. */
-    readonly commands?: readonly NodeId[];
-  };
+}
+
+export type ConnectionEndName = 'server' | 'client';
+
+/** A user's server and its clients. */
+export interface ConnectionSystemConfiguration extends RealSystemProperties {
+  readonly kind: 'connection';
+  readonly file: string;
+  readonly timeout: Ms;
+  /** The ends that must detect a dead peer. */
+  readonly watchers: readonly ConnectionEndName[];
+  readonly clients: number;
+  /** The ends that are commands instead of functions. */
+  readonly commands: readonly ConnectionEndName[];
 }
 
 // The kinds of cluster on which trials run: live, simulated or a real system.
@@ -151,7 +188,7 @@ export function selectClusterForPattern(
   cluster: ClusterKind,
   pattern: PatternConfiguration | undefined,
 ): ClusterKind {
-  return cluster === 'real' && !pattern?.isProduct ? 'simulated' : cluster;
+  return pattern?.kind === 'model' ? 'simulated' : cluster;
 }
 
 /**
@@ -161,7 +198,7 @@ export function applyPatternHeartbeat(
   scenario: Scenario,
   pattern: PatternConfiguration | undefined,
 ): Scenario {
-  if (!pattern?.heartbeat) return scenario;
+  if (!pattern || pattern.kind === 'protocol') return scenario;
   return { ...scenario, heartbeat: { ...scenario.heartbeat, ...pattern.heartbeat } };
 }
 

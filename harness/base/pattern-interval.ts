@@ -1,10 +1,11 @@
 import type { Ms, PatternConfiguration } from './model.ts';
+import { isRealSystem } from './subject.ts';
 
 /**
  * Returns a protocol's own heartbeat interval, as in `-p push:interval=50ms`, which overrides the scenario's.
  * Returns undefined if it has none.
  */
 export function getPatternIntervalOverride(pattern: PatternConfiguration | undefined): Ms | undefined {
-  const interval = pattern?.isProduct ? undefined : pattern?.params['interval'];
+  const interval = isRealSystem(pattern) ? undefined : pattern?.params['interval'];
   return typeof interval === 'number' ? interval : undefined;
 }

@@ -2,6 +2,7 @@
 
 import type { EarlyStop, HeartbeatOrigin, Ms, PlannedScenario, TrialPlan } from './model.ts';
 import type { Result } from './result.ts';
+import { isRealSystem } from './subject.ts';
 import { getTrialNumber } from './trial-number.ts';
 
 /** Receives the progress of a run. */
@@ -76,7 +77,7 @@ export function describeTrialForProgress(
 ): TrialProgressInfo {
   const { trialIndex, scenario, pattern, end: length } = plan;
   const name = { scenario: title, length, again };
-  if (!pattern?.isProduct) return { ...name, trialIndex, trialCount: scenario.trials };
+  if (!isRealSystem(pattern)) return { ...name, trialIndex, trialCount: scenario.trials };
   const trialCount = scenario.trials / candidates.length;
   return { ...name, trialIndex: getTrialNumber(plan) - 1, trialCount, system: pattern.label };
 }

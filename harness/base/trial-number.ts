@@ -2,17 +2,12 @@
  * Numbers trials for users. The trials of a real system and of its model alternate in a plan, so the index of
  * a trial is not the number that somebody who passed `--trials` expects.
  */
-import type { PatternConfiguration, TrialPlan } from './model.ts';
+import type { TrialPlan } from './model.ts';
 import type { ScenarioResult } from './result.ts';
-
-/** Whether this protocol carries the simulated heartbeats of a model, in a run of real systems. */
-export function isModelPattern(pattern: PatternConfiguration | undefined): boolean {
-  return pattern?.heartbeat !== undefined && !pattern.isProduct;
-}
 
 /** Returns the number of a trial, counted from 1. Each real system and each model counts its own trials. */
 export function getTrialNumber({ trialIndex, repetition, pattern, scenario }: TrialPlan): number {
-  if (repetition === undefined || !(pattern?.isProduct || isModelPattern(pattern))) return trialIndex + 1;
+  if (repetition === undefined || !pattern || pattern.kind === 'protocol') return trialIndex + 1;
   // A scenario that replays a trial of a chaos search starts at the repetition of that trial.
   const firstRepetition = (scenario.chaos?.trial ?? 1) - 1;
   return repetition - firstRepetition + 1;
@@ -39,5 +34,5 @@ export function countTrialsPerSystem({
 /** Names a trial in a sentence, as in `trial 2` or `simulated trial 2 of the model of etcd`. */
 export function formatTrialName(plan: TrialPlan): string {
   const name = `trial ${getTrialNumber(plan)}`;
-  return isModelPattern(plan.pattern) ? `simulated ${name} of the ${plan.pattern!.label}` : name;
+  return plan.pattern?.kind === 'model' ? `simulated ${name} of the ${plan.pattern.label}` : name;
 }

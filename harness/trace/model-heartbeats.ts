@@ -2,7 +2,6 @@
  * Tells the heartbeats of a model from recorded ones. A real system does not report its heartbeats, so all
  * heartbeats in the trace of its run were simulated for its model.
  */
-import { isModelPattern } from '../base/trial-number.ts';
 import type { Trace, TracedScenarioRun, TraceMetadata, Trial } from './trace.ts';
 import { isRecordedTrial } from './trial.ts';
 
@@ -14,7 +13,7 @@ export function listModelledSystems(run: TracedScenarioRun | undefined): string[
 /** Returns the trials that can have heartbeats: in a run with models, only those of the models. */
 export function listHeartbeatTrials({ run, trials }: Trace): readonly Trial[] {
   if (listModelledSystems(run).length === 0) return trials;
-  return trials.filter((trial) => isRecordedTrial(trial) && isModelPattern(trial.plan.pattern));
+  return trials.filter((trial) => isRecordedTrial(trial) && trial.plan.pattern?.kind === 'model');
 }
 
 /**

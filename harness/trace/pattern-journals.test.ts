@@ -1,18 +1,19 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { PatternConfiguration, TrialPlan } from '../base/model.ts';
+import type { ProtocolConfiguration, TrialPlan } from '../base/model.ts';
+import { buildTestProtocol } from '../dev/testing/literal-patterns.ts';
 import { createTestFolder } from '../dev/testing/projects.ts';
 import { planFirstTestTrial } from '../dev/testing/scenarios.ts';
 import { JOURNAL_OPINION_STATES, JournalWriter, RECORD_KIND } from './journal.ts';
 import { appendFaultChange, readLiveTrial, writeTrialEnd, writeTrialPlan } from './live-trial.ts';
 
 const [TRUST, SUSPECT, DEAD] = JOURNAL_OPINION_STATES.keys();
-const planned = (use: Partial<PatternConfiguration>): TrialPlan => ({
+const planned = (use: Partial<ProtocolConfiguration>): TrialPlan => ({
   ...planFirstTestTrial({
     topology: { shape: 'all-to-all', nodes: 3 },
     phases: [{ name: 'only', for: '10s', faults: [{ fault: 'crash', node: 'n3', at: '2s', for: '3s' }] }],
   }),
-  pattern: { label: 'mine', name: 'mine', params: {}, ...use },
+  pattern: buildTestProtocol('mine', use),
 });
 
 /**

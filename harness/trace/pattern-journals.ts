@@ -1,5 +1,6 @@
 /** Reads the journals of live nodes that run a protocol. */
 import type { Ms, TrialPlan } from '../base/model.ts';
+import { isInVirtualTime } from '../base/subject.ts';
 import { JOURNAL_OPINION_STATES, type JournalReader, RECORD_KIND } from './journal.ts';
 import { MessageLog } from './message-log.ts';
 import { PatternRecorder } from './pattern-recorder.ts';
@@ -32,7 +33,7 @@ export function readPatternJournals(
   const watched = new Set<number>();
   const log = new MessageLog(size);
   const arrivals: (() => void)[] = [];
-  const separator = plan.pattern?.virtualTime && new OpinionSeparator();
+  const separator = isInVirtualTime(plan.pattern) && new OpinionSeparator();
   let isLogged = false;
   for (const { node, journal } of journals) {
     const names = journal.names();

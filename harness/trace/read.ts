@@ -24,7 +24,13 @@ import type {
   TraceMetadata,
   Trial,
 } from './trace.ts';
-import { restoreGroundTruth, restoreTrial, type StoredTrialDescription } from './trial.ts';
+import {
+  restoreGroundTruth,
+  restoreScenarioRun,
+  restoreTrial,
+  type StoredScenarioRun,
+  type StoredTrialDescription,
+} from './trial.ts';
 
 /**
  * Reads a whole trace file. Throws if the file is not a trace, is damaged or is truncated. For an unfinished
@@ -83,9 +89,9 @@ export class TraceFileReader {
       const first = this.#readSection();
       if (first?.kind !== SECTION_KIND.about)
         throw path.endsWith(UNFINISHED_SUFFIX) ? this.#noDataYetError() : this.#truncatedError(0);
-      const { about, run } = parseJson<{ about: TraceMetadata; run?: TracedScenarioRun }>(first);
+      const { about, run } = parseJson<{ about: TraceMetadata; run?: StoredScenarioRun }>(first);
       this.about = about;
-      this.run = run;
+      this.run = run && restoreScenarioRun(run);
     } catch (error) {
       this.close();
       throw error;

@@ -43,6 +43,7 @@ import {
   type MachineInfo,
 } from '../base/util/host.ts';
 import { formatKeyPath, formatSchemaIssue } from '../base/util/problems.ts';
+import { withStoredPattern } from './stored-pattern.ts';
 
 export interface RunFolder {
   readonly id: string;
@@ -420,7 +421,9 @@ function buildScenarioManifest(planned: PlannedScenario): ScenarioManifest {
 /** Hashes the candidates' configurations together with the current content of their detector files. */
 export function hashCandidates(candidates: readonly Candidate[]): string {
   return hashJson(
-    candidates.map(({ file, ...rest }) => [rest, file && (isAbsolute(file) ? hashFile(file) : file)]),
+    candidates
+      .map(withStoredPattern)
+      .map(({ file, ...rest }) => [rest, file && (isAbsolute(file) ? hashFile(file) : file)]),
   );
 }
 

@@ -3,6 +3,7 @@
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Candidate, EarlyStop, PlannedScenario, PlannedTrials, TrialPlan } from '../base/model.ts';
+import { isRealSystem } from '../base/subject.ts';
 import { getTrialNumber } from '../base/trial-number.ts';
 import { FlatlineError } from '../base/util/errors.ts';
 import { toPortableFileName } from '../base/util/files.ts';
@@ -43,8 +44,8 @@ export function liveTrialFolder(
  */
 function trialFolderPath(trace: string, candidates: readonly Candidate[], plan: TrialPlan): string {
   const path = `${trace.slice(0, -TRACE_EXTENSION.length)}.${getTrialNumber(plan)}`;
-  const systems = candidates.filter(({ pattern }) => pattern?.isProduct);
-  if (!plan.pattern?.isProduct || systems.length < 2) return path;
+  const systems = candidates.filter(({ pattern }) => isRealSystem(pattern));
+  if (!isRealSystem(plan.pattern) || systems.length < 2) return path;
   return `${path}@${toPortableFileName(plan.pattern.label).replaceAll(' ', ',')}`;
 }
 

@@ -12,6 +12,7 @@ import {
 } from '../base/effects.ts';
 import {
   applyPatternHeartbeat,
+  type Candidate,
   type ClusterKind,
   type FaultEffect,
   type FaultEvent,
@@ -22,6 +23,8 @@ import {
   selectClusterForPattern,
   type TrialPlan,
 } from '../base/model.ts';
+import { isInVirtualTime } from '../base/subject.ts';
+import { type WithStoredPattern, withRestoredPattern, withStoredPattern } from './stored-pattern.ts';
 import type { TimeSpan } from './timeline.ts';
 import type {
   ActualFaultTiming,
@@ -170,7 +173,7 @@ export function buildRunTraceMetadata(
 ): TraceMetadata {
   const { seed } = planOf(trials[0]!);
   const description = `scenario ${scenario.name}, seed ${seed}`;
-  const live = cluster !== 'simulated' && !candidates.some(({ pattern }) => pattern?.virtualTime);
+  const live = cluster !== 'simulated' && !candidates.some(({ pattern }) => isInVirtualTime(pattern));
   const clocksOff = trials
     .slice(0, MAX_SEARCHED_TRIALS)
     .some((index) => planOf(index).faultEvents.some(({ effect }) => changesClock(effect)));
@@ -189,7 +192,19 @@ export function buildRunTraceMetadata(
   };
 }
 
-// How a trace file stores a trial, apart from its heartbeats.
+// How a trace file stores a run and its trials, apart from their heartbeats.
+
+export interface StoredScenarioRun extends Omit<TracedScenarioRun, 'candidates'> {
+  readonly candidates: readonly WithStoredPattern<Candidate>[];
+}
+
+export function toStoredScenarioRun(run: TracedScenarioRun): StoredScenarioRun {
+  return { ...run, candidates: run.candidates.map(withStoredPattern) };
+}
+
+export function restoreScenarioRun(stored: StoredScenarioRun): TracedScenarioRun {
+  return { ...stored, candidates: stored.candidates.map(withRestoredPattern) };
+}
 
 /**
  * The stored form of a trial. It holds only what differs between trials, and omits nodes to which nothing
@@ -211,7 +226,7 @@ export interface StoredTrialDescription {
     | 'product'
   > & {
     readonly plan: Pick<
-      TrialPlan,
+      WithStoredPattern<TrialPlan>,
       'trialIndex' | 'seed' | 'nodes' | 'faultEvents' | 'pattern' | 'repetition' | 'chaos'
     > &
       Partial<Pick<TrialPlan, 'hasOwnTimes' | 'scenario' | 'phases' | 'end'>>;
@@ -241,7 +256,7 @@ function describeRecorded(trial: RecordedTrial): Required<StoredTrialDescription
   const { quietPairs, silentPairs, undeclaredBytes, peakMessages, product } = optionalFields;
   const { trialIndex, seed, nodes: schedule, faultEvents, pattern, repetition, hasOwnTimes } = plan;
   return {
-    plan: {
+    plan: withStoredPattern({
       trialIndex,
       seed,
       nodes: schedule,
@@ -250,7 +265,7 @@ function describeRecorded(trial: RecordedTrial): Required<StoredTrialDescription
       ...(repetition !== undefined && { repetition }),
       ...(plan.chaos && { chaos: plan.chaos }),
       ...(hasOwnTimes && { hasOwnTimes, scenario: plan.scenario, phases: plan.phases, end: plan.end }),
-    },
+    }),
     end,
     faultRecords,
     nodes: nodes.filter((node) => !isUneventful(node, end.end)),
@@ -274,7 +289,8 @@ export function restoreTrial(
 ): Trial | RecordedTrial {
   if (!trial || !run)
     return { observations, truth: restoreGroundTruth(events?.truth ?? []), marks: events?.marks ?? [] };
-  const { plan, nodes, end, ...rest } = trial;
+  const { plan: storedPlan, nodes, end, ...rest } = trial;
+  const plan = withRestoredPattern(storedPlan);
   const storedNodes = new Map(nodes.map((node) => [node.id, node]));
   // A fault that lasts for the whole trial ends at Infinity, which JSON stores as null.
   const faultEvents = plan.faultEvents.map((event) => ({

@@ -36,7 +36,12 @@ import type {
   TraceMetadata,
   Trial,
 } from './trace.ts';
-import { isRecordedTrial, type StoredTrialDescription, toStoredTrialDescription } from './trial.ts';
+import {
+  isRecordedTrial,
+  type StoredTrialDescription,
+  toStoredScenarioRun,
+  toStoredTrialDescription,
+} from './trial.ts';
 
 /**
  * Trials are compressed in batches. A batch ends with the first trial that brings it to this many rows.
@@ -108,7 +113,8 @@ export class TraceWriter {
   }
 
   #writeMetadata(about: TraceMetadata, run?: TracedScenarioRun): void {
-    const head = encodeSection(SECTION_KIND.about, 0, Buffer.from(JSON.stringify({ about, run })));
+    const json = JSON.stringify({ about, run: run && toStoredScenarioRun(run) });
+    const head = encodeSection(SECTION_KIND.about, 0, Buffer.from(json));
     this.#start = TRACE_FILE_SIGNATURE.length + head.length;
     this.#writeBytes(Buffer.concat([TRACE_FILE_SIGNATURE, head]));
   }

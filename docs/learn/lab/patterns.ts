@@ -86,6 +86,7 @@ export async function simulateClusterHistory(
   const pattern = withTrafficParams(patterns[name]!);
   const { counts } = pattern;
   const use: PatternConfiguration = {
+    kind: 'protocol',
     label: name,
     name,
     params: pattern.params.parse({}) as PatternConfiguration['params'],

@@ -1,5 +1,6 @@
 /** Tells the user when `flatline run` starts a real system with its default settings. */
 import type { Candidate } from '../../base/model.ts';
+import { asClusterSystem } from '../../base/subject.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
 import { formatSettingValue } from '../../catalogue/systems/settings/value.ts';
 
@@ -15,9 +16,7 @@ const MAX_LISTED_SETTINGS = 3;
  */
 export async function describeSystemsOnDefaults(candidates: readonly Candidate[]): Promise<string[]> {
   // The defaults of a connection system are the user's own settings.
-  const realSystems = candidates.flatMap(({ pattern }) =>
-    pattern?.isProduct && !pattern.connection ? pattern : [],
-  );
+  const realSystems = candidates.flatMap(({ pattern }) => asClusterSystem(pattern) ?? []);
   const unconfigured = realSystems.filter(
     ({ params, defaultsNotice }) => Object.keys(params).length === 0 && !defaultsNotice,
   );

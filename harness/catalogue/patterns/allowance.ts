@@ -1,7 +1,7 @@
 /**
  * Computes a protocol's allowance: the time that it needs to trust, or hear from, a peer that has recovered.
  */
-import type { Ms, PatternConfiguration } from '../../base/model.ts';
+import type { Ms, PatternAllowance, PatternConfiguration } from '../../base/model.ts';
 import { type ClusterSizeAndInterval, defaultAllowance, type Pattern } from './define.ts';
 import { createStubNode } from './idle-node.ts';
 
@@ -21,19 +21,19 @@ export function computePatternAllowance(
   pattern: Pattern,
   params: Params,
   { size, interval }: ClusterSizeAndInterval,
-): { readonly allowance: Ms; readonly isAllowanceEstimate?: true } {
+): PatternAllowance {
   const trafficValues = params as { readonly interval?: Ms; readonly stretch?: number; readonly batch?: Ms };
   const cluster = {
     size,
     interval:
       (trafficValues.interval ?? interval) * (trafficValues.stretch ?? 1) + (trafficValues.batch ?? 0),
   };
-  if (pattern.allowance) return { allowance: pattern.allowance(params, cluster) };
+  if (pattern.allowance) return { duration: pattern.allowance(params, cluster), isEstimate: false };
   const slowestTimer = findLongestPeriod(pattern, params, {
     size: Math.min(size, MAX_PROBED_NODES),
     interval,
   });
-  return { allowance: defaultAllowance(cluster) + slowestTimer, isAllowanceEstimate: true };
+  return { duration: defaultAllowance(cluster) + slowestTimer, isEstimate: true };
 }
 
 /** Returns the longest period of the timers that a node starts with `every`. */

@@ -42,7 +42,13 @@ export async function runPatternTestTrial(
 ): Promise<PatternTrial> {
   const { counts, ...pattern } = patterns[name]!;
   const parsed = pattern.params.parse(params) as PatternConfiguration['params'];
-  const use: PatternConfiguration = { label: name, name, params: parsed, ...(counts && { counts }) };
+  const use: PatternConfiguration = {
+    kind: 'protocol',
+    label: name,
+    name,
+    params: parsed,
+    ...(counts && { counts }),
+  };
   const scenario = planFirstTestTrial(
     {
       topology: { shape: 'all-to-all', nodes },

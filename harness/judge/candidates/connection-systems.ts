@@ -1,5 +1,10 @@
 /** Describes connection systems as the subjects of a run. */
-import type { PatternConfiguration, PlannedScenario } from '../../base/model.ts';
+import type {
+  ConnectionSystemConfiguration,
+  PlannedScenario,
+  RealSystemConfiguration,
+} from '../../base/model.ts';
+import { isInVirtualTime } from '../../base/subject.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { CONNECTION_ROLES, type ConnectionDescription } from '../../catalogue/systems/connection/define.ts';
 import type { SettingValues } from '../../catalogue/systems/model/define.ts';
@@ -18,34 +23,31 @@ const MAX_LIVE_CLIENTS = 16;
  * @param values all of its settings, whereas `identity.params` has only those that the user changed
  */
 export function buildConnectionPattern(
-  identity: Pick<PatternConfiguration, 'label' | 'name' | 'params'> & { readonly file: string },
+  identity: Pick<ConnectionSystemConfiguration, 'label' | 'name' | 'file' | 'params' | 'mode'>,
   { watchers, clients, roles }: ConnectionDescription,
   values: SettingValues,
-): PatternConfiguration {
+): ConnectionSystemConfiguration {
   const interval = values['interval']!;
   const timeout = values['timeout']!;
-  const commands = CONNECTION_ROLES.filter((role) => roles[role].kind === 'command');
   return {
+    kind: 'connection',
     ...identity,
     counts: 'suspect',
-    isProduct: true,
-    lacksClient: true,
     heartbeat: { interval, transport: 'stream' },
-    allowance: RECONNECT_ALLOWANCE_FACTOR * (interval + timeout),
-    connection: {
-      interval,
-      timeout,
-      watchers,
-      ...(clients > 1 && { clients }),
-      ...(commands.length > 0 && { commands }),
-    },
+    allowance: { duration: RECONNECT_ALLOWANCE_FACTOR * (interval + timeout), isEstimate: false },
+    timeout,
+    watchers,
+    clients,
+    commands: CONNECTION_ROLES.filter((role) => roles[role].kind === 'command'),
   };
 }
 
 /** Throws unless the systems can share the nodes and the checks of a scenario. */
-export function rejectIncompatibleSystems(patterns: readonly PatternConfiguration[], where: string): void {
+export function rejectIncompatibleSystems(systems: readonly RealSystemConfiguration[], where: string): void {
   const kinds = new Set(
-    patterns.map(({ connection }) => connection && `${connection.watchers} ${connection.clients}`),
+    systems.map((system) =>
+      system.kind === 'connection' ? `${system.watchers} ${system.clients}` : undefined,
+    ),
   );
   if (kinds.size === 1) return;
   const message = kinds.has(undefined)
@@ -54,9 +56,8 @@ export function rejectIncompatibleSystems(patterns: readonly PatternConfiguratio
   throw new FlatlineError('conflicting-options', message, { where, fix: 'run them one at a time' });
 }
 
-export function rejectTooManyLiveClients({ label, connection, virtualTime }: PatternConfiguration): void {
-  const clients = connection?.clients ?? 1;
-  if (virtualTime || clients <= MAX_LIVE_CLIENTS) return;
+export function rejectTooManyLiveClients({ label, clients, mode }: ConnectionSystemConfiguration): void {
+  if (mode === 'virtual' || clients <= MAX_LIVE_CLIENTS) return;
   throw new FlatlineError(
     'too-large',
     `a live run supports at most ${MAX_LIVE_CLIENTS} clients, but ${label} has ${clients}`,
@@ -67,10 +68,10 @@ export function rejectTooManyLiveClients({ label, connection, virtualTime }: Pat
 }
 
 export function testsConnectionSystems({ candidates }: Pick<PlannedScenario, 'candidates'>): boolean {
-  return candidates.some(({ pattern }) => pattern?.connection);
+  return candidates.some(({ pattern }) => pattern?.kind === 'connection');
 }
 
 /** Whether the programs of a scenario's real systems are simulated. */
 export function runsInVirtualTime({ candidates }: Pick<PlannedScenario, 'candidates'>): boolean {
-  return candidates.some(({ pattern }) => pattern?.virtualTime);
+  return candidates.some(({ pattern }) => isInVirtualTime(pattern));
 }

@@ -104,15 +104,22 @@ function expandPatternUses(
     const isTaken = file !== undefined && Object.hasOwn(patterns, name);
     const label = [isTaken ? spec.use : name, ...shown].join(' ');
     const params = parsed.data as PatternConfiguration['params'];
-    const readmission = computePatternAllowance(pattern, params, cluster);
-    const { allowance } = readmission;
-    if (!(Number.isFinite(allowance) && allowance > 0)) {
-      const message = `${name}: allowance() must return a positive time in milliseconds, not ${allowance}`;
+    const allowance = computePatternAllowance(pattern, params, cluster);
+    if (!(Number.isFinite(allowance.duration) && allowance.duration > 0)) {
+      const message = `${name}: allowance() must return a positive time in milliseconds, not ${allowance.duration}`;
       problems.push({ path: PATTERN_KEY_PATH, message });
       return [];
     }
     return [
-      { label, name, ...(file !== undefined && { file }), params, ...(counts && { counts }), ...readmission },
+      {
+        kind: 'protocol',
+        label,
+        name,
+        ...(file !== undefined && { file }),
+        params,
+        ...(counts && { counts }),
+        allowance,
+      },
     ];
   });
 }

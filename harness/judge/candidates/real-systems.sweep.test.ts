@@ -6,7 +6,7 @@ const resolve = (...written: string[]) => resolveRealSystems({ written, folder: 
 test('a sweep gives the same configurations as a list', async () => {
   const swept = await resolve('etcd@3.5:election-timeout=1000|2000');
   expect(swept).toEqual(await resolve('etcd@3.5:election-timeout=1000', 'etcd@3.5:election-timeout=2000'));
-  expect(swept.patterns.filter(({ isProduct }) => isProduct)).toMatchObject([
+  expect(swept.patterns.filter(({ kind }) => kind === 'cluster')).toMatchObject([
     { label: 'etcd@3.5 election-timeout=1s', version: '3.5', params: { 'election-timeout': 1000 } },
     { label: 'etcd@3.5 election-timeout=2s', version: '3.5', params: { 'election-timeout': 2000 } },
   ]);

@@ -4,7 +4,16 @@
  */
 
 import { resolve } from 'node:path';
-import type { Candidate, ClusterKind, Ms, PatternConfiguration } from '../../base/model.ts';
+import type {
+  Candidate,
+  ClusterKind,
+  ClusterSystemConfiguration,
+  ModelConfiguration,
+  MonitoringRole,
+  Ms,
+  RealSystemConfiguration,
+  SystemMode,
+} from '../../base/model.ts';
 import type { UnreadInputOptions } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
@@ -117,7 +126,7 @@ async function areAllUserPrograms(
 export interface ResolvedRealSystems {
   readonly candidates: readonly Candidate[];
   /** One entry for each real system and each model. Each entry runs in separate trials. */
-  readonly patterns: readonly PatternConfiguration[];
+  readonly patterns: readonly (RealSystemConfiguration | ModelConfiguration)[];
   readonly configured: readonly ConfiguredSystem[];
   readonly members: number;
   /** The title of the system that needs the most nodes. */
@@ -130,11 +139,10 @@ export interface ResolvedRealSystems {
   readonly modelAdvice?: string | undefined;
 }
 
-/** @param mode is added to the configuration of each system */
 export async function resolveRealSystems(
   wanted: RequestedRealSystems,
   reading: UnreadInputOptions = {},
-  mode: Pick<PatternConfiguration, 'virtualTime'> = {},
+  mode: SystemMode = 'live',
 ): Promise<ResolvedRealSystems> {
   const resolved = await Promise.all(
     expandSweeps(wanted).map((text) => resolveRealSystem(text, wanted, reading, mode)),
@@ -144,10 +152,10 @@ export async function resolveRealSystems(
   if (duplicate !== undefined)
     throw new FlatlineError('conflicting-options', `"${duplicate}" is listed twice`, { where: wanted.where });
   rejectIncompatibleSystems(
-    resolved.map(({ realSystem }) => realSystem.pattern!),
+    resolved.map(({ realSystem }) => realSystem.pattern),
     wanted.where,
   );
-  const candidates = resolved.flatMap(({ realSystem, model }) =>
+  const candidates = resolved.flatMap(({ realSystem, model }): Candidate[] =>
     model ? [realSystem, model] : [realSystem],
   );
   const models = resolved.flatMap(({ model }) => model ?? []);
@@ -157,7 +165,7 @@ export async function resolveRealSystems(
     candidates,
     configured,
     // The models come first, so that a run that is killed early still has their trials.
-    patterns: [...models, ...resolved.map(({ realSystem }) => realSystem)].map(({ pattern }) => pattern!),
+    patterns: [...models, ...resolved.map(({ realSystem }) => realSystem)].map(({ pattern }) => pattern),
     members,
     title: resolved.find((system) => system.members === members)!.title,
     slowest: Math.max(...resolved.map(({ slowest }) => slowest)),
@@ -174,7 +182,7 @@ async function resolveRealSystem(
   text: string,
   { folder, settings }: RequestedRealSystems,
   reading: UnreadInputOptions,
-  mode: Pick<PatternConfiguration, 'virtualTime'>,
+  mode: SystemMode,
 ) {
   const { system: written, version } = resolveStartableSystemSpec(text);
   const current = await loadSystemWithCurrentValues(written, settings, { folder, reading });
@@ -194,14 +202,14 @@ async function resolveRealSystem(
   const configured = { written, system, values: currentValues };
   const common = { configured, title: system.title, warnings: listSettingsFileNotices(settingsFile) };
   if (system.connection) {
-    const identity = { label, name, file: file!, params: values };
-    const pattern = { ...buildConnectionPattern(identity, system.connection, currentValues), ...mode };
+    const identity = { label, name, file: file!, params: values, mode };
+    const pattern = buildConnectionPattern(identity, system.connection, currentValues);
     rejectTooManyLiveClients(pattern);
-    const { interval, timeout } = pattern.connection!;
-    const realSystem: Candidate = { label, detector: name, params: values, pattern };
+    const realSystem = { label, detector: name, params: values, pattern } satisfies Candidate;
     const members = 1 + system.connection.clients;
     // A periodic check can take a second period to find that a reply is missing.
-    return { ...common, realSystem, model: undefined, members, slowest: 2 * (interval + timeout) };
+    const slowest = 2 * (pattern.heartbeat.interval + pattern.timeout);
+    return { ...common, realSystem, model: undefined, members, slowest };
   }
   const { run } = system;
   if (!run) throw notStartableError(name, system);
@@ -210,33 +218,42 @@ async function resolveRealSystem(
   const hasAllowance = slowest > 0 && !(run.log ?? system.log)?.lacksTrust;
   const heartbeat = { interval, transport: system.transport ?? 'oneshot' } as const;
   const notice = formatUsingDefaultsNotice(settingsFile);
-  const pattern: PatternConfiguration = {
+  const pattern: ClusterSystemConfiguration = {
+    kind: 'cluster',
     label,
     name,
     ...(file !== undefined && { file }),
     params: values,
-    ...({ counts: 'suspect', isProduct: true, heartbeat } as const),
-    ...(hasAllowance && { allowance: computeSystemAllowance(slowest, interval) }),
-    ...(hasAllowance && !hasModel(system) && { isAllowanceEstimate: true as const }),
+    counts: 'suspect',
+    heartbeat,
+    mode,
+    hasClient: Boolean(run.client) && mode === 'live',
+    roles: listMonitoringRoles(run),
+    announcesShutdown: Boolean(run.announcesShutdown),
+    ...(hasAllowance && {
+      allowance: { duration: computeSystemAllowance(slowest, interval), isEstimate: !hasModel(system) },
+    }),
     ...(notice !== undefined && { defaultsNotice: notice }),
-    ...((!run.client || mode.virtualTime) && { lacksClient: true as const }),
     ...(version !== undefined && { version }),
-    ...((run.judges === 'leader' || run.judges === 'both') && { judgesLeader: true as const }),
-    ...((run.judges === 'one' || run.judges === 'both') && { oneJudges: true as const }),
     ...(system.lossMitigations && { lossMitigations: system.lossMitigations }),
-    ...(run.announcesShutdown && { announcesShutdown: true as const }),
-    ...mode,
   };
-  const realSystem: Candidate = { label, detector: name, params: values, pattern };
+  const realSystem = { label, detector: name, params: values, pattern } satisfies Candidate;
   return {
     ...common,
     realSystem,
     model: hasModel(system)
-      ? await buildModelCandidate(realSystem, { name, file }, Object.fromEntries(shown), folder)
+      ? await buildModelCandidate(pattern, Object.fromEntries(shown), folder)
       : undefined,
     members: run.members,
     slowest,
   };
+}
+
+function listMonitoringRoles({ judges }: NonNullable<System['run']>): MonitoringRole[] {
+  const roles: MonitoringRole[] = [];
+  if (judges === 'leader' || judges === 'both') roles.push('leader');
+  if (judges === 'one' || judges === 'both') roles.push('controller');
+  return roles;
 }
 
 /**
@@ -259,26 +276,24 @@ function formatLabelValue({ settings, connection }: System, name: string, value:
  * scenario, with each node sending heartbeats to all others.
  */
 async function buildModelCandidate(
-  { label, pattern }: Candidate,
-  { name, file }: Pick<PatternConfiguration, 'name'> & { readonly file: string | undefined },
+  { label, name, file, heartbeat }: ClusterSystemConfiguration,
   settings: Record<string, string>,
   folder: string,
-): Promise<Candidate> {
-  const { heartbeat } = pattern!;
+): Promise<Candidate & { readonly pattern: ModelConfiguration }> {
   const use = file ?? name;
   const spec = { use: `${SYSTEM_MODEL_PREFIX}${use}`, with: { scale: 1, ...settings }, grid: {} };
-  const { candidates, problems } = await resolveCandidates([spec], heartbeat!.interval, folder);
+  const { candidates, problems } = await resolveCandidates([spec], heartbeat.interval, folder);
   if (problems.length > 0)
     throw new FlatlineError('invalid-value', formatProblemList(problems.map(({ message }) => message)), {
       where: 'flag --system',
     });
   const [candidate] = candidates as [Candidate];
-  const params = (await loadPattern({ name: 'push' })).params.parse({}) as PatternConfiguration['params'];
+  const params = (await loadPattern({ name: 'push' })).params.parse({}) as ModelConfiguration['params'];
   return {
     ...candidate,
     label: candidate.label.replace(use, name),
     modelOf: label,
-    pattern: { label: `model of ${label}`, name: 'push', params, heartbeat: heartbeat! },
+    pattern: { kind: 'model', label: `model of ${label}`, name: 'push', params, heartbeat },
   };
 }
 

@@ -1,6 +1,7 @@
 /** Collects the data for the timeline charts of a scenario, while its trials are scored. */
 import type { PlannedScenario } from '../../base/model.ts';
 import type { LinkTimeline } from '../../base/result/timeline.ts';
+import { isRealSystem } from '../../base/subject.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { buildLinkTimelines } from './description.ts';
 import type { TrialPairOpinions } from './pairs.ts';
@@ -42,7 +43,7 @@ export class LinkTimelineCollector {
    */
   #canDraw({ plan }: RecordedTrial): boolean {
     if (this.#planned.cluster !== 'real') return true;
-    return plan.pattern?.isProduct === true && this.#drawnProtocols.size === 0;
+    return isRealSystem(plan.pattern) && this.#drawnProtocols.size === 0;
   }
 
   /** Returns the existing charts, with the suspicions of another protocol added. */

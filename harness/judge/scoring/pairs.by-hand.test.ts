@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { PatternConfiguration } from '../../base/model.ts';
+import { buildTestClusterSystem, buildTestProtocol } from '../../dev/testing/literal-patterns.ts';
 import {
   buildLiteralObservation,
   buildLiteralTrial,
@@ -12,7 +12,7 @@ import {
 import type { NodeIncarnation, Observation, RecordedTrial } from '../../trace/trace.ts';
 import { buildObserverPeerPairs, buildPairScoringInput } from './pairs.ts';
 
-const PROTOCOL: PatternConfiguration = { label: 'swim', name: 'swim', params: {}, counts: 'suspect' };
+const PROTOCOL = buildTestProtocol('swim', { counts: 'suspect' });
 const crashed = (from: number, until: number, given = {}) =>
   buildTestNodeLife(from, until, { crashed: true, ...given });
 
@@ -48,7 +48,7 @@ const pairsIn = (
 
 test('a pair has the heartbeats that arrived, without duplicates, unless a protocol decides by itself', () => {
   const observations = [buildLiteralObservation(N1_TO_OBSERVER_LINK, [100, 200, 200, 300])];
-  const push = { label: 'push', name: 'push', params: {} };
+  const push = buildTestProtocol('push');
   for (const plan of [{}, { pattern: push }]) {
     const [pair] = buildObserverPeerPairs(buildLiteralTrial(plan, { observations }));
     expect([...pair!.fresh.at]).toEqual([100, 200, 300]);
@@ -98,7 +98,7 @@ describe('where members judge only their leader', () => {
       ...pairsIn(
         [first, buildTestNodeLife(2000, 3000)],
         [watching('n2', {})],
-        { judgesLeader: true },
+        buildTestClusterSystem({ roles: ['leader'] }),
         given,
       )[0]!.fresh.at,
     ];
@@ -128,7 +128,7 @@ describe('where members judge only their leader', () => {
 
 describe('where one member judges a crash at 1 s, it is the first', () => {
   const judges = (observations: Observation[], later = [buildTestNodeLife(2000, 3000)]) =>
-    pairsIn([crashed(0, 1000), ...later], observations, { oneJudges: true })
+    pairsIn([crashed(0, 1000), ...later], observations, buildTestClusterSystem({ roles: ['controller'] }))
       .filter(({ fresh }) => fresh.at[0] === 0)
       .map(({ observation: { link } }) => link.to);
   const slow = watching('n3', { 0: 'trust', 1800: 'suspect' });
@@ -195,7 +195,7 @@ describe('the view of a pair', () => {
       faultRecords: [buildTestFaultRecord(0, [1200, 1200], [1500, 1900])],
       observations: [watching('observer', {})],
     };
-    const real = buildLiteralTrial({ ...plan, pattern: { ...PROTOCOL, isProduct: true } }, given);
+    const real = buildLiteralTrial({ ...plan, pattern: buildTestClusterSystem() }, given);
     expect(viewIn(real)).toMatchObject({ widestBracket: 50, restarts: [{ from: 1500, until: 1900 }] });
     expect(viewIn(buildLiteralTrial({ ...plan, pattern: PROTOCOL }, given))).not.toHaveProperty('restarts');
   });

@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import type { MonitoringRole } from '../../base/model.ts';
+import { buildTestClusterSystem } from '../../dev/testing/literal-patterns.ts';
 import { buildObserverPeerPairs } from './pairs.ts';
 
 const names = ['n1', 'n2', 'n3', 'n4'];
@@ -7,10 +9,14 @@ const names = ['n1', 'n2', 'n3', 'n4'];
  * Returns the nodes that are expected to detect the crash of a node at 5 s, in a cluster that n1 leads.
  * `opinions` gives the time at which each other node began to suspect the crashed node.
  */
-const noticedBy = (crashed: string, judges: object, opinions: Readonly<Record<string, number>> = {}) => {
+const noticedBy = (
+  crashed: string,
+  roles: MonitoringRole[],
+  opinions: Readonly<Record<string, number>> = {},
+) => {
   const trial = {
     plan: {
-      pattern: { counts: 'suspect', ...judges },
+      pattern: buildTestClusterSystem({ roles }),
       scenario: { heartbeat: { interval: 100 }, truth: {} },
       faultEvents: [],
     },
@@ -39,14 +45,14 @@ const noticedBy = (crashed: string, judges: object, opinions: Readonly<Record<st
 };
 
 test('where members judge only their leader, nobody notices other crashes', () => {
-  expect(noticedBy('n1', {})).toEqual(['n2', 'n3', 'n4']);
-  expect(noticedBy('n1', { judgesLeader: true })).toEqual(['n2', 'n3', 'n4']);
-  expect(noticedBy('n3', { judgesLeader: true })).toEqual([]);
+  expect(noticedBy('n1', [])).toEqual(['n2', 'n3', 'n4']);
+  expect(noticedBy('n1', ['leader'])).toEqual(['n2', 'n3', 'n4']);
+  expect(noticedBy('n3', ['leader'])).toEqual([]);
 });
 
 test('where one member judges, the first one that noticed a crash counts, and a missed crash counts once', () => {
-  expect(noticedBy('n3', { oneJudges: true }, { n2: 7000, n4: 6000 })).toEqual(['n4']);
-  expect(noticedBy('n1', { oneJudges: true })).toHaveLength(1);
-  expect(noticedBy('n1', { oneJudges: true, judgesLeader: true })).toEqual(['n2', 'n3', 'n4']);
-  expect(noticedBy('n3', { oneJudges: true, judgesLeader: true }, { n1: 6000 })).toEqual(['n1']);
+  expect(noticedBy('n3', ['controller'], { n2: 7000, n4: 6000 })).toEqual(['n4']);
+  expect(noticedBy('n1', ['controller'])).toHaveLength(1);
+  expect(noticedBy('n1', ['leader', 'controller'])).toEqual(['n2', 'n3', 'n4']);
+  expect(noticedBy('n3', ['leader', 'controller'], { n1: 6000 })).toEqual(['n1']);
 });

@@ -2,6 +2,8 @@
  * Builds the observer–peer pairs of a trial. Each pair combines the heartbeats that the observer received
  * with the ground truth.
  */
+
+import { isRealSystem } from '../../base/subject.ts';
 import { getTrialLookups } from '../../trace/lookups.ts';
 import { intersectSpans, type OpinionTimeline, type TimeSpan } from '../../trace/timeline.ts';
 import type { Observation, RecordedTrial } from '../../trace/trace.ts';
@@ -107,7 +109,7 @@ export function buildPairScoringInput(
     interval: plan.scenario.heartbeat.interval,
     end: end.end,
     stopped: end.how !== 'complete',
-    ...(plan.pattern?.isProduct && {
+    ...(isRealSystem(plan.pattern) && {
       widestBracket: MAX_SYSTEM_CRASH_TIME_UNCERTAINTY_MS,
       restarts: findNodeRestartSpans(trial),
     }),

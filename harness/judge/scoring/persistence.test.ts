@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { buildTestClusterSystem, buildTestProtocol } from '../../dev/testing/literal-patterns.ts';
 import {
   buildLiteralScenario,
   buildLiteralTrial,
@@ -214,7 +215,8 @@ describe('the end of an allowance', () => {
 });
 
 describe('the allowance of a trial', () => {
-  const pattern = { label: 'own', name: 'own', params: {}, allowance: 3000 };
+  const allowance = { duration: 3000, isEstimate: false };
+  const pattern = buildTestProtocol('own', { allowance });
   const scenario = buildLiteralScenario({ truth: { paused: 'trust', partitioned: 'trust', allowance: 70 } });
 
   test.each([
@@ -247,7 +249,7 @@ describe('the allowance of a trial', () => {
       buildTestFaultEvent({ kind: 'down', node: 'n1' }, 1500, 1600),
       buildTestFaultEvent({ kind: 'down', node: 'n1', silent: true }, 2000, 2300),
     ];
-    const product = { ...pattern, counts: 'suspect', isProduct: true };
+    const product = buildTestClusterSystem({ allowance });
     const trial = buildLiteralTrial(
       { pattern: product, faultEvents },
       { product: { leaders: [], blind: [] } },

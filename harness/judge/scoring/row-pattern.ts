@@ -7,6 +7,7 @@ import type { Candidate, Ms, Scenario } from '../../base/model.ts';
 import { getPatternIntervalOverride } from '../../base/pattern-interval.ts';
 import type { Row } from '../../base/result/row.ts';
 import type { ScenarioResult } from '../../base/result.ts';
+import { asClusterSystem } from '../../base/subject.ts';
 import { parseDuration } from '../../base/util/units.ts';
 
 /**
@@ -17,21 +18,20 @@ export function describeScenarioPatterns(
   { heartbeat, topology }: Scenario,
   candidates: readonly Candidate[],
 ): Pick<ScenarioResult, 'patterns' | 'writtenTopology' | 'defaultsNotice'> {
-  const defaultsNotice = candidates.find(({ pattern }) => pattern?.defaultsNotice)?.pattern?.defaultsNotice;
+  const defaultsNotice = candidates
+    .map(({ pattern }) => asClusterSystem(pattern)?.defaultsNotice)
+    .find(Boolean);
   if (heartbeat.pattern.length === 0) return defaultsNotice === undefined ? {} : { defaultsNotice };
-  const withPattern = candidates.filter(({ pattern }) => pattern !== undefined);
-  const patterns = [...Map.groupBy(withPattern, ({ pattern }) => pattern!.label).values()].map(
-    (patternCandidates) => {
-      const pattern = patternCandidates[0]!.pattern!;
-      const interval = getPatternIntervalOverride(pattern) ?? heartbeat.interval;
-      return {
-        label: pattern.label,
-        name: pattern.name,
-        interval,
-        rows: patternCandidates.map((candidate) => candidate.label),
-      };
-    },
-  );
+  const rows = candidates.flatMap(({ label, pattern }) => (pattern ? { label, pattern } : []));
+  const patterns = [...Map.groupBy(rows, ({ pattern }) => pattern.label).values()].map((patternRows) => {
+    const { pattern } = patternRows[0]!;
+    return {
+      label: pattern.label,
+      name: pattern.name,
+      interval: getPatternIntervalOverride(pattern) ?? heartbeat.interval,
+      rows: patternRows.map(({ label }) => label),
+    };
+  });
   return { patterns, ...(topology.shape === 'star' && { writtenTopology: 'star' }) };
 }
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { FaultEffect, TrialPlan } from '../../base/model.ts';
+import { buildTestProtocol } from '../../dev/testing/literal-patterns.ts';
 import {
   buildLiteralScenario,
   buildLiteralTrial,
@@ -164,7 +165,7 @@ describe('the most pairs that one fault affects', () => {
   });
 
   test('with a heartbeat pattern are both directions to each other node', () => {
-    const pattern = { label: 'ring', name: 'ring', params: {} };
+    const pattern = buildTestProtocol('ring');
     expect(most({ pattern, faultEvents: [buildTestFaultEvent(PAUSE, 1200, 1300)] })).toBe(2 * 4);
   });
 

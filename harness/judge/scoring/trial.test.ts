@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Candidate, Expectation, PlannedScenario, TrialPlan } from '../../base/model.ts';
+import { buildTestProtocol } from '../../dev/testing/literal-patterns.ts';
 import {
   buildHeartbeatColumns,
   buildLiteralObservation,
@@ -21,7 +22,7 @@ const fixed = (timeout: number): Candidate => ({
   detector: 'fixed',
   params: { timeout },
 });
-const RING = { label: 'ring', name: 'ring', params: {} };
+const RING = buildTestProtocol('ring');
 
 const N1_SUSPECTED: Expectation = {
   phase: 'crash',

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { buildTestClusterSystem, buildTestProtocol } from '../../dev/testing/literal-patterns.ts';
 import {
   buildLiteralObservation,
   buildLiteralScenario,
@@ -86,10 +87,10 @@ describe('a link is blocked', () => {
     const faultEvents = [
       buildTestFaultEvent(buildPartitionEffect({ from: 'observer', to: 'n1' }), 1000, 1500),
     ];
-    const pattern = { label: 'ring', name: 'ring', params: {} };
+    const pattern = buildTestProtocol('ring');
     expect(truthOfN1(buildLiteralTrial({ faultEvents })).blocked).toEqual([]);
     expect(truthOfN1(buildLiteralTrial({ faultEvents, pattern })).blocked).toEqual([]);
-    const real = buildLiteralTrial({ faultEvents, pattern: { ...pattern, isProduct: true } });
+    const real = buildLiteralTrial({ faultEvents, pattern: buildTestClusterSystem() });
     expect(truthOfN1(real).blocked).toEqual([span(1000, 1500)]);
   });
 });

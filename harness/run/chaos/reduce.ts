@@ -1,6 +1,7 @@
 /** Reduces one failed trial of a chaos search, by replaying it with other faults. */
 import { isDeepStrictEqual } from 'node:util';
 import type { ChaosFault, Ms, PlannedScenario, TrialPlan } from '../../base/model.ts';
+import { isInVirtualTime } from '../../base/subject.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';
 import { minimizeFaults } from './minimize.ts';
 import { listReconnects } from './reconnects.ts';
@@ -52,7 +53,7 @@ export async function reduceFailedTrial(
   if (!(await fails(original))) return { plan, isPartial };
 
   const listStarts = async (faults: readonly ChaosFault[]) => {
-    const outcome = plan.pattern?.virtualTime && faults.length > 0 ? await replay(faults) : undefined;
+    const outcome = isInVirtualTime(plan.pattern) && faults.length > 0 ? await replay(faults) : undefined;
     return outcome && 'trial' in outcome ? listReconnects(outcome.trial) : [];
   };
   const lastStart = original.at(-1)?.at ?? 0;

@@ -1,5 +1,6 @@
 /** Simulates single trials that belong to no run, of detectors, protocols or programs. */
 import type { TrialPlan } from '../../base/model.ts';
+import { isInVirtualTime } from '../../base/subject.ts';
 import { asFlatlineError, EXIT_CODES } from '../../base/util/errors.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { simulateTrial } from '../cluster/simulated/simulate.ts';
@@ -21,7 +22,7 @@ export class TrialReplayer {
   /** @throws once `stop` is aborted, and for an error that is not a program's own */
   async replay(plan: TrialPlan): Promise<ReplayOutcome> {
     this.#stop.throwIfAborted();
-    if (plan.pattern?.virtualTime) return this.#replayPrograms(plan);
+    if (isInVirtualTime(plan.pattern)) return this.#replayPrograms(plan);
     const trial = await simulateTrial(plan, { stopped: () => this.#stop.aborted, reached: () => undefined });
     this.#stop.throwIfAborted();
     return { trial };

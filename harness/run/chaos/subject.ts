@@ -3,6 +3,7 @@ import { relative, sep } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
 import type { Candidate, Ms, PatternConfiguration } from '../../base/model.ts';
+import { isRealSystem } from '../../base/subject.ts';
 import { toScenarioParamSyntax } from '../../base/util/params.ts';
 import { isObjectDetector } from '../../judge/candidates/kinds.ts';
 import { splitLabelIntoNameAndParams } from '../../judge/candidates/label.ts';
@@ -19,7 +20,7 @@ import type { ScenarioOverrides } from '../scenario/overrides.ts';
 /** Returns the flags that select only this configuration, with paths from the working directory. */
 export async function buildSubjectOverrides(candidate: Candidate, interval: Ms): Promise<ScenarioOverrides> {
   const { pattern } = candidate;
-  if (pattern?.isProduct)
+  if (isRealSystem(pattern))
     return {
       systems: normalizeRequestedSystems({ written: formatPattern(pattern), where: 'flag --system' }),
     };

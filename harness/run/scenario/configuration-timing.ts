@@ -1,6 +1,11 @@
 /** Plans each configuration in a sweep of connection systems with its own interval and timeout. */
 import { isDeepStrictEqual } from 'node:util';
-import type { PatternConfiguration, PlannedScenario, Scenario, ScenarioChecks } from '../../base/model.ts';
+import type {
+  ConnectionSystemConfiguration,
+  PlannedScenario,
+  Scenario,
+  ScenarioChecks,
+} from '../../base/model.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
 import { adaptScenario } from './adapt.ts';
 import type { ScenarioLoadRequest } from './overrides.ts';
@@ -20,9 +25,9 @@ export async function timeEachConfiguration(
   systems: ResolvedRealSystems,
   shared: Scenario,
 ): Promise<TimedTrials | undefined> {
-  const { patterns } = systems;
-  const timings = new Set(patterns.map(({ connection }) => `${connection?.interval} ${connection?.timeout}`));
-  if (request.parsed.relative.length === 0 || timings.size === 1) return undefined;
+  const patterns = systems.patterns.filter((pattern) => pattern.kind === 'connection');
+  const timings = new Set(patterns.map(({ heartbeat, timeout }) => `${heartbeat.interval} ${timeout}`));
+  if (request.parsed.relative.length === 0 || timings.size <= 1) return undefined;
 
   const timed: TimedTrials[] = [];
   for (const pattern of patterns)
@@ -46,10 +51,11 @@ export async function timeEachConfiguration(
 async function timeConfiguration(
   sharedRequest: ScenarioLoadRequest,
   systems: ResolvedRealSystems,
-  pattern: PatternConfiguration,
+  pattern: ConnectionSystemConfiguration,
   trials: number,
 ): Promise<TimedTrials> {
-  const parsed = await parseScenario(sharedRequest.given, pattern.connection);
+  const timing = { interval: pattern.heartbeat.interval, timeout: pattern.timeout };
+  const parsed = await parseScenario(sharedRequest.given, timing);
   const request = { ...sharedRequest, parsed };
   const adapted = adaptScenario(request, { ...systems, patterns: [pattern] });
   const scenario = { ...adapted.scenario, trials };
@@ -65,7 +71,7 @@ async function timeConfiguration(
  */
 function mergeChecks<Check extends ScenarioChecks[keyof ScenarioChecks][number]>(
   lists: readonly (readonly Check[])[],
-  patterns: readonly PatternConfiguration[],
+  patterns: readonly ConnectionSystemConfiguration[],
 ): Check[] {
   return lists[0]!.flatMap((first, position) => {
     const variants = lists.map((checks) => checks[position]!);

@@ -49,7 +49,8 @@ export function fitScenarioToSystems(
   customFaults: FaultDefinitionsByName,
   extraThresholds: readonly SharedThresholds[] = [],
 ): SystemFittedScenario {
-  const { heartbeat, connection } = patterns[0]!;
+  const first = patterns[0]!;
+  const connection = first.kind === 'connection' ? first : undefined;
   const highest = findHighestNodeNumber(body);
   // In a connection system, n1 is the sender, and the observer is another node.
   const needed = connection ? highest + 1 : highest;
@@ -62,7 +63,7 @@ export function fitScenarioToSystems(
       where: 'flag --system',
       fix: `choose another scenario, such as crash, or write one that uses only ${connection ? 'client and server' : `n1 to n${members}`}`,
     });
-  const interval = Math.max(...patterns.map((pattern) => pattern.heartbeat!.interval));
+  const interval = Math.max(...patterns.map((pattern) => pattern.heartbeat.interval));
   const found = body.stretch === false ? undefined : findShortestFault(body, customFaults);
   // A connection must survive short faults, so only crashes are a reason to stretch its scenarios.
   const shortest = connection && !found?.isCrash ? undefined : found;
@@ -82,7 +83,7 @@ export function fitScenarioToSystems(
     body: {
       ...body,
       topology: { shape: 'members', nodes: members, ...(connection && { watchers: connection.watchers }) },
-      heartbeat: { ...body.heartbeat, ...heartbeat, interval, pattern: [] },
+      heartbeat: { ...body.heartbeat, ...first.heartbeat, interval, pattern: [] },
       ...stretchTimes(body, stretched, interval),
       ...(stretched > modelFactor && { timesWithoutLimits: stretchTimes(body, modelFactor, interval) }),
     },

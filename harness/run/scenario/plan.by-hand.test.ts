@@ -172,8 +172,8 @@ describe('times', () => {
 
 test('each pattern gets the same trials, with its own heartbeat settings', () => {
   const patterns = [
-    { label: 'swim', name: 'swim', params: {} },
-    { label: 'gossip', name: 'gossip', params: {}, heartbeat: { interval: 250 } },
+    { kind: 'protocol', label: 'swim', name: 'swim', params: {} },
+    { kind: 'model', label: 'gossip', name: 'gossip', params: {}, heartbeat: { interval: 250 } },
   ] as PatternConfiguration[];
   const given = buildTestScenario({ ...phaseWith({ fault: 'crash', node: 'n1' }), trials: 3 });
   const { trials, planOf } = planTrials(given, 42, () => undefined, {}, patterns);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { PatternConfiguration } from '../../base/model.ts';
+import { buildTestConnectionSystem } from '../../dev/testing/literal-patterns.ts';
 import { SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { loadScenario } from './load.ts';
 import type { ScenarioOverrides } from './overrides.ts';
@@ -61,14 +61,7 @@ test('`timeout` and `promise` are an error for detectors', async () => {
 });
 
 async function timeSilence(settings: readonly { interval: number; timeout: number }[]) {
-  const patterns = settings.map(
-    (timing): PatternConfiguration => ({
-      label: 'mine',
-      name: 'mine',
-      params: timing,
-      connection: { ...timing, watchers: ['client'] },
-    }),
-  );
+  const patterns = settings.map((timing) => buildTestConnectionSystem({ ...timing, params: timing }));
   const parsed = await parseScenario(SILENCE);
   const untimed = { given: SILENCE, parsed, flags: {}, overrides: {}, context: { flags: [] } };
   const { request, warnings } = await applySubjectTiming(

@@ -27,7 +27,10 @@ export async function applySubjectTiming(
 
   const intervals = overrides.interval ?? [parsed.body.heartbeat.interval];
   const timings: SubjectTiming[] = systems
-    ? systems.patterns.map(({ connection, heartbeat }) => connection ?? { interval: heartbeat!.interval })
+    ? systems.patterns.map((pattern) => ({
+        interval: pattern.heartbeat.interval,
+        timeout: pattern.kind === 'connection' ? pattern.timeout : undefined,
+      }))
     : intervals.map((interval) => ({ interval }));
   const timeouts = timings.flatMap(({ timeout }) => timeout ?? []);
   const hasTimeouts = timeouts.length === timings.length;

@@ -12,7 +12,7 @@ const RUN_LIVE = 'run it live, without --simulate';
 /** Throws unless every command of every node has the form `node FILE`, for the running version of Node.js. */
 export function rejectUnsimulatedCommands({ configured, patterns, modelAdvice }: ResolvedRealSystems): void {
   const fix = modelAdvice === undefined ? RUN_LIVE : `${RUN_LIVE}, or ${modelAdvice}`;
-  const pinned = patterns.find(({ version }) => version !== undefined);
+  const pinned = patterns.find((pattern) => pattern.kind === 'cluster' && pattern.version !== undefined);
   if (pinned)
     throw createRefusal(`${pinned.label} cannot run in virtual time: a simulation installs no versions`, fix);
   for (const { system, values } of configured) {

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Candidate } from '../../../base/model.ts';
+import { buildTestClusterSystem, buildTestProtocol } from '../../../dev/testing/literal-patterns.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { loadDetector } from '../load.ts';
 import { resolveCandidateByName } from '../resolve.ts';
@@ -105,7 +106,7 @@ test('nothing is measured beyond the limit on CPU time, or after an interrupt', 
 });
 
 test('says why a candidate cannot be measured', async () => {
-  const pattern = { label: 'p', name: 'p', params: {}, counts: 'dead' } as const;
+  const pattern = buildTestProtocol('p', { counts: 'dead' });
   const named = (label: string, more: Partial<Candidate>): Candidate => ({
     label,
     detector: label,
@@ -114,7 +115,7 @@ test('says why a candidate cannot be measured', async () => {
   });
   const found = await measured([
     named('swim', { pattern }),
-    named('etcd', { pattern: { ...pattern, isProduct: true } }),
+    named('etcd', { pattern: buildTestClusterSystem() }),
     named('model', { modelOf: 'etcd' }),
     named('program', { file: '/detector.py' }),
     named('object', { file: 'object:0' }),

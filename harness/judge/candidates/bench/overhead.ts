@@ -6,6 +6,7 @@ import { extname } from 'node:path';
 import { Piscina } from 'piscina';
 import type { DetectorOverhead, MeasuredOverhead } from '../../../base/measured.ts';
 import type { Candidate, Ms } from '../../../base/model.ts';
+import { isRealSystem } from '../../../base/subject.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import { isExternalProgram, isObjectDetector } from '../kinds.ts';
 import { loadDetector } from '../load.ts';
@@ -83,7 +84,7 @@ function whyNotMeasured(uses: readonly ConfigurationToMeasure[]): string | undef
 }
 
 function whyImpossible({ file, pattern, modelOf }: Candidate): string | undefined {
-  if (pattern?.isProduct) return 'flatline cannot measure the detector inside a real system';
+  if (isRealSystem(pattern)) return 'flatline cannot measure the detector inside a real system';
   if (modelOf !== undefined) return 'a model does not have the overhead of the real system';
   if (pattern?.counts !== undefined) return 'this protocol does not use a detector';
   if (isExternalProgram(file)) return 'the detector is an external program';

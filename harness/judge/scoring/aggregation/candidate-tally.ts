@@ -5,6 +5,7 @@ import type { CheckResult } from '../../../base/result/checks.ts';
 import type { Row } from '../../../base/result/row.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { CompositeTally } from '../../../base/stats/tally.ts';
+import { getSubjectTraits } from '../../../base/subject.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { measureDetectorStateBytes } from '../../candidates/bench/memory.ts';
 import { isExternalProgram, isScoredByReplay } from '../../candidates/kinds.ts';
@@ -229,7 +230,8 @@ export class CandidateTally extends CompositeTally<CandidateTotals> {
     const figures = { ...row.figures, ...(traffic && { traffic }), ...(processes && { processes }) };
     const { unreachable } = evidence;
     const mustDetectPartitions =
-      this.#candidate.pattern?.connection !== undefined && this.#scenario.truth.partitioned === 'suspect';
+      getSubjectTraits(this.#candidate.pattern).reportsConnections &&
+      this.#scenario.truth.partitioned === 'suspect';
     return {
       ...row,
       figures,

@@ -9,12 +9,13 @@ import {
   buildTestCrashOutcome,
   buildTestEvidence,
 } from '../../../dev/testing/literal-evidence.ts';
+import { buildTestClusterSystem } from '../../../dev/testing/literal-patterns.ts';
 import { EventDetectionTally } from '../aggregation/events.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
 import { evaluateThresholds, type ThresholdRunContext } from './checks.ts';
 import { readThresholds } from './thresholds.ts';
 
-const SYSTEM = { label: 'redis', name: 'redis', params: {}, isProduct: true } as const;
+const SYSTEM = buildTestClusterSystem();
 
 function check(metric: string, limit: string, evidence: Evidence, given: Partial<ThresholdRunContext> = {}) {
   const { thresholds, problems } = readThresholds({ [metric]: limit }, { phases: [] });

@@ -2,6 +2,7 @@
 import { getMaxAddedDelay, targetsLinks, targetsNode } from '../../../base/effects.ts';
 import type { FaultEffect, Link, LinkImpairment, Ms } from '../../../base/model.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
+import { getSubjectTraits } from '../../../base/subject.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import { getTrialLookups } from '../../../trace/lookups.ts';
 import { intersectSpans, mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
@@ -49,8 +50,7 @@ export function judgeChaosDetection(
  * frozen peer or a partition, so these count too. In a cluster, other nodes may vouch for the peer.
  */
 function findDeadSpans(trial: RecordedTrial, { observation, truth }: JudgedPair): TimeSpan[] {
-  const { pattern } = trial.plan;
-  const isDirect = !pattern || pattern.connection !== undefined;
+  const isDirect = getSubjectTraits(trial.plan.pattern).observesDirectly;
   const crashes = truth.lives.flatMap((life, i) =>
     life.crashed && (isDirect || shouldObserverDetectCrash(trial, observation.link, life))
       ? [{ from: life.until, until: truth.lives[i + 1]?.from ?? trial.end.end }]
@@ -89,7 +89,7 @@ function findExcusedSpans(trial: RecordedTrial, { observation }: JudgedPair): Ti
   const { link, life, from, until, opinions } = observation;
   const { pattern } = trial.plan;
   const excused = mergeSpans([...findImpairedSpans(trial, link), ...findReleases(trial, link)]);
-  if (!pattern?.counts || pattern.connection) return excused;
+  if (!pattern?.counts || getSubjectTraits(pattern).observesDirectly) return excused;
   // A restarted node may never have met the peer. Its trust is only assumed until it states an opinion.
   const unacquainted = life > 0 ? [{ from, until: opinions[0]![1]?.at ?? until }] : [];
   return mergeSpans([...excused, ...unacquainted, ...findMinoritySpans(trial, link)]);

@@ -1,6 +1,7 @@
 /** The chaos rules on the quiet time after the last fault. */
 import { getSendingNode, targetsLinks } from '../../../base/effects.ts';
 import { type Link, linkName, type Ms } from '../../../base/model.ts';
+import { getSubjectTraits } from '../../../base/subject.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import { hasOverlappingSpan, intersectSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
@@ -19,17 +20,18 @@ export function judgeChaosRecovery(
   const tail = { from: calm + bound, until: trial.end.end };
   if (tail.from >= tail.until) return undefined;
 
+  const { reportsConnections } = getSubjectTraits(trial.plan.pattern);
   const live = pairs.filter((pair) => isHealthyDuring(pair, tail));
   for (const { observation, truth, opinion } of live) {
     // An end of a connection needs a connection, whichever end gave up the last one.
-    const watched = (trial.plan.pattern?.connection ? undefined : truth.watched) ?? [tail];
+    const watched = (reportsConnections ? undefined : truth.watched) ?? [tail];
     const [wrong] = intersectSpans(opinion.spans('suspect', tail.from, tail.until), watched);
     if (!wrong) continue;
     const { from: peer, to: observer } = observation.link;
     const since = opinion.flips.findLast((at) => at <= wrong.from) ?? observation.from;
     const end = wrong.until < tail.until ? formatChaosTime(trial, wrong.until) : 'the end of the trial';
     const reason = formatDropReason(trial, observation.link, since);
-    const state = trial.plan.pattern?.connection ? 'had no connection to' : 'suspected';
+    const state = reportsConnections ? 'had no connection to' : 'suspected';
     const suspicion = `${observer} ${state} ${peer} from ${formatChaosTime(trial, since)}${reason} until ${end}`;
     return { violation: `the faults ended at ${formatChaosTime(trial, calm)}, but ${suspicion}` };
   }
@@ -79,7 +81,8 @@ function findEndOfFaults({ plan, faultRecords }: RecordedTrial): Ms {
   return faultRecords.reduce((latest, { faultEvent, began, ended }) => {
     const { effect, until } = plan.faultEvents[faultEvent]!;
     if (getSendingNode(effect) !== undefined) return latest;
-    const resetsOnce = plan.pattern?.connection && targetsLinks(effect) && effect.impairment.reset;
+    const resetsOnce =
+      getSubjectTraits(plan.pattern).isResetOnce && targetsLinks(effect) && effect.impairment.reset;
     return Math.max(latest, Number.isFinite(until) && !resetsOnce ? ended[1] : began[1]);
   }, plan.scenario.warmup);
 }

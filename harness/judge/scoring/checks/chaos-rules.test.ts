@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { ChaosRule, FaultEvent, Link, Ms, PatternConfiguration } from '../../../base/model.ts';
+import type { ChaosRule, FaultEvent, Link, Ms } from '../../../base/model.ts';
+import { buildTestConnectionSystem, buildTestProtocol } from '../../../dev/testing/literal-patterns.ts';
 import {
   buildLiteralObservation,
   buildLiteralTrial,
@@ -95,7 +96,7 @@ describe('detection', () => {
 
   test('a protocol that decides by itself is excused while it reaches no majority', () => {
     const judgeCrash = (ids: string[], ...faults: FaultEvent[]): string => {
-      const pattern: PatternConfiguration = { label: 'vote', name: 'vote', params: {}, counts: 'suspect' };
+      const pattern = buildTestProtocol('vote', { counts: 'suspect' });
       const faultEvents = [buildTestFaultEvent({ kind: 'down', node: 'n1' }, 1200, 3000), ...faults];
       const crashed = buildTestNodeHistory('n1', { lives: [buildTestNodeLife(0, 1200, { crashed: true })] });
       const trial = buildLiteralTrial(
@@ -139,10 +140,9 @@ describe('connection systems', () => {
 
   /** Judges a connection system whose last fault ends at 1500 ms. */
   function judgeConnection(client: Ms[], server: Ms[], attempts: Ms[] = [], rule = 'stability'): string {
-    const connection = { interval: 100, timeout: 100, watchers: ['client'] } as const;
     const trial = buildLiteralTrial(
       {
-        pattern: { label: 'own', name: 'own', params: {}, counts: 'suspect', isProduct: true, connection },
+        pattern: buildTestConnectionSystem({ interval: 100, timeout: 100 }),
         nodes: ['server', 'client'].map((id) => ({ id, offset: 0 })),
         links: [toClient, toServer],
         faultEvents: [buildTestFaultEvent(buildPartitionEffect(toClient, toServer), 1100, 1500)],

@@ -1,6 +1,7 @@
 /** States the rules of a chaos search as expectations, and checks them in a trial. */
 import type { Candidate, ChaosBounds, ChaosRule, Expectation, Scenario } from '../../../base/model.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
+import { getSubjectTraits, getWatchers, isRealSystem } from '../../../base/subject.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
 import type { OpinionTimeline } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
@@ -22,8 +23,8 @@ export function listChaosExpectations(
   };
   const names: ChaosRule['name'][] = ['detection'];
   // A system that has no allowance may never log that it trusts a node again.
-  if (!pattern?.isProduct || pattern.allowance !== undefined) names.push('recovery');
-  if (pattern?.connection) names.push('stability');
+  if (!isRealSystem(pattern) || pattern.allowance !== undefined) names.push('recovery');
+  if (getSubjectTraits(pattern).reportsConnections) names.push('stability');
   return names.map((name) => ({
     phase: phases.at(-1)!.name,
     opinion: name === 'detection' ? 'suspect' : 'trust',
@@ -49,7 +50,7 @@ export function judgeChaosRule(
   pairs: readonly ObserverPeerPair[],
   opinions: readonly OpinionTimeline[],
 ): ChaosOutcome | undefined {
-  const watchers = trial.plan.pattern?.connection?.watchers;
+  const watchers = getWatchers(trial.plan.pattern);
   const judged = pairs
     .map((pair, i) => ({ ...pair, opinion: opinions[i]! }))
     .filter(

@@ -5,6 +5,7 @@ import type { CheckResult } from '../../../base/result/checks.ts';
 import { createModuleSource } from '../../../base/util/source-file.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import { buildTestEvidence } from '../../../dev/testing/literal-evidence.ts';
+import { buildTestConnectionSystem } from '../../../dev/testing/literal-patterns.ts';
 import { buildTestScenario } from '../../../dev/testing/scenarios.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
 import {
@@ -270,7 +271,7 @@ test('the first reason why a run is invalid replaces verdicts and forecasts', ()
 });
 
 describe('an end that was disconnected for 95% of the time', () => {
-  const pattern = { connection: { interval: 500, timeout: 500, watchers: ['client'] } };
+  const pattern = buildTestConnectionSystem();
 
   function check(limit: string, candidate: object): CheckResult {
     const { falsePositives } = buildTestEvidence();

@@ -12,6 +12,7 @@ import type {
   WithSourceLocation,
 } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
+import { acceptsWrites, getSubjectTraits } from '../../../base/subject.ts';
 import type { ValidationProblem } from '../../../base/util/problems.ts';
 import {
   combineProblemsIntoError,
@@ -175,7 +176,8 @@ function estimateWithVerdict(
   const estimate = estimateThresholdMetric(threshold, evidence);
   // An end may still be reconnecting when the next fault starts. If it dropped too many connections anyway,
   // their number says more than the time that it spent disconnected.
-  const isConnectionCount = facts.candidate.pattern?.connection && threshold.metric === 'false_positives';
+  const isConnectionCount =
+    getSubjectTraits(facts.candidate.pattern).reportsConnections && threshold.metric === 'false_positives';
   const hasEndless = evidence.persistent.endless > 0;
   if (isConnectionCount && !hasEndless && judgeThreshold(threshold, estimate).verdict === 'fail')
     return estimate;
@@ -355,8 +357,7 @@ export function doesThresholdApplyToRow(
   row: CandidateName,
 ): boolean {
   if (configuration !== undefined && configuration !== row.label) return false;
-  const acceptsWrites = row.pattern?.isProduct && !row.pattern.lacksClient;
-  if (shared && requireMetric(metric).ofWrites && !acceptsWrites) return false;
+  if (shared && requireMetric(metric).ofWrites && !acceptsWrites(row.pattern)) return false;
   return detector === undefined || detector === row.detector || detector === row.label;
 }
 

@@ -7,6 +7,7 @@ import * as z from 'zod';
 import type { Expectation, Link, Ms, Scenario, WithSourceLocation } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import { CompositeTally } from '../../../base/stats/tally.ts';
+import { getSubjectTraits } from '../../../base/subject.ts';
 import { getTrialNumber } from '../../../base/trial-number.ts';
 import { formatDurationAbbreviated, formatDurationExact } from '../../../base/util/format-time.ts';
 import type { ValidationProblem } from '../../../base/util/problems.ts';
@@ -215,7 +216,8 @@ function describeViolation(
     const violation = findFirstViolation(expectation, watchers);
     if (!violation) continue;
     const { suspect, up, at, dissenter } = violation;
-    if (trial.plan.pattern?.connection) return describeConnectionViolation(expectation, trial, dissenter, at);
+    if (getSubjectTraits(trial.plan.pattern).reportsConnections)
+      return describeConnectionViolation(expectation, trial, dissenter, at);
     const when = at === expectation.from ? 'at' : `${formatDurationAbbreviated(at - expectation.from)} after`;
     return `${suspect} of ${up} observers suspected ${node} ${when} the deadline`;
   }

@@ -3,6 +3,7 @@ import type { Candidate } from '../../../base/model.ts';
 import { toPlannedTrials } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { parseYamlSource } from '../../../base/util/source-file.ts';
+import { buildTestClusterSystem, buildTestProtocol } from '../../../dev/testing/literal-patterns.ts';
 import { buildTestScenario, planTestTrials } from '../../../dev/testing/scenarios.ts';
 import { replayCandidateOpinions, simulateTestTrial } from '../../../dev/testing/simulated.ts';
 import type { ScenarioInput } from '../../../run/scenario/schema.ts';
@@ -232,8 +233,8 @@ test('the planned observed time of a real system counts only pairs that watch ea
     topology: { shape: 'all-to-all', nodes: 4 },
     phases: [{ name: 'a', for: '10s' }],
   }).plans;
-  const model = { label: 'model', name: 'push', params: {} };
-  const patterns = [model, { ...model, label: 'server', isProduct: true, oneJudges: true } as const];
+  const model = buildTestProtocol('push', { label: 'model' });
+  const patterns = [model, buildTestClusterSystem({ label: 'server', roles: ['controller'] })];
   const limit = {
     metric: 'false_positive_rate',
     op: '<',

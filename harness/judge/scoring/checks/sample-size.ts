@@ -15,6 +15,7 @@ import {
 } from '../../../base/model.ts';
 import { sumScoredTime } from '../../../base/result/values.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
+import { isRealSystem } from '../../../base/subject.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import { formatThreeDigits } from '../../../base/util/units.ts';
 import type { PlannedSampleSizes } from '../metric.ts';
@@ -44,7 +45,7 @@ export function findUndecidableChecks({
   // Each protocol runs its own trials, so only the trials of a single protocol are counted.
   const patterns = Math.max(1, new Set(candidates.map(({ pattern }) => pattern?.label)).size);
   // Thresholds apply to a real system and not to its model, so the real system's trials are preferred.
-  const systemIndex = trials.slice(0, patterns).findIndex((index) => planOf(index).pattern?.isProduct);
+  const systemIndex = trials.slice(0, patterns).findIndex((index) => isRealSystem(planOf(index).pattern));
   const planned = { trials: trials.filter((_, i) => i % patterns === Math.max(0, systemIndex)), planOf };
   const samples = new Map<string | undefined, PlannedSampleSizes>();
   const getSample = (phase: string | undefined): PlannedSampleSizes => {

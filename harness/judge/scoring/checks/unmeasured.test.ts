@@ -1,11 +1,12 @@
 /** Tests thresholds on a real system, using hand-written measurements. */
 import { describe, expect, test } from 'vitest';
 import { buildTestEvidence } from '../../../dev/testing/literal-evidence.ts';
+import { buildTestClusterSystem, buildTestConnectionSystem } from '../../../dev/testing/literal-patterns.ts';
 import type { ClusterEvidence } from '../cluster.ts';
 import { evaluateThresholds, explainUnmeasuredThreshold } from './checks.ts';
 import { readThresholds } from './thresholds.ts';
 
-const pattern = { label: 'redis', name: 'redis', params: {}, counts: 'suspect', isProduct: true } as const;
+const pattern = buildTestClusterSystem();
 
 function check(metric: string, limit: string, writes: ClusterEvidence['writes']) {
   const { thresholds } = readThresholds({ [metric]: limit }, { phases: [] });
@@ -53,10 +54,9 @@ test.each([
   ['messages_sent', '< 10/s'],
 ])('%s of a connection system is measured unless an end is a command', (metric, limit) => {
   const [threshold] = readThresholds({ [metric]: limit }, { phases: [] }).thresholds;
-  const explain = (ends: { commands?: string[] }) => {
-    const connection = { interval: 500, timeout: 500, watchers: [], ...ends };
+  const explain = (ends: { commands?: 'client'[] }) => {
     return explainUnmeasuredThreshold(threshold!, {
-      candidate: { pattern: { ...pattern, connection } },
+      candidate: { pattern: buildTestConnectionSystem(ends) },
       cluster: 'real',
     });
   };
@@ -80,7 +80,7 @@ describe('a threshold that the subject has no metric for', () => {
 
   test.each([
     ['writes of a detector', WRITES, undefined, []],
-    ['writes of a system without a client', WRITES, { ...pattern, lacksClient: true }, []],
+    ['writes of a system without a client', WRITES, { ...pattern, hasClient: false }, []],
     ['writes of a system whose client never wrote', WRITES, pattern, ['fail']],
     ['disagreement without a pattern', DISAGREEMENT, undefined, ['inconclusive']],
     ['memory per peer of a system', { state_bytes: '< 1MB' }, pattern, ['fail']],

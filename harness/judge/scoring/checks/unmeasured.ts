@@ -3,6 +3,7 @@
  * no number of trials would decide it.
  */
 import type { Candidate, ClusterKind } from '../../../base/model.ts';
+import { isInVirtualTime, isRealSystem, listCommandEnds } from '../../../base/subject.ts';
 import { isExternalProgram } from '../../candidates/kinds.ts';
 
 /** The candidate that a threshold is applied to, and the kind of run that it is in. */
@@ -22,7 +23,7 @@ export type MetricPrecondition = (subject: ThresholdSubject) => string | undefin
 const MOVE_HINT = 'move the threshold to a project that';
 
 export const explainIfNotRealSystem: MetricPrecondition = ({ candidate }) =>
-  candidate.pattern?.isProduct
+  isRealSystem(candidate.pattern)
     ? undefined
     : `this metric needs a real system; run with --system, or ${MOVE_HINT} has one`;
 
@@ -33,7 +34,7 @@ export const explainIfNoClientWrites: MetricPrecondition = (subject) =>
     : undefined);
 
 export const explainIfEndIsCommand: MetricPrecondition = ({ candidate }) =>
-  candidate.pattern?.connection?.commands && !candidate.pattern.virtualTime
+  listCommandEnds(candidate.pattern).length > 0 && !isInVirtualTime(candidate.pattern)
     ? `flatline cannot measure traffic if an end is a command; ${MOVE_HINT} has no command`
     : undefined;
 
@@ -52,7 +53,7 @@ export const explainIfNotSimulatedPattern: MetricPrecondition = (subject) =>
     : `this metric needs a simulated run; run with --simulate, or ${MOVE_HINT} is simulated`);
 
 export const explainIfStateSizeUnmeasured: MetricPrecondition = ({ candidate }) => {
-  if (candidate.pattern?.isProduct)
+  if (isRealSystem(candidate.pattern))
     return `flatline cannot measure the memory per peer of a real system; ${MOVE_HINT} has no system`;
   if (candidate.pattern?.counts !== undefined)
     return 'this protocol does not use a detector, so there is no per-peer state to measure; select other configurations with a tag, such as {detector:phi}';

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { buildTestProtocol } from '../../../dev/testing/literal-patterns.ts';
 import {
   buildHeartbeatColumns,
   buildLiteralObservation,
@@ -82,7 +83,7 @@ describe('traffic', () => {
   });
 
   test('of a heartbeat pattern is left out', () => {
-    const trial = buildLiteralTrial({ pattern: { label: 'ring', name: 'ring', params: {} } }, given);
+    const trial = buildLiteralTrial({ pattern: buildTestProtocol('ring') }, given);
     expect(overheadOf(trial).heartbeats).toEqual({
       traffic: { heartbeat: { messages: 0, bytes: 0, wireBytes: 0 } },
       upSeconds: 0,

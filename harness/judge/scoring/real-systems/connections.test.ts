@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { buildTestConnectionSystem } from '../../../dev/testing/literal-patterns.ts';
 import {
   buildLiteralObservation,
   buildLiteralTrial,
@@ -20,7 +21,7 @@ function isAccountable(connectedAt: number, lostAt: number): boolean {
   const trial = buildLiteralTrial(
     {
       faultEvents: [buildTestFaultEvent(reset, 200, 201)],
-      pattern: { connection: { interval: 500, timeout: 500, watchers: ['client'] } },
+      pattern: buildTestConnectionSystem({ timeout: 500 }),
     },
     { observations: [observation], faultRecords: [buildTestFaultRecord(0, [200, 320], [320, 320])] },
   );

@@ -5,6 +5,7 @@
  */
 import { getCrashedNode, targetsLinks } from '../../../base/effects.ts';
 import type { Link, Ms } from '../../../base/model.ts';
+import { requireConnectionSystem } from '../../../base/subject.ts';
 import { getTrialLookups } from '../../../trace/lookups.ts';
 import { mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { Observation, RecordedTrial } from '../../../trace/trace.ts';
@@ -67,7 +68,7 @@ function findClosingFaultSpans({ plan, faultRecords }: RecordedTrial, link: Link
     const hitsPair = effect.links.some(({ from, to }) => ends.includes(from) && ends.includes(to));
     if (!hitsPair || !(reset || cut === 'refuse')) return [];
     // A client can reconnect before flatline learns that the reset is complete. Such a connection survives.
-    const seenBy = reset ? began[1] + plan.pattern!.connection!.timeout : Infinity;
+    const seenBy = reset ? began[1] + requireConnectionSystem(plan.pattern).timeout : Infinity;
     return [{ from: began[0], until: began[1], seenBy }];
   });
 }

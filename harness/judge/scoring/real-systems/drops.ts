@@ -2,6 +2,7 @@
 
 import type { Expectation, Link, Ms, NodeId, PlannedScenario } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
+import { getSubjectTraits, requireConnectionSystem } from '../../../base/subject.ts';
 import { formatTrialName } from '../../../base/trial-number.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import type { ConnectionDrop, RecordedTrial } from '../../../trace/trace.ts';
@@ -28,8 +29,8 @@ export function addDropsToChecks(
   return checks.map((check) => {
     if (check.verdict !== 'fail' || check.kind !== 'threshold') return check;
     const index = candidates.findIndex(({ label }) => label === check.row);
-    if (!candidates[index]?.pattern?.connection || !FALSE_POSITIVE_CONDITION.test(check.condition))
-      return check;
+    const { reportsConnections } = getSubjectTraits(candidates[index]?.pattern);
+    if (!reportsConnections || !FALSE_POSITIVE_CONDITION.test(check.condition)) return check;
     for (const trial of rereadTrials()) {
       const drop = findFirstWrongDrop(trial, getOpinions(trial), index, check.phase);
       if (!drop) continue;
@@ -65,7 +66,7 @@ function findFirstWrongDrop(
  */
 function findCausingDrop(trial: RecordedTrial, link: Link, time: Ms): ConnectionDrop | undefined {
   const own = listDrops(trial, link).findLast(({ at }) => at <= time);
-  const { watchers, timeout } = trial.plan.pattern!.connection!;
+  const { watchers, timeout } = requireConnectionSystem(trial.plan.pattern);
   if (!own || watchers.includes(link.from === 'server' ? 'server' : 'client')) return own;
   const ofPeer = listDrops(trial, { from: link.to, to: link.from });
   return ofPeer.findLast(({ at }) => own.at - timeout < at && at < own.at) ?? own;

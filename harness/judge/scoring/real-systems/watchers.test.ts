@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { Ms, NodeId, PatternConfiguration } from '../../../base/model.ts';
+import type { ClusterSystemConfiguration, Ms, NodeId } from '../../../base/model.ts';
 import { buildTestEvidence } from '../../../dev/testing/literal-evidence.ts';
+import { buildTestClusterSystem } from '../../../dev/testing/literal-patterns.ts';
 import {
   buildLiteralObservation,
   buildLiteralTrial,
@@ -21,12 +22,12 @@ import { countMonitoringPairs } from './watchers.ts';
 
 const MEMBERS = ['n1', 'n2', 'n3', 'n4'];
 const SCORED: Ms = 2000;
-const LEADER = { judgesLeader: true } as const;
-const ONE = { oneJudges: true } as const;
-const BOTH = { ...LEADER, ...ONE };
+const LEADER = { roles: ['leader'] } as const;
+const ONE = { roles: ['controller'] } as const;
+const BOTH = { roles: ['leader', 'controller'] } as const;
 
 interface Run {
-  readonly judges?: Partial<PatternConfiguration>;
+  readonly judges?: Partial<ClusterSystemConfiguration>;
   readonly product?: Partial<RealSystemRecord>;
   /** The node that crashes at 2 s and stays down. */
   readonly crash?: { readonly node: NodeId } & Partial<NodeIncarnation>;
@@ -38,15 +39,7 @@ interface Run {
 
 /** Scores a cluster of four nodes from 1 s to 3 s. */
 function score({ judges, product, crash, suspicions = {}, isSparse }: Run) {
-  const pattern: PatternConfiguration = {
-    label: 'p',
-    name: 'p',
-    params: {},
-    counts: 'suspect',
-    isProduct: true,
-    allowance: 500,
-    ...judges,
-  };
+  const pattern = buildTestClusterSystem({ allowance: { duration: 500, isEstimate: false }, ...judges });
   const endOf = (node: NodeId): Ms => (node === crash?.node ? 2000 : 3000);
   const all = MEMBERS.flatMap((to) =>
     MEMBERS.filter((from) => from !== to).map((from) => {
@@ -110,7 +103,9 @@ describe('observed time', () => {
     ['a leader and its followers', { judges: BOTH, product: { leaders: [leads('n2')] } }, 6],
   ])('%s: as planned', (_, run, pairs) => {
     expect(score(run).pairs).toBe(pairs);
-    expect(countMonitoringPairs({ pattern: run.judges, nodes: MEMBERS } as never) ?? 12).toBe(pairs);
+    expect(
+      countMonitoringPairs({ pattern: buildTestClusterSystem(run.judges), nodes: MEMBERS } as never) ?? 12,
+    ).toBe(pairs);
   });
 
   test('a false positive of a server counts in its three pairs, and nobody disagrees', () => {

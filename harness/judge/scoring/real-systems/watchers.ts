@@ -7,6 +7,7 @@
 import { type Link, linkName, type Ms, type NodeId, type TrialPlan } from '../../../base/model.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
+import { asClusterSystem, getSubjectTraits, getWatchers } from '../../../base/subject.ts';
 import { getTrialLookups } from '../../../trace/lookups.ts';
 import { mergeSpans, type TimeSpan, totalSpanDuration } from '../../../trace/timeline.ts';
 import type { NodeIncarnation, Observation, RecordedTrial, RoleChange } from '../../../trace/trace.ts';
@@ -34,7 +35,8 @@ const INSTANT_MS: Ms = 0.001;
  * each other.
  */
 export function findMonitoredSpans(trial: RecordedTrial, observation: Observation): TimeSpan[] | undefined {
-  if (trial.plan.pattern?.connection) return findAccountableSpans(trial, observation);
+  if (getSubjectTraits(trial.plan.pattern).reportsConnections)
+    return findAccountableSpans(trial, observation);
   const roles = findRoles(trial);
   if (!roles) return undefined;
   const { link } = observation;
@@ -113,8 +115,9 @@ export function countMonitoringPairs({
   pattern,
   nodes,
 }: Pick<TrialPlan, 'pattern' | 'nodes'>): number | undefined {
-  if (pattern?.connection) return pattern.connection.watchers.length * (nodes.length - 1);
-  const roles = [pattern?.judgesLeader, pattern?.oneJudges].filter(Boolean).length;
+  const watchers = getWatchers(pattern);
+  if (watchers) return watchers.length * (nodes.length - 1);
+  const roles = asClusterSystem(pattern)?.roles.length ?? 0;
   return roles === 0 ? undefined : roles * (nodes.length - 1);
 }
 
@@ -135,7 +138,7 @@ function isMonitoredCrash(trial: RecordedTrial, node: NodeId, life: NodeIncarnat
  */
 function wasHandedOver(trial: RecordedTrial, node: NodeId, life: NodeIncarnation): boolean {
   if (life.leaving === undefined) return false;
-  if (trial.plan.pattern?.announcesShutdown) return true;
+  if (asClusterSystem(trial.plan.pattern)?.announcesShutdown) return true;
   const leaders = trial.product?.leaders ?? [];
   const signalledAt = life.until - life.leaving;
   const restart = findRestartTime(trial, node, life);
@@ -204,18 +207,18 @@ function holderAt(terms: readonly Term[], at: Ms): NodeId | undefined {
  * shows which node has a role. In those cases, every crash is scored.
  */
 const findRoles = memoizeWeak((trial: RecordedTrial): Roles | undefined => {
-  const { judgesLeader, oneJudges } = trial.plan.pattern ?? {};
-  if (!judgesLeader && !oneJudges) return inferRoles(trial);
+  const declared = asClusterSystem(trial.plan.pattern)?.roles ?? [];
+  if (declared.length === 0) return inferRoles(trial);
   const { leaders = [], controllers = [], server } = trial.product ?? {};
   const reported = findReportedLinks(trial);
   const observers = reported.map(({ to }) => to);
   const peers = reported.map(({ from }) => from);
   const firstMember = trial.nodes[0]!.id;
-  if (!judgesLeader) {
+  if (!declared.includes('leader')) {
     const controller = server ?? findMostFrequentNode(trial, observers) ?? firstMember;
     return { leaders: [], controllers: buildTerms(trial, controllers, controller) };
   }
-  if (oneJudges) {
+  if (declared.includes('controller')) {
     const leader = server ?? findMostFrequentNode(trial, [...observers, ...peers]) ?? firstMember;
     const terms = buildTerms(trial, leaders, leader);
     return { leaders: terms, controllers: controllers.length > 0 ? buildTerms(trial, controllers) : terms };

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Failover } from '../../../base/result/failovers.ts';
+import { buildTestClusterSystem } from '../../../dev/testing/literal-patterns.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { ReadBackRecorder } from '../../../run/cluster/read-back.ts';
 import { JournalReader, JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';
@@ -13,7 +14,7 @@ const plan = {
   trialIndex: 3,
   repetition: 1,
   scenario: {},
-  pattern: { isProduct: true, lossMitigations: { 'restart-without-data': 'Keep the data.' } },
+  pattern: buildTestClusterSystem({ lossMitigations: { 'restart-without-data': 'Keep the data.' } }),
 };
 
 function leaderFault(kind: Failover['kind'], at: number, others: Partial<Failover> = {}): Failover {

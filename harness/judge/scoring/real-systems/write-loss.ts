@@ -4,6 +4,7 @@ import type { Ms } from '../../../base/model.ts';
 import type { Failover } from '../../../base/result/failovers.ts';
 import type { TrialWriteLoss, WriteLoss } from '../../../base/result/write-loss.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
+import { asClusterSystem } from '../../../base/subject.ts';
 import { getTrialNumber } from '../../../base/trial-number.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { WriteBatch } from '../../../trace/write-batches.ts';
@@ -35,7 +36,8 @@ export function attributeLostWritesToFaults(
       from: lost[0]!.from - failover.at,
       until: lost.at(-1)!.until - failover.at,
     };
-    const loss = addLossCause(measured, findCause(failover, measured), plan.pattern?.lossMitigations);
+    const mitigations = asClusterSystem(plan.pattern)?.lossMitigations;
+    const loss = addLossCause(measured, findCause(failover, measured), mitigations);
     return [{ trialNumber, acknowledged, lost: loss.lost, fault: { failover, loss } }];
   });
   // Traces of earlier versions have no batches, so all their lost writes are unattributed.

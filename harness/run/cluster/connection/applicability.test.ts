@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { FaultEffect } from '../../../base/model.ts';
+import { buildTestConnectionSystem } from '../../../dev/testing/literal-patterns.ts';
 import { explainIfInapplicable } from './applicability.ts';
 
 function explain(effect: FaultEffect, senders: string[]): string | undefined {
-  const connection = { interval: 1, timeout: 1, watchers: ['client'], commands: ['server'] } as const;
-  const pattern = { label: 'a', name: 'a', params: {}, connection };
+  const pattern = buildTestConnectionSystem({ commands: ['server'] });
   return explainIfInapplicable(
     { pattern, faultEvents: [{ fault: 'f', from: 0, until: 1, effect }] },
     senders,

@@ -1,5 +1,6 @@
 /** The connection system that a trial tests. */
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+import { requireConnectionSystem } from '../../../base/subject.ts';
 import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
 
 export interface TestedConnectionSystem {
@@ -16,18 +17,18 @@ export interface TestedConnectionSystem {
 }
 
 export function testsConnectionSystem({ pattern }: Pick<TrialPlan, 'pattern'>): boolean {
-  return pattern?.connection !== undefined;
+  return pattern?.kind === 'connection';
 }
 
 export function getTestedSystem({ pattern }: Pick<TrialPlan, 'pattern'>): TestedConnectionSystem {
-  const { interval, timeout, watchers, commands = [] } = pattern!.connection!;
+  const { file, params, heartbeat, timeout, watchers, commands, mode } = requireConnectionSystem(pattern);
   return {
-    file: pattern!.file!,
-    settings: pattern!.params as TestedConnectionSystem['settings'],
-    interval,
+    file,
+    settings: params as TestedConnectionSystem['settings'],
+    interval: heartbeat.interval,
     timeout,
     watchers,
     commands,
-    isSimulated: pattern!.virtualTime === true,
+    isSimulated: mode === 'virtual',
   };
 }

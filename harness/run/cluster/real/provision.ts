@@ -1,7 +1,11 @@
 /**
  * Checks the sandbox and finds or installs the programs for a run with real systems, before any trial starts.
  */
-import type { PatternConfiguration, PlannedScenario } from '../../../base/model.ts';
+import type {
+  ClusterSystemConfiguration,
+  PatternConfiguration,
+  PlannedScenario,
+} from '../../../base/model.ts';
 import { loadSystem } from '../../../catalogue/systems/model/load.ts';
 import type { TracedScenarioRun } from '../../../trace/trace.ts';
 import type { InstallLogger } from '../installing.ts';
@@ -13,7 +17,7 @@ export interface ProvisionedPrograms {
   /** Returns the names, versions and paths of the programs that these systems use. */
   engineOf(patterns: readonly PatternConfiguration[]): TracedScenarioRun['engine'];
   /** Returns the directories that contain a system's executables. */
-  foldersOf(pattern: PatternConfiguration): readonly string[];
+  foldersOf(pattern: ClusterSystemConfiguration): readonly string[];
 }
 
 export async function provisionRealSystems(
@@ -25,7 +29,7 @@ export async function provisionRealSystems(
   if (problem) throw (await waitForPossibleInterrupt(stop)) ? stop.reason : problem;
   const programsBySystem = new Map<string, readonly InstalledProgram[]>();
   for (const { pattern } of scenarios.flatMap(({ candidates }) => candidates)) {
-    if (!pattern?.isProduct || programsBySystem.has(formatSystemKey(pattern))) continue;
+    if (pattern?.kind !== 'cluster' || programsBySystem.has(formatSystemKey(pattern))) continue;
     const { system } = await loadSystem(pattern.file ?? pattern.name, '.');
     programsBySystem.set(
       formatSystemKey(pattern),
@@ -42,7 +46,7 @@ export async function provisionRealSystems(
       ),
     ],
     engineOf(patterns) {
-      const keys = new Set(patterns.filter(({ isProduct }) => isProduct).map(formatSystemKey));
+      const keys = new Set(patterns.filter((pattern) => pattern.kind === 'cluster').map(formatSystemKey));
       const usedPrograms = [...keys].flatMap((key) => programsBySystem.get(key)!);
       const namesWithVersions = usedPrograms.map(({ program, version }) =>
         [program, version].filter(Boolean).join(' '),
@@ -59,6 +63,6 @@ export async function provisionRealSystems(
  * Returns a key that identifies a system and its version. Built-in systems are identified by name, and others
  * by file.
  */
-function formatSystemKey({ name, file, version = '' }: PatternConfiguration): string {
+function formatSystemKey({ name, file, version = '' }: ClusterSystemConfiguration): string {
   return `${file ?? name}@${version}`;
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { type Ms, selectClusterForPattern, type TrialPlan } from '../../../base/model.ts';
 import { describeTrialForProgress } from '../../../base/progress.ts';
 import { findMax, sum } from '../../../base/stats/arrays.ts';
+import { isRealSystem, requireClusterSystem } from '../../../base/subject.ts';
 import { asFlatlineError, FlatlineError } from '../../../base/util/errors.ts';
 import { ensureFolder } from '../../../base/util/files.ts';
 import { formatDurationMinutesSeconds } from '../../../base/util/format-time.ts';
@@ -47,10 +48,16 @@ export async function runRealSystemTrials(
           // A system's data directories can be large, and are not needed after the trial.
           for (const { id: node } of plan.nodes) reaper.remove(join(folder, node));
           try {
-            return await runInSandbox(plan, folder, programs.foldersOf(plan.pattern!), stop, {
-              started,
-              say: (line) => progress.log(line),
-            });
+            return await runInSandbox(
+              plan,
+              folder,
+              programs.foldersOf(requireClusterSystem(plan.pattern)),
+              stop,
+              {
+                started,
+                say: (line) => progress.log(line),
+              },
+            );
           } catch (error) {
             const { code, message } = asFlatlineError(error, runFolder);
             if (!skip || code !== 'unsupported') throw error;
@@ -102,7 +109,9 @@ const ESTIMATED_STARTUP_MS: Ms = 20_000;
  */
 function logTimeEstimate({ scenarios, progress }: RunTrialsRequest, concurrency: number): void {
   const lengths = scenarios.flatMap(({ trials, planOf }) =>
-    trials.map(planOf).flatMap(({ pattern, end }) => (pattern?.isProduct ? end + ESTIMATED_STARTUP_MS : [])),
+    trials
+      .map(planOf)
+      .flatMap(({ pattern, end }) => (isRealSystem(pattern) ? end + ESTIMATED_STARTUP_MS : [])),
   );
   const length = Math.max(findMax(lengths), sum(lengths) / concurrency);
   progress.log(`estimated time: ${formatDurationMinutesSeconds(length)} (real systems run in real time)`);

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { targetsLinks } from '../../../base/effects.ts';
 import type { Ms, TrialPlan } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
+import { requireClusterSystem } from '../../../base/subject.ts';
 import { asDiskFullError, getErrorMessage } from '../../../base/util/errors.ts';
 import { getDefaultSettingValues, type SettingValues } from '../../../catalogue/systems/model/define.ts';
 import { loadSystem } from '../../../catalogue/systems/model/load.ts';
@@ -54,7 +55,7 @@ export async function runTrialInSandbox({
       detectorFailures: [],
     });
   try {
-    const { name, file, params } = plan.pattern!;
+    const { name, file, params } = requireClusterSystem(plan.pattern);
     const { system } = await loadSystem(file ?? name, folder);
     const nodes = plan.nodes.map(({ id }) => id);
     const network = await NamespaceNetwork.create(nodes.length, new Rng(plan.seed, 'network'));

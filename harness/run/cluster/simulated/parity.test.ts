@@ -2,6 +2,7 @@
 import { expect } from 'vitest';
 import { linkName } from '../../../base/model.ts';
 import { definePushParityTests } from '../../../dev/testing/clusters.ts';
+import { buildTestProtocol } from '../../../dev/testing/literal-patterns.ts';
 import { computeParityMetrics, listParityDifferences } from '../../../dev/testing/parity.ts';
 import { fc, planTestTrials, prop, scenarioArbitrary } from '../../../dev/testing/scenarios.ts';
 import { simulateTestTrial } from '../../../dev/testing/simulated.ts';
@@ -25,7 +26,7 @@ prop.prop([usual, fc.nat()], { numRuns: 40 })('any combination of faults', async
     const { plans, problems } = planTestTrials({ ...given, heartbeat }, seed, refuses);
     // Some faults exclude each other.
     fc.pre(problems.length === 0);
-    const use = pattern && { label: pattern, name: pattern, params: {} };
+    const use = pattern && buildTestProtocol(pattern);
     return simulateTestTrial({ ...plans[0]!, ...(use && { pattern: use }) });
   };
   const plain = await run();

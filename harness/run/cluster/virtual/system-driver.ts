@@ -3,6 +3,7 @@
  * trial therefore has its own instance of the definition, with the virtual clock, network and random numbers.
  */
 import { env } from 'node:process';
+import { requireClusterSystem } from '../../../base/subject.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { importUserModule } from '../../../base/util/modules.ts';
 import type { System } from '../../../catalogue/systems/model/define.ts';
@@ -23,7 +24,7 @@ export class SystemDriver {
       onExit: ({ error, code, signal }) => {
         if (signal !== null) return;
         const reason = error?.message ?? `exit code ${code}`;
-        const where = simulation.plan.pattern!.file!;
+        const { file: where } = requireClusterSystem(simulation.plan.pattern);
         simulation.fail(
           new FlatlineError('invalid-file', `the system’s definition failed: ${reason}`, { where }),
         );

@@ -1,6 +1,7 @@
 /** Runs one trial of a cluster from `defineSystem` in virtual time. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { requireClusterSystem } from '../../../base/subject.ts';
 import {
   getDefaultSettingValues,
   type SettingValues,
@@ -24,10 +25,11 @@ export async function runVirtualSystemTrial(simulation: ProgramSimulation): Prom
     return { number: i + 1, name, address, folder: join(folder, name) };
   });
   const driver = new SystemDriver(simulation);
-  const system = await driver.loadSystem(plan.pattern!.file!);
+  const configuration = requireClusterSystem(plan.pattern);
+  const system = await driver.loadSystem(configuration.file ?? configuration.name);
   const run = system.run!;
   for (const notice of listOmissions(system)) driver.warn(notice);
-  const values = { ...getDefaultSettingValues(system), ...plan.pattern!.params } as SettingValues;
+  const values = { ...getDefaultSettingValues(system), ...configuration.params } as SettingValues;
   const journals = new SystemJournals(system, members, folder);
   const nodes = members.map((member, i) => {
     const listProcesses = () => driver.call(() => buildNodeProcesses(system, member, members, values));

@@ -1,5 +1,6 @@
 /** Derives the bounds of the chaos rules from the settings of a subject. */
 import type { Candidate, ChaosBounds, Ms } from '../../../base/model.ts';
+import { getSubjectTraits, isRealSystem } from '../../../base/subject.ts';
 import { loadDetector } from '../../../judge/candidates/load.ts';
 
 /**
@@ -44,19 +45,19 @@ export async function resolveChaosBounds(
   const derived = await deriveDetectionBound(candidate, interval);
   const detection = given.detection ?? derived;
   // The next retransmission can take as long again as the outage lasted.
-  const backoff = candidate.pattern?.isProduct
+  const backoff = isRealSystem(candidate.pattern)
     ? Math.min(FAULT_WINDOW_IN_BOUNDS * detection, MAX_RETRANSMISSION_WAIT_MS)
     : 0;
-  const rewarm = candidate.pattern?.connection ? 0 : REWARM_INTERVALS * interval;
+  const rewarm = getSubjectTraits(candidate.pattern).needsRewarm ? REWARM_INTERVALS * interval : 0;
   return { detection, recovery: given.recovery ?? Math.max(derived, detection, rewarm) + backoff };
 }
 
 async function deriveDetectionBound(candidate: Candidate, scenarioInterval: Ms): Promise<Ms> {
   const { pattern } = candidate;
-  if (pattern?.connection) return TIMEOUT_FACTOR * (pattern.connection.interval + pattern.connection.timeout);
+  if (pattern?.kind === 'connection') return TIMEOUT_FACTOR * (pattern.heartbeat.interval + pattern.timeout);
 
-  const interval = pattern?.heartbeat?.interval ?? scenarioInterval;
-  const allowance = pattern ? (pattern.allowance ?? FALLBACK_ALLOWANCE_INTERVALS * interval) : 0;
+  const interval = !pattern || pattern.kind === 'protocol' ? scenarioInterval : pattern.heartbeat.interval;
+  const allowance = pattern ? (pattern.allowance?.duration ?? FALLBACK_ALLOWANCE_INTERVALS * interval) : 0;
   const timeout = pattern?.counts ? 0 : await probeTimeout(candidate, interval);
   return Math.ceil(ALLOWANCE_FACTOR * allowance + TIMEOUT_FACTOR * timeout);
 }

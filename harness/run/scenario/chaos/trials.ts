@@ -10,6 +10,7 @@ import type {
   TrialPlan,
 } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
+import { isInVirtualTime, isRealSystem, listCommandEnds } from '../../../base/subject.ts';
 import { getNodeRole } from '../../../catalogue/systems/connection/define.ts';
 import type { AdaptedScenario } from '../adapt.ts';
 import type { ScenarioLoadRequest } from '../overrides.ts';
@@ -75,14 +76,14 @@ function buildChaosSpace(
   { detection }: ChaosBounds,
 ): ChaosSpace {
   const nodes = schedule.map(({ id }) => id);
-  const commands = pattern?.connection?.commands ?? [];
+  const commands = listCommandEnds(pattern);
   return {
     kinds: CHAOS_KINDS,
     nodes,
     instrumented: nodes.filter((node) => !commands.includes(getNodeRole(node))),
     links,
-    hasSockets: pattern?.isProduct === true,
-    canSleep: pattern?.virtualTime === true,
+    hasSockets: isRealSystem(pattern),
+    canSleep: isInVirtualTime(pattern),
     interval: scenario.heartbeat.interval,
     detection,
     window: FAULT_WINDOW_IN_BOUNDS * detection,

@@ -1,0 +1,97 @@
+/** Answers what planning and scoring ask about the subject of a trial. A subject without a pattern is a detector. */
+import type {
+  ClusterSystemConfiguration,
+  ConnectionSystemConfiguration,
+  PatternConfiguration,
+  RealSystemConfiguration,
+} from './model.ts';
+
+/** The behaviour that all subjects of one kind share. */
+interface SubjectTraits {
+  /** Whether an opinion is the state of a connection: an end trusts its peer while it is connected. */
+  readonly reportsConnections: boolean;
+  /** Whether an observer relies only on what it hears from a peer itself, so that no other node can vouch for it. */
+  readonly observesDirectly: boolean;
+  /** Whether nodes need replies, so that a one-way partition blocks a pair in both directions. */
+  readonly needsReplies: boolean;
+  /** Whether a reset closes only the connections that are open when it starts, and spares later ones. */
+  readonly isResetOnce: boolean;
+  /** Whether a restarted node needs some heartbeats before its opinions count. */
+  readonly needsRewarm: boolean;
+}
+
+const DETECTOR_TRAITS: SubjectTraits = {
+  reportsConnections: false,
+  observesDirectly: true,
+  needsReplies: false,
+  isResetOnce: false,
+  needsRewarm: true,
+};
+
+const PROTOCOL_TRAITS: SubjectTraits = { ...DETECTOR_TRAITS, observesDirectly: false };
+
+const TRAITS_BY_KIND: Readonly<Record<PatternConfiguration['kind'], SubjectTraits>> = {
+  protocol: PROTOCOL_TRAITS,
+  model: PROTOCOL_TRAITS,
+  cluster: { ...PROTOCOL_TRAITS, needsReplies: true },
+  connection: {
+    reportsConnections: true,
+    observesDirectly: true,
+    needsReplies: true,
+    isResetOnce: true,
+    needsRewarm: false,
+  },
+};
+
+export function getSubjectTraits(pattern: PatternConfiguration | undefined): SubjectTraits {
+  return pattern ? TRAITS_BY_KIND[pattern.kind] : DETECTOR_TRAITS;
+}
+
+/** Whether the nodes are the programs of a real system, either live or in virtual time. */
+export function isRealSystem(pattern: PatternConfiguration | undefined): pattern is RealSystemConfiguration {
+  return pattern?.kind === 'cluster' || pattern?.kind === 'connection';
+}
+
+export function isInVirtualTime(pattern: PatternConfiguration | undefined): boolean {
+  return isRealSystem(pattern) && pattern.mode === 'virtual';
+}
+
+/** Whether a client writes to the subject, so that write downtime can be measured. */
+export function acceptsWrites(pattern: PatternConfiguration | undefined): boolean {
+  return pattern?.kind === 'cluster' && pattern.hasClient;
+}
+
+/** Returns the ends that must detect a dead peer, or undefined if the subject does not name them. */
+export function getWatchers(
+  pattern: PatternConfiguration | undefined,
+): ConnectionSystemConfiguration['watchers'] | undefined {
+  return pattern?.kind === 'connection' ? pattern.watchers : undefined;
+}
+
+/** Returns the ends that are commands, whose processes hold none of flatline's code. */
+export function listCommandEnds(
+  pattern: PatternConfiguration | undefined,
+): ConnectionSystemConfiguration['commands'] {
+  return pattern?.kind === 'connection' ? pattern.commands : [];
+}
+
+/** Returns the subject as a cluster system, or undefined if it is of another kind. */
+export function asClusterSystem(
+  pattern: PatternConfiguration | undefined,
+): ClusterSystemConfiguration | undefined {
+  return pattern?.kind === 'cluster' ? pattern : undefined;
+}
+
+/** Narrows the subject for code that only the trials of a cluster system reach. */
+export function requireClusterSystem(pattern: PatternConfiguration | undefined): ClusterSystemConfiguration {
+  if (pattern?.kind !== 'cluster') throw new Error('this trial does not test a cluster system');
+  return pattern;
+}
+
+/** Narrows the subject for code that only the trials of a connection system reach. */
+export function requireConnectionSystem(
+  pattern: PatternConfiguration | undefined,
+): ConnectionSystemConfiguration {
+  if (pattern?.kind !== 'connection') throw new Error('this trial does not test a connection system');
+  return pattern;
+}
