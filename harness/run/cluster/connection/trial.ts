@@ -15,7 +15,7 @@ import { NetworkEngineDiedError } from '../live/network.ts';
 import type { PortPool } from '../live/ports.ts';
 import { PortTakenError } from '../live/processes.ts';
 import type { OrphanProcessReaper } from '../live/reaper.ts';
-import type { ToxiproxyApiClient } from '../live/toxiproxy/client.ts';
+import { ProxyPortTakenError, type ToxiproxyApiClient } from '../live/toxiproxy/client.ts';
 import type { Semaphore } from '../semaphore.ts';
 import { ConnectionCluster } from './cluster.ts';
 import { ConnectionEnd } from './end.ts';
@@ -188,7 +188,6 @@ function rejectBusyHost(plan: TrialPlan, changes: readonly FaultStartOrEnd[], pr
 
 /** Another program can take a port between the check that it is free and its use. */
 function explainTakenPort(error: unknown): unknown {
-  const isTaken =
-    error instanceof PortTakenError || /^Toxiproxy .*already in use/.test(getErrorMessage(error));
+  const isTaken = error instanceof PortTakenError || error instanceof ProxyPortTakenError;
   return isTaken ? new HostInterferenceError('another program took one of its ports') : error;
 }

@@ -24,6 +24,9 @@ const INHERITED_OPTION = /^--(conditions=|(no-)?experimental-(strip|transform)-t
 /** The child sent nothing for too long, and was killed. */
 export class ChildStuckError extends Error {}
 
+/** V8 aborted the child, because it ran out of memory. */
+export class ChildOutOfMemoryError extends Error {}
+
 export class SimulationChild {
   /** Resolves when the process has exited. */
   readonly ended: Promise<void>;
@@ -112,6 +115,9 @@ export class SimulationChild {
     clearInterval(checks);
     if (answer) return answer;
     if (silence > maxSilence) throw new ChildStuckError('the simulation did not respond');
-    throw new Error(this.#errorOutput.trim() || `the simulation ended with ${this.#exitReason}`);
+    const output = this.#errorOutput.trim();
+    // V8 aborts with the same signal for other fatal errors, so only its output tells the cause.
+    if (output.includes('out of memory')) throw new ChildOutOfMemoryError(output);
+    throw new Error(output || `the simulation ended with ${this.#exitReason}`);
   }
 }

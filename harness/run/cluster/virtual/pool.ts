@@ -11,7 +11,7 @@ import type { RecordedTrial } from '../../../trace/trace.ts';
 import { type OrphanProcessReaper, startOrphanReaper } from '../live/reaper.ts';
 import { Semaphore } from '../semaphore.ts';
 import type { VirtualTrialOutcome } from './channel.ts';
-import { ChildStuckError, SimulationChild } from './child-handle.ts';
+import { ChildOutOfMemoryError, ChildStuckError, SimulationChild } from './child-handle.ts';
 
 /** Long enough to load a large library on a busy machine. A judgement call. */
 const MAX_TURN_TIME_MS: Ms = 60_000;
@@ -170,11 +170,13 @@ function explainLostChild(error: unknown, { pattern }: TrialPlan, maxTurnTime: M
       fix: `remove the endless loop, or ${RUN_LIVE_FIX}`,
     });
   }
-  const message = getErrorMessage(error);
-  if (message.includes('out of memory'))
+  if (error instanceof ChildOutOfMemoryError)
     return new FlatlineError('out-of-memory', 'the simulated programs ran out of memory', {
       where,
       fix: 'simulate fewer nodes or a shorter time',
     });
-  return new FlatlineError('internal', `the simulation crashed: ${message}`, { where, fix: RUN_LIVE_FIX });
+  return new FlatlineError('internal', `the simulation crashed: ${getErrorMessage(error)}`, {
+    where,
+    fix: RUN_LIVE_FIX,
+  });
 }

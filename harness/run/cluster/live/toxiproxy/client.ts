@@ -25,6 +25,12 @@ class ToxiproxyRefused extends Error {
   override readonly name = 'ToxiproxyRefused';
 }
 
+/** Toxiproxy could not open a proxy, because another program listens on its port. */
+export class ProxyPortTakenError extends ToxiproxyRefused {}
+
+/** Toxiproxy has no error codes, and passes on the text of the system call that failed. */
+const PORT_TAKEN_REASON = 'address already in use';
+
 /**
  * Sends all Toxiproxy API calls over a few keep-alive connections, with a timeout. By default,
  * toxiproxy-node-client waits forever, loses error messages and opens a socket for each concurrent call.
@@ -118,7 +124,8 @@ export class ToxiproxyApiClient {
             if (status < 300) resolve(text);
             else {
               const reason = text.trim().slice(0, MAX_REASON_CHARS);
-              reject(new ToxiproxyRefused(`Toxiproxy ${method} ${path}: ${status} ${reason}`));
+              const Refusal = reason.includes(PORT_TAKEN_REASON) ? ProxyPortTakenError : ToxiproxyRefused;
+              reject(new Refusal(`Toxiproxy ${method} ${path}: ${status} ${reason}`));
             }
           });
         },
