@@ -10,7 +10,7 @@ import { getErrorMessage } from '../../../base/util/errors.ts';
 import redisSentinel from '../../../catalogue/systems/redis-sentinel.ts';
 import { spawnFlatline } from '../../../dev/testing/cli.ts';
 import { countPreciselyTimedCrashes } from '../../../dev/testing/fault-checks.ts';
-import { startLiveRun, waitForRecordedTime } from '../../../dev/testing/live-runs.ts';
+import { readRunningTrial, startLiveRun, waitForRecordedTime } from '../../../dev/testing/live-runs.ts';
 import { findSurvivingProcesses } from '../../../dev/testing/processes.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { mountSmallDisk } from '../../../dev/testing/small-disk.ts';
@@ -130,6 +130,8 @@ describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''
   test('SIGKILL ends all members, and what was recorded can be scored', async () => {
     const { run: killed, children, cwd } = await startLiveRun(LONG, ['--system', small]);
     await waitForRecordedTime(cwd, 3000);
+    // Scoring discards a crash whose time is too uncertain, which can happen to any crash on a busy machine.
+    await expect.poll(() => countPreciselyTimedCrashes([readRunningTrial(cwd)])).toBeGreaterThan(0);
     killed.kill('SIGKILL');
     await killed;
     expect(await findSurvivingProcesses(children)).toEqual([]);
