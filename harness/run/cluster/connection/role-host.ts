@@ -1,8 +1,10 @@
 /** The entry point of a role's process. It runs the user's server or client, and carries out orders. */
 import { setImmediate as nextCheckPhase } from 'node:timers/promises';
+import type { Ms } from '../../../base/model.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import { importUserModule } from '../../../base/util/modules.ts';
 import { signalProcessGroup } from '../../../base/util/process-group.ts';
+import { replaceWallClock } from '../wall-clock.ts';
 import { createLiveLauncher } from './role-command.ts';
 import { type LoadedRole, selectRole } from './role-definition.ts';
 import { EventLoopLagMeter } from './role-lag.ts';
@@ -10,12 +12,12 @@ import { ListenerWatch } from './role-listening.ts';
 import type { MessageFromRole, MessageToRole, RoleAddress, RoleCounters } from './role-messages.ts';
 import { RoleRuntime } from './role-runtime.ts';
 import { SocketMeter } from './role-sockets.ts';
-import { installSteppableDate } from './role-wall-clock.ts';
 
 /** Deep enough to reach the user's frame below those of a library. */
 const MAX_STACK_FRAMES = 50;
 
-const stepWallClock = installSteppableDate();
+let wallClockOffset: Ms = 0;
+replaceWallClock((readRealClock) => readRealClock() + Math.round(wallClockOffset));
 const lag = new EventLoopLagMeter();
 // Lag counts from the first socket, because a role may import its library when it starts.
 const sockets = new SocketMeter(() => lag.start());
@@ -90,7 +92,7 @@ async function carryOut({ id, order }: MessageToRole): Promise<void> {
       lag.block(order.length);
       break;
     case 'step-wall-clock':
-      stepWallClock(order.by);
+      wallClockOffset += order.by;
       break;
     case 'start-traffic':
       trafficStoppers.set(id, connections.startTraffic(order.traffic));

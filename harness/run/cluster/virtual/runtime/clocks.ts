@@ -1,6 +1,7 @@
 /** The wall clock and the monotonic clock, as programs read them. The harness reads the real ones. */
 import os from 'node:os';
 import type { Ms } from '../../../../base/model.ts';
+import { replaceWallClock } from '../../wall-clock.ts';
 import { addContextSwitch, getCurrentProcess } from './current.ts';
 import { countTurns } from './event-loop.ts';
 import type { VirtualProcess } from './process.ts';
@@ -10,18 +11,6 @@ import { REAL_CLOCK, warnOfUse } from './unsimulated.ts';
 /** The clock does not advance within a turn, so a loop that waits for the clock never ends. A judgement call. */
 const MAX_CLOCK_READS_PER_TURN = 1_000_000;
 const NANOSECONDS_PER_SECOND = 1e9;
-
-/** The parts of `Temporal` that are used here. Older versions of Node.js lack it. */
-interface TemporalApi {
-  readonly Now: Record<string, unknown> & { timeZoneId(): string };
-  readonly Instant: {
-    fromEpochMilliseconds(time: Ms): {
-      toZonedDateTimeISO(
-        zone: unknown,
-      ): Record<'toPlainDateTime' | 'toPlainDate' | 'toPlainTime', () => unknown>;
-    };
-  };
-}
 
 let countedTurn = 0;
 let readsInTurn = 0;
@@ -44,52 +33,9 @@ function toNanoseconds(time: Ms): number {
 }
 
 function installWallClock(): void {
-  const RealDate = Date;
-  const readRealClock = Date.now;
-  const now = (): Ms => {
+  replaceWallClock((readRealClock) => {
     const owner = findReader();
     return owner ? Math.floor(owner.wallTime) : readRealClock();
-  };
-  RealDate.now = now;
-  globalThis.Date = new Proxy(RealDate, {
-    construct: (_, args, target) =>
-      Reflect.construct(RealDate, args.length > 0 ? args : [now()], target === Date ? RealDate : target),
-    apply: () => new RealDate(now()).toString(),
-  });
-  RealDate.prototype.constructor = Date;
-}
-
-/** `Temporal.Now` reads the clock without `Date`. */
-function installTemporalClock(): void {
-  const temporal = Reflect.get(globalThis, 'Temporal') as TemporalApi | undefined;
-  if (!temporal) return;
-  const { Now, Instant } = temporal;
-  const readWallClock = Date.now;
-  const instant = () => Instant.fromEpochMilliseconds(readWallClock());
-  const zoned = (zone: unknown = Now.timeZoneId()) => instant().toZonedDateTimeISO(zone);
-  Object.assign(Now, {
-    instant,
-    zonedDateTimeISO: zoned,
-    plainDateTimeISO: (zone?: unknown) => zoned(zone).toPlainDateTime(),
-    plainDateISO: (zone?: unknown) => zoned(zone).toPlainDate(),
-    plainTimeISO: (zone?: unknown) => zoned(zone).toPlainTime(),
-  });
-}
-
-/** Without a date, `Intl.DateTimeFormat` reads the clock without `Date`. */
-function installFormatterClock(): void {
-  const { prototype } = Intl.DateTimeFormat;
-  const { formatToParts } = prototype;
-  const bindFormat = Object.getOwnPropertyDescriptor(prototype, 'format')!.get!;
-  const readWallClock = Date.now;
-  prototype.formatToParts = function (date: Date | Ms = readWallClock()) {
-    return formatToParts.call(this, date);
-  };
-  Object.defineProperty(prototype, 'format', {
-    get() {
-      const format: Intl.DateTimeFormat['format'] = bindFormat.call(this);
-      return (date: Date | Ms = readWallClock()) => format(date);
-    },
   });
 }
 
@@ -165,8 +111,6 @@ function installMonotonicClock(): void {
 
 export function installClocks(): void {
   installWallClock();
-  installTemporalClock();
-  installFormatterClock();
   installEventClock();
   installMachineUptime();
   installMonotonicClock();

@@ -1,0 +1,70 @@
+/** Replaces the wall clock of a process that runs the user's code, live or in virtual time. */
+import type { Ms } from '../../base/model.ts';
+
+/** The parts of `Temporal` that are used here. Older versions of Node.js lack it. */
+interface TemporalApi {
+  readonly Now: Record<string, unknown> & { timeZoneId(): string };
+  readonly Instant: {
+    fromEpochMilliseconds(time: Ms): {
+      toZonedDateTimeISO(
+        zone: unknown,
+      ): Record<'toPlainDateTime' | 'toPlainDate' | 'toPlainTime', () => unknown>;
+    };
+  };
+}
+
+/**
+ * Call this before the user's code loads.
+ * @param readWallClock receives the real `Date.now`, and returns the time that programs see
+ */
+export function replaceWallClock(readWallClock: (readRealClock: () => Ms) => Ms): void {
+  const readRealClock = Date.now;
+  const now = (): Ms => readWallClock(readRealClock);
+  replaceDate(now);
+  replaceTemporalClock(now);
+  replaceFormatterClock(now);
+}
+
+function replaceDate(now: () => Ms): void {
+  const RealDate = Date;
+  RealDate.now = now;
+  globalThis.Date = new Proxy(RealDate, {
+    construct: (_, args, target) =>
+      Reflect.construct(RealDate, args.length > 0 ? args : [now()], target === Date ? RealDate : target),
+    apply: () => new RealDate(now()).toString(),
+  });
+  // Serializers often test `value.constructor === Date`.
+  RealDate.prototype.constructor = Date;
+}
+
+/** `Temporal.Now` reads the clock without `Date`. */
+function replaceTemporalClock(readWallClock: () => Ms): void {
+  const temporal = Reflect.get(globalThis, 'Temporal') as TemporalApi | undefined;
+  if (!temporal) return;
+  const { Now, Instant } = temporal;
+  const instant = () => Instant.fromEpochMilliseconds(readWallClock());
+  const zoned = (zone: unknown = Now.timeZoneId()) => instant().toZonedDateTimeISO(zone);
+  Object.assign(Now, {
+    instant,
+    zonedDateTimeISO: zoned,
+    plainDateTimeISO: (zone?: unknown) => zoned(zone).toPlainDateTime(),
+    plainDateISO: (zone?: unknown) => zoned(zone).toPlainDate(),
+    plainTimeISO: (zone?: unknown) => zoned(zone).toPlainTime(),
+  });
+}
+
+/** Without a date, `Intl.DateTimeFormat` reads the clock without `Date`. */
+function replaceFormatterClock(readWallClock: () => Ms): void {
+  const { prototype } = Intl.DateTimeFormat;
+  const { formatToParts } = prototype;
+  const bindFormat = Object.getOwnPropertyDescriptor(prototype, 'format')!.get!;
+  prototype.formatToParts = function (date: Date | Ms = readWallClock()) {
+    return formatToParts.call(this, date);
+  };
+  Object.defineProperty(prototype, 'format', {
+    get() {
+      const format: Intl.DateTimeFormat['format'] = bindFormat.call(this);
+      return (date: Date | Ms = readWallClock()) => format(date);
+    },
+  });
+}
