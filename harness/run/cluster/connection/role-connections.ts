@@ -1,5 +1,6 @@
 /** Tracks the connections that the user's code reports with `up()` and `down()`, and sends traffic on them. */
 import { getErrorMessage } from '../../../base/util/errors.ts';
+import { repeatAtRate } from './repeat-at-rate.ts';
 import type { RoleEvent, RoleTraffic } from './role-messages.ts';
 import { readRemotePort } from './role-remote-port.ts';
 
@@ -60,8 +61,7 @@ export class ReportedConnections {
       for (const { send } of this.#open.values()) send?.(text);
     };
     for (let sent = 0; sent < burst; sent++) sendOnAll();
-    const timer = perSecond > 0 ? setInterval(sendOnAll, 1000 / perSecond) : undefined;
-    return () => clearInterval(timer);
+    return perSecond > 0 ? repeatAtRate(perSecond, sendOnAll) : () => undefined;
   }
 
   #report(
