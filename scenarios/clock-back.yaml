@@ -10,7 +10,7 @@ phases:
   - name: silent
     for: 5 promise
     faults:
-      - { fault: partition, kind: hold }
+      - { fault: partition, kind: drop }
       - { fault: clock-jump, node: all, clock: wall, by: 1h, direction: back, at: 0.1 interval }
     expect:
       - suspected: { nodes: all, within: 5 promise }

@@ -6,7 +6,7 @@ phases:
   - name: silent
     for: 5.25 promise
     faults:
-      - { fault: partition, kind: hold }
+      - { fault: partition, kind: drop }
       # No connection and no attempt to connect survives the outage.
       - { fault: reset, at: 5.2 promise, for: 1ms }
     expect:
@@ -22,7 +22,7 @@ phases:
   - name: silent-again
     for: 5 promise
     faults:
-      - { fault: partition, kind: hold }
+      - { fault: partition, kind: drop }
     expect:
       - suspected: { nodes: all, within: 5 promise }
 thresholds:

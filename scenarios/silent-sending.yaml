@@ -6,7 +6,7 @@ background:
   - { fault: traffic, node: client, bytes: 20, perSecond: 8 }
 duration: 5 promise
 faults:
-  - { fault: partition, kind: hold }
+  - { fault: partition, kind: drop }
 expect:
   - suspected: { nodes: all, within: 5 promise }
   - { suspected: { nodes: all, within: 2 promise }, level: warn }

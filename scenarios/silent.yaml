@@ -4,7 +4,7 @@ truth: { partitioned: suspect }
 warmup: 1.25 interval
 duration: 5 promise
 faults:
-  - { fault: partition, kind: hold }
+  - { fault: partition, kind: drop }
 expect:
   - suspected: { nodes: all, within: 5 promise }
   - { suspected: { nodes: all, within: 2 promise }, level: warn }

@@ -1,4 +1,4 @@
-description: 'The client wakes from sleep: its wall clock has moved on, its timers have not, and the connection is silent.'
+description: 'The client wakes from sleep, as on Linux: its wall clock has moved on, its timers have not, and the connection is silent.'
 hint: Does a step of the wall clock stop the check?
 truth: { partitioned: suspect }
 warmup: 1.25 interval
@@ -6,7 +6,7 @@ background:
   - { fault: traffic, node: client, bytes: 20, perSecond: 8 }
 duration: 5 promise
 faults:
-  - { fault: partition, kind: hold }
+  - { fault: partition, kind: drop }
   - { fault: clock-jump, node: client, clock: wall, by: 1h, at: 0.1 interval }
 expect:
   - suspected: { nodes: server, within: 5 promise }

@@ -466,8 +466,8 @@ export interface Scenario extends ScenarioBody {
    */
   readonly timesWithoutLimits?: ScenarioTimes;
   /**
-   * The faults as the scenario file gives them. Set only if `--interval` moved or lengthened the faults.
-   * `compare` uses this field to recognise the same scenario at any heartbeat interval.
+   * The faults as the scenario file gives them, or gave them when it was released. Set only if `--interval` or
+   * a later release changed them. `compare` uses this field to recognise the same scenario.
    */
   readonly writtenFaults?: Pick<ScenarioBody, 'background' | 'phases'>;
 }

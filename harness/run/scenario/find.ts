@@ -74,6 +74,10 @@ export async function readScenario(scenario: string | ScenarioInput): Promise<Sc
   return { ...source, name: resolveName(source.value, path), folder: dirname(path) };
 }
 
+export function isBuiltInScenarioFile(path: string): boolean {
+  return resolve(dirname(path)) === resolve(builtInFolder);
+}
+
 /** Whether the argument is a file path rather than the name of a scenario. */
 export function isScenarioPath(name: string): boolean {
   return EXTENSION.test(name) || /[/\\]/.test(name);

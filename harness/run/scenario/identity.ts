@@ -14,6 +14,7 @@ import type { AdaptedScenario } from './adapt.ts';
 import type { FaultDefinitionsByName } from './fault-events.ts';
 import { formatIntervals, formatIntervalTitle } from './interval-option.ts';
 import type { ScenarioLoadRequest, ScenarioOverrides } from './overrides.ts';
+import { toReleasedPhases } from './released-form.ts';
 import type { TrialPlanningResult } from './trials.ts';
 
 /** Returns the fields that tell a scenario apart from the others of its run, and say how to run it again. */
@@ -142,24 +143,25 @@ export function formatRerunCommand(
 }
 
 /**
- * Returns the scenario as it is stored, with its total number of trials. If `--interval` moved the faults,
- * their original times are added. If it has user-defined faults, a hash of the planned fault events is added.
+ * Returns the scenario as it is stored, with its total number of trials. If `--interval` or a later release
+ * changed the faults, their original form is added. If it has user-defined faults, a hash of the planned fault
+ * events is added.
  */
 export function buildStoredScenario(
   { scenario, atOwnInterval }: AdaptedScenario,
   { planned, totalTrials }: TrialPlanningResult,
   ownFaults: FaultDefinitionsByName,
 ): Scenario {
-  const { background, phases } = atOwnInterval;
+  const { background } = atOwnInterval;
+  const phases = toReleasedPhases({ ...scenario, phases: atOwnInterval.phases });
   // Unchanged faults add no field, so that `--interval` at the scenario's own interval gives identical
   // traces.
-  const wereFaultsRetimed =
-    hashJson([background, phases]) !== hashJson([scenario.background, scenario.phases]);
+  const doFaultsDiffer = hashJson([background, phases]) !== hashJson([scenario.background, scenario.phases]);
   const hasOwnFaults = Object.keys(ownFaults).length > 0;
   return {
     ...scenario,
     trials: totalTrials,
-    ...(wereFaultsRetimed && { writtenFaults: { background, phases } }),
+    ...(doFaultsDiffer && { writtenFaults: { background, phases } }),
     ...(hasOwnFaults && {
       faultEvents: hashJson(planned.trials.map((index) => hashJson(planned.planOf(index).faultEvents))),
     }),
