@@ -19,7 +19,7 @@ const UDP_HEADER = 8;
 /** The IP header plus the TCP header with the timestamp option. A bare ACK or FIN has exactly this size. */
 export const TCP_HEADERS = IP_HEADER + 32;
 /** The size of a SYN or SYN-ACK, which carries more TCP options than other segments. */
-const SYN_BYTES = IP_HEADER + 40;
+export const SYN_BYTES = IP_HEADER + 40;
 /** A receiver acknowledges at least every second full segment (RFC 5681, section 4.2). */
 const SEGMENTS_PER_ACK = 2;
 /** The cost of opening a connection (SYN, SYN-ACK, ACK) and closing it (FIN, FIN, ACK). */

@@ -96,8 +96,8 @@ export function userCacheFolder(name: string): string {
 }
 
 /**
- * Returns the path of a script to run as a child process, in the same directory as the module URL `beside`.
- * The script is TypeScript in the repository and JavaScript in the published package.
+ * Returns the path of a script to run as a child process or a thread, in the same directory as the module URL
+ * `beside`. The script is TypeScript in the repository and JavaScript in the published package.
  */
 export function childProcessScriptPath(
   name:
@@ -109,7 +109,8 @@ export function childProcessScriptPath(
     | 'client'
     | 'reader'
     | 'role-host'
-    | 'child',
+    | 'child'
+    | 'thread',
   beside: string,
 ): string {
   return fileURLToPath(new URL(`./${name}${extname(beside)}`, beside));

@@ -52,7 +52,7 @@ test.each([
   ['bytes_sent', '< 1kB/s'],
   ['wire_bytes_sent', '< 1kB/s'],
   ['messages_sent', '< 10/s'],
-])('%s of a connection system is measured unless an end is a command', (metric, limit) => {
+])('%s of a connection system is measured, also if an end is a command', (metric, limit) => {
   const [threshold] = readThresholds({ [metric]: limit }, { phases: [] }).thresholds;
   const explain = (ends: { commands?: 'client'[] }) => {
     return explainUnmeasuredThreshold(threshold!, {
@@ -61,7 +61,7 @@ test.each([
     });
   };
   expect(explain({})).toBeUndefined();
-  expect(explain({ commands: ['client'] })).toMatch(/if an end is a command/);
+  expect(explain({ commands: ['client'] })).toBeUndefined();
 });
 
 describe('a threshold that the subject has no metric for', () => {

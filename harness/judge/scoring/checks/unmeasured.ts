@@ -3,7 +3,7 @@
  * no number of trials would decide it.
  */
 import type { Candidate, ClusterKind } from '../../../base/model.ts';
-import { isInVirtualTime, isRealSystem, listCommandEnds } from '../../../base/subject.ts';
+import { isRealSystem } from '../../../base/subject.ts';
 import { isExternalProgram } from '../../candidates/kinds.ts';
 
 /** The candidate that a threshold is applied to, and the kind of run that it is in. */
@@ -32,11 +32,6 @@ export const explainIfNoClientWrites: MetricPrecondition = (subject) =>
   (subject.hasWrites === false
     ? 'no client wrote to this system; check that its client can connect, or remove the threshold'
     : undefined);
-
-export const explainIfEndIsCommand: MetricPrecondition = ({ candidate }) =>
-  listCommandEnds(candidate.pattern).length > 0 && !isInVirtualTime(candidate.pattern)
-    ? `flatline cannot measure traffic if an end is a command; ${MOVE_HINT} has no command`
-    : undefined;
 
 export const explainIfNotPattern: MetricPrecondition = ({ candidate }) =>
   candidate.pattern ? undefined : `this metric needs a protocol; run with --pattern, or ${MOVE_HINT} has one`;

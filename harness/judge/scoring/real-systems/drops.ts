@@ -97,12 +97,17 @@ export function describeConnectionViolation(
     const cause = call
       ? `; after ${formatDurationAbbreviated(call.at - start)}, it ${UNMATCHED_DOWN_CAUSE}`
       : '';
-    return `${observer} did not detect a dead peer within ${elapsed}${cause}`;
+    return `${observer} did not detect a dead peer within ${elapsed}${cause || explainHiddenKeepalive(trial, link)}`;
   }
   const dropped = `dropped the connection after ${formatDurationAbbreviated(drop.at - start)}${formatReason(drop)}`;
   return drop.at > violatedAt
-    ? `${observer} did not detect a dead peer within ${elapsed}; it ${dropped}`
+    ? `${observer} did not detect a dead peer within ${elapsed}; it ${dropped}${explainHiddenKeepalive(trial, link)}`
     : `${observer} ${dropped}, but had a connection again after ${elapsed}`;
+}
+
+function explainHiddenKeepalive({ end }: RecordedTrial, link: Link): string {
+  if (!end.keepaliveNodes?.includes(link.to)) return '';
+  return '; it uses TCP keepalive, which the proxy hides by acknowledging every probe, so test keepalive with --simulate';
 }
 
 function listDrops({ product }: RecordedTrial, link: Link): ConnectionDrop[] {

@@ -1,16 +1,17 @@
 import type { ApplicationTraffic, Link, LinkImpairment, Ms, NodeId } from '../../../base/model.ts';
+import { type ConnectionRole, getNodeRole } from '../../../catalogue/systems/connection/define.ts';
 import type { Cluster, UndoFault } from '../cluster.ts';
 import { startCpuBurner } from '../live/burners.ts';
 import type { OrphanProcessReaper } from '../live/reaper.ts';
 import { ProcessFaultInjector } from '../process-faults.ts';
 import type { ConnectionEnd } from './end.ts';
-import { type DuplexLink, PROXY_STREAMS, type ProxyStream } from './link.ts';
+import { BOTH_SENDERS, type DuplexLink } from './link.ts';
+import type { ConnectionNetwork } from './network.ts';
 
 /** Injects faults into the ends of a connection system and the links between them. */
 export class ConnectionCluster implements Cluster {
   readonly #ends: readonly ConnectionEnd[];
-  /** The link of each client. */
-  readonly #links: ReadonlyMap<NodeId, DuplexLink>;
+  readonly #network: ConnectionNetwork;
   readonly #reaper: OrphanProcessReaper;
   readonly #faults = new ProcessFaultInjector<ConnectionEnd>({
     signal: (end, name) => end.process.signal(name),
@@ -18,30 +19,23 @@ export class ConnectionCluster implements Cluster {
   });
   readonly #burners = new Set<UndoFault>();
 
-  constructor(
-    ends: readonly ConnectionEnd[],
-    links: ReadonlyMap<NodeId, DuplexLink>,
-    reaper: OrphanProcessReaper,
-  ) {
+  constructor(ends: readonly ConnectionEnd[], network: ConnectionNetwork, reaper: OrphanProcessReaper) {
     this.#ends = ends;
-    this.#links = links;
+    this.#network = network;
     this.#reaper = reaper;
   }
 
   kill(node: NodeId, silent: boolean, grace?: Ms): Promise<UndoFault> {
     const end = this.#getEnd(node);
     return this.#faults.kill(end, async () => {
-      const links = node === 'server' ? [...this.#links.values()] : [this.#links.get(node)!];
-      const streamsByLink = new Map(links.map((link) => [link, PROXY_STREAMS]));
-      const heal = silent ? await this.#impair(streamsByLink, { cut: 'hold' }) : undefined;
+      const heal = silent ? await this.#cutPower(node) : undefined;
       // The fault begins as soon as the process is told to stop, so its exit is only awaited before the restart.
       const ended = end.crash(grace);
+      // Without a restart, nothing awaits the exit.
+      ended.catch(() => undefined);
       return async () => {
         await ended;
-        if (!heal) return;
-        // A host that has restarted knows none of its old connections.
-        await Promise.all(links.map((link) => link.reset()));
-        await heal();
+        await heal?.();
       };
     });
   }
@@ -69,13 +63,12 @@ export class ConnectionCluster implements Cluster {
   }
 
   impairment(links: readonly Link[], impairment: LinkImpairment): Promise<UndoFault> {
-    const streamsByLink = new Map<DuplexLink, ProxyStream[]>();
+    const sendersByLink = new Map<DuplexLink, ConnectionRole[]>();
     for (const { from, to } of links) {
-      const link = this.#links.get(from === 'server' ? to : from)!;
-      const stream = from === 'server' ? 'downstream' : 'upstream';
-      streamsByLink.set(link, [...(streamsByLink.get(link) ?? []), stream]);
+      for (const link of this.#network.listLinks(from === 'server' ? to : from))
+        sendersByLink.set(link, [...(sendersByLink.get(link) ?? []), getNodeRole(from)]);
     }
-    return this.#impair(streamsByLink, impairment);
+    return this.#impair(sendersByLink, impairment);
   }
 
   async busy(cores: number): Promise<UndoFault> {
@@ -91,29 +84,25 @@ export class ConnectionCluster implements Cluster {
     return undo;
   }
 
-  killProcess(): Promise<UndoFault> {
-    return rejectUnsupported('process');
-  }
-
-  slow(): Promise<UndoFault> {
-    return rejectUnsupported('slow');
-  }
-
-  clock(): Promise<UndoFault> {
-    return rejectUnsupported('clock');
-  }
-
   /** Stops any CPU burners that are still running. */
   async close(): Promise<void> {
     await Promise.all([...this.#burners].map((undo) => undo()));
   }
 
+  /** Silences the links of a node, whose host forgets its connections. Returns a function that heals them. */
+  async #cutPower(node: NodeId): Promise<UndoFault> {
+    const links = this.#network.listLinks(node);
+    const heal = await this.#impair(new Map(links.map((link) => [link, BOTH_SENDERS])), { cut: 'drop' });
+    await Promise.all(links.map(({ relay }) => relay('forget', getNodeRole(node))));
+    return heal;
+  }
+
   async #impair(
-    streamsByLink: ReadonlyMap<DuplexLink, readonly ProxyStream[]>,
+    sendersByLink: ReadonlyMap<DuplexLink, readonly ConnectionRole[]>,
     impairment: LinkImpairment,
   ): Promise<UndoFault> {
     const undos = await Promise.all(
-      [...streamsByLink].map(([link, streams]) => link.impair(streams, impairment)),
+      [...sendersByLink].map(([link, senders]) => link.impair(senders, impairment)),
     );
     return async () => {
       const undone = Promise.all(undos.map((undo) => undo()));
@@ -125,9 +114,4 @@ export class ConnectionCluster implements Cluster {
   #getEnd(node: NodeId): ConnectionEnd {
     return this.#ends.find((end) => end.node === node)!;
   }
-}
-
-/** Planning refuses these faults, using `LIVE_CONNECTION_CAPABILITIES`. */
-function rejectUnsupported(capability: string): Promise<never> {
-  return Promise.reject(new Error(`not supported with a connection system: ${capability}`));
 }

@@ -4,15 +4,16 @@ import type { Ms, NodeId } from '../../../base/model.ts';
 import { RECORD_KIND } from '../../../trace/journal.ts';
 import type { LiveClock } from '../../../trace/record/clock.ts';
 import type { OrphanProcessReaper } from '../live/reaper.ts';
+import { Semaphore } from '../semaphore.ts';
 import { EndRecorder, type EndRecorderOptions } from './end-recorder.ts';
-import { buildOverheadRecords } from './overhead.ts';
+import type { ConnectionNetwork } from './network.ts';
+import { buildTrafficRecord, buildUsageRecord } from './overhead.ts';
+import type { SentTraffic } from './relay/wire-meter.ts';
 import { launchRole, type RoleProcess } from './role.ts';
-import type { RoleCounters } from './role-messages.ts';
 import { getTestedSystem } from './tested-system.ts';
 
 interface EndOptions extends EndRecorderOptions {
-  /** The port on which the server listens, or to which the client connects. */
-  readonly port: number;
+  readonly network: ConnectionNetwork;
   readonly reaper: OrphanProcessReaper;
 }
 
@@ -22,9 +23,11 @@ export class ConnectionEnd {
   /** The longest unplanned delay of this end's event loop, as of the latest sample. */
   longestLag: Ms = 0;
   readonly #options: EndOptions;
+  /** Keeps the reports of the process in order while one of them waits for the relays. */
+  readonly #reportLock = new Semaphore(1);
   #process: RoleProcess | undefined;
   #clock: LiveClock | undefined;
-  #lastCounters: RoleCounters | undefined;
+  #lastTraffic: SentTraffic | undefined;
   #isClosed = false;
 
   constructor(options: EndOptions) {
@@ -39,7 +42,7 @@ export class ConnectionEnd {
   }
 
   async load(): Promise<void> {
-    const { plan, reaper, onFailure } = this.#options;
+    const { plan, network, reaper, onFailure } = this.#options;
     const { recorder } = this;
     const opinions = recorder.createOpinions();
     const launched = await launchRole({
@@ -48,8 +51,13 @@ export class ConnectionEnd {
       settings: getTestedSystem(plan).settings,
       logPath: recorder.logPath,
       reaper,
-      onEvent: (event) => recorder.recordEvent(opinions, event),
-      onUnmatchedDown: () => recorder.recordUnmatchedDown(),
+      onEvent: (event) =>
+        this.#reportInOrder(async () => {
+          if (this.node === 'server') await network.lookUpPort(event.remotePort);
+          recorder.recordEvent(opinions, event);
+        }),
+      onUnmatchedDown: () => this.#reportInOrder(async () => recorder.recordUnmatchedDown()),
+      onListening: () => this.#reportInOrder(() => network.setServerListening(true)),
     });
     this.#process = launched;
     recorder.opinions = opinions;
@@ -57,8 +65,10 @@ export class ConnectionEnd {
     if (this.#isClosed) await launched.stop();
   }
 
-  start(): Promise<void> {
-    return this.process.start({ host: '127.0.0.1', port: this.#options.port });
+  /** For the server, resolves when clients can connect. */
+  async start(): Promise<void> {
+    await this.process.start({ host: '127.0.0.1', port: this.#options.network.getPort(this.node) });
+    await this.#waitForReports();
   }
 
   /** Starts to record, at time 0 of the clock. */
@@ -74,35 +84,46 @@ export class ConnectionEnd {
 
   /** Reads the lag of the process, and records its overhead. */
   async sample(): Promise<void> {
+    const { network, plan } = this.#options;
     const { journal } = this.recorder;
-    const counters = await this.process.readCounters();
-    this.longestLag = Math.max(this.longestLag, counters.longestLag);
+    const [{ usage, longestLag }, traffic] = await Promise.all([
+      this.process.readCounters(),
+      network.readTraffic(this.node),
+    ]);
+    await this.#waitForReports();
+    this.longestLag = Math.max(this.longestLag, longestLag);
     if (!journal || journal !== this.recorder.journal) return;
-    // Commands are not measured, and the other end alone would understate the overhead.
-    if (getTestedSystem(this.#options.plan).commands.length > 0) return;
-    const records = buildOverheadRecords(counters, this.#lastCounters ?? counters, this.#clock!.now());
-    for (const record of records) journal.write(record);
-    this.#lastCounters = counters;
+    const now = this.#clock!.now();
+    // The CPU time and memory of a command are not measured, and the other end alone would understate them.
+    if (usage && getTestedSystem(plan).commands.length === 0) journal.write(buildUsageRecord(usage, now));
+    // Of two samples that overlap, the one that read the relays first can be the last to get here.
+    if (this.#lastTraffic && traffic.wireBytes < this.#lastTraffic.wireBytes) return;
+    journal.write(buildTrafficRecord(traffic, this.#lastTraffic ?? traffic, now));
+    this.#lastTraffic = traffic;
   }
 
   /** Kills the process, after a graceful shutdown if `grace` is set. Resolves when it has exited. */
   async crash(grace?: Ms): Promise<void> {
     const journal = this.recorder.takeJournal();
-    if (grace === undefined) this.process.kill();
-    else {
+    if (grace !== undefined) {
       await this.process.stop(grace);
       journal?.write({ kind: RECORD_KIND.ended, at: this.#clock!.now() });
     }
+    const refusing = this.node === 'server' && this.#options.network.setServerListening(false);
+    this.process.kill();
     journal?.close();
-    await this.process.ended;
+    await Promise.all([refusing, this.process.ended]);
   }
 
   async restart(): Promise<void> {
     await this.load();
     if (this.#isClosed) return;
     this.recorder.openJournal(this.#clock!.now());
-    this.#lastCounters = undefined;
     await this.start();
+  }
+
+  freeze(): void {
+    this.#process?.signal('SIGSTOP');
   }
 
   async close(): Promise<void> {
@@ -110,5 +131,13 @@ export class ConnectionEnd {
     this.recorder.takeJournal()?.close();
     this.#process?.kill();
     await this.#process?.ended;
+  }
+
+  #reportInOrder(report: () => Promise<void>): void {
+    this.#reportLock.use(1, report).catch(this.#options.onFailure);
+  }
+
+  #waitForReports(): Promise<void> {
+    return this.#reportLock.use(1, async () => undefined);
   }
 }

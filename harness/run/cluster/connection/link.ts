@@ -1,133 +1,124 @@
-/** The link between a client and its server: one Toxiproxy proxy, with faults in both directions. */
+/** The link between a client and its server: one Toxiproxy proxy between two relays, with faults in both directions. */
+import { randomUUID } from 'node:crypto';
 import type { ICreateToxicBody, Proxy as ServerProxy } from 'toxiproxy-node-client';
 import type { LinkImpairment } from '../../../base/model.ts';
-import { DAY } from '../../../base/util/units.ts';
 import { combineImpairments } from '../../../catalogue/faults/define.ts';
+import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
 import type { UndoFault } from '../cluster.ts';
 import type { ToxiproxyApiClient } from '../live/toxiproxy/client.ts';
+import { Semaphore } from '../semaphore.ts';
+import type { CallRelay } from './relay/handle.ts';
+import type { LinkPorts } from './relay/link-relay.ts';
 
-/** Toxiproxy's names for the directions of a proxy: `upstream` carries data from the client to the server. */
-export type ProxyStream = 'upstream' | 'downstream';
+export const BOTH_SENDERS: readonly ConnectionRole[] = ['client', 'server'];
 
-export const PROXY_STREAMS: readonly ProxyStream[] = ['upstream', 'downstream'];
-
-/** A delay that outlasts any trial. */
-const FOREVER_MS = DAY;
-
-interface ProxyAddress {
-  readonly name: string;
-  /** The port that the client connects to. */
-  readonly port: number;
-  readonly serverPort: number;
-}
+/** Toxiproxy's name for the direction in which each role sends. */
+const PROXY_STREAM_BY_SENDER = { client: 'upstream', server: 'downstream' } as const;
 
 type Toxic = ICreateToxicBody<object> & { readonly name: string; readonly toxicity: number };
 
 /**
- * All toxics are added while the proxy is disabled, and are only updated afterwards: adding or removing toxics
- * on an active proxy closes connections and can hang Toxiproxy.
+ * All toxics are added before the first connection, and are only updated afterwards: adding or removing toxics
+ * on an active proxy closes connections and can hang Toxiproxy. No toxic holds data during a partition, because
+ * a toxic cannot be updated while the one after it has 1024 writes queued.
  */
 export class DuplexLink {
+  readonly relay: CallRelay;
   readonly #control: ToxiproxyApiClient;
-  readonly #address: ProxyAddress;
-  readonly #impairments: Record<ProxyStream, Set<LinkImpairment>> = {
-    upstream: new Set(),
-    downstream: new Set(),
+  readonly #name = `flatline-${randomUUID().slice(0, 8)}`;
+  /** The impairments of what each role sends. */
+  readonly #impairments: Record<ConnectionRole, Set<LinkImpairment>> = {
+    client: new Set(),
+    server: new Set(),
   };
   /** The state of each toxic in Toxiproxy, as JSON. */
   readonly #applied = new Map<string, string>();
-  /** Undefined while the link refuses connections. */
+  /** The proxy and the relay have a lock each, so that a slow answer of Toxiproxy cannot delay a partition. */
+  readonly #proxyLock = new Semaphore(1);
+  readonly #relayLock = new Semaphore(1);
   #proxy: ServerProxy | undefined;
-  #isClosed = false;
-  #lastChange: Promise<unknown> = Promise.resolve();
+  #isServerListening = false;
 
-  constructor(control: ToxiproxyApiClient, address: ProxyAddress) {
+  constructor(control: ToxiproxyApiClient, relay: CallRelay) {
     this.#control = control;
-    this.#address = address;
+    this.relay = relay;
   }
 
   /** Whether a fault holds back all data in at least one direction. */
   get isSilent(): boolean {
-    return PROXY_STREAMS.some((stream) => holdsData(this.#combine(stream)));
+    return BOTH_SENDERS.some((sender) => holdsData(this.#combine(sender)));
   }
 
-  open(): Promise<void> {
-    return this.#inTurn(() => this.#apply());
+  open(ports: LinkPorts): Promise<void> {
+    const opened = this.#relayLock.use(1, () => this.relay('open', ports));
+    return this.#proxyLock.use(1, async () => {
+      this.#proxy = await this.#control.client.createProxy({
+        name: this.#name,
+        listen: `127.0.0.1:${ports.proxy}`,
+        upstream: `127.0.0.1:${await opened}`,
+      });
+      for (const toxic of BOTH_SENDERS.flatMap((sender) => listToxics(sender, {}))) {
+        await this.#proxy.addToxic(toxic);
+        this.#applied.set(toxic.name, JSON.stringify(toxic));
+      }
+    });
   }
 
-  async impair(streams: readonly ProxyStream[], impairment: LinkImpairment): Promise<UndoFault> {
+  /** While the server does not listen, the link refuses connections, as the server's host would. */
+  setServerListening(isListening: boolean): Promise<void> {
+    this.#isServerListening = isListening;
+    return this.#updateRelay();
+  }
+
+  /** Impairs what the senders send. A reset happens once, at the start. */
+  async impair(senders: readonly ConnectionRole[], impairment: LinkImpairment): Promise<UndoFault> {
     // Copy the impairment, because two fault events may share one object and the set compares by identity.
     const added = { ...impairment };
-    for (const stream of streams) this.#impairments[stream].add(added);
-    await (added.reset ? this.reset() : this.#inTurn(() => this.#apply()));
+    for (const sender of senders) this.#impairments[sender].add(added);
+    await Promise.all([added.reset && this.relay('reset'), this.#apply()]);
     return () => {
-      for (const stream of streams) this.#impairments[stream].delete(added);
-      return this.#inTurn(() => this.#apply());
+      for (const sender of senders) this.#impairments[sender].delete(added);
+      return this.#apply();
     };
   }
 
-  /** Closes all connections, discards the data in flight, and accepts new connections at once. */
-  reset(): Promise<void> {
-    return this.#inTurn(async () => {
-      await this.#removeProxy();
-      await this.#apply();
-    });
+  async close(): Promise<void> {
+    try {
+      await this.#proxyLock.use(1, async () => this.#proxy?.remove());
+    } finally {
+      await this.#relayLock.use(1, () => this.relay('close'));
+    }
   }
 
-  close(): Promise<void> {
-    this.#isClosed = true;
-    return this.#inTurn(() => this.#removeProxy());
+  #combine(sender: ConnectionRole): LinkImpairment {
+    return combineImpairments(this.#impairments[sender]);
   }
 
-  #inTurn(change: () => Promise<void>): Promise<void> {
-    const turn = this.#lastChange.then(change);
-    this.#lastChange = turn.catch(() => undefined);
-    return turn;
-  }
-
-  #combine(stream: ProxyStream): LinkImpairment {
-    return combineImpairments(this.#impairments[stream]);
-  }
-
-  /** Brings the proxy in line with the active impairments. */
   async #apply(): Promise<void> {
-    const isRefusing = PROXY_STREAMS.some((stream) => this.#combine(stream).cut === 'refuse');
-    if (isRefusing || this.#isClosed) return this.#removeProxy();
-    const toxicsByStream = PROXY_STREAMS.map((stream) => listToxics(stream, this.#combine(stream)));
-    if (!this.#proxy) return this.#createProxy(toxicsByStream.flat());
-    await Promise.all(toxicsByStream.map((toxics) => this.#updateToxics(toxics)));
+    const updateProxy = (): Promise<unknown> =>
+      Promise.all(BOTH_SENDERS.map((sender) => this.#updateToxics(sender)));
+    await Promise.all([this.#updateRelay(), this.#proxyLock.use(1, updateProxy)]);
   }
 
-  /** Skips unchanged toxics, because each update of a latency toxic releases the data that it holds. */
-  async #updateToxics(toxics: readonly Toxic[]): Promise<void> {
-    for (const toxic of toxics) {
+  #updateRelay(): Promise<void> {
+    return this.#relayLock.use(1, () =>
+      this.relay('setCondition', {
+        isHeld: { client: holdsData(this.#combine('client')), server: holdsData(this.#combine('server')) },
+        isRefusing: BOTH_SENDERS.some((sender) => this.#combine(sender).cut === 'refuse'),
+        isServerListening: this.#isServerListening,
+      }),
+    );
+  }
+
+  /** Skips unchanged toxics, because each update of a latency toxic releases the write that it is delaying. */
+  async #updateToxics(sender: ConnectionRole): Promise<void> {
+    for (const toxic of listToxics(sender, this.#combine(sender))) {
       const state = JSON.stringify(toxic);
       if (this.#applied.get(toxic.name) === state) continue;
       const { toxicity, attributes } = toxic;
-      await this.#control.update(this.#address.name, toxic.name, { toxicity, attributes });
+      await this.#control.update(this.#name, toxic.name, { toxicity, attributes });
       this.#applied.set(toxic.name, state);
     }
-  }
-
-  async #createProxy(toxics: readonly Toxic[]): Promise<void> {
-    const { name, port, serverPort } = this.#address;
-    this.#proxy = await this.#control.client.createProxy({
-      name,
-      listen: `127.0.0.1:${port}`,
-      upstream: `127.0.0.1:${serverPort}`,
-      enabled: false,
-    });
-    for (const toxic of toxics) {
-      await this.#proxy.addToxic(toxic);
-      this.#applied.set(toxic.name, JSON.stringify(toxic));
-    }
-    await this.#control.enable(name, true);
-  }
-
-  async #removeProxy(): Promise<void> {
-    const proxy = this.#proxy;
-    this.#proxy = undefined;
-    await proxy?.remove();
   }
 }
 
@@ -136,19 +127,13 @@ function holdsData({ cut, loss }: LinkImpairment): boolean {
   return cut === 'hold' || cut === 'drop' || loss === 1;
 }
 
-/** Lists the toxics of one direction. A silent link also holds back the closing of a connection. */
-function listToxics(stream: ProxyStream, impairment: LinkImpairment): Toxic[] {
-  const { delay = 0, jitter = 0, rate } = impairment;
-  const isHeld = holdsData(impairment);
+function listToxics(sender: ConnectionRole, { delay = 0, jitter = 0, rate }: LinkImpairment): Toxic[] {
+  const stream = PROXY_STREAM_BY_SENDER[sender];
   const toxic = (type: string, isActive: boolean, attributes: object): Toxic =>
     ({ name: `${type}-${stream}`, type, stream, toxicity: isActive ? 1 : 0, attributes }) as Toxic;
-  // Toxiproxy accepts only whole milliseconds.
-  const latency = isHeld
-    ? { latency: FOREVER_MS, jitter: 0 }
-    : { latency: Math.round(delay), jitter: Math.round(jitter) };
   return [
-    toxic('slow_close', isHeld, { delay: FOREVER_MS }),
-    toxic('latency', true, latency),
+    // Toxiproxy accepts only whole milliseconds.
+    toxic('latency', true, { latency: Math.round(delay), jitter: Math.round(jitter) }),
     toxic('bandwidth', rate !== undefined, { rate: rate ?? 1_000_000 }),
   ];
 }

@@ -1,67 +1,126 @@
 /** The network of a trial: a link from each client to the server. */
 
-import { randomUUID } from 'node:crypto';
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+import { sumBy } from '../../../base/stats/arrays.ts';
+import { getNodeRole } from '../../../catalogue/systems/connection/define.ts';
+import type { PortPool } from '../live/ports.ts';
 import type { ToxiproxyApiClient } from '../live/toxiproxy/client.ts';
+import { filterKeepaliveSockets } from './keepalive-sockets.ts';
 import { DuplexLink } from './link.ts';
-import { type ClientLinks, unknownClientError } from './peers.ts';
-import { ClientRelays } from './relay.ts';
-import { getTestedSystem } from './tested-system.ts';
+import { type ClientLinks, mustTellClientsApart, unknownClientError } from './peers.ts';
+import type { RelayThread } from './relay/handle.ts';
+import type { SentTraffic } from './relay/wire-meter.ts';
+
+export interface NetworkResources {
+  readonly control: ToxiproxyApiClient;
+  readonly relays: RelayThread;
+  readonly ports: PortPool;
+}
 
 export class ConnectionNetwork implements ClientLinks {
-  /** The link of each client. Filled by `open`. */
-  readonly links = new Map<NodeId, DuplexLink>();
-  readonly #control: ToxiproxyApiClient;
-  readonly #portByNode: ReadonlyMap<NodeId, number>;
+  /** The longest time for which a busy relay may have held data back, as of the latest `readTraffic`. */
+  longestLag: Ms = 0;
+  readonly #resources: NetworkResources;
   readonly #clients: readonly NodeId[];
-  /** Undefined unless the server's connections must be told apart. */
-  readonly #relays: ClientRelays | undefined;
+  readonly #mustTellApart: boolean;
+  /** The link of each client. Filled by `open`. */
+  readonly #links = new Map<NodeId, DuplexLink>();
+  /** The port on which the server listens, and the port to which each client connects. Filled by `open`. */
+  readonly #portByNode = new Map<NodeId, number>();
+  readonly #takenPorts: number[] = [];
+  readonly #clientByPort = new Map<number, NodeId>();
   #isClosed = false;
 
-  /** @param portByNode the port on which the server listens, and the port to which each client connects */
-  constructor(control: ToxiproxyApiClient, plan: TrialPlan, portByNode: ReadonlyMap<NodeId, number>) {
-    this.#control = control;
-    this.#portByNode = portByNode;
-    this.#clients = [...portByNode.keys()].filter((node) => node !== 'server');
-    const needsRelays = this.#clients.length > 1 && getTestedSystem(plan).watchers.includes('server');
-    this.#relays = needsRelays ? new ClientRelays(portByNode.get('server')!) : undefined;
-  }
-
-  get longestLag(): Ms {
-    return this.#relays?.longestLag ?? 0;
+  constructor(resources: NetworkResources, plan: TrialPlan) {
+    this.#resources = resources;
+    this.#clients = plan.nodes.map(({ id }) => id).filter((node) => node !== 'server');
+    this.#mustTellApart = mustTellClientsApart(plan);
   }
 
   async open(): Promise<void> {
+    const { control, relays } = this.#resources;
+    const server = await this.#takePort();
+    this.#portByNode.set('server', server);
     for (const client of this.#clients) {
-      const serverPort = (await this.#relays?.open(client)) ?? this.#portByNode.get('server')!;
+      const ports = { client: await this.#takePort(), proxy: await this.#takePort(), server };
       if (this.#isClosed) return;
-      const name = `flatline-${randomUUID().slice(0, 8)}`;
-      const link = new DuplexLink(this.#control, { name, port: this.#portByNode.get(client)!, serverPort });
-      this.links.set(client, link);
-      await link.open();
-      if (this.#isClosed) return;
+      const link = new DuplexLink(control, relays.addLink());
+      this.#portByNode.set(client, ports.client);
+      this.#links.set(client, link);
+      await link.open(ports);
     }
   }
 
-  /**
-   * Returns the client behind a connection of the server. A server that is not a watcher has no opinions, so
-   * its connections all count for the first client.
-   * @throws if the connection is not from a client
-   */
+  getPort(node: NodeId): number {
+    return this.#portByNode.get(node)!;
+  }
+
+  /** Returns the link of a client, or all links for the server. */
+  listLinks(node: NodeId): DuplexLink[] {
+    return node === 'server' ? [...this.#links.values()] : [this.#links.get(node)!];
+  }
+
+  async setServerListening(isListening: boolean): Promise<void> {
+    await Promise.all(this.listLinks('server').map((link) => link.setServerListening(isListening)));
+  }
+
+  /** Asks the relays which client last used a port, so that `identifyClient` knows it. */
+  async lookUpPort(remotePort: number | undefined): Promise<void> {
+    if (!this.#mustTellApart || remotePort === undefined) return;
+    const uses = await Promise.all(
+      [...this.#links].map(async ([client, { relay }]) => ({
+        client,
+        at: await relay('findPortUse', remotePort),
+      })),
+    );
+    const [latest] = uses.filter(({ at }) => at !== undefined).sort((a, b) => b.at! - a.at!);
+    if (latest) this.#clientByPort.set(remotePort, latest.client);
+  }
+
   identifyClient(remotePort: number | undefined): NodeId {
-    if (!this.#relays) return this.#clients[0]!;
-    const client = remotePort === undefined ? undefined : this.#relays.findClient(remotePort);
+    if (!this.#mustTellApart) return this.#clients[0]!;
+    const client = remotePort === undefined ? undefined : this.#clientByPort.get(remotePort);
     if (client !== undefined) return client;
     throw unknownClientError(remotePort);
   }
 
   acceptsWhileSilent(client: NodeId): boolean {
-    return this.links.get(client)!.isSilent;
+    return this.#links.get(client)!.isSilent;
+  }
+
+  /** Returns what a node has sent so far. */
+  async readTraffic(node: NodeId): Promise<SentTraffic> {
+    const readings = await Promise.all(this.listLinks(node).map(({ relay }) => relay('read')));
+    this.longestLag = Math.max(this.longestLag, ...readings.map(({ longestLag }) => longestLag));
+    const sent = readings.map(({ traffic }) => traffic[getNodeRole(node)]);
+    return {
+      messages: sumBy(sent, ({ messages }) => messages),
+      payloadBytes: sumBy(sent, ({ payloadBytes }) => payloadBytes),
+      wireBytes: sumBy(sent, ({ wireBytes }) => wireBytes),
+    };
+  }
+
+  /** Returns the nodes that have TCP keepalive on a connection that is open now. */
+  async listKeepaliveNodes(): Promise<NodeId[]> {
+    const socketsByLink = await Promise.all(
+      [...this.#links].map(async ([client, { relay }]) => {
+        const sockets = await relay('listProgramSockets');
+        return sockets.map((socket) => ({ ...socket, node: socket.role === 'server' ? 'server' : client }));
+      }),
+    );
+    return (await filterKeepaliveSockets(socketsByLink.flat())).map(({ node }) => node);
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#relays?.close();
-    await Promise.all([...this.links.values()].map((link) => link.close()));
+    await Promise.all(this.listLinks('server').map((link) => link.close()));
+    // If closing fails, the ports are not released, because a hung Toxiproxy may still be using them.
+    for (const port of this.#takenPorts) this.#resources.ports.giveBack(port);
+  }
+
+  async #takePort(): Promise<number> {
+    const port = await this.#resources.ports.take();
+    this.#takenPorts.push(port);
+    return port;
   }
 }

@@ -39,8 +39,8 @@ export class ConnectionOpinion {
   }
 
   /**
-   * Remembers a connection that came up while the link was silent. Toxiproxy accepts such a connection, which
-   * a network would not, so it counts only from the heal.
+   * Remembers a connection that came up while the link was silent. A proxy accepts such a connection, which a
+   * network would not, so it counts only from the heal.
    */
   postpone(connection: number): void {
     this.#postponed.add(connection);

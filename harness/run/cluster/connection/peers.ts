@@ -1,8 +1,9 @@
 /** The opinions that one process has of its peers: a client's of the server, or the server's of each client. */
-import type { Ms, NodeId, Opinion } from '../../../base/model.ts';
+import type { Ms, NodeId, Opinion, TrialPlan } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { ConnectionOpinion } from './opinion.ts';
 import type { RoleEvent } from './role-messages.ts';
+import { getTestedSystem } from './tested-system.ts';
 
 /** What the opinions need to know about the links between the clients and the server. */
 export interface ClientLinks {
@@ -10,6 +11,12 @@ export interface ClientLinks {
   identifyClient(remotePort: number | undefined): NodeId;
   /** Whether a client's link lets connections come up although it carries no data, as only a proxy does. */
   acceptsWhileSilent(client: NodeId): boolean;
+}
+
+/** A server that is not a watcher has no opinions, so its connections all count for the first client. */
+export function mustTellClientsApart(plan: TrialPlan): boolean {
+  const clients = plan.nodes.filter(({ id }) => id !== 'server');
+  return clients.length > 1 && getTestedSystem(plan).watchers.includes('server');
 }
 
 export function unknownClientError(remotePort: number | undefined): FlatlineError {

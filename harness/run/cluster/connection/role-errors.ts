@@ -55,6 +55,12 @@ export function roleStartTimeoutError(
   return new FlatlineError('detector-failed', message, { where: file, fix });
 }
 
+export function roleStuckError({ file, role }: Omit<FailedRole, 'logPath'>, limit: Ms): FlatlineError {
+  const message = `the ${role} stopped answering: its event loop has been blocked for ${formatDuration(limit)}`;
+  const fix = `look for an endless loop or a blocking call in the ${role}`;
+  return new FlatlineError('detector-failed', message, { where: file, fix });
+}
+
 /** Makes the reason that was passed to `down()` fit to be stored and shown: one short line without secrets. */
 export function cleanDropReason(reason: string): string {
   const redacted = cleanOutput(reason.slice(0, MAX_SEARCHED_CHARACTERS));

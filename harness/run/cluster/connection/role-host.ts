@@ -1,4 +1,6 @@
 /** The entry point of a role's process. It runs the user's server or client, and carries out orders. */
+import { subscribe } from 'node:diagnostics_channel';
+import type { Socket } from 'node:net';
 import { setImmediate as nextCheckPhase } from 'node:timers/promises';
 import type { Ms } from '../../../base/model.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
@@ -9,9 +11,8 @@ import { createLiveLauncher } from './role-command.ts';
 import { type LoadedRole, selectRole } from './role-definition.ts';
 import { EventLoopLagMeter } from './role-lag.ts';
 import { ListenerWatch } from './role-listening.ts';
-import type { MessageFromRole, MessageToRole, RoleAddress, RoleCounters } from './role-messages.ts';
+import type { MessageFromRole, MessageToRole, RoleAddress, RoleUsage } from './role-messages.ts';
 import { RoleRuntime } from './role-runtime.ts';
-import { SocketMeter } from './role-sockets.ts';
 
 /** Deep enough to reach the user's frame below those of a library. */
 const MAX_STACK_FRAMES = 50;
@@ -19,8 +20,6 @@ const MAX_STACK_FRAMES = 50;
 let wallClockOffset: Ms = 0;
 replaceWallClock((readRealClock) => readRealClock() + Math.round(wallClockOffset));
 const lag = new EventLoopLagMeter();
-// Lag counts from the first socket, because a role may import its library when it starts.
-const sockets = new SocketMeter(() => lag.start());
 const listeners = new ListenerWatch();
 const runtime = new RoleRuntime({
   onEvent(event) {
@@ -56,24 +55,29 @@ function reportFailure(thrown: unknown): void {
 }
 
 async function start(role: LoadedRole, address: RoleAddress): Promise<void> {
-  // Until the server is known to listen, only the probe for that can connect.
+  // No client gets through before the server is known to listen, so only the probe for that is ignored.
   connections.isMuted = role.role === 'server';
-  await runtime.start(role, address);
-  if (role.role === 'server') await listeners.waitFor(address);
-  connections.isMuted = false;
+  const started = runtime.start(role, address);
+  if (role.role === 'server') {
+    await listeners.waitFor(address, started);
+    connections.isMuted = false;
+    tell({ kind: 'listening' });
+  }
+  await started;
   cpuAtStart = process.cpuUsage();
 }
 
-function readCounters(): RoleCounters {
-  if (typeof loaded?.definition !== 'function' || !cpuAtStart)
-    return { bytesSent: 0, writes: 0, bytesReceived: 0, cpuTime: 0, rss: 0, longestLag: lag.longest };
+function readUsage(): RoleUsage | undefined {
+  if (typeof loaded?.definition !== 'function' || !cpuAtStart) return undefined;
   const { user, system } = process.cpuUsage(cpuAtStart);
-  return {
-    ...sockets.read(),
-    cpuTime: (user + system) / 1000,
-    rss: process.memoryUsage.rss(),
-    longestLag: lag.longest,
-  };
+  return { cpuTime: (user + system) / 1000, rss: process.memoryUsage.rss() };
+}
+
+function onSocket(message: unknown): void {
+  // Lag counts from the first socket, because a role may import its library when it starts.
+  lag.start();
+  // Node.js remembers the remote address once it is read, and cannot look it up after a reset.
+  void (message as { socket: Socket }).socket.remotePort;
 }
 
 async function carryOut({ id, order }: MessageToRole): Promise<void> {
@@ -88,7 +92,7 @@ async function carryOut({ id, order }: MessageToRole): Promise<void> {
       // After the check phase, Node.js runs late timers before it reads sockets. That order is the hazard of a
       // stall, and a stall inside a timer would hide it.
       await nextCheckPhase();
-      tell({ kind: 'order-began', id });
+      tell({ kind: 'stall-began', id, length: order.length });
       lag.block(order.length);
       break;
     case 'step-wall-clock':
@@ -104,10 +108,12 @@ async function carryOut({ id, order }: MessageToRole): Promise<void> {
       await lag.settle();
       break;
   }
-  tell({ kind: 'order-done', id, counters: readCounters() });
+  tell({ kind: 'order-done', id, counters: { usage: readUsage(), longestLag: lag.longest } });
 }
 
 Error.stackTraceLimit = MAX_STACK_FRAMES;
+subscribe('net.client.socket', onSocket);
+subscribe('net.server.socket', onSocket);
 process.on('uncaughtException', (error) => {
   // A program that handles uncaught exceptions itself survives them in production too.
   if (process.listenerCount('uncaughtException') === 1) reportFailure(error);

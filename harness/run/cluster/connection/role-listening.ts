@@ -12,23 +12,29 @@ const PROBE_SETTLE_TIME_MS: Ms = 500;
 
 export class ListenerWatch {
   readonly #ports = new Set<number>();
+  #onListen: () => void = () => undefined;
 
   constructor() {
     subscribe('tracing:net.server.listen:asyncEnd', (message) => {
       const address = (message as { server: Server }).server.address();
       if (typeof address === 'object' && address) this.#ports.add(address.port);
+      this.#onListen();
     });
   }
 
   /**
    * Resolves when something listens at the address. A server in this process is seen directly. A server in
-   * another process is probed with one empty connection.
+   * another process is probed with one empty connection, once the role has started.
    */
-  async waitFor(address: RoleAddress): Promise<void> {
-    while (!this.#ports.has(address.port)) {
-      await sleep(POLL_INTERVAL_MS);
-      if (!this.#ports.has(address.port) && (await acceptsConnection(address)))
-        return sleep(PROBE_SETTLE_TIME_MS);
+  async waitFor(address: RoleAddress, started: Promise<void>): Promise<void> {
+    const isSeen = (): boolean => this.#ports.has(address.port);
+    const seen = new Promise<void>((resolve) => {
+      this.#onListen = () => isSeen() && resolve();
+    });
+    if (!isSeen()) await Promise.race([seen, started]);
+    while (!isSeen()) {
+      await Promise.race([seen, sleep(POLL_INTERVAL_MS)]);
+      if (!isSeen() && (await acceptsConnection(address))) return sleep(PROBE_SETTLE_TIME_MS);
     }
   }
 }

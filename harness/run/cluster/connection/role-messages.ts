@@ -17,15 +17,16 @@ export interface RoleEvent {
   readonly remotePort?: number;
 }
 
-/** Totals since a role was started. For a command, all but `longestLag` are 0: they are not measured. */
-export interface RoleCounters {
-  /** TCP payload. */
-  readonly bytesSent: number;
-  readonly writes: number;
-  readonly bytesReceived: number;
+export interface RoleUsage {
+  /** The CPU time since the role was started. */
   readonly cpuTime: Ms;
   /** The current resident set size in bytes, including Node.js itself. */
   readonly rss: number;
+}
+
+export interface RoleCounters {
+  /** Undefined for a command, which is not measured, and for a role that has not started. */
+  readonly usage: RoleUsage | undefined;
   /** The longest delay of the event loop since the first connection, apart from stalls and freezes. */
   readonly longestLag: Ms;
 }
@@ -66,7 +67,8 @@ export interface MessageToRole {
 export type MessageFromRole =
   | { readonly kind: 'role-event'; readonly event: RoleEvent }
   | { readonly kind: 'unmatched-down' }
-  | { readonly kind: 'order-began'; readonly id: number }
+  | { readonly kind: 'listening' }
+  | { readonly kind: 'stall-began'; readonly id: number; readonly length: Ms }
   | { readonly kind: 'order-done'; readonly id: number; readonly counters: RoleCounters }
   | {
       readonly kind: 'role-failed';

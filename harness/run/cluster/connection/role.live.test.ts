@@ -33,11 +33,11 @@ function writeModule(...lines) {
   return file;
 }
 
-async function launch(file, role, settings = {}) {
+async function launch(file, role, settings = {}, options = {}) {
   const events = [];
   const logPath = join(folder, `${fileCount++}.log`);
   const onEvent = (event) => events.push(event);
-  const process = await launchRole({ file, role, settings, logPath, reaper, onEvent });
+  const process = await launchRole({ file, role, settings, logPath, reaper, onEvent, ...options });
   running.push(process);
   return Object.assign(process, { events, logPath });
 }
@@ -75,21 +75,23 @@ describe('a role that is a function', () => {
     expect(client.events.map(({ at }) => at > killedAt)).toEqual([false, true]);
   });
 
-  test('sends traffic, and counts its bytes and writes', async () => {
-    const { server, client } = await connectPair(QUIET);
+  test('sends traffic until it is stopped, and reports its CPU time and memory', async () => {
+    const file = writeModule('export const client = ({ up }) => up(1, (text) => console.log(text));');
+    const client = await launch(file, 'client');
+    const readMessages = () => readFileSync(client.logPath, 'utf8').split('\n').slice(0, -1);
+    await client.start({ host: HOST, port: 1 });
     await client.startTraffic({ bytes: 10, burst: 3 });
-    // "hello\n", and three times "data ", 10 bytes and a line break.
-    await expect.poll(() => server.readCounters()).toMatchObject({ bytesReceived: 54, bytesSent: 6 });
-    expect(await client.readCounters()).toMatchObject({ bytesSent: 54, writes: 4, bytesReceived: 6 });
+    await expect.poll(() => readMessages().map(({ length }) => length)).toEqual([10, 10, 10]);
 
     const stopTraffic = await client.startTraffic({ bytes: 10, perSecond: 100 });
-    await expect.poll(async () => (await client.readCounters()).writes).toBeGreaterThan(8);
+    await expect.poll(() => readMessages().length).toBeGreaterThan(8);
     await stopTraffic();
-    const { writes, rss, cpuTime } = await client.readCounters();
+    const sent = readMessages();
     await client.stall(50).ended;
-    expect((await client.readCounters()).writes).toBe(writes);
-    expect(rss).toBeGreaterThan(10e6);
-    expect(cpuTime).toBeGreaterThan(0);
+    const { usage } = await client.readCounters();
+    expect(readMessages()).toEqual(sent);
+    expect(usage.rss).toBeGreaterThan(10e6);
+    expect(usage.cpuTime).toBeGreaterThan(0);
   });
 
   test('drops a frozen peer, whose freeze is not lag', async () => {
@@ -155,7 +157,7 @@ describe('a role that is a command', () => {
     await expect
       .poll(() => readFileSync(client.logPath, 'utf8'))
       .toContain('127.0.0.1:1 1500 0.25 {other} x\n');
-    expect(await client.readCounters()).toMatchObject({ rss: 0, cpuTime: 0 });
+    expect((await client.readCounters()).usage).toBeUndefined();
   });
 
   test.each([
@@ -269,6 +271,53 @@ test.each(['SIGINT', 'SIGKILL'])(
     expect(await findSurvivingProcesses(processes, 60_000)).toEqual([]);
   },
 );
+
+describe('a role that does not answer', () => {
+  const BLOCKS_FOR_GOOD = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)';
+
+  async function startClient(body) {
+    const file = writeModule(`export function client() { ${body} }`);
+    const client = await launch(file, 'client', {}, { maxAnswerTime: 2000 });
+    await client.start({ host: HOST, port: 1 });
+    return client;
+  }
+
+  async function startBlockedClient() {
+    const client = await startClient(
+      `process.on('SIGHUP', () => { console.log('blocks'); ${BLOCKS_FOR_GOOD}; });`,
+    );
+    process.kill(client.pid, 'SIGHUP');
+    await expect.poll(() => readFileSync(client.logPath, 'utf8')).toContain('blocks');
+    return client;
+  }
+
+  test.each([
+    ['its counters', (client) => client.readCounters()],
+    ['a stall', (client) => client.stall(10).began],
+  ])('is named and killed if it owes %s', async (_, ask) => {
+    const client = await startBlockedClient();
+    await ask(client);
+    await expect(client.failure).rejects.toMatchObject({
+      code: 'detector-failed',
+      message: 'the client stopped answering: its event loop has been blocked for 2s',
+    });
+    expect(await findSurvivors(client)).toEqual([]);
+  });
+
+  test('is not waited for once it is frozen', async () => {
+    const client = await startBlockedClient();
+    const counters = client.readCounters();
+    client.signal('SIGSTOP');
+    await counters;
+    expect(() => process.kill(client.pid, 0)).not.toThrow();
+  });
+
+  test('may take longer than the limit for a stall that was ordered', async () => {
+    const client = await startClient('');
+    const [stall] = await Promise.allSettled([Promise.race([client.stall(3000).ended, client.failure])]);
+    expect(stall.status).toBe('fulfilled');
+  });
+});
 
 describe('a role that fails', () => {
   test.each([

@@ -14,6 +14,7 @@ import {
   MAX_ROLE_START_TIME_MS,
   roleExitedError,
   roleStartTimeoutError,
+  roleStuckError,
   roleThrewError,
 } from './role-errors.ts';
 import type {
@@ -25,9 +26,12 @@ import type {
   RoleOrder,
   RoleTraffic,
 } from './role-messages.ts';
+import { RoleWatchdog } from './role-watchdog.ts';
 
 /** Long enough for the processes of a whole suite to load at once on a busy machine. A judgement call. */
 const MAX_LOAD_TIME_MS: Ms = 120_000;
+/** Far longer than any delay that a valid trial tolerates with the usual timeouts. A judgement call. */
+const MAX_ANSWER_TIME_MS: Ms = 30_000;
 
 export interface RoleOptions {
   /** The absolute path of the user's module. */
@@ -38,9 +42,19 @@ export interface RoleOptions {
   /** The file that receives stdout and stderr. */
   readonly logPath: string;
   readonly reaper: OrphanProcessReaper;
+  /** How long the event loop may be blocked, apart from stalls and freezes. */
+  readonly maxAnswerTime?: Ms;
   onEvent(event: RoleEvent): void;
+  /** Called when a server listens, which can be before its function returns. */
+  onListening?(): void;
   /** Called if `down()` gets a value that `up()` never got, while a connection is up. */
   onUnmatchedDown?(): void;
+}
+
+interface PendingOrder {
+  readonly kind: RoleOrder['kind'];
+  began(): void;
+  done(): void;
 }
 
 /**
@@ -55,21 +69,22 @@ export async function launchRole(options: RoleOptions): Promise<RoleProcess> {
 
 /** The process of a role. It leads a process group, so signals also reach the programs that it starts. */
 export class RoleProcess {
-  /** Rejects when the user's code throws, or when the process exits unexpectedly. Never resolves. */
+  /** Rejects when the user's code throws or blocks, or when the process exits unexpectedly. Never resolves. */
   readonly failure: Promise<never>;
   /** Resolves when the process has exited. */
   readonly ended: Promise<void>;
   readonly pid: number;
   readonly #options: RoleOptions;
   readonly #child: ChildProcess;
-  readonly #pending = new Map<number, { began(): void; done(): void }>();
+  readonly #pending = new Map<number, PendingOrder>();
+  readonly #watchdog: RoleWatchdog;
   #reject: (error: Error) => void = () => undefined;
   #nextOrderId = 0;
   #port: number | undefined;
   #isFrozen = false;
   #isStopping = false;
   #hasEnded = false;
-  #counters: RoleCounters = { bytesSent: 0, writes: 0, bytesReceived: 0, cpuTime: 0, rss: 0, longestLag: 0 };
+  #counters: RoleCounters = { usage: undefined, longestLag: 0 };
 
   constructor(options: RoleOptions) {
     this.#options = options;
@@ -91,6 +106,12 @@ export class RoleProcess {
     this.pid = this.#child.pid;
     // A frozen process cannot see that the harness has died. A negative ID names the whole group.
     options.reaper.watch(-this.pid);
+    const { maxAnswerTime = MAX_ANSWER_TIME_MS } = options;
+    this.#watchdog = new RoleWatchdog(
+      maxAnswerTime,
+      () => this.#owesAnswer(),
+      () => this.#fail(roleStuckError(options, maxAnswerTime)),
+    );
 
     this.#child.on('message', (message: MessageFromRole | null) => this.#onMessage(message));
     this.ended = new Promise((resolve) => {
@@ -126,6 +147,8 @@ export class RoleProcess {
   signal(name: 'SIGSTOP' | 'SIGCONT'): void {
     this.#isFrozen = name === 'SIGSTOP';
     this.#signalGroup(name);
+    // A freeze can last until the trial ends, so nothing may wait for a confirmation.
+    if (this.#isFrozen) for (const [id, { kind }] of this.#pending) if (isQuickOrder(kind)) this.#settle(id);
   }
 
   /** Crashes the role. Its exit is not a failure. */
@@ -173,7 +196,7 @@ export class RoleProcess {
   /** Sends an order. Both promises also resolve if the process exits. */
   #send(order: RoleOrder): { id: number; began: Promise<void>; done: Promise<void> } {
     const id = this.#nextOrderId++;
-    const callbacks = { began: (): void => undefined, done: (): void => undefined };
+    const callbacks = { kind: order.kind, began: (): void => undefined, done: (): void => undefined };
     const began = new Promise<void>((resolve) => {
       callbacks.began = resolve;
     });
@@ -207,6 +230,12 @@ export class RoleProcess {
     }
   }
 
+  /** Loading and starting have limits of their own. */
+  #owesAnswer(): boolean {
+    if (this.#isFrozen || this.#isStopping) return false;
+    return [...this.#pending.values()].some(({ kind }) => kind === 'stall' || isQuickOrder(kind));
+  }
+
   #settle(id: number): void {
     this.#pending.get(id)?.began();
     this.#pending.get(id)?.done();
@@ -217,8 +246,12 @@ export class RoleProcess {
   #onMessage(message: MessageFromRole | null): void {
     if (message?.kind === 'role-event') this.#options.onEvent(message.event);
     else if (message?.kind === 'unmatched-down') this.#options.onUnmatchedDown?.();
-    else if (message?.kind === 'order-began') this.#pending.get(message.id)?.began();
-    else if (message?.kind === 'order-done') {
+    else if (message?.kind === 'listening' && !this.#isStopping) this.#options.onListening?.();
+    else if (message?.kind === 'stall-began') {
+      this.#watchdog.recordAnswer(message.length);
+      this.#pending.get(message.id)?.began();
+    } else if (message?.kind === 'order-done') {
+      this.#watchdog.recordAnswer();
       this.#counters = message.counters;
       this.#settle(message.id);
     } else if (message?.kind === 'role-failed' && !this.#isStopping) {
@@ -237,6 +270,7 @@ export class RoleProcess {
     // Programs that the role started can outlive it.
     this.#signalGroup('SIGKILL');
     this.#hasEnded = true;
+    this.#watchdog.stop();
     this.#options.reaper.forget(-this.pid);
     if (!this.#isStopping) this.#reject(roleExitedError(this.#options, exitReason));
     for (const id of this.#pending.keys()) this.#settle(id);
@@ -245,4 +279,9 @@ export class RoleProcess {
   #signalGroup(signal: NodeJS.Signals): void {
     if (!this.#hasEnded) signalProcessGroup(this.pid, signal);
   }
+}
+
+/** Whether a process that is running carries out the order at once. */
+function isQuickOrder(kind: RoleOrder['kind']): boolean {
+  return kind !== 'load' && kind !== 'start' && kind !== 'stall';
 }

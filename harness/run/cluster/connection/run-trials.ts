@@ -15,6 +15,7 @@ import {
   TrialDriver,
 } from '../trial-driver.ts';
 import { runTrialsInRounds } from '../trials.ts';
+import { RelayThread } from './relay/handle.ts';
 import { type ConnectionTrialResources, HostInterferenceError, runConnectionTrial } from './trial.ts';
 import { TrialWaves } from './waves.ts';
 
@@ -45,16 +46,25 @@ export async function runConnectionTrials(
     const ports = await PortPool.open();
     const server = await openToxiproxyServer(request.toxiproxy, ports, reaper, runFolder);
     const control = new ToxiproxyApiClient(server.url);
+    const relays = new RelayThread();
     try {
       request.begin({ name: `toxiproxy ${TOXIPROXY_VERSION}`, origin: request.toxiproxy.origin });
       const loading = new Semaphore(2 * availableParallelism());
       const driver = new TrialDriver(request, runFolder);
-      const resources = { control, proxyDied: server.died, ports, reaper, loading, stop: driver.stop };
+      const resources = {
+        control,
+        relays,
+        proxyDied: server.died,
+        ports,
+        reaper,
+        loading,
+        stop: driver.stop,
+      };
       await runAll(request, driver, resources);
       return driver.outcome;
     } finally {
       control.close();
-      await server.stop();
+      await Promise.all([relays.close(), server.stop()]);
     }
   } finally {
     await reaper.close();

@@ -82,34 +82,28 @@ test.concurrent('a healthy heartbeat detects dead peers, recovers, and drops a c
   expect(scenario('host').rows[0]!.figures.typical).toBeGreaterThan(1500);
 });
 
-test.concurrent('each planted bug fails its own check', async () => {
-  const upload = [
-    { fault: 'bandwidth', from: 'client', to: 'server', kilobytesPerSecond: 10 },
-    { fault: 'traffic', node: 'client', bytes: 1000, perSecond: 0, burst: 100 },
-  ];
-  const clockBack = {
-    fault: 'clock-jump',
-    node: 'all',
-    clock: 'wall',
-    direction: 'back',
-    by: '1h',
-    at: '700ms',
-  };
-  const [backlog, clock, reconnect, leak] = await Promise.all([
-    run(HEARTBEAT, `${SETTINGS},onlyPongsCount=false|true`, {
-      it: [{ name: 'slow', for: '5s', faults: upload }],
-    }),
-    run(HEARTBEAT, `${SETTINGS},usesWallClock=false|true`, {
-      it: [{ name: 'silent', for: '5s', faults: [SILENCE, clockBack], expect: SUSPECTED }],
-    }),
-    run(HEARTBEAT, `${SETTINGS},neverReconnects=true`, { it: RESET }),
-    run(HEARTBEAT, `${SETTINGS},leaksTimer=true`, { excused: RESET }),
-  ]);
-  expect(backlog.falsePositives('it')).toEqual([0, 1]);
-  expect(clock.expectations('it')).toEqual(['pass', 'fail']);
-  expect(reconnect.expectations('it')).toEqual(['fail']);
+test.concurrent('a timer that outlives its connection is a false positive', async () => {
+  const leak = await run(HEARTBEAT, `${SETTINGS},leaksTimer=true`, { excused: RESET });
   expect(leak.falsePositives('excused')[0]).toBeGreaterThan(0);
   expect(leak.exitCode).toBe(1);
+});
+
+test.concurrent('a client that connects while a command is still starting again is not lost', async () => {
+  const program = `require('net').createServer((socket) => {
+    console.log('up');
+    socket.on('error', () => {}).on('data', () => socket.write('hello\\n'));
+  }).listen({port}, '{host}')`;
+  const command = JSON.stringify([process.execPath, '-e', program]);
+  const source = `${HEARTBEAT.replace('export async function server', 'async function unused')}
+    export const server = { command: ${command}, up: /^up/, down: /^down/ };`;
+  const crash = { fault: 'crash', node: 'server', exact: true };
+  const { scenario, expectations } = await run(source, SETTINGS, {
+    it: [{ name: 'down', for: '1s', faults: [crash] }, HEALED],
+  });
+  expect(expectations('it')).toEqual(['pass']);
+  const { traffic, processes } = scenario('it').rows[0]!.figures;
+  expect(traffic!.wireBytes).toBeGreaterThan(0);
+  expect(processes).toBeUndefined();
 });
 
 test.concurrent('only the watchers must detect silence', async () => {

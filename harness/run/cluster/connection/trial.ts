@@ -12,16 +12,15 @@ import { LiveClock } from '../../../trace/record/clock.ts';
 import type { FaultStartOrEnd, TrialEnd } from '../../../trace/trace.ts';
 import { injectFaults } from '../inject-faults.ts';
 import { NetworkEngineDiedError } from '../live/network.ts';
-import type { PortPool } from '../live/ports.ts';
 import { PortTakenError } from '../live/processes.ts';
 import type { OrphanProcessReaper } from '../live/reaper.ts';
-import { ProxyPortTakenError, type ToxiproxyApiClient } from '../live/toxiproxy/client.ts';
+import { ProxyPortTakenError } from '../live/toxiproxy/client.ts';
 import type { Semaphore } from '../semaphore.ts';
 import { ConnectionCluster } from './cluster.ts';
 import { ConnectionEnd } from './end.ts';
 import { findLongestFaultLag, lacksTimedCrash } from './fault-timing.ts';
 import { findLagLimit } from './lag-limit.ts';
-import { ConnectionNetwork } from './network.ts';
+import { ConnectionNetwork, type NetworkResources } from './network.ts';
 import { waitUntilReady } from './startup.ts';
 import { getTestedSystem } from './tested-system.ts';
 import type { WaitForWave } from './waves.ts';
@@ -29,11 +28,9 @@ import type { WaitForWave } from './waves.ts';
 const SAMPLE_PERIOD_MS: Ms = 1000;
 
 /** Resources that all trials of a run share. */
-export interface ConnectionTrialResources {
-  readonly control: ToxiproxyApiClient;
+export interface ConnectionTrialResources extends NetworkResources {
   /** Resolves with the reason if Toxiproxy dies. */
   readonly proxyDied: Promise<string>;
-  readonly ports: PortPool;
   readonly reaper: OrphanProcessReaper;
   /** Limits how many processes load at once. */
   readonly loading: Semaphore;
@@ -66,7 +63,7 @@ export async function runConnectionTrial(
   resources: ConnectionTrialResources,
   { waitForWave, started, skip }: TrialHooks,
 ): Promise<'complete' | 'interrupted' | 'skipped'> {
-  const { control, ports, reaper, loading } = resources;
+  const { reaper, loading } = resources;
   rmSync(folder, { recursive: true, force: true });
   ensureFolder(folder);
   writeTrialPlan(folder, plan);
@@ -83,21 +80,24 @@ export async function runConnectionTrial(
     return work;
   };
 
-  const portByNode = new Map<NodeId, number>();
-  for (const { id } of plan.nodes) portByNode.set(id, await ports.take());
-  const network = new ConnectionNetwork(control, plan, portByNode);
-  const ends = [...portByNode].map(
-    ([node, port]) => new ConnectionEnd({ node, plan, folder, port, network, reaper, onFailure }),
+  const network = new ConnectionNetwork(resources, plan);
+  const ends = plan.nodes.map(
+    ({ id: node }) => new ConnectionEnd({ node, plan, folder, network, reaper, onFailure }),
   );
-  const cluster = new ConnectionCluster(ends, network.links, reaper);
+  const cluster = new ConnectionCluster(ends, network, reaper);
   const loads = ends.map((end) => loading.use(1, async () => stop.aborted || end.load()));
 
   let clock: LiveClock | undefined;
+  const keepaliveNodes = new Set<NodeId>();
+  const findKeepalive = async (): Promise<void> => {
+    for (const node of await network.listKeepaliveNodes()) keepaliveNodes.add(node);
+  };
   const finish = <How extends TrialEnd['how']>(how: How, reason?: unknown): How => {
     writeTrialEnd(folder, {
       end: Math.min(plan.end, clock?.now() ?? 0),
       how,
       ...(reason !== undefined && { failure: getErrorMessage(reason) }),
+      ...(keepaliveNodes.size > 0 && { keepaliveNodes: [...keepaliveNodes].sort() }),
       detectorFailures: [],
     });
     return how;
@@ -123,8 +123,9 @@ export async function runConnectionTrial(
     for (const end of ends) end.go(clock);
     started();
     sampleUntilStopped(ends, stop).catch(onFailure);
+    findKeepalive().catch(onFailure);
     const changes = await Promise.race([failure, injectAndRecord(plan, cluster, clock, folder, stop)]);
-    await unlessEnded(Promise.all(ends.map((end) => end.sample())));
+    await unlessEnded(Promise.all([...ends.map((end) => end.sample()), findKeepalive()]));
     rejectBusyHost(plan, changes, Math.max(network.longestLag, ...ends.map(({ longestLag }) => longestLag)));
     return finish('complete');
   } catch (error) {
@@ -139,12 +140,10 @@ export async function runConnectionTrial(
     throw reason;
   } finally {
     trialEnded.abort();
+    // No end may see another one die, which its log would show as a lost connection.
+    for (const end of ends) end.freeze();
     await Promise.allSettled([...ends.map((end) => end.close()), cluster.close(), ...loads]);
-    await network.close().then(
-      () => portByNode.forEach((port) => void ports.giveBack(port)),
-      // The ports are not released, because a hung Toxiproxy may still be using them.
-      () => undefined,
-    );
+    await network.close().catch(() => undefined);
   }
 }
 

@@ -107,18 +107,6 @@ export class VirtualCluster implements Cluster {
     return this.#findLeader?.();
   }
 
-  busy(): Promise<UndoFault> {
-    return rejectUnsupported('busy');
-  }
-
-  slow(): Promise<UndoFault> {
-    return rejectUnsupported('slow');
-  }
-
-  clock(): Promise<UndoFault> {
-    return rejectUnsupported('clock');
-  }
-
   async #restart(node: VirtualNode): Promise<void> {
     const { plan, random, queue } = this.#simulation;
     const restartTime = parseDistribution(plan.scenario.simulated.restart);

@@ -1,9 +1,8 @@
 /** Runs one trial of a connection system in virtual time. */
 
 import type { Ms, NodeId } from '../../../base/model.ts';
-import { type ClientLinks, unknownClientError } from '../connection/peers.ts';
+import { type ClientLinks, mustTellClientsApart, unknownClientError } from '../connection/peers.ts';
 import { waitUntilReady } from '../connection/startup.ts';
-import { getTestedSystem } from '../connection/tested-system.ts';
 import type { VirtualTrialOutcome } from './channel.ts';
 import { VirtualCluster } from './cluster.ts';
 import { VirtualEnd } from './connection-end.ts';
@@ -30,8 +29,7 @@ export async function runVirtualConnectionTrial(simulation: ProgramSimulation): 
 
 function createClientLinks({ plan, network }: ProgramSimulation): ClientLinks {
   const clients = plan.nodes.map(({ id }) => id).filter((id) => id !== 'server');
-  // A server that is not a watcher has no opinions, so its connections all count for the first client.
-  const mustTellApart = clients.length > 1 && getTestedSystem(plan).watchers.includes('server');
+  const mustTellApart = mustTellClientsApart(plan);
   return {
     identifyClient(remotePort): NodeId {
       if (!mustTellApart) return clients[0]!;

@@ -1,0 +1,73 @@
+/** Starts the thread of the relays, and calls their methods from the main thread. */
+import { Worker } from 'node:worker_threads';
+import { getErrorMessage } from '../../../../base/util/errors.ts';
+import { childProcessScriptPath } from '../../../../base/util/host.ts';
+import { NetworkEngineDiedError } from '../../live/network.ts';
+import { PortTakenError } from '../../live/processes.ts';
+import type { LinkRelay } from './link-relay.ts';
+
+type RelayMethod = keyof LinkRelay;
+
+/** Calls a method of one link's relay. The first call must be `open`, and the last one `close`. */
+export type CallRelay = <Method extends RelayMethod>(
+  method: Method,
+  ...values: Parameters<LinkRelay[Method]>
+) => Promise<Awaited<ReturnType<LinkRelay[Method]>>>;
+
+export interface RelayCall {
+  readonly id: number;
+  readonly link: number;
+  readonly method: RelayMethod;
+  readonly values: readonly unknown[];
+}
+
+export type RelayAnswer = { readonly id: number } & (
+  | { readonly kind: 'returned'; readonly value: unknown }
+  | { readonly kind: 'port-taken'; readonly port: number }
+  | { readonly kind: 'threw'; readonly message: string }
+);
+
+export class RelayThread {
+  readonly #worker = new Worker(childProcessScriptPath('thread', import.meta.url));
+  readonly #pending = new Map<number, PromiseWithResolvers<unknown>>();
+  #failure: Error | undefined;
+  #callCount = 0;
+  #linkCount = 0;
+
+  constructor() {
+    this.#worker.on('message', (answer: RelayAnswer) => this.#settle(answer));
+    this.#worker.on('error', (error) => this.#fail(getErrorMessage(error)));
+    this.#worker.on('exit', () => this.#fail('its thread has ended'));
+  }
+
+  addLink(): CallRelay {
+    const link = this.#linkCount++;
+    return (method, ...values) => this.#call({ id: this.#callCount++, link, method, values }) as never;
+  }
+
+  async close(): Promise<void> {
+    await this.#worker.terminate();
+  }
+
+  #call(call: RelayCall): Promise<unknown> {
+    if (this.#failure) return Promise.reject(this.#failure);
+    const answered = Promise.withResolvers<unknown>();
+    this.#pending.set(call.id, answered);
+    this.#worker.postMessage(call);
+    return answered.promise;
+  }
+
+  #settle(answer: RelayAnswer): void {
+    const answered = this.#pending.get(answer.id);
+    this.#pending.delete(answer.id);
+    if (answer.kind === 'returned') answered?.resolve(answer.value);
+    else if (answer.kind === 'port-taken') answered?.reject(new PortTakenError(answer.port));
+    else answered?.reject(new Error(`the relay around Toxiproxy failed: ${answer.message}`));
+  }
+
+  #fail(reason: string): void {
+    this.#failure ??= new NetworkEngineDiedError(`the relay around Toxiproxy stopped: ${reason}`);
+    for (const { reject } of this.#pending.values()) reject(this.#failure);
+    this.#pending.clear();
+  }
+}

@@ -1,0 +1,94 @@
+/** Tests the relays on loopback. In place of Toxiproxy, the first relay connects straight to the second. */
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
+import { expect, onTestFinished, test } from 'vitest';
+import { LinkRelay } from './link-relay.ts';
+
+const HOST = '127.0.0.1';
+const OPEN = { isHeld: { client: false, server: false }, isRefusing: false, isServerListening: true };
+const HELD = { ...OPEN, isHeld: { client: true, server: true } };
+
+async function listen(onConnection) {
+  const server = createServer({ allowHalfOpen: true }, onConnection).listen(0, HOST);
+  await once(server, 'listening');
+  return server;
+}
+
+/** Returns a list that receives what a socket sees. */
+function watch(socket) {
+  const seen = [];
+  socket.on('data', (data) => seen.push(String(data)));
+  socket.on('end', () => seen.push('FIN')).on('error', ({ code }) => seen.push(code));
+  onTestFinished(() => socket.destroy());
+  return { socket, seen };
+}
+
+async function openLink() {
+  const accepted = [];
+  const server = await listen((socket) => accepted.push(watch(socket)));
+  const probe = await listen();
+  const ports = { client: probe.address().port, proxy: 0, server: server.address().port };
+  await once(probe.close(), 'close');
+  const relay = new LinkRelay();
+  ports.proxy = await relay.open(ports);
+  await relay.setCondition(OPEN);
+  onTestFinished(() => {
+    relay.close();
+    server.close();
+  });
+  const dial = () => watch(connect({ host: HOST, port: ports.client, allowHalfOpen: true }));
+  async function connectPair() {
+    const count = accepted.length;
+    const client = dial();
+    await expect.poll(() => accepted.length).toBe(count + 1);
+    return { client, server: accepted[count] };
+  }
+  return { relay, accepted, dial, connectPair };
+}
+
+test('a half-closed connection still carries data in the other direction', async () => {
+  const { client, server } = await (await openLink()).connectPair();
+  client.socket.end('request');
+  await expect.poll(() => server.seen).toEqual(['request', 'FIN']);
+  server.socket.end('reply');
+  await expect.poll(() => client.seen).toEqual(['reply', 'FIN']);
+});
+
+test('a program’s RST arrives as an RST', async () => {
+  const { client, server } = await (await openLink()).connectPair();
+  client.socket.resetAndDestroy();
+  await expect.poll(() => server.seen).toEqual(['ECONNRESET']);
+});
+
+test('after a reset of both ends, a new connection works at once', async () => {
+  const { relay, connectPair } = await openLink();
+  const old = await connectPair();
+  relay.reset();
+  const next = await connectPair();
+  next.client.socket.write('hello');
+  await expect
+    .poll(() => [old.client.seen, old.server.seen, next.server.seen])
+    .toEqual([['ECONNRESET'], ['ECONNRESET'], ['hello']]);
+});
+
+test('a partition holds data and a FIN, and the server never sees an attempt that was given up', async () => {
+  const { relay, accepted, dial, connectPair } = await openLink();
+  const { client, server } = await connectPair();
+  await relay.setCondition(HELD);
+  client.socket.end('held');
+  dial().socket.end('given up');
+  // Two handshakes of 112 bytes, two writes and two FINs.
+  await expect.poll(() => relay.read().traffic.client.wireBytes).toBe(2 * 112 + 4 * 52 + 12);
+  expect(server.seen).toEqual([]);
+  await relay.setCondition(OPEN);
+  await expect.poll(() => server.seen).toEqual(['held', 'FIN']);
+  await connectPair();
+  expect(accepted.map(({ seen }) => seen)).toEqual([['held', 'FIN'], []]);
+});
+
+test('a connection is refused while the server is down', async () => {
+  const { relay, dial } = await openLink();
+  await relay.setCondition({ ...OPEN, isServerListening: false });
+  const { seen } = dial();
+  await expect.poll(() => seen).toEqual(['ECONNREFUSED']);
+});
