@@ -54,6 +54,7 @@ const escapes: Record<string, () => unknown> = {
     }
   },
   worker: () => new Worker(connectScript),
+  pinoTransport: () => require(join(folder, 'node_modules/thread-stream/index.js')),
   addon: () => require(join(folder, 'empty.node')),
   optionalAddon: () => tryAddon('node_modules/keepalive/empty.node'),
   accelerator: () => tryAddon('node_modules/bufferutil/empty.node'),

@@ -76,7 +76,11 @@ beforeAll(async () => {
     writeFileSync(addon, '');
   }
 
-  const orders = [...Object.keys(REFUSALS), 'accelerator'].map((name) => ({ name }));
+  const threadStream = join(folder, 'node_modules/thread-stream/index.js');
+  mkdirSync(dirname(threadStream));
+  writeFileSync(threadStream, `new (require('node:worker_threads').Worker)('', { eval: true });`);
+
+  const orders = [...Object.keys(REFUSALS), 'accelerator', 'pinoTransport'].map((name) => ({ name }));
   results = await runProbes('escape-programs', orders, {
     TCP_PORT: `${port}`,
     UDP_PORT: `${udp.address().port}`,
@@ -100,6 +104,11 @@ test.each(Object.entries(REFUSALS))('%s is refused by name and line, with advice
 
 test('an addon that only speeds up ws fails to load, and the program goes on', () => {
   expect(results['accelerator']).toEqual({ lines: ['client 0 s: falls back to JavaScript'] });
+});
+
+test('the worker thread of a pino transport is refused with the usual fix', () => {
+  expect(results['pinoTransport']!.refusal).toMatch(/a worker thread.*log without a pino transport/s);
+  expect(results['worker']!.refusal).not.toContain('pino');
 });
 
 test('no probe reaches a real listener, although a real process does', async () => {

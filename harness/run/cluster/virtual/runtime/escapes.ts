@@ -3,6 +3,7 @@
  * guards against accidents, and is no sandbox.
  */
 import { isBuiltin } from 'node:module';
+import { captureCallSite, locateProgram } from './call-site.ts';
 import { getCurrentProcess } from './current.ts';
 import { internalBinding, requireInternal } from './internals.ts';
 import { refuse } from './refuse.ts';
@@ -17,6 +18,9 @@ type AnyMethod = NativeMethod<unknown, unknown[]>;
  */
 const ACCELERATOR_PATH =
   /[\\/]node_modules[\\/]@?(bufferutil|utf-8-validate|msgpackr-extract|cbor-extract)[\\/]/;
+/** The package with which pino runs its transports in a worker thread. */
+const PINO_TRANSPORT_PATH = /[\\/]node_modules[\\/]thread-stream[\\/]/;
+const PINO_TRANSPORT_ADVICE = 'log without a pino transport, or run it live, without --simulate';
 
 export function installEscapeGuards(): void {
   guardProcessesAndThreads();
@@ -33,7 +37,10 @@ function guardProcessesAndThreads(): void {
   };
   guard(getNativePrototype('process_wrap', 'Process'), 'spawn', describeChild);
   guard(internalBinding<object>('spawn_sync'), 'spawn', describeChild);
-  guard(getNativePrototype('worker', 'Worker'), 'startThread', () => 'a worker thread');
+  guard(getNativePrototype('worker', 'Worker'), 'startThread', () => {
+    if (!PINO_TRANSPORT_PATH.test(locateProgram(captureCallSite()) ?? '')) return 'a worker thread';
+    return refuse('a worker thread', undefined, PINO_TRANSPORT_ADVICE);
+  });
   guard(Atomics, 'wait', () => 'Atomics.wait');
   guard(Atomics, 'waitAsync', () => 'Atomics.waitAsync');
   guard(process, '_kill', () => 'a signal to another process (process.kill)');
