@@ -1,8 +1,10 @@
 /** A virtual network of a client and a server, for tests of its kernel. */
 import type { LinkImpairment, Ms } from '../../base/model.ts';
 import { EventQueue } from '../../run/cluster/simulated/event-queue.ts';
+import type { KeepAliveSettings } from '../../run/cluster/virtual/network/keepalive.ts';
 import { VirtualNetwork } from '../../run/cluster/virtual/network/network.ts';
 import type { TcpConnection } from '../../run/cluster/virtual/network/tcp.ts';
+import type { DatagramSocket } from '../../run/cluster/virtual/network/udp-ports.ts';
 
 /** Vitest cannot interrupt a synchronous loop, so a timer that repeats forever would hang the whole run. */
 const MAX_EVENTS = 5_000_000;
@@ -62,6 +64,22 @@ export class TestNetwork {
     }
     return this.queue.now() - start;
   }
+}
+
+/** Returns an unconnected UDP socket that does not share its port. */
+export function buildDatagramSocket(overrides: Partial<DatagramSocket> = {}): DatagramSocket {
+  return {
+    sharing: 'exclusive',
+    getPeer: () => undefined,
+    receive: () => {},
+    receiveRefusal: () => {},
+    ...overrides,
+  };
+}
+
+/** Returns the settings that libuv makes of `setKeepAlive(true, idle)`. */
+export function buildKeepAlive(idle: Ms): KeepAliveSettings {
+  return { idle, interval: 1000, count: 10 };
 }
 
 /** Reads all input of a connection end as it arrives. */

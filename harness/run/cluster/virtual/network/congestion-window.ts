@@ -1,96 +1,94 @@
-/** Congestion control: Reno (RFC 5681) with the recovery of NewReno (RFC 6582). All sizes are in bytes. */
+/**
+ * Reno's congestion control (RFC 5681). As in Linux, the window counts segments of any size, so after a timeout
+ * even a small write waits for the next acknowledgement.
+ */
 import type { Ms } from '../../../../base/model.ts';
-import { MTU, TCP_HEADERS } from '../../../../base/wire.ts';
-import { RECEIVE_BUFFER_BYTES } from './tcp-receiver.ts';
 
-export const MAX_SEGMENT_BYTES = MTU - TCP_HEADERS;
 /** RFC 6928. */
-const INITIAL_WINDOW_BYTES = 10 * MAX_SEGMENT_BYTES;
-/** The number of duplicate acknowledgements that show a loss (RFC 5681). */
-const DUPLICATE_ACK_THRESHOLD = 3;
+const INITIAL_WINDOW_SEGMENTS = 10;
+/** RFC 5681, section 3.1. */
+const MIN_THRESHOLD_SEGMENTS = 2;
 
-interface WindowBeforeTimeout {
-  readonly timedOutAt: Ms;
+type CongestionState = 'open' | 'fast-recovery' | 'timeout-recovery';
+
+interface WindowBeforeRecovery {
+  readonly recoveryStartedAt: Ms;
   readonly window: number;
   readonly slowStartThreshold: number;
 }
 
 export class CongestionWindow {
-  #state: 'open' | 'fast-recovery' | 'timeout-recovery' = 'open';
-  #window = INITIAL_WINDOW_BYTES;
+  #state: CongestionState = 'open';
+  #window = INITIAL_WINDOW_SEGMENTS;
   #slowStartThreshold = Infinity;
-  #duplicateAcks = 0;
   /** A recovery ends when everything before this sequence number is acknowledged. */
   #recoveryEnd = 0;
-  #beforeTimeout: WindowBeforeTimeout | undefined;
+  #beforeRecovery: WindowBeforeRecovery | undefined;
 
-  /** The bytes that may be unacknowledged. Each duplicate acknowledgement shows that a segment has arrived. */
-  get bytes(): number {
-    return this.#window + this.#duplicateAcks * MAX_SEGMENT_BYTES;
+  /** The number of segments that may be in flight. */
+  get segments(): number {
+    return Math.floor(this.#window);
   }
 
-  /** Whether an acknowledgement that stops short of the recovery's end shows another lost segment. */
-  get isInFastRecovery(): boolean {
-    return this.#state === 'fast-recovery';
-  }
-
-  recordAck(ack: number, newBytes: number): void {
-    if (this.#state !== 'fast-recovery') this.#grow(newBytes);
-    if (ack >= this.#recoveryEnd) this.#state = 'open';
-    const segments = Math.floor(newBytes / MAX_SEGMENT_BYTES);
-    this.#duplicateAcks = this.isInFastRecovery ? Math.max(0, this.#duplicateAcks - segments + 1) : 0;
-  }
-
-  /** @returns whether to retransmit the first segment at once */
-  recordDuplicateAck(ack: number, sentEnd: number): boolean {
-    if (this.#state === 'timeout-recovery') return false;
-    this.#duplicateAcks++;
-    // Few segments cause few duplicates, so the threshold is lower for them (early retransmit, RFC 5827).
-    const laterSegments = Math.ceil((sentEnd - ack) / MAX_SEGMENT_BYTES) - 1;
-    const threshold = Math.min(DUPLICATE_ACK_THRESHOLD, laterSegments);
-    if (this.isInFastRecovery || this.#duplicateAcks < threshold) return false;
-    this.#state = 'fast-recovery';
-    this.#recoveryEnd = sentEnd;
-    this.#halveThreshold();
-    this.#window = this.#slowStartThreshold;
-    return true;
-  }
-
-  recordTimeout(now: Ms, sentEnd: number): void {
-    if (this.#state !== 'timeout-recovery') {
-      const slowStartThreshold = this.#slowStartThreshold;
-      this.#beforeTimeout = { timedOutAt: now, window: this.#window, slowStartThreshold };
-      this.#halveThreshold();
-    }
-    this.#state = 'timeout-recovery';
-    this.#recoveryEnd = sentEnd;
-    this.#window = MAX_SEGMENT_BYTES;
-    this.#duplicateAcks = 0;
+  get isRecovering(): boolean {
+    return this.#state !== 'open';
   }
 
   /**
-   * If the first acknowledgement after a timeout is for a packet from before it, the link was slow and lost
-   * nothing (Eifel detection, RFC 3522). The window is then restored.
-   * @returns whether the timeout was spurious
+   * Only a window that is in use grows (`tcp_is_cwnd_limited`).
+   * @param delivered the number of segments that the acknowledgement covers for the first time
+   * @param inFlight the number of segments that were in flight before it
    */
-  undoSpuriousTimeout(echo: Ms): boolean {
-    const before = this.#beforeTimeout;
-    this.#beforeTimeout = undefined;
-    if (!before || echo >= before.timedOutAt) return false;
+  recordAck(ack: number, delivered: number, inFlight: number): void {
+    if (this.#state !== 'fast-recovery') this.#grow(delivered, inFlight);
+    if (ack >= this.#recoveryEnd) this.#state = 'open';
+  }
+
+  /** Records that later segments have overtaken one. */
+  startFastRecovery(now: Ms, sentEnd: number): void {
+    this.#startRecovery('fast-recovery', now, sentEnd);
+    this.#window = this.#slowStartThreshold;
+  }
+
+  recordTimeout(now: Ms, sentEnd: number): void {
+    this.#startRecovery('timeout-recovery', now, sentEnd);
+    this.#window = 1;
+  }
+
+  /**
+   * If the first acknowledgement of a recovery is for a packet from before it, the link was slow and lost
+   * nothing (Eifel detection, RFC 3522). The window is then restored.
+   * @returns whether the recovery was spurious
+   */
+  undoSpuriousRecovery(echo: Ms): boolean {
+    const before = this.#beforeRecovery;
+    this.#beforeRecovery = undefined;
+    if (!before || echo >= before.recoveryStartedAt) return false;
     this.#state = 'open';
     this.#window = before.window;
     this.#slowStartThreshold = before.slowStartThreshold;
     return true;
   }
 
-  #halveThreshold(): void {
-    this.#slowStartThreshold = Math.max(this.#window / 2, 2 * MAX_SEGMENT_BYTES);
+  #startRecovery(state: CongestionState, now: Ms, sentEnd: number): void {
+    if (!this.isRecovering) {
+      this.#beforeRecovery = {
+        recoveryStartedAt: now,
+        window: this.#window,
+        slowStartThreshold: this.#slowStartThreshold,
+      };
+      this.#slowStartThreshold = Math.max(this.#window / 2, MIN_THRESHOLD_SEGMENTS);
+    }
+    this.#state = state;
+    this.#recoveryEnd = sentEnd;
   }
 
-  #grow(newBytes: number): void {
-    const counted = Math.min(newBytes, 2 * MAX_SEGMENT_BYTES);
-    const isSlowStart = this.#window < this.#slowStartThreshold;
-    const growth = isSlowStart ? counted : (counted * MAX_SEGMENT_BYTES) / this.#window;
-    this.#window = Math.min(this.#window + growth, RECEIVE_BUFFER_BYTES);
+  #grow(delivered: number, inFlight: number): void {
+    if (this.#window < this.#slowStartThreshold) {
+      if (this.#window < 2 * inFlight)
+        this.#window = Math.min(this.#window + delivered, this.#slowStartThreshold);
+    } else if (inFlight >= this.segments) {
+      this.#window += delivered / this.#window;
+    }
   }
 }

@@ -1,18 +1,26 @@
 /** The kernel of a virtual host: its ports, its TCP connections and UDP. */
-import { computeWireCost, type WireTransport } from '../../../../base/wire.ts';
+import { computeWireCost } from '../../../../base/wire.ts';
 import type { EventQueue } from '../../simulated/event-queue.ts';
 import type { NetworkEventHeap } from './event-heap.ts';
+import { IcmpRateLimit } from './icmp-rate-limit.ts';
 import type { KernelTimer } from './kernel-timer.ts';
 import type { LinkEnd, VirtualLink } from './link.ts';
-import { buildResetReply, type VirtualPacket } from './packet.ts';
+import {
+  buildPortUnreachableReply,
+  buildResetReply,
+  type TcpPacket,
+  type UdpPacket,
+  type VirtualPacket,
+} from './packet.ts';
 import { TcpConnection, type TcpHost } from './tcp.ts';
+import { type DatagramSocket, UdpPorts } from './udp-ports.ts';
 
-/** What the programs of a host have sent to other hosts. */
+/** What a host has sent to other hosts. */
 export interface HostTraffic {
   /** The number of TCP writes and datagrams. */
   writes: number;
   payloadBytes: number;
-  /** The cost of the writes according to `computeWireCost`, so without handshakes and retransmissions. */
+  /** The size of all IP packets, including handshakes, acknowledgements and retransmissions. */
   wireBytes: number;
 }
 
@@ -28,7 +36,6 @@ export interface HostNetwork {
 }
 
 type ConnectionListener = (connection: TcpConnection) => void;
-type DatagramListener = (data: Buffer, address: string, port: number) => void;
 
 export class VirtualHost implements LinkEnd, TcpHost {
   readonly network: HostNetwork;
@@ -40,7 +47,8 @@ export class VirtualHost implements LinkEnd, TcpHost {
   readonly #connections = new Map<number, TcpConnection>();
   readonly #connectingPorts = new Set<number>();
   readonly #connectionListeners = new Map<number, ConnectionListener>();
-  readonly #datagramListeners = new Map<number, DatagramListener>();
+  readonly #udpPorts = new UdpPorts();
+  readonly #icmpRateLimit = new IcmpRateLimit();
   #isPowered = true;
 
   constructor(network: HostNetwork, name: string, address: string) {
@@ -61,7 +69,7 @@ export class VirtualHost implements LinkEnd, TcpHost {
   /** Returns an ephemeral port that is not in use. */
   allocatePort(): number {
     return this.network.allocatePort(this, (port) => {
-      const isBound = this.isListening(port) || this.#datagramListeners.has(port);
+      const isBound = this.isListening(port) || this.#udpPorts.isBound(port);
       return !isBound && !this.#connectingPorts.has(port);
     });
   }
@@ -72,7 +80,13 @@ export class VirtualHost implements LinkEnd, TcpHost {
 
   /** @returns a function that stops listening, or undefined if the port is in use */
   listen(port: number, onConnection: ConnectionListener): (() => void) | undefined {
-    return bindPort(this.#connectionListeners, port, onConnection);
+    if (this.isListening(port)) return undefined;
+    this.#connectionListeners.set(port, onConnection);
+    let isListening = true;
+    return () => {
+      if (isListening) this.#connectionListeners.delete(port);
+      isListening = false;
+    };
   }
 
   /** Opens a connection. If no host has the address, nothing answers. */
@@ -90,12 +104,12 @@ export class VirtualHost implements LinkEnd, TcpHost {
   }
 
   /** @returns a function that frees the port, or undefined if the port is in use */
-  bindDatagrams(port: number, onDatagram: DatagramListener): (() => void) | undefined {
-    return bindPort(this.#datagramListeners, port, onDatagram);
+  bindDatagrams(port: number, socket: DatagramSocket): (() => void) | undefined {
+    return this.#udpPorts.bind(port, socket);
   }
 
   sendDatagram(fromPort: number, address: string, port: number, data: Uint8Array): void {
-    this.countWrite('datagram', address, data.length);
+    this.countWrite(address, data.length);
     const length = computeWireCost('datagram', data.length).bytes;
     this.findLinkTo(address)?.send({
       kind: 'datagram',
@@ -142,11 +156,21 @@ export class VirtualHost implements LinkEnd, TcpHost {
 
   receive(packet: VirtualPacket, from: LinkEnd): void {
     if (!this.#isPowered) return;
-    if (packet.kind === 'datagram') {
-      // Each delivery gets a copy, because a link can duplicate the packet and a program can change the data.
-      this.#datagramListeners.get(packet.toPort)?.(Buffer.from(packet.data), from.address, packet.fromPort);
-      return;
-    }
+    if (packet.kind === 'datagram') this.#receiveDatagram(packet, from);
+    else if (packet.kind === 'port-unreachable')
+      this.#udpPorts.findConnected(packet.toPort, from.address, packet.fromPort)?.receiveRefusal();
+    else this.#receiveSegment(packet, from);
+  }
+
+  #receiveDatagram(packet: UdpPacket, from: LinkEnd): void {
+    const socket = this.#udpPorts.findReceiver(packet.toPort, from.address, packet.fromPort);
+    // Each delivery gets a copy, because a link can duplicate the packet and a program can change the data.
+    if (socket) socket.receive(Buffer.from(packet.data), from.address, packet.fromPort);
+    else if (from === this || this.#icmpRateLimit.take(from.address, this.network.events.now()))
+      this.getLinkTo(from).send(buildPortUnreachableReply(packet));
+  }
+
+  #receiveSegment(packet: TcpPacket, from: LinkEnd): void {
     let connection = this.#connections.get(packet.endId);
     if (!connection && packet.kind === 'syn' && this.#connectionListeners.has(packet.toPort)) {
       connection = new TcpConnection(this, {
@@ -173,24 +197,13 @@ export class VirtualHost implements LinkEnd, TcpHost {
     if (connection.isOutgoing) this.#connectingPorts.delete(connection.localPort);
   }
 
-  countWrite(transport: WireTransport, address: string, bytes: number): void {
+  countWrite(address: string, bytes: number): void {
     if (address === this.address) return;
     this.traffic.writes++;
     this.traffic.payloadBytes += bytes;
-    this.traffic.wireBytes += computeWireCost(transport, bytes).bytes;
   }
-}
 
-function bindPort<Listener>(
-  listeners: Map<number, Listener>,
-  port: number,
-  listener: Listener,
-): (() => void) | undefined {
-  if (listeners.has(port)) return undefined;
-  listeners.set(port, listener);
-  let isBound = true;
-  return () => {
-    if (isBound) listeners.delete(port);
-    isBound = false;
-  };
+  countPacket(to: LinkEnd, { length }: VirtualPacket): void {
+    if (to !== this) this.traffic.wireBytes += length;
+  }
 }

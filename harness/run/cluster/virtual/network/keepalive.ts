@@ -2,7 +2,7 @@
 import type { Ms } from '../../../../base/model.ts';
 import { KernelTimer, type TimerHost } from './kernel-timer.ts';
 
-interface KeepAliveSettings {
+export interface KeepAliveSettings {
   readonly idle: Ms;
   readonly interval: Ms;
   readonly count: number;
@@ -20,11 +20,12 @@ export class TcpKeepAlive {
   readonly #timer: KernelTimer;
   #unansweredProbes = 0;
 
-  constructor(host: TimerHost, settings: KeepAliveSettings, connection: ProbedConnection) {
+  /** @param silence how long ago the peer was last heard, which counts towards the idle time */
+  constructor(host: TimerHost, settings: KeepAliveSettings, silence: Ms, connection: ProbedConnection) {
     this.#settings = settings;
     this.#connection = connection;
     this.#timer = new KernelTimer(host, () => this.#probe());
-    this.restart();
+    this.#timer.start(Math.max(0, settings.idle - silence));
   }
 
   restart(): void {

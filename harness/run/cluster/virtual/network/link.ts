@@ -20,6 +20,7 @@ export interface LinkEnd {
   readonly address: string;
   readonly isPowered: boolean;
   getLinkTo(peer: LinkEnd): VirtualLink;
+  countPacket(to: LinkEnd, packet: VirtualPacket): void;
   receive(packet: VirtualPacket, from: LinkEnd): void;
 }
 
@@ -41,6 +42,11 @@ export class VirtualLink extends NetworkEvent {
   readonly #baseDelay: Ms;
   readonly #jitterRandom: Rng;
   readonly #impaired: PacketQueue<VirtualPacket>;
+  /**
+   * The path of bare ACKs while the bandwidth is limited. They skip its queue, as in a router that prioritises
+   * them, so that a backlog in one direction does not stall the other.
+   */
+  readonly #prioritised: PacketQueue<VirtualPacket>;
   readonly #impairments = new Set<LinkImpairment>();
   readonly #travelling: TravellingPacket[] = [];
   #impairment: LinkImpairment = {};
@@ -52,9 +58,9 @@ export class VirtualLink extends NetworkEvent {
     this.#events = from.network.events;
     this.#baseDelay = baseDelay;
     this.#jitterRandom = random.fork('jitter');
-    this.#impaired = new PacketQueue(from.network.queue, random.fork('faults'), (packet) =>
-      this.#travel(packet),
-    );
+    const travel = (packet: VirtualPacket): void => this.#travel(packet);
+    this.#impaired = new PacketQueue(from.network.queue, random.fork('faults'), travel);
+    this.#prioritised = new PacketQueue(from.network.queue, random.fork('acks'), travel);
   }
 
   get reverse(): VirtualLink {
@@ -75,9 +81,11 @@ export class VirtualLink extends NetworkEvent {
 
   send(packet: VirtualPacket): void {
     if (!this.from.isPowered) return;
-    const { cut, reset } = this.#impairment;
+    this.from.countPacket(this.to, packet);
+    const { cut, reset, rate } = this.#impairment;
     if (cut === 'drop') return;
     if (cut === 'refuse' || (reset && packet.data !== undefined)) this.#reject(packet);
+    else if (rate !== undefined && packet.kind === 'ack') this.#prioritised.take(packet);
     else this.#impaired.take(packet);
   }
 
@@ -93,11 +101,12 @@ export class VirtualLink extends NetworkEvent {
     if (this.#impairment.cut === 'hold') this.heldUntil = Infinity;
     else this.heldUntil = Math.min(this.heldUntil, this.#events.now());
     this.#impaired.set(this.#impairment);
+    this.#prioritised.set({ ...this.#impairment, rate: Infinity });
   }
 
   /** Resets the packet's connection at both ends. A datagram has no connection, and is only lost. */
   #reject(packet: VirtualPacket): void {
-    if (packet.kind === 'datagram' || packet.kind === 'reset') return;
+    if (packet.kind === 'datagram' || packet.kind === 'port-unreachable' || packet.kind === 'reset') return;
     this.reverse.#travel(buildResetReply(packet));
     if (packet.kind !== 'syn') this.#travel(buildResetInPlaceOf(packet));
   }

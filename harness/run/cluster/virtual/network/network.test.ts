@@ -1,6 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import type { LinkImpairment, Ms } from '../../../../base/model.ts';
-import { StreamReader, TestNetwork } from '../../../../dev/testing/virtual-network.ts';
+import {
+  buildDatagramSocket,
+  buildKeepAlive,
+  StreamReader,
+  TestNetwork,
+} from '../../../../dev/testing/virtual-network.ts';
 
 const PING = Buffer.from('ping');
 const HOUR = 3_600_000;
@@ -10,10 +15,11 @@ const UPSTREAM = [{ from: 'client', to: 'server' }];
 function sendDatagrams(count: number, impairments: LinkImpairment[], seed?: number) {
   const net = new TestNetwork(seed);
   const arrivals: { number: number; delay: Ms }[] = [];
-  net.server.bindDatagrams(53, (data) => {
+  const receive = (data: Buffer): void => {
     const number = Number(data.toString());
     arrivals.push({ number, delay: net.queue.now() - number });
-  });
+  };
+  net.server.bindDatagrams(53, buildDatagramSocket({ receive }));
   for (const impairment of impairments) net.network.impair(UPSTREAM, impairment);
   for (let number = 0; number < count; number++) {
     net.client.sendDatagram(5000, net.server.address, 53, Buffer.from(String(number)));
@@ -36,8 +42,8 @@ describe('hosts', () => {
   test('a port has one listener for each protocol', () => {
     const { server, stopListening } = new TestNetwork();
     expect(server.listen(80, () => {})).toBeUndefined();
-    expect(server.bindDatagrams(80, () => {})).toBeDefined();
-    expect(server.bindDatagrams(80, () => {})).toBeUndefined();
+    expect(server.bindDatagrams(80, buildDatagramSocket())).toBeDefined();
+    expect(server.bindDatagrams(80, buildDatagramSocket())).toBeUndefined();
     stopListening();
     expect(server.listen(80, () => {})).toBeDefined();
     stopListening();
@@ -47,7 +53,7 @@ describe('hosts', () => {
   test('ephemeral ports wrap around, and skip the ports in use', () => {
     const net = new TestNetwork();
     expect(net.connect().localPort).toBe(32_768);
-    net.client.bindDatagrams(32_769, () => {});
+    net.client.bindDatagrams(32_769, buildDatagramSocket());
     const ports = Array.from({ length: 28_231 }, () => net.client.allocatePort());
     expect([ports[0], ...ports.slice(-2)]).toEqual([32_770, 60_999, 32_770]);
   });
@@ -61,15 +67,24 @@ describe('hosts', () => {
     expect(net.network.readTraffic(net.server).writes).toBe(0);
   });
 
-  test('traffic counts writes, payload and headers', () => {
+  test('traffic counts writes, payload and every packet that a host sends', () => {
     const net = new TestNetwork();
     const [client] = net.establish();
     client.write(PING);
     net.client.sendDatagram(5000, net.server.address, 53, PING);
     net.advance(10);
-    // A segment and its acknowledgement have 52 bytes of headers each, and a datagram has 28.
-    expect(net.network.readTraffic(net.client)).toEqual({ writes: 2, payloadBytes: 8, wireBytes: 140 });
-    expect(net.network.readTraffic(net.server)).toEqual({ writes: 0, payloadBytes: 0, wireBytes: 0 });
+    // A SYN or SYN-ACK has 60 bytes, other segments have 52 bytes of headers, and a datagram has 28.
+    expect(net.network.readTraffic(net.client)).toEqual({
+      writes: 2,
+      payloadBytes: 8,
+      wireBytes: 60 + 52 + (52 + 4) + (28 + 4),
+    });
+    // The ICMP error for the closed port has 28 bytes of headers, and quotes the datagram.
+    expect(net.network.readTraffic(net.server)).toEqual({
+      writes: 0,
+      payloadBytes: 0,
+      wireBytes: 60 + 52 + (28 + 32),
+    });
   });
 
   test('an idle connection has no events, and a closed one leaves nothing behind', () => {
@@ -80,7 +95,7 @@ describe('hosts', () => {
     net.advance(HOUR);
     // The segment, its acknowledgement and the end of the hour.
     expect(net.queue.turn - turnBefore).toBe(3);
-    client.setKeepAlive(1000);
+    client.setKeepAlive(buildKeepAlive(1000));
     net.impair({ cut: 'drop' });
     client.close();
     server.close();
@@ -161,7 +176,7 @@ describe('a partition that holds', () => {
     const net = new TestNetwork();
     const [client, server] = net.establish();
     const reader = new StreamReader(server);
-    server.setKeepAlive(5000);
+    server.setKeepAlive(buildKeepAlive(5000));
     const heal = net.impair({ cut: 'hold' });
     client.write(PING);
     net.advance(HOUR);

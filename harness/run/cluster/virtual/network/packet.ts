@@ -1,5 +1,18 @@
 /** The packets of the virtual network. */
 import type { Ms } from '../../../../base/model.ts';
+import { MTU, TCP_HEADERS } from '../../../../base/wire.ts';
+
+export const MAX_SEGMENT_BYTES = MTU - TCP_HEADERS;
+/** The IP and ICMP headers of an error, which are followed by the start of the packet that caused it. */
+const ICMP_HEADERS = 28;
+/** RFC 1812, section 4.3.2.3. */
+const MAX_ICMP_ERROR_BYTES = 576;
+
+/** The sequence numbers from `start` up to, but without, `end`. */
+export interface SequenceRange {
+  readonly start: number;
+  readonly end: number;
+}
 
 interface BasePacket {
   /** The size on the wire in bytes, with headers. */
@@ -8,9 +21,15 @@ interface BasePacket {
   readonly toPort: number;
 }
 
-interface UdpPacket extends BasePacket {
+export interface UdpPacket extends BasePacket {
   readonly kind: 'datagram';
   readonly data: Buffer;
+}
+
+/** The ICMP error with which a host answers a datagram for a closed port. */
+interface PortUnreachablePacket extends BasePacket {
+  readonly kind: 'port-unreachable';
+  readonly data: undefined;
 }
 
 /** Sequence numbers count the bytes of a stream from 0. A FIN counts as one byte, and a SYN as none. */
@@ -25,15 +44,15 @@ export interface TcpPacket extends BasePacket {
   readonly ack: number;
   /** The first sequence number that the sender has no room for. */
   readonly windowEnd: number;
-  /** Whether the sender holds data that follows a missing segment. */
-  readonly hasGap: boolean;
+  /** The data that the sender holds beyond a missing segment. */
+  readonly selectiveAcks: readonly SequenceRange[];
   /** The timestamp option (RFC 7323). */
   readonly sentAt: Ms;
   /** The `sentAt` of the packet that this packet acknowledges. */
   readonly echo: Ms;
 }
 
-export type VirtualPacket = TcpPacket | UdpPacket;
+export type VirtualPacket = TcpPacket | UdpPacket | PortUnreachablePacket;
 
 /**
  * The two ends of a connection have the ids 2n and 2n + 1. Ids are never reused, so a packet of an old
@@ -41,6 +60,16 @@ export type VirtualPacket = TcpPacket | UdpPacket;
  */
 export function getOppositeEndId(endId: number): number {
   return endId ^ 1;
+}
+
+export function buildPortUnreachableReply({ length, fromPort, toPort }: UdpPacket): PortUnreachablePacket {
+  return {
+    kind: 'port-unreachable',
+    length: Math.min(ICMP_HEADERS + length, MAX_ICMP_ERROR_BYTES),
+    fromPort: toPort,
+    toPort: fromPort,
+    data: undefined,
+  };
 }
 
 /** Builds the reset with which the receiver of `packet` rejects it. */

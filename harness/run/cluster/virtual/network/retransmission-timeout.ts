@@ -5,6 +5,8 @@ import type { Ms } from '../../../../base/model.ts';
 const INITIAL_TIMEOUT: Ms = 1000;
 const MIN_TIMEOUT: Ms = 200;
 const MAX_TIMEOUT: Ms = 120_000;
+/** Linux's `TCP_TIMEOUT_MIN_US`. */
+const MIN_LOSS_PROBE_MARGIN: Ms = 2;
 
 export class RetransmissionTimeout {
   #smoothedRoundTrip: Ms | undefined;
@@ -22,6 +24,12 @@ export class RetransmissionTimeout {
 
   get waited(): Ms {
     return this.#waited;
+  }
+
+  /** Follows `tcp_schedule_loss_probe`, which allows for the delayed acknowledgement of a single segment. */
+  getLossProbeDelay(isSingleSegment: boolean): Ms {
+    if (this.#smoothedRoundTrip === undefined) return INITIAL_TIMEOUT;
+    return 2 * this.#smoothedRoundTrip + (isSingleSegment ? MIN_TIMEOUT : MIN_LOSS_PROBE_MARGIN);
   }
 
   addSample(roundTrip: Ms): void {

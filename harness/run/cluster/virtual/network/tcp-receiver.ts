@@ -1,5 +1,5 @@
 /** The receiving half of a TCP connection: it puts segments in order, and keeps them until they are read. */
-import type { TcpPacket } from './packet.ts';
+import type { SequenceRange, TcpPacket } from './packet.ts';
 
 /** The default of Linux's `tcp_rmem`. */
 export const RECEIVE_BUFFER_BYTES = 128 * 1024;
@@ -26,6 +26,18 @@ export class TcpReceiver {
 
   get hasGap(): boolean {
     return this.#early.length > 0;
+  }
+
+  /** The ranges that have arrived beyond a missing segment. */
+  get selectiveAcks(): SequenceRange[] {
+    const ranges: { start: number; end: number }[] = [];
+    for (const { sequence, data } of this.#early) {
+      const end = sequence + (data?.length ?? 1);
+      const last = ranges.at(-1);
+      if (last && sequence <= last.end) last.end = Math.max(last.end, end);
+      else ranges.push({ start: sequence, end });
+    }
+    return ranges;
   }
 
   get windowEnd(): number {

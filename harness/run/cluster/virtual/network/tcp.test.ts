@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { StreamReader, TestNetwork } from '../../../../dev/testing/virtual-network.ts';
+import { buildKeepAlive, StreamReader, TestNetwork } from '../../../../dev/testing/virtual-network.ts';
 
 const PING = Buffer.from('ping');
 const HOUR = 3_600_000;
@@ -62,17 +62,29 @@ describe('opening and closing', () => {
     client.write(Buffer.alloc(1_000_000));
     client.close();
     expect(net.measureUntil(() => net.client.connectionCount === 0) / 1000).toBeCloseTo(60, 1);
-    expect([reader.bytes, reader.finCount]).toEqual([256 * 1024, 1]);
+    expect([reader.bytes, reader.finCount]).toEqual([70_000, 1]);
   });
 });
 
 describe('the timers of Linux', () => {
-  test('a connect into a partition times out after 127 s', () => {
+  test('a connect into a partition times out after 131 s', () => {
     const net = new TestNetwork();
     net.impair({ cut: 'drop' });
     const client = net.connect();
-    expect(net.measureUntil(() => client.error)).toBe(127_000);
+    expect(net.measureUntil(() => client.error)).toBe(131_000);
     expect(client.error).toBe('ETIMEDOUT');
+  });
+
+  test.each([
+    { healsAt: 3500, connectsAt: 4000 },
+    { healsAt: 8000, connectsAt: 11_000 },
+    { healsAt: 12_000, connectsAt: 19_000 },
+    { healsAt: 33_000, connectsAt: 35_000 },
+  ])('a connect that is cut for $healsAt ms succeeds at $connectsAt ms', ({ healsAt, connectsAt }) => {
+    const net = new TestNetwork();
+    net.queue.at(healsAt, net.impair({ cut: 'drop' }));
+    const client = net.connect();
+    expect(net.measureUntil(() => client.isEstablished)).toBeCloseTo(connectsAt + 2, 0);
   });
 
   test('a write into a partition times out after 924.6 s, plus 1023 round trips of backoff', () => {
@@ -111,25 +123,85 @@ describe('the timers of Linux', () => {
   });
 
   test('keepalive after 5 s keeps a healthy connection, and ends a silent one after 15 s', () => {
-    const { net, client } = establish();
-    client.setKeepAlive(5000);
+    const { net, client, server } = establish();
+    client.setKeepAlive(buildKeepAlive(5000));
     net.advance(HOUR);
     expect(client.error).toBeUndefined();
-    client.setKeepAlive(5000);
+    server.write(PING);
+    net.measureUntil(() => client.hasInput);
     net.impair({ cut: 'drop' });
     expect(net.measureUntil(() => client.error)).toBeCloseTo(15_000, 1);
     expect(client.error).toBe('ETIMEDOUT');
   });
 
+  test('the idle time of keepalive counts from the last packet, not from the call', () => {
+    const { net, client, server } = establish();
+    server.write(PING);
+    net.measureUntil(() => client.hasInput);
+    net.impair({ cut: 'drop' });
+    net.advance(3000);
+    client.setKeepAlive(buildKeepAlive(5000));
+    expect(net.measureUntil(() => client.error)).toBeCloseTo(12_000, 1);
+  });
+
   test('keepalive takes an interval and a count, and can be turned off', () => {
     const { net, client, server } = establish();
-    client.setKeepAlive(5000, 2000, 3);
-    server.setKeepAlive(1000);
-    server.setKeepAlive(0);
+    client.setKeepAlive({ idle: 5000, interval: 2000, count: 3 });
+    server.setKeepAlive(buildKeepAlive(1000));
+    server.setKeepAlive(undefined);
+    server.write(PING);
+    net.measureUntil(() => client.hasInput);
     net.impair({ cut: 'drop' });
     expect(net.measureUntil(() => client.error)).toBeCloseTo(11_000, 1);
     net.advance(HOUR);
     expect(server.error).toBeUndefined();
+  });
+});
+
+describe('small writes', () => {
+  /** Returns how long the second of two writes takes, to a peer that has answered an earlier request at once. */
+  function measureSecondWrite(hasNoDelay: boolean): number {
+    const { net, client, server } = establish();
+    const reader = new StreamReader(server);
+    client.setNoDelay(hasNoDelay);
+    client.write(PING);
+    net.measureUntil(() => reader.bytes === PING.length);
+    server.write(PING);
+    net.advance(100);
+    client.write(PING);
+    client.write(PING);
+    return net.measureUntil(() => reader.bytes === 3 * PING.length);
+  }
+
+  test("Nagle's algorithm holds a write back until the delayed acknowledgement of the one before", () => {
+    expect(measureSecondWrite(false)).toBeCloseTo(40 + 3, 0);
+    expect(measureSecondWrite(true)).toBeCloseTo(1, 0);
+  });
+
+  test('a pong carries the acknowledgement of its ping', () => {
+    const { net, client, server } = establish();
+    server.onChange = () => server.read() && server.write(PING);
+    const exchange = (): number[] => {
+      const before = [net.client.traffic.wireBytes, net.server.traffic.wireBytes];
+      client.write(PING);
+      net.advance(1000);
+      return [net.client.traffic.wireBytes - before[0]!, net.server.traffic.wireBytes - before[1]!];
+    };
+    // The first ping is acknowledged at once, because the kernel does not yet expect a reply.
+    expect(exchange()).toEqual([56 + 52, 52 + 56]);
+    expect(exchange()).toEqual([56 + 52, 56]);
+  });
+
+  test('after a timeout, a new write waits for the next retransmission', () => {
+    const { net, client, server } = establish();
+    client.setNoDelay(true);
+    net.queue.at(net.queue.now() + 30_000, net.impair({ cut: 'drop' }));
+    client.write(PING);
+    server.reset();
+    net.advance(30_000);
+    client.write(PING);
+    expect(net.measureUntil(() => client.error) / 1000).toBeCloseTo(21.7, 0);
+    expect(client.error).toBe('ECONNRESET');
   });
 });
 

@@ -1,30 +1,25 @@
 /** One end of a TCP connection, with the default timers of Linux. */
 import type { Ms } from '../../../../base/model.ts';
-import { TCP_HEADERS } from '../../../../base/wire.ts';
-import { TcpKeepAlive } from './keepalive.ts';
+import { SYN_BYTES, TCP_HEADERS } from '../../../../base/wire.ts';
+import { ACK_DELAY_MS, DelayedAcks } from '../../delayed-acks.ts';
+import { HandshakeTimer } from './handshake-timer.ts';
+import { type KeepAliveSettings, TcpKeepAlive } from './keepalive.ts';
 import { KernelTimer, type TimerHost } from './kernel-timer.ts';
 import type { VirtualLink } from './link.ts';
 import { getOppositeEndId, type TcpPacket } from './packet.ts';
-import { RetransmissionTimeout } from './retransmission-timeout.ts';
+import { TcpRetransmitter } from './retransmitter.ts';
 import { RECEIVE_BUFFER_BYTES, TcpReceiver } from './tcp-receiver.ts';
 import { TcpSender } from './tcp-sender.ts';
 
-/** The times that follow from Linux's `tcp_syn_retries`, `tcp_synack_retries` and `tcp_retries2`. */
-const CONNECT_TIMEOUT: Ms = 127_000;
-const ACCEPT_TIMEOUT: Ms = 63_000;
-const DELIVERY_TIMEOUT: Ms = 924_600;
 /** How long a closed socket waits for the peer's FIN (`tcp_fin_timeout`). */
 const FIN_TIMEOUT: Ms = 60_000;
-/** The values that libuv sets when a program turns keepalive on. */
-const DEFAULT_KEEPALIVE_INTERVAL: Ms = 1000;
-const DEFAULT_KEEPALIVE_PROBES = 10;
 
 type TcpError = 'ECONNRESET' | 'ECONNREFUSED' | 'ETIMEDOUT';
 
 /** A host, as its connections use it. */
 export interface TcpHost extends TimerHost {
   findLinkTo(address: string): VirtualLink | undefined;
-  countWrite(transport: 'stream', address: string, bytes: number): void;
+  countWrite(address: string, bytes: number): void;
   accept(connection: TcpConnection): void;
   removeConnection(connection: TcpConnection): void;
 }
@@ -50,13 +45,21 @@ export class TcpConnection {
   readonly #host: TcpHost;
   /** Undefined if no host has the remote address. */
   readonly #link: VirtualLink | undefined;
-  readonly #sender = new TcpSender((sequence, data) => this.#send(data ? 'data' : 'fin', sequence, data));
+  readonly #sender = new TcpSender({
+    now: () => this.#now,
+    isHeld: () => this.#isHeld,
+    transmit: (sequence, data) => this.#send(data ? 'data' : 'fin', sequence, data),
+  });
   readonly #receiver = new TcpReceiver();
-  readonly #timeout = new RetransmissionTimeout();
-  readonly #retransmissionTimer: KernelTimer;
+  readonly #retransmitter: TcpRetransmitter;
+  readonly #delayedAcks = new DelayedAcks();
+  readonly #delayedAckTimer: KernelTimer;
+  #handshakeTimer: HandshakeTimer | undefined;
   #finTimer: KernelTimer | undefined;
   #keepAlive: TcpKeepAlive | undefined;
   #echo: Ms = 0;
+  #lastHeardAt: Ms;
+  #lastAckSent = 0;
   #advertisedWindowEnd = 0;
   #isAckDue = false;
   /** Whether the program has closed its socket. The kernel may still be delivering its data. */
@@ -71,7 +74,17 @@ export class TcpConnection {
     this.remotePort = remotePort;
     this.#host = host;
     this.#link = host.findLinkTo(remoteAddress);
-    this.#retransmissionTimer = new KernelTimer(host, () => this.#retransmit());
+    this.#lastHeardAt = this.#now;
+    this.#retransmitter = new TcpRetransmitter(host, this.#sender, {
+      isHeld: () => this.#isHeld,
+      isOrphan: () => this.#isClosed,
+      sendWindowProbe: () => this.#send('probe'),
+      timeOut: () => this.#end('ETIMEDOUT'),
+    });
+    this.#delayedAckTimer = new KernelTimer(host, () => {
+      this.#delayedAcks.recordTimeout();
+      this.#send('ack');
+    });
   }
 
   get isOutgoing(): boolean {
@@ -90,7 +103,7 @@ export class TcpConnection {
   /** Copies the data into the stream. Does nothing after `shutdown` or a failure. */
   write(data: Uint8Array): void {
     if (this.#isEnded || this.#sender.isFinished || data.length === 0) return;
-    this.#host.countWrite('stream', this.remoteAddress, data.length);
+    this.#host.countWrite(this.remoteAddress, data.length);
     this.#sender.write(data);
     this.#flush();
   }
@@ -128,26 +141,32 @@ export class TcpConnection {
     this.#end();
   }
 
-  /** Sends `count` probes, `interval` apart, after `idle` without a packet. An `idle` of 0 turns this off. */
-  setKeepAlive(idle: Ms, interval: Ms = DEFAULT_KEEPALIVE_INTERVAL, count = DEFAULT_KEEPALIVE_PROBES): void {
+  /** Turns Nagle's algorithm off or on. */
+  setNoDelay(hasNoDelay: boolean): void {
+    this.#sender.hasNoDelay = hasNoDelay;
+    this.#flush();
+  }
+
+  /** Sends `count` probes, `interval` apart, after `idle` without a packet. `undefined` turns this off. */
+  setKeepAlive(settings: KeepAliveSettings | undefined): void {
     this.#keepAlive?.stop();
     this.#keepAlive = undefined;
-    if (idle <= 0 || this.#isEnded) return;
-    this.#keepAlive = new TcpKeepAlive(
-      this.#host,
-      { idle, interval, count },
-      {
-        shouldProbe: () => this.isEstablished && this.#sender.isDrained && this.#heldUntil !== Infinity,
-        sendProbe: () => this.#send('probe'),
-        timeOut: () => this.#abort('ETIMEDOUT'),
-      },
-    );
+    if (!settings || this.#isEnded) return;
+    this.#keepAlive = new TcpKeepAlive(this.#host, settings, this.#now - this.#lastHeardAt, {
+      shouldProbe: () => this.isEstablished && this.#sender.isDrained && !this.#isHeld,
+      sendProbe: () => this.#send('probe'),
+      timeOut: () => this.#abort('ETIMEDOUT'),
+    });
   }
 
   /** Sends this end's part of the handshake. */
   open(): void {
-    this.#send(this.isOutgoing ? 'syn' : 'syn-ack');
-    if (!this.#retransmissionTimer.isRunning) this.#retransmissionTimer.start(this.#timeout.current);
+    const kind = this.isOutgoing ? 'syn' : 'syn-ack';
+    this.#send(kind);
+    this.#handshakeTimer ??= new HandshakeTimer(this.#host, kind, {
+      resend: () => this.#send(kind),
+      timeOut: () => this.#end('ETIMEDOUT'),
+    });
   }
 
   receive(packet: TcpPacket): void {
@@ -167,6 +186,10 @@ export class TcpConnection {
   /** When a `hold` partition in either direction last ended, or Infinity while one lasts. */
   get #heldUntil(): Ms {
     return this.#link ? Math.max(this.#link.heldUntil, this.#link.reverse.heldUntil) : 0;
+  }
+
+  get #isHeld(): boolean {
+    return this.#heldUntil === Infinity;
   }
 
   get #now(): Ms {
@@ -190,14 +213,16 @@ export class TcpConnection {
     const hadExcess = this.excessBytes > 0;
     const expectedBefore = this.#receiver.expected;
     this.isEstablished = true;
-    this.#keepAlive?.restart();
-    this.#isAckDue = packet.kind !== 'ack';
-    if (this.#isAckDue && packet.sequence <= expectedBefore) this.#echo = Math.max(this.#echo, packet.sentAt);
-    if (packet.kind === 'data' || packet.kind === 'fin') this.#receiver.take(packet);
+    this.#handshakeTimer?.stop();
+    // Linux answers a probe, but does not take it as a sign of life.
+    if (packet.kind !== 'probe') {
+      this.#lastHeardAt = this.#now;
+      this.#keepAlive?.restart();
+    }
+    if (packet.kind !== 'ack') this.#takeInput(packet);
     this.#takeAck(packet, wasEstablished);
     this.#flush();
-    // Only a bare acknowledgement counts as a duplicate, so data cannot report a gap.
-    if (this.#isAckDue || (packet.kind !== 'ack' && this.#receiver.hasGap)) this.#send('ack');
+    if (this.#isAckDue) this.#send('ack');
     this.#endIfComplete();
 
     if (!wasEstablished && !this.isOutgoing) this.#host.accept(this);
@@ -205,51 +230,39 @@ export class TcpConnection {
     if (!wasEstablished || hasNewInput || (hadExcess && this.excessBytes === 0)) this.onChange?.();
   }
 
+  /** Takes a packet that needs an acknowledgement. Only that of new data in order may be delayed. */
+  #takeInput(packet: TcpPacket): void {
+    const { kind, sequence, data, sentAt } = packet;
+    // The echo is that of the oldest unacknowledged segment, so that round trips include the delay (RFC 7323).
+    if (sequence <= this.#lastAckSent) this.#echo = Math.max(this.#echo, sentAt);
+    const isInOrder = sequence === this.#receiver.expected && !this.#receiver.hasGap;
+    if (kind === 'data' || kind === 'fin') this.#receiver.take(packet);
+    if (data && isInOrder && this.#delayedAcks.recordReceived(this.#now, data.length) === 'delayed')
+      this.#delayedAckTimer.start(ACK_DELAY_MS);
+    else this.#isAckDue = true;
+  }
+
   #takeAck(packet: TcpPacket, wasEstablished: boolean): void {
-    if (this.#sender.takeAck(packet) || !wasEstablished) {
-      if (packet.echo >= this.#heldUntil) this.#timeout.addSample(this.#now - packet.echo);
-      this.#timeout.clearBackoff();
-      this.#retransmissionTimer.stop();
-    } else if (!this.#sender.hasSegmentsInFlight) {
-      // A peer that answers window probes is alive, however long its program does not read.
-      this.#timeout.clearWaited();
-    }
+    const isProgress = this.#sender.takeAck(packet) || !wasEstablished;
+    if (isProgress && packet.echo >= this.#heldUntil)
+      this.#retransmitter.addRoundTripSample(this.#now - packet.echo);
+    this.#retransmitter.recordAck(isProgress);
   }
 
   #flush(): void {
-    if (!this.isEstablished || this.#isEnded) return;
-    const wasIdle = !this.#sender.hasSegmentsInFlight;
-    this.#sender.flush();
-    if (wasIdle && this.#sender.hasSegmentsInFlight) {
-      this.#timeout.clearBackoff();
-      this.#retransmissionTimer.stop();
-    }
-    if (this.#sender.isDrained || this.#retransmissionTimer.isRunning) return;
-    this.#retransmissionTimer.start(this.#timeout.current);
-  }
-
-  #retransmit(): void {
-    this.#timeout.backOff();
-    // A `hold` partition leaves sockets open, as a proxy does that acknowledges what it holds back.
-    if (this.isEstablished && this.#heldUntil === Infinity) this.#timeout.clearWaited();
-    const handshakeTimeout = this.isOutgoing ? CONNECT_TIMEOUT : ACCEPT_TIMEOUT;
-    if (this.#timeout.waited >= (this.isEstablished ? DELIVERY_TIMEOUT : handshakeTimeout)) {
-      this.#end('ETIMEDOUT');
-      return;
-    }
-    this.#retransmissionTimer.start(this.#timeout.current);
-    if (!this.isEstablished) this.open();
-    else if (this.#sender.hasSegmentsInFlight) this.#sender.retransmitAfterTimeout(this.#now);
-    else this.#send('probe');
+    if (this.isEstablished && !this.#isEnded) this.#retransmitter.flush();
   }
 
   #send(kind: TcpPacket['kind'], sequence = this.#sender.sentEnd, data?: Buffer): void {
     if (this.#isEnded) return;
     this.#isAckDue = false;
+    this.#delayedAckTimer.stop();
+    this.#delayedAcks.recordSent(this.#now, data !== undefined);
+    this.#lastAckSent = this.#receiver.expected;
     this.#advertisedWindowEnd = this.#receiver.windowEnd;
     this.#link?.send({
       kind,
-      length: TCP_HEADERS + (data?.length ?? 0),
+      length: kind === 'syn' || kind === 'syn-ack' ? SYN_BYTES : TCP_HEADERS + (data?.length ?? 0),
       fromPort: this.localPort,
       toPort: this.remotePort,
       endId: getOppositeEndId(this.id),
@@ -257,7 +270,7 @@ export class TcpConnection {
       data,
       ack: this.#receiver.expected,
       windowEnd: this.#advertisedWindowEnd,
-      hasGap: this.#receiver.hasGap,
+      selectiveAcks: this.#receiver.selectiveAcks,
       sentAt: this.#now,
       echo: this.#echo,
     });
@@ -281,7 +294,9 @@ export class TcpConnection {
     if (this.#isEnded) return;
     this.#isEnded = true;
     this.error = error;
-    this.#retransmissionTimer.stop();
+    this.#handshakeTimer?.stop();
+    this.#retransmitter.stop();
+    this.#delayedAckTimer.stop();
     this.#finTimer?.stop();
     this.#keepAlive?.stop();
     this.#host.removeConnection(this);

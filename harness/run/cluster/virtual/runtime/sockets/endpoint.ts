@@ -4,13 +4,7 @@ import { captureCallSite, locateProgram } from '../call-site.ts';
 import { getCurrentProcess } from '../current.ts';
 import type { VirtualProcess } from '../process.ts';
 import { refuse } from '../refuse.ts';
-import {
-  type AddressFamily,
-  findHostAt,
-  isOwnHostAlias,
-  isWildcardAddress,
-  type SocketAddress,
-} from './addresses.ts';
+import { findHostAt, isOwnHostAlias, isWildcardAddress, type SocketAddress } from './addresses.ts';
 import { findRequestSite } from './request-sites.ts';
 
 /** The ports that the processes of each host have bound, as `TCP port 80`. */
@@ -70,7 +64,7 @@ export class SocketEndpoint {
   }
 
   /** Sets the local address, with a free port if `port` is 0, and returns the port. */
-  bind(address: string, family: AddressFamily, port: number, flags = 0): number {
+  bind({ address, family, port }: SocketAddress, flags = 0): number {
     const { host } = this;
     if (findHostAt(host, address) !== host)
       this.refuse(`the local address ${address}, which this node does not have`);

@@ -36,7 +36,8 @@ function lookUpHost(request: LookupRequest, name: string, family: number): UvSta
 
 function findAddress(caller: VirtualProcess, name: string, family: number): string | undefined {
   if (name.toLowerCase() === 'localhost') return LOOPBACK_ADDRESSES[family === 6 ? 'IPv6' : 'IPv4'];
-  const host = caller.host.network.findHost(name);
+  const { network } = caller.host;
+  const host = network.findHost(name) ?? network.findHost(name.toLowerCase());
   if (!host) refuse(`the host ${name}, which is not a node`, findRequestSite(caller, name));
   return family === 6 ? undefined : host.address;
 }

@@ -25,7 +25,7 @@ const CASES: (ProbeOrder & { title: string; lines: string[] })[] = [
     title: 'a connect into a partition hangs, and then times out',
     name: 'silent',
     fault: partition(0),
-    lines: ['client 127 s: connect ETIMEDOUT'],
+    lines: ['client 131 s: connect ETIMEDOUT'],
   },
   {
     title: 'a write into a partition arrives with the first retransmission after the heal',

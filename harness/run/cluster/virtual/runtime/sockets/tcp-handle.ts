@@ -5,8 +5,10 @@
 import type { TcpConnection } from '../../network/tcp.ts';
 import { internalBinding, requireInternal } from '../internals.ts';
 import { refuse } from '../refuse.ts';
-import { type AddressFamily, isOwnHostAlias, type SocketAddress, toSocketAddress } from './addresses.ts';
+import { isOwnHostAlias, type SocketAddress, toSocketAddress } from './addresses.ts';
 import { SocketEndpoint } from './endpoint.ts';
+import { KeepAliveOptions } from './keepalive-options.ts';
+import { parseSocketAddress, readOptionalUint32, toInt32 } from './native-arguments.ts';
 import { toUvStatus, type UvStatus } from './status.ts';
 
 interface JsStream {
@@ -51,8 +53,8 @@ const { ErrnoException } = requireInternal<{
 
 /** The size of the buffer that libuv reads into. */
 const MAX_READ_BYTES = 64 * 1024;
-/** Linux's `tcp_keepalive_time`, which applies if the program passes no delay. */
-const DEFAULT_KEEPALIVE_IDLE_SECONDS = 7200;
+/** TCP keeps the two lowest bits of the type of service for explicit congestion notification. */
+const ECN_MASK = 0b11;
 
 export class TcpHandle extends JSStream {
   /** Set by `net.Server`. */
@@ -65,7 +67,9 @@ export class TcpHandle extends JSStream {
   readonly #backlog = new Set<TcpConnection>();
   #pendingConnect: ConnectRequest | undefined;
   #pendingWrite: ((status: UvStatus) => void) | undefined;
-  #keepAlive: Parameters<TcpConnection['setKeepAlive']> | undefined;
+  readonly #keepAlive = new KeepAliveOptions();
+  #hasNoDelay = false;
+  #typeOfService = 0;
   #hasFixedPort = false;
   #bytesWritten = 0;
   #isReading = false;
@@ -81,22 +85,30 @@ export class TcpHandle extends JSStream {
       this.#isReading || Boolean(this.#stopListening ?? this.#pendingConnect ?? this.#pendingWrite);
   }
 
-  bind(address: string, port: number): UvStatus {
-    this.#endpoint.bind(address, 'IPv4', port);
-    this.#hasFixedPort = port > 0;
-    return 0;
+  /** libuv creates the socket when it binds or connects. */
+  get #hasSocket(): boolean {
+    return this.#endpoint.local !== undefined && !this.#endpoint.isClosed;
   }
 
-  bind6(address: string, port: number, flags = 0): UvStatus {
-    this.#endpoint.bind(address, 'IPv6', port, flags);
-    this.#hasFixedPort = port > 0;
+  bind(address: unknown, port: unknown): UvStatus {
+    return this.#bind(parseSocketAddress(address, 'IPv4', port), 0);
+  }
+
+  bind6(address: unknown, port: unknown, flags?: unknown): UvStatus {
+    return this.#bind(parseSocketAddress(address, 'IPv6', port), toInt32(flags));
+  }
+
+  #bind(requested: SocketAddress | undefined, flags: number): UvStatus {
+    if (!requested) return toUvStatus('EINVAL');
+    this.#endpoint.bind(requested, flags);
+    this.#hasFixedPort = requested.port > 0;
     return 0;
   }
 
   listen(): UvStatus {
     const endpoint = this.#endpoint;
     if (endpoint.isClosed || this.#stopListening) return 0;
-    const port = endpoint.local?.port ?? endpoint.bind('0.0.0.0', 'IPv4', 0);
+    const port = endpoint.local?.port ?? endpoint.bind({ address: '0.0.0.0', family: 'IPv4', port: 0 });
     this.#stopListening = endpoint.host.listen(port, (connection) => {
       this.#backlog.add(connection);
       endpoint.post(() => this.#accept(connection));
@@ -114,15 +126,17 @@ export class TcpHandle extends JSStream {
     this.onconnection(0, client);
   }
 
-  connect(request: ConnectRequest, address: string, port: number): UvStatus {
-    return this.#connect(request, address, 'IPv4', port);
+  connect(request: ConnectRequest, address: unknown, port: unknown): UvStatus {
+    return this.#connect(request, parseSocketAddress(address, 'IPv4', port));
   }
 
-  connect6(request: ConnectRequest, address: string, port: number): UvStatus {
-    return this.#connect(request, address, 'IPv6', port);
+  connect6(request: ConnectRequest, address: unknown, port: unknown): UvStatus {
+    return this.#connect(request, parseSocketAddress(address, 'IPv6', port));
   }
 
-  #connect(request: ConnectRequest, address: string, family: AddressFamily, port: number): UvStatus {
+  #connect(request: ConnectRequest, peer: SocketAddress | undefined): UvStatus {
+    if (!peer) return toUvStatus('EINVAL');
+    const { address, family, port } = peer;
     const endpoint = this.#endpoint;
     if (endpoint.isClosed) return toUvStatus('ECANCELED');
     if (this.#connection) return toUvStatus(this.#pendingConnect ? 'EALREADY' : 'EISCONN');
@@ -132,7 +146,7 @@ export class TcpHandle extends JSStream {
     const source = toSocketAddress(host.address, family, connection.localPort);
     endpoint.local = isOwnHostAlias(address) ? { ...source, address } : source;
     this.#pendingConnect = request;
-    this.#attach(connection, { address, family, port });
+    this.#attach(connection, peer);
     endpoint.owner.reportConnect();
     return 0;
   }
@@ -141,7 +155,8 @@ export class TcpHandle extends JSStream {
     this.#connection = connection;
     this.#peer = peer;
     connection.onChange = () => this.#postPoll();
-    if (this.#keepAlive) connection.setKeepAlive(...this.#keepAlive);
+    connection.setNoDelay(this.#hasNoDelay);
+    connection.setKeepAlive(this.#keepAlive.current);
   }
 
   #postPoll(): void {
@@ -317,16 +332,42 @@ export class TcpHandle extends JSStream {
     return this.#connection?.excessBytes ?? 0;
   }
 
-  /** Has no effect, because the network has no Nagle's algorithm. */
-  setNoDelay(): UvStatus {
+  setNoDelay(isOn: unknown): UvStatus {
+    this.#hasNoDelay = isOn === true;
+    if (this.#hasSocket) this.#connection?.setNoDelay(this.#hasNoDelay);
     return 0;
   }
 
   /** The times are in seconds. Only some versions of Node.js pass `interval` and `count`. */
-  setKeepAlive(isOn: boolean, idle: number, interval?: number, count?: number): UvStatus {
-    const idleTime = isOn ? (idle || DEFAULT_KEEPALIVE_IDLE_SECONDS) * 1000 : 0;
-    this.#keepAlive = [idleTime, interval ? interval * 1000 : undefined, count || undefined];
-    if (!this.#endpoint.isClosed) this.#connection?.setKeepAlive(...this.#keepAlive);
+  setKeepAlive(isOn: unknown, idle: unknown, interval?: unknown, count?: unknown): UvStatus {
+    const options = this.#keepAlive;
+    if (!this.#hasSocket) {
+      options.setBeforeOpening(toInt32(isOn) !== 0);
+      return 0;
+    }
+    const status = options.set(
+      toInt32(isOn) !== 0,
+      toInt32(idle),
+      readOptionalUint32(interval),
+      readOptionalUint32(count),
+    );
+    this.#connection?.setKeepAlive(options.current);
+    return status;
+  }
+
+  /** The network treats all types of service alike. */
+  setTypeOfService(typeOfService: unknown): UvStatus {
+    if (!this.#hasSocket) return toUvStatus('EBADF');
+    this.#typeOfService = toInt32(typeOfService) & ~ECN_MASK;
+    return 0;
+  }
+
+  getTypeOfService(): number {
+    return this.#hasSocket ? this.#typeOfService : toUvStatus('EBADF');
+  }
+
+  /** A turn takes no virtual time, so a write cannot block. */
+  setBlocking(): UvStatus {
     return 0;
   }
 

@@ -1,68 +1,95 @@
 /** The handle below `dgram.Socket`, in place of libuv's. Node.js dictates the names of its methods. */
+import type { PortSharing } from '../../network/udp-ports.ts';
+import { internalBinding } from '../internals.ts';
 import { refuse } from '../refuse.ts';
-import { type AddressFamily, findHostAt, type SocketAddress, toSocketAddress } from './addresses.ts';
+import { type AddressFamily, type SocketAddress, toSocketAddress } from './addresses.ts';
+import { DatagramQueue } from './datagram-queue.ts';
 import { SocketEndpoint } from './endpoint.ts';
-import { toUvStatus, type UvStatus } from './status.ts';
+import { parseSocketAddress, toInt32 } from './native-arguments.ts';
+import { describeUvError, toUvStatus, type UvStatus } from './status.ts';
 
 /** The largest IPv4 packet, less the IP and UDP headers. */
 const MAX_DATAGRAM_BYTES = 65_507;
 /** Linux's `rmem_default` and `wmem_default`. */
 const DEFAULT_BUFFER_BYTES = 212_992;
-/** An estimate of the kernel's bookkeeping for each datagram, which counts against the receive buffer. */
-const DATAGRAM_OVERHEAD_BYTES = 768;
+/** Linux's `rmem_max` and `wmem_max`, which limit what a program can ask for. */
+const MAX_REQUESTED_BUFFER_BYTES = 4_194_304;
+/** Linux's `SOCK_MIN_RCVBUF` and `SOCK_MIN_SNDBUF`. */
+const MIN_BUFFER_BYTES = { receive: 2304, send: 4608 };
+const MAX_TTL = 255;
+
+/** Not every version of Node.js has `reusePort`. */
+const { UV_UDP_REUSEADDR, UV_UDP_REUSEPORT = 0 } = internalBinding<{
+  constants: { UV_UDP_REUSEADDR: number; UV_UDP_REUSEPORT?: number };
+}>('udp_wrap').constants;
 
 /** A connected socket passes no destination. */
-type SendArguments = [port: number, address: string, hasCallback: boolean] | [hasCallback: boolean];
+type SendArguments = [port: unknown, address: unknown, hasCallback: boolean] | [hasCallback: boolean];
+
+interface UdpPeer {
+  /** The address as the program named it. */
+  readonly named: SocketAddress;
+  /** The address on the virtual network. */
+  readonly routed: { readonly address: string; readonly port: number };
+}
 
 export class UdpHandle {
-  /** Set by `dgram.Socket`. */
-  declare onmessage: (bytes: number, handle: UdpHandle, data: Buffer, sender: SocketAddress) => void;
+  /** Set by `dgram.Socket`. A negative `bytes` is an error. */
+  declare onmessage: (bytes: number, handle: UdpHandle, data?: Buffer, sender?: SocketAddress) => void;
   readonly #endpoint = new SocketEndpoint('UDP', () => this.#unbind?.());
   readonly #bufferBytes = { receive: DEFAULT_BUFFER_BYTES, send: DEFAULT_BUFFER_BYTES };
+  readonly #input = new DatagramQueue(this.#endpoint, (data, sender) => {
+    if (this.#isReceiving) this.onmessage(data.length, this, data, sender);
+  });
   #unbind: (() => void) | undefined;
-  #peer: SocketAddress | undefined;
+  #peer: UdpPeer | undefined;
   #isReceiving = false;
-  #waitingBytes = 0;
+  /** Whether a refusal by the peer's host waits for the next read or send, which then fails. */
+  #isRefusalPending = false;
 
   constructor() {
     this.#endpoint.isListening = () => this.#unbind !== undefined && !this.#peer;
     this.#endpoint.isActive = () => this.#isReceiving;
   }
 
-  bind(address: string, port: number): UvStatus {
-    return this.#bind(address, 'IPv4', port);
+  /** libuv creates the socket when it binds, and options fail until then. */
+  get #hasSocket(): boolean {
+    return this.#endpoint.local !== undefined && !this.#endpoint.isClosed;
   }
 
-  bind6(address: string, port: number, flags?: number): UvStatus {
-    return this.#bind(address, 'IPv6', port, flags);
+  bind(address: unknown, port: unknown, flags?: unknown): UvStatus {
+    return this.#bind(parseSocketAddress(address, 'IPv4', port), toInt32(flags));
   }
 
-  #bind(address: string, family: AddressFamily, requestedPort: number, flags = 0): UvStatus {
+  bind6(address: unknown, port: unknown, flags?: unknown): UvStatus {
+    return this.#bind(parseSocketAddress(address, 'IPv6', port), toInt32(flags));
+  }
+
+  #bind(requested: SocketAddress | undefined, flags: number): UvStatus {
     const endpoint = this.#endpoint;
     if (endpoint.isClosed) return toUvStatus('EBADF');
-    const port = endpoint.bind(address, family, requestedPort, flags);
-    this.#unbind = endpoint.host.bindDatagrams(port, (data, fromAddress, fromPort) => {
-      if (this.#acceptsFrom(fromAddress, fromPort))
-        this.#receive(data, toSocketAddress(fromAddress, family, fromPort));
+    if (!requested) return toUvStatus('EINVAL');
+    this.#unbind = endpoint.host.bindDatagrams(endpoint.bind(requested, flags), {
+      sharing: readPortSharing(flags),
+      getPeer: () => this.#peer?.routed,
+      receive: (data, address, port) =>
+        this.#input.add(data, toSocketAddress(address, requested.family, port), this.#bufferBytes.receive),
+      receiveRefusal: () => this.#receiveRefusal(),
     });
     return this.#unbind ? 0 : toUvStatus('EADDRINUSE');
   }
 
-  #acceptsFrom(address: string, port: number): boolean {
-    const peer = this.#peer;
-    if (!peer) return true;
-    return port === peer.port && address === findHostAt(this.#endpoint.owner.host, peer.address)?.address;
+  #receiveRefusal(): void {
+    this.#isRefusalPending = true;
+    this.#endpoint.post(() => {
+      if (this.#isReceiving && this.#takeRefusal()) this.onmessage(toUvStatus('ECONNREFUSED'), this);
+    });
   }
 
-  /** Datagrams wait while the process is blocked, and are dropped once they fill the receive buffer. */
-  #receive(data: Buffer, sender: SocketAddress): void {
-    if (this.#waitingBytes >= this.#bufferBytes.receive) return;
-    const bytes = data.length + DATAGRAM_OVERHEAD_BYTES;
-    this.#waitingBytes += bytes;
-    this.#endpoint.post(() => {
-      this.#waitingBytes -= bytes;
-      if (this.#isReceiving) this.onmessage(data.length, this, data, sender);
-    });
+  #takeRefusal(): boolean {
+    const wasPending = this.#isRefusalPending;
+    this.#isRefusalPending = false;
+    return wasPending;
   }
 
   recvStart(): UvStatus {
@@ -75,17 +102,18 @@ export class UdpHandle {
     return 0;
   }
 
-  connect(address: string, port: number): UvStatus {
-    return this.#connect({ address, family: 'IPv4', port });
+  connect(address: unknown, port: unknown): UvStatus {
+    return this.#connect(parseSocketAddress(address, 'IPv4', port));
   }
 
-  connect6(address: string, port: number): UvStatus {
-    return this.#connect({ address, family: 'IPv6', port });
+  connect6(address: unknown, port: unknown): UvStatus {
+    return this.#connect(parseSocketAddress(address, 'IPv6', port));
   }
 
-  #connect(peer: SocketAddress): UvStatus {
-    this.#endpoint.route(peer.address, peer.port);
-    this.#peer = peer;
+  #connect(named: SocketAddress | undefined): UvStatus {
+    if (!named) return toUvStatus('EINVAL');
+    const { address, port } = named;
+    this.#peer = { named, routed: { address: this.#endpoint.route(address, port), port } };
     return 0;
   }
 
@@ -96,21 +124,23 @@ export class UdpHandle {
 
   /** @returns the number of bytes plus 1, which tells `dgram` that the send is complete, or else an error */
   send(_request: object, chunks: Buffer[], _count: number, ...rest: SendArguments): number {
-    return this.#send(chunks, rest);
+    return this.#send(chunks, 'IPv4', rest);
   }
 
   send6(_request: object, chunks: Buffer[], _count: number, ...rest: SendArguments): number {
-    return this.#send(chunks, rest);
+    return this.#send(chunks, 'IPv6', rest);
   }
 
-  #send(chunks: Buffer[], rest: SendArguments): number {
+  #send(chunks: Buffer[], family: AddressFamily, rest: SendArguments): number {
     const endpoint = this.#endpoint;
     endpoint.assertOwnerIsCurrent();
-    const destination = rest.length === 3 ? { port: rest[0], address: rest[1] } : this.#peer;
     if (endpoint.isClosed || !endpoint.local) return toUvStatus('EBADF');
-    if (!destination) return toUvStatus('EDESTADDRREQ');
+    const hasDestination = rest.length === 3;
+    const destination = hasDestination ? parseSocketAddress(rest[1], family, rest[0]) : this.#peer?.named;
+    if (!destination) return toUvStatus(hasDestination ? 'EINVAL' : 'EDESTADDRREQ');
     const data = Buffer.concat(chunks);
     if (data.length > MAX_DATAGRAM_BYTES) return toUvStatus('EMSGSIZE');
+    if (this.#takeRefusal()) return toUvStatus('ECONNREFUSED');
     const address = endpoint.route(destination.address, destination.port);
     endpoint.host.sendDatagram(endpoint.local.port, address, destination.port, data);
     return data.length + 1;
@@ -126,15 +156,50 @@ export class UdpHandle {
   }
 
   getpeername(result: object): UvStatus {
-    Object.assign(result, this.#peer);
+    Object.assign(result, this.#peer?.named);
     return this.#peer ? 0 : toUvStatus('ENOTCONN');
   }
 
-  /** Reads the size if `bytes` is 0, and otherwise sets it. Linux doubles the size that it is given. */
-  bufferSize(bytes: number, isReceiveBuffer: boolean): number {
+  /**
+   * Reads the size if `bytes` is 0, and otherwise sets it. Linux doubles the size that it is given.
+   * @returns undefined on an error, which is then described in `errorContext`
+   */
+  bufferSize(bytes: number, isReceiveBuffer: boolean, errorContext: object): number | undefined {
+    const isInt32 = bytes === toInt32(bytes);
+    if (!isInt32 || !this.#hasSocket) {
+      const syscall = isReceiveBuffer ? 'uv_recv_buffer_size' : 'uv_send_buffer_size';
+      Object.assign(errorContext, describeUvError(isInt32 ? 'EBADF' : 'EINVAL', syscall));
+      return undefined;
+    }
     const buffer = isReceiveBuffer ? 'receive' : 'send';
-    if (bytes > 0) this.#bufferBytes[buffer] = 2 * bytes;
+    if (bytes > 0)
+      this.#bufferBytes[buffer] = Math.max(
+        MIN_BUFFER_BYTES[buffer],
+        2 * Math.min(bytes, MAX_REQUESTED_BUFFER_BYTES),
+      );
     return this.#bufferBytes[buffer];
+  }
+
+  setTTL(ttl: unknown): UvStatus {
+    return this.#checkOption(toInt32(ttl) >= 1 && toInt32(ttl) <= MAX_TTL);
+  }
+
+  setMulticastTTL(ttl: unknown): UvStatus {
+    return this.#checkOption(toInt32(ttl) >= 0 && toInt32(ttl) <= MAX_TTL);
+  }
+
+  setMulticastLoopback(): UvStatus {
+    return this.#checkOption(true);
+  }
+
+  setBroadcast(): UvStatus {
+    return this.#checkOption(true);
+  }
+
+  /** The options change nothing between nodes. A send to a broadcast or multicast address is refused. */
+  #checkOption(isValid: boolean): UvStatus {
+    if (!isValid) return toUvStatus('EINVAL');
+    return this.#hasSocket ? 0 : toUvStatus('EBADF');
   }
 
   getSendQueueSize(): number {
@@ -170,8 +235,11 @@ export class UdpHandle {
   }
 }
 
-/** These options change nothing between nodes. A send to a broadcast or multicast address is refused. */
-const IGNORED_OPTIONS = ['setTTL', 'setBroadcast', 'setMulticastTTL', 'setMulticastLoopback'];
+function readPortSharing(flags: number): PortSharing {
+  if (flags & UV_UDP_REUSEPORT) return 'reuse-port';
+  return flags & UV_UDP_REUSEADDR ? 'reuse-address' : 'exclusive';
+}
+
 const MULTICAST_METHODS = [
   'setMulticastInterface',
   'addMembership',
@@ -180,6 +248,5 @@ const MULTICAST_METHODS = [
   'dropSourceSpecificMembership',
 ];
 
-for (const name of IGNORED_OPTIONS) Reflect.set(UdpHandle.prototype, name, () => 0);
 for (const name of MULTICAST_METHODS)
   Reflect.set(UdpHandle.prototype, name, () => refuse(`UDP multicast (${name})`));
