@@ -53,6 +53,9 @@ export type Opinion = 'trust' | 'suspect';
  */
 export type OpinionState = Opinion | 'dead';
 
+/** Parameters in the syntax of a flag, such as `{ timeout: '500ms' }`, in the order of the label. */
+export type WrittenParams = Readonly<Record<string, string>>;
+
 /**
  * A configuration under test: a detector, protocol or system with its parameter values. Each candidate is one
  * row of a report.
@@ -69,6 +72,13 @@ export interface Candidate {
   readonly params: Record<string, unknown>;
   /** The protocol with which the nodes exchange heartbeats (default: each node sends to its observers). */
   readonly pattern?: PatternConfiguration;
+  /**
+   * The parameters that select this detector or model in a flag (default: none). A trace keeps them only for
+   * a model.
+   */
+  readonly writtenParams?: WrittenParams;
+  /** For the model of a system: the system's name or path, such as `akka` for `system:akka`. */
+  readonly modelledSystem?: string;
   /** For the model of a real system: the label of that system's row. A model is never chosen as the best. */
   readonly modelOf?: string;
   /** For a model whose times flatline scaled to the scenario's heartbeat interval: the system's own interval. */
@@ -90,6 +100,8 @@ interface PatternProperties {
   /** The absolute path of a user's protocol or system. Absent for built-in ones. */
   readonly file?: string;
   readonly params: Record<string, unknown>;
+  /** The parameters that select this protocol or system in a flag (default: none). Traces do not keep them. */
+  readonly writtenParams?: WrittenParams;
   /**
    * If the nodes have their own failure detection, as in SWIM: whether scoring counts a peer as suspected from
    * the state `suspect`, or only from `dead`. Absent if they only deliver heartbeats to a detector.

@@ -43,7 +43,7 @@ import {
   type MachineInfo,
 } from '../base/util/host.ts';
 import { formatKeyPath, formatSchemaIssue } from '../base/util/problems.ts';
-import { withStoredPattern } from './stored-pattern.ts';
+import { toStoredCandidate } from './stored-candidate.ts';
 
 export interface RunFolder {
   readonly id: string;
@@ -422,7 +422,7 @@ function buildScenarioManifest(planned: PlannedScenario): ScenarioManifest {
 export function hashCandidates(candidates: readonly Candidate[]): string {
   return hashJson(
     candidates
-      .map(withStoredPattern)
+      .map(toStoredCandidate)
       .map(({ file, ...rest }) => [rest, file && (isAbsolute(file) ? hashFile(file) : file)]),
   );
 }

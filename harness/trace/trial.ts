@@ -12,7 +12,6 @@ import {
 } from '../base/effects.ts';
 import {
   applyPatternHeartbeat,
-  type Candidate,
   type ClusterKind,
   type FaultEffect,
   type FaultEvent,
@@ -24,6 +23,7 @@ import {
   type TrialPlan,
 } from '../base/model.ts';
 import { isInVirtualTime } from '../base/subject.ts';
+import { restoreCandidate, type StoredCandidate, toStoredCandidate } from './stored-candidate.ts';
 import { type WithStoredPattern, withRestoredPattern, withStoredPattern } from './stored-pattern.ts';
 import type { TimeSpan } from './timeline.ts';
 import type {
@@ -195,15 +195,15 @@ export function buildRunTraceMetadata(
 // How a trace file stores a run and its trials, apart from their heartbeats.
 
 export interface StoredScenarioRun extends Omit<TracedScenarioRun, 'candidates'> {
-  readonly candidates: readonly WithStoredPattern<Candidate>[];
+  readonly candidates: readonly StoredCandidate[];
 }
 
 export function toStoredScenarioRun(run: TracedScenarioRun): StoredScenarioRun {
-  return { ...run, candidates: run.candidates.map(withStoredPattern) };
+  return { ...run, candidates: run.candidates.map(toStoredCandidate) };
 }
 
 export function restoreScenarioRun(stored: StoredScenarioRun): TracedScenarioRun {
-  return { ...stored, candidates: stored.candidates.map(withRestoredPattern) };
+  return { ...stored, candidates: stored.candidates.map(restoreCandidate) };
 }
 
 /**

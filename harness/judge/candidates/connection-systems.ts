@@ -23,7 +23,10 @@ const MAX_LIVE_CLIENTS = 16;
  * @param values all of its settings, whereas `identity.params` has only those that the user changed
  */
 export function buildConnectionPattern(
-  identity: Pick<ConnectionSystemConfiguration, 'label' | 'name' | 'file' | 'params' | 'mode'>,
+  identity: Pick<
+    ConnectionSystemConfiguration,
+    'label' | 'name' | 'file' | 'params' | 'writtenParams' | 'mode'
+  >,
   { watchers, clients, roles }: ConnectionDescription,
   values: SettingValues,
 ): ConnectionSystemConfiguration {

@@ -1,5 +1,18 @@
-/** Parses configuration labels, such as `phi threshold=8`. */
-import type { Candidate } from '../../base/model.ts';
+/** Formats configuration labels, such as `phi threshold=8`, and splits them for display. */
+import type { Candidate, WrittenParams } from '../../base/model.ts';
+
+export function toWrittenParams(values: Readonly<Record<string, unknown>>): WrittenParams {
+  return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]));
+}
+
+/** Returns one text such as `threshold=8` for each parameter. */
+export function formatWrittenParams(params: WrittenParams): string[] {
+  return Object.entries(params).map(([name, value]) => `${name}=${value}`);
+}
+
+export function formatConfigurationLabel(name: string, params: WrittenParams): string {
+  return [name, ...formatWrittenParams(params)].join(' ');
+}
 
 /**
  * Splits a label into the detector's name and its parameters, such as `threshold=8`. The name can contain

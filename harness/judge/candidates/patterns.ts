@@ -10,7 +10,7 @@ import { type ClusterSizeAndInterval, isPattern, type Pattern } from '../../cata
 import { patterns } from '../../catalogue/patterns/index.ts';
 import { loadPattern } from '../../catalogue/patterns/load.ts';
 import { describeIneffectiveTrafficParams } from '../../catalogue/patterns/savings.ts';
-import { splitLabelIntoNameAndParams } from './label.ts';
+import { formatConfigurationLabel, splitLabelIntoNameAndParams, toWrittenParams } from './label.ts';
 import { type CandidateSpec, expandParameterGrid } from './lineups.ts';
 import { parseDetectorFlag } from './parse.ts';
 import { isFilePath } from './resolve.ts';
@@ -82,10 +82,10 @@ function expandPatternUses(
   problems: ValidationProblem[],
 ): PatternConfiguration[] {
   const { name, counts, params: schema } = pattern;
-  return expandParameterGrid(spec).flatMap((writtenParams): PatternConfiguration[] => {
-    const parsed = schema.safeParse(writtenParams);
+  return expandParameterGrid(spec).flatMap((given): PatternConfiguration[] => {
+    const parsed = schema.safeParse(given);
     if (!parsed.success) {
-      for (const { message, key, path } of explainSchemaIssues(parsed.error.issues, schema, writtenParams)) {
+      for (const { message, key, path } of explainSchemaIssues(parsed.error.issues, schema, given)) {
         const param = key ?? path[0];
         problems.push({
           path: PATTERN_KEY_PATH,
@@ -99,10 +99,10 @@ function expandPatternUses(
       problems.push(...ineffective.map((message) => ({ path: PATTERN_KEY_PATH, message })));
       return [];
     }
-    const shown = Object.entries(writtenParams).map(([param, value]) => `${param}=${String(value)}`);
+    const writtenParams = toWrittenParams(given);
     // A custom protocol can have the same name as a built-in one, and is then labelled with its path.
     const isTaken = file !== undefined && Object.hasOwn(patterns, name);
-    const label = [isTaken ? spec.use : name, ...shown].join(' ');
+    const label = formatConfigurationLabel(isTaken ? spec.use : name, writtenParams);
     const params = parsed.data as PatternConfiguration['params'];
     const allowance = computePatternAllowance(pattern, params, cluster);
     if (!(Number.isFinite(allowance.duration) && allowance.duration > 0)) {
@@ -117,6 +117,7 @@ function expandPatternUses(
         name,
         ...(file !== undefined && { file }),
         params,
+        writtenParams,
         ...(counts && { counts }),
         allowance,
       },

@@ -13,6 +13,7 @@ import type {
   Ms,
   RealSystemConfiguration,
   SystemMode,
+  WrittenParams,
 } from '../../base/model.ts';
 import type { UnreadInputOptions } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
@@ -36,6 +37,7 @@ import {
   rejectIncompatibleSystems,
   rejectTooManyLiveClients,
 } from './connection-systems.ts';
+import { formatConfigurationLabel } from './label.ts';
 import { SYSTEM_MODEL_PREFIX } from './lineups.ts';
 import { resolveCandidates } from './resolve.ts';
 import { type ConfiguredSystem, formatModelAdvice, suggestModelSimulation } from './simulation-advice.ts';
@@ -191,18 +193,14 @@ async function resolveRealSystem(
   const file = isBuiltIn ? undefined : resolve(folder, written.replace(/:[^:=]+=.*$/, ''));
   const names = [...new Set([...(settingsFile?.set ?? []), ...Object.keys(given)])];
   const values = Object.fromEntries(names.map((setting) => [setting, currentValues[setting]!]));
-  const shown = Object.entries(values).map(([setting, value]) => [
-    setting,
-    formatLabelValue(system, setting, value),
-  ]);
-  const label = [
-    version === undefined ? name : `${name}@${version}`,
-    ...shown.map((pair) => pair.join('=')),
-  ].join(' ');
+  const writtenParams: WrittenParams = Object.fromEntries(
+    Object.entries(values).map(([setting, value]) => [setting, formatLabelValue(system, setting, value)]),
+  );
+  const label = formatConfigurationLabel(version === undefined ? name : `${name}@${version}`, writtenParams);
   const configured = { written, system, values: currentValues };
   const common = { configured, title: system.title, warnings: listSettingsFileNotices(settingsFile) };
   if (system.connection) {
-    const identity = { label, name, file: file!, params: values, mode };
+    const identity = { label, name, file: file!, params: values, writtenParams, mode };
     const pattern = buildConnectionPattern(identity, system.connection, currentValues);
     rejectTooManyLiveClients(pattern);
     const realSystem = { label, detector: name, params: values, pattern } satisfies Candidate;
@@ -224,6 +222,7 @@ async function resolveRealSystem(
     name,
     ...(file !== undefined && { file }),
     params: values,
+    writtenParams,
     counts: 'suspect',
     heartbeat,
     mode,
@@ -241,9 +240,7 @@ async function resolveRealSystem(
   return {
     ...common,
     realSystem,
-    model: hasModel(system)
-      ? await buildModelCandidate(pattern, Object.fromEntries(shown), folder)
-      : undefined,
+    model: hasModel(system) ? await buildModelCandidate(pattern, writtenParams, folder) : undefined,
     members: run.members,
     slowest,
   };
@@ -277,7 +274,7 @@ function formatLabelValue({ settings, connection }: System, name: string, value:
  */
 async function buildModelCandidate(
   { label, name, file, heartbeat }: ClusterSystemConfiguration,
-  settings: Record<string, string>,
+  settings: WrittenParams,
   folder: string,
 ): Promise<Candidate & { readonly pattern: ModelConfiguration }> {
   const use = file ?? name;
@@ -292,6 +289,7 @@ async function buildModelCandidate(
   return {
     ...candidate,
     label: candidate.label.replace(use, name),
+    modelledSystem: name,
     modelOf: label,
     pattern: { kind: 'model', label: `model of ${label}`, name: 'push', params, heartbeat },
   };

@@ -1,5 +1,5 @@
 /** Expands a system such as `system:akka` into the detector configurations that model it. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms, WrittenParams } from '../../base/model.ts';
 import { type ErrorDetails, getErrorMessage } from '../../base/util/errors.ts';
 import {
   getDefaultSettingValues,
@@ -10,15 +10,26 @@ import {
 import { loadSystemOrProblem } from '../../catalogue/systems/model/load.ts';
 import { scaleModelParams } from '../../catalogue/systems/model/modelled-detector.ts';
 import { parseAndValidateValue } from '../../catalogue/systems/settings/check.ts';
+import { toWrittenParams } from './label.ts';
 import { type CandidateSpec, expandParameterGrid, SYSTEM_MODEL_PREFIX } from './lineups.ts';
+
+/** The system that a detector models, as the user wrote it. */
+export interface WrittenSystem {
+  /** The system's name or path, without `system:`. */
+  readonly name: string;
+  /** The start of the model's label, with the factor by which its times are scaled, as in `system:akka ×0.1`. */
+  readonly labelName: string;
+  readonly settings: WrittenParams;
+}
 
 interface SystemCandidate {
   /**
    * The detector entry as the user wrote it, without the values of the system's settings. Those values are
-   * already part of the label.
+   * in `system`.
    */
   readonly written: CandidateSpec;
-  readonly spec: CandidateSpec & { readonly label: string };
+  readonly spec: CandidateSpec;
+  readonly system: WrittenSystem;
   /** The names of all the system's settings, for error messages. */
   readonly settings: readonly string[];
   /** The system's own heartbeat interval, if the model is scaled although the user gave no `scale`. */
@@ -41,7 +52,8 @@ export async function expandSystemModelSpecs(
   interval: Ms,
   folder: string,
 ): Promise<SystemCandidate[] | SystemProblem> {
-  const found = await loadSystemOrProblem(spec.use.slice(SYSTEM_MODEL_PREFIX.length), folder);
+  const name = spec.use.slice(SYSTEM_MODEL_PREFIX.length);
+  const found = await loadSystemOrProblem(name, folder);
   if ('message' in found) {
     const { message, error } = found;
     return error.code === 'unknown-name' ? { message } : { message, error };
@@ -59,16 +71,13 @@ export async function expandSystemModelSpecs(
     if ('message' in read) return read;
     const model = system.model(read.values);
     const factor = scale ?? interval / model.interval;
-    const label = [
-      spec.use,
-      ...(factor === 1 ? [] : [`×${scale ?? Number(factor.toPrecision(3))}`]),
-      ...Object.entries(combination).map(([name, value]) => `${name}=${String(value)}`),
-    ].join(' ');
+    const labelName = factor === 1 ? spec.use : `${spec.use} ×${scale ?? Number(factor.toPrecision(3))}`;
     const modelParams = { ...scaleModelParams(model, factor), ...others };
     const settingNames = Object.keys(system.settings);
     candidates.push({
       written,
-      spec: { ...written, use: model.use, with: modelParams, label },
+      spec: { ...written, use: model.use, with: modelParams },
+      system: { name, labelName, settings: toWrittenParams(combination) },
       settings: settingNames,
       ...(scale === undefined && factor !== 1 && { scaledFrom: model.interval }),
     });

@@ -1,16 +1,14 @@
 /** Describes the configuration that `explain` analyses, and the alternatives that it is compared with. */
 
 import type { DetectorDefinition } from '../../base/detector.ts';
-import type { Candidate, Ms } from '../../base/model.ts';
+import type { Candidate, Ms, WrittenParams } from '../../base/model.ts';
 import type { IncidentCause } from '../../base/result/incident.ts';
-import { parseAssignments } from '../../base/util/assignments.ts';
 import { formatDuration, formatDurationExact } from '../../base/util/format-time.ts';
 import { toScenarioParamSyntax } from '../../base/util/params.ts';
 import type { SettingValues, System } from '../../catalogue/systems/model/define.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
 import { scaleModelParams } from '../../catalogue/systems/model/modelled-detector.ts';
 import { splitLabelIntoNameAndParams } from '../candidates/label.ts';
-import { SYSTEM_MODEL_PREFIX } from '../candidates/lineups.ts';
 import { loadDetector } from '../candidates/load.ts';
 import { parseSystemSettingValues } from '../candidates/systems.ts';
 import {
@@ -62,9 +60,9 @@ export async function describeCandidateToExplain(
   interval: Ms,
   systemFile?: string,
 ): Promise<ExplainedConfiguration> {
-  const decides = candidate.pattern?.counts !== undefined;
-  if (candidate.label.startsWith(SYSTEM_MODEL_PREFIX) && !decides)
-    return describeSystemRow(candidate, interval, systemFile);
+  const { modelledSystem, writtenParams = {} } = candidate;
+  if (modelledSystem !== undefined)
+    return describeSystemRow(systemFile ?? modelledSystem, writtenParams, interval);
   const definition = await loadDetector(candidate);
   const memory = definition.memory?.(candidate.params);
   return {
@@ -110,16 +108,12 @@ function listGenericRemedies(
  * Describes the model of a system in a run, whose times may be scaled to the scenario's heartbeat interval.
  */
 async function describeSystemRow(
-  candidate: Candidate,
+  nameOrFile: string,
+  settings: WrittenParams,
   interval: Ms,
-  file: string | undefined,
 ): Promise<ExplainedConfiguration> {
-  const [, name = '', params = ''] =
-    /^system:(\S+?)(?: ×\S+)?((?: [^\s=]+=\S+)*)$/.exec(candidate.label) ?? [];
-  const { system } = await loadSystem(file ?? name, process.cwd());
-  const assignments = parseAssignments(params.split(' ').filter(Boolean));
-  const settingTexts = Object.fromEntries(assignments.map(({ name, value = '' }) => [name, value]));
-  const parsed = parseSystemSettingValues(system, settingTexts);
+  const { system } = await loadSystem(nameOrFile, process.cwd());
+  const parsed = parseSystemSettingValues(system, settings);
   const currentValues = 'values' in parsed ? parsed.values : {};
   const scaled: System = {
     ...system,

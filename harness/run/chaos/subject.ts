@@ -2,11 +2,11 @@
 import { relative, sep } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
-import type { Candidate, Ms, PatternConfiguration } from '../../base/model.ts';
+import type { Candidate, Ms, PatternConfiguration, WrittenParams } from '../../base/model.ts';
 import { isRealSystem } from '../../base/subject.ts';
 import { toScenarioParamSyntax } from '../../base/util/params.ts';
 import { isObjectDetector } from '../../judge/candidates/kinds.ts';
-import { splitLabelIntoNameAndParams } from '../../judge/candidates/label.ts';
+import { formatWrittenParams, toWrittenParams } from '../../judge/candidates/label.ts';
 import { SYSTEM_MODEL_PREFIX } from '../../judge/candidates/lineups.ts';
 import { getObjectDetector, loadDetector } from '../../judge/candidates/load.ts';
 import { normalizeRequestedSystems } from '../../judge/candidates/real-systems.ts';
@@ -30,24 +30,21 @@ export async function buildSubjectOverrides(candidate: Candidate, interval: Ms):
   };
 }
 
-function formatPattern({ label, name, file }: PatternConfiguration): string {
-  const { params } = splitLabelIntoNameAndParams({ label, detector: name });
-  return formatSpec(file === undefined ? name : toRelativePath(file), params);
+function formatPattern({ name, file, writtenParams = {} }: PatternConfiguration): string {
+  return formatSpec(file === undefined ? name : toRelativePath(file), writtenParams);
 }
 
-/** Uses the words of the label if they are enough, and otherwise all parameters that are not defaults. */
+/** Uses the parameters that the user wrote if they are enough, and otherwise all that are not defaults. */
 async function selectDetector(candidate: Candidate, interval: Ms): Promise<ParsedDetectors> {
-  const { detector, file, pattern, params } = candidate;
+  const { detector, file, pattern, params, modelledSystem, writtenParams = {} } = candidate;
   const folder = process.cwd();
   if (isObjectDetector(file))
     return parseDetectorInputs([{ detector: getObjectDetector(file!), params }], folder);
 
   const use = file === undefined ? detector : toRelativePath(file);
   if (!pattern) {
-    const labelled = splitLabelIntoNameAndParams(candidate);
-    // The label of a model also has the factor by which its times were scaled.
-    const name = labelled.name.startsWith(SYSTEM_MODEL_PREFIX) ? labelled.name.replace(/ ×\S+$/, '') : use;
-    const parsed = parseDetectorInputs([formatSpec(name, labelled.params)], folder);
+    const name = modelledSystem === undefined ? use : `${SYSTEM_MODEL_PREFIX}${modelledSystem}`;
+    const parsed = parseDetectorInputs([formatSpec(name, writtenParams)], folder);
     const [resolved] = (await resolveCandidates(parsed.uses, interval, folder)).candidates;
     if (isDeepStrictEqual(resolved?.params, params)) return parsed;
   }
@@ -55,12 +52,12 @@ async function selectDetector(candidate: Candidate, interval: Ms): Promise<Parse
   const changed = Object.entries(params).filter(
     ([name, value]) => !isDeepStrictEqual(value, z.safeParse(schema.shape[name]!, undefined).data),
   );
-  const written = Object.entries(toScenarioParamSyntax(schema, Object.fromEntries(changed)));
-  const assignments = written.map(([name, value]) => `${name}=${String(value)}`);
-  return parseDetectorInputs([formatSpec(use, assignments)], folder);
+  const written = toWrittenParams(toScenarioParamSyntax(schema, Object.fromEntries(changed)));
+  return parseDetectorInputs([formatSpec(use, written)], folder);
 }
 
-function formatSpec(use: string, assignments: readonly string[]): string {
+function formatSpec(use: string, params: WrittenParams): string {
+  const assignments = formatWrittenParams(params);
   return assignments.length === 0 ? use : `${use}:${assignments.join(',')}`;
 }
 

@@ -21,7 +21,7 @@ export function rejectIntervalWithSystems({ written }: RequestedRealSystems): ne
  * @param where the flag or file that names the protocols
  */
 export function rejectPatternIntervals(patterns: readonly PatternConfiguration[], where: string): void {
-  const fixed = patterns.find(({ label }) => / interval=/.test(label));
+  const fixed = patterns.find(({ writtenParams = {} }) => 'interval' in writtenParams);
   if (!fixed) return;
   throw new FlatlineError(
     'conflicting-options',
