@@ -3,9 +3,9 @@ import type { TrialPlan } from '../../base/model.ts';
 import { isInVirtualTime } from '../../base/subject.ts';
 import { asFlatlineError, EXIT_CODES } from '../../base/util/errors.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
+import { omitLogPath } from '../cluster/failure-text.ts';
 import { simulateTrial } from '../cluster/simulated/simulate.ts';
 import type { VirtualTrialPool } from '../cluster/virtual/pool.ts';
-import { omitLogPath } from './violations.ts';
 
 /** A complete trial, or the message of the error with which a program failed. */
 export type ReplayOutcome = { readonly trial: RecordedTrial } | { readonly error: string };

@@ -4,6 +4,7 @@ import type { ShrunkFailure } from '../../base/result/shrunk.ts';
 import { judgeExpectation } from '../../judge/scoring/checks/expectations.ts';
 import { isCandidateInTrial, TrialScorer } from '../../judge/scoring/trial.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
+import { omitEarlierOutput, omitLogPath } from '../cluster/failure-text.ts';
 
 /** A rule that one configuration violated in one trial, or the error with which its program failed. */
 export interface ChaosViolation extends Pick<ShrunkFailure, 'rule' | 'why'> {
@@ -28,6 +29,7 @@ export async function createViolationFinder({
   return (trial) => {
     const { how, failure = '' } = trial.end;
     const participants = candidates.filter((candidate) => isCandidateInTrial(trial, candidate));
+    // The path of the log differs between replays, because each has a temporary directory.
     if (how === 'failed')
       return participants.map((candidate) => ({ candidate, rule: 'error', why: omitLogPath(failure) }));
 
@@ -45,11 +47,6 @@ export async function createViolationFinder({
   };
 }
 
-/** Removes the path of a node's log from an error message, because each replay has a temporary directory. */
-export function omitLogPath(message: string): string {
-  return message.replace(/; see (?:(?!; see ).)+\.log$/, '');
-}
-
 /**
  * Returns a text that is equal for two violations of one rule, and for errors that differ only in numbers or
  * in what a node logged before its last line.
@@ -57,5 +54,5 @@ export function omitLogPath(message: string): string {
 export function getViolationKind({ rule, why }: Pick<ChaosViolation, 'rule' | 'why'>): string {
   if (rule !== 'error') return rule;
   const firstLine = why.split('\n', 1)[0]!;
-  return firstLine.replace(/\): .* \| /, '): ').replaceAll(/[\d.]+/g, '0');
+  return omitEarlierOutput(firstLine).replaceAll(/[\d.]+/g, '0');
 }

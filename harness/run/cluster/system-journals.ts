@@ -16,6 +16,7 @@ import {
   JournalWriter,
   RECORD_KIND,
 } from '../../trace/journal.ts';
+import { appendLogPath } from './failure-text.ts';
 
 export class SystemJournals {
   readonly #members: readonly Member[];
@@ -131,7 +132,7 @@ export class SystemJournals {
         : `the log names the peer “${escapeForTerminal(stranger)}”, which is neither the name nor the address of a node`;
     return new FlatlineError(
       'invalid-run',
-      `nodes crashed, but ${reason}; see ${this.getLogPath(this.#members[0]!)}`,
+      appendLogPath(`nodes crashed, but ${reason}`, this.getLogPath(this.#members[0]!)),
     );
   }
 

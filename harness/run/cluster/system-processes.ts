@@ -7,6 +7,7 @@ import { asDiskFullError, FlatlineError } from '../../base/util/errors.ts';
 import { escapeForTerminal } from '../../base/util/escape.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import type { Member, NodeProcessSpec } from '../../catalogue/systems/run/shared/define.ts';
+import { appendLogPath, formatExitWithOutput } from './failure-text.ts';
 
 /**
  * How long a node may take to start. The timeout is long because Java can take minutes to start on a busy
@@ -62,8 +63,8 @@ export class OutputTail {
     if (this.#lines.length > MAX_QUOTED_LINES) this.#lines.shift();
   }
 
-  describe(): string {
-    return this.#lines.length > 0 ? `: ${this.#lines.join(' | ')}` : ' with no output';
+  get lines(): readonly string[] {
+    return this.#lines;
   }
 }
 
@@ -94,8 +95,6 @@ export function createUnexpectedExitError(
     const cause = new Error(`${command[0]} on ${name} logged "no space left on device" and exited`);
     return asDiskFullError(Object.assign(cause, { code: 'ENOSPC' }), log)!;
   }
-  return new FlatlineError(
-    'invalid-run',
-    `${command[0]} on ${name} exited unexpectedly (${reason})${tail.describe()}; see ${log}`,
-  );
+  const message = `${command[0]} on ${name} exited unexpectedly ${formatExitWithOutput(reason, tail.lines)}`;
+  return new FlatlineError('invalid-run', appendLogPath(message, log));
 }
