@@ -31,6 +31,11 @@ const findRateLimits = memoizeWeak(({ checks }: ScenarioResult): readonly number
   ...new Set(checks.filter(isFalsePositiveBudgetCheck).map(({ measured }) => measured!.limit)),
 ]);
 
+/** Returns whether the user wrote a check as a threshold on false positives or query accuracy. */
+export function isFalsePositiveCheck({ condition }: Pick<CheckResult, 'condition'>): boolean {
+  return /^(?:false_positive|query_accuracy)/.test(condition);
+}
+
 /**
  * Returns whether a check is an upper limit on `false_positive_rate` that can serve as the run's
  * false-positive budget. A threshold that applies only to some detectors or to one phase cannot serve as the

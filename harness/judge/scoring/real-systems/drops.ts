@@ -6,15 +6,13 @@ import { getSubjectTraits, requireConnectionSystem } from '../../../base/subject
 import { formatTrialName } from '../../../base/trial-number.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import type { ConnectionDrop, RecordedTrial } from '../../../trace/trace.ts';
+import { isFalsePositiveCheck } from '../budget.ts';
 import { listCountedFalsePositives } from '../counted-false-positives.ts';
 import { scoreObservation } from '../observation.ts';
 import type { TrialPairOpinions } from '../pairs.ts';
 import { buildScoringScope } from '../scope.ts';
 import { getPhaseSpans, getPlannedScoredSpans } from '../truth.ts';
 import { UNMATCHED_DOWN_CAUSE } from './prerequisites.ts';
-
-/** Matches the conditions of the thresholds that a wrongly dropped connection can violate. */
-const FALSE_POSITIVE_CONDITION = /^(?:false_positive|query_accuracy)/;
 
 /**
  * Adds the first wrongly dropped connection to each violated threshold on false positives.
@@ -30,7 +28,7 @@ export function addDropsToChecks(
     if (check.verdict !== 'fail' || check.kind !== 'threshold') return check;
     const index = candidates.findIndex(({ label }) => label === check.row);
     const { reportsConnections } = getSubjectTraits(candidates[index]?.pattern);
-    if (!reportsConnections || !FALSE_POSITIVE_CONDITION.test(check.condition)) return check;
+    if (!reportsConnections || !isFalsePositiveCheck(check)) return check;
     for (const trial of rereadTrials()) {
       const drop = findFirstWrongDrop(trial, getOpinions(trial), index, check.phase);
       if (!drop) continue;
