@@ -25,6 +25,7 @@ function buildScenario(title: string, ...checks: readonly Partial<CheckResult>[]
     phase: null,
     verdict: 'fail',
     why: 'held in 0 of 1 trials; in trial 1, it was late',
+    violation: { expected: 'suspect' },
   };
   return {
     ...SAMPLE,
@@ -130,7 +131,12 @@ test.each<[Partial<CheckResult>, Partial<CheckResult>, string]>([
   [{ verdict: 'pass' }, {}, 'Look at reconnect.'],
   [{ row: 'another configuration' }, {}, 'Look at reconnect.'],
   [{ where: 'flatline.config.ts' }, {}, 'Look at reconnect.'],
-  [{}, { condition: 'all trusted by all' }, 'Look at reconnect.'],
+  [{}, { violation: { expected: 'trust' } }, 'Look at reconnect.'],
+  [
+    { verdict: 'pass' },
+    { violation: { expected: 'suspect', cause: 'unmatched-down' } },
+    'Does down() get the same value as up(), such as the socket?',
+  ],
 ])('with %j in silent and %j in reconnect, the hint is "%s"', (silent, reconnect, hint) => {
   const scenarios = redirectHints([buildScenario('silent', silent), buildScenario('reconnect', reconnect)]);
   expect(scenarios.map((scenario) => scenario.hint)).toEqual(['Look at silent.', hint]);

@@ -25,6 +25,14 @@ export type CheckVerdict = 'pass' | 'fail' | 'inconclusive' | 'invalid';
  */
 export type ComparisonVerdict = 'better' | 'worse' | 'no difference' | 'inconclusive';
 
+/** How an expectation was violated, in the first trial that violated it. */
+export interface ExpectationViolation {
+  /** The opinion that the observers should have held. */
+  readonly expected: 'suspect' | 'trust';
+  /** `unmatched-down` if the observer called `down()` with a value that it never passed to `up()`. */
+  readonly cause?: 'unmatched-down';
+}
+
 /** A threshold or an expectation, applied to one row. */
 export interface CheckResult {
   /**
@@ -50,6 +58,8 @@ export interface CheckResult {
   readonly why: string;
   /** Set for a rule of a chaos search: the trials that exercised the rule, and those in which it held. */
   readonly rule?: ChaosRule & { readonly exercised: number; readonly held: number };
+  /** Set if a trial violated an expectation other than a chaos rule. Absent in results of 0.4 and earlier. */
+  readonly violation?: ExpectationViolation;
   /** Thresholds only: the measured value, with one-sided bounds at the requested confidence. */
   readonly measured?: {
     readonly unit: MetricUnit;

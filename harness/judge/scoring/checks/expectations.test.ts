@@ -70,4 +70,6 @@ test('checks the opinions of observers in every trial', async () => {
   expect(row[2]!.why).toMatch(
     /^held in 0 of 2 trials; in trial 1, 0 of 1 observers suspected n1 at the deadline$/,
   );
+  const missed = { expected: 'suspect' };
+  expect(row.map(({ violation }) => violation)).toEqual([undefined, undefined, missed, undefined, missed]);
 });

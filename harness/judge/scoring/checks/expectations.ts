@@ -5,7 +5,7 @@
 
 import * as z from 'zod';
 import type { Expectation, Link, Ms, Scenario, WithSourceLocation } from '../../../base/model.ts';
-import type { CheckResult } from '../../../base/result/checks.ts';
+import type { CheckResult, ExpectationViolation } from '../../../base/result/checks.ts';
 import { CompositeTally } from '../../../base/stats/tally.ts';
 import { getSubjectTraits } from '../../../base/subject.ts';
 import { getTrialNumber } from '../../../base/trial-number.ts';
@@ -16,7 +16,7 @@ import { buildTopology, resolveNodeSelector } from '../../../catalogue/patterns/
 import { intersectSpans, type OpinionTimeline, type TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { ObserverPeerPair } from '../pairs.ts';
-import { describeConnectionViolation } from '../real-systems/drops.ts';
+import { type DescribedViolation, describeConnectionViolation } from '../real-systems/drops.ts';
 import { getPhaseSpans } from '../truth.ts';
 import { judgeChaosRule } from './chaos-rules.ts';
 import { checkLevelSchema } from './thresholds.ts';
@@ -103,7 +103,7 @@ export function readExpectations(scenario: Scenario): {
 }
 
 /** The outcome of one expectation in one trial. */
-export interface ExpectationOutcome {
+export interface ExpectationOutcome extends Pick<ExpectationViolation, 'cause'> {
   /** The number of the trial, as users see it. */
   readonly trial: number;
   /** A description of how the expectation was violated. Undefined if it was met. */
@@ -126,16 +126,18 @@ export function judgeExpectation(
     const outcome = judgeChaosRule(expectation.rule, trial, pairs, opinions);
     return outcome && { trial: getTrialNumber(trial.plan), violation: outcome.violation };
   }
+  const described = describeViolation(expectation, trial, pairs, opinions);
   return {
     trial: getTrialNumber(trial.plan),
-    violation: describeViolation(expectation, trial, pairs, opinions),
+    violation: described?.description,
+    ...(described?.cause && { cause: described.cause }),
   };
 }
 
 const emptyExpectationTotals = () => ({
   relevant: 0,
   kept: 0,
-  first: undefined as { readonly trial: number; readonly violation: string } | undefined,
+  first: undefined as (ExpectationOutcome & { readonly violation: string }) | undefined,
 });
 
 /** Checks one expectation for one candidate, trial by trial. */
@@ -149,14 +151,14 @@ export class ExpectationTally extends CompositeTally<ReturnType<typeof emptyExpe
 
   add(judged: ExpectationOutcome | undefined): void {
     if (!judged) return;
-    const { trial, violation } = judged;
+    const { violation } = judged;
     this.all.relevant++;
     if (violation === undefined) this.all.kept++;
-    else this.all.first ??= { trial, violation };
+    else this.all.first ??= { ...judged, violation };
   }
 
   check(row: string): CheckResult {
-    const { text, where, level, phase, rule } = this.#expectation;
+    const { text, where, level, phase, opinion, rule } = this.#expectation;
     const { kept, relevant, first } = this.all;
     const count = `held in ${kept} of ${relevant} trials${rule ? ' that exercised it' : ''}`;
     const head = {
@@ -173,8 +175,13 @@ export class ExpectationTally extends CompositeTally<ReturnType<typeof emptyExpe
     if (relevant === 0)
       return { ...head, verdict: 'inconclusive', why: 'every trial ended before this phase was over' };
     if (!first) return { ...head, verdict: 'pass', why: count };
-    const { trial, violation } = first;
-    return { ...head, verdict: 'fail', why: `${count}; in trial ${trial}, ${violation}` };
+    const { trial, violation, cause } = first;
+    return {
+      ...head,
+      verdict: 'fail',
+      why: `${count}; in trial ${trial}, ${violation}`,
+      ...(!rule && { violation: { expected: opinion, ...(cause && { cause }) } }),
+    };
   }
 }
 
@@ -193,7 +200,7 @@ function describeViolation(
   trial: RecordedTrial,
   pairs: readonly ObserverPeerPair[],
   opinions: readonly OpinionTimeline[],
-): string | undefined {
+): DescribedViolation | undefined {
   for (const node of expectation.nodes) {
     const ofNode = [...pairs.keys()].filter((i) => pairs[i]!.observation.link.from === node);
     const watching = ofNode.filter((i) => {
@@ -211,7 +218,7 @@ function describeViolation(
     );
     const { from, until } = expectation;
     if (!watchers.some(({ observed }) => observed.from < until && observed.until > from)) {
-      return `all observers of ${node} were down`;
+      return { description: `all observers of ${node} were down` };
     }
     const violation = findFirstViolation(expectation, watchers);
     if (!violation) continue;
@@ -219,7 +226,7 @@ function describeViolation(
     if (getSubjectTraits(trial.plan.pattern).reportsConnections)
       return describeConnectionViolation(expectation, trial, dissenter, at);
     const when = at === expectation.from ? 'at' : `${formatDurationAbbreviated(at - expectation.from)} after`;
-    return `${suspect} of ${up} observers suspected ${node} ${when} the deadline`;
+    return { description: `${suspect} of ${up} observers suspected ${node} ${when} the deadline` };
   }
   return undefined;
 }

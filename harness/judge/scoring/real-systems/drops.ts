@@ -1,7 +1,7 @@
 /** Says which end of a connection system violated a check, when, and for which reason. */
 
 import type { Expectation, Link, Ms, NodeId, PlannedScenario } from '../../../base/model.ts';
-import type { CheckResult } from '../../../base/result/checks.ts';
+import type { CheckResult, ExpectationViolation } from '../../../base/result/checks.ts';
 import { getSubjectTraits, requireConnectionSystem } from '../../../base/subject.ts';
 import { formatTrialName } from '../../../base/trial-number.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
@@ -12,7 +12,6 @@ import { scoreObservation } from '../observation.ts';
 import type { TrialPairOpinions } from '../pairs.ts';
 import { buildScoringScope } from '../scope.ts';
 import { getPhaseSpans, getPlannedScoredSpans } from '../truth.ts';
-import { UNMATCHED_DOWN_CAUSE } from './prerequisites.ts';
 
 /**
  * Adds the first wrongly dropped connection to each violated threshold on false positives.
@@ -70,6 +69,11 @@ function findCausingDrop(trial: RecordedTrial, link: Link, time: Ms): Connection
   return ofPeer.findLast(({ at }) => own.at - timeout < at && at < own.at) ?? own;
 }
 
+/** A violation of an expectation in words, with its cause if that is known. */
+export interface DescribedViolation extends Pick<ExpectationViolation, 'cause'> {
+  readonly description: string;
+}
+
 /**
  * Describes how the observer of a link violated an expectation.
  * @param violatedAt the first time at which the observer had the wrong opinion
@@ -79,28 +83,31 @@ export function describeConnectionViolation(
   trial: RecordedTrial,
   link: Link,
   violatedAt: Ms,
-): string {
+): DescribedViolation {
   const start = trial.plan.phases.find(({ name }) => name === phase)!.from;
   const observer = nameEnd(link.to);
   const elapsed = formatDurationAbbreviated(violatedAt - start);
   if (opinion === 'trust') {
     const drop = findCausingDrop(trial, link, violatedAt);
     const cause = drop ? `; ${describeDrop(drop, 'the trial')}` : '';
-    return `${observer} had no connection ${elapsed} into the phase "${phase}"${cause}`;
+    return { description: `${observer} had no connection ${elapsed} into the phase "${phase}"${cause}` };
   }
+  const missed = `${observer} did not detect a dead peer within ${elapsed}`;
   const drop = listDrops(trial, link).find(({ at }) => start <= at && at < until);
   if (!drop) {
     const calls = trial.product?.unmatchedDowns ?? [];
     const call = calls.find(({ node, at }) => node === link.to && start <= at && at < until);
-    const cause = call
-      ? `; after ${formatDurationAbbreviated(call.at - start)}, it ${UNMATCHED_DOWN_CAUSE}`
-      : '';
-    return `${observer} did not detect a dead peer within ${elapsed}${cause || explainHiddenKeepalive(trial, link)}`;
+    if (!call) return { description: `${missed}${explainHiddenKeepalive(trial, link)}` };
+    const calledAfter = formatDurationAbbreviated(call.at - start);
+    return {
+      description: `${missed}; after ${calledAfter}, it called down() with a value that it never passed to up()`,
+      cause: 'unmatched-down',
+    };
   }
   const dropped = `dropped the connection after ${formatDurationAbbreviated(drop.at - start)}${formatReason(drop)}`;
-  return drop.at > violatedAt
-    ? `${observer} did not detect a dead peer within ${elapsed}; it ${dropped}${explainHiddenKeepalive(trial, link)}`
-    : `${observer} ${dropped}, but had a connection again after ${elapsed}`;
+  if (drop.at > violatedAt)
+    return { description: `${missed}; it ${dropped}${explainHiddenKeepalive(trial, link)}` };
+  return { description: `${observer} ${dropped}, but had a connection again after ${elapsed}` };
 }
 
 function explainHiddenKeepalive({ end }: RecordedTrial, link: Link): string {

@@ -2,9 +2,6 @@
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ScenarioResult } from '../../../base/result.ts';
 
-/** The words with which a violation says that flatline had to ignore a call of `down()`. */
-export const UNMATCHED_DOWN_CAUSE = 'called down() with a value that it never passed to up()';
-
 /** The scenarios that add something to `silent`, and expect the same detection. */
 const BASED_ON_SILENT = ['silent-sending', 'silent-receiving', 'frozen', 'sleep', 'clock-back', 'reconnect'];
 
@@ -54,7 +51,8 @@ export function redirectHints(scenarios: readonly ScenarioResult[]): ScenarioRes
     if (scenario.hint === undefined || listViolations(scenario).length === 0) return scenario;
     const cause = findFailedIdle(scenario, scenarios) ?? findFailedSilent(scenario, scenarios);
     if (cause) return { ...scenario, hint: `Fix ${cause.title} first.` };
-    if (!listViolations(scenario).every(({ why }) => why.includes(UNMATCHED_DOWN_CAUSE))) return scenario;
+    if (!listViolations(scenario).every(({ violation }) => violation?.cause === 'unmatched-down'))
+      return scenario;
     return { ...scenario, hint: 'Does down() get the same value as up(), such as the socket?' };
   });
 }
@@ -72,7 +70,7 @@ function findFailedSilent(
 
 /** A missed detection explains another one of the same configuration, unless that one is more severe. */
 function explains(cause: CheckResult, check: CheckResult): boolean {
-  const isDetection = ({ condition }: CheckResult): boolean => condition.includes(' suspected by ');
+  const isDetection = ({ violation }: CheckResult): boolean => violation?.expected === 'suspect';
   const isSevere = ({ level, known }: CheckResult): boolean => level === 'fail' || known === true;
   if (cause.row !== check.row || !isDetection(cause) || !isDetection(check)) return false;
   return isSevere(cause) || !isSevere(check);
