@@ -5,6 +5,8 @@ import { findMax } from '../harness/base/stats/arrays.ts';
 import type { Estimate } from '../harness/base/stats/intervals.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { pluralize } from '../harness/base/util/text.ts';
+import { LATE_TIMERS_CAUSE } from '../harness/judge/scoring/validity.ts';
+import { extractInvalidCause } from './findings/invalid.ts';
 import {
   formatFalsePositiveRate,
   formatObservedLinkTime,
@@ -151,7 +153,8 @@ function describeTooShort(finding: LiveRepeatFinding, nameOf: NameLookup): strin
 function describeInvalidRepeats({ scenarios, planned, reason = '' }: LiveRepeatFinding): string[] {
   const missing = planned - scenarios;
   if (missing === 0) return [];
-  const cause = reason.startsWith('late timers') ? 'the host was too busy' : reason.split(': ')[0];
+  const storedCause = extractInvalidCause(reason);
+  const cause = storedCause === LATE_TIMERS_CAUSE ? 'the host was too busy' : storedCause;
   const which =
     scenarios === 0
       ? 'Every live scenario is invalid'

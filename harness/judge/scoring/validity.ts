@@ -88,6 +88,9 @@ const MIN_SUSPICIONS = 10;
  */
 const MAX_LATE_FRACTION = 0.25;
 
+/** Results store why a scenario is invalid as `cause: details`, so this cause must never be reworded. */
+export const LATE_TIMERS_CAUSE = 'late timers';
+
 /**
  * Returns a reason to invalidate the run if too many suspicions were raised late, or else an empty list.
  * @param lateness the lateness of all suspicions in the scored time
@@ -99,6 +102,6 @@ export function findLateTimerProblems(
   const late = lateness.at(1 - MAX_LATE_FRACTION).value;
   if (late === null || lateness.count < MIN_SUSPICIONS || late <= limit * heartbeat.interval) return [];
   return [
-    `late timers: 25% of suspicions were at least ${formatDurationAbbreviated(late)} late (over ${formatPercent(limit)} of the heartbeat interval). Use --jobs 1, an idle host or a longer interval`,
+    `${LATE_TIMERS_CAUSE}: 25% of suspicions were at least ${formatDurationAbbreviated(late)} late (over ${formatPercent(limit)} of the heartbeat interval). Use --jobs 1, an idle host or a longer interval`,
   ];
 }
