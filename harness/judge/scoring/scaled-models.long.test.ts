@@ -29,6 +29,11 @@ test('warns that a model was scaled and a pause was not, and names the interval 
   expect(report).not.toContain('similar warning');
 });
 
+test('names the system, although its row is named after the protocol', async () => {
+  const report = await simulate(PAUSE, '-d', 'system:akka', '-p', 'push');
+  expect(report).toContain('timeouts of system:akka were scaled');
+});
+
 test.each([
   ['at its own interval', PAUSE, ['-d', 'system:akka', '--interval', '1s']],
   ['with a scale that the user chose', PAUSE, ['-d', 'system:akka:scale=0.1']],

@@ -3,6 +3,7 @@ import { getCrashedNode } from '../../base/effects.ts';
 import type { PlannedScenario } from '../../base/model.ts';
 import type { ResultWarning } from '../../base/result.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
+import { SYSTEM_MODEL_PREFIX } from '../candidates/lineups.ts';
 
 /** Returns a warning for each scaled system. A scenario with only crashes has no pause or delay to distort. */
 export function buildScaledModelWarnings(planned: PlannedScenario): ResultWarning[] {
@@ -12,8 +13,8 @@ export function buildScaledModelWarnings(planned: PlannedScenario): ResultWarnin
   if (faultEvents.every(({ effect }) => getCrashedNode(effect) !== undefined)) return [];
 
   const interval = formatDurationExact(planned.scenario.heartbeat.interval);
-  const warnings = scaled.map(({ label, scaledFrom }): ResultWarning => {
-    const [system] = label.split(' ×');
+  const warnings = scaled.map(({ modelledSystem, scaledFrom }): ResultWarning => {
+    const system = `${SYSTEM_MODEL_PREFIX}${modelledSystem}`;
     const ownInterval = formatDurationExact(scaledFrom!);
     return {
       id: 'scaled-model',
