@@ -22,6 +22,7 @@ import {
   resolveScenarioPath,
   type ScenarioSuite,
   suiteHasRunOptions,
+  UnknownScenarioError,
 } from '../../run/scenario/find.ts';
 import { formatScenarioTitle } from '../../run/scenario/identity.ts';
 import type { ProjectContext, ScenarioOverrides } from '../../run/scenario/overrides.ts';
@@ -191,9 +192,13 @@ async function selectRefsFromProjects(
     const hint = typeof name === 'string' ? didYouMean(name, knownNames) : '';
     const isTypo = hint !== '' && !(await scenarioExists(name as string));
     if (!named.includes(name) || !(projects || isTypo)) continue;
-    throw new FlatlineError('unknown-name', `no project contains the scenario "${String(name)}"${hint}`, {
-      fix: `choose from: ${formatTruncatedList(knownNames)}`,
-    });
+    throw new UnknownScenarioError(
+      String(name),
+      `no project contains the scenario "${String(name)}"${hint}`,
+      {
+        fix: `choose from: ${formatTruncatedList(knownNames)}`,
+      },
+    );
   }
   const selected = [
     ...[...named, ...inSuite].flatMap(findRefs),
@@ -232,7 +237,7 @@ export async function rejectUnknownScenarioNames(
   const selected = [...new Set(refs.map(({ name }) => name))];
   for (const name of names) {
     if (selected.includes(name) || (!isScenarioPath(name) && (await scenarioExists(name)))) continue;
-    throw new FlatlineError('unknown-name', `unknown scenario "${name}"${didYouMean(name, selected)}`, {
+    throw new UnknownScenarioError(name, `unknown scenario "${name}"${didYouMean(name, selected)}`, {
       where,
       fix: `choose from: ${formatTruncatedList(selected)}`,
     });

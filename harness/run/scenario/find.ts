@@ -5,7 +5,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import * as z from 'zod';
-import { FlatlineError } from '../../base/util/errors.ts';
+import { type ErrorDetails, FlatlineError } from '../../base/util/errors.ts';
 import { escapeToSingleLine } from '../../base/util/escape.ts';
 import { decodeTextFile, readTextFile } from '../../base/util/files.ts';
 import { importDefaultExport } from '../../base/util/modules.ts';
@@ -74,6 +74,20 @@ export async function readScenario(scenario: string | ScenarioInput): Promise<Sc
   return { ...source, name: resolveName(source.value, path), folder: dirname(path) };
 }
 
+/** Says that a name selects no scenario. */
+export class UnknownScenarioError extends FlatlineError {
+  readonly #scenario: string;
+
+  constructor(scenario: string, message: string, details: Pick<ErrorDetails, 'where' | 'fix'>) {
+    super('unknown-name', message, details);
+    this.#scenario = scenario;
+  }
+
+  get scenario(): string {
+    return this.#scenario;
+  }
+}
+
 export function isBuiltInScenarioFile(path: string): boolean {
   return resolve(dirname(path)) === resolve(builtInFolder);
 }
@@ -98,12 +112,12 @@ export async function resolveScenarioPath(name: string, from = '.', where?: stri
   const path = own ?? (await findScenarioFile(builtInFolder, name));
   if (path !== undefined) return path;
   if (Object.hasOwn(await loadBuiltInSuites(), name))
-    throw new FlatlineError('unknown-name', `"${name}" is a suite, not a scenario`, {
+    throw new UnknownScenarioError(name, `"${name}" is a suite, not a scenario`, {
       where,
       fix: `use --suite ${name} (in a config file or run(): suite: '${name}')`,
     });
   const names = await listBuiltInScenarios();
-  throw new FlatlineError('unknown-name', `unknown scenario "${name}"${didYouMean(name, names)}`, {
+  throw new UnknownScenarioError(name, `unknown scenario "${name}"${didYouMean(name, names)}`, {
     where,
     fix: `run \`flatline list scenarios\` to see the built-in scenarios, or pass the path of a file: ./${name}.yaml`,
   });
