@@ -1,11 +1,14 @@
 /** The groups of probes. The probes of a group run at once, in one pair of processes and under one fault. */
-import { makeCertificate } from '../testing/socket-probes/certificate.ts';
+
 import type { KernelProbes, ProbeSide } from './probe-end.ts';
 import { ARGUMENT_PROBES, KEEPALIVE_ARGUMENT_PROBES } from './probes/arguments.ts';
 import { CUT_PROBES } from './probes/cut.ts';
+import { GOODBYE_PROBES } from './probes/goodbyes.ts';
 import { buildHealProbes } from './probes/heal.ts';
 import { HTTP_PROBES } from './probes/http.ts';
+import { LONG_OUTAGE_PROBES } from './probes/long-outage.ts';
 import { LOSS_PROBES } from './probes/loss.ts';
+import { LOST_REPLY_PROBES } from './probes/lost-replies.ts';
 import { ONE_WAY_PROBES } from './probes/one-way.ts';
 import { PAUSE_PROBES } from './probes/pause.ts';
 import { PING_PONG_PROBES } from './probes/ping-pong.ts';
@@ -67,6 +70,13 @@ export const PROBE_GROUPS: Readonly<Record<string, ProbeGroup>> = {
     probes: ONE_WAY_PROBES,
   },
   'short-outage': { seconds: 25, fault: dropAllUntil(8), probes: SHORT_OUTAGE_PROBES },
+  'long-outage': { seconds: 45, fault: dropAllUntil(25), probes: LONG_OUTAGE_PROBES },
+  'lost-replies': {
+    seconds: 25,
+    fault: { kind: 'loss', percent: 100, towards: ['client'], until: 12 },
+    probes: LOST_REPLY_PROBES,
+  },
+  goodbyes: { seconds: 8, fault: NO_FAULT, probes: GOODBYE_PROBES },
   restart: { seconds: 8, fault: NO_FAULT, probes: RESTART_PROBES },
   loss: {
     seconds: 606,
@@ -78,8 +88,3 @@ export const PROBE_GROUPS: Readonly<Record<string, ProbeGroup>> = {
   'wire-http2': { seconds: 23, fault: NO_FAULT, probes: { 'ping-pong': PING_PONG_PROBES.http2 } },
   'wire-websocket': { seconds: 23, fault: NO_FAULT, probes: { 'ping-pong': PING_PONG_PROBES.websocket } },
 };
-
-/** Returns the environment that the processes of a group need. */
-export function buildProbeEnv(): Record<string, string> {
-  return { CREDENTIALS: JSON.stringify(makeCertificate(Date.now())) };
-}

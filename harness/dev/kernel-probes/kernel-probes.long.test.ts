@@ -2,7 +2,8 @@
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { buildProbeEnv, PROBE_GROUPS } from './groups.ts';
+import { buildProbeEnv } from './credentials.ts';
+import { PROBE_GROUPS } from './groups.ts';
 import { KNOWN_DIFFERENCES } from './known-differences.ts';
 import { alignEventTimes, type ProbeRecording, readLinuxRecording } from './recording.ts';
 

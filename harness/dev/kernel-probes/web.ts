@@ -1,12 +1,30 @@
-/** Servers and clients of HTTP, HTTP/2 and WebSocket for probes. The clients log their events. */
+/** Servers and clients of TLS, HTTP, HTTP/2 and WebSocket for probes. The clients log their events. */
 import { createHash } from 'node:crypto';
 import http from 'node:http';
 import http2 from 'node:http2';
 import type { Duplex } from 'node:stream';
+import tls from 'node:tls';
+import { readProbeCredentials } from './credentials.ts';
 import { describeOutcome, ignore, type ProbeEnd } from './probe-end.ts';
 
 /** RFC 6455, section 1.3. */
 const WEBSOCKET_GUID = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11';
+
+export function serveTls(end: ProbeEnd, onSocket: (socket: tls.TLSSocket) => unknown = ignore): tls.Server {
+  return tls
+    .createServer(readProbeCredentials(), (socket) => onSocket(socket.on('error', ignore)))
+    .listen(end.port);
+}
+
+export function dialTls(end: ProbeEnd): tls.TLSSocket {
+  const socket = dialTlsQuietly(end).on('secureConnect', () => end.log('secure'));
+  end.logData(end.logEvents(socket));
+  return socket;
+}
+
+export function dialTlsQuietly(end: ProbeEnd): tls.TLSSocket {
+  return tls.connect(end.port, end.host, { ca: readProbeCredentials().cert, servername: 'server' });
+}
 
 export function serveHttp(
   end: ProbeEnd,

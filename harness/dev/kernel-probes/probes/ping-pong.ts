@@ -1,8 +1,7 @@
 /** Ten pings and pongs a second over each transport. The bytes that the hosts send are the result. */
 import type { Writable } from 'node:stream';
-import tls from 'node:tls';
 import { ignore, type KernelProbe } from '../probe-end.ts';
-import { dialHttp2, dialWebSocket, serveHttp2, serveWebSocket } from '../web.ts';
+import { dialHttp2, dialTlsQuietly, dialWebSocket, serveHttp2, serveTls, serveWebSocket } from '../web.ts';
 
 const INTERVAL_MS = 100;
 const PINGS = 200;
@@ -20,11 +19,6 @@ function answerPings(socket: Writable): void {
   socket.on('error', ignore).on('data', () => socket.write('pong1234'));
 }
 
-/** The key and the certificate that `buildProbeEnv` made by the real clock. */
-function readCredentials(): { key: string; cert: string } {
-  return JSON.parse(process.env['CREDENTIALS']!);
-}
-
 export const PING_PONG_PROBES: Readonly<Record<'tcp' | 'tls' | 'http2' | 'websocket', KernelProbe>> = {
   tcp: {
     server: (end) => end.serveQuietly(answerPings),
@@ -34,10 +28,9 @@ export const PING_PONG_PROBES: Readonly<Record<'tcp' | 'tls' | 'http2' | 'websoc
     },
   },
   tls: {
-    server: (end) => tls.createServer(readCredentials(), answerPings).listen(end.port),
+    server: (end) => serveTls(end, answerPings),
     client: (end) => {
-      const socket = tls.connect(end.port, end.host, { ca: readCredentials().cert, servername: 'server' });
-      end.logEvents(socket).resume();
+      const socket = end.logEvents(dialTlsQuietly(end)).resume();
       repeatPing(() => socket.write('ping1234'));
     },
   },
