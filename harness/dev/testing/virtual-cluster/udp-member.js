@@ -1,6 +1,7 @@
 /**
  * A node that sends UDP heartbeats to its peers, which it reads from `peers.json` in its working directory.
- * With BUG=any-sender, every heartbeat counts for all peers.
+ * With BUG=any-sender, every heartbeat counts for all peers. With BUG=wrong-port, the node sends to a port that
+ * no peer binds, and suspects nobody, as if no peer had joined.
  */
 import { createSocket } from 'node:dgram';
 import { readFileSync } from 'node:fs';
@@ -11,7 +12,8 @@ const { BUG, TIMEOUT_MS } = process.env;
 const peers = JSON.parse(readFileSync('peers.json', 'utf8'));
 const self = process.argv[2];
 const suspected = new Set();
-const timers = new Map(peers.map((peer) => [peer, setTimeout(suspect, Number(TIMEOUT_MS), peer)]));
+const watched = BUG === 'wrong-port' ? [] : peers;
+const timers = new Map(watched.map((peer) => [peer, setTimeout(suspect, Number(TIMEOUT_MS), peer)]));
 const socket = createSocket('udp4');
 
 function suspect(peer) {
@@ -26,5 +28,5 @@ socket.on('message', (message) => {
 });
 socket.bind(PORT, () => console.log('ready'));
 setInterval(() => {
-  for (const peer of peers) socket.send(self, PORT, peer);
+  for (const peer of peers) socket.send(self, BUG === 'wrong-port' ? PORT + 1 : PORT, peer);
 }, INTERVAL_MS);

@@ -5,11 +5,13 @@ import { getSubjectTraits } from '../../../base/subject.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import { hasOverlappingSpan, intersectSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
+import { lacksLoggedTrust } from '../real-systems/logged-trust.ts';
 import { type ChaosOutcome, formatChaosTime, type JudgedPair } from './chaos-pairs.ts';
 
 /**
  * Checks that every live peer is trusted from `bound` after the last fault until the trial ends. Returns
- * undefined if the trial ends before that, or leaves no peer alive.
+ * undefined if the trial ends before that, leaves no peer alive, or merely lacks suspicions in a cluster whose
+ * log never showed trust.
  */
 export function judgeChaosRecovery(
   trial: RecordedTrial,
@@ -37,6 +39,7 @@ export function judgeChaosRecovery(
   }
   const unheard = trial.silentPairs?.find(({ silence }) => silence > bound);
   if (unheard) return { violation: `${unheard.to} never heard from ${unheard.from}` };
+  if (lacksLoggedTrust(trial)) return undefined;
   return live.length > 0 || (trial.quietPairs ?? 0) > 0 ? { violation: undefined } : undefined;
 }
 

@@ -1,6 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import type { ChaosRule, FaultEvent, Link, Ms } from '../../../base/model.ts';
-import { buildTestConnectionSystem, buildTestProtocol } from '../../../dev/testing/literal-patterns.ts';
+import {
+  buildTestClusterSystem,
+  buildTestConnectionSystem,
+  buildTestProtocol,
+} from '../../../dev/testing/literal-patterns.ts';
 import {
   buildLiteralObservation,
   buildLiteralTrial,
@@ -131,6 +135,32 @@ describe('recovery', () => {
 
   test('a trial that ends within the bound exercises nothing', () => {
     expect(judge('recovery', withFaults(cut(1200, 2600)), [0, 1300])).toBe('not exercised');
+  });
+});
+
+describe('recovery of a cluster', () => {
+  const N2_LINK = { from: 'n2', to: 'observer' };
+
+  /** @param reported the links of which the log has any opinion */
+  function judgeCluster(flips: Ms[], reported: Link[]): string {
+    const trial = buildLiteralTrial(
+      { pattern: buildTestClusterSystem(), faultEvents: [cut(1200, 1500)], links: [N1_TO_OBSERVER_LINK] },
+      {
+        observations: [observeChanges(N1_TO_OBSERVER_LINK, flips)],
+        product: { blind: [], leaders: [], reported },
+      },
+    );
+    return judge('recovery', trial, flips);
+  }
+
+  test('holds only if a line has logged trust', () => {
+    expect(judgeCluster([0], [])).toBe('not exercised');
+    expect(judgeCluster([0], [N2_LINK])).toBe('held');
+    expect(judgeCluster([0, 1300, 1600], [N1_TO_OBSERVER_LINK])).toBe('held');
+  });
+
+  test('a suspicion that never ends fails, although no line has logged trust', () => {
+    expect(judgeCluster([0, 1300], [N1_TO_OBSERVER_LINK])).toContain('until the end of the trial');
   });
 });
 

@@ -1,5 +1,6 @@
 /** The machine of one node. Its address, its wall clock and the faults on it outlive its processes. */
 import type { Ms } from '../../../base/model.ts';
+import type { StrayDatagrams } from '../../../trace/trace.ts';
 import type { HostTraffic, VirtualHost } from './network/host.ts';
 import { VirtualProcess, type VirtualProcessOptions } from './runtime/process.ts';
 
@@ -32,6 +33,11 @@ export class VirtualMachine {
       ...this.#warningsOfEnded,
       ...[...this.#processes.keys()].flatMap(({ warnings }) => [...warnings]),
     ];
+  }
+
+  get strayDatagrams(): StrayDatagrams[] {
+    const { name, strayDatagramCounts } = this.host;
+    return Array.from(strayDatagramCounts, ([port, count]) => ({ node: name, port, count }));
   }
 
   /** Creates a process, which runs once it is given a file or other work. */

@@ -134,11 +134,13 @@ export class ProgramSimulation {
     const failure = this.#failure;
     const how = outcome?.how === 'complete' ? 'complete' : 'interrupted';
     const simulationWarnings = [...new Set(this.#machines.flatMap(({ warnings }) => warnings))];
+    const strayDatagrams = this.#machines.flatMap((machine) => machine.strayDatagrams);
     writeTrialEnd(this.folder, {
       end: Math.min(this.plan.end, this.now()),
       how: failure ? 'failed' : how,
       ...(failure && { failure: getErrorMessage(failure.error) }),
       ...(simulationWarnings.length > 0 && { simulationWarnings }),
+      ...(strayDatagrams.length > 0 && { strayDatagrams }),
       detectorFailures: [],
     });
   }

@@ -55,6 +55,27 @@ test.each([
   }
 });
 
+test.each([
+  { bug: '', verdict: 'pass', ids: [] },
+  { bug: 'wrong-port', verdict: 'inconclusive', ids: ['stray-datagrams', 'no-logged-trust'] },
+])('recovery is $verdict in a cluster with the bug "$bug"', async ({ bug, verdict, ids }) => {
+  const { checks, warnings, programs } = await simulate({
+    system: writeClusterDefinition({ transport: 'udp', bug }),
+    scenario: {
+      ...TIMING,
+      duration: '6s',
+      truth: { partitioned: 'suspect' },
+      chaos: { kinds: [], recovery: '1s' },
+      faults: [{ fault: 'partition', from: 'n1', to: 'all', at: '1s', for: '2s' }],
+    },
+  });
+  const recovery = checks.find(({ rule, row }) => rule?.name === 'recovery' && row === programs[0]!.label);
+  expect(recovery!.verdict).toBe(verdict);
+  const found = warnings.filter(({ id }) => id === 'stray-datagrams' || id === 'no-logged-trust');
+  expect(found.map(({ id }) => id)).toEqual(ids);
+  if (bug) expect(found[0]!.message).toMatch(/^\d+ datagrams .* UDP port 7001 of n1$/);
+});
+
 test('a suspicion counts even if the node takes it back at the same instant', async () => {
   const { programs } = await simulate({
     system: writeClusterDefinition({ transport: 'udp' }),

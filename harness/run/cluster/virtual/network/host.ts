@@ -66,6 +66,11 @@ export class VirtualHost implements LinkEnd, TcpHost {
     return this.#connections.size;
   }
 
+  /** For each UDP port that was never bound, the number of datagrams that have arrived at it. */
+  get strayDatagramCounts(): ReadonlyMap<number, number> {
+    return this.#udpPorts.strayCounts;
+  }
+
   /** Returns an ephemeral port that is not in use. */
   allocatePort(): number {
     return this.network.allocatePort(this, (port) => {
@@ -164,9 +169,13 @@ export class VirtualHost implements LinkEnd, TcpHost {
 
   #receiveDatagram(packet: UdpPacket, from: LinkEnd): void {
     const socket = this.#udpPorts.findReceiver(packet.toPort, from.address, packet.fromPort);
-    // Each delivery gets a copy, because a link can duplicate the packet and a program can change the data.
-    if (socket) socket.receive(Buffer.from(packet.data), from.address, packet.fromPort);
-    else if (from === this || this.#icmpRateLimit.take(from.address, this.network.events.now()))
+    if (socket) {
+      // Each delivery gets a copy, because a link can duplicate the packet and a program can change the data.
+      socket.receive(Buffer.from(packet.data), from.address, packet.fromPort);
+      return;
+    }
+    this.#udpPorts.countUndelivered(packet.toPort);
+    if (from === this || this.#icmpRateLimit.take(from.address, this.network.events.now()))
       this.getLinkTo(from).send(buildPortUnreachableReply(packet));
   }
 

@@ -113,6 +113,28 @@ describe('datagrams', () => {
     expect(sendDatagrams(200, [], 2).delays).not.toEqual(delays);
   });
 
+  test('they count as stray only at a port that is never bound', () => {
+    const net = new TestNetwork();
+    net.server.bindDatagrams(51, buildDatagramSocket())!();
+    for (const port of [51, 52, 53, 53]) net.client.sendDatagram(5000, net.server.address, port, PING);
+    net.advance(10);
+    net.server.bindDatagrams(52, buildDatagramSocket());
+    expect([...net.server.strayDatagramCounts]).toEqual([[53, 2]]);
+  });
+
+  test('a closed port refuses six at once, and then one a second', () => {
+    const net = new TestNetwork();
+    let refusals = 0;
+    const getPeer = () => ({ address: net.server.address, port: 53 });
+    net.client.bindDatagrams(5000, buildDatagramSocket({ getPeer, receiveRefusal: () => refusals++ }));
+    const refusalsSoFar = [1, 2].map(() => {
+      for (let i = 0; i < 10; i++) net.client.sendDatagram(5000, net.server.address, 53, PING);
+      net.advance(1500);
+      return refusals;
+    });
+    expect(refusalsSoFar).toEqual([6, 7]);
+  });
+
   test('impairments add up', () => {
     const impairment = { delay: 20, loss: 0.5 };
     const { delays } = sendDatagrams(1000, [impairment, impairment]);

@@ -15,6 +15,17 @@ export interface DatagramSocket {
 export class UdpPorts {
   /** The sockets of each port, in the order in which they were bound. */
   readonly #sockets = new Map<number, readonly DatagramSocket[]>();
+  readonly #everBound = new Set<number>();
+  readonly #strayCounts = new Map<number, number>();
+
+  /** The undelivered datagrams of each port that was never bound. Other ports miss some while a node restarts. */
+  get strayCounts(): ReadonlyMap<number, number> {
+    return this.#strayCounts;
+  }
+
+  countUndelivered(port: number): void {
+    if (!this.#everBound.has(port)) this.#strayCounts.set(port, (this.#strayCounts.get(port) ?? 0) + 1);
+  }
 
   isBound(port: number): boolean {
     return this.#sockets.has(port);
@@ -25,6 +36,8 @@ export class UdpPorts {
     const others = this.#sockets.get(port) ?? [];
     if (others.some(({ sharing }) => sharing === 'exclusive' || sharing !== socket.sharing)) return undefined;
     this.#sockets.set(port, [...others, socket]);
+    this.#everBound.add(port);
+    this.#strayCounts.delete(port);
     return () => {
       const remaining = this.#sockets.get(port)?.filter((other) => other !== socket) ?? [];
       if (remaining.length > 0) this.#sockets.set(port, remaining);
