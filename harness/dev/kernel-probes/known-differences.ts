@@ -15,7 +15,8 @@ export const KNOWN_DIFFERENCES: Readonly<Record<string, KnownDifference>> = {
     simulated: ['client 3 ping ok', 'client 4 goaway', 'client 4 close'],
   },
   'server-pause/reset-before-accept': {
-    reason: 'The address of the peer can still be read after a reset. flatline needs it to identify a client.',
+    reason:
+      'The address of the peer can still be read after a reset. flatline needs it to identify a client.',
     simulated: [
       'server 15 connection from ::ffff:10.0.0.2',
       'server 15 data hello',
