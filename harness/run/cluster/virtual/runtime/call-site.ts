@@ -3,8 +3,10 @@ import { fileURLToPath } from 'node:url';
 
 /** Deep enough to reach the program's frame below those of Node.js. */
 const MAX_STACK_FRAMES = 50;
-const RUNTIME_DIRECTORY = fileURLToPath(new URL('.', import.meta.url));
-const NETWORK_DIRECTORY = fileURLToPath(new URL('../network/', import.meta.url));
+/** The directories and files whose code runs below a program's calls. A build changes the extensions. */
+const SIMULATOR_PATHS = ['./', '../network/', '../../delayed-acks.', '../../wall-clock.'].map((path) =>
+  fileURLToPath(new URL(path, import.meta.url)),
+);
 const FRAME_LOCATION = /^\s+at (?:async )?(?:.*? \()?(.+?):(\d+):\d+\)?$/;
 
 /** A stack trace, which is formatted only if it is read. */
@@ -32,7 +34,7 @@ function listLocations({ stack }: CallSite): string[] {
 }
 
 function isInSimulator(location: string): boolean {
-  return location.startsWith(RUNTIME_DIRECTORY) || location.startsWith(NETWORK_DIRECTORY);
+  return SIMULATOR_PATHS.some((path) => location.startsWith(path));
 }
 
 /** Returns the `file:line` of the innermost frame that belongs to neither Node.js nor the simulator. */
