@@ -1,29 +1,23 @@
 /** Compares the probes in virtual time with their recordings on Linux. */
-import { join } from 'node:path';
-import { execa } from 'execa';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { buildProbeEnv } from './credentials.ts';
 import { PROBE_GROUPS } from './groups.ts';
 import { KNOWN_DIFFERENCES } from './known-differences.ts';
 import { alignEventTimes, type ProbeRecording, readLinuxRecording } from './recording.ts';
+import { simulateGroupsInChild } from './simulate-in-child.ts';
 
-const CHILD_FILE = join(import.meta.dirname, 'child.ts');
 const SEED = 1;
 const MAX_WIRE_ERROR_SHARE = 0.1;
-const GROUPS = Object.keys(PROBE_GROUPS);
-/** The events of `loss` are random counts. */
-const EXACT_GROUPS = GROUPS.filter((group) => group !== 'loss');
+/** The events of `loss` are random counts, which a nightly test compares. */
+const GROUPS = Object.keys(PROBE_GROUPS).filter((group) => group !== 'loss');
 const WIRE_GROUPS = GROUPS.filter((group) => group.startsWith('wire-'));
 
 let simulated: Record<string, ProbeRecording>;
 
 beforeAll(async () => {
-  const command = ['--expose-internals', '--no-warnings', CHILD_FILE, String(SEED), ...GROUPS];
-  const { stdout } = await execa(process.execPath, command, { env: buildProbeEnv() });
-  simulated = JSON.parse(stdout);
+  simulated = await simulateGroupsInChild(GROUPS, SEED);
 });
 
-describe.each(EXACT_GROUPS)('%s', (group) => {
+describe.each(GROUPS)('%s', (group) => {
   const recorded = readLinuxRecording(group).events;
 
   test.each(Object.keys(PROBE_GROUPS[group]!.probes))('%s', (probe) => {
@@ -45,16 +39,4 @@ test.each(WIRE_GROUPS)("%s: each host sends the kernel's bytes, within 10 %", (g
     const errorShare = Math.abs(simulated[group]!.sentBytes[side] / recorded[side] - 1);
     expect(errorShare, side).toBeLessThan(MAX_WIRE_ERROR_SHARE);
   }
-});
-
-test.each([
-  { system: 'Linux', read: () => readLinuxRecording('loss') },
-  { system: 'virtual time', read: () => simulated['loss']! },
-])('under loss on $system, noDelay saves most late heartbeats', ({ read }) => {
-  const countLateGaps = (probe: string): number => {
-    const event = read().events[probe]!.find((text) => text.includes('more than 1 s'))!;
-    return Number(event.split(' ').at(-1));
-  };
-  expect(countLateGaps('beat-100ms-nodelay')).toBeGreaterThan(0);
-  expect(countLateGaps('beat-100ms')).toBeGreaterThan(3 * countLateGaps('beat-100ms-nodelay'));
 });
