@@ -3,7 +3,7 @@
  * subject is `subjects/logged-heartbeat.js`.
  */
 
-export type ParityOutcome =
+type ParityOutcome =
   | {
       readonly verdict: 'pass' | 'fail';
       /** The lines that each end prints, joined by commas. A line that repeats counts once. */
@@ -13,7 +13,7 @@ export type ParityOutcome =
   /** The run ends with exit code 64, and an error that contains the message. */
   | { readonly verdict: 'error'; readonly message: string };
 
-export type ParityExpectation =
+type ParityExpectation =
   | { readonly kind: 'same'; readonly outcome: ParityOutcome }
   | {
       readonly kind: 'differs';
@@ -30,7 +30,7 @@ interface Phases {
   readonly thresholds?: object;
 }
 
-export interface ParityCase {
+interface ParityCase {
   readonly name: string;
   readonly scenario: Phases;
   /** The subject's settings, as `--system` takes them. */

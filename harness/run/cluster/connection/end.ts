@@ -8,7 +8,7 @@ import { Semaphore } from '../semaphore.ts';
 import { EndRecorder, type EndRecorderOptions } from './end-recorder.ts';
 import type { ConnectionNetwork } from './network.ts';
 import { buildTrafficRecord, buildUsageRecord } from './overhead.ts';
-import type { SentTraffic } from './relay/wire-meter.ts';
+import type { MeteredTraffic } from './relay/wire-meter.ts';
 import { launchRole, type RoleProcess } from './role.ts';
 import { getTestedSystem } from './tested-system.ts';
 
@@ -27,7 +27,7 @@ export class ConnectionEnd {
   readonly #reportLock = new Semaphore(1);
   #process: RoleProcess | undefined;
   #clock: LiveClock | undefined;
-  #lastTraffic: SentTraffic | undefined;
+  #lastTraffic: MeteredTraffic | undefined;
   #isClosed = false;
 
   constructor(options: EndOptions) {

@@ -9,7 +9,7 @@ import { filterKeepaliveSockets } from './keepalive-sockets.ts';
 import { DuplexLink } from './link.ts';
 import { type ClientLinks, mustTellClientsApart, unknownClientError } from './peers.ts';
 import type { RelayThread } from './relay/handle.ts';
-import type { SentTraffic } from './relay/wire-meter.ts';
+import type { MeteredTraffic } from './relay/wire-meter.ts';
 
 export interface NetworkResources {
   readonly control: ToxiproxyApiClient;
@@ -89,7 +89,7 @@ export class ConnectionNetwork implements ClientLinks {
   }
 
   /** Returns what a node has sent so far. */
-  async readTraffic(node: NodeId): Promise<SentTraffic> {
+  async readTraffic(node: NodeId): Promise<MeteredTraffic> {
     const readings = await Promise.all(this.listLinks(node).map(({ relay }) => relay('read')));
     this.longestLag = Math.max(this.longestLag, ...readings.map(({ longestLag }) => longestLag));
     const sent = readings.map(({ traffic }) => traffic[getNodeRole(node)]);

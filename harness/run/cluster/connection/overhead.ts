@@ -1,7 +1,7 @@
 /** Turns the measurements of one end into journal records. */
 import type { Ms } from '../../../base/model.ts';
 import { type JournalRecord, RECORD_KIND } from '../../../trace/journal.ts';
-import type { SentTraffic } from './relay/wire-meter.ts';
+import type { MeteredTraffic } from './relay/wire-meter.ts';
 import type { RoleUsage } from './role-messages.ts';
 
 export function buildUsageRecord({ cpuTime, rss }: RoleUsage, at: Ms): JournalRecord {
@@ -9,7 +9,7 @@ export function buildUsageRecord({ cpuTime, rss }: RoleUsage, at: Ms): JournalRe
 }
 
 /** Returns the record of the traffic between two readings. */
-export function buildTrafficRecord(sent: SentTraffic, previous: SentTraffic, at: Ms): JournalRecord {
+export function buildTrafficRecord(sent: MeteredTraffic, previous: MeteredTraffic, at: Ms): JournalRecord {
   return {
     kind: RECORD_KIND.traffic,
     at,

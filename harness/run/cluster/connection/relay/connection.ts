@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import type { ConnectionRole } from '../../../../catalogue/systems/connection/define.ts';
 import { RelayEndpoint } from './endpoint.ts';
 import { RelayedStream } from './stream.ts';
-import { type SentTraffic, WireMeter } from './wire-meter.ts';
+import { type MeteredTraffic, WireMeter } from './wire-meter.ts';
 
 export type ByRole<Value> = Readonly<Record<ConnectionRole, Value>>;
 
@@ -16,7 +16,7 @@ export class RelayedConnection {
   readonly #onOver: () => void;
 
   /** @param onOver called when the connection has released all its sockets */
-  constructor(traffic: ByRole<SentTraffic>, onOver: () => void) {
+  constructor(traffic: ByRole<MeteredTraffic>, onOver: () => void) {
     this.#onOver = onOver;
     this.#meters = { client: new WireMeter(traffic.client), server: new WireMeter(traffic.server) };
     this.#streams = {

@@ -8,7 +8,7 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import type { Ms } from '../../../../base/model.ts';
 import type { ConnectionRole } from '../../../../catalogue/systems/connection/define.ts';
 import { type ByRole, RelayedConnection } from './connection.ts';
-import type { SentTraffic } from './wire-meter.ts';
+import type { MeteredTraffic } from './wire-meter.ts';
 
 const HOST = '127.0.0.1';
 const SOCKET_OPTIONS = { allowHalfOpen: true, noDelay: true } as const;
@@ -37,7 +37,7 @@ export interface ProgramSocket {
 }
 
 export interface LinkReading {
-  readonly traffic: ByRole<SentTraffic>;
+  readonly traffic: ByRole<MeteredTraffic>;
   /** The longest time for which a busy relay may have held data back, since the first connection. */
   readonly longestLag: Ms;
 }
@@ -48,7 +48,7 @@ export class LinkRelay {
   readonly #connections = new Map<number, RelayedConnection>();
   /** The ports from which the server saw this client connect, each with the time of its latest use. */
   readonly #usedAtByPort = new Map<number, Ms>();
-  readonly #traffic: ByRole<SentTraffic> = {
+  readonly #traffic: ByRole<MeteredTraffic> = {
     client: { messages: 0, payloadBytes: 0, wireBytes: 0 },
     server: { messages: 0, payloadBytes: 0, wireBytes: 0 },
   };

@@ -11,7 +11,7 @@ import { ACK_DELAY_MS, DelayedAcks } from '../../delayed-acks.ts';
 const MAX_SEGMENT_BYTES = MTU - TCP_HEADERS;
 
 /** What one end has sent. */
-export interface SentTraffic {
+export interface MeteredTraffic {
   /** Writes that arrive together count as one message. */
   messages: number;
   payloadBytes: number;
@@ -19,12 +19,12 @@ export interface SentTraffic {
 }
 
 export class WireMeter {
-  readonly #totals: SentTraffic;
+  readonly #totals: MeteredTraffic;
   readonly #acks = new DelayedAcks();
   #ackDueAt: Ms = 0;
 
   /** @param totals receives the traffic, and may be shared with other connections */
-  constructor(totals: SentTraffic) {
+  constructor(totals: MeteredTraffic) {
     this.#totals = totals;
   }
 
