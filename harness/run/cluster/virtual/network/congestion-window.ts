@@ -24,6 +24,8 @@ export class CongestionWindow {
   /** A recovery ends when everything before this sequence number is acknowledged. */
   #recoveryEnd = 0;
   #beforeRecovery: WindowBeforeRecovery | undefined;
+  /** The window at the start of a fast recovery, and the segments that were delivered and sent since. */
+  #reduction = { window: 0, delivered: 0, sent: 0 };
 
   /** The number of segments that may be in flight. */
   get segments(): number {
@@ -41,13 +43,36 @@ export class CongestionWindow {
    */
   recordAck(ack: number, delivered: number, inFlight: number): void {
     if (this.#state !== 'fast-recovery') this.#grow(delivered, inFlight);
-    if (ack >= this.#recoveryEnd) this.#state = 'open';
+    if (ack < this.#recoveryEnd) return;
+    if (this.#state === 'fast-recovery') this.#window = this.#slowStartThreshold;
+    this.#state = 'open';
   }
 
   /** Records that later segments have overtaken one. */
   startFastRecovery(now: Ms, sentEnd: number): void {
     this.#startRecovery('fast-recovery', now, sentEnd);
-    this.#window = this.#slowStartThreshold;
+    this.#reduction = { window: this.#window, delivered: 0, sent: 0 };
+  }
+
+  recordTransmission(): void {
+    this.#reduction.sent++;
+  }
+
+  /**
+   * In a fast recovery, lets segments leave only as others arrive (proportional rate reduction, RFC 6937). A slow
+   * sender whose retransmission is lost must therefore wait for the timeout.
+   * @param inFlight the number of segments that are in flight now, without the lost ones
+   */
+  reduceProportionally(delivered: number, inFlight: number): void {
+    if (this.#state !== 'fast-recovery' || delivered === 0) return;
+    const reduction = this.#reduction;
+    reduction.delivered += delivered;
+    const target = Math.floor(this.#slowStartThreshold);
+    const allowed =
+      inFlight > target
+        ? Math.ceil((reduction.delivered * target) / reduction.window) - reduction.sent
+        : Math.min(target - inFlight, Math.max(reduction.delivered - reduction.sent, delivered));
+    this.#window = inFlight + Math.max(allowed, reduction.sent === 0 ? 1 : 0);
   }
 
   recordTimeout(now: Ms, sentEnd: number): void {

@@ -1,4 +1,4 @@
-/** The retransmission timeout of RFC 6298, with the limits of Linux. */
+/** The retransmission timeout of RFC 6298, with the limits and the estimator of Linux. */
 import type { Ms } from '../../../../base/model.ts';
 
 /** `TCP_TIMEOUT_INIT`, `TCP_RTO_MIN` and `TCP_RTO_MAX` of Linux. */
@@ -11,14 +11,17 @@ const MIN_LOSS_PROBE_MARGIN: Ms = 2;
 export class RetransmissionTimeout {
   #smoothedRoundTrip: Ms | undefined;
   #variation: Ms = 0;
+  /** What the timeout adds to the round trip. It rises at once, and falls once in each round trip. */
+  #margin: Ms = MIN_TIMEOUT;
+  /** A round ends when a segment is acknowledged that was sent after its start. */
+  #round = { startedAt: 0, peakMargin: MIN_TIMEOUT };
   #backoffFactor = 1;
   /** The sum of the timeouts that have expired since the peer last answered. */
   #waited: Ms = 0;
 
   get current(): Ms {
     const roundTrip = this.#smoothedRoundTrip;
-    const base =
-      roundTrip === undefined ? INITIAL_TIMEOUT : roundTrip + Math.max(MIN_TIMEOUT, 4 * this.#variation);
+    const base = roundTrip === undefined ? INITIAL_TIMEOUT : roundTrip + this.#margin;
     return Math.min(MAX_TIMEOUT, base * this.#backoffFactor);
   }
 
@@ -32,14 +35,24 @@ export class RetransmissionTimeout {
     return 2 * this.#smoothedRoundTrip + (isSingleSegment ? MIN_TIMEOUT : MIN_LOSS_PROBE_MARGIN);
   }
 
-  addSample(roundTrip: Ms): void {
+  /** Follows `tcp_rtt_estimator`. */
+  addSample(roundTrip: Ms, now: Ms): void {
     if (this.#smoothedRoundTrip === undefined) {
       this.#smoothedRoundTrip = roundTrip;
       this.#variation = roundTrip / 2;
-      return;
+    } else {
+      const error = roundTrip - this.#smoothedRoundTrip;
+      const change = Math.abs(error) - this.#variation;
+      // A round trip that has become shorter should hardly lengthen the timeout.
+      this.#variation += error < 0 && change > 0 ? change / 32 : change / 4;
+      this.#smoothedRoundTrip += error / 8;
     }
-    this.#variation += (Math.abs(roundTrip - this.#smoothedRoundTrip) - this.#variation) / 4;
-    this.#smoothedRoundTrip += (roundTrip - this.#smoothedRoundTrip) / 8;
+    const peakMargin = Math.max(this.#round.peakMargin, 4 * this.#variation);
+    this.#round.peakMargin = peakMargin;
+    this.#margin = Math.max(this.#margin, peakMargin);
+    if (now - roundTrip < this.#round.startedAt) return;
+    this.#margin -= (this.#margin - peakMargin) / 4;
+    this.#round = { startedAt: now, peakMargin: MIN_TIMEOUT };
   }
 
   backOff(): void {

@@ -46,7 +46,7 @@ export class TcpRetransmitter {
   }
 
   addRoundTripSample(roundTrip: Ms): void {
-    this.#timeout.addSample(roundTrip);
+    this.#timeout.addSample(roundTrip, this.#now);
   }
 
   /** @param isProgress whether the peer has acknowledged anything new in order */

@@ -61,6 +61,21 @@ export class Scoreboard {
     return segment;
   }
 
+  /**
+   * Returns when the round trip began that an acknowledgement of new data ends (`tcp_ack_update_rtt`). Linux times
+   * the oldest segment, so a lost acknowledgement counts as a long round trip. The timestamp serves only after a
+   * retransmission. Call this before `takeAck`.
+   */
+  findRoundTripStart({ ack, echo }: TcpPacket): Ms {
+    let start: Ms | undefined;
+    for (const segment of this.#segments) {
+      if (segment.end > ack) break;
+      if (segment.isRetransmitted) return echo;
+      if (segment.state !== 'delivered') start ??= segment.sentAt;
+    }
+    return start ?? echo;
+  }
+
   /** @returns the number of segments that the packet covers for the first time */
   takeAck({ ack, selectiveAcks, echo }: TcpPacket, now: Ms): number {
     let delivered = 0;

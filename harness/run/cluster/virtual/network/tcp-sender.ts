@@ -37,6 +37,8 @@ export class TcpSender {
   #smallSegmentEnd = 0;
   /** The value of `#sentEnd` after the last loss probe. */
   #lossProbeEnd = 0;
+  /** The segments that were delivered since the last search for losses. */
+  #newlyDelivered = 0;
   #peerWindowEnd = 0;
   #isFinished = false;
 
@@ -102,6 +104,11 @@ export class TcpSender {
     }
   }
 
+  /** Returns when the round trip began that the packet ends. Call this before `takeAck`. */
+  findRoundTripStart(packet: TcpPacket): Ms {
+    return this.#scoreboard.findRoundTripStart(packet);
+  }
+
   /** @returns whether the packet acknowledges anything new in order */
   takeAck(packet: TcpPacket): boolean {
     const { ack, windowEnd, echo } = packet;
@@ -111,6 +118,7 @@ export class TcpSender {
       this.#scoreboard.markOutstanding('in-flight');
     const inFlight = this.#scoreboard.inFlightCount;
     const delivered = this.#scoreboard.takeAck(packet, this.#connection.now());
+    this.#newlyDelivered = delivered;
     if (!isProgress) return false;
 
     this.#congestion.recordAck(ack, delivered, inFlight);
@@ -131,8 +139,11 @@ export class TcpSender {
     const nextCheckAt = this.#scoreboard.detectLosses(now, this.#congestion.isRecovering);
     if (this.#scoreboard.hasLostSegments && !this.#congestion.isRecovering) {
       this.#congestion.startFastRecovery(now, this.#sentEnd);
-      this.#retransmitFirstLost();
+      // The first retransmission leaves even if a timer, and no acknowledgement, has shown the loss.
+      this.#newlyDelivered ||= 1;
     }
+    this.#congestion.reduceProportionally(this.#newlyDelivered, this.#scoreboard.inFlightCount);
+    this.#newlyDelivered = 0;
     return nextCheckAt;
   }
 
@@ -177,6 +188,7 @@ export class TcpSender {
   }
 
   #transmit({ kind, start, end }: SentSegment): void {
+    this.#congestion.recordTransmission();
     this.#connection.transmit(start, kind === 'data' ? this.#buffer.view(start, end - start) : undefined);
   }
 }

@@ -254,6 +254,8 @@ describe('flow and congestion control', () => {
     const { net, client, server } = establish();
     new StreamReader(server);
     const reader = new StreamReader(client);
+    // Nagle's algorithm would wait for each acknowledgement that travels with the upload.
+    server.setNoDelay(true);
     net.network.impair([{ from: 'client', to: 'server' }], { rate: 10 });
     client.write(Buffer.alloc(1_000_000));
     for (let sent = 20; sent <= 20 * 800; sent += 20) {
@@ -271,6 +273,23 @@ describe('flow and congestion control', () => {
     heal();
     client.write(Buffer.alloc(5 * 1448));
     expect(net.measureUntil(() => reader.bytes === 6 * 1448)).toBeCloseTo(3, 0);
+  });
+
+  test('a slow sender whose retransmission is lost sends nothing new until the timeout', () => {
+    const { net, client, server } = establish();
+    const reader = new StreamReader(server);
+    client.setNoDelay(true);
+    const healFirst = net.impair({ loss: 1 });
+    client.write(PING);
+    healFirst();
+    net.advance(50);
+    client.write(PING);
+    const healSecond = net.network.impair([{ from: 'client', to: 'server' }], { loss: 1 });
+    net.advance(50);
+    healSecond();
+    client.write(PING);
+    // The timeout of 202 ms began when the loss probe was due, 6 ms after the second write.
+    expect(net.measureUntil(() => reader.bytes > 0) / 1000).toBeCloseTo(0.159, 2);
   });
 
   test('the throughput at 2% loss is near the formula of Mathis and others', () => {

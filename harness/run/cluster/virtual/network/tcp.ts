@@ -243,9 +243,10 @@ export class TcpConnection {
   }
 
   #takeAck(packet: TcpPacket, wasEstablished: boolean): void {
+    const roundTripStart = this.#sender.findRoundTripStart(packet);
     const isProgress = this.#sender.takeAck(packet) || !wasEstablished;
-    if (isProgress && packet.echo >= this.#heldUntil)
-      this.#retransmitter.addRoundTripSample(this.#now - packet.echo);
+    if (isProgress && roundTripStart >= this.#heldUntil)
+      this.#retransmitter.addRoundTripSample(this.#now - roundTripStart);
     this.#retransmitter.recordAck(isProgress);
   }
 
