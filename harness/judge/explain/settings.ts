@@ -5,7 +5,7 @@ import type { Candidate, Ms, WrittenParams } from '../../base/model.ts';
 import type { IncidentCause } from '../../base/result/incident.ts';
 import { formatDuration, formatDurationExact } from '../../base/util/format-time.ts';
 import { toScenarioParamSyntax } from '../../base/util/params.ts';
-import type { SettingValues, System } from '../../catalogue/systems/model/define.ts';
+import { resolveSettingName, type SettingValues, type System } from '../../catalogue/systems/model/define.ts';
 import { loadSystem } from '../../catalogue/systems/model/load.ts';
 import { scaleModelParams } from '../../catalogue/systems/model/modelled-detector.ts';
 import { splitLabelIntoNameAndParams } from '../candidates/label.ts';
@@ -113,7 +113,11 @@ async function describeSystemRow(
   interval: Ms,
 ): Promise<ExplainedConfiguration> {
   const { system } = await loadSystem(nameOrFile, process.cwd());
-  const parsed = parseSystemSettingValues(system, settings);
+  // The row can also have parameters that every detector accepts, such as `pauseGuard`.
+  const ofSystem = Object.entries(settings).filter(
+    ([name]) => resolveSettingName(system, name) !== undefined,
+  );
+  const parsed = parseSystemSettingValues(system, Object.fromEntries(ofSystem));
   const currentValues = 'values' in parsed ? parsed.values : {};
   const scaled: System = {
     ...system,
