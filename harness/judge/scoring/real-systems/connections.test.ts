@@ -38,3 +38,21 @@ test.each([
 ])('a connection that %s', (_, connectedAt, lostAt, expected) => {
   expect(isAccountable(connectedAt, lostAt)).toBe(expected);
 });
+
+test('if both ends give up at the same instant, only the client is accountable', () => {
+  const opinions = [
+    [
+      { state: 'trust', at: 0 },
+      { state: 'suspect', at: 700 },
+    ],
+  ];
+  const observations = [
+    { from: 'server', to: 'client' },
+    { from: 'client', to: 'server' },
+  ].map((link) => ({ ...buildLiteralObservation(link, []), opinions }));
+  const nodes = ['server', 'client'].map((id) => ({ id, offset: 0 }));
+  const trial = buildLiteralTrial({ nodes, pattern: buildTestConnectionSystem({}) }, { observations });
+  const isAccountableAtDrop = (observation) =>
+    findAccountableSpans(trial, observation).some(({ from, until }) => from <= 700 && 700 < until);
+  expect(observations.map(isAccountableAtDrop)).toEqual([true, false]);
+});

@@ -25,19 +25,26 @@ interface Closing extends TimeSpan {
 /** The length of the span that represents the instant of a crash. */
 const CRASH_INSTANT_MS: Ms = 0.001;
 
-/** Returns the spans in which an observer's opinion is scored: all but the disconnections that it did not cause. */
+/**
+ * Returns the spans in which an observer's opinion is scored: all but the disconnections that it did not
+ * cause.
+ */
 export function findAccountableSpans(trial: RecordedTrial, observation: Observation): TimeSpan[] {
   const { link } = observation;
   const ofPeer = trial.observations
     .filter((other) => other.link.from === link.to && other.link.to === link.from)
     .flatMap(listDisconnections);
   const closings = findClosingFaultSpans(trial, link);
+  // If both ends give up at the same instant, as they can in virtual time, the client is accountable.
+  const isEarlier = (ofOther: Ms, own: Ms): boolean =>
+    ofOther < own || (ofOther === own && link.to === 'server');
   const imposed = listDisconnections(observation).filter(
     ({ connectedAt, from: lostAt }) =>
-      ofPeer.some(({ from, until }) => from < lostAt && (lostAt < until || connectedAt < from)) ||
+      ofPeer.some(({ from, until }) => isEarlier(from, lostAt) && (lostAt < until || connectedAt < from)) ||
       closings.some((closing) => isClosedBy(closing, connectedAt, lostAt)),
   );
-  // Every crash is scored, because an observer can see the sockets close before the recorded time of the crash.
+  // Every crash is scored, because an observer can see the sockets close before the recorded time of the
+  // crash.
   const crashes = getTrialLookups(trial)
     .node(link.from)
     .lives.filter(({ crashed }) => crashed)
@@ -57,7 +64,10 @@ function listDisconnections({ opinions: [changes = []], until: end }: Observatio
   );
 }
 
-/** Returns the spans in which a fault closed the connections of a pair: resets, refusals and crashes of the peer. */
+/**
+ * Returns the spans in which a fault closed the connections of a pair: resets, refusals and crashes of the
+ * peer.
+ */
 function findClosingFaultSpans({ plan, faultRecords }: RecordedTrial, link: Link): Closing[] {
   const ends = [link.from, link.to];
   return faultRecords.flatMap(({ faultEvent, began, ended }): Closing[] => {
