@@ -1,4 +1,4 @@
-description: 'The client wakes from sleep, as on Linux: its wall clock has moved on, its timers have not, and the connection is silent.'
+description: 'The client wakes from sleep, as on Linux: its wall clock has moved on, its timers have not, and the connection is silent while it sends messages.'
 hint: Does a step of the wall clock stop the check?
 truth: { partitioned: suspect }
 warmup: 1.25 interval

@@ -81,13 +81,15 @@ export interface Candidate {
   readonly modelledSystem?: string;
   /** For the model of a real system: the label of that system's row. A model is never chosen as the best. */
   readonly modelOf?: string;
-  /** For a model whose times flatline scaled to the scenario's heartbeat interval: the system's own interval. */
+  /**
+   * For a model whose times flatline scaled to the scenario's heartbeat interval: the system's own interval.
+   */
   readonly scaledFrom?: Ms;
 }
 
 /**
- * What the nodes of a trial run: a protocol, a real system, or the model of one. `subject.ts` answers questions
- * about it, and `trace/stored-pattern.ts` converts it to and from its stored form.
+ * What the nodes of a trial run: a protocol, a real system, or the model of one. `subject.ts` answers
+ * questions about it, and `trace/stored-pattern.ts` converts it to and from its stored form.
  */
 export type PatternConfiguration = ProtocolConfiguration | ModelConfiguration | RealSystemConfiguration;
 
@@ -100,11 +102,13 @@ interface PatternProperties {
   /** The absolute path of a user's protocol or system. Absent for built-in ones. */
   readonly file?: string;
   readonly params: Record<string, unknown>;
-  /** The parameters that select this protocol or system in a flag (default: none). Traces do not keep them. */
+  /**
+   * The parameters that select this protocol or system in a flag (default: none). Traces do not keep them.
+   */
   readonly writtenParams?: WrittenParams;
   /**
-   * If the nodes have their own failure detection, as in SWIM: whether scoring counts a peer as suspected from
-   * the state `suspect`, or only from `dead`. Absent if they only deliver heartbeats to a detector.
+   * If the nodes have their own failure detection, as in SWIM: whether scoring counts a peer as suspected
+   * from the state `suspect`, or only from `dead`. Absent if they only deliver heartbeats to a detector.
    */
   readonly counts?: 'suspect' | 'dead';
   /** Absent if unknown, as in traces from flatline 0.3 and earlier. */
@@ -135,7 +139,10 @@ export interface ModelConfiguration extends PatternProperties {
 /** The heartbeat interval and transport of a real system. They replace those of the scenario. */
 export type SystemHeartbeat = Pick<ScenarioBody['heartbeat'], 'interval' | 'transport'>;
 
-/** Whether the programs of a real system run as processes, or unchanged in virtual time on a simulated network. */
+/**
+ * Whether the programs of a real system run as processes, or unchanged in virtual time on a simulated
+ * network.
+ */
 export type SystemMode = 'live' | 'virtual';
 
 interface RealSystemProperties extends PatternProperties {
@@ -478,8 +485,8 @@ export interface Scenario extends ScenarioBody {
    */
   readonly timesWithoutLimits?: ScenarioTimes;
   /**
-   * The faults as the scenario file gives them, or gave them when it was released. Set only if `--interval` or
-   * a later release changed them. `compare` uses this field to recognise the same scenario.
+   * The faults as the scenario file gives them, or gave them when it was released. Set only if `--interval`
+   * or a later release changed them. `compare` uses this field to recognise the same scenario.
    */
   readonly writtenFaults?: Pick<ScenarioBody, 'background' | 'phases'>;
 }
@@ -697,7 +704,10 @@ export interface ScenarioIdentity {
   readonly budget?: number;
 }
 
-/** Returns the kind of cluster as the user chose it and as reports name it: programs in virtual time are `simulated`. */
+/**
+ * Returns the kind of cluster as the user chose it and as reports name it: programs in virtual time are
+ * `simulated`.
+ */
 export function getReportedOrigin({
   cluster,
   virtualTime,

@@ -1,4 +1,7 @@
-/** Answers what planning and scoring ask about the subject of a trial. A subject without a pattern is a detector. */
+/**
+ * Answers what planning and scoring ask about the subject of a trial. A subject without a pattern is a
+ * detector.
+ */
 import type {
   ClusterSystemConfiguration,
   ConnectionSystemConfiguration,
@@ -10,7 +13,10 @@ import type {
 interface SubjectTraits {
   /** Whether an opinion is the state of a connection: an end trusts its peer while it is connected. */
   readonly reportsConnections: boolean;
-  /** Whether an observer relies only on what it hears from a peer itself, so that no other node can vouch for it. */
+  /**
+   * Whether an observer relies only on what it hears from a peer itself, so that no other node can vouch for
+   * it.
+   */
   readonly observesDirectly: boolean;
   /** Whether nodes need replies, so that a one-way partition blocks a pair in both directions. */
   readonly needsReplies: boolean;

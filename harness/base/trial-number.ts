@@ -20,7 +20,9 @@ export function getTrialNumberInResult({ cluster, rows }: ScenarioRows, trialInd
   return Math.floor(trialIndex / (cluster === 'real' ? rows.length : 1)) + 1;
 }
 
-/** Counts the trials of a scenario as `--trials` does: for one real system, and without those of its model. */
+/**
+ * Counts the trials of a scenario as `--trials` does: for one real system, and without those of its model.
+ */
 export function countTrialsPerSystem({
   cluster,
   rows,

@@ -1,6 +1,6 @@
 /**
- * `npm run kernel-probes -- [GROUP…]` records the probes on this machine's kernel, by default all groups. It needs
- * root on Linux, with `ip`, `nft`, `nsenter` and `unshare`.
+ * `npm run kernel-probes -- [GROUP…]` records the probes on this machine's kernel, by default all groups. It
+ * needs root on Linux, with `ip`, `nft`, `nsenter` and `unshare`.
  */
 import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,6 +1,6 @@
 /**
- * The program of one side, which runs unchanged on Linux and in virtual time. Its arguments are the group, the
- * side, the address of the server, and the value of `Date.now()` at second 0.
+ * The program of one side, which runs unchanged on Linux and in virtual time. Its arguments are the group,
+ * the side, the address of the server, and the value of `Date.now()` at second 0.
  */
 import { PROBE_GROUPS } from './groups.ts';
 import { ignore, ProbeEnd, type ProbeSide } from './probe-end.ts';

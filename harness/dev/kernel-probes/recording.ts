@@ -8,7 +8,9 @@ export interface ProbeRecording {
   readonly system: string;
   /** The IP bytes that each host sent. */
   readonly sentBytes: Readonly<Record<ProbeSide, number>>;
-  /** The events of each probe, as `client 1.079 connect`: first those of the server, then those of the client. */
+  /**
+   * The events of each probe, as `client 1.079 connect`: first those of the server, then those of the client.
+   */
   readonly events: Readonly<Record<string, readonly string[]>>;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The cases that must end alike live and in virtual time: each fault, with a correct and a broken subject. The
- * subject is `subjects/logged-heartbeat.js`.
+ * The cases that must end alike live and in virtual time: each fault, with a correct and a broken subject.
+ * The subject is `subjects/logged-heartbeat.js`.
  */
 
 type ParityOutcome =
@@ -89,6 +89,12 @@ const TIMES_OUT = outcome('fail', 'up, timeout', 'up, timeout');
 const crash = (node: string, more: object = {}): object => ({ fault: 'crash', node, exact: true, ...more });
 const sendFrom = (node: string, traffic: object): object => ({ fault: 'traffic', node, ...traffic });
 
+/** The client has more to send than the link carries in the trial. */
+const BACKLOG = [
+  { fault: 'bandwidth', from: 'client', to: 'server', kilobytesPerSecond: 8 },
+  sendFrom('client', { bytes: 1000, perSecond: 0, burst: 60 }),
+];
+
 const AGREEING_CASES: readonly ParityCase[] = [
   ...listPair('drop', mustDetectAndRecover([DROP]), ['', RIDES_OUT_SILENCE], [NEVER_CHECKS, MISSES_SILENCE]),
   ...listPair('hold', mustDetectAndRecover([HOLD]), ['', RIDES_OUT_SILENCE], [NEVER_CHECKS, MISSES_SILENCE]),
@@ -128,6 +134,12 @@ const AGREEING_CASES: readonly ParityCase[] = [
     [IDLE, outcome('pass', 'up', 'up, FIN, ECONNREFUSED, up')],
     [`${IDLE},${ONCE}`, outcome('fail', 'up', 'up, FIN')],
   ),
+  {
+    name: 'draining-server',
+    scenario: mustDetectAndRecover([{ fault: 'shutdown', node: 'server' }], 'server'),
+    settings: `${IDLE},drains=true`,
+    expected: { kind: 'same', outcome: outcome('pass', 'up, FIN, up', 'up, FIN, ECONNREFUSED, up') },
+  },
   ...listPair(
     'host-failure',
     mustDetect([crash('client', { sockets: 'silent' })], 'client'),
@@ -173,6 +185,41 @@ const AGREEING_CASES: readonly ParityCase[] = [
     [`onlyBeatsCount=true,clientChecks=false,${ONCE}`, outcome('fail', 'up, timeout', 'up, FIN')],
   ),
   ...listPair(
+    'backlog-and-drop',
+    mustDetect([...BACKLOG, { ...DROP, at: '400ms' }], 'all', '6s', '6.3s'),
+    [ONCE, outcome('pass', 'up, timeout', 'up, timeout')],
+    [NEVER_CHECKS, MISSES_SILENCE],
+  ),
+  {
+    name: 'backlog-and-latency',
+    scenario: mustSurvive([...BACKLOG, { fault: 'latency', delay: '50ms', at: '500ms', for: '2s' }], '4s'),
+    settings: '',
+    expected: { kind: 'same', outcome: STAYS_UP },
+  },
+  {
+    // The handshakes of TCP and of the subject take four times the delay, which is more than the subject
+    // allows.
+    name: 'slow-handshake',
+    scenario: {
+      phases: [
+        {
+          name: 'fault',
+          for: '3s',
+          faults: [
+            { fault: 'latency', delay: '450ms' },
+            { fault: 'reset', at: '300ms', for: '1ms' },
+          ],
+          expect: [{ trusted: { nodes: 'server' } }],
+        },
+      ],
+    },
+    settings: IDLE,
+    expected: {
+      kind: 'same',
+      outcome: outcome('fail', 'up, ECONNRESET, up, FIN', 'up, ECONNRESET, handshake timeout'),
+    },
+  },
+  ...listPair(
     'clock-jump',
     mustDetect([
       DROP,
@@ -214,6 +261,20 @@ const DIFFERING_CASES: readonly ParityCase[] = [
       kind: 'differs',
       reason: 'After an outage, data waits for the next retransmission.',
       simulated: TIMES_OUT,
+      live: STAYS_UP,
+    },
+  },
+  {
+    name: 'congestion-window',
+    scenario: mustSurvive(
+      [sendFrom('client', { bytes: 10, perSecond: 200 }), { fault: 'latency', delay: '2s' }],
+      '7s',
+    ),
+    settings: `timeout=3s,clientChecks=false,${ONCE}`,
+    expected: {
+      kind: 'differs',
+      reason: 'When the latency rises suddenly, a busy sender pauses until its acknowledgements arrive.',
+      simulated: outcome('fail', 'up, timeout', 'up, FIN'),
       live: STAYS_UP,
     },
   },

@@ -1,6 +1,6 @@
 /**
- * Resolves the real systems that a run starts. Each gives a row in the report, followed by a row for its model
- * if it has one.
+ * Resolves the real systems that a run starts. Each gives a row in the report, followed by a row for its
+ * model if it has one.
  */
 
 import { resolve } from 'node:path';

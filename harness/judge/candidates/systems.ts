@@ -17,7 +17,9 @@ import { type CandidateSpec, expandParameterGrid, SYSTEM_MODEL_PREFIX } from './
 export interface WrittenSystem {
   /** The system's name or path, without `system:`. */
   readonly name: string;
-  /** The start of the model's label, with the factor by which its times are scaled, as in `system:akka ×0.1`. */
+  /**
+   * The start of the model's label, with the factor by which its times are scaled, as in `system:akka ×0.1`.
+   */
   readonly labelName: string;
   readonly settings: WrittenParams;
 }

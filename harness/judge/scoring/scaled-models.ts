@@ -5,7 +5,9 @@ import type { ResultWarning } from '../../base/result.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { SYSTEM_MODEL_PREFIX } from '../candidates/lineups.ts';
 
-/** Returns a warning for each scaled system. A scenario with only crashes has no pause or delay to distort. */
+/**
+ * Returns a warning for each scaled system. A scenario with only crashes has no pause or delay to distort.
+ */
 export function buildScaledModelWarnings(planned: PlannedScenario): ResultWarning[] {
   const scaled = planned.candidates.filter(({ scaledFrom }) => scaledFrom !== undefined);
   if (scaled.length === 0) return [];

@@ -66,7 +66,8 @@ export async function reduceFailedTrial(
     plan.scenario.heartbeat.interval,
     async (proposed, current) => {
       if (await fails(proposed)) return proposed;
-      // A change to an earlier fault moves the reconnect that the last fault struck, so that fault must follow.
+      // A change to an earlier fault moves the reconnect that the last fault struck, so that fault must
+      // follow.
       if (!struck || !keepsLastFault(proposed, current)) return undefined;
       const earlier = proposed.slice(0, -1);
       const last = proposed.at(-1)!;

@@ -1,6 +1,6 @@
 /**
- * Turns the log lines of a system's nodes into opinions, and records them in one journal per incarnation. Live
- * and simulated trials share this.
+ * Turns the log lines of a system's nodes into opinions, and records them in one journal per incarnation.
+ * Live and simulated trials share this.
  */
 import { join } from 'node:path';
 import { getCrashedNode } from '../../base/effects.ts';

@@ -144,8 +144,8 @@ export function formatRerunCommand(
 
 /**
  * Returns the scenario as it is stored, with its total number of trials. If `--interval` or a later release
- * changed the faults, their original form is added. If it has user-defined faults, a hash of the planned fault
- * events is added.
+ * changed the faults, their original form is added. If it has user-defined faults, a hash of the planned
+ * fault events is added.
  */
 export function buildStoredScenario(
   { scenario, atOwnInterval }: AdaptedScenario,

@@ -1,6 +1,7 @@
 /**
- * Keeps the identity of built-in scenarios that changed after their release. `compare` recognises a scenario by
- * a hash of its faults, so a stored baseline would no longer match. `compare/corrections.ts` reports the change.
+ * Keeps the identity of built-in scenarios that changed after their release. `compare` recognises a scenario
+ * by a hash of its faults, so a stored baseline would no longer match. `compare/corrections.ts` reports the
+ * change.
  */
 import type { FaultSpec, Scenario } from '../../base/model.ts';
 import { isBuiltInScenarioFile } from './find.ts';

@@ -9,7 +9,9 @@ import type { ScenarioLoadRequest } from './overrides.ts';
 import { type ParsedScenario, parseScenario, rejectScenarioProblems } from './parse.ts';
 import { listTimeoutDurations, type SubjectTiming } from './relative-durations.ts';
 
-/** Says that a scenario has valid keys and thresholds, but uses a setting that only connection systems have. */
+/**
+ * Says that a scenario has valid keys and thresholds, but uses a setting that only connection systems have.
+ */
 export class NeedsConnectionSystemError extends InapplicableScenarioError {}
 
 /**

@@ -1,4 +1,6 @@
-/** Refuses, before any trial starts, the parts of a `defineSystem` cluster that cannot run in virtual time. */
+/**
+ * Refuses, before any trial starts, the parts of a `defineSystem` cluster that cannot run in virtual time.
+ */
 import type { ScenarioChecks } from '../../base/model.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { buildNodeProcesses, listPlaceholderNodes } from '../../catalogue/systems/run/shared/processes.ts';

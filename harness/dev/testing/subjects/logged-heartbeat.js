@@ -1,5 +1,6 @@
 // A connection system on plain TCP that prints what its sockets see: `up`, and the first sign of each
-// connection's end. Both ends send beats, and drop a connection that is silent for an interval plus a timeout.
+// connection's end. Both ends send beats, and drop a connection that is silent for an interval plus a
+// timeout.
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 
@@ -28,6 +29,8 @@ export const settings = {
   uploadBytes: 0,
   // The client also prints when TCP has connected.
   printsConnect: false,
+  // After SIGTERM, the server closes its port and its connections, and exits two seconds later.
+  drains: false,
 };
 
 const RECONNECT_DELAY_MS = 200;
@@ -104,7 +107,15 @@ function watch(socket, role, { up, down, host, port }, options) {
 }
 
 export async function server(context, options) {
-  const listener = createServer((socket) => watch(socket, 'server', context, options));
+  const listener = createServer((socket) => {
+    watch(socket, 'server', context, options);
+    if (options.drains) process.once('SIGTERM', () => setTimeout(() => socket.end(), 100));
+  });
+  if (options.drains)
+    process.once('SIGTERM', () => {
+      listener.close();
+      setTimeout(() => process.exit(), 2000);
+    });
   await once(listener.listen(context.port, context.host), 'listening');
 }
 

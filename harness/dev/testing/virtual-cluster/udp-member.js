@@ -1,7 +1,7 @@
 /**
  * A node that sends UDP heartbeats to its peers, which it reads from `peers.json` in its working directory.
- * With BUG=any-sender, every heartbeat counts for all peers. With BUG=wrong-port, the node sends to a port that
- * no peer binds, and suspects nobody, as if no peer had joined.
+ * With BUG=any-sender, every heartbeat counts for all peers. With BUG=wrong-port, the node sends to a port
+ * that no peer binds, and suspects nobody, as if no peer had joined.
  */
 import { createSocket } from 'node:dgram';
 import { readFileSync } from 'node:fs';

@@ -10,8 +10,8 @@ import { type ChaosOutcome, formatChaosTime, type JudgedPair } from './chaos-pai
 
 /**
  * Checks that every live peer is trusted from `bound` after the last fault until the trial ends. Returns
- * undefined if the trial ends before that, leaves no peer alive, or merely lacks suspicions in a cluster whose
- * log never showed trust.
+ * undefined if the trial ends before that, leaves no peer alive, or merely lacks suspicions in a cluster
+ * whose log never showed trust.
  */
 export function judgeChaosRecovery(
   trial: RecordedTrial,
@@ -90,7 +90,9 @@ function findEndOfFaults({ plan, faultRecords }: RecordedTrial): Ms {
   }, plan.scenario.warmup);
 }
 
-/** Whether both nodes of a pair run and reach each other. They do not if a fault lasts until the trial ends. */
+/**
+ * Whether both nodes of a pair run and reach each other. They do not if a fault lasts until the trial ends.
+ */
 function isHealthyDuring({ truth }: JudgedPair, { until }: TimeSpan): boolean {
   const { observed, lives, senderStalls, observerStalls, blocked } = truth;
   const isUpAtEnd = (life: TimeSpan & { crashed: boolean }): boolean => !life.crashed && life.until >= until;

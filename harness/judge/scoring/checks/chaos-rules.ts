@@ -10,7 +10,9 @@ import { judgeChaosDetection } from './chaos-detection.ts';
 import type { ChaosOutcome } from './chaos-pairs.ts';
 import { judgeChaosRecovery, judgeChaosStability } from './chaos-recovery.ts';
 
-/** Returns the rules for one configuration. Each covers the whole trial, and finds its own nodes and times. */
+/**
+ * Returns the rules for one configuration. Each covers the whole trial, and finds its own nodes and times.
+ */
 export function listChaosExpectations(
   { warmup, phases }: Scenario,
   { label, pattern }: Candidate,

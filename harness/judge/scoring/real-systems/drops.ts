@@ -1,5 +1,6 @@
 /** Says which end of a connection system violated a check, when, and for which reason. */
 
+import { getStalledNode } from '../../../base/effects.ts';
 import type { Expectation, Link, Ms, NodeId, PlannedScenario } from '../../../base/model.ts';
 import type { CheckResult, ExpectationViolation } from '../../../base/result/checks.ts';
 import { getSubjectTraits, requireConnectionSystem } from '../../../base/subject.ts';
@@ -110,9 +111,11 @@ export function describeConnectionViolation(
   return { description: `${observer} ${dropped}, but had a connection again after ${elapsed}` };
 }
 
-function explainHiddenKeepalive({ end }: RecordedTrial, link: Link): string {
-  if (!end.keepaliveNodes?.includes(link.to)) return '';
-  return '; it uses TCP keepalive, which the proxy hides by acknowledging every probe, so test keepalive with --simulate';
+function explainHiddenKeepalive(trial: RecordedTrial, link: Link): string {
+  if (!trial.end.keepaliveNodes?.includes(link.to)) return '';
+  if (trial.plan.faultEvents.some(({ effect }) => getStalledNode(effect) === link.from))
+    return '; it uses TCP keepalive, which the kernel of a frozen peer still answers';
+  return '; it uses TCP keepalive, which the proxy hides by acknowledging every probe, so test keepalive with --simulate and a partition of the kind drop';
 }
 
 function listDrops({ product }: RecordedTrial, link: Link): ConnectionDrop[] {

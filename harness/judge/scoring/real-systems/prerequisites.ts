@@ -93,7 +93,9 @@ function listSiblingsNamed(
   );
 }
 
-/** Lists the violated checks of the scenario file. A threshold of the config file says nothing about a cause. */
+/**
+ * Lists the violated checks of the scenario file. A threshold of the config file says nothing about a cause.
+ */
 function listViolations({ checks, file }: ScenarioResult): CheckResult[] {
   return checks.filter(({ verdict, where }) => verdict === 'fail' && where.startsWith(file));
 }

@@ -1,4 +1,6 @@
-/** Finds the faults that the file of a connection system does not allow. Some show only once it has connected. */
+/**
+ * Finds the faults that the file of a connection system does not allow. Some show only once it has connected.
+ */
 
 import { getSendingNode, targetsNode } from '../../../base/effects.ts';
 import type { NodeId, TrialPlan } from '../../../base/model.ts';

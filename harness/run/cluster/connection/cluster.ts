@@ -29,7 +29,8 @@ export class ConnectionCluster implements Cluster {
     const end = this.#getEnd(node);
     return this.#faults.kill(end, async () => {
       const heal = silent ? await this.#cutPower(node) : undefined;
-      // The fault begins as soon as the process is told to stop, so its exit is only awaited before the restart.
+      // The fault begins as soon as the process is told to stop, so its exit is only awaited before the
+      // restart.
       const ended = end.crash(grace);
       // Without a restart, nothing awaits the exit.
       ended.catch(() => undefined);

@@ -57,7 +57,7 @@ export class ConnectionEnd {
           recorder.recordEvent(opinions, event);
         }),
       onUnmatchedDown: () => this.#reportInOrder(async () => recorder.recordUnmatchedDown()),
-      onListening: () => this.#reportInOrder(() => network.setServerListening(true)),
+      onListening: (isListening) => this.#reportInOrder(() => network.setServerListening(isListening)),
     });
     this.#process = launched;
     recorder.opinions = opinions;

@@ -1,4 +1,7 @@
-/** The link between a client and its server: one Toxiproxy proxy between two relays, with faults in both directions. */
+/**
+ * The link between a client and its server: one Toxiproxy proxy between two relays, with faults in both
+ * directions.
+ */
 import { randomUUID } from 'node:crypto';
 import type { ICreateToxicBody, Proxy as ServerProxy } from 'toxiproxy-node-client';
 import type { LinkImpairment } from '../../../base/model.ts';
@@ -9,6 +12,7 @@ import type { ToxiproxyApiClient } from '../live/toxiproxy/client.ts';
 import { Semaphore } from '../semaphore.ts';
 import type { CallRelay } from './relay/handle.ts';
 import type { LinkPorts } from './relay/link-relay.ts';
+import type { StreamCondition } from './relay/stream.ts';
 
 export const BOTH_SENDERS: readonly ConnectionRole[] = ['client', 'server'];
 
@@ -18,9 +22,9 @@ const PROXY_STREAM_BY_SENDER = { client: 'upstream', server: 'downstream' } as c
 type Toxic = ICreateToxicBody<object> & { readonly name: string; readonly toxicity: number };
 
 /**
- * All toxics are added before the first connection, and are only updated afterwards: adding or removing toxics
- * on an active proxy closes connections and can hang Toxiproxy. No toxic holds data during a partition, because
- * a toxic cannot be updated while the one after it has 1024 writes queued.
+ * All toxics are added before the first connection, and are only updated afterwards: adding or removing
+ * toxics on an active proxy closes connections and can hang Toxiproxy. No toxic holds data during a
+ * partition, because a toxic cannot be updated while the one after it has 1024 writes queued.
  */
 export class DuplexLink {
   readonly relay: CallRelay;
@@ -33,7 +37,9 @@ export class DuplexLink {
   };
   /** The state of each toxic in Toxiproxy, as JSON. */
   readonly #applied = new Map<string, string>();
-  /** The proxy and the relay have a lock each, so that a slow answer of Toxiproxy cannot delay a partition. */
+  /**
+   * The proxy and the relay have a lock each, so that a slow answer of Toxiproxy cannot delay a partition.
+   */
   readonly #proxyLock = new Semaphore(1);
   readonly #relayLock = new Semaphore(1);
   #proxy: ServerProxy | undefined;
@@ -103,14 +109,19 @@ export class DuplexLink {
   #updateRelay(): Promise<void> {
     return this.#relayLock.use(1, () =>
       this.relay('setCondition', {
-        isHeld: { client: holdsData(this.#combine('client')), server: holdsData(this.#combine('server')) },
+        streams: {
+          client: toStreamCondition(this.#combine('client')),
+          server: toStreamCondition(this.#combine('server')),
+        },
         isRefusing: BOTH_SENDERS.some((sender) => this.#combine(sender).cut === 'refuse'),
         isServerListening: this.#isServerListening,
       }),
     );
   }
 
-  /** Skips unchanged toxics, because each update of a latency toxic releases the write that it is delaying. */
+  /**
+   * Skips unchanged toxics, because each update of a latency toxic releases the write that it is delaying.
+   */
   async #updateToxics(sender: ConnectionRole): Promise<void> {
     for (const toxic of listToxics(sender, this.#combine(sender))) {
       const state = JSON.stringify(toxic);
@@ -122,9 +133,16 @@ export class DuplexLink {
   }
 }
 
-/** TCP retransmits what a network drops, so to an application, total loss looks like data that is held back. */
+/**
+ * TCP retransmits what a network drops, so to an application, total loss looks like data that is held back.
+ */
 function holdsData({ cut, loss }: LinkImpairment): boolean {
   return cut === 'hold' || cut === 'drop' || loss === 1;
+}
+
+function toStreamCondition(impairment: LinkImpairment): StreamCondition {
+  // A kilobyte per second is a byte per millisecond.
+  return { isHeld: holdsData(impairment), delay: impairment.delay ?? 0, bytesPerMs: impairment.rate };
 }
 
 function listToxics(sender: ConnectionRole, { delay = 0, jitter = 0, rate }: LinkImpairment): Toxic[] {

@@ -5,11 +5,11 @@ import { sumBy } from '../../../base/stats/arrays.ts';
 import { getNodeRole } from '../../../catalogue/systems/connection/define.ts';
 import type { PortPool } from '../live/ports.ts';
 import type { ToxiproxyApiClient } from '../live/toxiproxy/client.ts';
-import { filterKeepaliveSockets } from './keepalive-sockets.ts';
 import { DuplexLink } from './link.ts';
 import { type ClientLinks, mustTellClientsApart, unknownClientError } from './peers.ts';
 import type { RelayThread } from './relay/handle.ts';
 import type { MeteredTraffic } from './relay/wire-meter.ts';
+import { filterKeepaliveSockets } from './socket-table.ts';
 
 export interface NetworkResources {
   readonly control: ToxiproxyApiClient;

@@ -1,4 +1,6 @@
-/** The opinions that one process has of its peers: a client's of the server, or the server's of each client. */
+/**
+ * The opinions that one process has of its peers: a client's of the server, or the server's of each client.
+ */
 import type { Ms, NodeId, Opinion, TrialPlan } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { ConnectionOpinion } from './opinion.ts';

@@ -3,8 +3,8 @@ import type { Ms } from '../../../base/model.ts';
 
 const TIMER_RESOLUTION_MS: Ms = 1;
 /**
- * Calls that a late timer missed are made up for this long. A longer delay is a stall or a pause, during which
- * an application sends nothing. A judgement call.
+ * Calls that a late timer missed are made up for this long. A longer delay is a stall or a pause, during
+ * which an application sends nothing. A judgement call.
  */
 const MAX_CATCH_UP_MS: Ms = 100;
 

@@ -1,4 +1,6 @@
-/** Tracks the connections that the user's code reports with `up()` and `down()`, and sends traffic on them. */
+/**
+ * Tracks the connections that the user's code reports with `up()` and `down()`, and sends traffic on them.
+ */
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import { repeatAtRate } from './repeat-at-rate.ts';
 import type { RoleEvent, RoleTraffic } from './role-messages.ts';
@@ -19,7 +21,9 @@ export class ReportedConnections {
   /** While this is set, `up()` is ignored. */
   isMuted = false;
 
-  /** @param onUnmatchedDown called if `down()` gets a value that `up()` never got, while a connection is up */
+  /**
+   * @param onUnmatchedDown called if `down()` gets a value that `up()` never got, while a connection is up
+   */
   constructor(onEvent: (event: RoleEvent) => void, onUnmatchedDown: () => void) {
     this.#onUnmatchedDown = onUnmatchedDown;
     this.#onEvent = onEvent;

@@ -61,7 +61,9 @@ export function roleStuckError({ file, role }: Omit<FailedRole, 'logPath'>, limi
   return new FlatlineError('detector-failed', message, { where: file, fix });
 }
 
-/** Makes the reason that was passed to `down()` fit to be stored and shown: one short line without secrets. */
+/**
+ * Makes the reason that was passed to `down()` fit to be stored and shown: one short line without secrets.
+ */
 export function cleanDropReason(reason: string): string {
   const redacted = cleanOutput(reason.slice(0, MAX_SEARCHED_CHARACTERS));
   const line = redacted.replace(/[\s\p{Cc}]+/gu, ' ').trim();
@@ -69,7 +71,9 @@ export function cleanDropReason(reason: string): string {
   return `${line.slice(0, MAX_REASON_CHARACTERS - 1).toWellFormed()}…`;
 }
 
-/** Quotes several lines below the headline, because the error code is printed at the end of the first line. */
+/**
+ * Quotes several lines below the headline, because the error code is printed at the end of the first line.
+ */
 function appendQuote(headline: string, quote: string): string {
   if (quote === '') return headline;
   const lines = quote.split(/\r?\n/);
@@ -77,7 +81,10 @@ function appendQuote(headline: string, quote: string): string {
   return [headline, ...lines.map((line) => `    ${line}`.trimEnd())].join('\n');
 }
 
-/** Removes colour codes, and hides passwords and the values of secret environment variables, which roles inherit. */
+/**
+ * Removes colour codes, and hides passwords and the values of secret environment variables, which roles
+ * inherit.
+ */
 function cleanOutput(printed: string): string {
   const text = stripVTControlCharacters(printed).trim();
   return createSecretRedactor([text], process.env)(text);

@@ -20,7 +20,11 @@ const MAX_STACK_FRAMES = 50;
 let wallClockOffset: Ms = 0;
 replaceWallClock((readRealClock) => readRealClock() + Math.round(wallClockOffset));
 const lag = new EventLoopLagMeter();
-const listeners = new ListenerWatch();
+/** Set once the server is known to listen. */
+let serverPort: number | undefined;
+const listeners = new ListenerWatch((port, isListening) => {
+  if (port === serverPort) tell({ kind: 'listening', isListening });
+});
 const runtime = new RoleRuntime({
   onEvent(event) {
     lag.start();
@@ -61,7 +65,8 @@ async function start(role: LoadedRole, address: RoleAddress): Promise<void> {
   if (role.role === 'server') {
     await listeners.waitFor(address, started);
     connections.isMuted = false;
-    tell({ kind: 'listening' });
+    serverPort = address.port;
+    tell({ kind: 'listening', isListening: true });
   }
   await started;
   cpuAtStart = process.cpuUsage();
@@ -89,8 +94,8 @@ async function carryOut({ id, order }: MessageToRole): Promise<void> {
       await start(loaded!, order.address);
       break;
     case 'stall':
-      // After the check phase, Node.js runs late timers before it reads sockets. That order is the hazard of a
-      // stall, and a stall inside a timer would hide it.
+      // After the check phase, Node.js runs late timers before it reads sockets. That order is the hazard of
+      // a stall, and a stall inside a timer would hide it.
       await nextCheckPhase();
       tell({ kind: 'stall-began', id, length: order.length });
       lag.block(order.length);

@@ -14,11 +14,16 @@ export class ListenerWatch {
   readonly #ports = new Set<number>();
   #onListen: () => void = () => undefined;
 
-  constructor() {
+  /** @param onChange called when a server in this process begins or ceases to listen on a port */
+  constructor(onChange: (port: number, isListening: boolean) => void) {
     subscribe('tracing:net.server.listen:asyncEnd', (message) => {
-      const address = (message as { server: Server }).server.address();
-      if (typeof address === 'object' && address) this.#ports.add(address.port);
+      const { server } = message as { server: Server };
+      const address = server.address();
+      if (typeof address !== 'object' || !address) return;
+      this.#ports.add(address.port);
       this.#onListen();
+      onChange(address.port, true);
+      watchClosing(server, () => onChange(address.port, false));
     });
   }
 
@@ -37,6 +42,16 @@ export class ListenerWatch {
       if (!isSeen() && (await acceptsConnection(address))) return sleep(PROBE_SETTLE_TIME_MS);
     }
   }
+}
+
+/** The event `close` comes only when the last connection has ended, but the handle closes at once. */
+function watchClosing(server: Server, onClose: () => void): void {
+  const handle = Reflect.get(server, '_handle') as { close(...values: unknown[]): unknown };
+  const { close } = handle;
+  handle.close = (...values) => {
+    onClose();
+    return Reflect.apply(close, handle, values);
+  };
 }
 
 async function acceptsConnection({ host, port }: RoleAddress): Promise<boolean> {

@@ -67,7 +67,7 @@ export interface MessageToRole {
 export type MessageFromRole =
   | { readonly kind: 'role-event'; readonly event: RoleEvent }
   | { readonly kind: 'unmatched-down' }
-  | { readonly kind: 'listening' }
+  | { readonly kind: 'listening'; readonly isListening: boolean }
   | { readonly kind: 'stall-began'; readonly id: number; readonly length: Ms }
   | { readonly kind: 'order-done'; readonly id: number; readonly counters: RoleCounters }
   | {

@@ -45,8 +45,8 @@ export interface RoleOptions {
   /** How long the event loop may be blocked, apart from stalls and freezes. */
   readonly maxAnswerTime?: Ms;
   onEvent(event: RoleEvent): void;
-  /** Called when a server listens, which can be before its function returns. */
-  onListening?(): void;
+  /** Called when a server listens, which can be before its function returns, and when it closes its port. */
+  onListening?(isListening: boolean): void;
   /** Called if `down()` gets a value that `up()` never got, while a connection is up. */
   onUnmatchedDown?(): void;
 }
@@ -69,7 +69,9 @@ export async function launchRole(options: RoleOptions): Promise<RoleProcess> {
 
 /** The process of a role. It leads a process group, so signals also reach the programs that it starts. */
 export class RoleProcess {
-  /** Rejects when the user's code throws or blocks, or when the process exits unexpectedly. Never resolves. */
+  /**
+   * Rejects when the user's code throws or blocks, or when the process exits unexpectedly. Never resolves.
+   */
   readonly failure: Promise<never>;
   /** Resolves when the process has exited. */
   readonly ended: Promise<void>;
@@ -210,7 +212,9 @@ export class RoleProcess {
     return { id, began, done };
   }
 
-  /** Returns the ID of the order. Does not wait for a frozen process, which gets the order when it resumes. */
+  /**
+   * Returns the ID of the order. Does not wait for a frozen process, which gets the order when it resumes.
+   */
   async #sendAndConfirm(order: RoleOrder): Promise<number> {
     const { id, done } = this.#send(order);
     if (!this.#isFrozen) await done;
@@ -246,7 +250,8 @@ export class RoleProcess {
   #onMessage(message: MessageFromRole | null): void {
     if (message?.kind === 'role-event') this.#options.onEvent(message.event);
     else if (message?.kind === 'unmatched-down') this.#options.onUnmatchedDown?.();
-    else if (message?.kind === 'listening' && !this.#isStopping) this.#options.onListening?.();
+    else if (message?.kind === 'listening')
+      this.#options.onListening?.(message.isListening && !this.#isStopping);
     else if (message?.kind === 'stall-began') {
       this.#watchdog.recordAnswer(message.length);
       this.#pending.get(message.id)?.began();

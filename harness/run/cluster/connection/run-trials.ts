@@ -20,13 +20,14 @@ import { type ConnectionTrialResources, HostInterferenceError, runConnectionTria
 import { TrialWaves } from './waves.ts';
 
 /**
- * How many processes run at once, unless `--jobs` sets a limit. They mostly sleep, so memory is the limit, and
- * not the number of cores. A judgement call: this many need about 3 GB.
+ * How many processes run at once, unless `--jobs` sets a limit. They mostly sleep, so memory is the limit,
+ * and not the number of cores. A judgement call: this many need about 3 GB.
  */
 const MAX_PROCESSES = 48;
 /**
- * The CPU time that a trial gets to connect before the next one starts on its core. A library does much of its
- * setup on the first connection, and a whole wave doing so at once delays its own timers. A judgement call.
+ * The CPU time that a trial gets to connect before the next one starts on its core. A library does much of
+ * its setup on the first connection, and a whole wave doing so at once delays its own timers. A judgement
+ * call.
  */
 const CONNECT_CPU_TIME_MS: Ms = 300;
 /** How often a trial runs before a busy host makes it invalid. A judgement call. */

@@ -8,10 +8,14 @@ import { ProcessFaultInjector } from '../process-faults.ts';
 import type { VirtualMachine } from './machine.ts';
 import type { ProgramSimulation } from './simulation.ts';
 
-/** A node as faults see it. Each kind of system starts its programs and records its journals in its own way. */
+/**
+ * A node as faults see it. Each kind of system starts its programs and records its journals in its own way.
+ */
 export interface VirtualNode {
   readonly machine: VirtualMachine;
-  /** Ends the node's processes, after a graceful shutdown if `grace` is set. Resolves when they have exited. */
+  /**
+   * Ends the node's processes, after a graceful shutdown if `grace` is set. Resolves when they have exited.
+   */
   crash(grace?: Ms): Promise<void>;
   /** Starts a new incarnation. */
   restart(): void | Promise<void>;
@@ -45,7 +49,8 @@ export class VirtualCluster implements Cluster {
     const { machine } = node;
     return this.#faults.kill(node, async () => {
       if (silent) machine.cutPower();
-      // The fault begins as soon as the process is told to stop, so its exit is only awaited before the restart.
+      // The fault begins as soon as the process is told to stop, so its exit is only awaited before the
+      // restart.
       const ended = node.crash(grace);
       return async () => {
         await ended;

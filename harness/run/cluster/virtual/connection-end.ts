@@ -75,6 +75,8 @@ export class VirtualEnd implements VirtualNode {
   }
 
   restart(): void {
+    // What the kernel has answered while the node was down is not the program's traffic.
+    this.machine.takeTraffic();
     this.recorder.opinions = this.recorder.createOpinions();
     this.recorder.openJournal(this.#simulation.now());
     this.#startRole();

@@ -46,7 +46,8 @@ export class VirtualRole {
     const onFailure = (thrown: unknown): void => scheduler.callHarness(() => this.#fail(thrown));
     this.#runtime = new RoleRuntime({
       onEvent: (event) => {
-        // The monotonic clock of a simulated process is its own, so the event needs the time of the simulation.
+        // The monotonic clock of a simulated process is its own, so the event needs the time of the
+        // simulation.
         const at = BigInt(Math.round(1e6 * queue.now()));
         this.#reportToHarness(() => recorder.recordEvent(opinions, { ...event, at }));
       },

@@ -44,7 +44,9 @@ export class SystemDriver {
     return this.call(async () => (await importUserModule(file)).default as System);
   }
 
-  /** Runs `work` in the driver's process. Settles between turns, so the code after it runs as flatline's own. */
+  /**
+   * Runs `work` in the driver's process. Settles between turns, so the code after it runs as flatline's own.
+   */
   call<T>(work: () => T | Promise<T>): Promise<T> {
     const { scheduler } = this.#simulation;
     return new Promise((resolve, reject) => {

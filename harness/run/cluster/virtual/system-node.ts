@@ -1,4 +1,7 @@
-/** One node of a system in virtual time. It starts, stops and restarts the node's processes as a live run does. */
+/**
+ * One node of a system in virtual time. It starts, stops and restarts the node's processes as a live run
+ * does.
+ */
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { env } from 'node:process';
 import type { Ms } from '../../../base/model.ts';
@@ -94,6 +97,8 @@ export class VirtualSystemNode implements VirtualNode {
   }
 
   restart(): Promise<void> {
+    // What the kernel has answered while the node was down is not the program's traffic.
+    this.machine.takeTraffic();
     // The journal is opened first, because peers may hear from the node before it is ready.
     this.#options.journals.reopen(this.#options.member.number);
     return this.start();

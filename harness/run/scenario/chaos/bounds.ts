@@ -27,7 +27,9 @@ export const FAULT_WINDOW_IN_BOUNDS = 4;
 /** The number of punctual heartbeats from which a detector's timeout is read. It fills the usual windows. */
 const PROBE_HEARTBEATS = 1000;
 
-/** The timeout, in intervals, that is assumed if a detector reveals none. It is that of `fixed` by default. */
+/**
+ * The timeout, in intervals, that is assumed if a detector reveals none. It is that of `fixed` by default.
+ */
 const FALLBACK_TIMEOUT_INTERVALS = 10;
 
 /** The allowance, in intervals, of a system whose settings suggest none. A judgement call. */

@@ -1,8 +1,10 @@
-/** One connection from a client to the server: a socket to each program, and two streams through Toxiproxy. */
+/**
+ * One connection from a client to the server: a socket to each program, and two streams through Toxiproxy.
+ */
 import type { Socket } from 'node:net';
 import type { ConnectionRole } from '../../../../catalogue/systems/connection/define.ts';
 import { RelayEndpoint } from './endpoint.ts';
-import { RelayedStream } from './stream.ts';
+import { RelayedStream, type StreamCondition } from './stream.ts';
 import { type MeteredTraffic, WireMeter } from './wire-meter.ts';
 
 export type ByRole<Value> = Readonly<Record<ConnectionRole, Value>>;
@@ -26,11 +28,6 @@ export class RelayedConnection {
     this.endpoints = { client: this.#createEndpoint('client'), server: this.#createEndpoint('server') };
   }
 
-  /** Whether the client has connected to the relay, and nothing has entered the proxy yet. */
-  get isPending(): boolean {
-    return this.#proxySockets.length === 0;
-  }
-
   attachProgram(role: ConnectionRole, socket: Socket): void {
     this.#meters[role].recordHandshake(role);
     this.endpoints[role].attach(socket);
@@ -51,10 +48,10 @@ export class RelayedConnection {
     this.#releaseIfOver();
   }
 
-  /** @param isHeld whether what each role sends is held back */
-  hold(isHeld: ByRole<boolean>): void {
-    this.#streams.client.setHeld(isHeld.client);
-    this.#streams.server.setHeld(isHeld.server);
+  /** @param conditions those of what each role sends */
+  setConditions(conditions: ByRole<StreamCondition>): void {
+    this.#streams.client.setCondition(conditions.client);
+    this.#streams.server.setCondition(conditions.server);
   }
 
   /** Sends an RST to both programs. Data in flight is lost. */
@@ -80,7 +77,10 @@ export class RelayedConnection {
     return new RelayEndpoint(this.#streams[role], this.#meters[role], () => this.#releaseIfOver());
   }
 
-  /** Toxiproxy can hang if a toxic is updated while it has data for a closed socket, so the streams drain first. */
+  /**
+   * Toxiproxy can hang if a toxic is updated while it has data for a closed socket, so the streams drain
+   * first.
+   */
   #releaseIfOver(): void {
     const areClosed = Object.values(this.endpoints).every(({ state }) => state === 'closed');
     const areDrained = Object.values(this.#streams).every(({ isDrained }) => isDrained);

@@ -3,10 +3,18 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { LinkRelay } from './link-relay.ts';
+import { UNIMPAIRED } from './stream.ts';
 
 const HOST = '127.0.0.1';
-const OPEN = { isHeld: { client: false, server: false }, isRefusing: false, isServerListening: true };
-const HELD = { ...OPEN, isHeld: { client: true, server: true } };
+const OPEN = {
+  streams: { client: UNIMPAIRED, server: UNIMPAIRED },
+  isRefusing: false,
+  isServerListening: true,
+};
+const HELD = {
+  ...OPEN,
+  streams: { client: { ...UNIMPAIRED, isHeld: true }, server: { ...UNIMPAIRED, isHeld: true } },
+};
 
 async function listen(onConnection) {
   const server = createServer({ allowHalfOpen: true }, onConnection).listen(0, HOST);
@@ -71,20 +79,27 @@ test('after a reset of both ends, a new connection works at once', async () => {
     .toEqual([['ECONNRESET'], ['ECONNRESET'], ['hello']]);
 });
 
-test('a partition holds data and a FIN, and the server never sees an attempt that was given up', async () => {
-  const { relay, accepted, dial, connectPair } = await openLink();
-  const { client, server } = await connectPair();
-  await relay.setCondition(HELD);
-  client.socket.end('held');
-  dial().socket.end('given up');
-  // Two handshakes of 112 bytes, two writes and two FINs.
-  await expect.poll(() => relay.read().traffic.client.wireBytes).toBe(2 * 112 + 4 * 52 + 12);
-  expect(server.seen).toEqual([]);
-  await relay.setCondition(OPEN);
-  await expect.poll(() => server.seen).toEqual(['held', 'FIN']);
-  await connectPair();
-  expect(accepted.map(({ seen }) => seen)).toEqual([['held', 'FIN'], []]);
-});
+// Only Linux tells a close from a half-close.
+test.runIf(process.platform === 'linux')(
+  'a partition holds data and FINs, and the server never sees an attempt that was given up',
+  async () => {
+    const { relay, accepted, dial, connectPair } = await openLink();
+    const { client, server } = await connectPair();
+    await relay.setCondition(HELD);
+    client.socket.end('held');
+    const givenUp = dial().socket;
+    givenUp.write('given up', () => givenUp.destroy());
+    dial().socket.end('request');
+    // Three handshakes of 112 bytes, three writes and three FINs.
+    await expect.poll(() => relay.read().traffic.client.wireBytes).toBe(3 * 112 + 6 * 52 + 19);
+    expect(server.seen).toEqual([]);
+    await relay.setCondition(OPEN);
+    await expect.poll(() => server.seen).toEqual(['held', 'FIN']);
+    await expect.poll(() => accepted[1]?.seen).toEqual(['request', 'FIN']);
+    await connectPair();
+    expect(accepted.map(({ seen }) => seen)).toEqual([['held', 'FIN'], ['request', 'FIN'], []]);
+  },
+);
 
 test('a connection is refused while the server is down', async () => {
   const { relay, dial } = await openLink();

@@ -1,13 +1,15 @@
 /**
  * The two relays of one client's link: client → relay → Toxiproxy → relay → server. Toxiproxy delays and
- * throttles the bytes. The relays do what needs TCP itself: RST, half-close, refusal and silence. They also count
- * the traffic below the user's code, and know the ports that the client's connections come from.
+ * throttles the bytes. The relays do what needs TCP itself: RST, half-close, refusal and silence. They also
+ * count the traffic below the user's code, and know the ports that the client's connections come from.
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import type { Ms } from '../../../../base/model.ts';
 import type { ConnectionRole } from '../../../../catalogue/systems/connection/define.ts';
+import { hasProgramClosed, type SocketAddresses } from '../socket-table.ts';
 import { type ByRole, RelayedConnection } from './connection.ts';
+import { type StreamCondition, UNIMPAIRED } from './stream.ts';
 import type { MeteredTraffic } from './wire-meter.ts';
 
 const HOST = '127.0.0.1';
@@ -23,17 +25,15 @@ export interface LinkPorts {
 }
 
 export interface LinkCondition {
-  /** Whether what each role sends is held back. */
-  readonly isHeld: ByRole<boolean>;
+  /** The condition of what each role sends. */
+  readonly streams: ByRole<StreamCondition>;
   readonly isRefusing: boolean;
   readonly isServerListening: boolean;
 }
 
 /** A socket of a program, as the kernel lists it. */
-export interface ProgramSocket {
+interface ProgramSocket extends SocketAddresses {
   readonly role: ConnectionRole;
-  readonly localPort: number;
-  readonly remotePort: number;
 }
 
 export interface LinkReading {
@@ -52,16 +52,20 @@ export class LinkRelay {
     client: { messages: 0, payloadBytes: 0, wireBytes: 0 },
     server: { messages: 0, payloadBytes: 0, wireBytes: 0 },
   };
+  /** The numbers of the connections that wait for the end of a silence. */
+  readonly #unansweredAttempts: number[] = [];
   #ports: LinkPorts | undefined;
   #condition: LinkCondition = {
-    isHeld: { client: false, server: false },
+    streams: { client: UNIMPAIRED, server: UNIMPAIRED },
     isRefusing: false,
     isServerListening: false,
   };
   #connectionCount = 0;
   #longestLag: Ms = 0;
 
-  /** Returns the port that the proxy must forward to. The link refuses connections until the server listens. */
+  /**
+   * Returns the port that the proxy must forward to. The link refuses connections until the server listens.
+   */
   async open(ports: LinkPorts): Promise<number> {
     this.#ports = ports;
     await listen(this.#fromProxy, 0);
@@ -71,15 +75,13 @@ export class LinkRelay {
   /** The caller must wait for one call before it makes the next. */
   async setCondition(condition: LinkCondition): Promise<void> {
     this.#condition = condition;
-    const { isHeld, isRefusing, isServerListening } = condition;
+    const { streams, isRefusing, isServerListening } = condition;
     // On a silent link, the client cannot learn that the server is down.
     const accepts = !isRefusing && (isServerListening || this.#isSilent);
     if (!accepts && this.#fromClient.listening) this.#fromClient.close();
     if (isRefusing) this.reset();
-    for (const [number, connection] of this.#connections) {
-      connection.hold(isHeld);
-      if (connection.isPending) this.#forwardUnlessSilent(number, connection);
-    }
+    for (const connection of this.#connections.values()) connection.setConditions(streams);
+    if (!this.#isSilent) this.#resumeAttempts();
     if (accepts && !this.#fromClient.listening) await listen(this.#fromClient, this.#ports!.client);
   }
 
@@ -127,24 +129,48 @@ export class LinkRelay {
   }
 
   get #isSilent(): boolean {
-    return this.#condition.isHeld.client || this.#condition.isHeld.server;
+    return Object.values(this.#condition.streams).some(({ isHeld }) => isHeld);
   }
 
   #acceptClient(socket: Socket): void {
     const number = this.#connectionCount++;
     const connection = new RelayedConnection(this.#traffic, () => this.#connections.delete(number));
     this.#connections.set(number, connection);
-    connection.hold(this.#condition.isHeld);
+    connection.setConditions(this.#condition.streams);
     connection.attachProgram('client', socket);
-    this.#forwardUnlessSilent(number, connection);
+    this.#shakeHands(number);
   }
 
-  /** No handshake completes on a silent link, so the server never sees an attempt that was given up meanwhile. */
-  #forwardUnlessSilent(number: number, connection: RelayedConnection): void {
-    if (this.#isSilent) return;
-    const { client } = connection.endpoints;
-    if (client.hasFinished || client.state !== 'connected') {
-      connection.reset();
+  /**
+   * The client's kernel has connected to the relay at once. On a network, its first data would leave one
+   * round trip later, and not at all while the link is silent.
+   */
+  #shakeHands(number: number): void {
+    const { client, server } = this.#condition.streams;
+    const roundTrip = client.delay + server.delay;
+    if (roundTrip === 0 || this.#isSilent) this.#forwardUnlessSilent(number);
+    else setTimeout(() => this.#forwardUnlessSilent(number), roundTrip);
+  }
+
+  /** The server never sees an attempt that was given up during the silence. */
+  #resumeAttempts(): void {
+    for (const number of this.#unansweredAttempts.splice(0)) {
+      const connection = this.#connections.get(number);
+      const { hasFinished, socket } = connection?.endpoints.client ?? {};
+      const ofClient = { localPort: socket?.remotePort ?? 0, remotePort: this.#ports!.client };
+      if (hasFinished && hasProgramClosed(ofClient)) connection!.reset();
+      else this.#shakeHands(number);
+    }
+  }
+
+  #forwardUnlessSilent(number: number): void {
+    const connection = this.#connections.get(number);
+    if (connection?.endpoints.client.state !== 'connected') {
+      connection?.reset();
+      return;
+    }
+    if (this.#isSilent) {
+      this.#unansweredAttempts.push(number);
       return;
     }
     const toProxy = connect({ ...SOCKET_OPTIONS, host: HOST, port: this.#ports!.proxy });

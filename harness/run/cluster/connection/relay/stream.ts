@@ -1,13 +1,32 @@
 /**
  * One direction of a relayed connection, on its way through Toxiproxy. Toxiproxy turns an RST into a FIN, and
- * closes both directions on a FIN. So each of them travels as a placeholder byte, which is delayed like the data
- * before it, and whose meaning is looked up by its position.
+ * closes both directions on a FIN. So each of them travels as a placeholder byte, which is delayed like the
+ * data before it, and whose meaning is looked up by its position.
  */
 import type { Socket } from 'node:net';
+import type { Ms } from '../../../../base/model.ts';
 
 export type CloseSignal = 'fin' | 'reset';
 
 const PLACEHOLDER = Buffer.alloc(1);
+
+/** How the faults of a link treat one direction. */
+export interface StreamCondition {
+  /** A held stream keeps what it has not sent yet. What is already under way still arrives. */
+  readonly isHeld: boolean;
+  readonly delay: Ms;
+  /** The bandwidth limit. */
+  readonly bytesPerMs: number | undefined;
+}
+
+export const UNIMPAIRED: StreamCondition = { isHeld: false, delay: 0, bytesPerMs: undefined };
+
+/**
+ * Under a bandwidth limit, a write enters the proxy in pieces that take this long, and two pieces wait there
+ * at most. The rest stays here, as in the sender's kernel, where a partition, a reset or a power cut can stop
+ * it.
+ */
+const PIECE_TIME_MS: Ms = 100;
 
 interface StreamReceiver {
   onData(data: Buffer): void;
@@ -16,12 +35,12 @@ interface StreamReceiver {
 
 export class RelayedStream {
   readonly #receiver: StreamReceiver;
-  /** What waits for the proxy's socket, or for the end of a partition. */
+  /** What waits for the proxy's socket, for the end of a partition, or for its turn on a slow link. */
   #waiting: (Buffer | CloseSignal)[] = [];
   /** The signals that are in the proxy, in order. */
   readonly #signals: { readonly position: number; readonly signal: CloseSignal }[] = [];
   #toProxy: Socket | undefined;
-  #isHeld = false;
+  #condition = UNIMPAIRED;
   #writtenBytes = 0;
   #arrivedBytes = 0;
 
@@ -35,6 +54,8 @@ export class RelayedStream {
   }
 
   send(item: Buffer | CloseSignal): void {
+    // An RST does not wait behind the send buffer.
+    if (item === 'reset' && this.#condition.bytesPerMs !== undefined) this.discardWaiting();
     this.#waiting.push(item);
     this.#flush();
   }
@@ -45,9 +66,8 @@ export class RelayedStream {
     this.#flush();
   }
 
-  /** A held stream keeps what is sent from now on. What is already under way still arrives. */
-  setHeld(isHeld: boolean): void {
-    this.#isHeld = isHeld;
+  setCondition(condition: StreamCondition): void {
+    this.#condition = condition;
     this.#flush();
   }
 
@@ -72,16 +92,24 @@ export class RelayedStream {
         offset += PLACEHOLDER.length;
       }
     }
+    this.#flush();
   }
 
   #flush(): void {
-    if (!this.#toProxy || this.#isHeld) return;
-    for (const item of this.#waiting.splice(0)) {
-      const isSignal = typeof item === 'string';
-      if (isSignal) this.#signals.push({ position: this.#writtenBytes, signal: item });
-      const bytes = isSignal ? PLACEHOLDER : item;
-      this.#writtenBytes += bytes.length;
-      this.#toProxy.write(bytes);
+    const { isHeld, delay, bytesPerMs = Infinity } = this.#condition;
+    if (!this.#toProxy || isHeld) return;
+    const pieceBytes = Math.ceil(bytesPerMs * PIECE_TIME_MS);
+    const maxBytesInProxy = bytesPerMs * (delay + PIECE_TIME_MS);
+    let taken = 0;
+    while (taken < this.#waiting.length && this.#writtenBytes - this.#arrivedBytes <= maxBytesInProxy) {
+      const item = this.#waiting[taken]!;
+      if (typeof item === 'string') this.#signals.push({ position: this.#writtenBytes, signal: item });
+      const bytes = typeof item === 'string' ? PLACEHOLDER : item;
+      if (bytes.length > pieceBytes) this.#waiting[taken] = bytes.subarray(pieceBytes);
+      else taken++;
+      this.#writtenBytes += Math.min(bytes.length, pieceBytes);
+      this.#toProxy.write(bytes.subarray(0, pieceBytes));
     }
+    this.#waiting.splice(0, taken);
   }
 }

@@ -1,4 +1,6 @@
-/** The entry point of the thread that runs the relays of all links, so that scoring cannot delay their data. */
+/**
+ * The entry point of the thread that runs the relays of all links, so that scoring cannot delay their data.
+ */
 import { parentPort } from 'node:worker_threads';
 import type { Ms } from '../../../../base/model.ts';
 import { getErrorMessage } from '../../../../base/util/errors.ts';

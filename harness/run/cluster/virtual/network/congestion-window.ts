@@ -1,6 +1,6 @@
 /**
- * Reno's congestion control (RFC 5681). As in Linux, the window counts segments of any size, so after a timeout
- * even a small write waits for the next acknowledgement.
+ * Reno's congestion control (RFC 5681). As in Linux, the window counts segments of any size, so after a
+ * timeout even a small write waits for the next acknowledgement.
  */
 import type { Ms } from '../../../../base/model.ts';
 

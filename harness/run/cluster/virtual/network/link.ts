@@ -43,8 +43,8 @@ export class VirtualLink extends NetworkEvent {
   readonly #jitterRandom: Rng;
   readonly #impaired: PacketQueue<VirtualPacket>;
   /**
-   * The path of bare ACKs while the bandwidth is limited. They skip its queue, as in a router that prioritises
-   * them, so that a backlog in one direction does not stall the other.
+   * The path of bare ACKs while the bandwidth is limited. They skip its queue, as in a router that
+   * prioritises them, so that a backlog in one direction does not stall the other.
    */
   readonly #prioritised: PacketQueue<VirtualPacket>;
   readonly #impairments = new Set<LinkImpairment>();

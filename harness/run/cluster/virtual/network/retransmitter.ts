@@ -1,4 +1,6 @@
-/** The timers of a TCP sender: for retransmissions, tail loss probes, reordered segments and window probes. */
+/**
+ * The timers of a TCP sender: for retransmissions, tail loss probes, reordered segments and window probes.
+ */
 import type { Ms } from '../../../../base/model.ts';
 import { KernelTimer, type TimerHost } from './kernel-timer.ts';
 import { RetransmissionTimeout } from './retransmission-timeout.ts';
@@ -102,7 +104,10 @@ export class TcpRetransmitter {
     }
   }
 
-  /** A `hold` partition loses nothing and leaves sockets open, as a proxy does that acknowledges what it holds. */
+  /**
+   * A `hold` partition loses nothing and leaves sockets open, as a proxy does that acknowledges what it
+   * holds.
+   */
   #waitForHeal(): void {
     this.#timeout.backOff();
     this.#timeout.clearWaited();

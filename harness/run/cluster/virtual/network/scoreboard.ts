@@ -126,7 +126,9 @@ export class Scoreboard {
     for (const segment of this.#segments) if (segment.state !== 'delivered') this.#setState(segment, state);
   }
 
-  /** Returns the first lost segment for retransmission, merged with small successors (`tcp_retrans_collapse`). */
+  /**
+   * Returns the first lost segment for retransmission, merged with small successors (`tcp_retrans_collapse`).
+   */
   takeFirstLost(now: Ms): SentSegment {
     const index = this.#segments.findIndex(({ state }) => state === 'lost');
     const segment = this.#segments[index]!;

@@ -6,8 +6,8 @@ import { Scoreboard, type SentSegment } from './scoreboard.ts';
 import { SendBuffer } from './send-buffer.ts';
 
 /**
- * Linux sizes the send buffer by the congestion window (`tcp_sndbuf_expand`). Measured: a new connection, with
- * its window of 10 segments, takes 70 kB in writes of 1 kB.
+ * Linux sizes the send buffer by the congestion window (`tcp_sndbuf_expand`). Measured: a new connection,
+ * with its window of 10 segments, takes 70 kB in writes of 1 kB.
  */
 const SEND_BUFFER_BYTES_PER_SEGMENT = 7000;
 /** A judgement call: twice the receive buffer, which does not grow. Linux allows 4 MB. */
@@ -160,7 +160,9 @@ export class TcpSender {
     this.flush();
   }
 
-  /** Linux uses Minshall's variant: a small segment waits only while an earlier small one is unacknowledged. */
+  /**
+   * Linux uses Minshall's variant: a small segment waits only while an earlier small one is unacknowledged.
+   */
   #isDelayedByNagle(): boolean {
     if (this.hasNoDelay || this.#isFinished) return false;
     return this.#buffer.end - this.#sentEnd < MAX_SEGMENT_BYTES && this.#smallSegmentEnd > this.#acknowledged;

@@ -159,7 +159,9 @@ describe('the timers of Linux', () => {
 });
 
 describe('small writes', () => {
-  /** Returns how long the second of two writes takes, to a peer that has answered an earlier request at once. */
+  /**
+   * Returns how long the second of two writes takes, to a peer that has answered an earlier request at once.
+   */
   function measureSecondWrite(hasNoDelay: boolean): number {
     const { net, client, server } = establish();
     const reader = new StreamReader(server);

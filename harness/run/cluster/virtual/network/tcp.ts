@@ -121,7 +121,9 @@ export class TcpConnection {
     this.#flush();
   }
 
-  /** Closes the socket. The kernel delivers the data that it has taken, unless unread input forces a reset. */
+  /**
+   * Closes the socket. The kernel delivers the data that it has taken, unless unread input forces a reset.
+   */
   close(): void {
     if (!this.isEstablished || this.#receiver.hasUnreadData) {
       this.reset();
@@ -233,7 +235,8 @@ export class TcpConnection {
   /** Takes a packet that needs an acknowledgement. Only that of new data in order may be delayed. */
   #takeInput(packet: TcpPacket): void {
     const { kind, sequence, data, sentAt } = packet;
-    // The echo is that of the oldest unacknowledged segment, so that round trips include the delay (RFC 7323).
+    // The echo is that of the oldest unacknowledged segment, so that round trips include the delay (RFC
+    // 7323).
     if (sequence <= this.#lastAckSent) this.#echo = Math.max(this.#echo, sentAt);
     const isInOrder = sequence === this.#receiver.expected && !this.#receiver.hasGap;
     if (kind === 'data' || kind === 'fin') this.#receiver.take(packet);

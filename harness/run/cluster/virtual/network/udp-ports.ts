@@ -18,7 +18,9 @@ export class UdpPorts {
   readonly #everBound = new Set<number>();
   readonly #strayCounts = new Map<number, number>();
 
-  /** The undelivered datagrams of each port that was never bound. Other ports miss some while a node restarts. */
+  /**
+   * The undelivered datagrams of each port that was never bound. Other ports miss some while a node restarts.
+   */
   get strayCounts(): ReadonlyMap<number, number> {
     return this.#strayCounts;
   }

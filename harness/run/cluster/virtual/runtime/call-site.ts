@@ -42,7 +42,9 @@ export function locateProgram(site: CallSite): string | undefined {
   return listLocations(site).find((location) => !location.startsWith('node:') && !isInSimulator(location));
 }
 
-/** Whether an error is a bug of the simulator. The errors that it gives to programs on purpose have a code. */
+/**
+ * Whether an error is a bug of the simulator. The errors that it gives to programs on purpose have a code.
+ */
 export function isSimulatorBug(error: unknown): boolean {
   if (!(error instanceof Error) || 'code' in error) return false;
   const [innermost] = listLocations(error);

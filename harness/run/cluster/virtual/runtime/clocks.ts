@@ -8,7 +8,9 @@ import type { VirtualProcess } from './process.ts';
 import { refuse } from './refuse.ts';
 import { REAL_CLOCK, warnOfUse } from './unsimulated.ts';
 
-/** The clock does not advance within a turn, so a loop that waits for the clock never ends. A judgement call. */
+/**
+ * The clock does not advance within a turn, so a loop that waits for the clock never ends. A judgement call.
+ */
 const MAX_CLOCK_READS_PER_TURN = 1_000_000;
 const NANOSECONDS_PER_SECOND = 1e9;
 

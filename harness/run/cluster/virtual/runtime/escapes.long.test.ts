@@ -1,4 +1,6 @@
-/** Programs that try to leave the simulation are refused, and reach none of the real listeners set up here. */
+/**
+ * Programs that try to leave the simulation are refused, and reach none of the real listeners set up here.
+ */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -10,7 +10,9 @@ const MAX_PROBES = 127;
 /** What libuv sets if the program passes a delay only. */
 const LIBUV_INTERVAL_SECONDS = 1;
 const LIBUV_PROBES = 10;
-/** The delay with which `uv__stream_open` turns keepalive on, if it was asked for before the socket existed. */
+/**
+ * The delay with which `uv__stream_open` turns keepalive on, if it was asked for before the socket existed.
+ */
 const LIBUV_EARLY_IDLE_SECONDS = 60;
 
 export class KeepAliveOptions {
@@ -22,15 +24,17 @@ export class KeepAliveOptions {
     return this.#isOn ? this.#settings : undefined;
   }
 
-  /** Follows a call on a handle that is neither bound nor connecting, of which libuv keeps only the switch. */
+  /**
+   * Follows a call on a handle that is neither bound nor connecting, of which libuv keeps only the switch.
+   */
   setBeforeOpening(isOn: boolean): void {
     this.#settings = KERNEL_DEFAULTS;
     this.set(isOn, LIBUV_EARLY_IDLE_SECONDS);
   }
 
   /**
-   * Follows `uv__tcp_keepalive`, which sets one option after another and stops at an invalid one. A delay of 0
-   * therefore turns keepalive on with the earlier settings.
+   * Follows `uv__tcp_keepalive`, which sets one option after another and stops at an invalid one. A delay of
+   * 0 therefore turns keepalive on with the earlier settings.
    */
   set(
     isOn: boolean,

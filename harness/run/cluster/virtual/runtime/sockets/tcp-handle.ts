@@ -1,6 +1,7 @@
 /**
- * The handle below `net.Socket` and `net.Server`, in place of libuv's. It extends `JSStream`, a C++ stream that
- * JavaScript feeds, so TLS, HTTP/2 and the HTTP parser accept it. Node.js dictates the names of its methods.
+ * The handle below `net.Socket` and `net.Server`, in place of libuv's. It extends `JSStream`, a C++ stream
+ * that JavaScript feeds, so TLS, HTTP/2 and the HTTP parser accept it. Node.js dictates the names of its
+ * methods.
  */
 import type { TcpConnection } from '../../network/tcp.ts';
 import { internalBinding, requireInternal } from '../internals.ts';
@@ -168,7 +169,9 @@ export class TcpHandle extends JSStream {
     });
   }
 
-  /** Reports one event, in libuv's order. The next one waits until the program's ticks and promises have run. */
+  /**
+   * Reports one event, in libuv's order. The next one waits until the program's ticks and promises have run.
+   */
   #poll(connection: TcpConnection): void {
     const deliver = this.#findNextEvent(connection);
     if (!deliver) return;
