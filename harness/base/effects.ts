@@ -90,6 +90,13 @@ export function getSendingNode(effect: FaultEffect): NodeId | undefined {
   return effect.kind === 'traffic' ? effect.node : undefined;
 }
 
+/** Returns the step of a node's wall clock, or undefined for other effects. */
+export function getWallClockStep(
+  effect: FaultEffect,
+): { readonly node: NodeId; readonly by: Ms } | undefined {
+  return effect.kind === 'wall-clock' ? effect : undefined;
+}
+
 /** Returns the node in which an effect kills a single process, or undefined for other effects. */
 export function getNodeWithKilledProcess(effect: FaultEffect): NodeId | undefined {
   return effect.kind === 'process' ? effect.node : undefined;

@@ -31,6 +31,7 @@ import { buildResult } from './build-result.ts';
 import { mergeShrunkFailures } from './chaos/shrunk.ts';
 import { runTrialsInRounds } from './cluster/trials.ts';
 import { decideExitCode, findRunError } from './exit-code.ts';
+import { mergeFailures } from './failures/merge-failures.ts';
 import { measureOverhead } from './measure-overhead.ts';
 import { findRunsToMerge, loadRecordedScenarios, NO_RESULT_MESSAGE, type RunToMerge } from './recover.ts';
 import type { RunOutcome } from './request.ts';
@@ -107,9 +108,11 @@ export async function mergeRuns({ folders, out, name, stop, say }: MergeRequest)
       parts.flatMap((part) => part.result?.shrunk ?? []),
       run.folder,
     );
+    const failures = mergeFailures(parts, shrunk, run.folder);
     const result: Result = {
       ...buildResult(manifest, { scenarios: scored, pooled }, mergeEndings(parts), run.folder),
       ...(shrunk.length > 0 && { shrunk }),
+      ...(failures.length > 0 && { failures }),
     };
     const failure = failedPartError(result) ?? findRunError(result);
     const measured = await measureOverhead(

@@ -33,6 +33,8 @@ export interface RunRequest {
   readonly unsaved?: boolean;
   /** Keeps the logs of real systems for all trials (default: only for trials that went wrong). */
   readonly keepLogs?: boolean | undefined;
+  /** Whether event logs show the start of each message. */
+  readonly keepPayloads?: boolean | undefined;
   /** The signal that is aborted when the user stops the run. */
   readonly stop: AbortSignal;
   readonly progress: Progress;

@@ -87,7 +87,7 @@ async function openScenarios(
 async function runBatch(
   batch: readonly PlannedScenario[],
   running: readonly RunningScenario[],
-  { workers, keepLogs, stop, progress }: RunRequest,
+  { workers, keepLogs, keepPayloads, stop, progress }: RunRequest,
   installed: InstalledPrograms,
   folder: string,
   onSkip: SkipHandler | undefined,
@@ -112,7 +112,7 @@ async function runBatch(
     },
   };
   try {
-    const { failure } = await runOnCluster(cluster, trials, installed, keepLogs, folder);
+    const { failure } = await runOnCluster(cluster, trials, installed, { keepLogs, keepPayloads }, folder);
     return failure;
   } catch (error) {
     const wasInterruptedAtStartup = !hasBegun && (await waitForPossibleInterrupt(stop));
@@ -135,7 +135,7 @@ async function runOnCluster(
   cluster: ClusterKind,
   trials: RunTrialsRequest,
   { toxiproxy, programs }: InstalledPrograms,
-  keepLogs: boolean | undefined,
+  kept: Pick<RunRequest, 'keepLogs' | 'keepPayloads'>,
   folder: string,
 ): Promise<{ readonly failure?: FlatlineError | undefined }> {
   switch (cluster) {
@@ -148,14 +148,14 @@ async function runOnCluster(
     case 'real': {
       if (trials.scenarios.some(runsInVirtualTime)) {
         const { runVirtualTrials } = await import('./cluster/virtual/run-trials.ts');
-        return runVirtualTrials({ ...trials, keepLogs }, folder);
+        return runVirtualTrials({ ...trials, ...kept }, folder);
       }
       if (trials.scenarios.some(testsConnectionSystems)) {
         const { runConnectionTrials } = await import('./cluster/connection/run-trials.ts');
-        return runConnectionTrials({ ...trials, toxiproxy: toxiproxy!, keepLogs }, folder);
+        return runConnectionTrials({ ...trials, toxiproxy: toxiproxy!, ...kept }, folder);
       }
       const { runRealSystemTrials } = await import('./cluster/real/run-trials.ts');
-      return runRealSystemTrials({ ...trials, programs: programs!, keepLogs }, folder);
+      return runRealSystemTrials({ ...trials, programs: programs!, ...kept }, folder);
     }
   }
 }

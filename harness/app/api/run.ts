@@ -14,6 +14,7 @@ import { normalizeRequestedSystems } from '../../judge/candidates/real-systems.t
 import { type DetectorInput, parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { thresholdsSchema } from '../../judge/scoring/checks/thresholds.ts';
 import { omitShrunkFile } from '../../run/chaos/shrunk.ts';
+import { omitFailureFiles } from '../../run/failures/distinct.ts';
 import { runPlanned } from '../../run/run.ts';
 import { describeLengthenedCrashes } from '../../run/scenario/at-interval.ts';
 import { collectSettingsWarnings } from '../../run/scenario/load.ts';
@@ -73,6 +74,8 @@ export interface RunOptions {
    * error or missed a failover, not for a failed check).
    */
   readonly keepLogs?: boolean | undefined;
+  /** With `system`: show the first 64 characters of each message in timelines (default: only sizes). */
+  readonly keepPayloads?: boolean | undefined;
   /**
    * A trace or a list of regions. With a trace, the links replay the delay and loss around its longest gap.
    * With regions, such as `'azure:eastus,westeurope'` or `'my-sites.csv:berlin,paris'`, the nodes are placed
@@ -203,6 +206,7 @@ export async function runFromOptions(options: RunOptions): Promise<RunResult> {
           workers,
           inconclusive,
           keepLogs: parsed.keepLogs,
+          keepPayloads: parsed.keepPayloads,
           out: folder,
           name,
           stop,
@@ -223,8 +227,12 @@ export async function runFromOptions(options: RunOptions): Promise<RunResult> {
     const labels = await resolveRowLabels(selected.scenarios, parsed.detectors ?? [], detectors, systems);
     // Without `out`, the run's directory is deleted. Drop the result's `report` key, which holds a `flatline
     // report` command for that directory.
-    const { report: _, shrunk, ...rest } = result;
-    const unsaved = { ...rest, ...(shrunk && { shrunk: shrunk.map(omitShrunkFile) }) };
+    const { report: _, shrunk, failures, ...rest } = result;
+    const unsaved = {
+      ...rest,
+      ...(shrunk && { shrunk: shrunk.map(omitShrunkFile) }),
+      ...(failures && { failures: failures.map((found) => omitFailureFiles(found, result)) }),
+    };
     return out === undefined
       ? new RunResult(unsaved, labels, undefined, measured)
       : new RunResult(result, labels, saved.folder, measured);

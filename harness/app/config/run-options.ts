@@ -136,7 +136,14 @@ export const runOptionDefinitions = {
   keepLogs: {
     flag: [
       '--keep-logs',
-      'with --system: keep the node logs of every trial (default: only for trials that ended with an error or missed a failover, not for a failed check)',
+      'with --system: keep the node logs of every trial and the event log of every live connection trial (default: node logs only for trials that ended with an error or missed a failover, and event logs only for failed trials)',
+    ],
+    code: z.boolean(),
+  },
+  keepPayloads: {
+    flag: [
+      '--keep-payloads',
+      'with --system: show the first 64 characters of each message in event logs and timelines, without what looks like a secret (default: only sizes)',
     ],
     code: z.boolean(),
   },

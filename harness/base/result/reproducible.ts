@@ -11,8 +11,9 @@ export const NON_REPRODUCIBLE_KEYS = [
   'simulationSpeed',
   'parts',
   'report',
-  // The paths of shrunk failures contain the ID of the run.
+  // The paths of shrunk failures contain the ID of the run, and a failure's command names such a path.
   'shrunk',
+  'failures',
 ] as const;
 
 /**

@@ -78,3 +78,8 @@ export function testsConnectionSystems({ candidates }: Pick<PlannedScenario, 'ca
 export function runsInVirtualTime({ candidates }: Pick<PlannedScenario, 'candidates'>): boolean {
   return candidates.some(({ pattern }) => isInVirtualTime(pattern));
 }
+
+/** Whether the trials of a scenario can have event logs, as connection systems and programs in virtual time do. */
+export function hasEventLogs(planned: Pick<PlannedScenario, 'candidates'>): boolean {
+  return testsConnectionSystems(planned) || runsInVirtualTime(planned);
+}

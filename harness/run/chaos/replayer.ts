@@ -2,7 +2,7 @@
 import type { TrialPlan } from '../../base/model.ts';
 import { isInVirtualTime } from '../../base/subject.ts';
 import { asFlatlineError, EXIT_CODES } from '../../base/util/errors.ts';
-import type { RecordedTrial } from '../../trace/trace.ts';
+import type { LoggedTrial, RecordedTrial } from '../../trace/trace.ts';
 import { omitLogPath } from '../cluster/failure-text.ts';
 import { simulateTrial } from '../cluster/simulated/simulate.ts';
 import type { VirtualTrialPool } from '../cluster/virtual/pool.ts';
@@ -28,15 +28,27 @@ export class TrialReplayer {
     return { trial };
   }
 
+  /** Returns undefined if the trial cannot be replayed. Call this only for programs in virtual time. */
+  async replayWithEventLog(plan: TrialPlan, keepsPayloads: boolean): Promise<LoggedTrial | undefined> {
+    const logged = await (await this.#openPool()).replayWithEventLog(plan, keepsPayloads);
+    this.#stop.throwIfAborted();
+    return logged;
+  }
+
   async close(): Promise<void> {
     await this.#pool?.close();
   }
 
-  async #replayPrograms(plan: TrialPlan): Promise<ReplayOutcome> {
+  async #openPool(): Promise<VirtualTrialPool> {
     const { VirtualTrialPool } = await import('../cluster/virtual/pool.ts');
     this.#pool ??= await VirtualTrialPool.open({ jobs: 1, stop: this.#stop });
+    return this.#pool;
+  }
+
+  async #replayPrograms(plan: TrialPlan): Promise<ReplayOutcome> {
+    const pool = await this.#openPool();
     try {
-      return { trial: await this.#pool.simulateTrial(plan) };
+      return { trial: await pool.simulateTrial(plan) };
     } catch (thrown) {
       const { code, exit, message } = asFlatlineError(thrown);
       if (code !== 'detector-failed' && exit !== EXIT_CODES.invalid) throw thrown;

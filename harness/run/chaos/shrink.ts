@@ -10,8 +10,9 @@ import { runsInVirtualTime } from '../../judge/candidates/connection-systems.ts'
 import { ScenarioTraceReader, scenarioTracePath } from '../../trace/run-traces.ts';
 import type { RunRequest } from '../request.ts';
 import { toFaultInput } from '../scenario/chaos/replay.ts';
-import { type FailedTrial, reduceFailedTrial } from './reduce.ts';
-import { TrialReplayer } from './replayer.ts';
+import { CauseFinder, type CauseTools, type FoundCause, type FoundFailure } from './causes.ts';
+import { reduceFailedTrial } from './reduce.ts';
+import type { TrialReplayer } from './replayer.ts';
 import { saveVerifiedScenario } from './save.ts';
 import { getShrunkFileName, isSameFailure, MAX_SHRUNK_FAILURES } from './shrunk.ts';
 import { createViolationFinder, getViolationKind } from './violations.ts';
@@ -21,8 +22,8 @@ const MAX_REDUCTIONS = 2 * MAX_SHRUNK_FAILURES;
 /** The failed trials to keep for each configuration and rule. A judgement call that limits memory. */
 const MAX_TRIALS_PER_KIND = 50;
 
-interface FoundFailure extends FailedTrial {
-  readonly planned: PlannedScenario;
+interface ShrinkingTools extends CauseTools {
+  readonly replayer: TrialReplayer;
 }
 
 /**
@@ -33,23 +34,30 @@ export async function shrinkChaosFailures(
   { scenarios, stop, progress }: RunRequest,
   result: Result,
   folder: string,
+  tools: ShrinkingTools,
 ): Promise<ShrunkFailure[]> {
+  const { replayer } = tools;
   const shrunk: ShrunkFailure[] = [];
-  const replayer = new TrialReplayer(stop);
+  const causes = new CauseFinder(result, tools);
+  const isKnown = (found: FoundFailure, cause: FoundCause): boolean => {
+    if (cause.kind !== 'undiagnosed') return cause.kind === 'known';
+    // A trial that has all the kinds of fault of a known failure most likely repeats that failure.
+    return shrunk.some((known) => isSameFailure(known, describeFailure(found)));
+  };
   const shrinkAll = async (): Promise<void> => {
     let reductions = 0;
     for (const found of await listFailures(scenarios, result, folder, stop)) {
       if (shrunk.length === MAX_SHRUNK_FAILURES || reductions === MAX_REDUCTIONS) return;
-      // A trial that has all the kinds of fault of a known failure most likely repeats that failure.
-      if (shrunk.some((known) => isSameFailure(known, describeFailure(found)))) continue;
+      if (isKnown(found, await causes.screen(found))) continue;
       reductions++;
       const { planned, violation } = found;
       const trial = getTrialNumber(found.plan);
       const name = `trial ${trial} of ${planned.title} for ${violation.candidate.label}`;
       progress.log(`shrinking ${name}`);
       const { plan, isPartial } = await reduceFailedTrial(planned, found, replayer);
-      const reduced = describeFailure({ ...found, plan });
-      if (shrunk.some((known) => isSameFailure(known, reduced))) continue;
+      const reduced = { ...found, plan };
+      const cause = await causes.find(reduced);
+      if (isKnown(reduced, cause)) continue;
 
       const place = { folder, name: getShrunkFileName(shrunk.length) };
       const saved = await saveVerifiedScenario({ plan, violation }, place, replayer);
@@ -57,16 +65,21 @@ export async function shrinkChaosFailures(
         progress.log(`${name} does not fail in the same way when it is replayed`);
         continue;
       }
+      causes.add(reduced, cause, { shrunk: shrunk.length, reproduce: saved.replay ?? planned.again });
       const originalFaultCount = found.plan.chaos!.faults.length;
-      shrunk.push({ ...reduced, trial, originalFaultCount, ...(isPartial && { isPartial }), ...saved });
+      shrunk.push({
+        ...describeFailure(reduced),
+        trial,
+        originalFaultCount,
+        ...(isPartial && { isPartial }),
+        ...saved,
+      });
     }
   };
   try {
     await shrinkAll();
   } catch (error) {
     if (!stop.aborted) progress.log(`cannot shrink the failure: ${getErrorMessage(error)}`);
-  } finally {
-    await replayer.close();
   }
   return shrunk;
 }

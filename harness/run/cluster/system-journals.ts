@@ -18,11 +18,14 @@ import {
 } from '../../trace/journal.ts';
 import { appendLogPath } from './failure-text.ts';
 
+type OpinionListener = (observer: string, peer: string, state: OpinionState) => void;
+
 export class SystemJournals {
   readonly #members: readonly Member[];
   readonly #run: RealSystemDefinition;
   readonly #folder: string;
   readonly #opinions: LogOpinionTracker;
+  readonly #onOpinion: OpinionListener | undefined;
   readonly #journals = new Map<number, JournalWriter>();
   readonly #incarnations = new Map<number, number>();
   /**
@@ -45,7 +48,8 @@ export class SystemJournals {
   #clock: Pick<Clock, 'now'> | undefined;
 
   /** @param folder The trial's directory. */
-  constructor(system: System, members: readonly Member[], folder: string) {
+  constructor(system: System, members: readonly Member[], folder: string, onOpinion?: OpinionListener) {
+    this.#onOpinion = onOpinion;
     this.#members = members;
     this.#run = system.run!;
     this.#folder = folder;
@@ -154,6 +158,7 @@ export class SystemJournals {
     for (const { about, state } of changes) {
       const distrusted = this.#distrusted.get(observer) ?? new Map<number, OpinionState>();
       this.#distrusted.set(observer, distrusted);
+      this.#onOpinion?.(this.#members[observer - 1]!.name, this.#members[about - 1]!.name, state);
       if (state === 'trust') distrusted.delete(about);
       else distrusted.set(about, state);
       this.#recordOpinion(observer, about, state);

@@ -15,6 +15,7 @@ export type RequestedScenario = RunTrialsRequest['scenarios'][number];
 
 export interface DrivenTrialsRequest extends RunTrialsRequest {
   readonly keepLogs?: boolean | undefined;
+  readonly keepPayloads?: boolean | undefined;
 }
 
 export interface DrivenTrialsOutcome {

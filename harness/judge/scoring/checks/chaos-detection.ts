@@ -39,7 +39,17 @@ export function judgeChaosDetection(
       isExercised = true;
       const trusted = pair.opinion.spans('trust', from, span.until);
       const tooLong = trusted.find((trust) => trust.until - trust.from > bound);
-      if (tooLong) return { violation: describeLateDetection(trial, pair, tooLong, span) };
+      if (!tooLong) continue;
+      return {
+        violation: describeLateDetection(trial, pair, tooLong, span),
+        symptom: {
+          kind: 'missed-detection',
+          node: link.to,
+          peer: link.from,
+          since: tooLong.from,
+          at: tooLong.from + bound,
+        },
+      };
     }
   }
   return isExercised ? { violation: undefined } : undefined;

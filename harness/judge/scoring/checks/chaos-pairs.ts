@@ -1,5 +1,6 @@
 /** What the rules of a chaos search share: their input, their outcome, and how they name a time. */
 import type { Ms } from '../../../base/model.ts';
+import type { Symptom } from '../../../base/result/failure.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
 import type { OpinionTimeline } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
@@ -13,6 +14,8 @@ export interface JudgedPair extends ObserverPeerPair {
 export interface ChaosOutcome {
   /** What happened. Undefined if the rule held. */
   readonly violation: string | undefined;
+  /** Absent if the rule held. */
+  readonly symptom?: Symptom;
 }
 
 /** Formats a time of a trial like the `at` of its faults, which counts from the end of the warm-up. */

@@ -35,7 +35,13 @@ export function judgeChaosRecovery(
     const reason = formatDropReason(trial, observation.link, since);
     const state = reportsConnections ? 'had no connection to' : 'suspected';
     const suspicion = `${observer} ${state} ${peer} from ${formatChaosTime(trial, since)}${reason} until ${end}`;
-    return { violation: `the faults ended at ${formatChaosTime(trial, calm)}, but ${suspicion}` };
+    return {
+      violation: `the faults ended at ${formatChaosTime(trial, calm)}, but ${suspicion}`,
+      symptom:
+        since >= tail.from
+          ? { kind: 'false-positive', node: observer, peer, since, at: since }
+          : { kind: 'no-recovery', node: observer, peer, since: calm, at: wrong.from },
+    };
   }
   const unheard = trial.silentPairs?.find(({ silence }) => silence > bound);
   if (unheard) return { violation: `${unheard.to} never heard from ${unheard.from}` };
@@ -72,6 +78,7 @@ export function judgeChaosStability(
   const reason = formatDropReason(trial, link, until);
   return {
     violation: `the faults ended at ${formatChaosTime(trial, calm)}; ${connected}, and ${lost}${reason}`,
+    symptom: { kind: 'false-positive', node: link.to, peer: link.from, since: until, at: until },
   };
 }
 

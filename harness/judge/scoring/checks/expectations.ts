@@ -6,6 +6,7 @@
 import * as z from 'zod';
 import type { Expectation, Link, Ms, Scenario, WithSourceLocation } from '../../../base/model.ts';
 import type { CheckResult, ExpectationViolation } from '../../../base/result/checks.ts';
+import type { Symptom } from '../../../base/result/failure.ts';
 import { CompositeTally } from '../../../base/stats/tally.ts';
 import { getSubjectTraits } from '../../../base/subject.ts';
 import { getTrialNumber } from '../../../base/trial-number.ts';
@@ -108,6 +109,8 @@ export interface ExpectationOutcome extends Pick<ExpectationViolation, 'cause'> 
   readonly trial: number;
   /** A description of how the expectation was violated. Undefined if it was met. */
   readonly violation: string | undefined;
+  /** Absent if the expectation was met, or if no single observer violated it. */
+  readonly symptom?: Symptom;
 }
 
 /**
@@ -124,13 +127,14 @@ export function judgeExpectation(
   if (trial.end.end < expectation.until) return undefined;
   if (expectation.rule) {
     const outcome = judgeChaosRule(expectation.rule, trial, pairs, opinions);
-    return outcome && { trial: getTrialNumber(trial.plan), violation: outcome.violation };
+    return outcome && { trial: getTrialNumber(trial.plan), ...outcome };
   }
   const described = describeViolation(expectation, trial, pairs, opinions);
   return {
     trial: getTrialNumber(trial.plan),
     violation: described?.description,
     ...(described?.cause && { cause: described.cause }),
+    ...(described?.symptom && { symptom: described.symptom }),
   };
 }
 
@@ -200,7 +204,7 @@ function describeViolation(
   trial: RecordedTrial,
   pairs: readonly ObserverPeerPair[],
   opinions: readonly OpinionTimeline[],
-): DescribedViolation | undefined {
+): (DescribedViolation & Pick<ExpectationOutcome, 'symptom'>) | undefined {
   for (const node of expectation.nodes) {
     const ofNode = [...pairs.keys()].filter((i) => pairs[i]!.observation.link.from === node);
     const watching = ofNode.filter((i) => {
@@ -223,12 +227,33 @@ function describeViolation(
     const violation = findFirstViolation(expectation, watchers);
     if (!violation) continue;
     const { suspect, up, at, dissenter } = violation;
+    const symptom = toSymptom(expectation, trial, watchers.find(({ link }) => link === dissenter)!, at);
     if (getSubjectTraits(trial.plan.pattern).reportsConnections)
-      return describeConnectionViolation(expectation, trial, dissenter, at);
+      return { ...describeConnectionViolation(expectation, trial, dissenter, at), symptom };
     const when = at === expectation.from ? 'at' : `${formatDurationAbbreviated(at - expectation.from)} after`;
-    return { description: `${suspect} of ${up} observers suspected ${node} ${when} the deadline` };
+    return { description: `${suspect} of ${up} observers suspected ${node} ${when} the deadline`, symptom };
   }
   return undefined;
+}
+
+/** A suspicion is a false positive if it ended a trust that began in the phase, or that lasted to the deadline. */
+function toSymptom(
+  expectation: Expectation,
+  { plan }: RecordedTrial,
+  { link, opinion }: ObserverOpinion,
+  at: Ms,
+): Symptom {
+  const since = plan.phases.find(({ name }) => name === expectation.phase)!.from;
+  const symptom = { node: link.to, peer: link.from, since, at };
+  if (expectation.opinion === 'suspect') return { kind: 'missed-detection', ...symptom };
+  const [trustedAt = -Infinity, suspectedAt = -Infinity] = opinion.flips
+    .filter((flip) => flip <= at)
+    .slice(-2);
+  const wasDropped = trustedAt > since || opinion.flips.includes(at);
+  const droppedAt = opinion.flips.includes(at) ? at : suspectedAt;
+  return wasDropped && Number.isFinite(droppedAt)
+    ? { ...symptom, kind: 'false-positive', since: droppedAt, at: droppedAt }
+    : { kind: 'no-recovery', ...symptom };
 }
 
 /**

@@ -3,6 +3,7 @@
 import { getStalledNode } from '../../../base/effects.ts';
 import type { Expectation, Link, Ms, NodeId, PlannedScenario } from '../../../base/model.ts';
 import type { CheckResult, ExpectationViolation } from '../../../base/result/checks.ts';
+import type { Symptom } from '../../../base/result/failure.ts';
 import { getSubjectTraits, requireConnectionSystem } from '../../../base/subject.ts';
 import { formatTrialName } from '../../../base/trial-number.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
@@ -30,7 +31,8 @@ export function addDropsToChecks(
     const { reportsConnections } = getSubjectTraits(candidates[index]?.pattern);
     if (!reportsConnections || !isFalsePositiveCheck(check)) return check;
     for (const trial of rereadTrials()) {
-      const drop = findFirstWrongDrop(trial, getOpinions(trial), index, check.phase);
+      const first = findFirstFalsePositive(trial, getOpinions(trial), index, check.phase);
+      const drop = first && findCausingDrop(trial, { from: first.peer, to: first.node }, first.at);
       if (!drop) continue;
       const trialName = scenario.trials > 1 ? formatTrialName(trial.plan) : 'the trial';
       return { ...check, why: `${check.why}; ${describeDrop(drop, trialName)}` };
@@ -39,23 +41,39 @@ export function addDropsToChecks(
   });
 }
 
-function findFirstWrongDrop(
+/** Returns the first suspicion that counts as a false positive in a phase, or in any if `phase` is null. */
+export function findFirstFalsePositive(
   trial: RecordedTrial,
   { pairs, opinionOf }: TrialPairOpinions,
   candidateIndex: number,
   phase: string | null,
-): ConnectionDrop | undefined {
+): Symptom | undefined {
   const { views } = buildScoringScope(trial, pairs, getPlannedScoredSpans(trial));
-  const drops = pairs.flatMap((pair, i) => {
+  const symptoms = pairs.flatMap((pair, i): Symptom | [] => {
     const opinion = opinionOf(candidateIndex, pair);
     if (!opinion) return [];
     const first = listCountedFalsePositives(scoreObservation(views[i]!, opinion)).find(
       ({ at }) =>
         phase === null || getPhaseSpans(trial, phase).some(({ from, until }) => from <= at && at < until),
     );
-    return (first && findCausingDrop(trial, pair.observation.link, first.at)) ?? [];
+    if (!first) return [];
+    const { to: node, from: peer } = pair.observation.link;
+    // A suspicion that was right at first becomes a false positive when it outlasts the recovery of the peer.
+    const isNew = opinion.flips.some((flip) => Math.abs(flip - first.at) < 1);
+    const recoveredAt = findLatestFaultEnd(trial, first.at);
+    return {
+      kind: isNew ? 'false-positive' : 'no-recovery',
+      node,
+      peer,
+      since: isNew ? first.at : recoveredAt,
+      at: first.at,
+    };
   });
-  return drops.sort((a, b) => a.at - b.at)[0];
+  return symptoms.sort((a, b) => a.at - b.at)[0];
+}
+
+function findLatestFaultEnd({ faultRecords }: RecordedTrial, time: Ms): Ms {
+  return Math.max(0, ...faultRecords.map(({ ended }) => ended[0]).filter((end) => end <= time));
 }
 
 /**

@@ -45,11 +45,20 @@ export function voidDependentPasses(scenarios: readonly ScenarioResult[]): Scena
   });
 }
 
+/** Returns the more basic scenario whose failure explains that of a scenario, if there is one. */
+export function findFailedPrerequisite(
+  scenario: ScenarioResult,
+  scenarios: readonly ScenarioResult[],
+): ScenarioResult | undefined {
+  if (listViolations(scenario).length === 0) return undefined;
+  return findFailedIdle(scenario, scenarios) ?? findFailedSilent(scenario, scenarios);
+}
+
 /** Replaces the hint of each scenario whose failure has another cause, because it would mislead. */
 export function redirectHints(scenarios: readonly ScenarioResult[]): ScenarioResult[] {
   return scenarios.map((scenario) => {
     if (scenario.hint === undefined || listViolations(scenario).length === 0) return scenario;
-    const cause = findFailedIdle(scenario, scenarios) ?? findFailedSilent(scenario, scenarios);
+    const cause = findFailedPrerequisite(scenario, scenarios);
     if (cause) return { ...scenario, hint: `Fix ${cause.title} first.` };
     if (!listViolations(scenario).every(({ violation }) => violation?.cause === 'unmatched-down'))
       return scenario;

@@ -11,9 +11,11 @@ import { buildTrafficRecord, buildUsageRecord } from './overhead.ts';
 import type { MeteredTraffic } from './relay/wire-meter.ts';
 import { launchRole, type RoleProcess } from './role.ts';
 import { getTestedSystem } from './tested-system.ts';
+import type { LiveTrialLog } from './trial-log.ts';
 
 interface EndOptions extends EndRecorderOptions {
   readonly network: ConnectionNetwork;
+  readonly log: LiveTrialLog;
   readonly reaper: OrphanProcessReaper;
 }
 
@@ -42,7 +44,7 @@ export class ConnectionEnd {
   }
 
   async load(): Promise<void> {
-    const { plan, network, reaper, onFailure } = this.#options;
+    const { plan, network, log, reaper, onFailure } = this.#options;
     const { recorder } = this;
     const opinions = recorder.createOpinions();
     const launched = await launchRole({
@@ -56,6 +58,7 @@ export class ConnectionEnd {
           if (this.node === 'server') await network.lookUpPort(event.remotePort);
           recorder.recordEvent(opinions, event);
         }),
+      onObservations: (observations) => log.addObservations(this.node, observations),
       onUnmatchedDown: () => this.#reportInOrder(async () => recorder.recordUnmatchedDown()),
       onListening: (isListening) => this.#reportInOrder(() => network.setServerListening(isListening)),
     });
@@ -67,6 +70,7 @@ export class ConnectionEnd {
 
   /** For the server, resolves when clients can connect. */
   async start(): Promise<void> {
+    this.#options.log.addNodeEvent({ kind: 'started', node: this.node });
     await this.process.start({ host: '127.0.0.1', port: this.#options.network.getPort(this.node) });
     await this.#waitForReports();
   }
@@ -84,9 +88,9 @@ export class ConnectionEnd {
 
   /** Reads the lag of the process, and records its overhead. */
   async sample(): Promise<void> {
-    const { network, plan } = this.#options;
+    const { network, log, plan } = this.#options;
     const { journal } = this.recorder;
-    const [{ usage, longestLag }, traffic] = await Promise.all([
+    const [{ usage, longestLag, timers }, traffic] = await Promise.all([
       this.process.readCounters(),
       network.readTraffic(this.node),
     ]);
@@ -94,6 +98,15 @@ export class ConnectionEnd {
     this.longestLag = Math.max(this.longestLag, longestLag);
     if (!journal || journal !== this.recorder.journal) return;
     const now = this.#clock!.now();
+    const { messages, payloadBytes: bytes } = traffic;
+    log.addNodeEvent({
+      kind: 'counts',
+      node: this.node,
+      ...(timers !== undefined && { timers }),
+      messages,
+      bytes,
+    });
+    if (usage && timers === undefined) log.recorder.addGap({ kind: 'timers', node: this.node });
     // The CPU time and memory of a command are not measured, and the other end alone would understate them.
     if (usage && getTestedSystem(plan).commands.length === 0) journal.write(buildUsageRecord(usage, now));
     // Of two samples that overlap, the one that read the relays first can be the last to get here.
@@ -113,6 +126,7 @@ export class ConnectionEnd {
     this.process.kill();
     journal?.close();
     await Promise.all([refusing, this.process.ended]);
+    this.#options.log.addNodeEvent({ kind: 'exited', node: this.node });
   }
 
   async restart(): Promise<void> {

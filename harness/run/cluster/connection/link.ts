@@ -55,8 +55,8 @@ export class DuplexLink {
     return BOTH_SENDERS.some((sender) => holdsData(this.#combine(sender)));
   }
 
-  open(ports: LinkPorts): Promise<void> {
-    const opened = this.#relayLock.use(1, () => this.relay('open', ports));
+  open(ports: LinkPorts, keepsPayloads: boolean): Promise<void> {
+    const opened = this.#relayLock.use(1, () => this.relay('open', ports, keepsPayloads));
     return this.#proxyLock.use(1, async () => {
       this.#proxy = await this.#control.client.createProxy({
         name: this.#name,

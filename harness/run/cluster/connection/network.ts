@@ -3,6 +3,7 @@
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { getNodeRole } from '../../../catalogue/systems/connection/define.ts';
+import type { NetworkObservation } from '../event-log/recorder.ts';
 import type { PortPool } from '../live/ports.ts';
 import type { ToxiproxyApiClient } from '../live/toxiproxy/client.ts';
 import { DuplexLink } from './link.ts';
@@ -15,6 +16,7 @@ export interface NetworkResources {
   readonly control: ToxiproxyApiClient;
   readonly relays: RelayThread;
   readonly ports: PortPool;
+  readonly keepsPayloads: boolean;
 }
 
 export class ConnectionNetwork implements ClientLinks {
@@ -38,7 +40,7 @@ export class ConnectionNetwork implements ClientLinks {
   }
 
   async open(): Promise<void> {
-    const { control, relays } = this.#resources;
+    const { control, relays, keepsPayloads } = this.#resources;
     const server = await this.#takePort();
     this.#portByNode.set('server', server);
     for (const client of this.#clients) {
@@ -47,7 +49,7 @@ export class ConnectionNetwork implements ClientLinks {
       const link = new DuplexLink(control, relays.addLink());
       this.#portByNode.set(client, ports.client);
       this.#links.set(client, link);
-      await link.open(ports);
+      await link.open(ports, keepsPayloads);
     }
   }
 
@@ -98,6 +100,19 @@ export class ConnectionNetwork implements ClientLinks {
       payloadBytes: sumBy(sent, ({ payloadBytes }) => payloadBytes),
       wireBytes: sumBy(sent, ({ wireBytes }) => wireBytes),
     };
+  }
+
+  /** Returns what the relays have seen since the previous call. */
+  async takeObservations(): Promise<NetworkObservation[]> {
+    const byLink = await Promise.all(
+      [...this.#links].map(async ([client, { relay }]) =>
+        (await relay('takeObservations')).map(({ role, connection, ...seen }): NetworkObservation => {
+          const [node, peer] = role === 'server' ? ['server', client] : [client, 'server'];
+          return { ...seen, node, peer, key: `${client} ${connection}` };
+        }),
+      ),
+    );
+    return byLink.flat();
   }
 
   /** Returns the nodes that have TCP keepalive on a connection that is open now. */

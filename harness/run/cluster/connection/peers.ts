@@ -3,6 +3,7 @@
  */
 import type { Ms, NodeId, Opinion, TrialPlan } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
+import { toHostTime } from './host-time.ts';
 import { ConnectionOpinion } from './opinion.ts';
 import type { RoleEvent } from './role-messages.ts';
 import { getTestedSystem } from './tested-system.ts';
@@ -40,9 +41,6 @@ interface PeerOpinionsOptions {
   /** Called after `onChange` if the last connection to a peer is down. */
   onDrop(peer: NodeId, reason: string, at: Ms): void;
 }
-
-/** Returns a time on the host's monotonic clock, which all processes share. */
-const toHostTime = (nanoseconds: bigint): Ms => Number(nanoseconds) / 1e6;
 
 export class PeerOpinions {
   readonly #node: NodeId;

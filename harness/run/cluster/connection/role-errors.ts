@@ -4,6 +4,7 @@ import { dirname, isAbsolute, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import type { Ms } from '../../../base/model.ts';
+import { createLineCleaner } from '../../../base/secrets/clean-line.ts';
 import { createSecretRedactor } from '../../../base/secrets/hide.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
@@ -65,10 +66,7 @@ export function roleStuckError({ file, role }: Omit<FailedRole, 'logPath'>, limi
  * Makes the reason that was passed to `down()` fit to be stored and shown: one short line without secrets.
  */
 export function cleanDropReason(reason: string): string {
-  const redacted = cleanOutput(reason.slice(0, MAX_SEARCHED_CHARACTERS));
-  const line = redacted.replace(/[\s\p{Cc}]+/gu, ' ').trim();
-  if (line.length <= MAX_REASON_CHARACTERS) return line;
-  return `${line.slice(0, MAX_REASON_CHARACTERS - 1).toWellFormed()}…`;
+  return createLineCleaner(process.env)(reason, MAX_REASON_CHARACTERS);
 }
 
 /**

@@ -6,20 +6,33 @@ import type { Ms } from '../../../base/model.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import { importUserModule } from '../../../base/util/modules.ts';
 import { signalProcessGroup } from '../../../base/util/process-group.ts';
+import { parseProgramCallSite } from '../event-log/call-stack.ts';
 import { replaceWallClock } from '../wall-clock.ts';
 import { createLiveLauncher } from './role-command.ts';
 import { type LoadedRole, selectRole } from './role-definition.ts';
 import { EventLoopLagMeter } from './role-lag.ts';
 import { ListenerWatch } from './role-listening.ts';
-import type { MessageFromRole, MessageToRole, RoleAddress, RoleUsage } from './role-messages.ts';
+import {
+  type MessageFromRole,
+  type MessageToRole,
+  type RoleAddress,
+  type RoleCounters,
+  type RoleUsage,
+  toProgramReport,
+} from './role-messages.ts';
+import { LiveProbe } from './role-probe.ts';
 import { RoleRuntime } from './role-runtime.ts';
 
 /** Deep enough to reach the user's frame below those of a library. */
 const MAX_STACK_FRAMES = 50;
 
 let wallClockOffset: Ms = 0;
-replaceWallClock((readRealClock) => readRealClock() + Math.round(wallClockOffset));
 const lag = new EventLoopLagMeter();
+const live = new LiveProbe((observations) => tell({ kind: 'observations', observations }));
+replaceWallClock((readRealClock) => {
+  if (wallClockOffset !== 0) live.probe.recordWallClockRead();
+  return readRealClock() + Math.round(wallClockOffset);
+});
 /** Set once the server is known to listen. */
 let serverPort: number | undefined;
 const listeners = new ListenerWatch((port, isListening) => {
@@ -28,6 +41,8 @@ const listeners = new ListenerWatch((port, isListening) => {
 const runtime = new RoleRuntime({
   onEvent(event) {
     lag.start();
+    const { action, ports } = toProgramReport(event);
+    live.probe.recordCall(action, ports);
     tell({ kind: 'role-event', event });
   },
   onUnmatchedDown: () => tell({ kind: 'unmatched-down' }),
@@ -42,6 +57,7 @@ const { connections } = runtime;
 const trafficStoppers = new Map<number, () => void>();
 let loaded: LoadedRole | undefined;
 let cpuAtStart: NodeJS.CpuUsage | undefined;
+let ownCpuTime: Ms = 0;
 
 function tell(message: MessageFromRole): void {
   // Sending fails only if the harness has died, which ends this process.
@@ -50,12 +66,14 @@ function tell(message: MessageFromRole): void {
 
 function reportFailure(thrown: unknown): void {
   const { code, port, stack } = (thrown ?? {}) as { code?: unknown; port?: unknown; stack?: unknown };
-  tell({
-    kind: 'role-failed',
-    message: getErrorMessage(thrown),
-    stack: typeof stack === 'string' ? stack : '',
-    takenPort: code === 'EADDRINUSE' ? Number(port) : undefined,
-  });
+  const error = { message: getErrorMessage(thrown), stack: typeof stack === 'string' ? stack : '' };
+  live.probe.record(
+    { kind: 'uncaught-error', message: error.message },
+    undefined,
+    parseProgramCallSite(error.stack),
+  );
+  live.flush();
+  tell({ kind: 'role-failed', ...error, takenPort: code === 'EADDRINUSE' ? Number(port) : undefined });
 }
 
 async function start(role: LoadedRole, address: RoleAddress): Promise<void> {
@@ -70,12 +88,24 @@ async function start(role: LoadedRole, address: RoleAddress): Promise<void> {
   }
   await started;
   cpuAtStart = process.cpuUsage();
+  live.cost = 0;
 }
 
 function readUsage(): RoleUsage | undefined {
   if (typeof loaded?.definition !== 'function' || !cpuAtStart) return undefined;
   const { user, system } = process.cpuUsage(cpuAtStart);
-  return { cpuTime: (user + system) / 1000, rss: process.memoryUsage.rss() };
+  // The cost of recording is measured in real time, which a busy host can stretch.
+  ownCpuTime = Math.max(ownCpuTime, (user + system) / 1000 - live.cost);
+  return { cpuTime: ownCpuTime, rss: process.memoryUsage.rss() };
+}
+
+function readCounters(): RoleCounters {
+  const isWatched = live.canSeeTimers && typeof loaded?.definition === 'function';
+  return {
+    usage: readUsage(),
+    longestLag: lag.longest,
+    timers: isWatched ? live.probe.pendingTimers : undefined,
+  };
 }
 
 function onSocket(message: unknown): void {
@@ -86,6 +116,7 @@ function onSocket(message: unknown): void {
 }
 
 async function carryOut({ id, order }: MessageToRole): Promise<void> {
+  live.probe.beginCallback(undefined);
   switch (order.kind) {
     case 'load':
       loaded = selectRole(await importUserModule(order.file), order);
@@ -97,6 +128,7 @@ async function carryOut({ id, order }: MessageToRole): Promise<void> {
       // After the check phase, Node.js runs late timers before it reads sockets. That order is the hazard of
       // a stall, and a stall inside a timer would hide it.
       await nextCheckPhase();
+      live.flush();
       tell({ kind: 'stall-began', id, length: order.length });
       lag.block(order.length);
       break;
@@ -113,7 +145,8 @@ async function carryOut({ id, order }: MessageToRole): Promise<void> {
       await lag.settle();
       break;
   }
-  tell({ kind: 'order-done', id, counters: { usage: readUsage(), longestLag: lag.longest } });
+  live.flush();
+  tell({ kind: 'order-done', id, counters: readCounters() });
 }
 
 Error.stackTraceLimit = MAX_STACK_FRAMES;
@@ -123,5 +156,6 @@ process.on('uncaughtException', (error) => {
   // A program that handles uncaught exceptions itself survives them in production too.
   if (process.listenerCount('uncaughtException') === 1) reportFailure(error);
 });
+process.on('exit', () => live.flush());
 process.on('disconnect', () => signalProcessGroup(process.pid, 'SIGKILL'));
 process.on('message', (message: MessageToRole) => void carryOut(message).catch(reportFailure));

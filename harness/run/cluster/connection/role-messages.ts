@@ -1,6 +1,8 @@
 /** The messages between the harness and the process of a role. */
+import type { ProgramAction } from '../../../base/event-log.ts';
 import type { Ms } from '../../../base/model.ts';
 import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
+import type { ProgramObservation, SocketPorts } from '../event-log/program-probe.ts';
 
 /** A call of `up()` or `down()` that changed the state of a connection. */
 export interface RoleEvent {
@@ -17,6 +19,15 @@ export interface RoleEvent {
   readonly remotePort?: number;
 }
 
+/** Returns a call of `up()` or `down()` as the event log records it. */
+export function toProgramReport({ kind, connection: report, reason, remotePort }: RoleEvent): {
+  readonly action: ProgramAction;
+  readonly ports: SocketPorts;
+} {
+  const action: ProgramAction = kind === 'up' ? { kind, report } : { kind, report, reason };
+  return { action, ports: remotePort === undefined ? [] : [remotePort] };
+}
+
 export interface RoleUsage {
   /** The CPU time since the role was started. */
   readonly cpuTime: Ms;
@@ -29,6 +40,8 @@ export interface RoleCounters {
   readonly usage: RoleUsage | undefined;
   /** The longest delay of the event loop since the first connection, apart from stalls and freezes. */
   readonly longestLag: Ms;
+  /** The pending timers of the user's code. Undefined if they cannot be seen, as in a command. */
+  readonly timers: number | undefined;
 }
 
 export interface RoleAddress {
@@ -66,6 +79,7 @@ export interface MessageToRole {
 
 export type MessageFromRole =
   | { readonly kind: 'role-event'; readonly event: RoleEvent }
+  | { readonly kind: 'observations'; readonly observations: readonly ProgramObservation[] }
   | { readonly kind: 'unmatched-down' }
   | { readonly kind: 'listening'; readonly isListening: boolean }
   | { readonly kind: 'stall-began'; readonly id: number; readonly length: Ms }

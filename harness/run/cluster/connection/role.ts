@@ -7,6 +7,7 @@ import { formatDuration } from '../../../base/util/format-time.ts';
 import { childProcessScriptPath } from '../../../base/util/host.ts';
 import { signalProcessGroup } from '../../../base/util/process-group.ts';
 import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
+import type { ProgramObservation } from '../event-log/program-probe.ts';
 import { PortTakenError } from '../live/processes.ts';
 import type { OrphanProcessReaper } from '../live/reaper.ts';
 import { describeExit } from './command-supervisor.ts';
@@ -45,6 +46,7 @@ export interface RoleOptions {
   /** How long the event loop may be blocked, apart from stalls and freezes. */
   readonly maxAnswerTime?: Ms;
   onEvent(event: RoleEvent): void;
+  onObservations?(observations: readonly ProgramObservation[]): void;
   /** Called when a server listens, which can be before its function returns, and when it closes its port. */
   onListening?(isListening: boolean): void;
   /** Called if `down()` gets a value that `up()` never got, while a connection is up. */
@@ -86,7 +88,7 @@ export class RoleProcess {
   #isFrozen = false;
   #isStopping = false;
   #hasEnded = false;
-  #counters: RoleCounters = { usage: undefined, longestLag: 0 };
+  #counters: RoleCounters = { usage: undefined, longestLag: 0, timers: undefined };
 
   constructor(options: RoleOptions) {
     this.#options = options;
@@ -249,6 +251,7 @@ export class RoleProcess {
   /** Ignores unknown messages, because the user's code can call `process.send()` too. */
   #onMessage(message: MessageFromRole | null): void {
     if (message?.kind === 'role-event') this.#options.onEvent(message.event);
+    else if (message?.kind === 'observations') this.#options.onObservations?.(message.observations);
     else if (message?.kind === 'unmatched-down') this.#options.onUnmatchedDown?.();
     else if (message?.kind === 'listening')
       this.#options.onListening?.(message.isListening && !this.#isStopping);

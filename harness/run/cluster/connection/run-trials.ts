@@ -59,6 +59,7 @@ export async function runConnectionTrials(
         ports,
         reaper,
         loading,
+        keepsPayloads: request.keepPayloads ?? false,
         stop: driver.stop,
       };
       await runAll(request, driver, resources);

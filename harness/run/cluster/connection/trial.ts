@@ -23,6 +23,7 @@ import { findLagLimit } from './lag-limit.ts';
 import { ConnectionNetwork, type NetworkResources } from './network.ts';
 import { waitUntilReady } from './startup.ts';
 import { getTestedSystem } from './tested-system.ts';
+import { LiveTrialLog } from './trial-log.ts';
 import type { WaitForWave } from './waves.ts';
 
 const SAMPLE_PERIOD_MS: Ms = 1000;
@@ -81,8 +82,9 @@ export async function runConnectionTrial(
   };
 
   const network = new ConnectionNetwork(resources, plan);
+  const log = new LiveTrialLog(plan, network);
   const ends = plan.nodes.map(
-    ({ id: node }) => new ConnectionEnd({ node, plan, folder, network, reaper, onFailure }),
+    ({ id: node }) => new ConnectionEnd({ node, plan, folder, network, log, reaper, onFailure }),
   );
   const cluster = new ConnectionCluster(ends, network, reaper);
   const loads = ends.map((end) => loading.use(1, async () => stop.aborted || end.load()));
@@ -106,6 +108,7 @@ export async function runConnectionTrial(
     await unlessEnded(Promise.all([...loads, network.open()]));
     await unlessEnded(waitForWave());
     for (const end of ends) await unlessEnded(end.start());
+    collectUntilStopped(log, stop).catch(onFailure);
     const recorders = ends.map(({ recorder }) => recorder);
     const sinceStart = LiveClock.fromNow();
     const startupClock = {
@@ -124,7 +127,10 @@ export async function runConnectionTrial(
     started();
     sampleUntilStopped(ends, stop).catch(onFailure);
     findKeepalive().catch(onFailure);
-    const changes = await Promise.race([failure, injectAndRecord(plan, cluster, clock, folder, stop)]);
+    const changes = await Promise.race([
+      failure,
+      injectAndRecord(plan, cluster, clock, { folder, log }, stop),
+    ]);
     await unlessEnded(Promise.all([...ends.map((end) => end.sample()), findKeepalive()]));
     rejectBusyHost(plan, changes, Math.max(network.longestLag, ...ends.map(({ longestLag }) => longestLag)));
     return finish('complete');
@@ -142,6 +148,8 @@ export async function runConnectionTrial(
     trialEnded.abort();
     // No end may see another one die, which its log would show as a lost connection.
     for (const end of ends) end.freeze();
+    // A full disk is reported when the trace is written.
+    await log.save(folder, clock?.origin).catch(() => undefined);
     await Promise.allSettled([...ends.map((end) => end.close()), cluster.close(), ...loads]);
     await network.close().catch(() => undefined);
   }
@@ -158,16 +166,24 @@ async function sampleUntilStopped(ends: readonly ConnectionEnd[], stop: AbortSig
   );
 }
 
+async function collectUntilStopped(log: LiveTrialLog, stop: AbortSignal): Promise<void> {
+  while (!stop.aborted) {
+    await log.collect();
+    await sleep(SAMPLE_PERIOD_MS, undefined, { signal: stop }).catch(() => undefined);
+  }
+}
+
 async function injectAndRecord(
   plan: TrialPlan,
   cluster: ConnectionCluster,
   clock: LiveClock,
-  folder: string,
+  { folder, log }: { readonly folder: string; readonly log: LiveTrialLog },
   stop: AbortSignal,
 ): Promise<FaultStartOrEnd[]> {
   const changes: FaultStartOrEnd[] = [];
   await injectFaults(plan, cluster, clock, stop, (change) => {
     appendFaultChange(folder, change);
+    log.recorder.addFaultChange(change, clock.origin);
     changes.push(change);
   });
   return changes;

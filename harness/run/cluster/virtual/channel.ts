@@ -11,6 +11,13 @@ export const CHANNEL_DESCRIPTOR = 3;
 /** Asks the child to run the trial whose plan is in a directory, and to record it there. */
 export interface TrialOrder {
   readonly folder: string;
+  readonly eventLog?: EventLogOrder | undefined;
+}
+
+/** Asks for the whole event log, which is slower to record than its summary. */
+export interface EventLogOrder {
+  readonly path: string;
+  readonly keepsPayloads: boolean;
 }
 
 export type VirtualTrialOutcome =

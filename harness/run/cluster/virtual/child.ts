@@ -64,7 +64,7 @@ async function serve(): Promise<void> {
   for (let order = readOrder(); order; order = readOrder()) {
     const { folder } = order;
     Error.stackTraceLimit = MAX_STACK_FRAMES;
-    const outcome = await runVirtualTrial(folder, reportProgress).catch(
+    const outcome = await runVirtualTrial(order, reportProgress).catch(
       (error: unknown): VirtualTrialOutcome => ({
         how: 'failed',
         error: asFlatlineError(error, folder).details,

@@ -62,6 +62,7 @@ export class VirtualEnd implements VirtualNode {
   /** Starts to record, at time 0 of the clock. */
   go(clock: VirtualTrialClock): void {
     this.machine.takeTraffic();
+    this.#recordCounts();
     this.recorder.go(clock);
   }
 
@@ -70,6 +71,7 @@ export class VirtualEnd implements VirtualNode {
     this.#role!.expectExit();
     this.#closing = journal;
     await this.machine.stop(grace);
+    this.#simulation.observer.recordNodeEvent({ kind: 'exited', node: this.recorder.node });
     if (grace !== undefined) journal?.write({ kind: RECORD_KIND.ended, at: this.#simulation.now() });
     this.#closeJournal();
   }
@@ -87,6 +89,7 @@ export class VirtualEnd implements VirtualNode {
   }
 
   close(): void {
+    this.#recordCounts();
     this.#role?.expectExit();
     this.#closing ??= this.recorder.takeJournal();
     this.#closeJournal();
@@ -99,6 +102,7 @@ export class VirtualEnd implements VirtualNode {
 
   #startRole(): VirtualRole {
     const { recorder } = this;
+    this.#simulation.observer.recordNodeEvent({ kind: 'started', node: recorder.node });
     this.#role = new VirtualRole({
       simulation: this.#simulation,
       machine: this.machine,
@@ -111,8 +115,21 @@ export class VirtualEnd implements VirtualNode {
       onConnect: () => {
         if (recorder.role === 'client') recorder.recordConnect();
       },
+      onReport: () => this.#recordCounts(),
     });
     return this.#role;
+  }
+
+  #recordCounts(): void {
+    const { pendingTimers: timers, host } = this.machine;
+    const { writes: messages, payloadBytes: bytes } = host.traffic;
+    this.#simulation.observer.recordNodeEvent({
+      kind: 'counts',
+      node: this.recorder.node,
+      timers,
+      messages,
+      bytes,
+    });
   }
 
   #closeJournal(): void {

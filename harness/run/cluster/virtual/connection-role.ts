@@ -7,7 +7,7 @@ import { type CommandSupervisor, describeExit } from '../connection/command-supe
 import type { EndRecorder } from '../connection/end-recorder.ts';
 import { selectRole } from '../connection/role-definition.ts';
 import { roleExitedError, roleThrewError } from '../connection/role-errors.ts';
-import type { RoleAddress } from '../connection/role-messages.ts';
+import { type RoleAddress, toProgramReport } from '../connection/role-messages.ts';
 import { RoleRuntime } from '../connection/role-runtime.ts';
 import { getTestedSystem } from '../connection/tested-system.ts';
 import type { VirtualMachine } from './machine.ts';
@@ -23,6 +23,8 @@ interface VirtualRoleOptions {
   readonly address: RoleAddress;
   onLine(line: string): void;
   onConnect(): void;
+  /** Called after each `up()` and `down()` that counts. */
+  onReport(): void;
 }
 
 export class VirtualRole {
@@ -49,7 +51,12 @@ export class VirtualRole {
         // The monotonic clock of a simulated process is its own, so the event needs the time of the
         // simulation.
         const at = BigInt(Math.round(1e6 * queue.now()));
-        this.#reportToHarness(() => recorder.recordEvent(opinions, { ...event, at }));
+        const { action, ports } = toProgramReport(event);
+        if (this.#isCommand || !this.#host.hasEnded) this.#host.observer?.record(action, ports);
+        this.#reportToHarness(() => {
+          recorder.recordEvent(opinions, { ...event, at });
+          options.onReport();
+        });
       },
       onUnmatchedDown: () => this.#reportToHarness(() => recorder.recordUnmatchedDown()),
       onFailure,
@@ -136,6 +143,8 @@ export class VirtualRole {
     const { simulation, recorder } = this.#options;
     const { message = getErrorMessage(thrown), stack = '' } = Object(thrown) as Partial<Error>;
     const failed = { file: this.#file, role: recorder.role, logPath: recorder.logPath };
-    simulation.fail(roleThrewError(failed, { message: String(message), stack: String(stack) }));
+    const error = { message: String(message), stack: String(stack) };
+    this.#host.observer?.recordUncaughtError(error);
+    simulation.fail(roleThrewError(failed, error));
   }
 }

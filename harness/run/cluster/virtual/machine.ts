@@ -1,13 +1,16 @@
 /** The machine of one node. Its address, its wall clock and the faults on it outlive its processes. */
 import type { Ms } from '../../../base/model.ts';
+import { sumBy } from '../../../base/stats/arrays.ts';
 import type { StrayDatagrams } from '../../../trace/trace.ts';
 import type { HostTraffic, VirtualHost } from './network/host.ts';
-import { VirtualProcess, type VirtualProcessOptions } from './runtime/process.ts';
+import { type ProcessObserver, VirtualProcess, type VirtualProcessOptions } from './runtime/process.ts';
+import { countPendingTimers } from './runtime/timers.ts';
 
-type LaunchOptions = Omit<VirtualProcessOptions, 'host' | 'seed' | 'scheduler'>;
+type LaunchOptions = Omit<VirtualProcessOptions, 'host' | 'seed' | 'scheduler' | 'observer'>;
 
 interface MachineOptions extends Pick<VirtualProcessOptions, 'host' | 'seed' | 'scheduler'> {
   sleep(length: Ms): Promise<void>;
+  observeProcess?(host: VirtualHost): ProcessObserver | undefined;
 }
 
 export class VirtualMachine {
@@ -40,6 +43,10 @@ export class VirtualMachine {
     return Array.from(strayDatagramCounts, ([port, count]) => ({ node: name, port, count }));
   }
 
+  get pendingTimers(): number {
+    return sumBy([...this.#processes.keys()], countPendingTimers);
+  }
+
   /** Creates a process, which runs once it is given a file or other work. */
   launch(options: LaunchOptions): VirtualProcess {
     const { host, seed, scheduler } = this.#options;
@@ -49,6 +56,7 @@ export class VirtualMachine {
       host,
       seed,
       scheduler,
+      observer: this.#options.observeProcess?.(host),
       onExit: (how) => {
         this.#processes.delete(launched);
         for (const warning of launched.warnings) this.#warningsOfEnded.add(warning);

@@ -6,16 +6,19 @@ import type { Ms, TrialPlan } from '../../../base/model.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { ensureFolder } from '../../../base/util/files.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
-import { readLiveTrial, writeTrialPlan } from '../../../trace/live-trial.ts';
-import type { RecordedTrial } from '../../../trace/trace.ts';
+import { readEventLog } from '../../../trace/event-log/file.ts';
+import { hasTrialEnded, readLiveTrial, writeTrialPlan } from '../../../trace/live-trial.ts';
+import type { LoggedTrial, RecordedTrial } from '../../../trace/trace.ts';
 import { type OrphanProcessReaper, startOrphanReaper } from '../live/reaper.ts';
 import { Semaphore } from '../semaphore.ts';
-import type { VirtualTrialOutcome } from './channel.ts';
+import type { TrialOrder, VirtualTrialOutcome } from './channel.ts';
 import { ChildOutOfMemoryError, ChildStuckError, SimulationChild } from './child-handle.ts';
 
 /** Long enough to load a large library on a busy machine. A judgement call. */
 const MAX_TURN_TIME_MS: Ms = 60_000;
 const RUN_LIVE_FIX = 'run it live, without --simulate';
+
+type PoolOutcome = VirtualTrialOutcome | { readonly how: 'interrupted' };
 
 interface VirtualPoolOptions {
   /** The most children that run at once (default: the number of cores). */
@@ -73,15 +76,25 @@ export class VirtualTrialPool {
     plan: TrialPlan,
     folder: string,
     onProgress: (reached: Ms) => void = () => undefined,
-  ): Promise<VirtualTrialOutcome | { readonly how: 'interrupted' }> {
-    return this.#slots.use(1, async () => {
-      try {
-        if (!this.#isHalted) return await this.#runInChild(plan, folder, onProgress);
-      } catch (error) {
-        if (!this.#isHalted) throw error;
-      }
-      return { how: 'interrupted' };
-    });
+  ): Promise<PoolOutcome> {
+    return this.#runWhenFree(plan, { folder: resolve(folder) }, onProgress);
+  }
+
+  /**
+   * Runs a trial that belongs to no run, and records its whole event log. A program's error is part of the result.
+   * @returns undefined if the trial was skipped or stopped, or its child was lost
+   */
+  async replayWithEventLog(plan: TrialPlan, keepsPayloads: boolean): Promise<LoggedTrial | undefined> {
+    const folder = this.#createScratchPath();
+    const eventLog = { path: join(folder, 'events.jsonl'), keepsPayloads };
+    try {
+      const { how } = await this.#runWhenFree(plan, { folder, eventLog }, () => undefined);
+      const log =
+        (how === 'complete' || how === 'failed') && hasTrialEnded(folder) && readEventLog(eventLog.path);
+      return log ? { trial: readLiveTrial(folder), log } : undefined;
+    } finally {
+      rmSync(folder, { recursive: true, force: true });
+    }
   }
 
   /**
@@ -89,7 +102,7 @@ export class VirtualTrialPool {
    * @throws if a program fails or is refused, if the scenario cannot apply, or if the pool is stopped
    */
   async simulateTrial(plan: TrialPlan): Promise<RecordedTrial> {
-    const folder = join(this.#getScratchFolder(), String(this.#scratchTrials++));
+    const folder = this.#createScratchPath();
     try {
       const outcome = await this.record(plan, folder);
       if (outcome.how === 'failed') throw FlatlineError.from(outcome.error);
@@ -114,22 +127,32 @@ export class VirtualTrialPool {
     await this.#reaper.close();
   }
 
+  #runWhenFree(plan: TrialPlan, order: TrialOrder, onProgress: (reached: Ms) => void): Promise<PoolOutcome> {
+    return this.#slots.use(1, async () => {
+      try {
+        if (!this.#isHalted) return await this.#runInChild(plan, order, onProgress);
+      } catch (error) {
+        if (!this.#isHalted) throw error;
+      }
+      return { how: 'interrupted' };
+    });
+  }
+
   async #runInChild(
     plan: TrialPlan,
-    folder: string,
+    order: TrialOrder,
     onProgress: (reached: Ms) => void,
   ): Promise<VirtualTrialOutcome> {
     const { maxTurnTime = MAX_TURN_TIME_MS } = this.#options;
+    const { folder } = order;
     rmSync(folder, { recursive: true, force: true });
     ensureFolder(folder);
     writeTrialPlan(folder, plan);
     const child = this.#idle.pop() ?? (await this.#startChild());
-    const outcome = await child
-      .run({ folder: resolve(folder) }, maxTurnTime, onProgress)
-      .catch((error: unknown) => {
-        if (this.#isHalted) throw error;
-        return { how: 'failed', error: explainLostChild(error, plan, maxTurnTime).details } as const;
-      });
+    const outcome = await child.run(order, maxTurnTime, onProgress).catch((error: unknown) => {
+      if (this.#isHalted) throw error;
+      return { how: 'failed', error: explainLostChild(error, plan, maxTurnTime).details } as const;
+    });
     // A trial that failed may have stopped in the middle of a program's turn.
     if (outcome.how === 'failed' || child.isSpent) await child.kill();
     else this.#idle.push(child);
@@ -152,12 +175,12 @@ export class VirtualTrialPool {
     return child;
   }
 
-  #getScratchFolder(): string {
+  #createScratchPath(): string {
     if (this.#scratchFolder === undefined) {
       this.#scratchFolder = mkdtempSync(join(tmpdir(), 'flatline-virtual-'));
       this.#reaper.remove(this.#scratchFolder);
     }
-    return this.#scratchFolder;
+    return join(this.#scratchFolder, String(this.#scratchTrials++));
   }
 }
 

@@ -6,9 +6,10 @@ import { appendFaultChange, writeTrialEnd } from '../../../trace/live-trial.ts';
 import type { Cluster } from '../cluster.ts';
 import { injectFaults } from '../inject-faults.ts';
 import { addRoundedDelay, EventQueue } from '../simulated/event-queue.ts';
-import type { VirtualTrialOutcome } from './channel.ts';
+import type { EventLogOrder, VirtualTrialOutcome } from './channel.ts';
 import { VirtualMachine } from './machine.ts';
 import { VirtualNetwork } from './network/network.ts';
+import { SimulationObserver } from './observer.ts';
 import { ProcessScheduler } from './runtime/scheduler.ts';
 import { VirtualTrialClock } from './trial-clock.ts';
 
@@ -27,6 +28,7 @@ export class ProgramSimulation {
   readonly queue: EventQueue;
   readonly network: VirtualNetwork;
   readonly scheduler: ProcessScheduler;
+  readonly observer: SimulationObserver;
   readonly random: Rng;
   /** The seed of this trial's network and programs. */
   readonly #seed: number;
@@ -35,7 +37,7 @@ export class ProgramSimulation {
   #clock: VirtualTrialClock | undefined;
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(plan: TrialPlan, folder: string) {
+  constructor(plan: TrialPlan, folder: string, eventLog?: EventLogOrder) {
     const { heartbeat } = plan.scenario;
     const nodes = plan.nodes.length;
     this.plan = plan;
@@ -48,6 +50,7 @@ export class ProgramSimulation {
     );
     this.network = new VirtualNetwork({ queue: this.queue, seed: this.#seed });
     this.scheduler = new ProcessScheduler(this.queue);
+    this.observer = new SimulationObserver(plan, this.network, eventLog);
   }
 
   /** The time of the trial. It is 0 until `begin` is called. */
@@ -61,6 +64,7 @@ export class ProgramSimulation {
       seed: this.#seed,
       scheduler: this.scheduler,
       sleep: (length) => this.sleep(length),
+      observeProcess: (host) => this.observer.observeProcess(host),
     });
     this.#machines.push(machine);
     return machine;
@@ -82,9 +86,10 @@ export class ProgramSimulation {
     const clock = this.#clock!;
     const ended = Promise.withResolvers<void>();
     const stop = new AbortController().signal;
-    injectFaults(this.plan, cluster, clock, stop, (change) => appendFaultChange(this.folder, change)).catch(
-      ended.reject,
-    );
+    injectFaults(this.plan, cluster, clock, stop, (change) => {
+      appendFaultChange(this.folder, change);
+      this.observer.recorder.addFaultChange(change, clock.origin);
+    }).catch(ended.reject);
     // A restart that is still under way must not prolong the trial.
     clock.at(this.plan.end, ended.resolve);
     return ended.promise;
@@ -124,6 +129,7 @@ export class ProgramSimulation {
     }
     if (!outcome) this.fail(new Error('the simulation ran out of events'));
     for (const cleanUp of this.#cleanUps) cleanUp();
+    this.observer.finish(this.folder, this.#clock?.origin ?? 0);
     for (const machine of this.#machines) void machine.stop();
     this.#recordEnd(outcome);
     if (this.#failure) throw this.#failure.error;

@@ -77,6 +77,7 @@ export class VirtualSystemNode implements VirtualNode {
 
   /** Starts the node's processes one after another, and resolves when the last is ready. */
   async start(): Promise<void> {
+    this.#options.simulation.observer.recordNodeEvent({ kind: 'started', node: this.#options.member.name });
     for (const spec of await this.#options.listProcesses()) await this.#launch(spec);
   }
 
@@ -92,6 +93,7 @@ export class VirtualSystemNode implements VirtualNode {
     this.#processes.clear();
     this.#closing ??= journals.detach(member.number);
     await this.machine.stop(grace);
+    simulation.observer.recordNodeEvent({ kind: 'exited', node: member.name });
     if (grace !== undefined) this.#closing?.write({ kind: RECORD_KIND.ended, at: simulation.now() });
     this.#closeJournal();
   }

@@ -3,7 +3,7 @@
 import type { Ms } from '../../../base/model.ts';
 import { readTrialPlan } from '../../../trace/live-trial.ts';
 import { testsConnectionSystem } from '../connection/tested-system.ts';
-import type { VirtualTrialOutcome } from './channel.ts';
+import type { TrialOrder, VirtualTrialOutcome } from './channel.ts';
 import { runVirtualConnectionTrial } from './connection-trial.ts';
 import { ProgramSimulation } from './simulation.ts';
 import { runVirtualSystemTrial } from './system-trial.ts';
@@ -13,10 +13,10 @@ import { runVirtualSystemTrial } from './system-trial.ts';
  * @param onStep called between turns and events, with the time that the trial has reached
  */
 export async function runVirtualTrial(
-  folder: string,
+  { folder, eventLog }: TrialOrder,
   onStep: (reached: Ms) => void,
 ): Promise<VirtualTrialOutcome> {
-  const simulation = new ProgramSimulation(readTrialPlan(folder), folder);
+  const simulation = new ProgramSimulation(readTrialPlan(folder), folder, eventLog);
   const runner = testsConnectionSystem(simulation.plan) ? runVirtualConnectionTrial : runVirtualSystemTrial;
   return simulation.run(runner, () => onStep(simulation.now()));
 }

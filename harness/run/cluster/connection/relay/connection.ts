@@ -5,6 +5,7 @@ import type { Socket } from 'node:net';
 import type { ConnectionRole } from '../../../../catalogue/systems/connection/define.ts';
 import { RelayEndpoint } from './endpoint.ts';
 import { RelayedStream, type StreamCondition } from './stream.ts';
+import type { RelayWatch } from './watch.ts';
 import { type MeteredTraffic, WireMeter } from './wire-meter.ts';
 
 export type ByRole<Value> = Readonly<Record<ConnectionRole, Value>>;
@@ -18,14 +19,17 @@ export class RelayedConnection {
   readonly #onOver: () => void;
 
   /** @param onOver called when the connection has released all its sockets */
-  constructor(traffic: ByRole<MeteredTraffic>, onOver: () => void) {
+  constructor(traffic: ByRole<MeteredTraffic>, watch: RelayWatch, onOver: () => void) {
     this.#onOver = onOver;
     this.#meters = { client: new WireMeter(traffic.client), server: new WireMeter(traffic.server) };
     this.#streams = {
       client: this.#createStream('client', 'server'),
       server: this.#createStream('server', 'client'),
     };
-    this.endpoints = { client: this.#createEndpoint('client'), server: this.#createEndpoint('server') };
+    this.endpoints = {
+      client: this.#createEndpoint('client', watch),
+      server: this.#createEndpoint('server', watch),
+    };
   }
 
   attachProgram(role: ConnectionRole, socket: Socket): void {
@@ -73,8 +77,9 @@ export class RelayedConnection {
     });
   }
 
-  #createEndpoint(role: ConnectionRole): RelayEndpoint {
-    return new RelayEndpoint(this.#streams[role], this.#meters[role], () => this.#releaseIfOver());
+  #createEndpoint(role: ConnectionRole, watch: RelayWatch): RelayEndpoint {
+    const observers = { meter: this.#meters[role], watch: watch.watchEndpoint(role) };
+    return new RelayEndpoint(this.#streams[role], observers, () => this.#releaseIfOver());
   }
 
   /**

@@ -1,6 +1,8 @@
 /** The relay's socket to one program. Towards that program, it acts as the kernel of the peer. */
 import type { Socket } from 'node:net';
+import { readHostTime } from '../host-time.ts';
 import type { CloseSignal, RelayedStream } from './stream.ts';
+import type { EndpointWatch } from './watch.ts';
 import type { WireMeter } from './wire-meter.ts';
 
 /** The most bytes that may be on their way to the peer: the largest send buffer of Linux (`tcp_wmem`). */
@@ -14,19 +16,26 @@ type EndpointState =
   | { readonly kind: 'forgotten' }
   | { readonly kind: 'closed' };
 
+interface EndpointObservers {
+  readonly meter: WireMeter;
+  readonly watch: EndpointWatch;
+}
+
 export class RelayEndpoint {
   /** Whether the program has sent a FIN or an RST. */
   hasFinished = false;
   readonly #outgoing: RelayedStream;
   readonly #meter: WireMeter;
+  readonly #watch: EndpointWatch;
   readonly #onClose: () => void;
   #state: EndpointState = { kind: 'unconnected' };
   #undeliveredBytes = 0;
 
   /** @param outgoing carries what the program sends */
-  constructor(outgoing: RelayedStream, meter: WireMeter, onClose: () => void) {
+  constructor(outgoing: RelayedStream, { meter, watch }: EndpointObservers, onClose: () => void) {
     this.#outgoing = outgoing;
     this.#meter = meter;
+    this.#watch = watch;
     this.#onClose = onClose;
   }
 
@@ -40,7 +49,12 @@ export class RelayEndpoint {
 
   attach(socket: Socket): void {
     this.#state = { kind: 'connected', socket };
+    const attachedAt = readHostTime();
+    // The relay connects to the server, and accepts the client.
+    if (socket.connecting) socket.once('connect', () => this.#watch.onOpen(socket.localPort, attachedAt));
+    else this.#watch.onOpen(socket.remotePort, attachedAt);
     socket.on('data', (data: Buffer) => {
+      this.#watch.onSent(data);
       this.#meter.recordSent(performance.now(), data.length);
       this.#undeliveredBytes += data.length;
       if (this.#undeliveredBytes > MAX_UNDELIVERED_BYTES) socket.pause();
@@ -66,6 +80,7 @@ export class RelayEndpoint {
       return;
     }
     this.#meter.recordReceived(performance.now(), data.length);
+    this.#watch.onDelivered(data.length);
     socket.write(data, () => {
       onDelivered();
       // A program that has closed its socket answers with an RST. After a FIN, only a write reveals that.
@@ -75,13 +90,17 @@ export class RelayEndpoint {
 
   deliverSignal(signal: CloseSignal): void {
     if (signal === 'reset') this.reset();
-    else if (this.socket) this.socket.end();
-    else this.#answerWithoutSocket();
+    else if (!this.socket) this.#answerWithoutSocket();
+    else {
+      this.#watch.onFinReceived();
+      this.socket.end();
+    }
   }
 
   /** Sends an RST to the program. */
   reset(): void {
     const { socket } = this;
+    if (socket) this.#watch.onReset();
     this.#close();
     // libuv cannot reset a socket that is connecting, or that is about to send its FIN.
     if (socket?.connecting || (socket?.writableEnded && !socket.writableFinished)) socket.destroy();
@@ -100,6 +119,7 @@ export class RelayEndpoint {
     if (!socket) return;
     this.#state = { kind: 'forgotten' };
     this.#outgoing.discardWaiting();
+    this.#watch.onForgotten();
     // The socket stays open until the program has died, which must not see a close of its own.
     socket.removeAllListeners('data').on('end', () => socket.destroy());
     socket.resume();
@@ -112,6 +132,7 @@ export class RelayEndpoint {
   #forwardClose(signal: CloseSignal): void {
     if (!this.socket) return;
     this.hasFinished = true;
+    this.#watch.onFinished(signal === 'fin' ? 'fin-sent' : 'rst-sent');
     this.#meter.recordClosed(performance.now());
     this.#outgoing.send(signal);
   }

@@ -10,6 +10,7 @@ import type { ConnectionRole } from '../../../../catalogue/systems/connection/de
 import { hasProgramClosed, type SocketAddresses } from '../socket-table.ts';
 import { type ByRole, RelayedConnection } from './connection.ts';
 import { type StreamCondition, UNIMPAIRED } from './stream.ts';
+import { type RelayObservation, RelayWatch } from './watch.ts';
 import type { MeteredTraffic } from './wire-meter.ts';
 
 const HOST = '127.0.0.1';
@@ -60,13 +61,16 @@ export class LinkRelay {
     isRefusing: false,
     isServerListening: false,
   };
+  #observations: RelayObservation[] = [];
+  #keepsPayloads = false;
   #connectionCount = 0;
   #longestLag: Ms = 0;
 
   /**
    * Returns the port that the proxy must forward to. The link refuses connections until the server listens.
    */
-  async open(ports: LinkPorts): Promise<number> {
+  async open(ports: LinkPorts, keepsPayloads = false): Promise<number> {
+    this.#keepsPayloads = keepsPayloads;
     this.#ports = ports;
     await listen(this.#fromProxy, 0);
     return (this.#fromProxy.address() as AddressInfo).port;
@@ -97,6 +101,13 @@ export class LinkRelay {
 
   read(): LinkReading {
     return { traffic: this.#traffic, longestLag: this.#longestLag };
+  }
+
+  /** Returns what the relays have seen since the previous call. */
+  takeObservations(): RelayObservation[] {
+    const taken = this.#observations;
+    this.#observations = [];
+    return taken;
   }
 
   recordLag(lag: Ms): void {
@@ -134,7 +145,10 @@ export class LinkRelay {
 
   #acceptClient(socket: Socket): void {
     const number = this.#connectionCount++;
-    const connection = new RelayedConnection(this.#traffic, () => this.#connections.delete(number));
+    const watch = new RelayWatch(this.#keepsPayloads, (seen) =>
+      this.#observations.push({ ...seen, connection: number }),
+    );
+    const connection = new RelayedConnection(this.#traffic, watch, () => this.#connections.delete(number));
     this.#connections.set(number, connection);
     connection.setConditions(this.#condition.streams);
     connection.attachProgram('client', socket);

@@ -24,10 +24,17 @@ export interface HostTraffic {
   wireBytes: number;
 }
 
+/** The nodes are the names of hosts. */
+export interface DatagramObserver {
+  onDatagramSent(packet: UdpPacket, sender: string, receiver: string): void;
+  onDatagramDelivered(packet: UdpPacket, receiver: string, sender: string): void;
+}
+
 /** The network, as its hosts use it. */
 export interface HostNetwork {
   readonly queue: EventQueue;
   readonly events: NetworkEventHeap;
+  readonly datagramObserver: DatagramObserver | undefined;
   findHost(nameOrAddress: string): VirtualHost | undefined;
   allocatePort(host: VirtualHost, isFree: (port: number) => boolean): number;
   createLink(from: LinkEnd, to: LinkEnd): VirtualLink;
@@ -116,13 +123,13 @@ export class VirtualHost implements LinkEnd, TcpHost {
   sendDatagram(fromPort: number, address: string, port: number, data: Uint8Array): void {
     this.countWrite(address, data.length);
     const length = computeWireCost('datagram', data.length).bytes;
-    this.findLinkTo(address)?.send({
-      kind: 'datagram',
-      length,
-      fromPort,
-      toPort: port,
-      data: Buffer.from(data),
-    });
+    const packet: UdpPacket = { kind: 'datagram', length, fromPort, toPort: port, data: Buffer.from(data) };
+    this.network.datagramObserver?.onDatagramSent(
+      packet,
+      this.name,
+      this.network.findHost(address)?.name ?? address,
+    );
+    this.findLinkTo(address)?.send(packet);
   }
 
   /** A host without power, or asleep, neither sends nor answers, and its kernel's timers wait. */
@@ -170,6 +177,7 @@ export class VirtualHost implements LinkEnd, TcpHost {
   #receiveDatagram(packet: UdpPacket, from: LinkEnd): void {
     const socket = this.#udpPorts.findReceiver(packet.toPort, from.address, packet.fromPort);
     if (socket) {
+      this.network.datagramObserver?.onDatagramDelivered(packet, this.name, from.name);
       // Each delivery gets a copy, because a link can duplicate the packet and a program can change the data.
       socket.receive(Buffer.from(packet.data), from.address, packet.fromPort);
       return;

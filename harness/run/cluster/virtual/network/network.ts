@@ -3,7 +3,7 @@ import type { Link, LinkImpairment, Ms } from '../../../../base/model.ts';
 import { Rng } from '../../../../base/stats/random.ts';
 import type { EventQueue } from '../../simulated/event-queue.ts';
 import { NetworkEventHeap } from './event-heap.ts';
-import { type HostNetwork, type HostTraffic, VirtualHost } from './host.ts';
+import { type DatagramObserver, type HostNetwork, type HostTraffic, VirtualHost } from './host.ts';
 import { type LinkEnd, VirtualLink } from './link.ts';
 
 /** A judgement call: a local network, on which a handshake outlasts a `reset` of 1 ms. */
@@ -23,6 +23,7 @@ interface VirtualNetworkOptions {
 export class VirtualNetwork implements HostNetwork {
   readonly queue: EventQueue;
   readonly events: NetworkEventHeap;
+  datagramObserver: DatagramObserver | undefined;
   readonly #random: Rng;
   readonly #baseDelay: Ms;
   readonly #hostsByName = new Map<string, VirtualHost>();

@@ -100,6 +100,24 @@ export class TcpConnection {
     return this.#receiver.hasInput;
   }
 
+  /** Whether a FIN or an RST would reach the network. */
+  get canSend(): boolean {
+    return this.isEstablished && !this.#isEnded && this.#host.isPowered;
+  }
+
+  get hasUnreadData(): boolean {
+    return this.#receiver.hasUnreadData;
+  }
+
+  get hasReceivedFin(): boolean {
+    return this.#receiver.hasReceivedFin;
+  }
+
+  /** How much of the peer's stream has arrived in order. A FIN counts as a byte. */
+  get receivedBytes(): number {
+    return this.#receiver.expected;
+  }
+
   /** Copies the data into the stream. Does nothing after `shutdown` or a failure. */
   write(data: Uint8Array): void {
     if (this.#isEnded || this.#sender.isFinished || data.length === 0) return;

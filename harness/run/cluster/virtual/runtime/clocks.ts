@@ -37,6 +37,7 @@ function toNanoseconds(time: Ms): number {
 function installWallClock(): void {
   replaceWallClock((readRealClock) => {
     const owner = findReader();
+    if (owner?.isWallClockStepped) owner.observer?.probe?.recordWallClockRead();
     return owner ? Math.floor(owner.wallTime) : readRealClock();
   });
 }

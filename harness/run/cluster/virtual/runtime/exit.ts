@@ -60,6 +60,7 @@ export function handleUncaughtError(owner: VirtualProcess, thrown: unknown, orig
     owner.events.emit('uncaughtExceptionMonitor', thrown, origin);
     if (owner.events.emit('uncaughtException', thrown, origin)) return;
     const error = describeThrown(thrown);
+    owner.observer?.recordUncaughtError(error);
     process.exitCode = 1;
     owner.write('stderr', `${error.stack}\n`);
     exitProcess(owner, error);

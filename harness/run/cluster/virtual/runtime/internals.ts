@@ -33,8 +33,12 @@ export const realProcess = process as NodeJS.Process & {
 
 // Timers
 
-/** The timers of one duration. */
-export interface TimerList {
+interface LinkedTimer {
+  readonly _idleNext: LinkedTimer;
+}
+
+/** The timers of one duration, which form a ring with the list. */
+export interface TimerList extends LinkedTimer {
   readonly expiry: Ms;
   readonly id: number;
   priorityQueuePosition: number | null;

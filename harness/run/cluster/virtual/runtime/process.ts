@@ -1,9 +1,12 @@
 /** One run of a Node.js program on a virtual host, from its start to its exit. */
 import { EventEmitter } from 'node:events';
+import type { ProgramAction } from '../../../../base/event-log.ts';
 import type { Ms } from '../../../../base/model.ts';
 import { Rng } from '../../../../base/stats/random.ts';
 import { importUserModule } from '../../../../base/util/modules.ts';
+import type { ProgramProbe, SocketPorts } from '../../event-log/program-probe.ts';
 import type { VirtualHost } from '../network/host.ts';
+import type { TcpConnection } from '../network/tcp.ts';
 import { runMainFile } from './main-file.ts';
 
 /** The wall clock at the start of every simulation. It is fixed, so that results repeat. */
@@ -42,11 +45,33 @@ export interface TurnScheduler {
   fail(error: unknown): void;
 }
 
+/** Records what happens to one end of a TCP connection. */
+export interface SocketObserver {
+  /** Called when the kernel's state has changed, even while the process is blocked. */
+  onChange(): void;
+  /** Called before the program learns of a change. */
+  onInput(): void;
+  onRead(bytes: number): void;
+  onWrite(data: Uint8Array): void;
+  onShutdown(): void;
+  onClose(how: 'close' | 'reset'): void;
+}
+
+/** Records the events of a process. Its methods are called at once, also during a turn. */
+export interface ProcessObserver {
+  /** Set if timers, reads and call sites are recorded too. */
+  readonly probe: ProgramProbe | undefined;
+  record(action: ProgramAction, ports?: SocketPorts): void;
+  recordUncaughtError(error: NonNullable<VirtualExit['error']>): void;
+  watchConnection(connection: TcpConnection): SocketObserver;
+}
+
 /** The callbacks run after the turn that caused them, in order, and with the real clock and globals. */
 export interface VirtualProcessOptions {
   readonly host: VirtualHost;
   readonly seed: number;
   readonly scheduler: TurnScheduler;
+  readonly observer?: ProcessObserver | undefined;
   /** The file and its arguments: `process.argv` without the path of Node.js. */
   readonly argv?: readonly string[];
   readonly env?: Readonly<Record<string, string | undefined>>;
@@ -61,6 +86,7 @@ export interface VirtualProcessOptions {
 
 export class VirtualProcess {
   readonly host: VirtualHost;
+  readonly observer: ProcessObserver | undefined;
   readonly argv: readonly string[];
   readonly env: Record<string, string | undefined>;
   readonly cwd: string | undefined;
@@ -91,6 +117,7 @@ export class VirtualProcess {
     this.#options = options;
     this.#scheduler = scheduler;
     this.host = host;
+    this.observer = options.observer;
     this.argv = options.argv ?? [];
     this.cwd = options.cwd;
     this.env = { ...options.env };
@@ -119,6 +146,10 @@ export class VirtualProcess {
 
   get wallTime(): Ms {
     return VIRTUAL_EPOCH + this.#scheduler.now() + this.#wallClockOffset;
+  }
+
+  get isWallClockStepped(): boolean {
+    return this.#wallClockOffset !== 0;
   }
 
   /** Returns the virtual time at which the monotonic clock has a value, unless the process sleeps before. */
@@ -226,7 +257,10 @@ export class VirtualProcess {
     if (this.#hasEnded) return;
     const lines = (this.#partialLines[output] + text).split(/\r?\n/);
     this.#partialLines[output] = lines.pop()!;
-    for (const line of lines) this.#scheduler.callHarness(() => this.#options.onLine?.(line, output));
+    for (const line of lines) {
+      this.observer?.probe?.record({ kind: 'log', text: line });
+      this.#scheduler.callHarness(() => this.#options.onLine?.(line, output));
+    }
   }
 
   reportConnect(): void {

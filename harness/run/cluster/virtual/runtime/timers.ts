@@ -53,6 +53,14 @@ export function hasReferencedTimer(owner: VirtualProcess): boolean {
   return states.get(owner).referenced > 0;
 }
 
+/** Includes the timers that do not keep the process alive. Valid between turns. */
+export function countPendingTimers(owner: VirtualProcess): number {
+  let count = 0;
+  for (const [, list] of states.get(owner).lists)
+    for (let timer = list._idleNext; timer !== list; timer = timer._idleNext) count++;
+  return count;
+}
+
 export function runDueTimers(owner: VirtualProcess): void {
   timerCallbacks.processTimers(readLoopTime(owner));
 }

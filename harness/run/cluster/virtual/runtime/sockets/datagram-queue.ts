@@ -39,6 +39,9 @@ export class DatagramQueue {
     const { data, sender } = this.#waiting.shift()!;
     this.#waitingBytes -= data.length + DATAGRAM_OVERHEAD_BYTES;
     if (--this.#postedReads === 0) this.#postReads();
+    const probe = this.#endpoint.owner.observer?.probe;
+    probe?.beginCallback({ kind: 'input', ports: [] });
+    probe?.record({ kind: 'read', bytes: data.length });
     this.#reader(data, sender);
   }
 }

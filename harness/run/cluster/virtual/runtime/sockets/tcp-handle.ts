@@ -5,6 +5,7 @@
  */
 import type { TcpConnection } from '../../network/tcp.ts';
 import { internalBinding, requireInternal } from '../internals.ts';
+import type { SocketObserver } from '../process.ts';
 import { refuse } from '../refuse.ts';
 import { isOwnHostAlias, type SocketAddress, toSocketAddress } from './addresses.ts';
 import { SocketEndpoint } from './endpoint.ts';
@@ -62,6 +63,7 @@ export class TcpHandle extends JSStream {
   declare onconnection: (status: UvStatus, client: TcpHandle) => void;
   readonly #endpoint = new SocketEndpoint('TCP', () => this.#release());
   #connection: TcpConnection | undefined;
+  #observer: SocketObserver | undefined;
   #peer: SocketAddress | undefined;
   #stopListening: (() => void) | undefined;
   /** Connections that the host has accepted and the program has not. */
@@ -124,6 +126,7 @@ export class TcpHandle extends JSStream {
     const client = new TcpHandle();
     client.#endpoint.local = hasFixedAddress ? local : toSocketAddress(host.address, family, port);
     client.#attach(connection, toSocketAddress(connection.remoteAddress, family, connection.remotePort));
+    client.#observer?.onInput();
     this.onconnection(0, client);
   }
 
@@ -155,7 +158,11 @@ export class TcpHandle extends JSStream {
   #attach(connection: TcpConnection, peer: SocketAddress): void {
     this.#connection = connection;
     this.#peer = peer;
-    connection.onChange = () => this.#postPoll();
+    this.#observer = this.#endpoint.owner.observer?.watchConnection(connection);
+    connection.onChange = () => {
+      this.#observer?.onChange();
+      this.#postPoll();
+    };
     connection.setNoDelay(this.#hasNoDelay);
     connection.setKeepAlive(this.#keepAlive.current);
   }
@@ -175,6 +182,7 @@ export class TcpHandle extends JSStream {
   #poll(connection: TcpConnection): void {
     const deliver = this.#findNextEvent(connection);
     if (!deliver) return;
+    this.#observer?.onInput();
     try {
       deliver();
     } finally {
@@ -222,6 +230,7 @@ export class TcpHandle extends JSStream {
       }
     }
     if (bytes > 0) {
+      this.#observer?.onRead(bytes);
       this.readBuffer(chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks));
     } else if (this.#isFinPending) {
       this.#isFinPending = false;
@@ -263,6 +272,7 @@ export class TcpHandle extends JSStream {
     const status = this.#getWriteStatus();
     if (status !== 0) return status;
     const connection = this.#connection!;
+    this.#observer?.onWrite(data);
     connection.write(data);
     this.#bytesWritten += data.length;
     if (connection.excessBytes > 0) this.#pendingWrite = complete;
@@ -321,6 +331,7 @@ export class TcpHandle extends JSStream {
 
   onshutdown(request: object): UvStatus {
     if (!this.#connection || this.#endpoint.isClosed) return toUvStatus('ENOTCONN');
+    this.#observer?.onShutdown();
     this.#connection.shutdown();
     setImmediate(() => this.finishShutdown(request, 0));
     return 0;
@@ -406,6 +417,7 @@ export class TcpHandle extends JSStream {
   }
 
   reset(onClosed?: () => void): UvStatus {
+    this.#observer?.onClose('reset');
     if (!this.#endpoint.isClosed) this.#connection?.reset();
     this.close(onClosed);
     return 0;
@@ -423,6 +435,7 @@ export class TcpHandle extends JSStream {
   #release(): void {
     this.#stopListening?.();
     for (const connection of this.#backlog) connection.reset();
+    this.#observer?.onClose('close');
     this.#connection?.close();
   }
 }

@@ -1,0 +1,173 @@
+/**
+ * The event log of a trial: what the programs, the network and the faults did, on one clock.
+ * docs/reference/event-log.md describes the stored form.
+ */
+import type { FaultEffect, Ms, NodeId } from './model.ts';
+
+export const EVENT_LOG_SCHEMA = 'flatline-event-log/1';
+
+export interface EventLog {
+  readonly schema: typeof EVENT_LOG_SCHEMA;
+  readonly mode: 'live' | 'simulated';
+  readonly nodes: readonly NodeId[];
+  /** The end of the warm-up. Reports count from there, as the `at` of a scenario's faults does. */
+  readonly warmup: Ms;
+  readonly faults: readonly LoggedFault[];
+  /** What could not be recorded. */
+  readonly gaps: readonly RecordingGap[];
+  readonly sites: readonly LoggedCallSite[];
+  /** In the order of their times, which count from time 0 of the trial. The start-up has negative times. */
+  readonly events: readonly TrialEvent[];
+}
+
+export interface LoggedFault {
+  /** The name of the fault in the scenario, such as `partition`. */
+  readonly name: string;
+  readonly effect: FaultEffect;
+}
+
+export type RecordingGap =
+  /** A command is seen only from outside: the log lacks its timers, reads, calls and refused attempts. */
+  | { readonly kind: 'command'; readonly node: NodeId }
+  /** This version of Node.js hides its timers. */
+  | { readonly kind: 'timers'; readonly node: NodeId }
+  /** The log has only the events that every simulated trial records. */
+  | { readonly kind: 'summary' };
+
+export interface StackFrame {
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+}
+
+export interface LoggedCallSite {
+  /** The frames of the program and its libraries, from the innermost. */
+  readonly frames: readonly StackFrame[];
+  /** Set if `node:net` made the call for the program, as it does for `socket.setTimeout()`. */
+  readonly isInSocket?: true;
+}
+
+/** The callback in which a program did something, directly or through its promises, ticks and immediates. */
+export type EventTrigger =
+  | { readonly kind: 'timer'; readonly timer: number }
+  | { readonly kind: 'input'; readonly connection?: number };
+
+/** What a program does. The number of a timer is unique in its process. */
+export type ProgramAction =
+  | {
+      readonly kind: 'timer-set';
+      readonly timer: number;
+      readonly delay: Ms;
+      readonly repeats: boolean;
+      /** The delay that the program asked for, if that overflowed and Node.js used 1 ms instead. */
+      readonly overflowedDelay?: Ms;
+    }
+  | { readonly kind: 'timer-refreshed' | 'timer-cleared' | 'timer-fired'; readonly timer: number }
+  /** Recorded once per callback, and only while a fault has stepped the wall clock. */
+  | { readonly kind: 'wall-clock-read' }
+  /** Inside TLS, a write, and a live read, have the size of the plain text. */
+  | { readonly kind: 'read'; readonly bytes: number }
+  | { readonly kind: 'write'; readonly bytes: number }
+  /** A call of `socket.end()` or `socket.destroy()`. */
+  | { readonly kind: 'end-called' | 'destroy-called' }
+  /** A call of `up()` or `down()`. `report` numbers the reported connections of a process from 0. */
+  | { readonly kind: 'up'; readonly report: number }
+  | { readonly kind: 'down'; readonly report: number; readonly reason: string }
+  | { readonly kind: 'log'; readonly text: string }
+  | { readonly kind: 'uncaught-error'; readonly message: string };
+
+export type ProgramEvent = ProgramAction & {
+  readonly node: NodeId;
+  readonly connection?: number;
+  readonly peer?: NodeId;
+  /** An index into `sites`. */
+  readonly site?: number;
+  readonly trigger?: EventTrigger;
+};
+
+/** What the kernel of a node does. `message` numbers the writes of one end of a connection, or all datagrams. */
+export type NetworkAction =
+  | { readonly kind: 'connect' | 'open' | 'fin-sent' | 'fin-received' | 'rst-sent' | 'closed' }
+  | { readonly kind: 'socket-error'; readonly code: string }
+  | {
+      readonly kind: 'sent';
+      readonly message: number;
+      readonly bytes: number;
+      readonly label?: MessageLabel;
+      /** The start of the payload. Recorded only with `--keep-payloads`. */
+      readonly payload?: string;
+    }
+  /** The peer's messages up to this one have reached the node's kernel. For a datagram, only this one has. */
+  | { readonly kind: 'delivered'; readonly message: number };
+
+export type MessageLabel =
+  | 'HTTP request'
+  | 'HTTP response'
+  | 'WebSocket upgrade'
+  | 'ping'
+  | 'pong'
+  | 'close frame'
+  | 'HTTP/2 preface'
+  | 'SETTINGS'
+  | 'PING'
+  | 'PING ack'
+  | 'GOAWAY'
+  | 'RST_STREAM'
+  | 'WINDOW_UPDATE';
+
+export type NetworkEvent = NetworkAction & {
+  readonly node: NodeId;
+  readonly peer: NodeId;
+  /** Numbers the trial's attempts to connect from 1. Absent for a datagram. */
+  readonly connection?: number;
+};
+
+export type NodeEvent = { readonly node: NodeId } & (
+  | { readonly kind: 'started' | 'exited' }
+  /** A node of a cluster has logged a new opinion of a peer. */
+  | { readonly kind: 'suspects' | 'trusts'; readonly peer: NodeId }
+  /** The node's pending timers, and what it has sent since the trial began. `timers` is absent for a command. */
+  | { readonly kind: 'counts'; readonly timers?: number; readonly messages: number; readonly bytes: number }
+);
+
+export interface FaultChangeEvent {
+  readonly kind: 'fault-began' | 'fault-ended';
+  /** An index into `faults`. */
+  readonly fault: number;
+}
+
+/** Stands for events that were left out to bound the log. The last change of each pending timer is kept. */
+export interface OmittedEvents {
+  readonly kind: 'omitted';
+  readonly until: Ms;
+  readonly events: number;
+  /** How many of them were `sent`, and how many `connect`. */
+  readonly messages: number;
+  readonly attempts: number;
+}
+
+export type TrialEvent = (ProgramEvent | NetworkEvent | NodeEvent | FaultChangeEvent | OmittedEvents) & {
+  readonly at: Ms;
+};
+
+/** The events that have one of some kinds. */
+export type EventOfKind<Kind extends TrialEvent['kind']> = TrialEvent & { readonly kind: Kind };
+
+/** The kinds that every trial of a connection system stores in its trace. */
+const SUMMARY_KINDS: ReadonlySet<TrialEvent['kind']> = new Set([
+  'started',
+  'exited',
+  'connect',
+  'open',
+  'socket-error',
+  'closed',
+  'up',
+  'down',
+  'uncaught-error',
+  'counts',
+  'omitted',
+]);
+
+export function isSummaryEvent({ kind }: Pick<TrialEvent, 'kind'>): boolean {
+  return SUMMARY_KINDS.has(kind);
+}

@@ -1,0 +1,144 @@
+/** A failure of the user's programs, with its cause and its timeline, as it is stored in results. */
+import type { Ms, NodeId } from '../model.ts';
+
+/** One distinct failure. Several checks and scenarios can share it. */
+export interface Failure {
+  /** The checks that the failure violated. The timeline is from the scenario of the first. Empty for an error. */
+  readonly checks: readonly FailedCheckReference[];
+  /** `warn` if all its checks only warn. */
+  readonly level: 'fail' | 'warn';
+  /** The ID of the scenario whose trial is shown. */
+  readonly scenario: string;
+  /** The label of the configuration. */
+  readonly row: string;
+  /** The trial, counted from 1. */
+  readonly trial: number;
+  readonly symptom: Symptom;
+  /** What went wrong, such as `the client dropped a healthy connection at 11.306 s`. */
+  readonly headline: string;
+  /** Absent if no rule applies. */
+  readonly diagnosis?: Diagnosis;
+  /** The line of the diagnosis, or else the line that acted last. Absent if no line is known. */
+  readonly location?: SourceLocation;
+  readonly timeline: SequenceTimeline;
+  /** The command that runs the scenario again, or the shrunk file of a search. */
+  readonly reproduce: string;
+  /** The position of the failure's entry in the result's `shrunk`. */
+  readonly shrunk?: number;
+  /** The path of the trial's event log, from the run's directory. Absent if the run was not saved. */
+  readonly eventLog?: string;
+}
+
+export interface FailedCheckReference {
+  /** The ID of the scenario. */
+  readonly scenario: string;
+  readonly row: string;
+  readonly condition: string;
+}
+
+/** Times count from time 0 of the trial. */
+export interface Symptom {
+  /**
+   * - `missed-detection`: `node` still trusted `peer` at `at`, although it had been dead or silent `since`.
+   * - `false-positive`: `node` gave up a healthy `peer` at `at`.
+   * - `no-recovery`: `node` had no connection to `peer` at `at`, although nothing had prevented one `since`.
+   * - `error`: the trial ended with an error at `at`.
+   */
+  readonly kind: 'missed-detection' | 'false-positive' | 'no-recovery' | 'error';
+  readonly node: NodeId;
+  readonly peer: NodeId;
+  readonly since: Ms;
+  readonly at: Ms;
+}
+
+export type DiagnosisRule =
+  | 'timer-overflow'
+  | 'timer-too-short'
+  | 'timer-too-long'
+  | 'stale-timer'
+  | 'timer-before-input'
+  | 'wall-clock'
+  | 'input-ignored'
+  | 'heartbeats-postponed'
+  | 'no-heartbeats'
+  | 'refreshed-by-sending'
+  | 'refreshed-by-other-peer'
+  | 'graceful-close'
+  | 'close-not-reported'
+  | 'deadline-without-effect'
+  | 'no-timer'
+  | 'unanswered-heartbeats'
+  | 'socket-left-open'
+  | 'no-further-attempt'
+  | 'attempt-hangs'
+  | 'backoff-too-long';
+
+export interface Diagnosis {
+  readonly rule: DiagnosisRule;
+  /** The cause as a short sentence, such as `A timer outlived its connection.` */
+  readonly cause: string;
+  /** The events that show it, in a sentence or two. */
+  readonly evidence: string;
+  /** What usually fixes it. */
+  readonly fix: string;
+}
+
+/** A line of the user's code or of a library, after source maps. */
+export interface SourceLocation {
+  /** The path from the run's working directory, with forward slashes. */
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+  /** The name of the package, if the file is in `node_modules`. */
+  readonly library?: string;
+  /** The line and its neighbours, without secrets. Empty if the file cannot be read. */
+  readonly excerpt: readonly { readonly line: number; readonly text: string }[];
+}
+
+/** The rows of a sequence diagram. Times count from the end of the warm-up. */
+export interface SequenceTimeline {
+  readonly mode: 'live' | 'simulated';
+  /** The nodes that are involved, from left to right. */
+  readonly columns: readonly NodeId[];
+  /** The whole trial, in order. Repeats are collapsed, and the number of rows is bounded. */
+  readonly rows: readonly TimelineRow[];
+  /** What the timeline lacks, each as a sentence. */
+  readonly notes: readonly string[];
+}
+
+export type TimelineRow = { readonly at: Ms; readonly emphasis: RowEmphasis } & (
+  | {
+      readonly kind: 'event';
+      readonly node: NodeId;
+      readonly category: 'message' | 'socket' | 'timer' | 'log' | 'up' | 'down' | 'error';
+      readonly text: string;
+      /** For what a node sends: its peer, and the index of the row in which it arrives. */
+      readonly arrow?: TimelineArrow;
+    }
+  | {
+      readonly kind: 'fault';
+      /** The columns that the fault touches. */
+      readonly nodes: readonly NodeId[];
+      readonly text: string;
+      /** The index of the row in which the fault ends. Absent in that row, and if the fault has no length. */
+      readonly endRow?: number | 'never';
+    }
+  /** Stands for many events, as in `24 × ping and pong`. */
+  | { readonly kind: 'collapsed'; readonly until: Ms; readonly text: string }
+  /** A long time in which nothing happened, as in `nothing happens for 7.8 s`. */
+  | { readonly kind: 'silence'; readonly until: Ms; readonly text: string }
+);
+
+export interface TimelineArrow {
+  readonly peer: NodeId;
+  /** `lost` if it never arrived, and `not-shown` if its arrival has no row. */
+  readonly arrival: number | 'lost' | 'not-shown';
+}
+
+/**
+ * - `evidence`: the diagnosis rests on the row, or the row is the failure itself.
+ * - `key`: one of the dozen rows that the terminal shows, besides the evidence.
+ * - `context`: shown in the diagram before the whole trial is expanded.
+ * - `rest`: shown only in the whole trial.
+ */
+export type RowEmphasis = 'evidence' | 'key' | 'context' | 'rest';

@@ -1,0 +1,87 @@
+/** Turns a symptom and an event log into what reports show: a headline, a cause, a line and a timeline. */
+import type { EventLog, TrialEvent } from '../../base/event-log.ts';
+import type { Failure, SequenceTimeline, Symptom } from '../../base/result/failure.ts';
+import { getSubjectTraits, requireConnectionSystem } from '../../base/subject.ts';
+import type { LoggedTrial } from '../../trace/trace.ts';
+import { diagnoseSymptom } from './diagnose.ts';
+import { SourceLocator } from './locate.ts';
+import { EventLogIndex } from './log-index.ts';
+import type { RuleContext, RuleFinding } from './rules/rule.ts';
+import { buildSequenceTimeline } from './timeline/index.ts';
+import { formatLength, formatTrialTime, nameNode } from './wording.ts';
+
+export type FailureAnalysis = Pick<Failure, 'symptom' | 'headline' | 'diagnosis' | 'location' | 'timeline'>;
+
+export function analyseFailure(
+  { trial, log }: LoggedTrial,
+  symptom: Symptom,
+  needs: RuleContext['needs'],
+): FailureAnalysis {
+  const { pattern, scenario } = trial.plan;
+  const locator = new SourceLocator(log);
+  const index = new EventLogIndex(log, locator);
+  const { reportsConnections } = getSubjectTraits(pattern);
+  const finding = reportsConnections
+    ? diagnoseSymptom({ ...pickSettings(trial), index, locator, needs }, symptom)
+    : findInCluster(index, symptom);
+  const location = finding && locator.locate(finding.call);
+  const evidence = new Set(finding?.events.filter((event): event is TrialEvent => event !== undefined));
+  const focus = { symptom, evidence, reportsConnections };
+  return {
+    symptom,
+    headline: formatHeadline({ trial, log }, symptom),
+    ...(finding?.diagnosis && { diagnosis: finding.diagnosis }),
+    ...(location && { location }),
+    timeline: buildSequenceTimeline(index, locator, scenario.heartbeat.interval, focus),
+  };
+}
+
+/** Returns the timeline of a trial that did not fail. */
+export function buildTrialTimeline({ trial, log }: LoggedTrial): SequenceTimeline {
+  const { interval } = trial.plan.scenario.heartbeat;
+  const locator = new SourceLocator(log);
+  return buildSequenceTimeline(new EventLogIndex(log, locator), locator, interval, undefined);
+}
+
+function pickSettings({ plan }: LoggedTrial['trial']): Pick<RuleContext, 'interval' | 'timeout'> {
+  const { heartbeat, timeout } = requireConnectionSystem(plan.pattern);
+  return { interval: heartbeat.interval, timeout };
+}
+
+/** The rules are about connections, so a cluster gets only the opinion or the error, and the timer before it. */
+function findInCluster(index: EventLogIndex, { kind, node, peer, at }: Symptom): RuleFinding | undefined {
+  const [error] = index.list('uncaught-error');
+  if (kind === 'error') return error && { events: [error], call: { site: error.site } };
+  const before = { after: -Infinity, until: at + index.sameMoment };
+  const opinion = index
+    .list(kind === 'missed-detection' ? 'trusts' : 'suspects', node, before)
+    .findLast((event) => event.peer === peer);
+  if (!opinion || kind === 'missed-detection') return undefined;
+  const line = index.list('log', node, { after: opinion.at - index.sameMoment, until: opinion.at }).at(-1);
+  const timer = line && index.getTriggeringTimer(line);
+  const fired = timer?.changes.findLast((change) => change.kind === 'timer-fired' && change.at <= opinion.at);
+  return { events: [fired, opinion], call: { site: timer?.set.site } };
+}
+
+function formatHeadline({ trial, log }: LoggedTrial, symptom: Symptom): string {
+  const { kind, since, at } = symptom;
+  const [node, peer] = [nameNode(symptom.node), nameNode(symptom.peer)];
+  const time = formatTrialTime(at, log);
+  const length = formatLength(at - since);
+  if (kind === 'error') return formatError(log) ?? trial.end.failure!.split('\n', 1)[0]!;
+  if (kind === 'missed-detection')
+    return `${node} did not detect within ${length} that ${peer} was dead or silent`;
+  if (!getSubjectTraits(trial.plan.pattern).reportsConnections)
+    return kind === 'false-positive'
+      ? `${node} suspected the healthy ${peer} at ${time}`
+      : `${node} still suspected ${peer} at ${time}, ${length} after the faults`;
+  const toPeer = symptom.peer === 'server' || symptom.peer === 'client' ? '' : ` to ${peer}`;
+  return kind === 'false-positive'
+    ? `${node} dropped a healthy connection${toPeer} at ${time}`
+    : `${node} had no connection${toPeer} at ${time}, after ${length} to recover`;
+}
+
+function formatError(log: EventLog): string | undefined {
+  const error = log.events.find((event) => event.kind === 'uncaught-error');
+  return error && `${nameNode(error.node)} crashed at ${formatTrialTime(error.at, log)}: ${error.message}`;
+}

@@ -1,0 +1,114 @@
+/** Chooses the frame of a call site that made the decision, and shows its source. */
+import { relative, sep } from 'node:path';
+import type { EventLog, StackFrame } from '../../base/event-log.ts';
+import type { SourceLocation } from '../../base/result/failure.ts';
+import { createSecretRedactor } from '../../base/secrets/hide.ts';
+import { SourceReader } from './source-maps.ts';
+
+/** Packages that only set a timer for their caller. */
+const TIMER_PACKAGES = new Set([
+  'reinterval',
+  'retimer',
+  'worker-timers',
+  'delay',
+  'p-timeout',
+  'lodash',
+  'rxjs',
+]);
+const PASSED_ON_TIMER = /\bset(?:Timeout|Interval)\(\s*(\w+),\s*(\w+)\s*\)/;
+const PACKAGE_NAME = /.*(?:^|\/)node_modules\/((?:@[^/]+\/)?[^/]+)\//;
+const EXCERPT_LINES_AROUND = 2;
+/** A longer line is cut, as that of a minified file must be. */
+const MAX_LINE_CHARACTERS = 200;
+const MAX_SEARCHED_CHARACTERS = 10_000;
+
+/** A call, as an index into the log's sites. */
+export interface CallReference {
+  readonly site: number | undefined;
+  /**
+   * The site of the timer that led to the call. Its package made the decision, and not the transport below it,
+   * such as `ws`.
+   */
+  readonly decidedAt?: number | undefined;
+  /** The site of a correct call of the same function. The mistake is in the first frame that it lacks. */
+  readonly unlike?: number | undefined;
+}
+
+export class SourceLocator {
+  readonly #sites: EventLog['sites'];
+  readonly #reader = new SourceReader();
+
+  constructor({ sites }: Pick<EventLog, 'sites'>) {
+    this.#sites = sites;
+  }
+
+  locate(call: CallReference): SourceLocation | undefined {
+    const frame = this.#chooseFrame(call);
+    if (!frame) return undefined;
+    const { file, line, column, lines } = this.#reader.read(frame);
+    const redact = createSecretRedactor([], process.env);
+    const first = Math.max(1, line - EXCERPT_LINES_AROUND);
+    const excerpt = lines.slice(first - 1, line + EXCERPT_LINES_AROUND).map((text, i) => ({
+      line: first + i,
+      text: cutLine(redact(text.slice(0, MAX_SEARCHED_CHARACTERS))),
+    }));
+    const library = getPackageName(frame);
+    return { file: toShownPath(file), line, column, ...(library && { library }), excerpt };
+  }
+
+  /** Returns `file:line`. A file of a library is named from its package on. */
+  format(call: CallReference): string | undefined {
+    const frame = this.#chooseFrame(call);
+    if (!frame) return undefined;
+    const { file, line } = this.#reader.read(frame);
+    return `${toShownPath(file).replace(/^.*node_modules\//, '')}:${line}`;
+  }
+
+  #chooseFrame(call: CallReference): StackFrame | undefined {
+    const frames = this.#listFrames(call.site);
+    const shared = this.#listFrames(call.unlike);
+    const isShared = ({ file, line }: StackFrame): boolean =>
+      shared.some((other) => other.file === file && other.line === line);
+    const callers = frames.filter((frame) => !this.#isTimerWrapper(frame));
+    const own = callers.find((frame) => !isShared(frame)) ?? callers[0] ?? frames[0];
+    if (call.decidedAt === undefined) return own;
+    return this.#findDeciderFrame(call) ?? this.#chooseFrame({ site: call.decidedAt }) ?? own;
+  }
+
+  /** Whether a frame only passes on a callback and a delay, as `(run, delay) => setTimeout(run, delay)` does. */
+  #isTimerWrapper(frame: StackFrame): boolean {
+    if (TIMER_PACKAGES.has(getPackageName(frame) ?? '')) return true;
+    const { lines, line } = this.#reader.read(frame);
+    const text = lines[line - 1] ?? '';
+    const call = text.length <= MAX_LINE_CHARACTERS ? PASSED_ON_TIMER.exec(text) : null;
+    const before = text.slice(0, call?.index).split(/\W+/);
+    return call !== null && before.includes(call[1]!) && before.includes(call[2]!);
+  }
+
+  #findDeciderFrame({ site, decidedAt }: CallReference): StackFrame | undefined {
+    const decider = this.#chooseFrame({ site: decidedAt });
+    return (
+      decider && this.#listFrames(site).find((frame) => getPackageName(frame) === getPackageName(decider))
+    );
+  }
+
+  #listFrames(site: number | undefined): readonly StackFrame[] {
+    return site === undefined ? [] : (this.#sites[site]?.frames ?? []);
+  }
+}
+
+function getPackageName({ file }: StackFrame): string | undefined {
+  return PACKAGE_NAME.exec(file)?.[1];
+}
+
+function toShownPath(path: string): string {
+  return relative('.', path).replaceAll(sep, '/');
+}
+
+/** A tab becomes one space, so that the column of the call still points at it. */
+function cutLine(text: string): string {
+  const line = text.replace(/\p{Cc}/gu, ' ').trimEnd();
+  return line.length <= MAX_LINE_CHARACTERS
+    ? line
+    : `${line.slice(0, MAX_LINE_CHARACTERS - 1).toWellFormed()}…`;
+}

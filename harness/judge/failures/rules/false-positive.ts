@@ -1,0 +1,203 @@
+/** Diagnoses why a program gave up a healthy connection. */
+import { getStalledNode } from '../../../base/effects.ts';
+import type { Ms, NodeId } from '../../../base/model.ts';
+import { pluralize } from '../../../base/util/text.ts';
+import { isPeriodic, type TimerHistory } from '../log-index.ts';
+import { formatLength, nameConnection, nameNode, nameNodeFirst } from '../wording.ts';
+import { findTimedDrop, listClosingCalls, referToCall, type TimedDrop } from './drop.ts';
+import { explainQuietPeer } from './quiet-peer.ts';
+import {
+  applyFirstRule,
+  formatTime,
+  listWallClockSteps,
+  nameTimer,
+  type RuleContext,
+  type RuleFinding,
+} from './rule.ts';
+
+/** After a stall, a live process runs its late timers within this time. */
+const MAX_RESUME_DELAY_MS: Ms = 100;
+/** A deadline of at most this share of the timeout is a mistake, and not a choice. A judgement call. */
+const SHORT_TIMER_SHARE = 0.25;
+
+const RULES = [
+  explainOverflow,
+  explainClockStep,
+  explainStaleTimer,
+  explainUnreadInput,
+  explainIgnoredInput,
+  explainShortTimer,
+  explainQuietPeer,
+];
+
+interface LostConnection {
+  readonly node: NodeId;
+  readonly peer: NodeId;
+  readonly connection: number | undefined;
+  readonly at: Ms;
+}
+
+/** The end that first reports a lost connection need not be the one that closed it. */
+export function diagnoseLostConnection(context: RuleContext, lost: LostConnection): RuleFinding | undefined {
+  const { index, interval, timeout } = context;
+  const window = { after: lost.at - interval - timeout, until: lost.at + index.sameMoment };
+  const call = listClosingCalls(index, undefined, window).find(
+    (event) => 'connection' in event && event.connection === lost.connection,
+  );
+  if (!call) return undefined;
+  const drop = findTimedDrop(index, call, call.node === lost.node ? lost.peer : lost.node);
+  const diagnosed = drop && applyFirstRule(RULES, context, drop);
+  return diagnosed ?? { events: [drop?.fired, call], call: referToCall(context, call) };
+}
+
+function explainOverflow(_context: RuleContext, { timer, fired, call }: TimedDrop): RuleFinding | undefined {
+  const { overflowedDelay, site } = timer.set;
+  if (overflowedDelay === undefined) return undefined;
+  return {
+    diagnosis: {
+      rule: 'timer-overflow',
+      cause: 'A timer overflowed.',
+      evidence: `The program asked ${nameTimer(timer)} for ${overflowedDelay} ms. Node.js accepts at most 2147483647 ms, and fired it after 1 ms.`,
+      fix: 'Limit the delay to 2 ** 31 - 1, or set no timer if there is to be no timeout.',
+    },
+    events: [timer.set, fired, call],
+    call: { site },
+  };
+}
+
+function explainClockStep(context: RuleContext, drop: TimedDrop): RuleFinding | undefined {
+  const { index, interval, timeout, needs } = context;
+  const { node, timer, fired, armed, call } = drop;
+  const step = listWallClockSteps(context, node).findLast(({ from }) => from <= fired.at);
+  if (!step || needs.clockSteps === false || fired.at - step.from > interval + timeout) return undefined;
+  const readsAround = (at: Ms) =>
+    index.list('wall-clock-read', node, { after: at - index.sameMoment, until: at + index.sameMoment });
+  const byCheck = readsAround(fired.at).find((read) => index.getTriggeringTimer(read) === timer);
+  const isShortened = !isPeriodic(timer) && timer.set.delay < SHORT_TIMER_SHARE * timeout;
+  const read = byCheck ?? (isShortened ? readsAround(armed.at)[0] : undefined);
+  if (!read) return undefined;
+  return {
+    diagnosis: {
+      rule: 'wall-clock',
+      cause: 'The silence is measured with the wall clock.',
+      evidence: `The wall clock of ${nameNode(node)} was stepped by ${formatLength(Math.abs(step.by))} at ${formatTime(context, step.began)}. At ${formatTime(context, read)}, the program read it, and then ${nameTimer(timer)} closed the connection.`,
+      fix: 'Measure with performance.now(), or use a timer as the deadline.',
+    },
+    events: [step.began, read, fired, call],
+    call: { site: read.site },
+  };
+}
+
+/** A timer that serves all connections legitimately outlives each, but then its line runs only once. */
+function explainStaleTimer(context: RuleContext, drop: TimedDrop): RuleFinding | undefined {
+  const { index } = context;
+  const { node, connection, timer, fired, call } = drop;
+  const origin = findChainOrigin(timer);
+  const armed = isPeriodic(timer) ? origin.set : drop.armed;
+  const starts = [...index.list('connect', node), ...index.list('open', node)].sort((a, b) => a.at - b.at);
+  const current = starts.find((start) => start.connection === connection);
+  if (!current || armed.at >= current.at - index.sameMoment) return undefined;
+  const ended = index
+    .list('closed', node, { after: armed.at - index.sameMoment, until: fired.at })
+    .find((closed) => {
+      const start = starts.find((other) => other.connection === closed.connection);
+      const isSameLink = closed.peer === current.peer;
+      return (
+        closed.connection !== connection && isSameLink && start && start.at <= armed.at + index.sameMoment
+      );
+    });
+  const isSetAgain = index
+    .listTimers(node)
+    .some(
+      (other) =>
+        other.line === origin.line && other.set.at >= current.at && findChainOrigin(other) !== origin,
+    );
+  if (!ended || (isPeriodic(timer) && !isSetAgain)) return undefined;
+  return {
+    diagnosis: {
+      rule: 'stale-timer',
+      cause: 'A timer outlived its connection.',
+      evidence: `${nameNodeFirst(node)} set ${nameTimer(timer)} at ${formatTime(context, armed)}, on ${nameConnection(ended.connection)}. It fired at ${formatTime(context, fired)}, and closed ${nameConnection(connection)}.`,
+      fix: 'Clear the timer when its connection closes.',
+    },
+    events: [armed, ended, fired, call],
+    call: { site: timer.set.site },
+  };
+}
+
+/** Returns the first of the timers that have set one another on the same line. */
+function findChainOrigin(timer: TimerHistory): TimerHistory {
+  let origin = timer;
+  while (origin.parent && origin.parent.line === origin.line) origin = origin.parent;
+  return origin;
+}
+
+function explainUnreadInput(context: RuleContext, drop: TimedDrop): RuleFinding | undefined {
+  const { index } = context;
+  const { node, connection, timer, fired, call } = drop;
+  const stall = index.faults.findLast(
+    ({ effect, from, until }) =>
+      getStalledNode(effect) === node && from < fired.at && Math.abs(fired.at - until) <= MAX_RESUME_DELAY_MS,
+  );
+  if (!stall) return undefined;
+  const isOnConnection = (event: { readonly connection?: number }): boolean =>
+    event.connection === connection;
+  const waiting = index.list('delivered', node, { after: stall.from, until: fired.at }).find(isOnConnection);
+  const position = index.log.events.indexOf(call);
+  const wasRead = index
+    .list('read', node, { after: waiting?.at ?? Infinity, until: call.at })
+    .some((read) => isOnConnection(read) && index.log.events.indexOf(read) < position);
+  if (!waiting || wasRead) return undefined;
+  return {
+    diagnosis: {
+      rule: 'timer-before-input',
+      cause: 'After a stall, a timer ran before the waiting input was read.',
+      evidence: `Data reached ${nameNode(node)} at ${formatTime(context, waiting)}, while it was stalled. Node.js runs late timers before it reads sockets, so ${nameTimer(timer)} closed the connection with that data unread.`,
+      fix: 'When the timer fires, wait with setImmediate(), and give up only if nothing has arrived by then.',
+    },
+    events: [stall.began, waiting, fired, call],
+    call: { site: timer.set.site },
+  };
+}
+
+function explainIgnoredInput(context: RuleContext, drop: TimedDrop): RuleFinding | undefined {
+  const { index, timeout } = context;
+  const { node, connection, timer, fired, armed, call } = drop;
+  // A periodic check may count several periods, so only data within the timeout proves that it is wrong.
+  const after = Math.max(armed.at + index.sameMoment, isPeriodic(timer) ? fired.at - timeout : -Infinity);
+  const window = { after, until: fired.at - index.sameMoment };
+  const arrivals = [...index.list('delivered', node, window), ...index.list('read', node, window)]
+    .filter((event) => event.connection === connection)
+    .sort((a, b) => a.at - b.at);
+  const last = arrivals.at(-1);
+  if (!last) return undefined;
+  const count = new Set(arrivals.map(({ at }) => Math.round(at / Math.max(1, index.sameMoment)))).size;
+  return {
+    diagnosis: {
+      rule: 'input-ignored',
+      cause: 'A timer closed the connection although data was arriving.',
+      evidence: `${nameNodeFirst(node)} started ${nameTimer(timer)} at ${formatTime(context, armed)}. Data then arrived ${count > 1 ? `about ${pluralize(count, 'time')}, last` : 'once,'} ${formatLength(fired.at - last.at)} before the timer fired, and did not stop it.`,
+      fix: 'Count everything that arrives as a sign of life: clear or refresh this timer, or reset what it checks.',
+    },
+    events: [armed, last, fired, call],
+    call: { site: timer.set.site },
+  };
+}
+
+function explainShortTimer(
+  context: RuleContext,
+  { timer, fired, armed, call }: TimedDrop,
+): RuleFinding | undefined {
+  const { delay, site } = timer.set;
+  if (isPeriodic(timer) || delay > SHORT_TIMER_SHARE * context.timeout) return undefined;
+  return {
+    diagnosis: {
+      rule: 'timer-too-short',
+      cause: 'A timer is far shorter than the settings.',
+      evidence: `The connection was closed by ${nameTimer(timer)} after ${formatLength(delay)}, but the timeout is ${formatLength(context.timeout)}.`,
+      fix: 'Check the unit of the delay, and that the setting reaches this line.',
+    },
+    events: [armed, fired, call],
+    call: { site },
+  };
+}

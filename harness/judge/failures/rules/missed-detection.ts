@@ -1,0 +1,327 @@
+/** Diagnoses why a program kept a connection whose peer was dead or silent. */
+import type { TrialEvent } from '../../../base/event-log.ts';
+import type { NodeId } from '../../../base/model.ts';
+import type { Symptom } from '../../../base/result/failure.ts';
+import { pluralize } from '../../../base/util/text.ts';
+import {
+  findArming,
+  getConnection,
+  getSite,
+  isCausedByInput,
+  isWithin,
+  listFirings,
+  listRestarts,
+  type TimerHistory,
+  type TimeWindow,
+} from '../log-index.ts';
+import { formatLength, nameConnection, nameNode, nameNodeFirst } from '../wording.ts';
+import { listClosingCalls, referToCall } from './drop.ts';
+import {
+  applyFirstRule,
+  formatTime,
+  listWallClockSteps,
+  nameTimer,
+  type RuleContext,
+  type RuleFinding,
+} from './rule.ts';
+
+/** A deadline this many times the interval plus the timeout is a mistake, and not a choice. A judgement call. */
+const LONG_TIMER_PROMISES = 1.5;
+
+const RULES = [
+  explainClosing,
+  explainClockStep,
+  explainOtherPeers,
+  explainSending,
+  explainLongTimer,
+  explainIdleDeadline,
+  explainMissingTimer,
+  explainUnansweredHeartbeats,
+];
+
+interface Silence {
+  readonly node: NodeId;
+  readonly up: TrialEvent;
+  readonly connection: number | undefined;
+  /** From the last data that arrived until the check failed. */
+  readonly window: TimeWindow;
+  /** The node's timers that are pending when the check fails. */
+  readonly pending: readonly TimerHistory[];
+}
+
+export function diagnoseMissedDetection(
+  context: RuleContext,
+  { node, peer, since, at }: Symptom,
+): RuleFinding | undefined {
+  const { index, interval, timeout } = context;
+  const before = { after: -Infinity, until: at };
+  const up = index.list('up', node, before).findLast((event) => event.peer === peer);
+  if (!up || !index.canSeeTimers(node)) return undefined;
+  const { connection } = up;
+  const wasReportedDown = index
+    .list('down', node, { after: up.at, until: at })
+    .some(({ report }) => report === up.report);
+  const inputs = [...index.list('delivered', node, before), ...index.list('read', node, before)];
+  const heardAt = inputs.filter((input) => input.peer === peer).map((input) => input.at);
+  const after = Math.max(since, up.at, ...heardAt) + index.sameMoment;
+  if (wasReportedDown || at - after < interval + timeout) return undefined;
+  const pending = index.listTimers(node).filter((timer) => findArming(timer, at));
+  return applyFirstRule(RULES, context, { node, up, connection, window: { after, until: at }, pending });
+}
+
+function explainClosing(
+  context: RuleContext,
+  { node, connection, window }: Silence,
+): RuleFinding | undefined {
+  const { index } = context;
+  const calls = listClosingCalls(index, node, window).filter((call) => getConnection(call) === connection);
+  const [first] = calls;
+  if (!first) return undefined;
+  const fired = index
+    .getTriggeringTimer(first)
+    ?.changes.findLast(({ kind, at }) => kind === 'timer-fired' && at <= first.at);
+  const destroyed = calls.find(({ kind }) => kind === 'destroy-called');
+  if (destroyed)
+    return {
+      diagnosis: {
+        rule: 'close-not-reported',
+        cause: 'The socket was closed, but the application was not told.',
+        evidence: `${nameNodeFirst(node)} destroyed the socket of ${nameConnection(connection)} at ${formatTime(context, destroyed)}, and down() was not called for it.`,
+        fix: 'Report the lost connection on this path too, and pass down() the same value as up().',
+      },
+      events: [fired, destroyed],
+      call: referToCall(context, destroyed),
+    };
+  return {
+    diagnosis: {
+      rule: 'graceful-close',
+      cause: 'A graceful close waits for a dead peer.',
+      evidence: `${nameNodeFirst(node)} began to close ${nameConnection(connection)} at ${formatTime(context, first)}, with ${first.kind === 'sent' ? `a ${first.label}` : 'a FIN'}. The peer never answered, and the socket was still open ${formatLength(window.until - first.at)} later.`,
+      fix: 'After a timeout, destroy the socket: socket.destroy(), ws.terminate() or session.destroy().',
+    },
+    events: [fired, first],
+    call: referToCall(context, first),
+  };
+}
+
+/** Without a replay as proof, a callback that also sends may read the clock only to stamp its message. */
+function explainClockStep(context: RuleContext, { node, window, pending }: Silence): RuleFinding | undefined {
+  const { index, needs } = context;
+  const step = listWallClockSteps(context, node).findLast(({ from, by }) => from < window.until && by < 0);
+  if (!step || needs.clockSteps === false) return undefined;
+  const senders = new Set(index.list('sent', node, window).map((sent) => index.getTriggeringTimer(sent)));
+  const reads = index.list('wall-clock-read', node, {
+    after: Math.max(step.from, window.after),
+    until: window.until,
+  });
+  const checks = reads.filter((read) => index.getTriggeringTimer(read));
+  const read =
+    checks.find((check) => !senders.has(index.getTriggeringTimer(check))) ??
+    (needs.clockSteps ? checks[0] : undefined);
+  const stretched = pending.find(({ set }) => set.at > step.from && Math.abs(set.delay / -step.by - 1) < 0.1);
+  const event = stretched?.set ?? read;
+  if (!event) return undefined;
+  const effect = stretched
+    ? `Then ${nameTimer(stretched)} was set to ${formatLength(stretched.set.delay)}.`
+    : `During the silence, timers read it ${pluralize(checks.length, 'time')}, and none gave up.`;
+  return {
+    diagnosis: {
+      rule: 'wall-clock',
+      cause: 'The silence is measured with the wall clock.',
+      evidence: `The wall clock of ${nameNode(node)} stepped back by ${formatLength(-step.by)} at ${formatTime(context, step.began)}. ${effect}`,
+      fix: 'Measure with performance.now(), or use a timer as the deadline.',
+    },
+    events: [step.began, event],
+    call: { site: (read ?? event).site },
+  };
+}
+
+/** Lists the restarts of a timer during the silence, if they kept it from firing. */
+function listPostponements({ lineage }: TimerHistory, window: TimeWindow): TrialEvent[] {
+  if (listFirings(lineage).some((fired) => isWithin(fired, window))) return [];
+  return listRestarts(lineage).filter((restart) => isWithin(restart, window));
+}
+
+/** Whether the input of a connection has restarted or cleared a timer, or another timer of the same line. */
+function isDeadlineOf({ index }: RuleContext, timer: TimerHistory, connection: number | undefined): boolean {
+  const isStoppedByInput = ({ lineage, changes }: TimerHistory): boolean =>
+    [...changes, ...lineage.slice(1, 2).map(({ set }) => set)].some((event) =>
+      isCausedByInput(event, connection),
+    );
+  if (timer.lineage.some(isStoppedByInput)) return true;
+  // A timer that waits for the answer to a ping is a new one each time.
+  const earlier = index
+    .listTimers(timer.set.node)
+    .filter(({ set, line }) => line === timer.line && set.at < timer.set.at);
+  return (
+    timer.parent !== undefined &&
+    earlier.some((other) => other.parent?.line === timer.parent!.line && isStoppedByInput(other))
+  );
+}
+
+/** Returns the site at which the input of a connection has restarted a timer, as it should. */
+function findSiteOfInput({ lineage }: TimerHistory, connection: number | undefined): number | undefined {
+  const byInput = listRestarts(lineage).find((restart) => isCausedByInput(restart, connection));
+  return getSite(byInput ?? lineage[0]!.set);
+}
+
+function explainOtherPeers(
+  _context: RuleContext,
+  { connection, window, pending }: Silence,
+): RuleFinding | undefined {
+  for (const timer of pending) {
+    const restarts = listPostponements(timer, window).filter((restart) => isCausedByInput(restart));
+    const wasOwn = listRestarts(timer.lineage).some((restart) => isCausedByInput(restart, connection));
+    if (restarts.length < 2 || !wasOwn || connection === undefined) continue;
+    const [first] = restarts;
+    return {
+      diagnosis: {
+        rule: 'refreshed-by-other-peer',
+        cause: 'Other connections postpone the deadline.',
+        evidence: `While ${nameConnection(connection)} was silent, data from other connections restarted ${nameTimer(timer)} ${pluralize(restarts.length, 'time')}, so it never fired.`,
+        fix: 'Give each connection a deadline of its own, which only its own data restarts.',
+      },
+      events: [first, restarts.at(-1)],
+      call: { site: getSite(first!) ?? timer.set.site },
+    };
+  }
+  return undefined;
+}
+
+function explainSending(
+  context: RuleContext,
+  { node, connection, window, pending }: Silence,
+): RuleFinding | undefined {
+  const { index, needs } = context;
+  const writes = index.list('sent', node, window).filter((sent) => sent.connection === connection);
+  const isWithWrite = ({ at }: TrialEvent): boolean =>
+    writes.some((sent) => Math.abs(sent.at - at) <= index.sameMoment);
+  // A timer that only sending restarts may just postpone a heartbeat, so a deadline is the better explanation.
+  const candidates = pending.toSorted(
+    (a, b) => Number(isDeadlineOf(context, b, connection)) - Number(isDeadlineOf(context, a, connection)),
+  );
+  for (const timer of candidates) {
+    const postponements = listPostponements(timer, window).filter((restart) => !isCausedByInput(restart));
+    const restarts = postponements.slice(0, 50).filter(isWithWrite);
+    const isByTraffic = restarts.every((restart) => !index.getTriggeringTimer(restart));
+    if (restarts.length < 2 || (isByTraffic && needs.traffic === false)) continue;
+    const [first] = restarts;
+    const site = getSite(first!);
+    const isSocketTimeout = site !== undefined && index.log.sites[site]!.isInSocket;
+    const times = `${restarts.length < postponements.length ? 'at least ' : ''}${pluralize(restarts.length, 'time')}`;
+    return {
+      diagnosis: {
+        rule: 'refreshed-by-sending',
+        cause: 'Sending postpones the deadline.',
+        evidence: `Nothing arrived for ${formatLength(window.until - window.after)}, but ${nameNode(node)} restarted ${nameTimer(timer)} ${times} when it sent something, so it never fired.`,
+        fix: isSocketTimeout
+          ? 'socket.setTimeout() counts writes as activity. Use a timer that only incoming data restarts.'
+          : 'Restart the deadline only when data arrives. Sending is no sign of the peer’s life.',
+      },
+      events: [first, restarts.at(-1)],
+      call:
+        isSocketTimeout || site === undefined
+          ? { site: timer.set.site }
+          : { site, unlike: findSiteOfInput(timer, connection) },
+    };
+  }
+  return undefined;
+}
+
+function explainLongTimer(
+  context: RuleContext,
+  { node, connection, window, pending }: Silence,
+): RuleFinding | undefined {
+  const promise = context.interval + context.timeout;
+  const timer = pending.find(
+    (candidate) =>
+      candidate.set.delay > LONG_TIMER_PROMISES * promise &&
+      !listFirings([candidate]).some((fired) => isWithin(fired, window)) &&
+      isDeadlineOf(context, candidate, connection),
+  );
+  if (!timer) return undefined;
+  return {
+    diagnosis: {
+      rule: 'timer-too-long',
+      cause: 'A timer is far longer than the settings.',
+      evidence: `${nameNodeFirst(node)} waits for its peer with ${nameTimer(timer)}, whose delay is ${formatLength(timer.set.delay)}. The interval and the timeout add up to ${formatLength(promise)}.`,
+      fix: 'Check the unit of the delay, and that the settings reach this line.',
+    },
+    events: [findArming(timer, window.until)],
+    call: { site: timer.set.site },
+  };
+}
+
+function explainIdleDeadline(
+  context: RuleContext,
+  { node, connection, window }: Silence,
+): RuleFinding | undefined {
+  const { index } = context;
+  const senders = new Set(index.list('sent', node, window).map((sent) => index.getTriggeringTimer(sent)));
+  const parents = new Set(index.listTimers(node).map(({ parent }) => parent));
+  for (const fired of index.list('timer-fired', node, window)) {
+    const timer = index.getChangedTimer(fired);
+    if (!timer || timer.set.repeats || senders.has(timer) || parents.has(timer)) continue;
+    if (timer.set.delay < context.timeout / 2 || !isDeadlineOf(context, timer, connection)) continue;
+    return {
+      diagnosis: {
+        rule: 'deadline-without-effect',
+        cause: 'The deadline passed, and nothing closed the connection.',
+        evidence: `The silence made ${nameTimer(timer)} fire at ${formatTime(context, fired)}. Its callback neither closed the socket of ${nameConnection(connection)} nor called down().`,
+        fix: 'Destroy the socket when this timer fires. A timeout of a socket only emits an event.',
+      },
+      events: [fired],
+      call: { site: timer.set.site },
+    };
+  }
+  return undefined;
+}
+
+function explainMissingTimer(
+  context: RuleContext,
+  { node, up, window, pending }: Silence,
+): RuleFinding | undefined {
+  if (pending.length > 0) return undefined;
+  const timers = context.index.listTimers(node);
+  const listChanges = ({ changes }: TimerHistory): TrialEvent[] =>
+    changes.filter(({ at }) => at <= window.until);
+  const endOf = (timer: TimerHistory): number => listChanges(timer).at(-1)?.at ?? -Infinity;
+  const deadline = timers.findLast(
+    (timer) => timer.set.at <= window.until && isDeadlineOf(context, timer, undefined),
+  );
+  const stopped = deadline && listChanges(deadline).at(-1);
+  const since = Math.max(window.after, ...timers.map(endOf));
+  const history = stopped
+    ? ` Its last deadline was ${nameTimer(deadline)}, which ended at ${formatTime(context, stopped)}.`
+    : '';
+  return {
+    diagnosis: {
+      rule: 'no-timer',
+      cause: 'No timer was pending during the silence.',
+      evidence: `${nameNodeFirst(node)} had no timer from ${formatTime(context, { at: since })} on, so only data from its peer could have woken it.${history}`,
+      fix: 'Set a deadline for every connection, restart it when data arrives, and destroy the socket when it passes.',
+    },
+    events: [stopped],
+    call: { site: deadline?.set.site ?? getSite(up) },
+  };
+}
+
+function explainUnansweredHeartbeats(context: RuleContext, silence: Silence): RuleFinding | undefined {
+  const { index } = context;
+  const { node, connection, window, pending } = silence;
+  const heartbeats = index
+    .list('sent', node, window)
+    .filter((sent) => sent.connection === connection && index.getTriggeringTimer(sent));
+  const sender = heartbeats[0] && index.getTriggeringTimer(heartbeats[0]);
+  if (!sender || heartbeats.length < 3 || pending.some(({ line }) => line !== sender.line)) return undefined;
+  return {
+    diagnosis: {
+      rule: 'unanswered-heartbeats',
+      cause: 'Unanswered heartbeats never end the connection.',
+      evidence: `${nameNodeFirst(node)} sent ${pluralize(heartbeats.length, 'message')} and got no answer for ${formatLength(window.until - window.after)}. No timer is pending but ${nameTimer(sender)}, which sends them.`,
+      fix: 'Give up when nothing has arrived for the timeout: with a deadline, or with a check in this callback that sending does not reset.',
+    },
+    events: [heartbeats[0], heartbeats.at(-1)],
+    call: { site: sender.set.site },
+  };
+}

@@ -1,0 +1,158 @@
+/** Diagnoses why a client had no connection after the faults had ended. */
+import type { EventOfKind } from '../../../base/event-log.ts';
+import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Symptom } from '../../../base/result/failure.ts';
+import { pluralize } from '../../../base/util/text.ts';
+import { findArming, getConnection, getSite } from '../log-index.ts';
+import { formatLength, nameConnection, nameNode, nameNodeFirst } from '../wording.ts';
+import { listClosingCalls, referToCall } from './drop.ts';
+import { diagnoseLostConnection } from './false-positive.ts';
+import { diagnoseMissedDetection } from './missed-detection.ts';
+import { applyFirstRule, formatTime, nameTimer, type RuleContext, type RuleFinding } from './rule.ts';
+
+const RULES = [
+  explainOpenSocket,
+  explainUnnoticedLoss,
+  explainHangingAttempt,
+  explainEndOfAttempts,
+  explainLastAttempt,
+];
+
+interface Outage {
+  readonly client: NodeId;
+  readonly since: Ms;
+  readonly at: Ms;
+  /** The client's last attempt to connect before the check failed. */
+  readonly attempt: EventOfKind<'connect'>;
+  readonly up: EventOfKind<'up'> | undefined;
+  readonly closed: EventOfKind<'closed'> | undefined;
+}
+
+export function diagnoseMissingConnection(
+  context: RuleContext,
+  { node, peer, since, at }: Symptom,
+): RuleFinding | undefined {
+  const { index } = context;
+  const client = node === 'server' ? peer : node;
+  const before = { after: -Infinity, until: at };
+  const attempt = index.list('connect', client, before).at(-1);
+  if (!attempt) return undefined;
+  const isOfAttempt = ({ connection }: { readonly connection?: number }): boolean =>
+    connection === attempt.connection;
+  const up = index.list('up', client, before).find(isOfAttempt);
+  const closed = index.list('closed', client, before).find(isOfAttempt);
+  return applyFirstRule(RULES, context, { client, since, at, attempt, up, closed });
+}
+
+function explainOpenSocket(context: RuleContext, { attempt, closed, at }: Outage): RuleFinding | undefined {
+  const { index, timeout } = context;
+  const before = { after: -Infinity, until: at };
+  const isOfAttempt = (event: Parameters<typeof getConnection>[0]): boolean =>
+    getConnection(event) === attempt.connection;
+  const down = index.list('down', undefined, { after: -Infinity, until: at - timeout }).find(isOfAttempt);
+  if (!down || closed) return undefined;
+  const closes = [...listClosingCalls(index, down.node, before), ...index.list('closed', down.node, before)];
+  if (closes.some((event) => event.kind !== 'down' && isOfAttempt(event))) return undefined;
+  return {
+    diagnosis: {
+      rule: 'socket-left-open',
+      cause: 'down() was called, but the socket stayed open.',
+      evidence: `${nameNodeFirst(down.node)} gave ${nameConnection(attempt.connection)} up at ${formatTime(context, down)}, and had not closed it ${formatLength(at - down.at)} later. Nothing made the client connect again.`,
+      fix: 'Destroy the socket when you give the connection up.',
+    },
+    events: [down],
+    call: referToCall(context, down),
+  };
+}
+
+/** The server has lost the connection, and the client still trusts it. */
+function explainUnnoticedLoss(
+  context: RuleContext,
+  { client, up, closed, at }: Outage,
+): RuleFinding | undefined {
+  if (!up || closed) return undefined;
+  return diagnoseMissedDetection(context, {
+    kind: 'missed-detection',
+    node: client,
+    peer: 'server',
+    since: up.at,
+    at,
+  });
+}
+
+function explainHangingAttempt(
+  context: RuleContext,
+  { client, attempt, up, closed, at }: Outage,
+): RuleFinding | undefined {
+  const { index, interval, timeout } = context;
+  const since = { after: attempt.at - index.sameMoment, until: at };
+  const isOfAttempt = ({ connection }: { readonly connection?: number }): boolean =>
+    connection === attempt.connection;
+  const heardAt = index.list('delivered', client, since).findLast(isOfAttempt)?.at ?? attempt.at;
+  if (up || closed || at - heardAt < interval + timeout) return undefined;
+  const isOpen = index.list('open', client, since).some(isOfAttempt);
+  const dialer = index.getTriggeringTimer(attempt);
+  return {
+    diagnosis: {
+      rule: 'attempt-hangs',
+      cause: 'An attempt to connect has no time limit that ends it.',
+      evidence: `${nameNodeFirst(client)} began ${nameConnection(attempt.connection)} at ${formatTime(context, attempt)}. It was still waiting for ${isOpen ? 'the server’s answer' : 'the TCP handshake'} ${formatLength(at - attempt.at)} later, and made no other attempt.`,
+      fix: 'Give the whole handshake a deadline, and connect again when it passes.',
+    },
+    events: [attempt],
+    call: { site: dialer?.set.site },
+  };
+}
+
+function explainEndOfAttempts(context: RuleContext, { client, closed, at }: Outage): RuleFinding | undefined {
+  const { index, interval, timeout } = context;
+  if (!closed || at - closed.at < interval + timeout) return undefined;
+  const attempts = index.list('connect', client, { after: -Infinity, until: at });
+  const dialers = attempts.flatMap((attempt) => index.getTriggeringTimer(attempt) ?? []);
+  const retry = index
+    .listTimers(client)
+    .find((timer) => findArming(timer, at) && dialers.some(({ line }) => line === timer.line));
+  if (retry)
+    return {
+      diagnosis: {
+        rule: 'backoff-too-long',
+        cause: 'The next attempt to connect comes too late.',
+        evidence: `At ${formatTime(context, retry.set)}, ${nameNode(client)} set ${nameTimer(retry)} to retry after ${formatLength(retry.set.delay)}.`,
+        fix: 'Limit the backoff, and reset it when a connection has come up.',
+      },
+      events: [closed, retry.set],
+      call: { site: retry.set.site },
+    };
+  if (index.list('connect', client, { after: at, until: Infinity }).length > 0) return undefined;
+  const down = index.list('down', client, { after: -Infinity, until: at }).at(-1);
+  const failed = attempts.filter((attempt) => attempt.at > (down?.at ?? -Infinity)).length;
+  const end = index.log.events.at(-1)!.at;
+  const last =
+    failed > 0
+      ? `After ${pluralize(failed, 'failed attempt')}, the last`
+      : `After ${nameConnection(closed.connection)} closed`;
+  return {
+    diagnosis: {
+      rule: 'no-further-attempt',
+      cause: 'The client made no further attempt to connect.',
+      evidence: `${last} at ${formatTime(context, closed)}, ${nameNode(client)} did not try again in the remaining ${formatLength(end - closed.at)} of the trial.`,
+      fix: 'Connect again however a connection or an attempt has ended, and without a limit on the attempts.',
+    },
+    events: [closed],
+    call: { site: dialers.at(-1)?.set.site ?? (down && getSite(down)) },
+  };
+}
+
+/** The client keeps trying, so what matters is what ends its attempts. */
+function explainLastAttempt(context: RuleContext, { client, since, at }: Outage): RuleFinding | undefined {
+  const closed = context.index.list('closed', client, { after: since, until: at }).at(-1);
+  return (
+    closed &&
+    diagnoseLostConnection(context, {
+      node: client,
+      peer: 'server',
+      connection: closed.connection,
+      at: closed.at,
+    })
+  );
+}

@@ -1,0 +1,114 @@
+/** Diagnoses a connection that one end rightly gave up, because the other had stopped its heartbeats. */
+import { getCrashedNode, getStalledNode } from '../../../base/effects.ts';
+import type { Ms } from '../../../base/model.ts';
+import { pluralize } from '../../../base/util/text.ts';
+import {
+  findArming,
+  isCausedByInput,
+  isWithin,
+  listFirings,
+  listRestarts,
+  type TimeWindow,
+} from '../log-index.ts';
+import { formatLength, nameConnection, nameNode, nameNodeFirst } from '../wording.ts';
+import type { TimedDrop } from './drop.ts';
+import { applyFirstRule, formatTime, nameTimer, type RuleContext, type RuleFinding } from './rule.ts';
+
+/** A heartbeat is overdue after this many intervals. Libraries add jitter of up to a quarter. A judgement call. */
+const OVERDUE_INTERVALS = 1.3;
+
+interface QuietPeriod extends TimedDrop {
+  readonly window: TimeWindow;
+  /** A sentence that says for how long the peer sent nothing. */
+  readonly summary: string;
+}
+
+export function explainQuietPeer(context: RuleContext, drop: TimedDrop): RuleFinding | undefined {
+  const { index, interval } = context;
+  const { peer, connection, fired } = drop;
+  const before = { after: -Infinity, until: fired.at };
+  const last = [...index.list('open', peer, before), ...index.list('sent', peer, before)].findLast(
+    (event) => event.connection === connection,
+  );
+  if (!last || !index.canSeeTimers(peer) || fired.at - last.at < OVERDUE_INTERVALS * interval)
+    return undefined;
+  const window = { after: last.at + index.sameMoment, until: fired.at };
+  const isHindered = index.faults.some(
+    ({ effect, from, until }) =>
+      (getStalledNode(effect) ?? getCrashedNode(effect)) === peer &&
+      from < window.until &&
+      until > window.after,
+  );
+  const wasOmitted = index.list('omitted').some(({ at, until }) => at < window.until && until > window.after);
+  if (isHindered || wasOmitted) return undefined;
+  const summary = `${nameNodeFirst(peer)} sent nothing on ${nameConnection(connection)} for ${formatLength(fired.at - last.at)}, so ${nameNode(drop.node)} gave it up.`;
+  return applyFirstRule([explainPostponing, explainLostHeartbeat], context, { ...drop, window, summary });
+}
+
+function explainPostponing(context: RuleContext, period: QuietPeriod): RuleFinding | undefined {
+  const { index, interval } = context;
+  const { peer, connection, window, summary, call } = period;
+  // A longer timer that input restarts is the peer's own deadline.
+  const isHeartbeatDelay = (delay: Ms): boolean => delay <= OVERDUE_INTERVALS * interval;
+  for (const timer of index.listTimers(peer)) {
+    if (!findArming(timer, window.until) || !isHeartbeatDelay(timer.set.delay)) continue;
+    const restarts = listRestarts(timer.lineage).filter(
+      (event) => isWithin(event, window) && isCausedByInput(event, connection),
+    );
+    if (restarts.length < 2 || listFirings(timer.lineage).some((event) => isWithin(event, window))) continue;
+    return {
+      diagnosis: {
+        rule: 'heartbeats-postponed',
+        cause: 'Receiving postpones the heartbeat.',
+        evidence: `${summary} Incoming data restarted ${nameTimer(timer)} ${pluralize(restarts.length, 'time')}, so it never fired.`,
+        fix: 'Postpone a heartbeat only when this end sends. The peer cannot see what this end receives.',
+      },
+      events: [restarts[0], restarts.at(-1), call],
+      call: { site: timer.set.site },
+    };
+  }
+  return undefined;
+}
+
+/** Compares the timer that sent the heartbeats of an earlier connection with the one of this connection. */
+function explainLostHeartbeat(context: RuleContext, period: QuietPeriod): RuleFinding | undefined {
+  const { index, interval } = context;
+  const { peer, window, summary, call } = period;
+  const senders = index
+    .list('sent', peer, { after: -Infinity, until: window.after })
+    .flatMap((sent) => index.getTriggeringTimer(sent) ?? []);
+  const isAboutInterval = (delay: Ms): boolean =>
+    delay >= interval / 2 && delay <= OVERDUE_INTERVALS * interval;
+  const sender = senders.findLast(({ set }) => isAboutInterval(set.delay));
+  if (!sender) return undefined;
+  const ofSameLine = index
+    .listTimers(peer)
+    .filter(({ set, line }) => line === sender.line && set.at <= window.until);
+  const pending = ofSameLine.filter((timer) => findArming(timer, window.until));
+  const { site } = sender.set;
+  if (pending.length === 0) {
+    const stopped = ofSameLine.at(-1)!.changes.findLast(({ at }) => at <= window.until);
+    return {
+      diagnosis: {
+        rule: 'no-heartbeats',
+        cause: 'The heartbeats stopped.',
+        evidence: `${summary} Its heartbeats came from ${nameTimer(sender)}, which has not been pending since ${formatTime(context, stopped ?? sender.set)}.`,
+        fix: 'Start the heartbeat timer for every connection, and set it again after each heartbeat.',
+      },
+      events: [stopped, call],
+      call: { site },
+    };
+  }
+  if (pending.some(({ set }) => set.delay <= OVERDUE_INTERVALS * interval)) return undefined;
+  const slow = pending.at(-1)!;
+  return {
+    diagnosis: {
+      rule: 'timer-too-long',
+      cause: 'The time between heartbeats has grown.',
+      evidence: `${summary} The delay of ${nameTimer(slow)} was ${formatLength(sender.set.delay)} at first, and is now ${formatLength(slow.set.delay)}.`,
+      fix: 'Start each connection with the interval of the settings.',
+    },
+    events: [slow.set, call],
+    call: { site },
+  };
+}

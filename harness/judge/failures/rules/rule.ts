@@ -1,0 +1,58 @@
+/** What the rules that diagnose a failure get, and what they return. */
+import { getWallClockStep } from '../../../base/effects.ts';
+import type { TrialEvent } from '../../../base/event-log.ts';
+import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Diagnosis } from '../../../base/result/failure.ts';
+import type { CallReference, SourceLocator } from '../locate.ts';
+import type { EventLogIndex, FaultSpan, TimerHistory } from '../log-index.ts';
+import { formatTrialTime } from '../wording.ts';
+
+export interface RuleContext {
+  readonly index: EventLogIndex;
+  readonly locator: SourceLocator;
+  readonly interval: Ms;
+  readonly timeout: Ms;
+  /**
+   * Whether the failure goes away in a replay without the steps of the wall clock, or without the application's
+   * traffic. Undefined if that was not tried, as in a live run.
+   */
+  readonly needs: { readonly clockSteps?: boolean; readonly traffic?: boolean };
+}
+
+export interface RuleFinding {
+  /** Absent if the events and the line are only the last that acted. */
+  readonly diagnosis?: Diagnosis;
+  readonly events: readonly (TrialEvent | undefined)[];
+  readonly call: CallReference;
+}
+
+export function formatTime({ index }: RuleContext, { at }: { readonly at: Ms }): string {
+  return formatTrialTime(at, index.log);
+}
+
+/** Returns `the timer of file:line`, or `a timer` if its line is not known. */
+export function nameTimer({ line }: TimerHistory): string {
+  return line === undefined ? 'a timer' : `the timer of ${line}`;
+}
+
+export function listWallClockSteps(
+  { index }: RuleContext,
+  node: NodeId,
+): (FaultSpan & { readonly by: Ms })[] {
+  return index.faults.flatMap((fault) => {
+    const step = getWallClockStep(fault.effect);
+    return step?.node === node ? [{ ...fault, by: step.by }] : [];
+  });
+}
+
+export function applyFirstRule<Subject>(
+  rules: readonly ((context: RuleContext, subject: Subject) => RuleFinding | undefined)[],
+  context: RuleContext,
+  subject: Subject,
+): RuleFinding | undefined {
+  for (const rule of rules) {
+    const finding = rule(context, subject);
+    if (finding) return finding;
+  }
+  return undefined;
+}

@@ -1,0 +1,97 @@
+/** Reads the source behind a position in a file that Node.js ran, through its source map if it has one. */
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { SourceMap, type SourceMapPayload } from 'node:module';
+import { dirname, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { StackFrame } from '../../base/event-log.ts';
+
+/** Larger than the bundles and maps of libraries. */
+const MAX_FILE_BYTES = 30_000_000;
+const MAP_COMMENT = /\/\/# sourceMappingURL=(\S+)\s*$/;
+/** As in `webpack://app/src/client.ts`. */
+const BUNDLER_PREFIX = /^[\w-]+:\/\/[^/]*\//;
+const INLINE_MAP = /^data:application\/json;(?:charset=[\w-]+;)?base64,/;
+
+export interface SourcePosition extends StackFrame {
+  /** The lines of the file. Empty if it cannot be read. */
+  readonly lines: readonly string[];
+}
+
+interface LoadedMap {
+  readonly map: SourceMap;
+  readonly payload: SourceMapPayload;
+  /** The directory from which the map names its sources. */
+  readonly folder: string;
+}
+
+export class SourceReader {
+  readonly #texts = new Map<string, string | undefined>();
+  readonly #maps = new Map<string, LoadedMap | undefined>();
+
+  /** Stays in the generated file if the original source is neither in the map nor on disk. */
+  read(frame: StackFrame): SourcePosition {
+    const generated = { ...frame, file: resolve(frame.file) };
+    return (
+      this.#findOriginal(generated) ?? { ...generated, lines: splitLines(this.#readText(generated.file)) }
+    );
+  }
+
+  #findOriginal({ file, line, column }: StackFrame): SourcePosition | undefined {
+    if (!this.#maps.has(file)) this.#maps.set(file, this.#loadMap(file));
+    const loaded = this.#maps.get(file);
+    const entry = loaded?.map.findEntry(line - 1, column - 1);
+    if (!loaded || !entry || !('originalSource' in entry) || entry.generatedLine !== line - 1)
+      return undefined;
+    const { sources, sourcesContent, sourceRoot = '' } = loaded.payload;
+    const { originalSource: source, originalLine, originalColumn } = entry;
+    const path = resolveSource(source, resolve(loaded.folder, sourceRoot));
+    const text = sourcesContent?.[sources.indexOf(source)] ?? this.#readText(path);
+    if (text === undefined) return undefined;
+    return { file: path, line: originalLine + 1, column: originalColumn + 1, lines: splitLines(text) };
+  }
+
+  #loadMap(file: string): LoadedMap | undefined {
+    const text = this.#readText(file)?.trimEnd() ?? '';
+    const url = MAP_COMMENT.exec(text.slice(text.lastIndexOf('\n') + 1))?.[1];
+    if (url === undefined) return undefined;
+    try {
+      const isInline = INLINE_MAP.test(url);
+      const path = isInline ? file : resolve(dirname(file), decodeURIComponent(url));
+      const json = isInline
+        ? Buffer.from(url.replace(INLINE_MAP, ''), 'base64').toString()
+        : this.#readText(path);
+      const payload = JSON.parse(json ?? '') as SourceMapPayload;
+      return { map: new SourceMap(payload), payload, folder: dirname(path) };
+    } catch {
+      // Without a usable map, the generated line is still the line that ran.
+      return undefined;
+    }
+  }
+
+  #readText(path: string): string | undefined {
+    if (!this.#texts.has(path)) this.#texts.set(path, readSmallFile(path));
+    return this.#texts.get(path);
+  }
+}
+
+/** A bundler names a source from the root of its project, which is a parent of the bundle's directory. */
+function resolveSource(source: string, folder: string): string {
+  if (source.startsWith('file:')) return fileURLToPath(source);
+  const path = source.replace(BUNDLER_PREFIX, '');
+  if (path === source) return resolve(folder, path);
+  const candidates = ['.', '..', '../..'].map((parent) => resolve(folder, parent, path));
+  return candidates.find((candidate) => existsSync(candidate)) ?? candidates[1]!;
+}
+
+function readSmallFile(path: string): string | undefined {
+  try {
+    const stats = statSync(path);
+    return stats.isFile() && stats.size <= MAX_FILE_BYTES ? readFileSync(path, 'utf8') : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function splitLines(text: string | undefined): string[] {
+  return text?.replace(/^\uFEFF/, '').split(/\r\n|[\r\n]/) ?? [];
+}

@@ -1,0 +1,73 @@
+/** Finds where in a trial a check was violated: by which node, about which peer, and when. */
+import type { ChaosRule, PlannedScenario } from '../../base/model.ts';
+import type { CheckResult } from '../../base/result/checks.ts';
+import type { Symptom } from '../../base/result/failure.ts';
+import type { RecordedTrial } from '../../trace/trace.ts';
+import { isFalsePositiveCheck } from '../scoring/budget.ts';
+import { judgeExpectation } from '../scoring/checks/expectations.ts';
+import { findFirstFalsePositive } from '../scoring/real-systems/drops.ts';
+import { isCandidateInTrial, TrialScorer } from '../scoring/trial.ts';
+
+/** What a trial can violate. */
+export type Requirement =
+  | { readonly kind: 'expectation'; readonly condition: string }
+  | { readonly kind: 'chaos-rule'; readonly name: ChaosRule['name'] }
+  | { readonly kind: 'no-false-positive'; readonly phase: string | null }
+  | { readonly kind: 'no-error' };
+
+/** Returns undefined for a check that no single event violates, such as a limit on traffic. */
+export function toRequirement(check: CheckResult): Requirement | undefined {
+  if (check.rule) return { kind: 'chaos-rule', name: check.rule.name };
+  if (check.kind === 'expectation') return { kind: 'expectation', condition: check.condition };
+  return isFalsePositiveCheck(check) ? { kind: 'no-false-positive', phase: check.phase } : undefined;
+}
+
+/** Returns undefined if the configuration with that label met the requirement, or was not in the trial. */
+export type SymptomFinder = (
+  trial: RecordedTrial,
+  row: string,
+  requirement: Requirement,
+) => Symptom | undefined;
+
+export async function createSymptomFinder({
+  candidates,
+  checks,
+}: Pick<PlannedScenario, 'candidates' | 'checks'>): Promise<SymptomFinder> {
+  const scorer = await TrialScorer.create({
+    candidates,
+    expectations: [],
+    phases: [],
+    falseAlarmsPerTest: 0,
+  });
+  return (trial, row, requirement) => {
+    const index = candidates.findIndex(({ label }) => label === row);
+    if (index < 0 || !isCandidateInTrial(trial, candidates[index]!)) return undefined;
+    if (requirement.kind === 'no-error') return findError(trial);
+    const opinions = scorer.opinionsIn(trial);
+    if (requirement.kind === 'no-false-positive')
+      return findFirstFalsePositive(trial, opinions, index, requirement.phase);
+    const expectation = checks.expectations.find(
+      ({ text, rule, configuration = row }) =>
+        configuration === row &&
+        (requirement.kind === 'chaos-rule'
+          ? rule?.name === requirement.name
+          : text === requirement.condition),
+    );
+    const { pairs, opinionOf } = opinions;
+    const ofRow = pairs.map((pair) => opinionOf(index, pair)!);
+    return expectation && judgeExpectation(expectation, trial, pairs, ofRow)?.symptom;
+  };
+}
+
+/** Without an uncaught error, the error is taken to be about a client that never connected. */
+function findError({ end, plan, product }: RecordedTrial): Symptom | undefined {
+  if (end.how !== 'failed') return undefined;
+  const events = product?.events ?? [];
+  const nodes = plan.nodes.map(({ id }) => id);
+  const hasConnected = (node: string): boolean =>
+    events.some((event) => event.kind === 'up' && event.node === node);
+  const thrower = events.flatMap((event) => (event.kind === 'uncaught-error' ? event.node : []))[0];
+  const node = thrower ?? nodes.findLast((id) => !hasConnected(id)) ?? nodes.at(-1)!;
+  const peer = nodes.find((id) => id !== node) ?? node;
+  return { kind: 'error', node, peer, since: events[0]?.at ?? 0, at: events.at(-1)?.at ?? end.end };
+}

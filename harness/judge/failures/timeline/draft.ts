@@ -1,0 +1,57 @@
+/** A row of a timeline while it is being built. Rows refer to one another by identity until their places are final. */
+import type { TrialEvent } from '../../../base/event-log.ts';
+import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Symptom, TimelineRow } from '../../../base/result/failure.ts';
+
+/** The failure that a timeline shows. */
+export interface TimelineFocus {
+  readonly symptom: Symptom;
+  readonly evidence: ReadonlySet<TrialEvent>;
+  readonly reportsConnections: boolean;
+}
+
+export type EventCategory = Extract<TimelineRow, { kind: 'event' }>['category'];
+
+export interface EventDraft {
+  readonly kind: 'event';
+  readonly at: Ms;
+  readonly node: NodeId;
+  readonly category: EventCategory;
+  readonly text: string;
+  readonly isEvidence: boolean;
+  /** What a collapsed row counts this row as. */
+  readonly tally?: { readonly kind: 'message'; readonly name: string } | { readonly kind: 'attempt' };
+  arrow?: { readonly peer: NodeId; arrival: EventDraft | 'lost' | 'not-shown' };
+}
+
+export interface FaultDraft {
+  readonly kind: 'fault';
+  readonly at: Ms;
+  readonly nodes: readonly NodeId[];
+  readonly text: string;
+  readonly isEvidence: boolean;
+  end?: FaultDraft | 'never';
+}
+
+/** Stands for rows, or for events that the log has omitted. */
+export interface CollapsedDraft {
+  readonly kind: 'collapsed';
+  readonly at: Ms;
+  readonly until: Ms;
+  readonly messages: ReadonlyMap<string, number>;
+  readonly lostMessages: number;
+  readonly attempts: number;
+  readonly events: number;
+}
+
+interface SilenceDraft {
+  readonly kind: 'silence';
+  readonly at: Ms;
+  readonly until: Ms;
+}
+
+export type RowDraft = EventDraft | FaultDraft | CollapsedDraft | SilenceDraft;
+
+export function isEvidence(row: RowDraft): boolean {
+  return 'isEvidence' in row && row.isEvidence;
+}

@@ -1,0 +1,49 @@
+/** Chooses the dozen rows that matter for a failure, and the rows that the diagram shows around them. */
+import type { Ms } from '../../../base/model.ts';
+import type { RowEmphasis } from '../../../base/result/failure.ts';
+import { isEvidence, type RowDraft } from './draft.ts';
+
+const KEY_ROWS = 12;
+const MAX_CONTEXT_ROWS = 45;
+/** The rows after the failure that the diagram shows. */
+const TRAILING_ROWS = 3;
+/** The faults before the evidence that may have led to it. */
+const LEADING_FAULTS = 2;
+
+/** A lower rank is chosen first. */
+function rankRow(row: RowDraft): number {
+  if (row.kind === 'fault') return 0;
+  if (row.kind !== 'event') return 2;
+  return { up: 1, down: 1, error: 1, timer: 2, socket: 3, log: 3, message: 4 }[row.category];
+}
+
+/** Returns the emphasis of each row. The evidence must include a row at the failure. */
+export function chooseEmphases(rows: readonly RowDraft[], failureAt: Ms): RowEmphasis[] {
+  const indexes = [...rows.keys()];
+  const evidence = indexes.filter((i) => isEvidence(rows[i]!));
+  const last = Math.max(
+    evidence.at(-1) ?? 0,
+    rows.findLastIndex(({ at }) => at < failureAt),
+  );
+  const firstEvidence = evidence[0] ?? last;
+  const leadingFaults = indexes
+    .filter((i) => i < firstEvidence && rows[i]!.kind === 'fault')
+    .slice(-LEADING_FAULTS);
+  const first = Math.max(0, Math.min(firstEvidence, last - KEY_ROWS, ...leadingFaults));
+  const distanceToEvidence = (i: number): number =>
+    Math.min(last - i, ...evidence.map((other) => Math.abs(other - i)));
+  const candidates = indexes
+    .filter((i) => i >= first && i <= last && !evidence.includes(i))
+    .sort((a, b) => distanceToEvidence(a) - distanceToEvidence(b) || b - a);
+  // Many faults and reconnects must leave room for what happened next to the evidence.
+  const score = (i: number): number => rankRow(rows[i]!) + candidates.indexOf(i) / KEY_ROWS;
+  const keys = new Set(
+    candidates.toSorted((a, b) => score(a) - score(b)).slice(0, Math.max(0, KEY_ROWS - evidence.length)),
+  );
+  const context = new Set(candidates.slice(0, MAX_CONTEXT_ROWS - KEY_ROWS));
+  return indexes.map((i) => {
+    if (evidence.includes(i)) return 'evidence';
+    if (keys.has(i)) return 'key';
+    return context.has(i) || (i > last && i <= last + TRAILING_ROWS) ? 'context' : 'rest';
+  });
+}

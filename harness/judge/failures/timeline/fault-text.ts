@@ -1,0 +1,76 @@
+/** Describes the start and the end of a fault in a timeline. */
+import { targetsLinks, targetsNode } from '../../../base/effects.ts';
+import type { LoggedFault } from '../../../base/event-log.ts';
+import type { FaultEffect, Link, LinkImpairment, NodeId } from '../../../base/model.ts';
+import { formatPercent } from '../../../base/util/units.ts';
+import { formatLength } from '../wording.ts';
+
+export interface FaultText {
+  readonly start: string;
+  /** Undefined for a fault that is over at once. */
+  readonly end: string | undefined;
+}
+
+export function listFaultNodes(effect: FaultEffect): NodeId[] {
+  if (targetsNode(effect)) return [effect.node];
+  return targetsLinks(effect) ? [...new Set(effect.links.flatMap(({ from, to }) => [from, to]))] : [];
+}
+
+export function describeFault({ name, effect }: LoggedFault): FaultText {
+  switch (effect.kind) {
+    case 'impairment':
+      return describeImpairment(name, effect.impairment, describeDirection(effect.links));
+    case 'down': {
+      const how = effect.silent ? 'loses power, and its sockets stay silent' : 'crashes';
+      return { start: effect.grace === undefined ? how : 'is told to shut down', end: 'restarts' };
+    }
+    case 'paused':
+      return effect.asleep
+        ? { start: 'goes to sleep', end: 'wakes up' }
+        : { start: 'is frozen', end: 'resumes' };
+    case 'stalled':
+      return { start: 'event loop stalls', end: 'stall ends' };
+    case 'wall-clock': {
+      const start = `wall clock steps ${effect.by < 0 ? 'back' : 'forward'} by ${formatLength(Math.abs(effect.by))}`;
+      return { start, end: 'wall clock is corrected' };
+    }
+    case 'traffic':
+      return effect.perSecond > 0
+        ? {
+            start: `application sends ${effect.perSecond} messages a second`,
+            end: 'application stops sending',
+          }
+        : { start: `application sends ${effect.burst} messages at once`, end: undefined };
+    case 'process':
+      return { start: `${effect.process} is killed`, end: `${effect.process} starts again` };
+    case 'busy':
+    case 'slow':
+    case 'clock':
+      return { start: `${name} begins`, end: `${name} ends` };
+  }
+}
+
+function describeDirection(links: readonly Link[]): string {
+  const isOneWay = links.every((link) => !links.some(({ from, to }) => from === link.to && to === link.from));
+  const senders = [...new Set(links.map(({ from }) => from))];
+  return isOneWay && senders.length === 1 ? ` from ${senders[0]}` : '';
+}
+
+function describeImpairment(
+  name: string,
+  { cut, reset, loss, delay, rate }: LinkImpairment,
+  direction: string,
+): FaultText {
+  if (reset) return { start: 'connections are reset', end: undefined };
+  if (cut === 'refuse') return { start: 'link refuses connections', end: 'link heals' };
+  if (cut !== undefined || loss === 1)
+    return { start: `link goes silent${direction}`, end: `link heals${direction}` };
+  const effects = [
+    ...(loss ? [`loses ${formatPercent(loss)}`] : []),
+    ...(delay ? [`adds ${formatLength(delay)} of latency`] : []),
+    ...(rate ? [`is limited to ${rate} kB/s`] : []),
+  ];
+  const start =
+    effects.length > 0 ? `link${direction} ${effects.join(' and ')}` : `${name} begins${direction}`;
+  return { start, end: `${name} ends${direction}` };
+}

@@ -1,0 +1,153 @@
+/** Builds the sequence diagram of a trial from its event log. */
+import type { RecordingGap } from '../../../base/event-log.ts';
+import type { Ms, NodeId } from '../../../base/model.ts';
+import type { RowEmphasis, SequenceTimeline, TimelineRow } from '../../../base/result/failure.ts';
+import { formatTruncatedList } from '../../../base/util/text.ts';
+import { roundToMicroseconds } from '../../../base/util/units.ts';
+import type { SourceLocator } from '../locate.ts';
+import type { EventLogIndex } from '../log-index.ts';
+import { formatLength, nameNodeFirst } from '../wording.ts';
+import { collapseRepeats, describeCollapsed, limitRows, markSilences } from './collapse.ts';
+import { type EventDraft, isEvidence, type RowDraft, type TimelineFocus } from './draft.ts';
+import { chooseEmphases } from './emphasis.ts';
+import { listFaultNodes } from './fault-text.ts';
+import { RowBuilder } from './rows.ts';
+
+/** More columns would not fit a terminal or a phone. */
+const MAX_COLUMNS = 3;
+/** A time without rows is labelled from this many heartbeat intervals on. */
+const MIN_SILENCE_INTERVALS = 1.5;
+
+/** @param focus undefined for a trial that did not fail */
+export function buildSequenceTimeline(
+  index: EventLogIndex,
+  locator: SourceLocator,
+  interval: Ms,
+  focus: TimelineFocus | undefined,
+): SequenceTimeline {
+  const { mode, nodes, gaps, warmup } = index.log;
+  const columns = chooseColumns(index, focus);
+  const all = new RowBuilder(index, locator, columns, focus?.evidence ?? new Set()).build();
+  const collapsed = collapseRepeats(focus ? withFailureRow(all, focus) : all);
+  const drafts = markSilences(
+    limitRows(collapsed, focus?.symptom.at ?? Infinity),
+    MIN_SILENCE_INTERVALS * interval,
+  );
+  const emphases = focus
+    ? chooseEmphases(drafts, focus.symptom.at)
+    : drafts.map((): RowEmphasis => 'context');
+  const positions = new Map(drafts.map((draft, i) => [draft, i]));
+  const others = nodes.filter((node) => !columns.includes(node));
+  return {
+    mode,
+    columns,
+    rows: drafts.map((draft, i) => finishRow(draft, emphases[i]!, positions, warmup)),
+    notes: [
+      ...gaps.filter((gap) => gap.kind === 'summary' || columns.includes(gap.node)).map(describeGap),
+      ...(others.length > 0 ? [`Not shown: ${formatTruncatedList(others)}.`] : []),
+    ],
+  };
+}
+
+/** The nodes of the symptom come first, then those of the evidence, then those that a fault hit last. */
+function chooseColumns(index: EventLogIndex, focus: TimelineFocus | undefined): NodeId[] {
+  const { nodes } = index.log;
+  const { symptom, evidence = [] } = focus ?? {};
+  const ofEvidence = [...evidence].flatMap((event) => {
+    const trigger = 'trigger' in event ? event.trigger : undefined;
+    const source =
+      trigger?.kind === 'input' &&
+      index
+        .list('open')
+        .find(
+          (open) => 'node' in event && open.node === event.node && open.connection === trigger.connection,
+        );
+    return [...('node' in event ? [event.node] : []), ...(source ? [source.peer] : [])];
+  });
+  const struck = index.faults
+    .filter(({ from }) => from <= (symptom?.at ?? Infinity))
+    .map(({ effect }) => listFaultNodes(effect))
+    .filter(({ length }) => length <= 2)
+    .reverse();
+  const wanted = symptom
+    ? [symptom.node, symptom.peer, ...ofEvidence, ...struck.flat()]
+    : ['server', ...struck.flat(), ...nodes];
+  const chosen = [...new Set(wanted)].filter((node) => nodes.includes(node)).slice(0, MAX_COLUMNS);
+  // The server stands between its clients, so that no arrow crosses a column.
+  const ordered = nodes.filter((node) => chosen.includes(node) && node !== 'server');
+  return chosen.includes('server') ? ordered.toSpliced(1, 0, 'server') : ordered;
+}
+
+/** A failure that consists of something not happening has no event of its own. */
+function withFailureRow(
+  rows: readonly RowDraft[],
+  { symptom, reportsConnections }: TimelineFocus,
+): readonly RowDraft[] {
+  const { kind, node, peer, at } = symptom;
+  const texts = {
+    'missed-detection': reportsConnections ? 'FAILS: is still up' : `FAILS: still trusts ${peer}`,
+    'no-recovery': reportsConnections ? 'FAILS: has no connection' : `FAILS: still suspects ${peer}`,
+    'false-positive': `FAILS: suspects ${peer}`,
+    error: 'FAILS: the trial ends with an error',
+  };
+  const hasOwnRow =
+    (kind === 'false-positive' || kind === 'error') &&
+    rows.some((row) => isEvidence(row) && row.kind === 'event' && ['down', 'error'].includes(row.category));
+  if (hasOwnRow) return rows;
+  const row: EventDraft = { kind: 'event', at, node, category: 'error', text: texts[kind], isEvidence: true };
+  return rows.toSpliced(rows.findLastIndex((other) => other.at <= at) + 1, 0, row);
+}
+
+function finishRow(
+  draft: RowDraft,
+  emphasis: RowEmphasis,
+  positions: ReadonlyMap<RowDraft, number>,
+  warmup: Ms,
+): TimelineRow {
+  const toShownTime = (time: Ms): Ms => roundToMicroseconds(time - warmup);
+  const common = { at: toShownTime(draft.at), emphasis };
+  switch (draft.kind) {
+    case 'event': {
+      const { node, category, text, arrow } = draft;
+      if (!arrow) return { ...common, kind: 'event', node, category, text };
+      const arrival =
+        typeof arrow.arrival === 'string' ? arrow.arrival : (positions.get(arrow.arrival) ?? 'not-shown');
+      return { ...common, kind: 'event', node, category, text, arrow: { peer: arrow.peer, arrival } };
+    }
+    case 'fault': {
+      const endRow = typeof draft.end === 'object' ? positions.get(draft.end) : draft.end;
+      return {
+        ...common,
+        kind: 'fault',
+        nodes: draft.nodes,
+        text: draft.text,
+        ...(endRow !== undefined && { endRow }),
+      };
+    }
+    case 'collapsed':
+      return {
+        ...common,
+        kind: 'collapsed',
+        until: toShownTime(draft.until),
+        text: describeCollapsed(draft),
+      };
+    case 'silence':
+      return {
+        ...common,
+        kind: 'silence',
+        until: toShownTime(draft.until),
+        text: `no traffic for ${formatLength(draft.until - draft.at)}`,
+      };
+  }
+}
+
+function describeGap(gap: RecordingGap): string {
+  switch (gap.kind) {
+    case 'command':
+      return `${nameNodeFirst(gap.node)} is a command, so its timers, reads, source lines and refused attempts to connect are missing.`;
+    case 'timers':
+      return `The timers of ${gap.node} are missing, because this version of Node.js hides them.`;
+    case 'summary':
+      return 'Messages, timers and log lines are missing, because the whole event log of this trial is not available.';
+  }
+}

@@ -1,0 +1,296 @@
+/** Turns the events of the nodes that a timeline shows into rows, one for each event that is worth reading. */
+import type { EventOfKind, NetworkEvent, TrialEvent } from '../../../base/event-log.ts';
+import type { Ms, NodeId } from '../../../base/model.ts';
+import type { SourceLocator } from '../locate.ts';
+import { type EventLogIndex, getConnection, type TimerHistory } from '../log-index.ts';
+import { formatLength } from '../wording.ts';
+import type { EventCategory, EventDraft, FaultDraft, RowDraft } from './draft.ts';
+import { describeFault, listFaultNodes } from './fault-text.ts';
+
+/** A read gets a row of its own if the data has waited this long, as during a stall. */
+const MIN_SHOWN_WAIT_MS: Ms = 50;
+const DECISION_KINDS: readonly TrialEvent['kind'][] = [
+  'connect',
+  'end-called',
+  'destroy-called',
+  'down',
+  'uncaught-error',
+];
+
+type NodeScopedEvent = TrialEvent & { readonly node: NodeId };
+
+export class RowBuilder {
+  readonly #index: EventLogIndex;
+  readonly #locator: SourceLocator;
+  readonly #columns: readonly NodeId[];
+  readonly #evidence: ReadonlySet<TrialEvent>;
+  /** The timers that led to a decision or are evidence. All others are routine, and get no rows. */
+  readonly #shownTimers = new Set<TimerHistory>();
+  readonly #shownFirings = new Set<TrialEvent>();
+  #lastFaultRow: FaultDraft | undefined;
+  readonly #closedSockets = new Set<string>();
+  readonly #faultStarts = new Map<number, FaultDraft>();
+  /** By sender and connection: the rows of what is under way, in order. */
+  readonly #underWay = new Map<
+    string,
+    { readonly number: number; readonly name: string; readonly row: EventDraft }[]
+  >();
+  /** By receiver and connection: when the oldest unread data arrived. */
+  readonly #unreadSince = new Map<string, Ms>();
+
+  constructor(
+    index: EventLogIndex,
+    locator: SourceLocator,
+    columns: readonly NodeId[],
+    evidence: ReadonlySet<TrialEvent>,
+  ) {
+    this.#index = index;
+    this.#locator = locator;
+    this.#columns = columns;
+    this.#evidence = evidence;
+    for (const event of index.log.events) {
+      const decider = DECISION_KINDS.includes(event.kind) ? index.getTriggeringTimer(event) : undefined;
+      const fired = decider?.changes.findLast(({ kind, at }) => kind === 'timer-fired' && at <= event.at);
+      if (fired) this.#shownFirings.add(fired);
+      const timer = decider ?? (evidence.has(event) ? index.getChangedTimer(event) : undefined);
+      if (timer) this.#shownTimers.add(timer);
+    }
+  }
+
+  build(): RowDraft[] {
+    return this.#index.log.events.flatMap((event): RowDraft | [] => this.#buildRow(event) ?? []);
+  }
+
+  #buildRow(event: TrialEvent): RowDraft | undefined {
+    if (event.kind === 'omitted') {
+      // What was under way may have arrived among the omitted events.
+      for (const { row } of [...this.#underWay.values()].flat()) row.arrow!.arrival = 'not-shown';
+      this.#underWay.clear();
+      const { at, until, messages, attempts, events } = event;
+      return {
+        kind: 'collapsed',
+        at,
+        until,
+        messages: new Map([['message', messages]]),
+        lostMessages: 0,
+        attempts,
+        events,
+      };
+    }
+    if ('fault' in event) return this.#buildFaultRow(event);
+    const isShown =
+      this.#columns.includes(event.node) &&
+      this.#columns.includes(('peer' in event && event.peer) || event.node);
+    return isShown || (this.#evidence.has(event) && this.#columns.includes(event.node))
+      ? this.#buildEventRow(event)
+      : undefined;
+  }
+
+  #buildFaultRow(event: EventOfKind<'fault-began' | 'fault-ended'>): FaultDraft | undefined {
+    const fault = this.#index.log.faults[event.fault]!;
+    const all = listFaultNodes(fault.effect);
+    const nodes = this.#columns.filter((node) => all.includes(node));
+    const { start, end } = describeFault(fault);
+    const text = event.kind === 'fault-began' ? start : end;
+    if (text === undefined || nodes.length < Math.min(2, all.length)) return undefined;
+    const row: FaultDraft = {
+      kind: 'fault',
+      at: event.at,
+      nodes,
+      text,
+      isEvidence: this.#evidence.has(event),
+    };
+    const previous = this.#lastFaultRow;
+    // A fault on both directions of a link can consist of two events.
+    if (
+      previous?.text === text &&
+      previous.nodes.join() === nodes.join() &&
+      event.at - previous.at <= this.#index.sameMoment
+    )
+      return undefined;
+    this.#lastFaultRow = row;
+    const started = this.#faultStarts.get(event.fault);
+    if (started) started.end = row;
+    else if (end !== undefined) row.end = 'never';
+    this.#faultStarts.set(event.fault, row);
+    return row;
+  }
+
+  #buildEventRow(event: NodeScopedEvent): EventDraft | undefined {
+    const row = (category: EventCategory, text: string): EventDraft => this.#createRow(event, category, text);
+    const number = getConnection(event) === undefined ? '' : ` #${getConnection(event)}`;
+    const ofPeer =
+      'peer' in event && this.#index.log.nodes.length > 2 && event.peer !== 'server'
+        ? ` (${event.peer})`
+        : '';
+    switch (event.kind) {
+      case 'sent':
+        return this.#buildSentRow(event);
+      case 'delivered':
+        return this.#buildDeliveredRow(event);
+      case 'read':
+        return this.#buildReadRow(event);
+      case 'connect':
+        return this.#send(
+          event,
+          { ...row('socket', `connects${number}`), tally: { kind: 'attempt' } },
+          'SYN',
+        );
+      case 'open':
+        return this.#listUnderWay(event, 'SYN').length > 0
+          ? this.#arrive(event, row('socket', `accepts${number}`), 'SYN')
+          : undefined;
+      case 'fin-sent':
+        return this.#send(event, row('socket', `sends FIN${number}`), 'FIN');
+      case 'fin-received':
+        return this.#arrive(event, row('socket', `receives FIN${number}`), 'FIN');
+      case 'rst-sent':
+        return this.#send(event, row('socket', `sends RST${number}`), 'RST');
+      case 'socket-error':
+        return this.#arrive(event, row('socket', `${event.code}${number && ` on${number}`}`), 'RST');
+      case 'closed':
+        this.#closedSockets.add(`${event.node} ${event.connection}`);
+        return this.#evidence.has(event) ? row('socket', `socket${number} is closed`) : undefined;
+      case 'end-called':
+      case 'destroy-called': {
+        const place = this.#locator.format({
+          site: event.site,
+          decidedAt: this.#index.getTriggeringTimer(event)?.set.site,
+        });
+        const isDecision = this.#index.getTriggeringTimer(event) !== undefined || this.#evidence.has(event);
+        return isDecision
+          ? row(
+              'socket',
+              `${event.kind === 'end-called' ? 'ends' : 'destroys'} socket${number}${place ? `, ${place}` : ''}`,
+            )
+          : undefined;
+      }
+      case 'up':
+        return row('up', `UP${number}${ofPeer}`);
+      case 'down':
+        return row('down', `DOWN${number}${ofPeer}${event.reason && ` "${event.reason}"`}`);
+      case 'trusts':
+        return row('up', `TRUSTS ${event.peer}`);
+      case 'suspects':
+        return row('down', `SUSPECTS ${event.peer}`);
+      case 'log':
+        return event.text === '' ? undefined : row('log', `log: ${event.text}`);
+      case 'uncaught-error':
+        return row('error', `uncaught error: ${event.message}`);
+      case 'wall-clock-read':
+        return this.#evidence.has(event)
+          ? row(
+              'timer',
+              `reads the wall clock, ${this.#locator.format({ site: event.site }) ?? 'line unknown'}`,
+            )
+          : undefined;
+      case 'timer-set':
+      case 'timer-refreshed':
+      case 'timer-cleared':
+      case 'timer-fired':
+        return this.#buildTimerRow(event);
+      default:
+        return undefined;
+    }
+  }
+
+  #createRow(event: NodeScopedEvent, category: EventCategory, text: string): EventDraft {
+    return {
+      kind: 'event',
+      at: event.at,
+      node: event.node,
+      category,
+      text,
+      isEvidence: this.#evidence.has(event),
+    };
+  }
+
+  #buildSentRow(event: EventOfKind<'sent'>): EventDraft {
+    const name = event.label ?? `${event.bytes} B`;
+    const payload = event.payload ? ` "${event.payload}"` : '';
+    const row = this.#createRow(event, 'message', `sends ${name}${payload}`);
+    return this.#send(event, { ...row, tally: { kind: 'message', name } }, 'data', name, event.message);
+  }
+
+  #buildDeliveredRow(event: EventOfKind<'delivered'>): EventDraft {
+    const key = `${event.node} ${event.connection}`;
+    if (!this.#unreadSince.has(key)) this.#unreadSince.set(key, event.at);
+    const waiting = this.#listUnderWay(event, 'data');
+    const isArrived = ({ number }: { readonly number: number }): boolean =>
+      event.connection === undefined ? number === event.message : number <= event.message;
+    const arrived = waiting.filter(isArrived);
+    this.#underWay.set(
+      getChannel(event.peer, event, 'data'),
+      waiting.filter((message) => !isArrived(message)),
+    );
+    const name = arrived.length > 1 ? `${arrived.length} messages` : (arrived[0]?.name ?? 'data');
+    const row = this.#createRow(event, 'message', `receives ${name}`);
+    for (const message of arrived) message.row.arrow!.arrival = row;
+    return row;
+  }
+
+  #buildReadRow(event: EventOfKind<'read'>): EventDraft | undefined {
+    const key = `${event.node} ${event.connection}`;
+    const waited = event.at - (this.#unreadSince.get(key) ?? event.at);
+    this.#unreadSince.delete(key);
+    if (waited < MIN_SHOWN_WAIT_MS && !this.#evidence.has(event)) return undefined;
+    return this.#createRow(
+      event,
+      'message',
+      `reads ${event.bytes} B${waited < MIN_SHOWN_WAIT_MS ? '' : `, which waited ${formatLength(waited)}`}`,
+    );
+  }
+
+  #buildTimerRow(event: NodeScopedEvent): EventDraft | undefined {
+    const timer = this.#index.getChangedTimer(event);
+    if (!timer) return undefined;
+    const isShownEnd = event.kind === 'timer-set' && this.#shownTimers.has(timer);
+    if (!this.#evidence.has(event) && !this.#shownFirings.has(event) && !isShownEnd) return undefined;
+    const verbs: Partial<Record<TrialEvent['kind'], string>> = {
+      'timer-set': timer.lineage[0] === timer ? 'set' : 'restarted',
+      'timer-refreshed': 'restarted',
+      'timer-cleared': 'cleared',
+      'timer-fired': 'fires',
+    };
+    const { delay, repeats, overflowedDelay, site } = timer.set;
+    const length =
+      overflowedDelay === undefined ? formatLength(delay) : `${overflowedDelay} ms, which overflows`;
+    const place = this.#locator.format({ site });
+    return this.#createRow(
+      event,
+      'timer',
+      `${repeats ? 'interval' : 'timer'} ${verbs[event.kind]}: ${length}${place ? `, ${place}` : ''}`,
+    );
+  }
+
+  /** Starts an arrow, which counts as lost until its arrival is seen. */
+  #send(event: NetworkEvent, row: EventDraft, channel: Channel, name = '', number = 0): EventDraft {
+    // The kernel takes the answer to the FIN of a closed socket, and tells nobody.
+    const isUnseen = channel === 'FIN' && this.#closedSockets.has(`${event.peer} ${event.connection}`);
+    row.arrow = { peer: event.peer, arrival: isUnseen ? 'not-shown' : 'lost' };
+    const key = getChannel(event.node, event, channel);
+    const waiting = this.#underWay.get(key) ?? [];
+    waiting.push({ number, name, row });
+    this.#underWay.set(key, waiting);
+    return row;
+  }
+
+  #listUnderWay(
+    event: NetworkEvent,
+    channel: Channel,
+  ): { readonly number: number; readonly name: string; readonly row: EventDraft }[] {
+    return this.#underWay.get(getChannel(event.peer, event, channel)) ?? [];
+  }
+
+  #arrive(event: NetworkEvent, row: EventDraft, channel: Channel): EventDraft {
+    for (const sent of this.#listUnderWay(event, channel)) sent.row.arrow!.arrival = row;
+    this.#underWay.delete(getChannel(event.peer, event, channel));
+    return row;
+  }
+}
+
+type Channel = 'data' | 'SYN' | 'FIN' | 'RST';
+
+function getChannel(sender: NodeId, { connection, node, peer }: NetworkEvent, channel: Channel): string {
+  return `${sender} ${sender === node ? peer : node} ${connection} ${channel}`;
+}

@@ -1,0 +1,94 @@
+/** Records what one process of the user's program does, and in which callback. It runs inside that process. */
+import type { LoggedCallSite, ProgramAction } from '../../../base/event-log.ts';
+import type { Ms } from '../../../base/model.ts';
+
+/** The ports of a socket, by which the recorder finds its connection. */
+export type SocketPorts = readonly number[];
+
+export type ObservedTrigger =
+  | { readonly kind: 'timer'; readonly timer: number }
+  | { readonly kind: 'input'; readonly ports: SocketPorts };
+
+/** A failed attempt to connect that only the program can see, because nothing listened. */
+interface RefusedAttempt {
+  readonly kind: 'refused';
+  readonly code: string;
+}
+
+export interface ProgramObservation {
+  readonly at: Ms;
+  readonly action: ProgramAction | RefusedAttempt;
+  readonly ports?: SocketPorts | undefined;
+  readonly site?: LoggedCallSite | undefined;
+  readonly trigger?: ObservedTrigger | undefined;
+}
+
+/** What differs between a real process and one in virtual time. */
+interface ProbeHost {
+  /** The time on the clock that all processes of the trial share. */
+  now(): Ms;
+  /** Returns `unknown` if looking would slow the program down too much. */
+  captureCallSite(): LoggedCallSite | 'unknown' | undefined;
+  emit(observation: ProgramObservation): void;
+}
+
+/**
+ * The probe cannot see the start of every callback, such as that of a file operation. So a trigger counts only
+ * for this long, which is more than a callback and its promises usually take. A judgement call.
+ */
+const MAX_TRIGGER_AGE_MS: Ms = 25;
+
+export class ProgramProbe {
+  /** The timers of the program that are waiting to fire. */
+  pendingTimers = 0;
+  readonly #host: ProbeHost;
+  #timerCount = 0;
+  #trigger: ObservedTrigger | undefined;
+  #triggeredAt: Ms = 0;
+  #hasReadWallClock = false;
+
+  constructor(host: ProbeHost) {
+    this.#host = host;
+  }
+
+  /** The callback that is running. */
+  get trigger(): ObservedTrigger | undefined {
+    return this.#host.now() - this.#triggeredAt <= MAX_TRIGGER_AGE_MS ? this.#trigger : undefined;
+  }
+
+  beginCallback(trigger: ObservedTrigger | undefined): void {
+    if (trigger !== this.#trigger) this.#hasReadWallClock = false;
+    this.#trigger = trigger;
+    this.#triggeredAt = this.#host.now();
+  }
+
+  /** Records an action whose call site does not matter. */
+  record(action: ProgramObservation['action'], ports?: SocketPorts, site?: LoggedCallSite): void {
+    this.#host.emit({ at: this.#host.now(), action, ports, site, trigger: this.trigger });
+  }
+
+  /** Records an action with the line that called it. */
+  recordCall(action: ProgramAction, ports?: SocketPorts): void {
+    const site = this.#host.captureCallSite();
+    this.record(action, ports, site === 'unknown' ? undefined : site);
+  }
+
+  /** Returns the number of the timer, or undefined if Node.js or flatline has set it for its own use. */
+  recordNewTimer(
+    timer: Omit<Extract<ProgramAction, { kind: 'timer-set' }>, 'kind' | 'timer'>,
+  ): number | undefined {
+    const site = this.#host.captureCallSite();
+    if (!site) return undefined;
+    const action = { kind: 'timer-set', timer: ++this.#timerCount, ...timer } as const;
+    this.record(action, undefined, site === 'unknown' ? undefined : site);
+    return action.timer;
+  }
+
+  recordWallClockRead(): void {
+    if (this.#hasReadWallClock || !this.trigger) return;
+    const site = this.#host.captureCallSite();
+    if (!site) return;
+    this.#hasReadWallClock = true;
+    this.record({ kind: 'wall-clock-read' }, undefined, site === 'unknown' ? undefined : site);
+  }
+}

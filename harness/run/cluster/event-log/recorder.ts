@@ -1,0 +1,233 @@
+/** Collects the events of one trial from its programs, its network and its faults, live or in virtual time. */
+import { relative, sep } from 'node:path';
+import {
+  EVENT_LOG_SCHEMA,
+  type EventLog,
+  type EventTrigger,
+  isSummaryEvent,
+  type LoggedCallSite,
+  type NetworkAction,
+  type NodeEvent,
+  type ProgramAction,
+  type RecordingGap,
+  type TrialEvent,
+} from '../../../base/event-log.ts';
+import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+import { createLineCleaner } from '../../../base/secrets/clean-line.ts';
+import { roundToMicroseconds } from '../../../base/util/units.ts';
+import { thinEvents } from '../../../trace/event-log/thin.ts';
+import { withActualTargets } from '../../../trace/live-trial.ts';
+import type { FaultStartOrEnd } from '../../../trace/trace.ts';
+import type { ObservedTrigger, ProgramObservation, SocketPorts } from './program-probe.ts';
+
+/** About 3 MB as a file. */
+const MAX_EVENTS = 20_000;
+/** Enough for a few hundred reconnects. */
+const MAX_SUMMARY_EVENTS = 4000;
+const MAX_SITES = 2000;
+const MAX_TEXT_CHARACTERS = 200;
+const MAX_PAYLOAD_CHARACTERS = 64;
+/** Longer text is cut at once, to bound the memory. The rest is cut after its secrets are redacted. */
+const MAX_SEARCHED_CHARACTERS = 2000;
+
+export interface NetworkObservation {
+  readonly at: Ms;
+  readonly action: NetworkAction;
+  readonly node: NodeId;
+  readonly peer: NodeId;
+  /** Identifies the connection. Undefined for a datagram. */
+  readonly key: string | undefined;
+  /** The client's port as this node sees it. Set in the first event of each end. */
+  readonly port?: number | undefined;
+}
+
+interface KnownConnection {
+  readonly connection: number;
+  readonly peer: NodeId;
+}
+
+export class EventRecorder {
+  readonly #plan: TrialPlan;
+  readonly #mode: EventLog['mode'];
+  readonly #gaps = new Map<string, RecordingGap>();
+  readonly #faultChanges: FaultStartOrEnd[] = [];
+  readonly #siteIndexes = new Map<string, number>();
+  readonly #numberByKey = new Map<string, number>();
+  /** By node and port, by node and report, and by node alone for the connection that it opened last. */
+  readonly #connections = new Map<string, KnownConnection>();
+  #events: TrialEvent[] = [];
+  #summary: TrialEvent[] = [];
+  #connectionCount = 0;
+
+  constructor(plan: TrialPlan, mode: EventLog['mode']) {
+    this.#plan = plan;
+    this.#mode = mode;
+  }
+
+  addGap(gap: RecordingGap): void {
+    this.#gaps.set(JSON.stringify(gap), gap);
+  }
+
+  /** @param origin time 0 of the trial, on the clock of the other events */
+  addFaultChange(change: FaultStartOrEnd, origin: Ms): void {
+    this.#faultChanges.push(change);
+    this.#add({ at: origin + change.before, kind: `fault-${change.change}`, fault: change.faultEvent });
+  }
+
+  addNodeEvent(at: Ms, event: NodeEvent): void {
+    this.#add({ at, ...event });
+  }
+
+  addNetworkEvent({ at, action, node, peer, key, port }: NetworkObservation): void {
+    if (key === undefined) {
+      this.#add({ at, ...action, node, peer });
+      return;
+    }
+    const connection = this.#numberByKey.get(key) ?? ++this.#connectionCount;
+    this.#numberByKey.set(key, connection);
+    if (port !== undefined) this.#connections.set(`${node} port ${port}`, { connection, peer });
+    if (action.kind === 'open') this.#connections.set(node, { connection, peer });
+    this.#add({ at, ...action, node, peer, connection });
+  }
+
+  /** The network's events up to the same time must have been added before. */
+  addProgramEvent(node: NodeId, { at, action, ports = [], site, trigger }: ProgramObservation): void {
+    if (action.kind === 'refused') {
+      const attempt = { node, peer: 'server', connection: ++this.#connectionCount };
+      this.#add({ at, kind: 'connect', ...attempt });
+      this.#add({ at, kind: 'socket-error', code: action.code, ...attempt });
+      this.#add({ at, kind: 'closed', ...attempt });
+      return;
+    }
+    const known = this.#findConnectionOf(action, node, ports, trigger);
+    const siteIndex = site && this.#intern(site);
+    this.#add({
+      at,
+      ...cutText(action),
+      node,
+      ...known,
+      ...(siteIndex !== undefined && { site: siteIndex }),
+      ...(trigger && { trigger: this.#resolveTrigger(node, trigger) }),
+    });
+  }
+
+  /**
+   * Returns the events that the trace stores.
+   * @param origin time 0 of the trial, on the clock of the events
+   */
+  buildSummary(origin: Ms): TrialEvent[] {
+    return finishEvents(this.#summary, MAX_SUMMARY_EVENTS, origin);
+  }
+
+  /** @param origin time 0 of the trial, on the clock of the events */
+  buildLog(origin: Ms): EventLog {
+    const { nodes, scenario, faultEvents } = withActualTargets(this.#plan, this.#faultChanges);
+    return {
+      schema: EVENT_LOG_SCHEMA,
+      mode: this.#mode,
+      nodes: nodes.map(({ id }) => id),
+      warmup: scenario.warmup,
+      faults: faultEvents.map(({ fault, effect }) => ({ name: fault, effect })),
+      gaps: [...this.#gaps.values()],
+      sites: [...this.#siteIndexes.keys()].map((json) =>
+        withRelativePaths(JSON.parse(json) as LoggedCallSite),
+      ),
+      events: finishEvents(this.#events, MAX_EVENTS, origin),
+    };
+  }
+
+  #add(event: TrialEvent): void {
+    this.#events = append(this.#events, event, MAX_EVENTS);
+    if (isSummaryEvent(event)) this.#summary = append(this.#summary, omitCallSite(event), MAX_SUMMARY_EVENTS);
+  }
+
+  /** The value that a program passes to `up()` may not show its socket, but the callback that passes it does. */
+  #findConnectionOf(
+    action: ProgramAction,
+    node: NodeId,
+    ports: SocketPorts,
+    trigger: ObservedTrigger | undefined,
+  ): KnownConnection | undefined {
+    if (action.kind === 'down') return this.#connections.get(`${node} report ${action.report}`);
+    const byPort = this.#findByPorts(node, ports);
+    if (action.kind !== 'up') return byPort;
+    const byInput = trigger?.kind === 'input' ? this.#findByPorts(node, trigger.ports) : undefined;
+    const known = byPort ?? byInput ?? this.#connections.get(node);
+    if (known) this.#connections.set(`${node} report ${action.report}`, known);
+    return known;
+  }
+
+  #findByPorts(node: NodeId, ports: SocketPorts): KnownConnection | undefined {
+    return ports.map((port) => this.#connections.get(`${node} port ${port}`)).find(Boolean);
+  }
+
+  #resolveTrigger(node: NodeId, trigger: ObservedTrigger): EventTrigger {
+    if (trigger.kind === 'timer') return trigger;
+    const known = this.#findByPorts(node, trigger.ports);
+    return known ? { kind: 'input', connection: known.connection } : { kind: 'input' };
+  }
+
+  #intern(site: LoggedCallSite): number | undefined {
+    const json = JSON.stringify(site);
+    if (!this.#siteIndexes.has(json) && this.#siteIndexes.size < MAX_SITES)
+      this.#siteIndexes.set(json, this.#siteIndexes.size);
+    return this.#siteIndexes.get(json);
+  }
+}
+
+/** The events of a live trial arrive in batches from several sources. */
+function sortByTime(events: readonly TrialEvent[]): TrialEvent[] {
+  return events.toSorted((a, b) => a.at - b.at);
+}
+
+/** Thins the list whenever it has doubled, so that the cost per event stays constant. */
+function append(events: TrialEvent[], event: TrialEvent, limit: number): TrialEvent[] {
+  events.push(event);
+  if (events.length < 2 * limit) return events;
+  const thinned = thinEvents(sortByTime(events), limit);
+  // A program that leaks timers would keep the list long, because thinning keeps each pending timer.
+  return thinned.length < 1.5 * limit ? [...thinned] : thinned.toSpliced(limit / 2, thinned.length - limit);
+}
+
+function finishEvents(events: readonly TrialEvent[], limit: number, origin: Ms): TrialEvent[] {
+  const cleanLine = createLineCleaner(process.env);
+  const toTrialTime = (time: Ms): Ms => roundToMicroseconds(time - origin);
+  return thinEvents(sortByTime(events), limit).map((event): TrialEvent => {
+    const at = toTrialTime(event.at);
+    switch (event.kind) {
+      case 'omitted':
+        return { ...event, at, until: toTrialTime(event.until) };
+      case 'log':
+        return { ...event, at, text: cleanLine(event.text, MAX_TEXT_CHARACTERS) };
+      case 'down':
+        return { ...event, at, reason: cleanLine(event.reason, MAX_TEXT_CHARACTERS) };
+      case 'uncaught-error':
+        return { ...event, at, message: cleanLine(event.message, MAX_TEXT_CHARACTERS) };
+      case 'sent':
+        if (event.payload === undefined) return { ...event, at };
+        return { ...event, at, payload: cleanLine(event.payload, MAX_PAYLOAD_CHARACTERS) };
+      default:
+        return { ...event, at };
+    }
+  });
+}
+
+function cutText(action: ProgramAction): ProgramAction {
+  const isLong = action.kind === 'log' && action.text.length > MAX_SEARCHED_CHARACTERS;
+  // A copy, because a slice would keep the whole text in memory.
+  return isLong ? { ...action, text: [...action.text.slice(0, MAX_SEARCHED_CHARACTERS)].join('') } : action;
+}
+
+function omitCallSite(event: TrialEvent): TrialEvent {
+  if (!('site' in event || 'trigger' in event)) return event;
+  const { site: _site, trigger: _trigger, ...rest } = event;
+  return rest;
+}
+
+function withRelativePaths(site: LoggedCallSite): LoggedCallSite {
+  const frames = site.frames.map((frame) => ({
+    ...frame,
+    file: relative('.', frame.file).replaceAll(sep, '/'),
+  }));
+  return { ...site, frames };
+}

@@ -1,0 +1,78 @@
+/** Lets a probe see where a program writes to a socket, ends it or destroys it. */
+import { Socket } from 'node:net';
+import { sumBy } from '../../../base/stats/arrays.ts';
+import type { ProgramProbe, SocketPorts } from './program-probe.ts';
+
+interface SocketHandle {
+  getsockname?(result: object): unknown;
+  getpeername?(result: object): unknown;
+}
+
+const portsBySocket = new WeakMap<Socket, SocketPorts>();
+
+/**
+ * Asks the handle, because the getters of a socket would remember an address that is not final yet. The kernel
+ * forgets the ports after a reset, so call this early. Returns no ports for a pipe.
+ */
+export function readSocketPorts(socket: Socket): SocketPorts {
+  const known = portsBySocket.get(socket);
+  if (known) return known;
+  const handle = Reflect.get(socket, '_handle') as SocketHandle | null;
+  const local: { port?: number } = {};
+  const remote: { port?: number } = {};
+  handle?.getsockname?.(local);
+  handle?.getpeername?.(remote);
+  const ports = [local.port, remote.port].filter((port) => port !== undefined);
+  if (ports.length === 2) portsBySocket.set(socket, ports);
+  return ports;
+}
+
+/** @param getProbe returns the probe of the process that is running, if it has one */
+export function installSocketHooks(getProbe: () => ProgramProbe | undefined): void {
+  watchWrites(getProbe);
+  const { end, destroy } = Socket.prototype;
+  const recordCall = (socket: Socket, kind: 'end-called' | 'destroy-called'): void => {
+    const probe = socket.destroyed ? undefined : getProbe();
+    const ports = probe ? readSocketPorts(socket) : [];
+    if (ports.length > 0) probe!.recordCall({ kind }, ports);
+  };
+  Socket.prototype.end = function (this: Socket, ...values: unknown[]): Socket {
+    if (!this.writableEnded) recordCall(this, 'end-called');
+    return Reflect.apply(end, this, values);
+  };
+  Socket.prototype.destroy = function (this: Socket, ...values: unknown[]): Socket {
+    // Node.js itself destroys a socket whose system call has failed.
+    if (!isSystemError(values[0])) recordCall(this, 'destroy-called');
+    return Reflect.apply(destroy, this, values);
+  };
+}
+
+function watchWrites(getProbe: () => ProgramProbe | undefined): void {
+  const { _write: write, _writev: writeAll } = Socket.prototype;
+  const recordWrite = (
+    socket: Socket,
+    chunks: readonly { chunk: string | Buffer; encoding: BufferEncoding }[],
+  ): void => {
+    const probe = getProbe();
+    const ports = probe ? readSocketPorts(socket) : [];
+    if (ports.length === 0) return;
+    const bytes = sumBy(chunks, ({ chunk, encoding }) =>
+      typeof chunk === 'string' ? Buffer.byteLength(chunk, encoding) : chunk.length,
+    );
+    // The line matters for a heartbeat, but not for each message of the application.
+    if (probe!.trigger?.kind === 'timer') probe!.recordCall({ kind: 'write', bytes }, ports);
+    else probe!.record({ kind: 'write', bytes }, ports);
+  };
+  Socket.prototype._write = function (this: Socket, chunk, encoding, done): void {
+    recordWrite(this, [{ chunk, encoding }]);
+    write.call(this, chunk, encoding, done);
+  };
+  Socket.prototype._writev = function (this: Socket, chunks, done): void {
+    recordWrite(this, chunks);
+    writeAll!.call(this, chunks, done);
+  };
+}
+
+export function isSystemError(value: unknown): value is { readonly syscall: string; readonly code: string } {
+  return value instanceof Error && 'syscall' in value;
+}

@@ -1,0 +1,73 @@
+/** Turns what happens to one end of a simulated TCP connection into events. */
+import type { NetworkAction } from '../../../base/event-log.ts';
+import type { MessageTap } from '../event-log/message-tap.ts';
+import type { ProgramProbe } from '../event-log/program-probe.ts';
+import type { TcpConnection } from './network/tcp.ts';
+import type { SocketObserver } from './runtime/process.ts';
+
+interface FullRecording {
+  readonly tap: MessageTap;
+  readonly probe: ProgramProbe;
+}
+
+type Recorder = (action: NetworkAction, clientPort?: number) => void;
+
+export class ConnectionWatch implements SocketObserver {
+  readonly #connection: TcpConnection;
+  /** Undefined if only the summary is recorded. */
+  readonly #full: FullRecording | undefined;
+  readonly #record: Recorder;
+  readonly #clientPort: number;
+  /** The kinds of event that happen once, and have happened. */
+  readonly #recorded = new Set<NetworkAction['kind']>();
+
+  constructor(connection: TcpConnection, full: FullRecording | undefined, record: Recorder) {
+    this.#connection = connection;
+    this.#full = full;
+    this.#record = record;
+    this.#clientPort = connection.isOutgoing ? connection.localPort : connection.remotePort;
+    if (connection.isOutgoing) this.#recordOnce({ kind: 'connect' });
+    this.onChange();
+  }
+
+  onChange(): void {
+    const { isEstablished, isOutgoing, receivedBytes, hasReceivedFin, error } = this.#connection;
+    if (isEstablished) this.#recordOnce({ kind: 'open' });
+    const delivery = this.#full?.tap.recordArrival(isOutgoing ? 'server' : 'client', receivedBytes);
+    if (delivery) this.#record(delivery);
+    if (hasReceivedFin && this.#full) this.#recordOnce({ kind: 'fin-received' });
+    if (error) this.#recordOnce({ kind: 'socket-error', code: error });
+  }
+
+  onInput(): void {
+    this.#full?.probe.beginCallback({ kind: 'input', ports: [this.#clientPort] });
+  }
+
+  onRead(bytes: number): void {
+    this.#full?.probe.record({ kind: 'read', bytes }, [this.#clientPort]);
+  }
+
+  onWrite(data: Uint8Array): void {
+    if (!this.#full || data.length === 0) return;
+    this.#record(this.#full.tap.recordWrite(this.#connection.isOutgoing ? 'client' : 'server', data));
+  }
+
+  onShutdown(): void {
+    this.#recordFarewell('fin-sent');
+  }
+
+  onClose(how: 'close' | 'reset'): void {
+    this.#recordFarewell(how === 'reset' || this.#connection.hasUnreadData ? 'rst-sent' : 'fin-sent');
+    this.#recordOnce({ kind: 'closed' });
+  }
+
+  #recordFarewell(kind: 'fin-sent' | 'rst-sent'): void {
+    if (this.#full && this.#connection.canSend && !this.#recorded.has('closed')) this.#recordOnce({ kind });
+  }
+
+  #recordOnce(action: NetworkAction): void {
+    if (this.#recorded.has(action.kind)) return;
+    this.#recorded.add(action.kind);
+    this.#record(action, this.#clientPort);
+  }
+}

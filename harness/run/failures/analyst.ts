@@ -1,0 +1,109 @@
+/** Gets the event log of a failed trial, by a replay if it was simulated, and analyses the failure. */
+import { getSendingNode, getWallClockStep } from '../../base/effects.ts';
+import type { FaultEffect, PlannedScenario, TrialPlan } from '../../base/model.ts';
+import type { Symptom } from '../../base/result/failure.ts';
+import { getSubjectTraits, isInVirtualTime } from '../../base/subject.ts';
+import { analyseFailure, type FailureAnalysis } from '../../judge/failures/analyse.ts';
+import { buildSummaryLog } from '../../judge/failures/summary-log.ts';
+import { createSymptomFinder, type Requirement, type SymptomFinder } from '../../judge/failures/symptoms.ts';
+import { getEventLogPath, readEventLog } from '../../trace/event-log/file.ts';
+import { liveTrialFolder } from '../../trace/run-traces.ts';
+import type { LoggedTrial, RecordedTrial } from '../../trace/trace.ts';
+import type { TrialReplayer } from '../chaos/replayer.ts';
+
+const DIFFERENT_REPLAY_NOTE =
+  'A replay of this trial did not fail in the same way. Does the program depend on something outside the simulation, such as a file?';
+
+export type AnalysedScenario = Pick<PlannedScenario, 'id' | 'candidates' | 'checks'>;
+
+/** A requirement that one configuration violated in one trial. */
+export interface Violation {
+  readonly planned: AnalysedScenario;
+  readonly plan: TrialPlan;
+  /** The trial as it was recorded. Undefined if only its replay counts. */
+  readonly recorded: RecordedTrial | undefined;
+  readonly row: string;
+  readonly requirement: Requirement;
+}
+
+export interface AnalysedViolation {
+  readonly analysis: FailureAnalysis;
+  /** Undefined if only the summary in the trace was available. */
+  readonly log: LoggedTrial['log'] | undefined;
+}
+
+export class FailureAnalyst {
+  readonly #runFolder: string;
+  readonly #replayer: TrialReplayer;
+  readonly #keepsPayloads: boolean;
+  readonly #finders = new WeakMap<AnalysedScenario, Promise<SymptomFinder>>();
+  /** The checks of a trial are analysed one after another, and share its replay. */
+  #latest: { readonly plan: TrialPlan; readonly logged: LoggedTrial | undefined } | undefined;
+
+  constructor(runFolder: string, replayer: TrialReplayer, keepsPayloads: boolean) {
+    this.#runFolder = runFolder;
+    this.#replayer = replayer;
+    this.#keepsPayloads = keepsPayloads;
+  }
+
+  getSymptomFinder(planned: AnalysedScenario): Promise<SymptomFinder> {
+    if (!this.#finders.has(planned)) this.#finders.set(planned, createSymptomFinder(planned));
+    return this.#finders.get(planned)!;
+  }
+
+  /** Returns undefined if the trial did not violate the requirement. */
+  async analyse(violation: Violation): Promise<AnalysedViolation | undefined> {
+    const { planned, recorded, row, requirement } = violation;
+    const findSymptom = await this.getSymptomFinder(planned);
+    const original = recorded && findSymptom(recorded, row, requirement);
+    const logged = await this.#getLoggedTrial(violation);
+    const symptom = logged && findSymptom(logged.trial, row, requirement);
+    if (logged && symptom && (!original || isSameSymptom(original, symptom, violation.plan))) {
+      const needs = {
+        ...(await this.#tryWithout('clockSteps', getWallClockStep, violation, symptom)),
+        ...(await this.#tryWithout('traffic', getSendingNode, violation, symptom)),
+      };
+      return { analysis: analyseFailure(logged, symptom, needs), log: logged.log };
+    }
+    if (!recorded || !original) return undefined;
+    const analysis = analyseFailure({ trial: recorded, log: buildSummaryLog(recorded) }, original, {});
+    const notes = [...analysis.timeline.notes, ...(logged ? [DIFFERENT_REPLAY_NOTE] : [])];
+    return { analysis: { ...analysis, timeline: { ...analysis.timeline, notes } }, log: undefined };
+  }
+
+  async #getLoggedTrial({ planned, plan, recorded }: Violation): Promise<LoggedTrial | undefined> {
+    if (this.#latest?.plan === plan) return this.#latest.logged;
+    const log =
+      !isInVirtualTime(plan.pattern) &&
+      readEventLog(getEventLogPath(liveTrialFolder(this.#runFolder, planned, plan)));
+    const logged = isInVirtualTime(plan.pattern)
+      ? await this.#replayer.replayWithEventLog(plan, this.#keepsPayloads)
+      : log && recorded
+        ? { trial: recorded, log }
+        : undefined;
+    this.#latest = { plan, logged };
+    return logged;
+  }
+
+  /** Tells whether the symptom goes away in a replay without some effects. Only virtual time can try that. */
+  async #tryWithout<Name extends string>(
+    name: Name,
+    matchEffect: (effect: FaultEffect) => unknown,
+    { planned, plan, row, requirement }: Violation,
+    { kind }: Symptom,
+  ): Promise<Partial<Record<Name, boolean>>> {
+    const faultEvents = plan.faultEvents.filter(({ effect }) => matchEffect(effect) === undefined);
+    const canTry = isInVirtualTime(plan.pattern) && getSubjectTraits(plan.pattern).reportsConnections;
+    if (!canTry || kind === 'error' || faultEvents.length === plan.faultEvents.length) return {};
+    const outcome = await this.#replayer.replay({ ...plan, faultEvents });
+    if ('error' in outcome) return {};
+    const findSymptom = await this.getSymptomFinder(planned);
+    return { [name]: findSymptom(outcome.trial, row, requirement)?.kind !== kind } as Record<Name, boolean>;
+  }
+}
+
+/** The signatures of TLS differ in length between runs, which can move events a little. */
+function isSameSymptom(a: Symptom, b: Symptom, { scenario }: TrialPlan): boolean {
+  const isSameTime = Math.abs(a.at - b.at) <= scenario.heartbeat.interval / 10;
+  return a.kind === b.kind && a.node === b.node && a.peer === b.peer && isSameTime;
+}

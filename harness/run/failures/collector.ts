@@ -1,0 +1,54 @@
+/** Collects the distinct failures of a run, and saves the event log of each. */
+import { join, relative, sep } from 'node:path';
+import type { FailedCheckReference, Failure } from '../../base/result/failure.ts';
+import { getTrialNumber } from '../../base/trial-number.ts';
+import { getEventLogPath, writeEventLog } from '../../trace/event-log/file.ts';
+import { liveTrialFolder } from '../../trace/run-traces.ts';
+import type { AnalysedViolation, Violation } from './analyst.ts';
+import { addFailure, hasSameCause, isSameCheck, withChecks } from './distinct.ts';
+
+export type FailureContext = Pick<Failure, 'checks' | 'level' | 'scenario' | 'reproduce' | 'shrunk'>;
+
+export class FailureCollector {
+  failures: readonly Failure[] = [];
+  readonly #runFolder: string;
+
+  constructor(runFolder: string) {
+    this.#runFolder = runFolder;
+  }
+
+  /** Returns the first failure that violated a check. */
+  findFailure(check: FailedCheckReference): Failure | undefined {
+    return this.failures.find(({ checks }) => checks.some((known) => isSameCheck(known, check)));
+  }
+
+  /** Adds the checks to the failure with the same diagnosed cause. Returns false if there is none. */
+  addToKnownCause({ row }: Violation, { analysis }: AnalysedViolation, context: FailureContext): boolean {
+    const identity = { ...analysis, row, scenario: context.scenario };
+    const known = analysis.diagnosis && this.failures.find((failure) => hasSameCause(failure, identity));
+    if (known) this.addChecks(known, context);
+    return known !== undefined;
+  }
+
+  addChecks(known: Failure, { checks, level }: Pick<Failure, 'checks' | 'level'>): void {
+    this.failures = this.failures.map((failure) =>
+      failure === known ? withChecks(known, checks, level) : failure,
+    );
+  }
+
+  add(
+    { planned, plan, row }: Violation,
+    { analysis, log }: AnalysedViolation,
+    context: FailureContext,
+  ): void {
+    const trialPath = getEventLogPath(liveTrialFolder(this.#runFolder, planned, plan));
+    const path =
+      context.shrunk === undefined ? trialPath : join(trialPath, '..', `shrunk-${context.shrunk + 1}.jsonl`);
+    const eventLog = log && { eventLog: relative(this.#runFolder, path).replaceAll(sep, '/') };
+    const failure: Failure = { ...context, row, trial: getTrialNumber(plan), ...analysis, ...eventLog };
+    // A shrunk failure has a file of its own, which the search has already found to be distinct.
+    this.failures =
+      context.shrunk === undefined ? addFailure(this.failures, failure) : [...this.failures, failure];
+    if (log?.mode === 'simulated' && this.failures.includes(failure)) writeEventLog(path, log);
+  }
+}

@@ -1,0 +1,60 @@
+/** Tells failures apart by their causes. */
+import type { FailedCheckReference, Failure } from '../../base/result/failure.ts';
+import type { Result } from '../../base/result.ts';
+
+/** A judgement call: further failures show once the first ones are fixed, and their checks are still listed. */
+export const MAX_FAILURES = 20;
+
+type FailureIdentity = Pick<Failure, 'row' | 'scenario' | 'symptom' | 'diagnosis' | 'location'>;
+
+/** Two failures without a diagnosis can have different causes, unless the same line or scenario is at work. */
+export function hasSameCause(a: FailureIdentity, b: FailureIdentity): boolean {
+  const isSameLine = a.location?.file === b.location?.file && a.location?.line === b.location?.line;
+  if (a.row !== b.row) return false;
+  // Two checks with different deadlines can see the same event.
+  const isSameEvent = (['kind', 'node', 'peer', 'since'] as const).every(
+    (key) => a.symptom[key] === b.symptom[key],
+  );
+  if (a.scenario === b.scenario && isSameEvent && !(a.diagnosis && b.diagnosis)) return true;
+  if (a.diagnosis?.rule !== b.diagnosis?.rule) return false;
+  if (a.diagnosis) return isSameLine;
+  return (
+    a.symptom.kind === b.symptom.kind &&
+    isSameLine &&
+    (a.symptom.kind === 'error' || a.scenario === b.scenario)
+  );
+}
+
+export function withChecks(
+  failure: Failure,
+  checks: readonly FailedCheckReference[],
+  level: Failure['level'],
+): Failure {
+  const added = checks.filter((check) => !failure.checks.some((known) => isSameCheck(known, check)));
+  return {
+    ...failure,
+    checks: [...failure.checks, ...added],
+    level: level === 'fail' ? level : failure.level,
+  };
+}
+
+export function isSameCheck(a: FailedCheckReference, b: FailedCheckReference): boolean {
+  return a.scenario === b.scenario && a.row === b.row && a.condition === b.condition;
+}
+
+/** Adds a failure, or only its checks if its cause is known. */
+export function addFailure(known: readonly Failure[], failure: Failure): Failure[] {
+  const index = known.findIndex((other) => hasSameCause(other, failure));
+  if (index >= 0) return known.with(index, withChecks(known[index]!, failure.checks, failure.level));
+  return known.length < MAX_FAILURES ? [...known, failure] : [...known];
+}
+
+/** Failures come before warnings. */
+export function sortFailures(failures: readonly Failure[]): Failure[] {
+  return failures.toSorted((a, b) => Number(a.level === 'warn') - Number(b.level === 'warn'));
+}
+
+/** Removes what refers to the run's directory, for a run whose directory is deleted. */
+export function omitFailureFiles({ eventLog: _, ...failure }: Failure, { scenarios }: Result): Failure {
+  return { ...failure, reproduce: scenarios.find(({ id }) => id === failure.scenario)!.again };
+}

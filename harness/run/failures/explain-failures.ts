@@ -1,0 +1,160 @@
+/** The step of a run that finds out why its checks failed: it shrinks, replays and diagnoses. */
+import { join } from 'node:path';
+import { setImmediate as turn } from 'node:timers/promises';
+import type { PlannedScenario } from '../../base/model.ts';
+import type { CheckResult } from '../../base/result/checks.ts';
+import type { FailedCheckReference } from '../../base/result/failure.ts';
+import type { Result, ScenarioResult } from '../../base/result.ts';
+import { getErrorMessage } from '../../base/util/errors.ts';
+import { hasEventLogs } from '../../judge/candidates/connection-systems.ts';
+import { type Requirement, toRequirement } from '../../judge/failures/symptoms.ts';
+import { findFailedPrerequisite } from '../../judge/scoring/real-systems/prerequisites.ts';
+import { getEventLogPath, removeEventLogs } from '../../trace/event-log/file.ts';
+import {
+  liveTrialFolder,
+  ScenarioTraceReader,
+  scenarioTracePath,
+  traceExists,
+} from '../../trace/run-traces.ts';
+import { TrialReplayer } from '../chaos/replayer.ts';
+import { shrinkChaosFailures } from '../chaos/shrink.ts';
+import type { RunRequest } from '../request.ts';
+import { FailureAnalyst } from './analyst.ts';
+import { FailureCollector } from './collector.ts';
+import { sortFailures } from './distinct.ts';
+
+/** Bounds the replays of a run in which everything fails. A judgement call. */
+const MAX_ANALYSES = 40;
+
+/** A failed check, or the error of a configuration, that no trial has been found for yet. */
+interface OpenQuestion {
+  readonly row: string;
+  readonly requirement: Requirement;
+  readonly check: CheckResult | undefined;
+}
+
+/** An error or an interrupt keeps the failures so far, because the run has a result either way. */
+export async function explainFailures(request: RunRequest, result: Result, folder: string): Promise<Result> {
+  const { stop, progress, keepLogs, keepPayloads = false } = request;
+  const replayer = new TrialReplayer(stop);
+  const analyst = new FailureAnalyst(folder, replayer, keepPayloads);
+  const collector = new FailureCollector(folder);
+  const failedLogs = new Set<string>();
+  const shrunk = await shrinkChaosFailures(request, result, folder, { replayer, analyst, collector });
+  try {
+    const explainer = new ScenarioExplainer({ result, folder, stop, analyst, collector, failedLogs });
+    await explainer.explainAll(request.scenarios.filter(hasEventLogs));
+    if (!keepLogs) removeEventLogs(folder, new Set([...failedLogs, ...listLogPaths(collector, folder)]));
+  } catch (error) {
+    if (!stop.aborted) progress.log(`cannot show why the checks failed: ${getErrorMessage(error)}`);
+  } finally {
+    await replayer.close();
+  }
+  const failures = sortFailures(collector.failures);
+  return { ...result, ...(shrunk.length > 0 && { shrunk }), ...(failures.length > 0 && { failures }) };
+}
+
+function listLogPaths({ failures }: FailureCollector, folder: string): string[] {
+  return failures.flatMap(({ eventLog }) => (eventLog === undefined ? [] : join(folder, eventLog)));
+}
+
+interface ExplainerOptions {
+  readonly result: Result;
+  readonly folder: string;
+  readonly stop: AbortSignal;
+  readonly analyst: FailureAnalyst;
+  readonly collector: FailureCollector;
+  /** Receives the paths of the event logs of all trials that failed. */
+  readonly failedLogs: Set<string>;
+}
+
+class ScenarioExplainer {
+  readonly #options: ExplainerOptions;
+  #analyses = 0;
+
+  constructor(options: ExplainerOptions) {
+    this.#options = options;
+  }
+
+  /** A scenario whose failure follows from a more basic one comes last, and only adds its checks to that. */
+  async explainAll(scenarios: readonly PlannedScenario[]): Promise<void> {
+    const { result, collector } = this.#options;
+    const scored = scenarios.flatMap((planned) => {
+      const scenario = result.scenarios.find(({ id }) => id === planned.id);
+      return scenario
+        ? [{ planned, scenario, basis: findFailedPrerequisite(scenario, result.scenarios) }]
+        : [];
+    });
+    for (const { planned, scenario, basis } of scored.sort(
+      (a, b) => Number(Boolean(a.basis)) - Number(Boolean(b.basis)),
+    )) {
+      for (const check of listFailedChecks(scenario)) {
+        const cause = collector.failures.find(
+          ({ row, checks }) => row === check.row && checks.some((other) => other.scenario === basis?.id),
+        );
+        if (cause) collector.addChecks(cause, { checks: [refer(scenario, check)], level: check.level });
+      }
+      await this.#explainScenario(planned, scenario);
+    }
+  }
+
+  async #explainScenario(planned: PlannedScenario, scenario: ScenarioResult): Promise<void> {
+    const { folder, stop, analyst, collector, failedLogs } = this.#options;
+    const questions = listQuestions(planned, scenario);
+    const path = scenarioTracePath(folder, planned.id);
+    if (questions.length === 0 || !traceExists(path)) return;
+    const open = new Set(
+      questions.filter(
+        ({ check }) => !check || !(check.known || collector.findFailure(refer(scenario, check))),
+      ),
+    );
+    const findSymptom = await analyst.getSymptomFinder(planned);
+    for (const recorded of new ScenarioTraceReader(path).trials()) {
+      const { plan } = recorded;
+      // Only a live trial has left a log, which must be kept if the trial failed.
+      if (open.size === 0 && planned.virtualTime) return;
+      for (const question of questions) {
+        const { row, requirement, check } = question;
+        if (!findSymptom(recorded, row, requirement)) continue;
+        failedLogs.add(getEventLogPath(liveTrialFolder(folder, planned, plan)));
+        if (!open.delete(question) || this.#analyses++ >= MAX_ANALYSES) continue;
+        const violation = { planned, plan, recorded, row, requirement };
+        const analysed = await analyst.analyse(violation);
+        const checks = check ? [refer(scenario, check)] : [];
+        const context = {
+          checks,
+          level: check?.level ?? 'fail',
+          scenario: scenario.id,
+          reproduce: scenario.again,
+        };
+        if (analysed) collector.add(violation, analysed, context);
+      }
+      // Yield to the event loop, so that an interrupt arrives.
+      await turn();
+      stop.throwIfAborted();
+    }
+  }
+}
+
+function listFailedChecks({ checks }: ScenarioResult): CheckResult[] {
+  return checks.filter(({ verdict }) => verdict === 'fail');
+}
+
+function listQuestions({ candidates }: PlannedScenario, scenario: ScenarioResult): OpenQuestion[] {
+  const programs = candidates.filter(({ modelOf }) => modelOf === undefined).map(({ label }) => label);
+  const ofChecks = listFailedChecks(scenario)
+    .filter(({ row }) => programs.includes(row))
+    .sort((a, b) => Number(a.level === 'warn') - Number(b.level === 'warn'))
+    .flatMap((check) => {
+      const requirement = toRequirement(check);
+      return requirement ? [{ row: check.row, requirement, check }] : [];
+    });
+  const ofErrors = programs.map(
+    (row): OpenQuestion => ({ row, requirement: { kind: 'no-error' }, check: undefined }),
+  );
+  return scenario.state === 'failed' ? [...ofErrors, ...ofChecks] : ofChecks;
+}
+
+function refer({ id }: ScenarioResult, { row, condition }: CheckResult): FailedCheckReference {
+  return { scenario: id, row, condition };
+}

@@ -1,0 +1,63 @@
+/** Shows any trial of a stored run: from its event log if that was kept, and otherwise from a replay. */
+import { isDeepStrictEqual } from 'node:util';
+import type { TrialEvent } from '../../base/event-log.ts';
+import type { Candidate } from '../../base/model.ts';
+import type { SequenceTimeline } from '../../base/result/failure.ts';
+import { isInVirtualTime } from '../../base/subject.ts';
+import { buildTrialTimeline } from '../../judge/failures/analyse.ts';
+import { buildSummaryLog } from '../../judge/failures/summary-log.ts';
+import { getEventLogPath, readEventLog } from '../../trace/event-log/file.ts';
+import { liveTrialFolder } from '../../trace/run-traces.ts';
+import type { RecordedTrial } from '../../trace/trace.ts';
+import { TrialReplayer } from '../chaos/replayer.ts';
+
+const NOT_KEPT_NOTE = 'To keep the event log of a live trial that passes, run it with --keep-logs.';
+const CHANGED_NOTE =
+  'A replay went differently, so the code has probably changed since the run. Run the scenario again.';
+
+interface StoredTrial {
+  /** The run's directory. */
+  readonly folder: string;
+  /** The ID of the scenario. */
+  readonly id: string;
+  readonly candidates: readonly Candidate[];
+  readonly trial: RecordedTrial;
+}
+
+/** Falls back on the events in the trace, with a note that says why. */
+export async function loadTrialTimeline(
+  { folder, id, candidates, trial }: StoredTrial,
+  stop: AbortSignal,
+): Promise<SequenceTimeline> {
+  const kept = readEventLog(getEventLogPath(liveTrialFolder(folder, { id, candidates }, trial.plan)));
+  if (kept) return buildTrialTimeline({ trial, log: kept });
+  if (!isInVirtualTime(trial.plan.pattern)) return buildSummaryTimeline(trial, NOT_KEPT_NOTE);
+  const replayer = new TrialReplayer(stop);
+  try {
+    const replayed = await replayer.replayWithEventLog(trial.plan, false);
+    return replayed && isSameTrial(trial, replayed.trial)
+      ? buildTrialTimeline(replayed)
+      : buildSummaryTimeline(trial, CHANGED_NOTE);
+  } finally {
+    await replayer.close();
+  }
+}
+
+function buildSummaryTimeline(trial: RecordedTrial, note: string): SequenceTimeline {
+  const timeline = buildTrialTimeline({ trial, log: buildSummaryLog(trial) });
+  return { ...timeline, notes: [...timeline.notes, note] };
+}
+
+/** Compares what happened and how many messages were sent, but no sizes or times, which TLS can move a little. */
+function isSameTrial(a: RecordedTrial, b: RecordedTrial): boolean {
+  const describeEvent = (event: TrialEvent): unknown =>
+    event.kind === 'counts' ? [event.timers, event.messages] : event.kind;
+  const describe = ({ end, product, observations, traffic }: RecordedTrial): unknown => [
+    end.how,
+    // A trace from flatline 0.4.0 has no events.
+    a.product?.events && product?.events?.map(describeEvent),
+    observations.map(({ opinions }) => opinions[0]?.map(({ state }) => state)),
+    Object.values(traffic).map(({ messages }) => messages),
+  ];
+  return isDeepStrictEqual(describe(a), describe(b));
+}
