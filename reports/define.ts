@@ -20,6 +20,8 @@ export interface RenderOptions {
   readonly color: boolean;
   /** Show the detail sections (default: only in formats that can collapse them). */
   readonly verbose?: boolean;
+  /** Leave out timelines and source excerpts (default: false). */
+  readonly quiet?: boolean;
   /** The maximum line length in characters, or Infinity. */
   readonly width: number;
   /**

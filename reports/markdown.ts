@@ -1,6 +1,8 @@
+import { findMax } from '../harness/base/stats/arrays.ts';
 import { escapeControlCharacters, escapeMarkdown, escapeMarkdownHtml } from '../harness/base/util/escape.ts';
 import { defineReporter } from './define.ts';
 import {
+  type CodeLine,
   compactTable,
   type DisplayedVerdict,
   type LabelledValue,
@@ -61,6 +63,7 @@ function renderBlock(block: ReportBlock): string {
     case 'table':
       return renderTable(block);
     case 'code': {
+      if (block.redraw) return renderDrawing(block.lines);
       const signs = { added: '+', removed: '-' } as const;
       const lines = block.lines.map(
         ({ text, change }) => (change ? signs[change] : ' ') + escapeControlCharacters(text),
@@ -75,6 +78,14 @@ function renderBlock(block: ReportBlock): string {
     case 'chart':
       return '';
   }
+}
+
+/** The fence is longer than any run of backticks in the drawing, so that a source line cannot end it. */
+function renderDrawing(lines: readonly CodeLine[]): string {
+  const text = lines.map((line) => escapeControlCharacters(line.text)).join('\n');
+  const longestRun = findMax([2, ...(text.match(/`+/g) ?? []).map(({ length }) => length)]);
+  const fence = '`'.repeat(longestRun + 1);
+  return `${fence}text\n${text}\n${fence}\n`;
 }
 
 function withIcon(text: string, tone?: DisplayedVerdict | 'aside'): string {

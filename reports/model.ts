@@ -125,10 +125,25 @@ export interface TableRow {
   readonly cells: readonly TableCell[];
 }
 
-/** A block of commands to type, or of lines to compare with a file. */
+/** A block of commands to type, of lines to compare with a file, or of a drawing in text. */
 interface Code {
   readonly kind: 'code';
-  readonly lines: readonly { readonly text: string; readonly change?: 'added' | 'removed' }[];
+  readonly lines: readonly CodeLine[];
+  /** Draws the lines again for a width in characters. Only drawings, such as timelines, have it. */
+  redraw?(width: number): readonly CodeLine[];
+}
+
+export interface CodeLine {
+  readonly text: string;
+  readonly change?: 'added' | 'removed';
+  readonly tone?: TextBlock['tone'] | undefined;
+}
+
+/** The width of a drawing in formats that have no width of their own. GitHub shows it without scrolling. */
+const DEFAULT_DRAWING_WIDTH = 96;
+
+export function createDrawingBlock(draw: (width: number) => readonly CodeLine[]): ReportBlock {
+  return { kind: 'code', lines: draw(DEFAULT_DRAWING_WIDTH), redraw: draw };
 }
 
 /** A chart. Text-only formats omit charts, because the tables contain the same values. */

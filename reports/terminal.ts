@@ -18,15 +18,19 @@ import {
 /** Prints a report as plain text, without charts and without the blocks that other formats show collapsed. */
 export default defineReporter({
   description: 'tables on standard output',
-  render({ title, facts, sections }, { color, width, verbose }) {
+  render({ title, facts, sections }, { color, width, verbose, quiet }) {
     const style: Style = (tone, text) =>
       color && tone !== undefined ? styleText(TONE_STYLES[tone], text, { validateStream: false }) : text;
     const isBrief = !verbose && sections.some(({ more }) => more);
     const maxWidth = isBrief ? Math.min(width, BRIEF_WIDTH) : width;
+    const drawingWidth = Number.isFinite(width) ? Math.min(width, MAX_DRAWING_WIDTH) : MAX_TEXT_WIDTH;
     const lines = sections.flatMap(({ heading, blocks, more }) => {
       if (isBrief && more) return [];
-      const inside = heading === undefined ? maxWidth : maxWidth - 2;
-      const body = blocks.flatMap((block) => [...renderBlock(block, style, inside), '']);
+      const margin = heading === undefined ? 0 : 2;
+      const body = fitDrawings(blocks, quiet ? 'omit' : drawingWidth - margin).flatMap((block) => [
+        ...renderBlock(block, style, maxWidth - margin),
+        '',
+      ]);
       if (heading === undefined || body.length === 0) return body;
       return [style('heading', escapeForTerminal(heading)), ...indent(body)];
     });
@@ -54,6 +58,18 @@ export default defineReporter({
  * email.
  */
 const BRIEF_WIDTH = 80;
+
+const MAX_DRAWING_WIDTH = 120;
+
+/** Draws the drawings among the blocks again, so that they fill the width with their indentation. */
+function fitDrawings(blocks: readonly ReportBlock[], width: number | 'omit'): ReportBlock[] {
+  const inside = width === 'omit' ? width : width - 2;
+  return blocks.flatMap((block): ReportBlock[] => {
+    if (block.kind === 'details') return [{ ...block, blocks: fitDrawings(block.blocks, inside) }];
+    if (block.kind !== 'code' || !block.redraw) return [block];
+    return inside === 'omit' ? [] : [{ ...block, lines: block.redraw(inside) }];
+  });
+}
 
 const TONE_STYLES = {
   heading: 'bold',
@@ -87,19 +103,19 @@ function renderBlock(block: ReportBlock, style: Style, width: number): string[] 
       return renderTable(block, style, width);
     case 'code':
       // Code is never wrapped, because users copy it.
-      return block.lines.map(({ text, change }) => {
-        const [sign, tone] = change ? DIFF_STYLES[change] : ['', undefined];
+      return block.lines.map(({ text, change, tone: ownTone }) => {
+        const [sign, tone] = change ? DIFF_STYLES[change] : ['', ownTone];
         return style(tone, `  ${sign}${escapeForTerminal(text)}`);
       });
     case 'details': {
       if (!block.open) return [];
       const { verdict, summary, blocks } = block;
       const start = verdict ? `${verdict.toUpperCase()}  ` : '';
-      const inside = blocks.flatMap((child) =>
-        child.kind === 'facts' && child.verdict
-          ? renderFacts(child.facts, width - 2)
-          : renderBlock(child, style, width - 2),
-      );
+      const inside = blocks.flatMap((child) => {
+        if (child.kind === 'facts' && child.verdict) return renderFacts(child.facts, width - 2);
+        const lines = renderBlock(child, style, width - 2);
+        return child.kind === 'code' && child.redraw ? ['', ...lines, ''] : lines;
+      });
       return [style(verdict, start + escapeForTerminal(summary)), ...indent(inside), ''];
     }
     case 'chart':

@@ -4,6 +4,7 @@ import type { CheckResult } from '../../harness/base/result/checks.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { formatDurationExact } from '../../harness/base/util/format-time.ts';
 import { toDisplayedVerdict } from '../checks.ts';
+import { omitExplainedFindings } from '../failures/explained.ts';
 import { describeFindings } from '../findings.ts';
 import {
   buildTable,
@@ -16,6 +17,7 @@ import {
 } from '../model.ts';
 import { buildReliabilityNotes } from '../trust.ts';
 import { buildFailedCheckBlocks } from './failed-checks.ts';
+import { buildFailureBlocks } from './failures.ts';
 import { buildFixedFailureBlocks, buildKnownFailureBlocks } from './known-failures.ts';
 import { buildSkippedScenarioBlocks } from './skipped.ts';
 
@@ -27,12 +29,13 @@ interface RuleRow {
 
 /** Shows the violated rules, and then the bounds and verdicts of each configuration. */
 export function buildChaosSection(result: Result): ReportSection {
-  const failed = describeFindings(result).flatMap(({ check }) => check ?? []);
+  const failed = describeFindings(omitExplainedFindings(result)).flatMap(({ check }) => check ?? []);
   const warnings = buildReliabilityNotes({ scenarios: result.scenarios.map(omitExpectedWarnings) }).map(
     (note) => createTextBlock(`Warning: ${note}`, 'warning'),
   );
   return {
     blocks: [
+      ...buildFailureBlocks(result),
       ...buildFailedCheckBlocks(result, failed, false),
       buildRuleTable(result),
       ...(warnings.length > 0 ? [{ kind: 'list' as const, items: warnings }] : []),

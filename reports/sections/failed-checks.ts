@@ -5,6 +5,7 @@
 import type { Result } from '../../harness/base/result.ts';
 import { listReportedChecks, toDisplayedVerdict } from '../checks.ts';
 import { type FailedCheck, formatCheckTitle, formatHint } from '../failed-check.ts';
+import { isCheckExplained } from '../failures/explained.ts';
 import { buildCheckExplainCommandLine } from '../incident/command.ts';
 import { createTextBlock, type LabelledValue, type ReportBlock } from '../model.ts';
 
@@ -46,7 +47,8 @@ export function buildFailedCheckBlocks(
  */
 export function buildHintedWarningBlocks(result: Result): ReportBlock[] {
   const hinted = listReportedChecks(result).filter(
-    ({ check, scenario }) => check.verdict === 'fail' && scenario.hint !== undefined,
+    ({ check, scenario }) =>
+      check.verdict === 'fail' && scenario.hint !== undefined && !isCheckExplained(result, scenario, check),
   );
   return [...Map.groupBy(hinted, ({ scenario }) => scenario)].flatMap(
     ([scenario, reported]): ReportBlock[] => {

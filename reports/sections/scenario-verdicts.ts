@@ -1,37 +1,58 @@
 /** The opening section of a run that only asks which scenarios a system passes. */
-import type { CheckResult } from '../../harness/base/result/checks.ts';
+
 import type { Result } from '../../harness/base/result.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
 import { formatHint } from '../failed-check.ts';
+import { describeCheckReason } from '../failures/describe.ts';
+import { isCheckExplained } from '../failures/explained.ts';
 import { createTextBlock, type LabelledValue, type ReportBlock, type ReportSection } from '../model.ts';
 import { listScenarioVerdicts, type ScenarioVerdict } from '../scenario-verdicts.ts';
 import { buildReliabilityNotes } from '../trust.ts';
 import { buildConnectionMeasurementBlocks } from './connection-measurements.ts';
+import { buildFailureBlocks } from './failures.ts';
 import { buildFixedFailureBlocks } from './known-failures.ts';
 import { buildSkippedScenarioBlocks } from './skipped.ts';
 
 /**
- * Lists the scenarios that did not pass, each with its reason and hint, and then those that passed. A single
- * scenario also gets its measurements.
+ * Shows the failures, then the other scenarios that did not pass, each with its reason and hint, and then
+ * those that passed. A single scenario also gets its measurements.
  */
 export function buildScenarioVerdictsSection(run: Result): ReportSection {
   const result = omitSharedProject(run);
   const verdicts = listScenarioVerdicts(result);
-  const notPassed = verdicts.filter(({ verdict }) => verdict !== 'PASS');
+  const notPassed = verdicts
+    .filter(({ verdict }) => verdict !== 'PASS')
+    .flatMap((judged) => omitExplainedChecks(judged, result));
   const passed = verdicts.filter(({ verdict }) => verdict === 'PASS').map(({ scenario }) => scenario.title);
   const width = findMax(verdicts.map(({ verdict }) => verdict.length));
   const facts = notPassed.flatMap((verdict) => describeVerdict(verdict, width));
   if (passed.length > 0) facts.push(['PASS', passed.join(', ')]);
   return {
     blocks: [
-      { kind: 'facts', facts, verdict: TONES[verdicts[0]!.verdict] },
+      ...buildFailureBlocks(result),
+      ...(facts.length > 0 ? [{ kind: 'facts' as const, facts, verdict: TONES[verdicts[0]!.verdict] }] : []),
       ...(verdicts.length === 1 ? buildConnectionMeasurementBlocks(result.scenarios[0]!) : []),
       ...buildReliabilityBlocks(result),
       ...buildFixedFailureBlocks(result),
       ...buildSkippedScenarioBlocks(result),
-      ...buildReproduceBlock(notPassed[0]),
+      ...buildReproduceBlock(notPassed),
     ],
   };
+}
+
+/** Returns the verdict with a check that no failure explains, or nothing if the failures say it all. */
+function omitExplainedChecks(judged: ScenarioVerdict, result: Result): ScenarioVerdict[] {
+  const { scenario, verdict, check } = judged;
+  if (!check || verdict === 'KNOWN' || !isCheckExplained(result, scenario, check)) return [judged];
+  // An endless suspicion only invalidates a threshold, which adds nothing to the failure that caused it.
+  const unexplained = scenario.checks.find(
+    (other) =>
+      other.verdict === 'fail' &&
+      other.level === check.level &&
+      !other.endless &&
+      !isCheckExplained(result, scenario, other),
+  );
+  return unexplained ? [{ ...judged, check: unexplained }] : [];
 }
 
 /** Removes the project from the titles if all scenarios belong to the same one. */
@@ -70,17 +91,15 @@ function describeVerdict(judged: ScenarioVerdict, width: number): LabelledValue[
 }
 
 function describeReason({ scenario, check }: ScenarioVerdict): string {
-  return check ? describeCheck(check) : scenario.invalid[0]!;
+  return check ? describeCheckReason(check) : scenario.invalid[0]!;
 }
 
-/** The start of a violated expectation's reason, which adds nothing if there is only one trial. */
-const SINGLE_TRIAL_PREFIX = 'held in 0 of 1 trials; in trial 1, ';
-
-function describeCheck({ kind, condition, rule, why }: CheckResult): string {
-  return kind === 'threshold' || rule ? `${condition}: ${why}` : why.replace(SINGLE_TRIAL_PREFIX, '');
-}
-
-function buildReproduceBlock(worst: ScenarioVerdict | undefined): ReportBlock[] {
-  if (!worst) return [];
-  return [{ kind: 'facts', facts: [['reproduce', { text: worst.scenario.again, code: true }]] }];
+/** Gives a command for each scenario that failed, or else for the one with the worst verdict. */
+function buildReproduceBlock(notPassed: readonly ScenarioVerdict[]): ReportBlock[] {
+  const facts = notPassed
+    .filter(({ verdict }, i) => i === 0 || verdict === 'FAIL')
+    .map(
+      ({ scenario }, i): LabelledValue => [i === 0 ? 'reproduce' : '', { text: scenario.again, code: true }],
+    );
+  return facts.length > 0 ? [{ kind: 'facts', facts }] : [];
 }

@@ -8,6 +8,7 @@ import { loadReporters, type ReporterName } from '../../../reports/index.ts';
 import type { Report } from '../../../reports/model.ts';
 import { buildRunReport } from '../../../reports/sections/run.ts';
 import type { Shard } from '../../base/model.ts';
+import type { Result } from '../../base/result.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { escapeToSingleLine } from '../../base/util/escape.ts';
 import { appendJobSummary, fileSizeBytes } from '../../base/util/files.ts';
@@ -64,8 +65,7 @@ export async function saveAndReportRun(
   terminal.exitCode = exit;
   const result = baseline ? attachBaselineValues(scored, baseline) : scored;
   const names = addHtmlReporterIfOpening(selectReporters(reporter, config, terminal.env), open).filter(
-    // If the run failed and has no valid scenario, the terminal report would add nothing to the error.
-    (name) => name !== 'terminal' || !failure || result.scenarios.some(({ invalid }) => invalid.length === 0),
+    (name) => name !== 'terminal' || !failure || addsToError(result),
   );
   const allReporters = [...new Set(['json' as const, ...names])];
   const reports = await writeReports(
@@ -92,6 +92,11 @@ export async function saveAndReportRun(
   if (html.length > 0) printReportPaths(html, open, terminal, log);
   else log(`saved in ${shortenPath(run.folder)}`);
   if (reports.failure) throw reports.failure;
+}
+
+/** Whether the terminal report of a run that ended with an error says more than the error. */
+function addsToError({ scenarios, failures }: Result): boolean {
+  return failures !== undefined || scenarios.some(({ invalid }) => invalid.length === 0);
 }
 
 /** Adds the HTML reporter if `--open` is set, even if the user selected only other reporters. */
@@ -177,13 +182,14 @@ export function warnIfReportUnwritten(
 /** The size limit of the job summary file in GitHub Actions, which all commands of a step share. */
 const MAX_STEP_SUMMARY_BYTES = 1_048_576;
 
-function renderOptions({ stdout: { isTTY, columns }, env, verbose }: Terminal): RenderOptions {
+function renderOptions({ stdout: { isTTY, columns }, env, verbose, quiet }: Terminal): RenderOptions {
   const { CI, FORCE_COLOR, NO_COLOR, GITHUB_WORKSPACE, GITHUB_STEP_SUMMARY } = env;
   const isColorForced = FORCE_COLOR !== undefined && FORCE_COLOR !== '0';
   return {
     color: isColorForced || (isTTY === true && !NO_COLOR && !CI),
     width: (isTTY && columns) || Number.POSITIVE_INFINITY,
     verbose,
+    quiet,
     ...(GITHUB_STEP_SUMMARY && {
       summaryRoom: MAX_STEP_SUMMARY_BYTES - 1 - fileSizeBytes(GITHUB_STEP_SUMMARY),
     }),

@@ -1,0 +1,97 @@
+/** Words a failure's title, evidence and commands, the same way in every format. */
+import type { CheckResult } from '../../harness/base/result/checks.ts';
+import type { Failure } from '../../harness/base/result/failure.ts';
+import type { Result, ScenarioResult } from '../../harness/base/result.ts';
+import { formatList } from '../../harness/base/util/text.ts';
+import { formatHint } from '../failed-check.ts';
+import type { DisplayedVerdict, LabelledValue } from '../model.ts';
+import { describeReduction, listLiveReplay, listShrunkFaults } from '../shrunk.ts';
+import { formatSourceLocation } from './excerpt.ts';
+
+export function getFailureVerdict({ level }: Failure): DisplayedVerdict {
+  return level === 'warn' ? 'warning' : 'fail';
+}
+
+export function getFailureScenario({ scenarios }: Result, failure: Failure): ScenarioResult {
+  return scenarios.find(({ id }) => id === failure.scenario)!;
+}
+
+/** Names the scenario, and the configuration if the run has several, as in `silent › feed`. */
+export function formatFailureSubject(result: Result, failure: Failure): string {
+  const labels = new Set(result.scenarios.flatMap(({ rows }) => rows.map(({ label }) => label)));
+  const { title } = getFailureScenario(result, failure);
+  return labels.size > 1 ? `${title} › ${failure.row}` : title;
+}
+
+/** Formats the title line without the verdict, as in `silent: the client …  (src/client.js:54:7)`. */
+export function formatFailureTitle(result: Result, failure: Failure): string {
+  const { headline, location } = failure;
+  const place = location ? `  (${formatSourceLocation(location)})` : '';
+  return `${formatFailureSubject(result, failure)}: ${headline}${place}`;
+}
+
+/** States the cause and the line in a few words. Returns undefined if neither is known. */
+export function formatCauseAndLine({ diagnosis, location }: Failure): string | undefined {
+  if (!location) return diagnosis?.cause;
+  const place = formatSourceLocation(location);
+  return diagnosis ? `${diagnosis.cause} (${place})` : `The last line that acted is ${place}.`;
+}
+
+/** Lists the diagnosis, or else the scenario's hint. */
+export function listDiagnosisFacts(result: Result, failure: Failure): LabelledValue[] {
+  const { diagnosis, symptom } = failure;
+  if (diagnosis)
+    return [
+      ['cause', diagnosis.cause],
+      ['evidence', diagnosis.evidence],
+      ['fix', diagnosis.fix],
+    ];
+  // A hint is about the scenario's checks, which an error did not reach.
+  const hint = symptom.kind === 'error' ? undefined : formatHint(getFailureScenario(result, failure));
+  return hint === undefined ? [] : [['hint', hint]];
+}
+
+/** Lists the violated checks of the scenario that is shown, and names the other scenarios. */
+export function listViolationFacts(result: Result, failure: Failure): LabelledValue[] {
+  const scenario = getFailureScenario(result, failure);
+  const own = scenario.checks.filter(({ row, condition }) =>
+    failure.checks.some(
+      (check) => check.scenario === scenario.id && check.row === row && check.condition === condition,
+    ),
+  );
+  const others = result.scenarios.filter(
+    ({ id }) => id !== scenario.id && failure.checks.some((check) => check.scenario === id),
+  );
+  const descriptions = new Set(own.map(describeViolation));
+  const facts = [...descriptions].map((text, i): LabelledValue => [i === 0 ? 'check' : '', text]);
+  if (others.length > 0) facts.push(['also in', formatList(others.map(({ title }) => title))]);
+  return facts;
+}
+
+/** The reason of a rule can describe another failure of the same search, so only its counts are shown. */
+function describeViolation(check: CheckResult): string {
+  if (!check.rule) return describeCheckReason(check);
+  const { exercised, held } = check.rule;
+  return exercised > 1
+    ? `${check.condition} (violated in ${exercised - held} of ${exercised} trials)`
+    : check.condition;
+}
+
+/** The start of a violated expectation's reason, which adds nothing if there is only one trial. */
+const SINGLE_TRIAL_PREFIX = 'held in 0 of 1 trials; in trial 1, ';
+
+/** States why a check did not pass. The reason of an expectation says in plain words what was expected. */
+export function describeCheckReason({ kind, condition, rule, why }: CheckResult): string {
+  return kind === 'threshold' || rule ? `${condition}: ${why}` : why.replace(SINGLE_TRIAL_PREFIX, '');
+}
+
+/** Lists the faults that remain of a chaos trial. Returns no facts for a failure that was not shrunk. */
+export function listShrinkFacts({ shrunk = [] }: Result, failure: Failure): LabelledValue[] {
+  const entry = failure.shrunk === undefined ? undefined : shrunk[failure.shrunk];
+  return entry ? [['shrunk', describeReduction(entry)], ...listShrunkFaults(entry)] : [];
+}
+
+export function listFailureCommands({ shrunk = [] }: Result, failure: Failure): LabelledValue[] {
+  const entry = failure.shrunk === undefined ? undefined : shrunk[failure.shrunk];
+  return [['reproduce', { text: failure.reproduce, code: true }], ...(entry ? listLiveReplay(entry) : [])];
+}
