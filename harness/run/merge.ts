@@ -31,7 +31,7 @@ import { buildResult } from './build-result.ts';
 import { mergeShrunkFailures } from './chaos/shrunk.ts';
 import { runTrialsInRounds } from './cluster/trials.ts';
 import { decideExitCode, findRunError } from './exit-code.ts';
-import { mergeFailures } from './failures/merge-failures.ts';
+import { mergeFailures, repeatsShrunkFailure } from './failures/merge-failures.ts';
 import { measureOverhead } from './measure-overhead.ts';
 import { findRunsToMerge, loadRecordedScenarios, NO_RESULT_MESSAGE, type RunToMerge } from './recover.ts';
 import type { RunOutcome } from './request.ts';
@@ -107,6 +107,7 @@ export async function mergeRuns({ folders, out, name, stop, say }: MergeRequest)
     const shrunk = mergeShrunkFailures(
       parts.flatMap((part) => part.result?.shrunk ?? []),
       run.folder,
+      (known, other) => repeatsShrunkFailure(parts, known, other),
     );
     const failures = mergeFailures(parts, shrunk, run.folder);
     const result: Result = {

@@ -3,7 +3,7 @@ import { beforeAll, expect, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
 import { type LibraryRelease, RELEASE_PAIRS, type ReleasePair } from './pairs.ts';
 import { MAX_RELEASES_RUN_TIME_MS, type ReleaseProject, simulateReleases } from './run-releases.ts';
-import { describeProjectChecks, getProjectVerdicts } from './verdicts.ts';
+import { describeProjectChecks, getProjectVerdicts, listProjectDiagnoses } from './verdicts.ts';
 
 const SIMULATED_PAIRS = RELEASE_PAIRS.filter(({ bad }) => bad.defaults !== undefined);
 
@@ -36,9 +36,13 @@ test('only the MongoDB driver needs a live server', () => {
   expect(liveOnly.map(({ file }) => file)).toEqual(['mongodb.js']);
 });
 
-for (const [index, { scenario, bug, onlyWarns, onlyWarnsWithDefaults }] of SIMULATED_PAIRS.entries()) {
+for (const [
+  index,
+  { scenario, bug, diagnosis, onlyWarns, onlyWarnsWithDefaults },
+] of SIMULATED_PAIRS.entries()) {
   test(`${scenario} finds that ${bug}`, () => {
     expectVerdicts(`bad-${index}`, { [scenario]: onlyWarns || onlyWarnsWithDefaults ? 'warn' : 'fail' });
     expectVerdicts(`fixed-${index}`, { [scenario]: 'pass' });
+    expect(listProjectDiagnoses(result, `bad-${index}`)).toEqual([diagnosis]);
   });
 }

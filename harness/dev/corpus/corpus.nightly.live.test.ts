@@ -7,7 +7,12 @@ import type { Result } from '../../base/result.ts';
 import { logToStderr } from '../scripts.ts';
 import { RELEASE_PAIRS } from './pairs.ts';
 import { MAX_RELEASES_RUN_TIME_MS, type ReleaseProject, runReleases } from './run-releases.ts';
-import { describeProjectChecks, describeTrialValidity, getProjectVerdicts } from './verdicts.ts';
+import {
+  describeProjectChecks,
+  describeTrialValidity,
+  getProjectVerdicts,
+  listProjectDiagnoses,
+} from './verdicts.ts';
 
 const PAIR_PROJECTS: ReleaseProject[] = RELEASE_PAIRS.flatMap(({ file, scenario, bad, fixed }, index) => [
   { name: `bad-${index}`, file, scenarios: [scenario], ...bad },
@@ -47,10 +52,11 @@ function expectVerdicts(projectName: string, expected: Record<string, string>): 
     .toEqual(expected);
 }
 
-for (const [index, { scenario, bug, onlyWarns }] of RELEASE_PAIRS.entries()) {
+for (const [index, { scenario, bug, diagnosis, onlyWarns }] of RELEASE_PAIRS.entries()) {
   test(`${scenario} finds that ${bug}`, () => {
     expectVerdicts(`bad-${index}`, { [scenario]: onlyWarns ? 'warn' : 'fail' });
     expectVerdicts(`fixed-${index}`, { [scenario]: 'pass' });
+    expect(listProjectDiagnoses(result, `bad-${index}`)).toEqual([diagnosis]);
   });
 }
 

@@ -1,4 +1,5 @@
 /** Real heartbeat bugs, each as a release that has the bug and a release that does not. */
+import type { DiagnosisRule } from '../../base/result/failure.ts';
 import type { PackageVersions } from './packages.ts';
 
 export interface LibraryRelease {
@@ -22,6 +23,8 @@ export interface ReleasePair {
   readonly onlyWarns?: true;
   /** Set if the scenario only warns of the bug when the library has its default intervals. */
   readonly onlyWarnsWithDefaults?: true;
+  /** The cause that flatline gives for the bad release. Undefined if it gives none. */
+  readonly diagnosis: DiagnosisRule | undefined;
   readonly bad: LibraryRelease;
   readonly fixed: LibraryRelease;
 }
@@ -69,6 +72,7 @@ export const RELEASE_PAIRS: readonly ReleasePair[] = [
     bug: 'MQTT.js misses a dead broker while it publishes',
     file: 'mqtt.js',
     scenario: 'silent-sending',
+    diagnosis: 'refreshed-by-sending',
     bad: oldMqtt('5.5.4'),
     fixed: oldMqtt('5.5.5'),
   },
@@ -76,6 +80,7 @@ export const RELEASE_PAIRS: readonly ReleasePair[] = [
     bug: 'MQTT.js sends no pings while it receives',
     file: 'mqtt.js',
     scenario: 'only-receives',
+    diagnosis: 'heartbeats-postponed',
     bad: oldMqtt('5.5.5'),
     fixed: mqtt('5.6.0'),
   },
@@ -83,6 +88,7 @@ export const RELEASE_PAIRS: readonly ReleasePair[] = [
     bug: 'MQTT.js drops the connection that follows an outage',
     file: 'mqtt.js',
     scenario: 'reconnect',
+    diagnosis: 'stale-timer',
     // This scenario slows the link in proportion to `timeout`, and the broker tolerates only half an interval.
     bad: mqtt('5.3.4'),
     fixed: mqtt('5.3.5'),
@@ -91,6 +97,7 @@ export const RELEASE_PAIRS: readonly ReleasePair[] = [
     bug: 'MQTT.js drops a healthy connection without reschedulePings',
     file: 'mqtt.js',
     scenario: 'idle',
+    diagnosis: 'input-ignored',
     bad: mqtt('5.8.0', 'reschedulePings=false'),
     fixed: mqtt('5.8.1', 'reschedulePings=false'),
   },
@@ -98,6 +105,7 @@ export const RELEASE_PAIRS: readonly ReleasePair[] = [
     bug: 'MQTT.js measures silence with the wall clock',
     file: 'mqtt.js',
     scenario: 'clock-back',
+    diagnosis: 'wall-clock',
     bad: oldMqtt('5.5.5'),
     fixed: mqtt('5.6.0'),
   },
@@ -105,6 +113,7 @@ export const RELEASE_PAIRS: readonly ReleasePair[] = [
     bug: 'the Engine.IO server drops a client whose data is arriving',
     file: 'engine-io.js',
     scenario: 'slow-upload',
+    diagnosis: 'input-ignored',
     // This bug is a regression, so the release without it is the older one.
     bad: engineIo('6.6.0', '6.5.4'),
     fixed: engineIo('6.5.5', '6.5.4'),
@@ -113,6 +122,7 @@ export const RELEASE_PAIRS: readonly ReleasePair[] = [
     bug: 'the Engine.IO client drops a server whose data is arriving',
     file: 'engine-io.js',
     scenario: 'slow-download',
+    diagnosis: 'input-ignored',
     bad: engineIo('6.5.5', '6.5.1'),
     fixed: engineIo('6.5.5', '6.5.4'),
   },
@@ -120,6 +130,7 @@ export const RELEASE_PAIRS: readonly ReleasePair[] = [
     bug: 'ioredis has no socket timeout',
     file: 'ioredis.js',
     scenario: 'silent',
+    diagnosis: 'unanswered-heartbeats',
     bad: ioredis('5.3.2'),
     fixed: ioredis('5.4.1'),
   },
@@ -127,6 +138,7 @@ export const RELEASE_PAIRS: readonly ReleasePair[] = [
     bug: 'ioredis drops a healthy connection that has a password',
     file: 'ioredis-password.js',
     scenario: 'idle',
+    diagnosis: undefined,
     bad: ioredis('5.4.1'),
     fixed: ioredis('5.4.2'),
   },
@@ -134,6 +146,7 @@ export const RELEASE_PAIRS: readonly ReleasePair[] = [
     bug: 'ioredis drops the connection that follows a reset',
     file: 'ioredis.js',
     scenario: 'reset-mid-ping',
+    diagnosis: 'stale-timer',
     bad: ioredis('5.11.1'),
     fixed: ioredis('6.0.0'),
   },
@@ -141,6 +154,7 @@ export const RELEASE_PAIRS: readonly ReleasePair[] = [
     bug: 'the grpc-js client keeps a call to a dead server open',
     file: 'grpc-client.js',
     scenario: 'silent',
+    diagnosis: 'graceful-close',
     bad: grpc('1.6.5'),
     fixed: grpc('1.6.6'),
   },
@@ -148,6 +162,7 @@ export const RELEASE_PAIRS: readonly ReleasePair[] = [
     bug: 'the grpc-js server misses a dead client',
     file: 'grpc.js',
     scenario: 'silent',
+    diagnosis: 'graceful-close',
     bad: grpc('1.13.3'),
     fixed: grpc('1.14.7'),
   },
@@ -155,6 +170,7 @@ export const RELEASE_PAIRS: readonly ReleasePair[] = [
     bug: 'STOMP.js cannot discard the socket of a dead broker',
     file: 'stomp.js',
     scenario: 'silent',
+    diagnosis: 'graceful-close',
     // ws ends a socket 30 s after `close()`, which is within the limit for a heartbeat of 10 s.
     onlyWarnsWithDefaults: true,
     bad: stomp('5.4.4'),
@@ -164,6 +180,7 @@ export const RELEASE_PAIRS: readonly ReleasePair[] = [
     bug: 'STOMP.js ends a connection with the timeout of an earlier attempt',
     file: 'stomp.js',
     scenario: 'reconnect',
+    diagnosis: 'stale-timer',
     bad: stomp('6.0.0'),
     fixed: stomp('6.1.0'),
   },
@@ -171,6 +188,7 @@ export const RELEASE_PAIRS: readonly ReleasePair[] = [
     bug: 'the MongoDB driver blames the server for its own stall',
     file: 'mongodb.js',
     scenario: 'client-stall',
+    diagnosis: 'timer-before-input',
     onlyWarns: true,
     bad: mongodb('4.4.1'),
     fixed: mongodb('4.5.0'),

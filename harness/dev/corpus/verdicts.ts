@@ -38,3 +38,14 @@ export function describeTrialValidity({ result: { scenarios }, repeats }: Releas
     `trials: ${countTrials(scenarios)}, invalid: ${countTrials(spoiled)}, repeats: ${repeats.length}`,
   ];
 }
+
+/** Returns the rule of each failure of a project, or undefined for a failure without a diagnosis. */
+export function listProjectDiagnoses(
+  { scenarios, failures = [] }: Result,
+  projectName: string,
+): (string | undefined)[] {
+  const ids = scenarios.filter(({ project }) => project === projectName).map(({ id }) => id);
+  return failures
+    .filter(({ checks }) => checks.some(({ scenario }) => ids.includes(scenario)))
+    .map(({ diagnosis }) => diagnosis?.rule);
+}

@@ -25,10 +25,14 @@ export function getShrunkFileName(index: number): string {
 }
 
 /** Selects distinct failures from those of several runs, and writes their files to the merged run. */
-export function mergeShrunkFailures(failures: readonly ShrunkFailure[], folder: string): ShrunkFailure[] {
+export function mergeShrunkFailures(
+  failures: readonly ShrunkFailure[],
+  folder: string,
+  isRepeat: (known: ShrunkFailure, other: ShrunkFailure) => boolean = isSameFailure,
+): ShrunkFailure[] {
   const distinct: ShrunkFailure[] = [];
   for (const failure of failures.toSorted((a, b) => a.trial - b.trial))
-    if (!distinct.some((known) => isSameFailure(known, failure))) distinct.push(failure);
+    if (!distinct.some((known) => isRepeat(known, failure))) distinct.push(failure);
 
   return distinct.slice(0, MAX_SHRUNK_FAILURES).map((failure, i) => {
     const { yaml, replay, replayLive } = failure;

@@ -24,7 +24,7 @@ import { FailureCollector } from './collector.ts';
 import { sortFailures } from './distinct.ts';
 
 /** Bounds the replays of a run in which everything fails. A judgement call. */
-const MAX_ANALYSES = 40;
+const MAX_ANALYSES = 80;
 
 /** A failed check, or the error of a configuration, that no trial has been found for yet. */
 interface OpenQuestion {

@@ -4,8 +4,23 @@ import { dirname, join } from 'node:path';
 import type { Failure } from '../../base/result/failure.ts';
 import type { ShrunkFailure } from '../../base/result/shrunk.ts';
 import { copyFile, ensureFolder } from '../../base/util/files.ts';
+import { isSameFailure } from '../chaos/shrunk.ts';
 import type { RunToMerge } from '../recover.ts';
-import { addFailure, sortFailures } from './distinct.ts';
+import { addFailure, hasSameCause, sortFailures } from './distinct.ts';
+
+/** Compares the causes of two shrunk failures if both have a diagnosis, and otherwise their faults. */
+export function repeatsShrunkFailure(
+  parts: readonly RunToMerge[],
+  known: ShrunkFailure,
+  other: ShrunkFailure,
+): boolean {
+  const [a, b] = [known, other].map((shrunk) => {
+    const { failures = [], shrunk: all = [] } = parts.find(({ result }) => result?.shrunk?.includes(shrunk))!
+      .result!;
+    return failures.find((failure) => failure.shrunk === all.indexOf(shrunk));
+  });
+  return a?.diagnosis && b?.diagnosis ? hasSameCause(a, b) : isSameFailure(known, other);
+}
 
 /** @param shrunk the shrunk failures that the merged run has kept */
 export function mergeFailures(
@@ -26,6 +41,7 @@ export function mergeFailures(
       source !== undefined && target !== undefined && existsSync(source) && (!own || newPosition >= 0);
     const moved: Failure = {
       ...rest,
+      ...(own && { reproduce: part.result!.scenarios.find(({ id }) => id === failure.scenario)!.again }),
       ...(newPosition >= 0 && {
         shrunk: newPosition,
         reproduce: shrunk[newPosition]!.replay ?? rest.reproduce,

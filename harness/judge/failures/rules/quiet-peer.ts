@@ -4,6 +4,7 @@ import type { Ms } from '../../../base/model.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import {
   findArming,
+  getSite,
   isCausedByInput,
   isWithin,
   listFirings,
@@ -64,7 +65,7 @@ function explainPostponing(context: RuleContext, period: QuietPeriod): RuleFindi
         fix: 'Postpone a heartbeat only when this end sends. The peer cannot see what this end receives.',
       },
       events: [restarts[0], restarts.at(-1), call],
-      call: { site: timer.set.site },
+      call: { site: getSite(restarts[0]!) ?? timer.set.site, unlike: timer.lineage[0]!.set.site },
     };
   }
   return undefined;

@@ -1,0 +1,265 @@
+/** One planted bug for each rule of diagnosis, as edits of `subjects/deadline-heartbeat.js`. */
+import type { DiagnosisRule } from '../../base/result/failure.ts';
+
+interface PlantedBug {
+  readonly name: string;
+  /** A built-in scenario, or the fields of another. */
+  readonly scenario: string | object;
+  readonly edits: readonly (readonly [healthy: string, broken: string])[];
+  /** Undefined if no rule may apply. */
+  readonly rule: DiagnosisRule | undefined;
+  /** A part of the line that the failure must name. */
+  readonly line: string;
+  /** Set if the scenario takes too long in real time, or needs what the proxy cannot imitate. */
+  readonly isSimulatedOnly?: true;
+}
+
+const SET_DEADLINE = 'const deadline = setTimeout(expire, interval + timeout);';
+const SET_BEATS = "const beats = setInterval(() => send('beat'), interval);";
+const REFRESH = 'deadline.refresh();';
+const DESTROY = 'socket.destroy();';
+const RECONNECT = 'setTimeout(client, 200, context, options)';
+const RECOVERED = { name: 'recovered', for: '4s', expect: [{ trusted: { nodes: 'all', within: '3s' } }] };
+const NO_FALSE_POSITIVES = { thresholds: { false_positives: '<= 0' } };
+
+const withFault = (fault: object, length: string, more: object = {}): object => ({
+  warmup: '625ms',
+  stretch: false,
+  phases: [{ name: 'fault', for: length, faults: [fault] }, RECOVERED],
+  ...more,
+});
+const RESET = withFault({ fault: 'reset', for: '1ms' }, '100ms');
+const RESET_WITHOUT_DROPS = { ...RESET, ...NO_FALSE_POSITIVES };
+
+export const PLANTED_BUGS: readonly PlantedBug[] = [
+  {
+    name: 'stale-timer',
+    scenario: RESET_WITHOUT_DROPS,
+    edits: [
+      ['clearTimeout(deadline);', ''],
+      ['let isOverdue = false;', 'let isOverdue = false; globalThis.newest = socket;'],
+      [DESTROY, 'newest.destroy();'],
+    ],
+    rule: 'stale-timer',
+    line: SET_DEADLINE,
+  },
+  {
+    name: 'sending',
+    scenario: 'silent',
+    edits: [
+      [SET_BEATS, "const beats = setInterval(() => {\n send('beat');\n hear(); // sending\n }, interval);"],
+    ],
+    rule: 'refreshed-by-sending',
+    line: '// sending',
+  },
+  {
+    name: 'socket-timeout',
+    scenario: 'silent',
+    edits: [
+      [SET_DEADLINE, 'const deadline = { refresh() {} };\n socket.setTimeout(interval + timeout, expire);'],
+    ],
+    rule: 'refreshed-by-sending',
+    line: 'socket.setTimeout(',
+  },
+  {
+    name: 'other-peer',
+    scenario: 'frozen',
+    edits: [
+      ['export const settings', 'const all = new Set();\nexport const clients = 3;\nexport const settings'],
+      [REFRESH, 'all.add(deadline);\n for (const each of all) each.refresh();'],
+    ],
+    rule: 'refreshed-by-other-peer',
+    line: 'each.refresh()',
+    isSimulatedOnly: true,
+  },
+  {
+    name: 'no-timer',
+    scenario: 'silent',
+    edits: [
+      [SET_BEATS, 'const beats = undefined;'],
+      [SET_DEADLINE, 'const deadline = { refresh() {} };'],
+    ],
+    rule: 'no-timer',
+    line: 'up(socket, send)',
+  },
+  {
+    name: 'unanswered',
+    scenario: 'silent',
+    edits: [[SET_DEADLINE, 'const deadline = { refresh() {} };']],
+    rule: 'unanswered-heartbeats',
+    line: SET_BEATS,
+  },
+  {
+    name: 'too-long',
+    scenario: 'silent',
+    edits: [['interval + timeout);', '1000 * timeout);']],
+    rule: 'timer-too-long',
+    line: '1000 * timeout',
+  },
+  {
+    name: 'graceful',
+    scenario: 'silent',
+    edits: [[DESTROY, 'clearInterval(beats), socket.end();']],
+    rule: 'graceful-close',
+    line: 'socket.end();',
+  },
+  {
+    name: 'no-effect',
+    scenario: 'silent',
+    edits: [[DESTROY, "console.log('the peer is silent');"]],
+    rule: 'deadline-without-effect',
+    line: SET_DEADLINE,
+  },
+  {
+    name: 'unreported',
+    scenario: 'silent',
+    edits: [["down(socket, 'closed');", "if (!isOverdue) down(socket, 'closed');"]],
+    rule: 'close-not-reported',
+    line: DESTROY,
+  },
+  {
+    name: 'left-open',
+    scenario: withFault({ fault: 'pause', node: 'client' }, '2s'),
+    edits: [[DESTROY, "socket.server ? down(socket, 'silent') : socket.destroy();"]],
+    rule: 'socket-left-open',
+    line: "down(socket, 'silent')",
+  },
+  {
+    name: 'gives-up',
+    scenario: withFault({ fault: 'crash', node: 'server', exact: true }, '1s'),
+    edits: [[RECONNECT, `(globalThis.tries = (globalThis.tries ?? 0) + 1) < 3 && ${RECONNECT}`]],
+    rule: 'no-further-attempt',
+    line: RECONNECT,
+  },
+  {
+    name: 'backoff',
+    scenario: withFault({ fault: 'crash', node: 'server', exact: true }, '1s'),
+    edits: [['client, 200,', 'client, (globalThis.delay = 100 * (globalThis.delay ?? 2)),']],
+    rule: 'backoff-too-long',
+    line: 'globalThis.delay',
+  },
+  {
+    name: 'hanging-attempt',
+    scenario: withFault({ fault: 'partition' }, '13s'),
+    edits: [
+      [
+        SET_DEADLINE,
+        "let deadline = { refresh() {} };\n socket.once('data', () => { deadline = setTimeout(expire, interval + timeout); });",
+      ],
+    ],
+    rule: 'attempt-hangs',
+    line: RECONNECT,
+    isSimulatedOnly: true,
+  },
+  {
+    name: 'before-input',
+    scenario: withFault({ fault: 'stall', node: 'client' }, '1.5s', NO_FALSE_POSITIVES),
+    edits: [['setImmediate(giveUp);', 'if (!socket.server) giveUp();']],
+    rule: 'timer-before-input',
+    line: SET_DEADLINE,
+  },
+  {
+    name: 'clock-back',
+    scenario: 'clock-back',
+    edits: [
+      [
+        SET_DEADLINE,
+        'let heardAt = Date.now();\n const deadline = setInterval(() => {\n if (Date.now() - heardAt > interval + timeout) expire();\n }, 100);',
+      ],
+      [REFRESH, 'heardAt = Date.now();'],
+    ],
+    rule: 'wall-clock',
+    line: 'Date.now() - heardAt',
+  },
+  {
+    name: 'clock-forward',
+    scenario: withFault(
+      { fault: 'clock-jump', node: 'client', clock: 'wall', by: '1h' },
+      '100ms',
+      NO_FALSE_POSITIVES,
+    ),
+    edits: [
+      [
+        SET_DEADLINE,
+        'let heardAt = Date.now();\n const deadline = setInterval(() => {\n if (Date.now() - heardAt > interval + timeout) expire();\n }, 20);',
+      ],
+      [REFRESH, 'heardAt = Date.now();'],
+    ],
+    rule: 'wall-clock',
+    line: 'Date.now() - heardAt',
+  },
+  {
+    name: 'overflow',
+    scenario: RESET,
+    edits: [
+      [
+        'interval + timeout);',
+        '(globalThis.isLater ? 2 ** 31 : interval + timeout));\n globalThis.isLater = true;',
+      ],
+    ],
+    rule: 'timer-overflow',
+    line: '2 ** 31',
+    isSimulatedOnly: true,
+  },
+  {
+    name: 'too-short',
+    scenario: 'idle',
+    edits: [['interval + timeout);', 'timeout / 10);']],
+    rule: 'timer-too-short',
+    line: 'timeout / 10',
+    isSimulatedOnly: true,
+  },
+  {
+    name: 'ignored-input',
+    scenario: 'idle',
+    edits: [
+      [REFRESH, ''],
+      ['setImmediate(giveUp);', 'giveUp();'],
+    ],
+    rule: 'input-ignored',
+    line: SET_DEADLINE,
+  },
+  {
+    name: 'postponed',
+    scenario: 'only-receives',
+    edits: [[REFRESH, `${REFRESH}\n if (!socket.server) beats.refresh(); // postpones`]],
+    rule: 'heartbeats-postponed',
+    line: '// postpones',
+  },
+  {
+    name: 'stopped',
+    scenario: RESET_WITHOUT_DROPS,
+    edits: [
+      [
+        SET_BEATS,
+        `const isLater = !socket.server && globalThis.hasStarted;\n globalThis.hasStarted = true;\n const beats = isLater ? undefined : setInterval(() => send('beat'), interval);`,
+      ],
+    ],
+    rule: 'no-heartbeats',
+    line: "send('beat')",
+  },
+  {
+    name: 'growing-interval',
+    scenario: RESET_WITHOUT_DROPS,
+    edits: [
+      [
+        "send('beat'), interval);",
+        "send('beat'), interval * (globalThis.factor = 8 * (globalThis.factor ?? 1 / 8)));",
+      ],
+    ],
+    rule: 'timer-too-long',
+    line: 'globalThis.factor',
+  },
+  {
+    name: 'own-decision',
+    scenario: 'idle',
+    edits: [
+      [
+        SET_BEATS,
+        `${SET_BEATS}\n let count = 0;\n socket.on('data', () => ++count === 8 && socket.destroy());`,
+      ],
+    ],
+    rule: undefined,
+    line: '++count === 8',
+  },
+];

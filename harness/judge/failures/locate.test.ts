@@ -1,0 +1,82 @@
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
+import { SourceLocator } from './locate.ts';
+
+/** Maps the first generated line to line 3, column 3. */
+const MAP = { version: 3, sources: ['../src/feed.ts'], names: [], mappings: 'AAEE' };
+const ORIGINAL =
+  'const url = "redis://user:hunter22@db";\r\nfunction start() {\r\n\t setTimeout(expire, 5);\r\n}';
+const inline = (map) => `//# sourceMappingURL=data:application/json;base64,${btoa(JSON.stringify(map))}`;
+
+/** @param sites the frames of each site, as `file:line` */
+function createLocator(files, ...sites) {
+  const folder = createTestFolder();
+  writeTestFiles(folder, files);
+  const toFrame = (place) => ({
+    file: join(folder, place.split(':')[0]),
+    line: Number(place.split(':')[1]),
+    column: 1,
+  });
+  return new SourceLocator({ sites: sites.map((places) => ({ frames: places.map(toFrame) })) });
+}
+
+test.each([
+  [
+    'a map in a file',
+    {
+      'dist/feed.js': 'go();\n//# sourceMappingURL=feed.js.map\n',
+      'dist/feed.js.map': JSON.stringify(MAP),
+      'src/feed.ts': ORIGINAL,
+    },
+  ],
+  [
+    'an inline map with its source',
+    { 'dist/feed.js': `go();\n${inline({ ...MAP, sourcesContent: [ORIGINAL] })}` },
+  ],
+  [
+    'the map of a bundler',
+    {
+      'dist/feed.js': `go();\n${inline({ ...MAP, sources: ['webpack://app/./src/feed.ts'], sourcesContent: [ORIGINAL] })}`,
+    },
+  ],
+])('follows %s, and hides secrets in the excerpt', (_, files) => {
+  const location = createLocator(files, ['dist/feed.js:1']).locate({ site: 0 });
+  expect(location).toEqual({
+    file: expect.stringMatching(/(?<!dist)\/src\/feed\.ts$/),
+    line: 3,
+    column: 3,
+    excerpt: [
+      { line: 1, text: 'const url = "redis://user:•••@db";' },
+      { line: 2, text: 'function start() {' },
+      { line: 3, text: '  setTimeout(expire, 5);' },
+      { line: 4, text: '}' },
+    ],
+  });
+});
+
+test.each([
+  ['a damaged map', '//# sourceMappingURL=data:application/json;base64,e30x'],
+  ['a missing map', '//# sourceMappingURL=gone.js.map'],
+  ['a map without its source', inline(MAP)],
+])('stays in the generated file with %s', (_, comment) => {
+  const locator = createLocator({ 'dist/feed.js': `go();\n${comment}` }, ['dist/feed.js:1']);
+  expect(locator.format({ site: 0 })).toMatch(/dist\/feed\.js:1$/);
+});
+
+test('names the library if it set the timer, but not a wrapper of timers', () => {
+  const files = { 'node_modules/mq/timers.js': 'exports.set = (run, delay) => setTimeout(run, delay);' };
+  const locator = createLocator(files, [
+    'node_modules/mq/timers.js:1',
+    'node_modules/retimer/index.js:9',
+    'node_modules/mq/ping.js:7',
+    'app.js:2',
+  ]);
+  expect(locator.locate({ site: 0 })).toMatchObject({ library: 'mq', line: 7, excerpt: [] });
+  expect(locator.format({ site: 0 })).toBe('mq/ping.js:7');
+});
+
+test('blames the code whose timer closed a socket, and not the transport below it', () => {
+  const locator = createLocator({}, ['node_modules/ws/lib/websocket.js:480', 'app.js:64'], ['app.js:54']);
+  expect(locator.format({ site: 0, decidedAt: 1 })).toMatch(/app\.js:64$/);
+});

@@ -1,0 +1,62 @@
+/** Plants one bug for each rule, and demands the same cause and the same line in virtual time and live. */
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
+import { PLANTED_BUGS } from '../../dev/testing/planted-bugs.ts';
+
+const HEALTHY = readFileSync(
+  new URL('../../dev/testing/subjects/deadline-heartbeat.js', import.meta.url),
+  'utf8',
+);
+const HEALTHY_PROJECT = { name: 'healthy', scenario: 'silent', edits: [] };
+
+const root = mkdtempSync(join(tmpdir(), 'flatline-diagnoses-'));
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+
+function writeProject(cwd, { name, scenario, edits }) {
+  let source = HEALTHY;
+  for (const [healthy, broken] of edits) {
+    expect(source, name).toContain(healthy);
+    source = source.replace(healthy, () => broken);
+  }
+  writeFileSync(join(cwd, `${name}.mjs`), source);
+  const isBuiltIn = typeof scenario === 'string';
+  if (!isBuiltIn) writeFileSync(join(cwd, `${name}.yaml`), JSON.stringify({ trials: 1, ...scenario }));
+  return { name, system: `./${name}.mjs`, scenarios: [isBuiltIn ? scenario : `./${name}.yaml`] };
+}
+
+describe.each(['simulated', 'live'])('%s', (mode) => {
+  const bugs = PLANTED_BUGS.filter(({ isSimulatedOnly }) => mode === 'simulated' || !isSimulatedOnly);
+  const cwd = mkdtempSync(join(root, 'run-'));
+  let result: ReturnType<typeof readLatestResult>;
+  beforeAll(async () => {
+    const projects = [HEALTHY_PROJECT, ...bugs].map((bug) => writeProject(cwd, bug));
+    writeFileSync(join(cwd, 'flatline.config.mjs'), `export default ${JSON.stringify({ projects })};`);
+    const flags = ['--config', 'flatline.config.mjs', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
+    const { exitCode, stderr } = await spawnFlatline(
+      ['run', ...flags, ...(mode === 'live' ? [] : ['--simulate'])],
+      { cwd },
+    );
+    expect(exitCode, stderr).toBe(1);
+    result = readLatestResult(cwd);
+  });
+
+  test.each(bugs)('$name', ({ name, rule, line }) => {
+    const failures = result.failures.filter(({ row }) => row === name);
+    expect([...new Set(failures.map(({ diagnosis }) => diagnosis?.rule))]).toEqual([rule]);
+    const [{ location, timeline, eventLog }] = failures;
+    expect(location.file).toBe(`${name}.mjs`);
+    expect(location.excerpt.find((shown) => shown.line === location.line).text).toContain(line);
+    const shown = timeline.rows.filter(({ emphasis }) => emphasis === 'evidence' || emphasis === 'key');
+    expect(shown.length).toBeLessThanOrEqual(12);
+    expect(timeline).toMatchObject({ mode });
+    expect(existsSync(join(cwd, 'out', 'latest', eventLog))).toBe(true);
+  });
+
+  test('the healthy subject has no failure, and leaves no event log', () => {
+    expect(result.failures.filter(({ row }) => row === 'healthy')).toEqual([]);
+    expect(existsSync(join(cwd, 'out', 'latest', 'event-logs', 'healthy.silent.1.jsonl'))).toBe(false);
+  });
+});

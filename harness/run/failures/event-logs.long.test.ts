@@ -1,0 +1,130 @@
+/** Tests what event logs hold, and how failures travel through searches, shards and replays. */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import { readEventLog } from '../../trace/event-log/file.ts';
+import { readScenarioTrace } from '../../trace/run-traces.ts';
+
+const HEALTHY = readFileSync(
+  new URL('../../dev/testing/subjects/deadline-heartbeat.js', import.meta.url),
+  'utf8',
+);
+const NEVER_GIVES_UP = HEALTHY.replace('socket.destroy();', 'void 0;');
+
+async function simulate(source, args, cwd = createTestFolder()) {
+  writeFileSync(join(cwd, 'it.mjs'), source);
+  const flags = ['--system', './it.mjs', '--simulate', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
+  const { exitCode } = await spawnFlatline(['run', ...flags, ...args], {
+    cwd,
+    env: { FEED_TOKEN: 'tok-12345' },
+  });
+  const folder = join(cwd, 'out', 'latest');
+  const result = readLatestResult(cwd);
+  const readLog = () => readEventLog(join(folder, result.failures[0].eventLog));
+  return { exitCode, folder, result, readLog };
+}
+
+test('a trial that passes stores only the summary, in its trace', async () => {
+  const { folder, result } = await simulate(HEALTHY, ['silent']);
+  expect(result.failures).toBeUndefined();
+  expect(readdirSync(folder)).not.toContain('event-logs');
+  const { events } = readScenarioTrace(join(folder, 'traces', 'silent.fltrace')).trials[0].product;
+  const ofClient = events.filter(({ node }) => node === 'client');
+  expect(ofClient.slice(0, 8).map(({ kind }) => kind)).toEqual([
+    'started',
+    'connect',
+    'open',
+    'up',
+    'counts',
+    'counts',
+    'closed',
+    'down',
+  ]);
+  // The heartbeats and the deadline, and the greeting.
+  expect(ofClient[4]).toMatchObject({ timers: 2, messages: 1, bytes: 6 });
+});
+
+test('a log has no secrets, and has payloads only on request', async () => {
+  const source = NEVER_GIVES_UP.replace(
+    "send('hello');",
+    "send('hello password=hunter22'); console.log('dialling redis://me:hunter22@db with', process.env.FEED_TOKEN);",
+  );
+  const [plain, withPayloads] = [
+    await simulate(source, ['silent']),
+    await simulate(source, ['silent', '--keep-payloads']),
+  ];
+  const listTexts = ({ readLog }, field) => [
+    ...new Set(readLog().events.flatMap((event) => event[field] ?? [])),
+  ];
+  expect(listTexts(plain, 'text')).toEqual(['dialling redis://me:•••@db with •••']);
+  expect(listTexts(plain, 'payload')).toEqual([]);
+  expect(listTexts(withPayloads, 'payload')).toEqual(['hello password=•••', 'beat']);
+});
+
+test('a trial with 100,000 messages has a bounded log and timeline, and still a diagnosis', async () => {
+  const cwd = createTestFolder();
+  const flood = {
+    name: 'busy',
+    for: '1s',
+    faults: Array(10).fill({ fault: 'traffic', node: 'client', bytes: 1, perSecond: 0, burst: 10_000 }),
+  };
+  const silence = {
+    name: 'silent',
+    for: '5s',
+    faults: [{ fault: 'partition' }],
+    expect: [{ suspected: { nodes: 'all' } }],
+  };
+  writeFileSync(
+    join(cwd, 'busy.yaml'),
+    JSON.stringify({ trials: 1, warmup: '1s', phases: [flood, silence] }),
+  );
+  const { result, readLog } = await simulate(NEVER_GIVES_UP, ['./busy.yaml'], cwd);
+  const { events } = readLog();
+  const omitted = events.reduce((total, event) => total + (event.kind === 'omitted' ? event.messages : 0), 0);
+  expect(events.length).toBeLessThan(20_100);
+  expect(omitted + events.filter(({ kind, bytes }) => kind === 'sent' && bytes === 2).length).toBe(100_000);
+  expect(result.failures).toMatchObject([{ diagnosis: { rule: 'deadline-without-effect' } }]);
+  expect(result.failures[0].timeline.rows.length).toBeLessThan(60);
+});
+
+test('a failure that its replay does not repeat gets no diagnosis, and says so', async () => {
+  const source = `import { existsSync } from 'node:fs';
+    ${HEALTHY.replace('socket.destroy();', "existsSync('out/runs/once/traces/silent.fltrace') && socket.destroy();")}`;
+  const { exitCode, result } = await simulate(source, ['silent', '--name', 'once']);
+  expect(exitCode).toBe(1);
+  const [{ diagnosis, eventLog, timeline }] = result.failures;
+  expect([diagnosis, eventLog]).toEqual([undefined, undefined]);
+  expect(timeline.notes.at(-1)).toMatch(/^A replay of this trial did not fail in the same way/);
+});
+
+test('a search reports one failure for one cause, also when its shards are merged', async () => {
+  const cwd = createTestFolder();
+  for (const shard of ['1/2', '2/2']) {
+    const { result } = await simulate(
+      NEVER_GIVES_UP,
+      ['chaos', '--trials', '4', '--shard', shard, '--name', `part${shard[0]}`],
+      cwd,
+    );
+    expect(result.shrunk).toHaveLength(1);
+    expect(result.failures).toMatchObject([{ shrunk: 0, reproduce: result.shrunk[0].replay }]);
+  }
+  await spawnFlatline(
+    ['merge', 'out/runs/part1', 'out/runs/part2', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS],
+    { cwd },
+  );
+  const { failures, shrunk } = readLatestResult(cwd);
+  expect(failures).toMatchObject([
+    { diagnosis: { rule: 'deadline-without-effect' }, reproduce: shrunk[0].replay },
+  ]);
+  expect(shrunk).toHaveLength(1);
+  expect(readEventLog(join(cwd, 'out', 'latest', failures[0].eventLog)).mode).toBe('simulated');
+});
+
+test('an uncaught error is shown at the line that threw it', async () => {
+  const { result } = await simulate(HEALTHY.replace('socket.destroy();', 'socket.terminate();'), ['silent']);
+  const [{ headline, location }] = result.failures;
+  expect(headline).toMatch(/^the (client|server) crashed at 1\.\d+ s: socket\.terminate is not a function$/);
+  expect(location).toMatchObject({ file: 'it.mjs', line: 30 });
+});
