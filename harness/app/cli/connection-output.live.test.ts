@@ -85,7 +85,7 @@ thresholds: { false_positives: <= 0 }
 expect: [{ trusted: { nodes: server } }]
 `;
   const { cwd, report } = await runScenario(context, scenario, SYSTEM, source);
-  const drop = String.raw`the client dropped the connection [\d.]+ m?s into the trial \("<b>bored</b> of ws://me:•••@chat"\)`;
+  const drop = String.raw`the client dropped the connection at [\d.]+ m?s \("<b>bored</b> of ws://me:•••@chat"\)`;
   expect(report).toMatch(new RegExp(`FAIL mine false_positives <= 0: .*; ${drop}`));
 
   const folder = join(cwd, '.flatline/runs/one');

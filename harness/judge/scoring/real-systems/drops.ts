@@ -34,8 +34,8 @@ export function addDropsToChecks(
       const first = findFirstFalsePositive(trial, getOpinions(trial), index, check.phase);
       const drop = first && findCausingDrop(trial, { from: first.peer, to: first.node }, first.at);
       if (!drop) continue;
-      const trialName = scenario.trials > 1 ? formatTrialName(trial.plan) : 'the trial';
-      return { ...check, why: `${check.why}; ${describeDrop(drop, trialName)}` };
+      const inTrial = scenario.trials > 1 ? `in ${formatTrialName(trial.plan)}, ` : '';
+      return { ...check, why: `${check.why}; ${inTrial}${describeDrop(drop, trial)}` };
     }
     return check;
   });
@@ -108,7 +108,7 @@ export function describeConnectionViolation(
   const elapsed = formatDurationAbbreviated(violatedAt - start);
   if (opinion === 'trust') {
     const drop = findCausingDrop(trial, link, violatedAt);
-    const cause = drop ? `; ${describeDrop(drop, 'the trial')}` : '';
+    const cause = drop ? `; ${describeDrop(drop, trial)}` : '';
     return { description: `${observer} had no connection ${elapsed} into the phase "${phase}"${cause}` };
   }
   const missed = `${observer} did not detect a dead peer within ${elapsed}`;
@@ -140,11 +140,13 @@ function listDrops({ product }: RecordedTrial, link: Link): ConnectionDrop[] {
   return (product?.drops ?? []).filter(({ node, peer }) => node === link.to && peer === link.from);
 }
 
-function describeDrop(drop: ConnectionDrop, trialName: string): string {
+/** The time counts from the end of the warm-up, as in timelines and in the `at` of faults. */
+function describeDrop(drop: ConnectionDrop, { plan }: RecordedTrial): string {
   const { node, peer, at } = drop;
   const connection = /\d$/.test(peer) ? `the connection to ${peer}` : 'the connection';
-  const time = formatDurationAbbreviated(at);
-  return `${nameEnd(node)} dropped ${connection} ${time} into ${trialName}${formatReason(drop)}`;
+  const { warmup } = plan.scenario;
+  const time = at < warmup ? 'during the warm-up' : `at ${formatDurationAbbreviated(at - warmup)}`;
+  return `${nameEnd(node)} dropped ${connection} ${time}${formatReason(drop)}`;
 }
 
 function formatReason({ reason }: ConnectionDrop): string {
