@@ -17,6 +17,15 @@ const COUNTED_AS = {
   PASS: 'passed',
 } as const;
 
+export const VERDICT_TONES = {
+  FAIL: 'fail',
+  INVALID: 'invalid',
+  INCONCLUSIVE: 'inconclusive',
+  KNOWN: 'warning',
+  WARNING: 'warning',
+  PASS: 'pass',
+} as const;
+
 const VERDICT_ORDER = Object.keys(COUNTED_AS) as ScenarioVerdict['verdict'][];
 
 export interface ScenarioVerdict {

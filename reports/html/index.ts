@@ -1,26 +1,32 @@
 import { RESULT_SCHEMA, type Result } from '../../harness/base/result.ts';
 import { defineReporter } from '../define.ts';
 import type { Report } from '../model.ts';
+import { isVerdictRun } from '../run-kind.ts';
 import { renderSectionsPage } from './blocks.ts';
 import { renderHtmlDocument } from './document.ts';
+import { failuresCss } from './failures/style.ts';
 import { formatRunPageTitle, renderRunPage } from './run/index.ts';
 import { clusterSizeInputScript } from './run/overhead/nodes.ts';
 import { runPageCss } from './run/style.ts';
+import { renderVerdictPage } from './verdicts/index.ts';
+import { verdictPageCss } from './verdicts/style.ts';
 
 export default defineReporter<unknown>({
   description: 'report.html: tables and charts in one self-contained file',
   async render(report) {
-    const page = isRunReport(report)
-      ? renderHtmlDocument(
-          formatRunPageTitle(report.result),
-          await renderRunPage(report),
-          runPageCss,
-          clusterSizeInputScript,
-        )
-      : renderHtmlDocument(report.title, await renderSectionsPage(report));
-    return { [report.files.html]: page };
+    return { [report.files.html]: await renderPage(report) };
   },
 });
+
+async function renderPage(report: Report): Promise<string> {
+  if (!isRunReport(report)) return renderHtmlDocument(report.title, await renderSectionsPage(report));
+  const { result } = report;
+  const title = formatRunPageTitle(result);
+  if (isVerdictRun(result))
+    return renderHtmlDocument(title, await renderVerdictPage(report), failuresCss + verdictPageCss);
+  const css = result.failures ? runPageCss + failuresCss : runPageCss;
+  return renderHtmlDocument(title, await renderRunPage(report), css, clusterSizeInputScript);
+}
 
 /** Returns true for the report of a run, which has a dedicated page. Other reports use the generic layout. */
 function isRunReport(report: Report): report is Report<Result> {

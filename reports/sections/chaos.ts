@@ -12,6 +12,7 @@ import {
   createTextBlock,
   defineNumberColumn,
   defineTextColumn,
+  type ReportBlock,
   type ReportSection,
   type TableBlock,
 } from '../model.ts';
@@ -29,21 +30,33 @@ interface RuleRow {
 
 /** Shows the violated rules, and then the bounds and verdicts of each configuration. */
 export function buildChaosSection(result: Result): ReportSection {
-  const failed = describeFindings(omitExplainedFindings(result)).flatMap(({ check }) => check ?? []);
-  const warnings = buildReliabilityNotes({ scenarios: result.scenarios.map(omitExpectedWarnings) }).map(
-    (note) => createTextBlock(`Warning: ${note}`, 'warning'),
-  );
   return {
     blocks: [
       ...buildFailureBlocks(result),
-      ...buildFailedCheckBlocks(result, failed, false),
+      ...buildUnexplainedRuleBlocks(result),
       buildRuleTable(result),
-      ...(warnings.length > 0 ? [{ kind: 'list' as const, items: warnings }] : []),
-      ...buildKnownFailureBlocks(result),
-      ...buildFixedFailureBlocks(result),
+      ...buildChaosRemarks(result),
       ...buildSkippedScenarioBlocks(result),
     ],
   };
+}
+
+/** Builds a block for each check that did not pass and that no failure explains. */
+export function buildUnexplainedRuleBlocks(result: Result): ReportBlock[] {
+  const failed = describeFindings(omitExplainedFindings(result)).flatMap(({ check }) => check ?? []);
+  return buildFailedCheckBlocks(result, failed, false);
+}
+
+/** Builds the warnings about the run, and the lines about known failures. */
+export function buildChaosRemarks(result: Result): ReportBlock[] {
+  const warnings = buildReliabilityNotes({ scenarios: result.scenarios.map(omitExpectedWarnings) }).map(
+    (note) => createTextBlock(`Warning: ${note}`, 'warning'),
+  );
+  return [
+    ...(warnings.length > 0 ? [{ kind: 'list' as const, items: warnings }] : []),
+    ...buildKnownFailureBlocks(result),
+    ...buildFixedFailureBlocks(result),
+  ];
 }
 
 /** The faults of a search overlap on purpose, and most are too short to detect. */
@@ -60,7 +73,7 @@ function omitExpectedWarnings(scenario: ScenarioResult): ScenarioResult {
   return { ...scenario, warnings };
 }
 
-function buildRuleTable({ scenarios }: Result): TableBlock {
+export function buildRuleTable({ scenarios }: Result): TableBlock {
   const rows = scenarios.flatMap(({ title, checks }) => {
     const rules = checks.filter(({ rule }) => rule);
     return [...Map.groupBy(rules, ({ row }) => row)].map(

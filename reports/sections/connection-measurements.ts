@@ -1,32 +1,85 @@
-/** The detection times and the overhead of a connection system in one scenario. */
+/** The detection times and the overhead of a connection system. */
+import type { Ms } from '../../harness/base/model.ts';
 import type { TruthSpan } from '../../harness/base/result/timeline.ts';
-import type { ScenarioResult } from '../../harness/base/result.ts';
+import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { formatDurationAbbreviated } from '../../harness/base/util/format-time.ts';
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
-import type { ReportBlock } from '../model.ts';
+import { buildTable, defineNumberColumn, defineTextColumn, type ReportBlock } from '../model.ts';
 import { buildSystemOverheadTable } from './system-overhead.ts';
 
-/** Returns no blocks for an invalid scenario, whose measurements say nothing about the system. */
-export function buildConnectionMeasurementBlocks(scenario: ScenarioResult): ReportBlock[] {
-  if (scenario.invalid.length > 0) return [];
-  const configurations = groupScenarios([scenario]).flatMap((group) => group.configurations);
-  return [...buildDetectionBlocks(scenario), ...buildSystemOverheadTable(configurations)];
+/** States the detection times of the first scenario that has any, and the overhead. */
+export function buildConnectionMeasurementBlocks(result: Result): ReportBlock[] {
+  const [first] = listDetections(result);
+  if (!first) return buildConnectionOverheadBlocks(result);
+  const { scenario, times } = first;
+  const places = [
+    ...(result.scenarios.length > 1 ? [scenario.title] : []),
+    ...(scenario.trialCount.planned > 1 ? ['trial 1'] : []),
+  ];
+  const label = places.length > 0 ? `detection time in ${places.join(', ')}` : 'detection time';
+  const text = [...times]
+    .map(([watcher, time]) => `${watcher} ${formatDurationAbbreviated(time)}`)
+    .join(', ');
+  return [{ kind: 'facts', facts: [[label, text]] }, ...buildConnectionOverheadBlocks(result)];
 }
 
-/** States how long each watcher took to detect the first fault that it had to detect. */
-function buildDetectionBlocks(scenario: ScenarioResult): ReportBlock[] {
-  const { links, nodes = 2, trialCount } = scenario;
-  const times = links.flatMap(({ from: peer, to: watcher, truth, suspected }) => {
+/** Builds a table with a row for each scenario in which a fault was detected, or no table. */
+export function buildDetectionTimeTable(result: Result): ReportBlock[] {
+  const detections = listDetections(result);
+  if (detections.length === 0) return [];
+  const watchers = new Set(detections.flatMap(({ times }) => [...times.keys()]));
+  const columns = [...watchers].map((watcher) =>
+    defineNumberColumn<ScenarioDetections>(watcher, ({ times }) => {
+      const time = times.get(watcher);
+      return time === undefined ? '–' : formatDurationAbbreviated(time);
+    }),
+  );
+  const notes = ['The time from the first fault of the first trial until each side gave its connection up.'];
+  const names = defineTextColumn<ScenarioDetections>('scenario', ({ scenario }) => scenario.title);
+  return [buildTable(detections, [names, ...columns], { notes })];
+}
+
+/** Shows the overhead in one scenario. One without faults is preferred, because faults change the traffic. */
+export function buildConnectionOverheadBlocks(result: Result): ReportBlock[] {
+  const valid = listValidScenarios(result);
+  const scenario = valid.find(({ links }) => links.every(({ faults }) => faults.length === 0)) ?? valid[0];
+  if (!scenario) return [];
+  const configurations = groupScenarios([scenario]).flatMap((group) => group.configurations);
+  const source = result.scenarios.length > 1 ? [`Measured in the scenario ${scenario.title}.`] : [];
+  return buildSystemOverheadTable(configurations).map((table) => ({
+    ...table,
+    notes: [[...source, ...(table.notes ?? [])].join(' ')],
+  }));
+}
+
+interface ScenarioDetections {
+  readonly scenario: ScenarioResult;
+  /** By watcher: how long it took to detect the first fault that it had to detect. */
+  readonly times: ReadonlyMap<string, Ms>;
+}
+
+/** The measurements of an invalid scenario say nothing about the system. */
+function listValidScenarios({ scenarios }: Result): ScenarioResult[] {
+  return scenarios.filter(({ invalid }) => invalid.length === 0);
+}
+
+function listDetections(result: Result): ScenarioDetections[] {
+  return listValidScenarios(result)
+    .map((scenario) => ({ scenario, times: measureDetectionTimes(scenario) }))
+    .filter(({ times }) => times.size > 0);
+}
+
+function measureDetectionTimes(scenario: ScenarioResult): Map<string, Ms> {
+  const { links, nodes = 2 } = scenario;
+  const times = new Map<string, Ms>();
+  for (const { from: peer, to: watcher, truth, suspected } of links) {
     const fault = truth.find((span) => shouldBeDetected(span, scenario));
-    if (!fault) return [];
+    if (!fault) continue;
     const suspicion = suspected[0]?.spans.find(([from]) => fault.from <= from && from < fault.until);
-    if (!suspicion) return [];
-    const name = nodes > 2 && watcher === 'server' ? `server (of ${peer})` : watcher;
-    return `${name} ${formatDurationAbbreviated(suspicion[0] - fault.from)}`;
-  });
-  if (times.length === 0) return [];
-  const label = trialCount.planned > 1 ? 'detection time in trial 1' : 'detection time';
-  return [{ kind: 'facts', facts: [[label, times.join(', ')]] }];
+    const name = nodes > 2 && watcher === 'server' ? `${watcher} (of ${peer})` : watcher;
+    if (suspicion) times.set(name, suspicion[0] - fault.from);
+  }
+  return times;
 }
 
 function shouldBeDetected({ state, from }: TruthSpan, { truth }: ScenarioResult): boolean {

@@ -6,7 +6,8 @@ import { formatHint } from '../failed-check.ts';
 import { describeCheckReason } from '../failures/describe.ts';
 import { isCheckExplained } from '../failures/explained.ts';
 import { createTextBlock, type LabelledValue, type ReportBlock, type ReportSection } from '../model.ts';
-import { listScenarioVerdicts, type ScenarioVerdict } from '../scenario-verdicts.ts';
+import { isSingleConnectionRun } from '../run-kind.ts';
+import { listScenarioVerdicts, type ScenarioVerdict, VERDICT_TONES } from '../scenario-verdicts.ts';
 import { buildReliabilityNotes } from '../trust.ts';
 import { buildConnectionMeasurementBlocks } from './connection-measurements.ts';
 import { buildFailureBlocks } from './failures.ts';
@@ -14,35 +15,68 @@ import { buildFixedFailureBlocks } from './known-failures.ts';
 import { buildSkippedScenarioBlocks } from './skipped.ts';
 
 /**
- * Shows the failures, then the other scenarios that did not pass, each with its reason and hint, and then
- * those that passed. A single scenario also gets its measurements.
+ * Shows the failures, then the other scenarios that did not pass, each with its reason and hint, then those
+ * that passed, and the measurements.
  */
 export function buildScenarioVerdictsSection(run: Result): ReportSection {
+  return { blocks: [...buildFailureBlocks(omitSharedProject(run)), ...buildVerdictListBlocks(run)] };
+}
+
+/** Builds the part of the section that follows the failures. */
+export function buildVerdictListBlocks(run: Result): ReportBlock[] {
   const result = omitSharedProject(run);
   const verdicts = listScenarioVerdicts(result);
-  const notPassed = verdicts
-    .filter(({ verdict }) => verdict !== 'PASS')
-    .flatMap((judged) => omitExplainedChecks(judged, result));
+  const notPassed = listUnexplainedVerdicts(result);
   const passed = verdicts.filter(({ verdict }) => verdict === 'PASS').map(({ scenario }) => scenario.title);
   const width = findMax(verdicts.map(({ verdict }) => verdict.length));
   const facts = notPassed.flatMap((verdict) => describeVerdict(verdict, width));
   if (passed.length > 0) facts.push(['PASS', passed.join(', ')]);
-  return {
-    blocks: [
-      ...buildFailureBlocks(result),
-      ...(facts.length > 0 ? [{ kind: 'facts' as const, facts, verdict: TONES[verdicts[0]!.verdict] }] : []),
-      ...(verdicts.length === 1 ? buildConnectionMeasurementBlocks(result.scenarios[0]!) : []),
-      ...buildReliabilityBlocks(result),
-      ...buildFixedFailureBlocks(result),
-      ...buildSkippedScenarioBlocks(result),
-      ...buildReproduceBlock(notPassed),
-    ],
-  };
+  const verdictList: ReportBlock = { kind: 'facts', facts, verdict: VERDICT_TONES[verdicts[0]!.verdict] };
+  return [
+    ...(facts.length > 0 ? [verdictList] : []),
+    ...(isSingleConnectionRun(result) ? buildConnectionMeasurementBlocks(result) : []),
+    ...buildScenarioRemarks(result),
+    ...buildSkippedScenarioBlocks(result),
+    ...buildReproduceBlock(notPassed),
+  ];
+}
+
+/** Builds a block for each scenario that did not pass for a reason that no failure explains. */
+export function buildUnexplainedVerdictBlocks(result: Result): ReportBlock[] {
+  return listUnexplainedVerdicts(result).map((judged): ReportBlock => {
+    const { scenario, verdict, check } = judged;
+    const hint = check?.verdict === 'fail' ? formatHint(scenario) : undefined;
+    const facts: LabelledValue[] = [[check ? 'check' : 'reason', describeReason(judged)]];
+    if (hint !== undefined) facts.push(['hint', hint]);
+    facts.push(['reproduce', { text: scenario.again, code: true }]);
+    return {
+      kind: 'details',
+      verdict: VERDICT_TONES[verdict],
+      summary: verdict === 'KNOWN' ? `${scenario.title} (known failure)` : scenario.title,
+      open: true,
+      blocks: [{ kind: 'facts', facts }],
+    };
+  });
+}
+
+/** Builds the warnings about the run, and names the known failures that pass now. */
+export function buildScenarioRemarks(result: Result): ReportBlock[] {
+  return [...buildReliabilityBlocks(result), ...buildFixedFailureBlocks(result)];
+}
+
+function listUnexplainedVerdicts(result: Result): ScenarioVerdict[] {
+  return listScenarioVerdicts(result)
+    .filter(({ verdict }) => verdict !== 'PASS')
+    .flatMap((judged) => omitExplainedChecks(judged, result));
 }
 
 /** Returns the verdict with a check that no failure explains, or nothing if the failures say it all. */
 function omitExplainedChecks(judged: ScenarioVerdict, result: Result): ScenarioVerdict[] {
   const { scenario, verdict, check } = judged;
+  const hasError = result.failures?.some(
+    (failure) => failure.scenario === scenario.id && failure.symptom.kind === 'error',
+  );
+  if (verdict === 'INVALID' && hasError) return [];
   if (!check || verdict === 'KNOWN' || !isCheckExplained(result, scenario, check)) return [judged];
   // An endless suspicion only invalidates a threshold, which adds nothing to the failure that caused it.
   const unexplained = scenario.checks.find(
@@ -71,15 +105,6 @@ function buildReliabilityBlocks(result: Result): ReportBlock[] {
   const items = buildReliabilityNotes(result).map((note) => createTextBlock(`Warning: ${note}`, 'warning'));
   return items.length > 0 ? [{ kind: 'list', items }] : [];
 }
-
-const TONES = {
-  FAIL: 'fail',
-  INVALID: 'invalid',
-  INCONCLUSIVE: 'inconclusive',
-  KNOWN: 'warning',
-  WARNING: 'warning',
-  PASS: 'pass',
-} as const;
 
 function describeVerdict(judged: ScenarioVerdict, width: number): LabelledValue[] {
   const { scenario, verdict, check } = judged;

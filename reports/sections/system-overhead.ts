@@ -1,4 +1,5 @@
 /** The table of the traffic, CPU time and memory that were measured on real systems. */
+import { isConnectionRun } from '../../harness/judge/compare/connection-rows.ts';
 import type { ConfigurationSummary } from '../../harness/judge/scoring/summary.ts';
 import { buildTable, defineNumberColumn, defineTextColumn, type TableBlock } from '../model.ts';
 import { formatByteRate, formatRoundedNumber } from '../quantities.ts';
@@ -6,9 +7,14 @@ import { formatByteRate, formatRoundedNumber } from '../quantities.ts';
 const SCOPE_NOTE = 'Overhead covers everything that a node does, not only heartbeats.';
 const CLIENT_NOTE = 'It includes handling the writes of flatline’s client.';
 
-/** Returns no table unless the processes of a configuration were measured. */
+const NOT_MEASURED = 'not measured';
+
+/** Returns no table unless the processes of a configuration, or the traffic of a connection system, were measured. */
 export function buildSystemOverheadTable(configurations: readonly ConfigurationSummary[]): TableBlock[] {
-  const measured = configurations.filter(({ processes }) => processes);
+  const measured = configurations.filter(
+    ({ processes, traffic, rows }) =>
+      processes || (traffic && rows.some(({ scenario }) => isConnectionRun(scenario))),
+  );
   if (measured.length === 0) return [];
   const hasClient = measured.some(({ rows }) =>
     rows.some(({ row }) => row.figures.writes || typeof row.metrics['writes_lost']?.value === 'number'),
@@ -22,12 +28,12 @@ export function buildSystemOverheadTable(configurations: readonly ConfigurationS
       defineNumberColumn('msg/s', ({ traffic }) => (traffic ? formatRoundedNumber(traffic.messages) : '–')),
       defineNumberColumn(
         'CPU',
-        ({ processes }) => `${formatRoundedNumber(100 * processes!.cpuShare)}%`,
+        ({ processes }) => (processes ? `${formatRoundedNumber(100 * processes.cpuShare)}%` : NOT_MEASURED),
         'Mean CPU utilization of a node, as a share of one core.',
       ),
       defineNumberColumn(
         'peak memory',
-        ({ processes }) => `${formatRoundedNumber(processes!.megabytes)} MB`,
+        ({ processes }) => (processes ? `${formatRoundedNumber(processes.megabytes)} MB` : NOT_MEASURED),
         'Peak resident memory of any node.',
       ),
     ],

@@ -1,5 +1,5 @@
 /** A failure of the user's programs, with its cause and its timeline, as it is stored in results. */
-import type { Ms, NodeId } from '../model.ts';
+import type { FaultEffect, Ms, NodeId } from '../model.ts';
 
 /** One distinct failure. Several checks and scenarios can share it. */
 export interface Failure {
@@ -119,6 +119,8 @@ export type TimelineRow = { readonly at: Ms; readonly emphasis: RowEmphasis } & 
       readonly kind: 'fault';
       /** The columns that the fault touches. */
       readonly nodes: readonly NodeId[];
+      /** What the fault does. `down` ends the connections of its node. */
+      readonly effect: FaultEffect['kind'];
       readonly text: string;
       /** The index of the row in which the fault ends. Absent in that row, and if the fault has no length. */
       readonly endRow?: number | 'never';

@@ -9,8 +9,11 @@ export async function renderChecksSection({ result }: RunPageContext): Promise<H
   const checks = listReportedChecks(result);
   const notPassed = buildUnpassedCheckBlocks(checks);
   if (checks.length === 0) return html``;
-  if (notPassed.length === 0) return html`<p class="passed">All ${checks.length} checks passed.</p>`;
+  if (checks.every(({ check }) => check.verdict === 'pass'))
+    return html`<p class="passed">All ${checks.length} checks passed.</p>`;
+  const tally = formatCheckTally(checks.map(({ check }) => check));
+  if (notPassed.length === 0) return html`<p class="passed">${tally}.</p>`;
   return html`<section class="checks" aria-labelledby="checks:"><h2 id="checks:">Checks that did not pass</h2>
-<p class="say">${formatCheckTally(checks.map(({ check }) => check))}.</p>
+<p class="say">${tally}.</p>
 ${await renderHtmlBlocks(notPassed)}</section>`;
 }

@@ -1,6 +1,6 @@
 /** A row of a timeline while it is being built. Rows refer to one another by identity until their places are final. */
 import type { TrialEvent } from '../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { FaultEffect, Ms, NodeId } from '../../../base/model.ts';
 import type { Symptom, TimelineRow } from '../../../base/result/failure.ts';
 
 /** The failure that a timeline shows. */
@@ -28,6 +28,7 @@ export interface FaultDraft {
   readonly kind: 'fault';
   readonly at: Ms;
   readonly nodes: readonly NodeId[];
+  readonly effect: FaultEffect['kind'];
   readonly text: string;
   readonly isEvidence: boolean;
   end?: FaultDraft | 'never';

@@ -120,6 +120,7 @@ function finishRow(
         ...common,
         kind: 'fault',
         nodes: draft.nodes,
+        effect: draft.effect,
         text: draft.text,
         ...(endRow !== undefined && { endRow }),
       };

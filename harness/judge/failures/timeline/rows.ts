@@ -97,6 +97,7 @@ export class RowBuilder {
       kind: 'fault',
       at: event.at,
       nodes,
+      effect: fault.effect.kind,
       text,
       isEvidence: this.#evidence.has(event),
     };

@@ -1,0 +1,71 @@
+/** Renders each distinct failure of a run: its diagnosis, its source line and its sequence diagram. */
+import type { Failure, SequenceTimeline, SourceLocation } from '../../../harness/base/result/failure.ts';
+import type { Result, ScenarioResult } from '../../../harness/base/result.ts';
+import { isConnectionRun } from '../../../harness/judge/compare/connection-rows.ts';
+import { getFailureAnchor } from '../../anchors.ts';
+import {
+  formatFailureSubject,
+  getFailureScenario,
+  getFailureVerdict,
+  listDiagnosisFacts,
+  listFailureCommands,
+  listShrinkFacts,
+  listViolationFacts,
+} from '../../failures/describe.ts';
+import { formatSourceLocation } from '../../failures/excerpt.ts';
+import { renderFactList } from '../blocks.ts';
+import { type Html, html } from '../markup.ts';
+import { renderSequenceDiagram } from './diagram.ts';
+
+/** The first failure is expanded. The others show their cause and line until they are opened. */
+export function renderFailures(result: Result, failures: readonly Failure[] = result.failures ?? []): Html {
+  if (failures.length === 0) return html``;
+  const rendered = failures.map((failure, i) => renderFailure(result, failure, i === 0));
+  return html`<section class="failures" aria-label="Failures">${failures.length > 1 && renderIndex(result, failures)}${rendered}</section>`;
+}
+
+function renderIndex(result: Result, failures: readonly Failure[]): Html {
+  const links = failures.map(
+    (failure) =>
+      html`<li><a href="#${getFailureAnchor(result, failure)}">${formatFailureSubject(result, failure)}</a> ${failure.diagnosis?.cause ?? failure.headline}</li>`,
+  );
+  return html`<nav aria-label="List of failures"><ol>${links}</ol></nav>`;
+}
+
+function renderFailure(result: Result, failure: Failure, isOpen: boolean): Html {
+  const { headline, diagnosis, location, timeline, eventLog } = failure;
+  const id = getFailureAnchor(result, failure);
+  const verdict = getFailureVerdict(failure);
+  const facts = [
+    ...listViolationFacts(result, failure),
+    ...listShrinkFacts(result, failure),
+    ...listFailureCommands(result, failure),
+    ...(eventLog === undefined ? [] : [['event log', { text: eventLog, code: true }] as const]),
+  ];
+  const explanation = diagnosis
+    ? html`<p><strong>${diagnosis.cause}</strong> ${diagnosis.evidence}</p><p><b>Fix:</b> ${diagnosis.fix}</p>`
+    : html`<p>flatline found no known cause in this timeline.</p>${renderFactList(listDiagnosisFacts(result, failure))}`;
+  return html`<details class="failure"${isOpen && html` open`}><summary><h2><span class="badge ${verdict}">${verdict}</span> <span class="subject">${formatFailureSubject(result, failure)}:</span> ${headline}</h2></summary>
+<div class="body" id="${id}"><div class="diagnosis">${explanation}</div>
+${location && renderSource(location)}
+${renderTimeline(timeline, getFailureScenario(result, failure), id.slice(0, -1))}
+${renderFactList(facts)}</div></details>`;
+}
+
+/** Renders a sequence diagram with its notes. */
+export function renderTimeline(timeline: SequenceTimeline, scenario: ScenarioResult, id: string): Html {
+  const subject = isConnectionRun(scenario) ? 'connections' : 'peers';
+  const notes = timeline.notes.map((note) => html`<p class="aside">${note}</p>`);
+  return html`<div class="timeline">${renderSequenceDiagram(timeline, { id, subject })}${notes}</div>`;
+}
+
+function renderSource(location: SourceLocation): Html {
+  const { excerpt, library } = location;
+  const lines = excerpt.map(({ line, text }) => {
+    if (line !== location.line) return html`<span><i>${line}</i><span>${text}</span></span>`;
+    const before = text.slice(0, location.column - 1);
+    const [token = ''] = /^(?:[\w$]+|.)/u.exec(text.slice(before.length)) ?? [];
+    return html`<span class="faulty"><i>${line}</i><span>${before}<mark>${token}</mark>${text.slice(before.length + token.length)}</span></span>`;
+  });
+  return html`<figure class="source"><figcaption>${formatSourceLocation(location)}${library !== undefined && ` (in ${library})`}</figcaption>${lines.length > 0 && html`<pre>${lines}</pre>`}</figure>`;
+}

@@ -1,0 +1,30 @@
+/** Renders the scenarios of a run as a grid of tiles, each with its verdict. */
+import type { Result } from '../../../harness/base/result.ts';
+import { getAnchorLookup, getFailureAnchor } from '../../anchors.ts';
+import { describeCheckReason } from '../../failures/describe.ts';
+import { listFailuresOfScenario } from '../../failures/explained.ts';
+import { listScenarioVerdicts, type ScenarioVerdict, VERDICT_TONES } from '../../scenario-verdicts.ts';
+import { type Html, html } from '../markup.ts';
+
+export function renderScenarioGrid(result: Result): Html {
+  const tiles = listScenarioVerdicts(result).map((judged) => renderTile(judged, result));
+  const skipped = (result.skipped ?? []).map(
+    ({ title, reason }) => html`<li><b>${title}</b> <span class="badge">skipped</span><p>${reason}</p></li>`,
+  );
+  return html`<ul class="tiles" role="list">${tiles}${skipped}</ul>`;
+}
+
+/** A tile links to the scenario's first failure, or else to its measurements. */
+function renderTile({ scenario, verdict, check }: ScenarioVerdict, result: Result): Html {
+  const [failure] = listFailuresOfScenario(result, scenario);
+  const target = failure ? getFailureAnchor(result, failure) : getAnchorLookup(result.scenarios)(scenario);
+  const reason = failure
+    ? (failure.diagnosis?.cause ?? failure.headline)
+    : check
+      ? describeCheckReason(check)
+      : scenario.invalid[0];
+  const isUnjudged = verdict === 'PASS' && (scenario.checks.length === 0 || scenario.state !== 'complete');
+  const label = isUnjudged ? (scenario.state === 'complete' ? 'no checks' : scenario.state) : verdict;
+  const tone = isUnjudged ? 'unjudged' : VERDICT_TONES[verdict];
+  return html`<li class="tile-${tone}"><a href="#${target}">${scenario.title}</a> <span class="badge ${tone}">${label}</span><p>${scenario.description}</p>${reason !== undefined && html`<p class="reason">${reason}</p>`}</li>`;
+}

@@ -1,0 +1,67 @@
+/**
+ * Assembles the HTML page of a connection run or a chaos run: the verdict, the failures, the scenarios, and
+ * then what was measured.
+ */
+import type { Result } from '../../../harness/base/result.ts';
+import { pluralize } from '../../../harness/base/util/text.ts';
+import { getAnchorLookup } from '../../anchors.ts';
+import { isChaosRun } from '../../chaos.ts';
+import { formatRunHeadline } from '../../findings.ts';
+import type { Report, ReportBlock } from '../../model.ts';
+import { isSingleConnectionRun } from '../../run-kind.ts';
+import { buildChaosRemarks, buildRuleTable, buildUnexplainedRuleBlocks } from '../../sections/chaos.ts';
+import {
+  buildConnectionOverheadBlocks,
+  buildDetectionTimeTable,
+} from '../../sections/connection-measurements.ts';
+import { buildScenarioBlocks } from '../../sections/run.ts';
+import { buildScenarioRemarks, buildUnexplainedVerdictBlocks } from '../../sections/scenario-verdicts.ts';
+import { buildShrunkFailureSections } from '../../sections/shrunk.ts';
+import { renderFactList, renderHtmlBlocks, renderSection, renderWithUnbrokenNames } from '../blocks.ts';
+import { renderFailures } from '../failures/index.ts';
+import { type Html, html } from '../markup.ts';
+import { renderScenarioGrid } from './grid.ts';
+
+export async function renderVerdictPage({ result, facts, files }: Report<Result>): Promise<Html> {
+  const isChaos = isChaosRun(result);
+  const unexplained = isChaos ? buildUnexplainedRuleBlocks(result) : buildUnexplainedVerdictBlocks(result);
+  const remarks = isChaos ? buildChaosRemarks(result) : buildScenarioRemarks(result);
+  return html`<a class="skip" href="#main:">Skip to the result</a>
+<header><b>flatline</b><span>${describeSubject(result)}</span><time datetime="${result.startedAt}">${result.startedAt.slice(0, 10)}</time></header>
+<main id="main:" class="verdicts"><h1>${renderWithUnbrokenNames(formatRunHeadline(result))}</h1>
+${renderFailures(result)}${await renderRemarks(unexplained)}
+${await Promise.all(buildShrunkFailureSections(result).map(renderSection))}
+<section><h2>Scenarios</h2>${renderScenarioGrid(result)}</section>${await renderRemarks(remarks)}
+${await renderOptionalSection('Rules', isChaos ? [buildRuleTable(result)] : [])}
+${await renderOptionalSection('Detection time', isChaos ? [] : buildDetectionTimeTable(result))}
+${await renderOptionalSection('Overhead', isSingleConnectionRun(result) ? buildConnectionOverheadBlocks(result) : [])}
+<section><h2>All metrics</h2>${await renderScenarioDetails(result)}
+<p class="fine">Every metric with its 95% CI is in <a href="${files.csv}">${files.csv}</a> and <a href="${files.json}">${files.json}</a>.</p></section>
+<footer><h2>This run</h2>${renderFactList(facts)}</footer>
+</main>`;
+}
+
+function describeSubject({ scenarios }: Result): string {
+  const rows = scenarios.flatMap((scenario) => scenario.rows).filter(({ modelOf }) => modelOf === undefined);
+  const labels = [...new Set(rows.map(({ label }) => label))];
+  const subject = labels.length === 1 ? labels[0] : pluralize(labels.length, 'configuration');
+  return `${subject}, ${pluralize(scenarios.length, 'scenario')}`;
+}
+
+async function renderRemarks(blocks: readonly ReportBlock[]): Promise<Html> {
+  return blocks.length === 0 ? html`` : html`<div class="remarks">${await renderHtmlBlocks(blocks)}</div>`;
+}
+
+async function renderOptionalSection(heading: string, blocks: readonly ReportBlock[]): Promise<Html> {
+  return blocks.length === 0 ? html`` : renderSection({ heading, blocks });
+}
+
+function renderScenarioDetails(result: Result): Promise<Html[]> {
+  const anchorOf = getAnchorLookup(result.scenarios);
+  return Promise.all(
+    result.scenarios.map(async (scenario) => {
+      const blocks = buildScenarioBlocks(result, scenario).filter(({ kind }) => kind !== 'chart');
+      return html`<details id="${anchorOf(scenario)}"><summary><b>${scenario.title}</b></summary>${await renderHtmlBlocks(blocks)}</details>`;
+    }),
+  );
+}

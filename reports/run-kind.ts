@@ -1,0 +1,19 @@
+/** Tells the runs that ask for a verdict from those that compare configurations. */
+import type { Result } from '../harness/base/result.ts';
+import { isConnectionRun } from '../harness/judge/compare/connection-rows.ts';
+import { isChaosRun } from './chaos.ts';
+
+/** Whether a run tests one configuration of a connection system, so that there is no trade-off to show. */
+export function isSingleConnectionRun({ scenarios }: Pick<Result, 'scenarios'>): boolean {
+  const labels = new Set(scenarios.flatMap(({ rows }) => rows.map(({ label }) => label)));
+  return (
+    scenarios.length > 0 &&
+    labels.size <= 1 &&
+    scenarios.every((scenario) => isConnectionRun(scenario) && !scenario.sweep)
+  );
+}
+
+/** Whether a run's reports show verdicts and failures, and no comparison of configurations. */
+export function isVerdictRun(result: Pick<Result, 'scenarios'>): boolean {
+  return isChaosRun(result) || isSingleConnectionRun(result);
+}
