@@ -1,5 +1,7 @@
+import type { Failure } from '../harness/base/result/failure.ts';
 import { decideCheckOutcome } from '../harness/base/result/outcome.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
+import { isBuiltInScenarioFile } from '../harness/base/util/built-in-scenarios.ts';
 import { isOptionalLiveRepeat } from '../harness/judge/scoring/summary.ts';
 import {
   formatCheckDetails,
@@ -9,10 +11,13 @@ import {
   type ReportedCheck,
 } from './checks.ts';
 import { defineReporter } from './define.ts';
+import { formatFailureSubject, getFailureScenario, getFailureVerdict } from './failures/describe.ts';
+import { listErrorsOfScenario } from './failures/explained.ts';
+import { formatFailureText } from './failures/plain-text.ts';
 import { formatRunHeadline } from './findings.ts';
 import { renderMarkdownReport } from './markdown.ts';
 
-/** Reports to GitHub Actions: annotations on the lines that define failed checks, and a job summary. */
+/** Reports to GitHub Actions: annotations on the lines of failures and of failed checks, and a job summary. */
 export default defineReporter<Result>({
   description: 'GitHub Actions annotations on standard output, and a job summary',
   render(report, { pathOf, summaryRoom = MAX_SUMMARY_BYTES }) {
@@ -34,7 +39,7 @@ interface Annotation {
   readonly kind: AnnotationKind;
   readonly title: string;
   readonly message: string;
-  readonly at?: SourceLocation;
+  readonly at?: SourceLocation | undefined;
 }
 
 interface SourceLocation {
@@ -45,7 +50,9 @@ interface SourceLocation {
 
 function buildWorkflowCommands(result: Result, pathOf = (file: string) => file): string[] {
   const annotations = [
+    ...(result.failures ?? []).map((failure) => annotateFailure(failure, result)),
     ...result.scenarios
+      .filter((scenario) => listErrorsOfScenario(result, scenario).length === 0)
       .filter((scenario) => !isOptionalLiveRepeat(scenario, result.scenarios))
       .flatMap(annotateInvalidScenario),
     // Skip invalid checks, which would only repeat that their scenario is invalid.
@@ -63,6 +70,32 @@ function buildWorkflowCommands(result: Result, pathOf = (file: string) => file):
   ].map((annotation) => formatWorkflowCommand(pathOf, annotation));
 }
 
+function annotateFailure(failure: Failure, result: Result): Annotation {
+  const verdict = getFailureVerdict(failure).toUpperCase();
+  return {
+    kind: failure.level === 'warn' ? 'warning' : 'error',
+    title: `${verdict} ${formatFailureSubject(result, failure)}: ${failure.diagnosis?.cause ?? failure.headline}`,
+    message: formatFailureText(result, failure),
+    at: locateFailure(failure, result),
+  };
+}
+
+/**
+ * GitHub can only show a line of the repository. If the failure has none, the annotation goes on the check in
+ * the user's own scenario file, or else on the job.
+ */
+function locateFailure(failure: Failure, result: Result): SourceLocation | undefined {
+  const { location, checks, row } = failure;
+  if (location && location.library === undefined)
+    return { file: location.file, line: String(location.line), col: String(location.column) };
+  const scenario = getFailureScenario(result, failure);
+  const check = scenario.checks.find(
+    (other) => other.row === row && other.condition === checks[0]?.condition,
+  );
+  const place = check ? parseLocation(check.where) : { file: scenario.file };
+  return isBuiltInScenarioFile(place.file) ? undefined : place;
+}
+
 function annotateInvalidScenario({ title, file, invalid: reasons }: ScenarioResult): Annotation[] {
   if (reasons.length === 0) return [];
   return [{ kind: 'error', title: `INVALID ${title}`, message: reasons.join('\n'), at: { file } }];
@@ -71,7 +104,7 @@ function annotateInvalidScenario({ title, file, invalid: reasons }: ScenarioResu
 function annotateCheck(reported: ReportedCheck, result: Result): Annotation[] {
   const { check, scenario } = reported;
   const outcome = decideCheckOutcome(check, result);
-  if (outcome === 'passed') return [];
+  if (outcome === 'passed' || reported.failures.length > 0) return [];
   return [
     {
       kind: outcome === 'failed' ? 'error' : 'warning',

@@ -6,6 +6,9 @@ import { escapeXml } from '../harness/base/util/escape.ts';
 import { isOptionalLiveRepeat } from '../harness/judge/scoring/summary.ts';
 import { formatCheckDetails, formatVerdictLabel, listReportedChecks, type ReportedCheck } from './checks.ts';
 import { defineReporter } from './define.ts';
+import { appendCauseAndLine } from './failures/describe.ts';
+import { listErrorsOfScenario } from './failures/explained.ts';
+import { formatFailureText } from './failures/plain-text.ts';
 import { formatRunHeadline } from './findings.ts';
 
 /**
@@ -45,7 +48,7 @@ function renderDocument(result: Result): string {
 function renderSuite(result: Result, scenario: ScenarioResult, checks: readonly ReportedCheck[]): string {
   const { title, trialCount } = scenario;
   const cluster = getReportedOrigin(scenario);
-  const ran = buildCompletionCase(scenario, formatRunHeadline(result));
+  const ran = buildCompletionCase(scenario, result);
   const isSkipped = ran.outcome?.tag === 'error' && isOptionalLiveRepeat(scenario, result.scenarios);
   const cases = [
     isSkipped ? { ...ran, outcome: { ...ran.outcome!, tag: 'skipped' as const } } : ran,
@@ -107,15 +110,20 @@ function formatClassName({ id, project }: Pick<ScenarioResult, 'id' | 'project'>
  * Builds the test case that says whether the scenario completed, with the run's headline as output. This case
  * also ensures that a scenario without checks does not give an empty suite.
  */
-function buildCompletionCase({ invalid: reasons, state, rows }: ScenarioResult, headline: string): TestCase {
+function buildCompletionCase(scenario: ScenarioResult, result: Result): TestCase {
+  const { invalid: reasons, state, rows } = scenario;
   const broken = rows.flatMap(({ label, error }) =>
     error === undefined ? [] : [`${label} threw an error: ${error}`],
   );
   const problems = [...reasons, ...broken];
   const [first] = problems;
-  if (first !== undefined)
-    return { name: 'completed', outcome: { tag: 'error', message: first, text: problems.join('\n') } };
-  if (state === 'complete') return { name: 'completed', outcome: { tag: 'system-out', text: headline } };
+  if (first !== undefined) {
+    const errors = listErrorsOfScenario(result, scenario).map((error) => formatFailureText(result, error));
+    const text = [problems.join('\n'), ...errors].join('\n\n');
+    return { name: 'completed', outcome: { tag: 'error', message: first, text } };
+  }
+  if (state === 'complete')
+    return { name: 'completed', outcome: { tag: 'system-out', text: formatRunHeadline(result) } };
   const text =
     state === 'failed' ? 'the run failed' : 'interrupted: the results cover only the part that ran';
   return {
@@ -125,12 +133,12 @@ function buildCompletionCase({ invalid: reasons, state, rows }: ScenarioResult, 
 }
 
 function buildCheckCase(reported: ReportedCheck, result: Result): TestCase {
-  const { check } = reported;
+  const { check, failures } = reported;
   const warning = check.level === 'warn' ? ' (warning)' : '';
   const name = `${check.row}: ${check.condition}${warning}`;
-  const message = `${formatVerdictLabel(check)}: ${check.why}`;
+  const message = `${formatVerdictLabel(check)}: ${appendCauseAndLine(check.why, failures[0])}`;
   // The text repeats the verdict, because some CI servers show nothing else.
-  const text = formatCheckDetails(reported);
+  const text = failures.length > 0 ? formatExplainedCheck(reported, result) : formatCheckDetails(reported);
   const outcome = decideCheckOutcome(check, result);
   if (outcome === 'invalid') return { name, outcome: { tag: 'error', message, text } };
   if (outcome === 'failed') return { name, outcome: { tag: 'failure', message, text } };
@@ -138,6 +146,11 @@ function buildCheckCase(reported: ReportedCheck, result: Result): TestCase {
   if (outcome === 'warned' && check.verdict === 'inconclusive')
     return { name, outcome: { tag: 'skipped', message, text } };
   return { name, outcome: { tag: 'system-out', text } };
+}
+
+/** Each test case holds its failures in full, because CI servers show one case at a time. */
+function formatExplainedCheck({ failures }: ReportedCheck, result: Result): string {
+  return failures.map((failure) => formatFailureText(result, failure)).join('\n\n');
 }
 
 function renderOutcome({ outcome }: TestCase): string {

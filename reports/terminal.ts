@@ -44,14 +44,23 @@ export default defineReporter({
     ).map((line) => style(verdict ?? 'heading', line));
     const gap = below === undefined || below.kind === 'table' ? [''] : [];
     const output = [...head, ...gap, ...lines, ...(isBrief ? [] : renderFacts(facts))];
-    return {
-      stdout: output
-        .filter((line, i) => line !== '' || output[i - 1] !== '')
-        .join('\n')
-        .trimEnd(),
-    };
+    return { stdout: joinLines(output) };
   },
 });
+
+/** Renders one block without colours, for a file or an annotation. */
+export function renderPlainText(block: ReportBlock): string {
+  const lines = renderBlock(block, (_, text) => text, MAX_TEXT_WIDTH);
+  return joinLines(lines);
+}
+
+/** Leaves out repeated and trailing empty lines. */
+function joinLines(lines: readonly string[]): string {
+  return lines
+    .filter((line, i) => line !== '' || lines[i - 1] !== '')
+    .join('\n')
+    .trimEnd();
+}
 
 /**
  * The maximum line width of a report whose detail sections are hidden. This width fits any terminal and an

@@ -30,16 +30,21 @@ export function formatFailureTitle(result: Result, failure: Failure): string {
   return `${formatFailureSubject(result, failure)}: ${headline}${place}`;
 }
 
-/** States the cause and the line in a few words. Returns undefined if neither is known. */
-export function formatCauseAndLine({ diagnosis, location }: Failure): string | undefined {
-  if (!location) return diagnosis?.cause;
-  const place = formatSourceLocation(location);
-  return diagnosis ? `${diagnosis.cause} (${place})` : `The last line that acted is ${place}.`;
+/** Adds a failure's cause and line to a reason, as far as they are known. */
+export function appendCauseAndLine(reason: string, failure: Failure | undefined): string {
+  const cause = failure?.diagnosis ? `; cause: ${failure.diagnosis.cause}` : '';
+  const place = failure?.location ? ` (${formatSourceLocation(failure.location)})` : '';
+  return reason + cause + place;
 }
 
 /** Lists the diagnosis, or else the scenario's hint. */
-export function listDiagnosisFacts(result: Result, failure: Failure): LabelledValue[] {
+export function listDiagnosisFacts(
+  result: Result,
+  failure: Failure,
+  length: 'full' | 'brief' = 'full',
+): LabelledValue[] {
   const { diagnosis, symptom } = failure;
+  if (diagnosis && length === 'brief') return [['cause', diagnosis.cause]];
   if (diagnosis)
     return [
       ['cause', diagnosis.cause],

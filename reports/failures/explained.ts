@@ -29,6 +29,11 @@ export function listFailuresOfScenario(
   );
 }
 
+/** Lists the errors that ended a scenario. */
+export function listErrorsOfScenario(...args: Parameters<typeof listFailuresOfScenario>): Failure[] {
+  return listFailuresOfScenario(...args).filter(({ symptom }) => symptom.kind === 'error');
+}
+
 /** Leaves out the findings about failed checks that a failure explains. */
 export function omitExplainedFindings(result: Result): Result {
   if (!result.failures) return result;

@@ -2,6 +2,7 @@
 import type { Ms } from '../../harness/base/model.ts';
 import type { TruthSpan } from '../../harness/base/result/timeline.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
+import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import { formatDurationAbbreviated } from '../../harness/base/util/format-time.ts';
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
 import { buildTable, defineNumberColumn, defineTextColumn, type ReportBlock } from '../model.ts';
@@ -17,10 +18,20 @@ export function buildConnectionMeasurementBlocks(result: Result): ReportBlock[] 
     ...(scenario.trialCount.planned > 1 ? ['trial 1'] : []),
   ];
   const label = places.length > 0 ? `detection time in ${places.join(', ')}` : 'detection time';
-  const text = [...times]
-    .map(([watcher, time]) => `${watcher} ${formatDurationAbbreviated(time)}`)
-    .join(', ');
-  return [{ kind: 'facts', facts: [[label, text]] }, ...buildConnectionOverheadBlocks(result)];
+  return [
+    { kind: 'facts', facts: [[label, formatDetectionTimes(times)]] },
+    ...buildConnectionOverheadBlocks(result),
+  ];
+}
+
+/** More watchers would not fit on a line. */
+const MAX_LISTED_WATCHERS = 4;
+
+function formatDetectionTimes(times: ScenarioDetections['times']): string {
+  if (times.size <= MAX_LISTED_WATCHERS)
+    return [...times].map(([watcher, time]) => `${watcher} ${formatDurationAbbreviated(time)}`).join(', ');
+  const range = [findMin([...times.values()]), findMax([...times.values()])];
+  return [...new Set(range.map((time) => formatDurationAbbreviated(time)))].join(' to ');
 }
 
 /** Builds a table with a row for each scenario in which a fault was detected, or no table. */
@@ -28,12 +39,14 @@ export function buildDetectionTimeTable(result: Result): ReportBlock[] {
   const detections = listDetections(result);
   if (detections.length === 0) return [];
   const watchers = new Set(detections.flatMap(({ times }) => [...times.keys()]));
-  const columns = [...watchers].map((watcher) =>
-    defineNumberColumn<ScenarioDetections>(watcher, ({ times }) => {
-      const time = times.get(watcher);
-      return time === undefined ? '–' : formatDurationAbbreviated(time);
-    }),
-  );
+  const formatTime = (time: Ms | undefined): string =>
+    time === undefined ? '–' : formatDurationAbbreviated(time);
+  const columns =
+    watchers.size > MAX_LISTED_WATCHERS
+      ? [defineTextColumn<ScenarioDetections>('all sides', ({ times }) => formatDetectionTimes(times))]
+      : [...watchers].map((watcher) =>
+          defineNumberColumn<ScenarioDetections>(watcher, ({ times }) => formatTime(times.get(watcher))),
+        );
   const notes = ['The time from the first fault of the first trial until each side gave its connection up.'];
   const names = defineTextColumn<ScenarioDetections>('scenario', ({ scenario }) => scenario.title);
   return [buildTable(detections, [names, ...columns], { notes })];

@@ -1,5 +1,5 @@
 /** Reports each distinct failure with its diagnosis, its timeline, its source line and its commands. */
-import type { Failure } from '../../harness/base/result/failure.ts';
+import type { Failure, TimelineRow } from '../../harness/base/result/failure.ts';
 import type { Result } from '../../harness/base/result.ts';
 import {
   formatFailureTitle,
@@ -11,20 +11,54 @@ import {
 } from '../failures/describe.ts';
 import { drawExcerpt } from '../failures/excerpt.ts';
 import { drawTextTimeline, isKeyRow } from '../failures/text-timeline.ts';
+import { buildFailureExplainCommandLine } from '../incident/command.ts';
 import { createDrawingBlock, type LabelledValue, type ReportBlock } from '../model.ts';
 
 /** @param isFirstInTitle whether the report's title states the first failure, which then needs no heading */
 export function buildFailureBlocks(result: Result, isFirstInTitle = false): ReportBlock[] {
-  return (result.failures ?? []).flatMap((failure, i): ReportBlock[] => {
-    const blocks =
-      failure.level === 'warn' ? buildWarningBody(result, failure) : buildFailureBody(result, failure);
-    if (i === 0 && isFirstInTitle) return blocks;
-    const summary = formatFailureTitle(result, failure);
-    return [{ kind: 'details', verdict: getFailureVerdict(failure), summary, open: true, blocks }];
-  });
+  return (result.failures ?? []).flatMap((failure, i) =>
+    i === 0 && isFirstInTitle ? buildSummaryBody(result, failure) : buildFailureBlock(result, failure),
+  );
 }
 
-export function buildFailureBody(result: Result, failure: Failure): ReportBlock[] {
+/** Builds the block that a run's report shows. A warning has no timeline there. */
+export function buildFailureBlock(result: Result, failure: Failure): ReportBlock {
+  return addTitle(result, failure, buildSummaryBody(result, failure));
+}
+
+/** Builds the block that `flatline explain` shows, with the rows around the evidence too. */
+export function buildDetailedFailureBlock(result: Result, failure: Failure): ReportBlock {
+  const commands = listFailureCommands(result, failure);
+  const body = buildBodyWithTimeline(result, failure, ({ emphasis }) => emphasis !== 'rest', commands);
+  return addTitle(result, failure, body);
+}
+
+function addTitle(result: Result, failure: Failure, blocks: readonly ReportBlock[]): ReportBlock {
+  const summary = formatFailureTitle(result, failure);
+  return { kind: 'details', verdict: getFailureVerdict(failure), summary, open: true, blocks };
+}
+
+function buildSummaryBody(result: Result, failure: Failure): ReportBlock[] {
+  const commands = listFailureCommands(result, failure);
+  const explain = buildFailureExplainCommandLine(result, failure);
+  if (explain !== undefined) commands.push(['explain', { text: explain, code: true }]);
+  if (failure.level === 'fail') return buildBodyWithTimeline(result, failure, isKeyRow, commands);
+  const diagnosis = listDiagnosisFacts(result, failure, 'brief');
+  return [
+    {
+      kind: 'facts',
+      verdict: 'warning',
+      facts: [...diagnosis, ...listViolationFacts(result, failure), ...commands],
+    },
+  ];
+}
+
+function buildBodyWithTimeline(
+  result: Result,
+  failure: Failure,
+  isShown: (row: TimelineRow) => boolean,
+  commands: readonly LabelledValue[],
+): ReportBlock[] {
   const { timeline, location } = failure;
   const verdict = getFailureVerdict(failure);
   const evidence = [
@@ -35,20 +69,11 @@ export function buildFailureBody(result: Result, failure: Failure): ReportBlock[
   const notes = timeline.notes.map((note, i): LabelledValue => [i === 0 ? 'note' : '', note]);
   const blocks: ReportBlock[] = [
     { kind: 'facts', verdict, facts: evidence },
-    createDrawingBlock((width) => drawTextTimeline(timeline, isKeyRow, width)),
+    createDrawingBlock((width) => drawTextTimeline(timeline, isShown, width)),
     createDrawingBlock((width) => (location ? drawExcerpt(location, width) : [])),
-    { kind: 'facts', verdict, facts: [...notes, ...listFailureCommands(result, failure)] },
+    { kind: 'facts', verdict, facts: [...notes, ...commands] },
   ];
   return blocks.filter((block) => !isEmpty(block));
-}
-
-function buildWarningBody(result: Result, failure: Failure): ReportBlock[] {
-  const facts = [
-    ...listDiagnosisFacts(result, failure),
-    ...listViolationFacts(result, failure),
-    ...listFailureCommands(result, failure),
-  ];
-  return [{ kind: 'facts', verdict: 'warning', facts }];
 }
 
 function isEmpty(block: ReportBlock): boolean {

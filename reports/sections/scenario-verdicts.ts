@@ -4,7 +4,7 @@ import type { Result } from '../../harness/base/result.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
 import { formatHint } from '../failed-check.ts';
 import { describeCheckReason } from '../failures/describe.ts';
-import { isCheckExplained } from '../failures/explained.ts';
+import { isCheckExplained, listErrorsOfScenario } from '../failures/explained.ts';
 import { createTextBlock, type LabelledValue, type ReportBlock, type ReportSection } from '../model.ts';
 import { isSingleConnectionRun } from '../run-kind.ts';
 import { listScenarioVerdicts, type ScenarioVerdict, VERDICT_TONES } from '../scenario-verdicts.ts';
@@ -73,10 +73,7 @@ function listUnexplainedVerdicts(result: Result): ScenarioVerdict[] {
 /** Returns the verdict with a check that no failure explains, or nothing if the failures say it all. */
 function omitExplainedChecks(judged: ScenarioVerdict, result: Result): ScenarioVerdict[] {
   const { scenario, verdict, check } = judged;
-  const hasError = result.failures?.some(
-    (failure) => failure.scenario === scenario.id && failure.symptom.kind === 'error',
-  );
-  if (verdict === 'INVALID' && hasError) return [];
+  if (verdict === 'INVALID' && listErrorsOfScenario(result, scenario).length > 0) return [];
   if (!check || verdict === 'KNOWN' || !isCheckExplained(result, scenario, check)) return [judged];
   // An endless suspicion only invalidates a threshold, which adds nothing to the failure that caused it.
   const unexplained = scenario.checks.find(

@@ -29,7 +29,7 @@ test.runIf(NODE_20_INTEGRITY)(
       [bin, 'run', 'crash', '-d', './mine.ts', '--simulate', '--json'],
       options,
     );
-    expect(run.stderr).toMatch(/^Node\.js v20\.20\.2 is too old/);
+    expect(run.stderr).not.toContain('is too old');
     expect([run.exitCode, (JSON.parse(run.stdout) as Result).scenarios.length]).toEqual([0, 1]);
     const program = "import { run } from 'flatline'; await run({ scenario: 'crash', simulate: true });";
     const imported = await execa(node20, ['--input-type=module', '-e', program], options);

@@ -96,6 +96,8 @@ function describeLiveRepeats(repeated: readonly PlannedScenario[]): string {
 }
 
 function formatEngine({ name, origin }: TracedScenarioRun['engine'], cluster: HeartbeatOrigin): string {
+  // The path of Toxiproxy is long, and is in the report and in the output of `flatline doctor`.
+  if (name.startsWith('toxiproxy ')) return `network: ${name}`;
   return `${cluster === 'real' ? 'programs' : 'network'}: ${name} (${origin})`;
 }
 
@@ -146,7 +148,7 @@ function createLiveTaskList(
       rows.set(title, createTrialRow(title, plan, planned.again));
     }
   }
-  const scoring = createTrialRow('scoring', { end: 0, faultEvents: [] }, '');
+  const scoring = createScoringRow();
   const stream = stderr as NodeJS.WriteStream;
   const list = new Listr(
     [...rows.values(), scoring].map(({ task }) => task),
@@ -187,12 +189,34 @@ function createLiveTaskList(
           ?.end(reason);
       });
     },
-    judging: endAll,
+    judging: () => {
+      endAll();
+      scoring.start();
+    },
     close: async () => {
       endAll();
-      scoring.end('complete');
+      scoring.end();
       await running;
     },
+  };
+}
+
+/** The row stays hidden until scoring starts, because listr2 does not draw a task without a title. */
+function createScoringRow() {
+  const started = Promise.withResolvers<boolean>();
+  const ended = Promise.withResolvers<void>();
+  return {
+    start: (): void => started.resolve(true),
+    end: (): void => {
+      started.resolve(false);
+      ended.resolve();
+    },
+    task: {
+      task: async (_, task) => {
+        if (await started.promise) task.title = 'scoring';
+        await ended.promise;
+      },
+    } satisfies ListrTask,
   };
 }
 

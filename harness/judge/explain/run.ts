@@ -66,7 +66,7 @@ export async function explainRunEvent(parts: readonly TraceFileInfo[], options: 
   const answer = await searchRun(parts, result, options, (mismatch) => mismatches.push(mismatch));
   const { at, peer, detector } = options;
   const isSelected = (candidate: Candidate): boolean =>
-    detector === undefined || isNamed(candidate, detector);
+    detector === undefined || isCandidateNamed(candidate, detector);
   const failedRules =
     result && at === undefined && peer === undefined ? listFailedRules(result, parts, isSelected) : [];
   return {
@@ -185,7 +185,7 @@ function selectTraces(
   parts: readonly TraceFileInfo[],
 ): readonly TraceFileInfo[] {
   const matching = parts.filter(({ run }) =>
-    run!.candidates.some((candidate) => isNamed(candidate, detector)),
+    run!.candidates.some((candidate) => isCandidateNamed(candidate, detector)),
   );
   return matching.length > 0 ? matching : parts;
 }
@@ -202,10 +202,11 @@ async function selectCandidates(
   if (wanted === undefined) return candidates;
   // Prefer an exact label, because the label of one row can also be the detector name of several rows.
   const labelled = candidates.filter(({ label }) => label === wanted);
-  const rows = labelled.length > 0 ? labelled : candidates.filter((candidate) => isNamed(candidate, wanted));
+  const rows =
+    labelled.length > 0 ? labelled : candidates.filter((candidate) => isCandidateNamed(candidate, wanted));
   return rows.length > 0 ? rows : resolveCandidatesByName([wanted], interval, 'flag --detector');
 }
 
-function isNamed(candidate: Candidate, name: string | undefined): boolean {
+export function isCandidateNamed(candidate: Candidate, name: string | undefined): boolean {
   return candidate.label === name || splitLabelIntoNameAndParams(candidate).name === name;
 }

@@ -86,7 +86,7 @@ const responsiveCss = `
 @media (max-width:680px){section.failures>details.failure{border-width:1px 0 0;border-radius:0}.failure>summary{padding:12px 0}.failure>.body{padding:0 0 16px;gap:14px}.failure h2{font-size:17px}
 .diagnosis{font-size:15px}.body>.source{order:1}.body>.facts{order:2}.body>.facts div{grid-template-columns:minmax(0,1fr)}
 .sequence{--pad:15px;--gap:42px;--x:10px 50px 0 calc(2*var(--pad) + (var(--n) - 1)*var(--gap)) minmax(0,1fr);font-size:13px}
-.sequence .time{padding-right:2px;font-size:11px}.heads b{font-size:10.5px}li.is-evidence::after{width:7px}}
+.heads .time{visibility:hidden}.sequence .time{padding-right:2px;font-size:11px}.heads b{font-size:10.5px}li.is-evidence::after{width:7px}}
 @media print{section.failures,.sequence{break-inside:auto}.sequence .top{position:static}}
 `;
 

@@ -1,5 +1,6 @@
 /** The styles of the page of a connection run or a chaos run. */
 export const verdictPageCss = `
+main.verdicts{padding-bottom:24px}
 .verdicts h1{padding-top:20px;font-size:clamp(22px,2.6vw,30px);max-width:none}
 .verdicts>section:not(.failures){padding-top:44px}.verdicts>section>h2{font-size:20px}
 .verdicts>.remarks{margin-top:16px}.remarks ul{padding-left:20px;margin-top:12px}.remarks li{overflow-wrap:anywhere}

@@ -5,11 +5,13 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
+import { dirname } from 'node:path';
 import { EXIT_CODES, getErrorMessage } from '../../../base/util/errors.ts';
 import { UPGRADE_NODE_HINT } from '../../../base/util/node-version.ts';
 import { onceOrphaned } from '../orphaned.ts';
 import { type NodeRelease, PINNED_NODE_RELEASES, provisionPinnedNode } from './install.ts';
 import { LAUNCHER_PID_ENV_VAR } from './launched.ts';
+import { claimNodeNotice } from './notice.ts';
 
 const OPT_OUT_ENV_VAR = 'FLATLINE_NO_PINNED_NODE';
 const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
@@ -50,9 +52,10 @@ export async function launchOnPinnedNode(tooOld: string): Promise<number> {
 }
 
 async function launch(executable: string, { version }: NodeRelease): Promise<number> {
-  log(
-    `Node.js ${process.version} is too old, so flatline and your code run on Node.js v${version} (set ${OPT_OUT_ENV_VAR}=1 to exit instead)`,
-  );
+  if (await claimNodeNotice(dirname(executable)))
+    log(
+      `Node.js ${process.version} is too old, so flatline and your code run on Node.js v${version} (set ${OPT_OUT_ENV_VAR}=1 to exit instead)`,
+    );
   const child = spawn(executable, [...process.execArgv, ...process.argv.slice(1)], {
     stdio: 'inherit',
     env: { ...process.env, [LAUNCHER_PID_ENV_VAR]: String(process.pid) },
