@@ -68,8 +68,8 @@ export type ProgramAction =
   /** Inside TLS, a write, and a live read, have the size of the plain text. */
   | { readonly kind: 'read'; readonly bytes: number }
   | { readonly kind: 'write'; readonly bytes: number }
-  /** A call of `socket.end()` or `socket.destroy()`. */
-  | { readonly kind: 'end-called' | 'destroy-called' }
+  /** A call of `close()` on an HTTP/2 session, of `socket.end()` or of `socket.destroy()`. */
+  | { readonly kind: 'goaway-called' | 'end-called' | 'destroy-called' }
   /** A call of `up()` or `down()`. `report` numbers the reported connections of a process from 0. */
   | { readonly kind: 'up'; readonly report: number }
   | { readonly kind: 'down'; readonly report: number; readonly reason: string }

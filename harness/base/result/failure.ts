@@ -56,6 +56,8 @@ export type DiagnosisRule =
   | 'timer-too-short'
   | 'timer-too-long'
   | 'stale-timer'
+  | 'stale-state'
+  | 'overwritten-timer'
   | 'timer-before-input'
   | 'wall-clock'
   | 'input-ignored'

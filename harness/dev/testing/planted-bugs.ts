@@ -251,6 +251,68 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     line: 'globalThis.factor',
   },
   {
+    name: 'overwritten',
+    scenario: withFault({ fault: 'latency', delay: '300ms' }, '3s', NO_FALSE_POSITIVES),
+    edits: [
+      [
+        SET_BEATS,
+        "const beats = setInterval(() => {\n send('beat');\n deadline = setTimeout(() => socket.destroy(), timeout);\n }, interval);",
+      ],
+      [SET_DEADLINE, 'let deadline;'],
+      [REFRESH, 'clearTimeout(deadline);'],
+      [
+        "socket.on('data', hear);",
+        "socket.on('data', (data) => {\n if (data.includes('beat')) send('ack');\n if (data.includes('ack')) hear();\n }).setNoDelay(true);",
+      ],
+    ],
+    rule: 'overwritten-timer',
+    line: 'deadline = setTimeout(',
+    isSimulatedOnly: true,
+  },
+  {
+    name: 'stale-state',
+    scenario: withFault({ fault: 'partition' }, '2s', {
+      truth: { partitioned: 'suspect' },
+      ...NO_FALSE_POSITIVES,
+    }),
+    edits: [
+      [SET_DEADLINE, 'const deadline = setInterval(() => ++missed > 5 && socket.destroy(), interval);'],
+      ['export const settings', 'let missed = 0;\nexport const settings'],
+      [REFRESH, 'if (missed <= 5) missed = 0;'],
+    ],
+    rule: 'stale-state',
+    line: '++missed',
+    isSimulatedOnly: true,
+  },
+  {
+    name: 'counted-traffic',
+    scenario: 'silent-sending',
+    edits: [
+      [
+        SET_BEATS,
+        "let seenAt = performance.now();\n const beats = setInterval(() => (performance.now() - seenAt > interval + timeout ? expire() : send('beat')), interval);",
+      ],
+      [SET_DEADLINE, 'const deadline = undefined;'],
+      [REFRESH, 'seenAt = performance.now();'],
+      ['up(socket, send)', 'up(socket, (text) => (hear(), send(text)))'],
+    ],
+    rule: 'refreshed-by-sending',
+    line: 'const beats',
+    isSimulatedOnly: true,
+  },
+  {
+    name: 'scheduled-by-clock',
+    scenario: 'clock-back',
+    edits: [
+      [
+        SET_BEATS,
+        "let dueAt = 0;\n const beats = setInterval(() => {\n const now = Date.now();\n if (now < dueAt) return;\n dueAt = now + interval;\n send('beat');\n }, 50);",
+      ],
+    ],
+    rule: 'wall-clock',
+    line: 'const now = Date.now();',
+  },
+  {
     name: 'own-decision',
     scenario: 'idle',
     edits: [

@@ -78,7 +78,7 @@ function formatHeadline({ trial, log }: LoggedTrial, symptom: Symptom): string {
   const toPeer = symptom.peer === 'server' || symptom.peer === 'client' ? '' : ` to ${peer}`;
   return kind === 'false-positive'
     ? `${node} dropped a healthy connection${toPeer} at ${time}`
-    : `${node} had no connection${toPeer} at ${time}, after ${length} to recover`;
+    : `${node} had no connection to ${peer} at ${time}, after ${length} to recover`;
 }
 
 function formatError(log: EventLog): string | undefined {

@@ -32,6 +32,8 @@ export interface CallReference {
   readonly decidedAt?: number | undefined;
   /** The site of a correct call of the same function. The mistake is in the first frame that it lacks. */
   readonly unlike?: number | undefined;
+  /** Set for a call of `up()` or `down()`, whose own file may only connect the application to flatline. */
+  readonly isReport?: true;
 }
 
 export class SourceLocator {
@@ -66,6 +68,8 @@ export class SourceLocator {
 
   #chooseFrame(call: CallReference): StackFrame | undefined {
     const frames = this.#listFrames(call.site);
+    const inApplication = frames.find((frame) => frame.file !== frames[0]!.file && !getPackageName(frame));
+    if (call.isReport && inApplication) return inApplication;
     const shared = this.#listFrames(call.unlike);
     const isShared = ({ file, line }: StackFrame): boolean =>
       shared.some((other) => other.file === file && other.line === line);

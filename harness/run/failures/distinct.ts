@@ -7,7 +7,10 @@ export const MAX_FAILURES = 30;
 
 type FailureIdentity = Pick<Failure, 'row' | 'scenario' | 'symptom' | 'diagnosis' | 'location'>;
 
-/** Two failures without a diagnosis can have different causes, unless the same line or scenario is at work. */
+/**
+ * Two failures without a diagnosis can have different causes, unless the same line and scenario are at work.
+ * @param a the failure that was found first
+ */
 export function hasSameCause(a: FailureIdentity, b: FailureIdentity): boolean {
   const isSameLine = a.location?.file === b.location?.file && a.location?.line === b.location?.line;
   if (a.row !== b.row) return false;
@@ -16,6 +19,8 @@ export function hasSameCause(a: FailureIdentity, b: FailureIdentity): boolean {
     (key) => a.symptom[key] === b.symptom[key],
   );
   if (a.scenario === b.scenario && isSameEvent && !(a.diagnosis && b.diagnosis)) return true;
+  // The line of a diagnosed failure most likely acts for the same reason in one that lacks the proof.
+  if (a.diagnosis && !b.diagnosis) return isSameLine && a.location !== undefined;
   if (a.diagnosis?.rule !== b.diagnosis?.rule) return false;
   if (a.diagnosis) return isSameLine;
   return (

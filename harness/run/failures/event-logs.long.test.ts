@@ -128,3 +128,21 @@ test('an uncaught error is shown at the line that threw it', async () => {
   expect(headline).toMatch(/^the (client|server) crashed at 1\.\d+ s: socket\.terminate is not a function$/);
   expect(location).toMatchObject({ file: 'it.mjs', line: 30 });
 });
+
+test('a graceful close of an HTTP/2 session is shown at its own line', async () => {
+  const source = `import { once } from 'node:events';
+    import http2 from 'node:http2';
+    export const settings = { interval: 500, timeout: 500 };
+    export const watchers = ['client'];
+    export const server = ({ port }) => once(http2.createServer().on('stream', (stream) => stream.respond()).listen(port), 'listening');
+    export function client({ host, port, up, down }) {
+      const session = http2.connect('http://' + host + ':' + port).on('close', () => down(session));
+      session.request().on('response', () => up(session));
+      const deadline = setTimeout(() => {
+        session.close();
+      }, 1000);
+      setInterval(() => session.closed || session.ping(() => deadline.refresh()), 500);
+    }`;
+  const { result } = await simulate(source, ['silent']);
+  expect(result.failures).toMatchObject([{ diagnosis: { rule: 'graceful-close' }, location: { line: 10 } }]);
+});

@@ -95,6 +95,22 @@ class ScenarioExplainer {
         if (cause) collector.addChecks(cause, { checks: [refer(scenario, check)], level: check.level });
       }
       await this.#explainScenario(planned, scenario);
+      this.#addEndlessSuspicions(scenario);
+    }
+  }
+
+  /** A threshold that fails because a connection never came back has no false positive to show. */
+  #addEndlessSuspicions(scenario: ScenarioResult): void {
+    const { collector } = this.#options;
+    for (const check of listFailedChecks(scenario)) {
+      if (!check.endless || collector.findFailure(refer(scenario, check))) continue;
+      const cause = collector.failures.find(
+        ({ row, checks, symptom }) =>
+          row === check.row &&
+          symptom.kind === 'no-recovery' &&
+          checks.some((other) => other.scenario === scenario.id),
+      );
+      if (cause) collector.addChecks(cause, { checks: [refer(scenario, check)], level: check.level });
     }
   }
 

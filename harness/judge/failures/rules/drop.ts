@@ -35,6 +35,7 @@ export function listClosingCalls(
   window: TimeWindow,
 ): ClosingCall[] {
   return [
+    ...index.list('goaway-called', node, window),
     ...index.list('sent', node, window).filter(({ label }) => label === 'close frame' || label === 'GOAWAY'),
     ...index.list('end-called', node, window),
     ...index.list('destroy-called', node, window),

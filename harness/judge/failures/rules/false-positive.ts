@@ -1,8 +1,9 @@
 /** Diagnoses why a program gave up a healthy connection. */
 import { getStalledNode } from '../../../base/effects.ts';
+import type { TrialEvent } from '../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import { pluralize } from '../../../base/util/text.ts';
-import { isPeriodic, type TimerHistory } from '../log-index.ts';
+import { isCausedByInput, isPeriodic, isWithin, listFirings, type TimerHistory } from '../log-index.ts';
 import { formatLength, nameConnection, nameNode, nameNodeFirst } from '../wording.ts';
 import { findTimedDrop, listClosingCalls, referToCall, type TimedDrop } from './drop.ts';
 import { explainQuietPeer } from './quiet-peer.ts';
@@ -25,6 +26,8 @@ const RULES = [
   explainClockStep,
   explainStaleTimer,
   explainUnreadInput,
+  explainOverwrittenTimer,
+  explainStaleState,
   explainIgnoredInput,
   explainShortTimer,
   explainQuietPeer,
@@ -47,7 +50,12 @@ export function diagnoseLostConnection(context: RuleContext, lost: LostConnectio
   if (!call) return undefined;
   const drop = findTimedDrop(index, call, call.node === lost.node ? lost.peer : lost.node);
   const diagnosed = drop && applyFirstRule(RULES, context, drop);
-  return diagnosed ?? { events: [drop?.fired, call], call: referToCall(context, call) };
+  return (
+    diagnosed ?? {
+      events: [drop?.fired, call],
+      call: drop ? { site: drop.timer.set.site } : referToCall(context, call),
+    }
+  );
 }
 
 function explainOverflow(_context: RuleContext, { timer, fired, call }: TimedDrop): RuleFinding | undefined {
@@ -68,7 +76,7 @@ function explainOverflow(_context: RuleContext, { timer, fired, call }: TimedDro
 function explainClockStep(context: RuleContext, drop: TimedDrop): RuleFinding | undefined {
   const { index, interval, timeout, needs } = context;
   const { node, timer, fired, armed, call } = drop;
-  const step = listWallClockSteps(context, node).findLast(({ from }) => from <= fired.at);
+  const step = listWallClockSteps(context, node).findLast(({ from, by }) => from <= fired.at && by > 0);
   if (!step || needs.clockSteps === false || fired.at - step.from > interval + timeout) return undefined;
   const readsAround = (at: Ms) =>
     index.list('wall-clock-read', node, { after: at - index.sameMoment, until: at + index.sameMoment });
@@ -80,7 +88,7 @@ function explainClockStep(context: RuleContext, drop: TimedDrop): RuleFinding | 
     diagnosis: {
       rule: 'wall-clock',
       cause: 'The silence is measured with the wall clock.',
-      evidence: `The wall clock of ${nameNode(node)} was stepped by ${formatLength(Math.abs(step.by))} at ${formatTime(context, step.began)}. At ${formatTime(context, read)}, the program read it, and then ${nameTimer(timer)} closed the connection.`,
+      evidence: `The wall clock of ${nameNode(node)} stepped forward by ${formatLength(step.by)} at ${formatTime(context, step.began)}. At ${formatTime(context, read)}, the program read it, and then ${nameTimer(timer)} closed the connection.`,
       fix: 'Measure with performance.now(), or use a timer as the deadline.',
     },
     events: [step.began, read, fired, call],
@@ -160,6 +168,30 @@ function explainUnreadInput(context: RuleContext, drop: TimedDrop): RuleFinding 
   };
 }
 
+function explainOverwrittenTimer(context: RuleContext, drop: TimedDrop): RuleFinding | undefined {
+  const { node, connection, timer, fired, armed, call } = drop;
+  const window = { after: armed.at, until: fired.at };
+  const findClear = ({ changes }: TimerHistory): TrialEvent | undefined =>
+    changes.find(
+      (change) =>
+        change.kind === 'timer-cleared' && isWithin(change, window) && isCausedByInput(change, connection),
+    );
+  const later = context.index
+    .listTimers(node)
+    .find((other) => other.line === timer.line && isWithin(other.set, window) && findClear(other));
+  if (!later || isPeriodic(timer)) return undefined;
+  return {
+    diagnosis: {
+      rule: 'overwritten-timer',
+      cause: 'A timer was replaced without being cleared.',
+      evidence: `${nameNodeFirst(node)} set ${nameTimer(timer)} at ${formatTime(context, armed)}, and another one on that line while it was pending. Incoming data cleared only the later one.`,
+      fix: 'Set the deadline only if none is pending, or clear the old one first.',
+    },
+    events: [armed, later.set, findClear(later), fired, call],
+    call: { site: timer.set.site },
+  };
+}
+
 function explainIgnoredInput(context: RuleContext, drop: TimedDrop): RuleFinding | undefined {
   const { index, timeout } = context;
   const { node, connection, timer, fired, armed, call } = drop;
@@ -199,5 +231,32 @@ function explainShortTimer(
     },
     events: [armed, fired, call],
     call: { site },
+  };
+}
+
+/** The same check has let the first connection live through this age, so it now acts on something older. */
+function explainStaleState(context: RuleContext, drop: TimedDrop): RuleFinding | undefined {
+  const { index, timeout } = context;
+  const { node, connection, timer, fired, call } = drop;
+  const before = { after: -Infinity, until: fired.at };
+  const [first, ...later] = index.list('up', node, before).filter((up) => up.peer === drop.peer);
+  const up = later.find((other) => other.connection === connection);
+  const firstDown = index.list('down', node, before).find((down) => down.connection === first?.connection);
+  const hasHeard = index
+    .list('delivered', node, { after: fired.at - timeout, until: fired.at })
+    .some((input) => input.connection === connection);
+  if (!first || !up || !firstDown || !hasHeard || !isPeriodic(timer)) return undefined;
+  const isFirstCheck =
+    listFirings([timer]).every(({ at }) => at < up.at || at >= fired.at) && timer.parent?.line !== timer.line;
+  if (!isFirstCheck || firstDown.at - first.at <= fired.at - up.at + index.sameMoment) return undefined;
+  return {
+    diagnosis: {
+      rule: 'stale-state',
+      cause: 'State of an old connection outlived it.',
+      evidence: `The first time that ${nameTimer(timer)} fired on ${nameConnection(connection)}, it closed it, ${formatLength(fired.at - up.at)} after it had come up. On ${nameConnection(first.connection)}, it had not.`,
+      fix: 'Reset what this timer checks, such as a count of missed heartbeats or a flag, for each new connection.',
+    },
+    events: [up, fired, call],
+    call: { site: timer.set.site },
   };
 }

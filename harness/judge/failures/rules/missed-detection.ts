@@ -1,4 +1,5 @@
 /** Diagnoses why a program kept a connection whose peer was dead or silent. */
+import { getSendingNode } from '../../../base/effects.ts';
 import type { TrialEvent } from '../../../base/event-log.ts';
 import type { NodeId } from '../../../base/model.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
@@ -15,7 +16,7 @@ import {
   type TimeWindow,
 } from '../log-index.ts';
 import { formatLength, nameConnection, nameNode, nameNodeFirst } from '../wording.ts';
-import { listClosingCalls, referToCall } from './drop.ts';
+import { type ClosingCall, listClosingCalls, referToCall } from './drop.ts';
 import {
   applyFirstRule,
   formatTime,
@@ -36,6 +37,7 @@ const RULES = [
   explainLongTimer,
   explainIdleDeadline,
   explainMissingTimer,
+  explainCountedTraffic,
   explainUnansweredHeartbeats,
 ];
 
@@ -96,12 +98,17 @@ function explainClosing(
     diagnosis: {
       rule: 'graceful-close',
       cause: 'A graceful close waits for a dead peer.',
-      evidence: `${nameNodeFirst(node)} began to close ${nameConnection(connection)} at ${formatTime(context, first)}, with ${first.kind === 'sent' ? `a ${first.label}` : 'a FIN'}. The peer never answered, and the socket was still open ${formatLength(window.until - first.at)} later.`,
+      evidence: `${nameNodeFirst(node)} began to close ${nameConnection(connection)} at ${formatTime(context, first)}, with ${nameClosingCall(first)}. The peer never answered, and the socket was still open ${formatLength(window.until - first.at)} later.`,
       fix: 'After a timeout, destroy the socket: socket.destroy(), ws.terminate() or session.destroy().',
     },
     events: [fired, first],
     call: referToCall(context, first),
   };
+}
+
+function nameClosingCall(call: ClosingCall): string {
+  if (call.kind === 'sent') return `a ${call.label}`;
+  return call.kind === 'goaway-called' ? 'a GOAWAY' : 'a FIN';
 }
 
 /** Without a replay as proof, a callback that also sends may read the clock only to stamp its message. */
@@ -302,7 +309,32 @@ function explainMissingTimer(
       fix: 'Set a deadline for every connection, restart it when data arrives, and destroy the socket when it passes.',
     },
     events: [stopped],
-    call: { site: deadline?.set.site ?? getSite(up) },
+    call: deadline ? { site: deadline.set.site } : { site: getSite(up), isReport: true },
+  };
+}
+
+/** No timer is restarted, so sending must change what a periodic check reads. Only a replay can prove that. */
+function explainCountedTraffic(context: RuleContext, { node, window }: Silence): RuleFinding | undefined {
+  const { index, needs } = context;
+  const sends = index.faults.some(({ effect }) => getSendingNode(effect) === node);
+  const firings = index.list('timer-fired', node, window);
+  const check = firings[0] && index.getChangedTimer(firings[0]);
+  if (
+    !needs.traffic ||
+    !sends ||
+    !check ||
+    firings.some((fired) => index.getChangedTimer(fired)?.line !== check.line)
+  )
+    return undefined;
+  return {
+    diagnosis: {
+      rule: 'refreshed-by-sending',
+      cause: 'Sending counts as a sign of life.',
+      evidence: `In a replay without the application’s messages, ${nameNode(node)} detects the silence. With them, ${nameTimer(check)} fired ${pluralize(firings.length, 'time')}, and never gave up.`,
+      fix: 'Update what this timer checks only when data arrives, and not in the code that sends.',
+    },
+    events: [firings[0], firings.at(-1)],
+    call: { site: check.set.site },
   };
 }
 
@@ -318,8 +350,8 @@ function explainUnansweredHeartbeats(context: RuleContext, silence: Silence): Ru
     diagnosis: {
       rule: 'unanswered-heartbeats',
       cause: 'Unanswered heartbeats never end the connection.',
-      evidence: `${nameNodeFirst(node)} sent ${pluralize(heartbeats.length, 'message')} and got no answer for ${formatLength(window.until - window.after)}. No timer is pending but ${nameTimer(sender)}, which sends them.`,
-      fix: 'Give up when nothing has arrived for the timeout: with a deadline, or with a check in this callback that sending does not reset.',
+      evidence: `${nameNodeFirst(node)} sent ${pluralize(heartbeats.length, 'heartbeat')} and got no answer for ${formatLength(window.until - window.after)}. No timer is pending but ${nameTimer(sender)}, which sends them.`,
+      fix: 'Give up when nothing has arrived for the timeout. If this callback has such a check, see what else resets it: sending, or the data of another connection.',
     },
     events: [heartbeats[0], heartbeats.at(-1)],
     call: { site: sender.set.site },

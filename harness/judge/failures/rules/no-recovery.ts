@@ -3,7 +3,7 @@ import type { EventOfKind } from '../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import { pluralize } from '../../../base/util/text.ts';
-import { findArming, getConnection, getSite } from '../log-index.ts';
+import { findArming, getConnection } from '../log-index.ts';
 import { formatLength, nameConnection, nameNode, nameNodeFirst } from '../wording.ts';
 import { listClosingCalls, referToCall } from './drop.ts';
 import { diagnoseLostConnection } from './false-positive.ts';
@@ -127,19 +127,20 @@ function explainEndOfAttempts(context: RuleContext, { client, closed, at }: Outa
   const down = index.list('down', client, { after: -Infinity, until: at }).at(-1);
   const failed = attempts.filter((attempt) => attempt.at > (down?.at ?? -Infinity)).length;
   const end = index.log.events.at(-1)!.at;
+  const error = index.list('socket-error', client).find(({ connection }) => connection === closed.connection);
   const last =
     failed > 0
-      ? `After ${pluralize(failed, 'failed attempt')}, the last`
+      ? `After ${pluralize(failed, 'failed attempt')}, the last of which ended`
       : `After ${nameConnection(closed.connection)} closed`;
   return {
     diagnosis: {
       rule: 'no-further-attempt',
       cause: 'The client made no further attempt to connect.',
-      evidence: `${last} at ${formatTime(context, closed)}, ${nameNode(client)} did not try again in the remaining ${formatLength(end - closed.at)} of the trial.`,
-      fix: 'Connect again however a connection or an attempt has ended, and without a limit on the attempts.',
+      evidence: `${last} at ${formatTime(context, closed)}${error ? ` with ${error.code}` : ''}, ${nameNode(client)} did not try again in the remaining ${formatLength(end - closed.at)} of the trial.`,
+      fix: 'Make every end of a connection or an attempt lead to the next one. Look for a limit, an error code, a state or an await that keeps this one from it.',
     },
-    events: [closed],
-    call: { site: dialers.at(-1)?.set.site ?? (down && getSite(down)) },
+    events: [failed > 0 ? attempts.at(-1) : undefined, error ?? closed],
+    call: dialers.length > 0 ? { site: dialers.at(-1)!.set.site } : { site: down?.site, isReport: true },
   };
 }
 

@@ -13,7 +13,14 @@ import {
 } from '../log-index.ts';
 import { formatLength, nameConnection, nameNode, nameNodeFirst } from '../wording.ts';
 import type { TimedDrop } from './drop.ts';
-import { applyFirstRule, formatTime, nameTimer, type RuleContext, type RuleFinding } from './rule.ts';
+import {
+  applyFirstRule,
+  formatTime,
+  listWallClockSteps,
+  nameTimer,
+  type RuleContext,
+  type RuleFinding,
+} from './rule.ts';
 
 /** A heartbeat is overdue after this many intervals. Libraries add jitter of up to a quarter. A judgement call. */
 const OVERDUE_INTERVALS = 1.3;
@@ -43,7 +50,34 @@ export function explainQuietPeer(context: RuleContext, drop: TimedDrop): RuleFin
   const wasOmitted = index.list('omitted').some(({ at, until }) => at < window.until && until > window.after);
   if (isHindered || wasOmitted) return undefined;
   const summary = `${nameNodeFirst(peer)} sent nothing on ${nameConnection(connection)} for ${formatLength(fired.at - last.at)}, so ${nameNode(drop.node)} gave it up.`;
-  return applyFirstRule([explainPostponing, explainLostHeartbeat], context, { ...drop, window, summary });
+  return applyFirstRule([explainClockStep, explainPostponing, explainLostHeartbeat], context, {
+    ...drop,
+    window,
+    summary,
+  });
+}
+
+function explainClockStep(
+  context: RuleContext,
+  { peer, window, summary, call }: QuietPeriod,
+): RuleFinding | undefined {
+  const { index, interval, needs } = context;
+  const step = listWallClockSteps(context, peer).findLast(
+    ({ from, by }) => by < 0 && from < window.after + interval,
+  );
+  if (!step || needs.clockSteps === false) return undefined;
+  const read = index.list('wall-clock-read', peer, window).find((event) => index.getTriggeringTimer(event));
+  if (!read) return undefined;
+  return {
+    diagnosis: {
+      rule: 'wall-clock',
+      cause: 'Heartbeats are scheduled by the wall clock.',
+      evidence: `${summary} Its wall clock had stepped back by ${formatLength(-step.by)} at ${formatTime(context, step.began)}. Since then, its timers read that clock, and sent nothing.`,
+      fix: 'Schedule with performance.now(), or with a timer alone.',
+    },
+    events: [step.began, read, call],
+    call: { site: read.site },
+  };
 }
 
 function explainPostponing(context: RuleContext, period: QuietPeriod): RuleFinding | undefined {
@@ -80,7 +114,11 @@ function explainLostHeartbeat(context: RuleContext, period: QuietPeriod): RuleFi
     .flatMap((sent) => index.getTriggeringTimer(sent) ?? []);
   const isAboutInterval = (delay: Ms): boolean =>
     delay >= interval / 2 && delay <= OVERDUE_INTERVALS * interval;
-  const sender = senders.findLast(({ set }) => isAboutInterval(set.delay));
+  // The timer that reconnects also sends, but only a greeting.
+  const dialers = new Set(
+    index.list('connect', peer).map((attempt) => index.getTriggeringTimer(attempt)?.line),
+  );
+  const sender = senders.findLast(({ set, line }) => isAboutInterval(set.delay) && !dialers.has(line));
   if (!sender) return undefined;
   const ofSameLine = index
     .listTimers(peer)

@@ -115,6 +115,6 @@ export function describeCollapsed({
     ? ` (${[...messages].map(([name, count]) => (messages.size > 1 ? `${count} × ${name}` : name)).join(', ')})`
     : '';
   const lost =
-    lostMessages === 0 ? '' : `; ${lostMessages === total ? 'none arrives' : `${lostMessages} never arrive`}`;
+    lostMessages === 0 ? '' : `; ${lostMessages === total ? 'none arrives' : `${lostMessages} lost`}`;
   return `${parts.join(' and ') || pluralize(events, 'more event')} in ${formatLength(until - at)}${names}${lost}`;
 }

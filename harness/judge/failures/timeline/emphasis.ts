@@ -9,6 +9,8 @@ const MAX_CONTEXT_ROWS = 45;
 const TRAILING_ROWS = 3;
 /** The faults before the evidence that may have led to it. */
 const LEADING_FAULTS = 2;
+const MAX_PREFERRED_FAULTS = 4;
+const DISTANT_FAULT_RANK = 5;
 
 /** A lower rank is chosen first. */
 function rankRow(row: RowDraft): number {
@@ -36,7 +38,11 @@ export function chooseEmphases(rows: readonly RowDraft[], failureAt: Ms): RowEmp
     .filter((i) => i >= first && i <= last && !evidence.includes(i))
     .sort((a, b) => distanceToEvidence(a) - distanceToEvidence(b) || b - a);
   // Many faults and reconnects must leave room for what happened next to the evidence.
-  const score = (i: number): number => rankRow(rows[i]!) + candidates.indexOf(i) / KEY_ROWS;
+  const distantFaults = new Set(
+    candidates.filter((i) => rows[i]!.kind === 'fault').slice(MAX_PREFERRED_FAULTS),
+  );
+  const score = (i: number): number =>
+    (distantFaults.has(i) ? DISTANT_FAULT_RANK : rankRow(rows[i]!)) + candidates.indexOf(i) / KEY_ROWS;
   const keys = new Set(
     candidates.toSorted((a, b) => score(a) - score(b)).slice(0, Math.max(0, KEY_ROWS - evidence.length)),
   );

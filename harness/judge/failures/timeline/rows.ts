@@ -11,11 +11,18 @@ import { describeFault, listFaultNodes } from './fault-text.ts';
 const MIN_SHOWN_WAIT_MS: Ms = 50;
 const DECISION_KINDS: readonly TrialEvent['kind'][] = [
   'connect',
+  'goaway-called',
   'end-called',
   'destroy-called',
   'down',
   'uncaught-error',
 ];
+
+const CLOSING_VERBS = {
+  'goaway-called': 'closes session',
+  'end-called': 'ends socket',
+  'destroy-called': 'destroys socket',
+} as const;
 
 type NodeScopedEvent = TrialEvent & { readonly node: NodeId };
 
@@ -152,6 +159,7 @@ export class RowBuilder {
       case 'closed':
         this.#closedSockets.add(`${event.node} ${event.connection}`);
         return this.#evidence.has(event) ? row('socket', `socket${number} is closed`) : undefined;
+      case 'goaway-called':
       case 'end-called':
       case 'destroy-called': {
         const place = this.#locator.format({
@@ -160,10 +168,7 @@ export class RowBuilder {
         });
         const isDecision = this.#index.getTriggeringTimer(event) !== undefined || this.#evidence.has(event);
         return isDecision
-          ? row(
-              'socket',
-              `${event.kind === 'end-called' ? 'ends' : 'destroys'} socket${number}${place ? `, ${place}` : ''}`,
-            )
+          ? row('socket', `${CLOSING_VERBS[event.kind]}${number}${place ? `, ${place}` : ''}`)
           : undefined;
       }
       case 'up':

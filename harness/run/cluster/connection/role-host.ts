@@ -40,7 +40,7 @@ const listeners = new ListenerWatch((port, isListening) => {
 });
 const runtime = new RoleRuntime({
   onEvent(event) {
-    lag.start();
+    live.runUnobserved(() => lag.start());
     const { action, ports } = toProgramReport(event);
     live.probe.recordCall(action, ports);
     tell({ kind: 'role-event', event });
@@ -110,7 +110,7 @@ function readCounters(): RoleCounters {
 
 function onSocket(message: unknown): void {
   // Lag counts from the first socket, because a role may import its library when it starts.
-  lag.start();
+  live.runUnobserved(() => lag.start());
   // Node.js remembers the remote address once it is read, and cannot look it up after a reset.
   void (message as { socket: Socket }).socket.remotePort;
 }

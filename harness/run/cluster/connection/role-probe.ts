@@ -26,6 +26,7 @@ export class LiveProbe {
   cost: Ms = 0;
   readonly #send: (observations: readonly ProgramObservation[]) => void;
   #observations: ProgramObservation[] = [];
+  #isObserving = true;
   #callSitesLeft = MAX_CALL_SITES_PER_FLUSH;
   readonly #flushTimer = setTimeout(() => this.flush(), FLUSH_DELAY_MS).unref();
 
@@ -37,10 +38,17 @@ export class LiveProbe {
       captureCallSite: () => this.#captureCallSite(),
       emit: (observation) => this.#add(observation),
     });
-    this.canSeeTimers = installTimerHooks(() => this.probe);
+    this.canSeeTimers = installTimerHooks(() => (this.#isObserving ? this.probe : undefined));
     installSocketHooks(() => this.probe);
     watchInput(this.probe);
     watchOutput(this.probe);
+  }
+
+  /** Runs flatline's own work, whose timers would pass for the program's if the program is on the stack. */
+  runUnobserved(work: () => void): void {
+    this.#isObserving = false;
+    work();
+    this.#isObserving = true;
   }
 
   flush(): void {

@@ -1,4 +1,6 @@
 /** Lets a probe see where a program writes to a socket, ends it or destroys it. */
+import { EventEmitter } from 'node:events';
+import type { Http2Session } from 'node:http2';
 import { Socket } from 'node:net';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import type { ProgramProbe, SocketPorts } from './program-probe.ts';
@@ -30,6 +32,7 @@ export function readSocketPorts(socket: Socket): SocketPorts {
 /** @param getProbe returns the probe of the process that is running, if it has one */
 export function installSocketHooks(getProbe: () => ProgramProbe | undefined): void {
   watchWrites(getProbe);
+  watchHttp2Sessions(getProbe);
   const { end, destroy } = Socket.prototype;
   const recordCall = (socket: Socket, kind: 'end-called' | 'destroy-called'): void => {
     const probe = socket.destroyed ? undefined : getProbe();
@@ -44,6 +47,34 @@ export function installSocketHooks(getProbe: () => ProgramProbe | undefined): vo
     // Node.js itself destroys a socket whose system call has failed.
     if (!isSystemError(values[0])) recordCall(this, 'destroy-called');
     return Reflect.apply(destroy, this, values);
+  };
+}
+
+/**
+ * Node.js does not export the class of HTTP/2 sessions. A new session stores itself on its socket, and then
+ * turns Nagle's algorithm off.
+ */
+function watchHttp2Sessions(getProbe: () => ProgramProbe | undefined): void {
+  const { setNoDelay } = Socket.prototype;
+  const watched = new WeakSet<Http2Session>();
+  Socket.prototype.setNoDelay = function (this: Socket, isOn?: boolean): Socket {
+    const values = Reflect.ownKeys(this).map(
+      (key): unknown => Reflect.getOwnPropertyDescriptor(this, key)?.value,
+    );
+    const session = values.find(
+      (value): value is Http2Session => value instanceof EventEmitter && 'goaway' in value,
+    );
+    if (session && !watched.has(session)) {
+      const { close } = session;
+      const recordAndClose = (callback?: () => void): void => {
+        if (!session.closed && !session.destroyed)
+          getProbe()?.recordCall({ kind: 'goaway-called' }, readSocketPorts(this));
+        close.call(session, callback);
+      };
+      watched.add(session);
+      Object.defineProperty(session, 'close', { value: recordAndClose, writable: true, configurable: true });
+    }
+    return setNoDelay.call(this, isOn);
   };
 }
 
