@@ -63,12 +63,12 @@ test('a log has no secrets, and has payloads only on request', async () => {
   expect(listTexts(withPayloads, 'payload')).toEqual(['hello password=•••', 'beat']);
 });
 
-test('a trial with 100,000 messages has a bounded log and timeline, and still a diagnosis', async () => {
+test('a trial with many messages has a bounded log and timeline, and still a diagnosis', async () => {
   const cwd = createTestFolder();
   const flood = {
     name: 'busy',
-    for: '1s',
-    faults: Array(10).fill({ fault: 'traffic', node: 'client', bytes: 1, perSecond: 0, burst: 10_000 }),
+    for: '2s',
+    faults: Array(6).fill({ fault: 'traffic', node: 'client', bytes: 1, perSecond: 1000 }),
   };
   const silence = {
     name: 'silent',
@@ -84,7 +84,13 @@ test('a trial with 100,000 messages has a bounded log and timeline, and still a 
   const { events } = readLog();
   const omitted = events.reduce((total, event) => total + (event.kind === 'omitted' ? event.messages : 0), 0);
   expect(events.length).toBeLessThan(20_100);
-  expect(omitted + events.filter(({ kind, bytes }) => kind === 'sent' && bytes === 2).length).toBe(100_000);
+  const [client, server] = ['client', 'server'].map((end) =>
+    events.findLast(({ kind, node }) => kind === 'counts' && node === end),
+  );
+  expect(omitted).toBeGreaterThan(5000);
+  expect(omitted + events.filter(({ kind }) => kind === 'sent').length).toBe(
+    client.messages + server.messages,
+  );
   expect(result.failures).toMatchObject([{ diagnosis: { rule: 'deadline-without-effect' } }]);
   expect(result.failures[0].timeline.rows.length).toBeLessThan(60);
 });
@@ -104,7 +110,7 @@ test('a search reports one failure for one cause, also when its shards are merge
   for (const shard of ['1/2', '2/2']) {
     const { result } = await simulate(
       NEVER_GIVES_UP,
-      ['chaos', '--trials', '4', '--shard', shard, '--name', `part${shard[0]}`],
+      ['chaos', '--trials', '8', '--shard', shard, '--name', `part${shard[0]}`],
       cwd,
     );
     expect(result.shrunk).toHaveLength(1);

@@ -14,6 +14,8 @@ const LANDMARK_KINDS: ReadonlySet<TrialEvent['kind']> = new Set([
 ]);
 /** How many events stay on each side of a landmark. The first margin with which the log fits is taken. */
 const MARGINS = [2000, 500, 120, 30];
+/** Of a program that leaks timers, only the first and the last stay among omitted events. */
+const MAX_TIMER_CHANGES = 40;
 
 /**
  * Returns at most about `limit` events. The first and the last events count as landmarks. If the landmarks
@@ -89,5 +91,6 @@ function listLastingTimerChanges(events: readonly TrialEvent[]): TrialEvent[] {
     else lastChanges.set(key, event);
   }
   const lasting = new Set([...created.values(), ...lastChanges.values()]);
-  return events.filter((event) => lasting.has(event));
+  const kept = events.filter((event) => lasting.has(event));
+  return kept.toSpliced(MAX_TIMER_CHANGES / 2, Math.max(0, kept.length - MAX_TIMER_CHANGES));
 }

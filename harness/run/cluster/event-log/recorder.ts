@@ -184,9 +184,7 @@ function sortByTime(events: readonly TrialEvent[]): TrialEvent[] {
 function append(events: TrialEvent[], event: TrialEvent, limit: number): TrialEvent[] {
   events.push(event);
   if (events.length < 2 * limit) return events;
-  const thinned = thinEvents(sortByTime(events), limit);
-  // A program that leaks timers would keep the list long, because thinning keeps each pending timer.
-  return thinned.length < 1.5 * limit ? [...thinned] : thinned.toSpliced(limit / 2, thinned.length - limit);
+  return [...thinEvents(sortByTime(events), limit)];
 }
 
 function finishEvents(events: readonly TrialEvent[], limit: number, origin: Ms): TrialEvent[] {
