@@ -1,8 +1,8 @@
 import type { Failure } from '../harness/base/result/failure.ts';
 import { decideCheckOutcome } from '../harness/base/result/outcome.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
-import { isBuiltInScenarioFile } from '../harness/base/util/built-in-scenarios.ts';
 import { isOptionalLiveRepeat } from '../harness/judge/scoring/summary.ts';
+import { isBuiltInScenarioFile } from '../harness/run/scenario/find.ts';
 import {
   formatCheckDetails,
   formatCheckTally,
@@ -93,7 +93,13 @@ function locateFailure(failure: Failure, result: Result): SourceLocation | undef
     (other) => other.row === row && other.condition === checks[0]?.condition,
   );
   const place = check ? parseLocation(check.where) : { file: scenario.file };
-  return isBuiltInScenarioFile(place.file) ? undefined : place;
+  return omitBuiltIn(place);
+}
+
+/** A result from another machine can name the scenarios of another installation of flatline. */
+function omitBuiltIn(place: SourceLocation): SourceLocation | undefined {
+  const isInstalled = /(?:^|[\\/])node_modules[\\/]flatline[\\/]/.test(place.file);
+  return isInstalled || isBuiltInScenarioFile(place.file) ? undefined : place;
 }
 
 function annotateInvalidScenario({ title, file, invalid: reasons }: ScenarioResult): Annotation[] {
@@ -105,12 +111,13 @@ function annotateCheck(reported: ReportedCheck, result: Result): Annotation[] {
   const { check, scenario } = reported;
   const outcome = decideCheckOutcome(check, result);
   if (outcome === 'passed' || reported.failures.length > 0) return [];
+  const place = parseLocation(check.where);
   return [
     {
       kind: outcome === 'failed' ? 'error' : 'warning',
       title: `${formatVerdictLabel(check)} ${scenario.title} › ${check.row}: ${check.condition}`,
       message: formatCheckDetails(reported),
-      at: parseLocation(check.where),
+      at: result.failures ? omitBuiltIn(place) : place,
     },
   ];
 }

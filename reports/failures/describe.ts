@@ -6,7 +6,7 @@ import { formatList } from '../../harness/base/util/text.ts';
 import { formatHint } from '../failed-check.ts';
 import type { DisplayedVerdict, LabelledValue } from '../model.ts';
 import { describeReduction, listLiveReplay, listShrunkFaults } from '../shrunk.ts';
-import { formatSourceLocation } from './excerpt.ts';
+import { formatFailureLocation } from './excerpt.ts';
 
 export function getFailureVerdict({ level }: Failure): DisplayedVerdict {
   return level === 'warn' ? 'warning' : 'fail';
@@ -26,14 +26,14 @@ export function formatFailureSubject(result: Result, failure: Failure): string {
 /** Formats the title line without the verdict, as in `silent: the client …  (src/client.js:54:7)`. */
 export function formatFailureTitle(result: Result, failure: Failure): string {
   const { headline, location } = failure;
-  const place = location ? `  (${formatSourceLocation(location)})` : '';
+  const place = location ? `  (${formatFailureLocation(location)})` : '';
   return `${formatFailureSubject(result, failure)}: ${headline}${place}`;
 }
 
 /** Adds a failure's cause and line to a reason, as far as they are known. */
 export function appendCauseAndLine(reason: string, failure: Failure | undefined): string {
   const cause = failure?.diagnosis ? `; cause: ${failure.diagnosis.cause}` : '';
-  const place = failure?.location ? ` (${formatSourceLocation(failure.location)})` : '';
+  const place = failure?.location ? ` (${formatFailureLocation(failure.location)})` : '';
   return reason + cause + place;
 }
 

@@ -11,7 +11,7 @@ const ELLIPSIS = '…';
 const MIN_WIDTH_AFTER_CARET = 24;
 
 /** Formats a location as `file:line:column`, which terminals and editors turn into a link. */
-export function formatSourceLocation({ file, line, column }: SourceLocation): string {
+export function formatFailureLocation({ file, line, column }: SourceLocation): string {
   return `${file}:${line}:${column}`;
 }
 
@@ -27,7 +27,7 @@ export function drawExcerpt(location: SourceLocation, width: number): CodeLine[]
   const start = Math.max(0, beforeCaret.length + MIN_WIDTH_AFTER_CARET - room);
   const isCut = start > 0 && toPrintable(faulty.text).length > room;
   const cut = (text: string): string => (isCut && text !== '' ? ELLIPSIS + text.slice(start + 1) : text);
-  const heading = `❯ ${formatSourceLocation(location)}${library === undefined ? '' : ` (in ${library})`}`;
+  const heading = `❯ ${formatFailureLocation(location)}${library === undefined ? '' : ` (in ${library})`}`;
   return [
     { text: escapeToSingleLine(heading) },
     ...excerpt.flatMap(({ line, text }): CodeLine[] => {

@@ -77,6 +77,8 @@ test('failures come first with their reason and hint, and passes share a line', 
     '                   Look at stall.',
     '  PASS             idle, fixed',
     '',
+    'detection time in idle  observer 300 ms',
+    '',
     'fixed passed: remove it from the known failures.',
     '',
     'Skipped sends: it cannot send',
@@ -155,6 +157,8 @@ test('a project that all scenarios share is not repeated, and warnings follow th
   expect(await render(inProject('idle', 'chat'), { ...inProject('silent', 'chat'), warnings })).toEqual([
     '2 scenarios: 2 passed.',
     '  PASS  idle, silent',
+    '',
+    'detection time in idle  observer 300 ms',
     '',
     'Warning: in silent, 1 trial had to be repeated; look.',
   ]);

@@ -5,7 +5,6 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import * as z from 'zod';
-import { BUILT_IN_SCENARIO_FOLDER } from '../../base/util/built-in-scenarios.ts';
 import { type ErrorDetails, FlatlineError } from '../../base/util/errors.ts';
 import { escapeToSingleLine } from '../../base/util/escape.ts';
 import { decodeTextFile, readTextFile } from '../../base/util/files.ts';
@@ -24,13 +23,14 @@ import { fileIntervalsSchema } from './interval-option.ts';
 import { RESERVED_SCENARIO_NAMES } from './reserved-names.ts';
 import type { ScenarioInput } from './schema.ts';
 
+const builtInFolder = fileURLToPath(new URL('../../../scenarios/', import.meta.url));
 /** The path that means "read the scenario from standard input". */
 const STANDARD_INPUT = '-';
 const EXTENSION = /\.(ya?ml|json|[cm]?[tj]s)$/i;
 
 /** Returns the names of all built-in scenarios, sorted. */
 export async function listBuiltInScenarios(): Promise<string[]> {
-  const files = await readdir(BUILT_IN_SCENARIO_FOLDER);
+  const files = await readdir(builtInFolder);
   return files
     .filter((file) => /\.(yaml|ts|js)$/.test(file) && !/\.(d|test)\.ts$|^suites\.yaml$/.test(file))
     .map((file) => file.replace(EXTENSION, ''))
@@ -89,7 +89,7 @@ export class UnknownScenarioError extends FlatlineError {
 }
 
 export function isBuiltInScenarioFile(path: string): boolean {
-  return resolve(dirname(path)) === resolve(BUILT_IN_SCENARIO_FOLDER);
+  return resolve(dirname(path)) === resolve(builtInFolder);
 }
 
 /** Whether the argument is a file path rather than the name of a scenario. */
@@ -109,7 +109,7 @@ export async function resolveScenarioPath(name: string, from = '.', where?: stri
   const own = RESERVED_SCENARIO_NAMES.has(name)
     ? undefined
     : await findScenarioFile(resolve(from, 'scenarios'), name);
-  const path = own ?? (await findScenarioFile(BUILT_IN_SCENARIO_FOLDER, name));
+  const path = own ?? (await findScenarioFile(builtInFolder, name));
   if (path !== undefined) return path;
   if (Object.hasOwn(await loadBuiltInSuites(), name))
     throw new UnknownScenarioError(name, `"${name}" is a suite, not a scenario`, {
@@ -128,7 +128,7 @@ export async function resolveScenarioPath(name: string, from = '.', where?: stri
  * that name.
  */
 export async function referToBuiltInScenario(name: string): Promise<string> {
-  const path = await findScenarioFile(BUILT_IN_SCENARIO_FOLDER, name);
+  const path = await findScenarioFile(builtInFolder, name);
   return path === undefined || path === (await resolveScenarioPath(name)) ? name : path;
 }
 

@@ -12,7 +12,7 @@ import {
   listShrinkFacts,
   listViolationFacts,
 } from '../../failures/describe.ts';
-import { formatSourceLocation } from '../../failures/excerpt.ts';
+import { formatFailureLocation } from '../../failures/excerpt.ts';
 import { renderFactList } from '../blocks.ts';
 import { type Html, html } from '../markup.ts';
 import { renderSequenceDiagram } from './diagram.ts';
@@ -67,5 +67,5 @@ function renderSource(location: SourceLocation): Html {
     const [token = ''] = /^(?:[\w$]+|.)/u.exec(text.slice(before.length)) ?? [];
     return html`<span class="faulty"><i>${line}</i><span>${before}<mark>${token}</mark>${text.slice(before.length + token.length)}</span></span>`;
   });
-  return html`<figure class="source"><figcaption>${formatSourceLocation(location)}${library !== undefined && ` (in ${library})`}</figcaption>${lines.length > 0 && html`<pre>${lines}</pre>`}</figure>`;
+  return html`<figure class="source"><figcaption>${formatFailureLocation(location)}${library !== undefined && ` (in ${library})`}</figcaption>${lines.length > 0 && html`<pre>${lines}</pre>`}</figure>`;
 }

@@ -52,7 +52,7 @@ export async function launchOnPinnedNode(tooOld: string): Promise<number> {
 }
 
 async function launch(executable: string, { version }: NodeRelease): Promise<number> {
-  if (await claimNodeNotice(dirname(executable)))
+  if (await claimNodeNotice(dirname(executable), process.cwd()))
     log(
       `Node.js ${process.version} is too old, so flatline and your code run on Node.js v${version} (set ${OPT_OUT_ENV_VAR}=1 to exit instead)`,
     );

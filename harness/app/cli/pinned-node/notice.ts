@@ -5,12 +5,12 @@ import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
 /**
- * Returns whether the notice is due in the current project, and records that it was shown. If the record
+ * Returns whether the notice is due in the project of `cwd`, and records that it was shown. If the record
  * cannot be written, the notice is due every time.
  * @param cache the directory of the pinned Node.js, which is new for each of its versions
  */
-export async function claimNodeNotice(cache: string): Promise<boolean> {
-  const key = `${process.version} ${findProjectFolder(process.cwd())}`;
+export async function claimNodeNotice(cache: string, cwd: string): Promise<boolean> {
+  const key = `${process.version} ${findProjectFolder(cwd)}`;
   const marker = join(cache, `notice-${createHash('sha256').update(key).digest('hex').slice(0, 16)}`);
   try {
     await writeFile(marker, '', { flag: 'wx' });
