@@ -153,6 +153,20 @@ describe('the page of a connection run', () => {
     );
   });
 
+  test('a run without checks counts its false positives in the headline', () => {
+    const run = buildRunWithFailures([], [buildConnectionScenario('silent')]);
+    const finding = {
+      kind: 'nothing to compare',
+      reason: 'no crashes',
+      crashes: 0,
+      settings: 1,
+      clean: 1,
+    } as const;
+    expect(buildRunReport({ ...run, findings: [finding] }).title).toMatch(
+      / had (no|\d+) false positives? in [\d.]+ link-/,
+    );
+  });
+
   test('draws arrows, bars and the bracket between the grid rows of their ends', async () => {
     const page = await render(RUN, 'html');
     expect(page.match(/<(i class="(lost|link-fault|connection|bracket)|svg style)[^>]*>/g)).toEqual([

@@ -4,6 +4,8 @@ import type { Finding } from '../../harness/base/result/findings.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import type { FindingGroup } from '../best.ts';
+import { formatObservedLinkTime } from '../quantities.ts';
+import { isSingleConnectionRun } from '../run-kind.ts';
 import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../text.ts';
 import { describeRuledOut, findConfigurationName, findIncompleteConfigurations } from './ruled-out.ts';
 import type { FindingStatement } from './statement.ts';
@@ -30,6 +32,12 @@ export function describeNothingToCompare(
     clean === 0
       ? 'Every configuration had false positives.'
       : `${clean} of ${pluralize(configurationCount, 'configuration')} had no false positives.`;
+  const [only] = compared.configurations;
+  if (only && isSingleConnectionRun(compared) && (reason === 'no crashes' || reason === 'all ruled out')) {
+    const count =
+      only.falsePositives === 0 ? 'no false positives' : pluralize(only.falsePositives, 'false positive');
+    return { text: `${only.name} had ${count}${where} in ${formatObservedLinkTime(only.observedTime)}.` };
+  }
   switch (reason) {
     case 'no crashes':
       return {

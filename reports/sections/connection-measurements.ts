@@ -5,13 +5,19 @@ import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import { formatDurationAbbreviated } from '../../harness/base/util/format-time.ts';
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
-import { buildTable, defineNumberColumn, defineTextColumn, type ReportBlock } from '../model.ts';
+import {
+  buildTable,
+  defineNumberColumn,
+  defineTextColumn,
+  type ReportBlock,
+  type TableBlock,
+} from '../model.ts';
 import { buildSystemOverheadTable } from './system-overhead.ts';
 
 /** States the detection times of the first scenario that has any, and the overhead. */
 export function buildConnectionMeasurementBlocks(result: Result): ReportBlock[] {
   const [first] = listDetections(result);
-  if (!first) return buildConnectionOverheadBlocks(result);
+  if (!first) return buildConnectionOverheadTable(result);
   const { scenario, times } = first;
   const places = [
     ...(result.scenarios.length > 1 ? [scenario.title] : []),
@@ -20,7 +26,7 @@ export function buildConnectionMeasurementBlocks(result: Result): ReportBlock[] 
   const label = places.length > 0 ? `detection time in ${places.join(', ')}` : 'detection time';
   return [
     { kind: 'facts', facts: [[label, formatDetectionTimes(times)]] },
-    ...buildConnectionOverheadBlocks(result),
+    ...buildConnectionOverheadTable(result),
   ];
 }
 
@@ -35,7 +41,7 @@ function formatDetectionTimes(times: ScenarioDetections['times']): string {
 }
 
 /** Builds a table with a row for each scenario in which a fault was detected, or no table. */
-export function buildDetectionTimeTable(result: Result): ReportBlock[] {
+export function buildDetectionTimeTable(result: Result): TableBlock[] {
   const detections = listDetections(result);
   if (detections.length === 0) return [];
   const watchers = new Set(detections.flatMap(({ times }) => [...times.keys()]));
@@ -53,7 +59,7 @@ export function buildDetectionTimeTable(result: Result): ReportBlock[] {
 }
 
 /** Shows the overhead in one scenario. One without faults is preferred, because faults change the traffic. */
-export function buildConnectionOverheadBlocks(result: Result): ReportBlock[] {
+export function buildConnectionOverheadTable(result: Result): TableBlock[] {
   const valid = listValidScenarios(result);
   const scenario = valid.find(({ links }) => links.every(({ faults }) => faults.length === 0)) ?? valid[0];
   if (!scenario) return [];

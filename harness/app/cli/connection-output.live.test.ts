@@ -39,7 +39,10 @@ test.concurrent('a pass comes with the detection times and the overhead', async 
 test.concurrent('a missed detection names the end, and gives the hint', async (context) => {
   const { exitCode, report } = await runScenario(context, DETECTS, `${SYSTEM},neverChecks=true`);
   expect(exitCode).toBe(1);
-  expect(report).toContain('FAIL mine the client did not detect a dead peer within 5 s Look at the timer.');
+  expect(report).toContain(
+    'FAIL mine: the client did not detect within 5 s that the server was dead or silent',
+  );
+  expect(report).toContain('check the client did not detect a dead peer within 5 s');
   expect(report).not.toContain('detection time');
 });
 

@@ -17,7 +17,7 @@ import { renderFactList } from '../blocks.ts';
 import { type Html, html } from '../markup.ts';
 import { renderSequenceDiagram } from './diagram.ts';
 
-/** The first failure is expanded. The others show their cause and line until they are opened. */
+/** Only the first failure is expanded. A list above names the causes of all. */
 export function renderFailures(result: Result, failures: readonly Failure[] = result.failures ?? []): Html {
   if (failures.length === 0) return html``;
   const rendered = failures.map((failure, i) => renderFailure(result, failure, i === 0));

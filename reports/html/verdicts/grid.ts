@@ -15,16 +15,18 @@ export function renderScenarioGrid(result: Result): Html {
 }
 
 /** A tile links to the scenario's first failure, or else to its measurements. */
-function renderTile({ scenario, verdict, check }: ScenarioVerdict, result: Result): Html {
+function renderTile(judged: ScenarioVerdict, result: Result): Html {
+  const { scenario, verdict } = judged;
   const [failure] = listFailuresOfScenario(result, scenario);
   const target = failure ? getFailureAnchor(result, failure) : getAnchorLookup(result.scenarios)(scenario);
-  const reason = failure
-    ? (failure.diagnosis?.cause ?? failure.headline)
-    : check
-      ? describeCheckReason(check)
-      : scenario.invalid[0];
+  const reason = failure ? (failure.diagnosis?.cause ?? failure.headline) : describeReason(judged);
   const isUnjudged = verdict === 'PASS' && (scenario.checks.length === 0 || scenario.state !== 'complete');
   const label = isUnjudged ? (scenario.state === 'complete' ? 'no checks' : scenario.state) : verdict;
   const tone = isUnjudged ? 'unjudged' : VERDICT_TONES[verdict];
   return html`<li class="tile-${tone}"><a href="#${target}">${scenario.title}</a> <span class="badge ${tone}">${label}</span><p>${scenario.description}</p>${reason !== undefined && html`<p class="reason">${reason}</p>`}</li>`;
+}
+
+function describeReason({ scenario, check }: ScenarioVerdict): string | undefined {
+  if (!check) return scenario.invalid[0];
+  return check.rule ? check.condition : describeCheckReason(check);
 }

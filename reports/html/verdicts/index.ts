@@ -7,11 +7,11 @@ import { pluralize } from '../../../harness/base/util/text.ts';
 import { getAnchorLookup } from '../../anchors.ts';
 import { isChaosRun } from '../../chaos.ts';
 import { formatRunHeadline } from '../../findings.ts';
-import type { Report, ReportBlock } from '../../model.ts';
+import type { Report, ReportBlock, TableBlock } from '../../model.ts';
 import { isSingleConnectionRun } from '../../run-kind.ts';
 import { buildChaosRemarks, buildRuleTable, buildUnexplainedRuleBlocks } from '../../sections/chaos.ts';
 import {
-  buildConnectionOverheadBlocks,
+  buildConnectionOverheadTable,
   buildDetectionTimeTable,
 } from '../../sections/connection-measurements.ts';
 import { buildScenarioBlocks } from '../../sections/run.ts';
@@ -20,6 +20,7 @@ import { buildShrunkFailureSections } from '../../sections/shrunk.ts';
 import { renderFactList, renderHtmlBlocks, renderSection, renderWithUnbrokenNames } from '../blocks.ts';
 import { renderFailures } from '../failures/index.ts';
 import { type Html, html } from '../markup.ts';
+import { renderResponsiveTable } from '../run/stacked.ts';
 import { renderScenarioGrid } from './grid.ts';
 
 export async function renderVerdictPage({ result, facts, files }: Report<Result>): Promise<Html> {
@@ -32,9 +33,9 @@ export async function renderVerdictPage({ result, facts, files }: Report<Result>
 ${renderFailures(result)}${await renderRemarks(unexplained)}
 ${await Promise.all(buildShrunkFailureSections(result).map(renderSection))}
 <section><h2>Scenarios</h2>${renderScenarioGrid(result)}</section>${await renderRemarks(remarks)}
-${await renderOptionalSection('Rules', isChaos ? [buildRuleTable(result)] : [])}
-${await renderOptionalSection('Detection time', isChaos ? [] : buildDetectionTimeTable(result))}
-${await renderOptionalSection('Overhead', isSingleConnectionRun(result) ? buildConnectionOverheadBlocks(result) : [])}
+${renderTableSection('Rules', isChaos ? [buildRuleTable(result)] : [])}
+${renderTableSection('Detection time', isChaos ? [] : buildDetectionTimeTable(result))}
+${renderTableSection('Overhead', isSingleConnectionRun(result) ? buildConnectionOverheadTable(result) : [])}
 <section><h2>All metrics</h2>${await renderScenarioDetails(result)}
 <p class="fine">Every metric with its 95% CI is in <a href="${files.csv}">${files.csv}</a> and <a href="${files.json}">${files.json}</a>.</p></section>
 <footer><h2>This run</h2>${renderFactList(facts)}</footer>
@@ -52,8 +53,10 @@ async function renderRemarks(blocks: readonly ReportBlock[]): Promise<Html> {
   return blocks.length === 0 ? html`` : html`<div class="remarks">${await renderHtmlBlocks(blocks)}</div>`;
 }
 
-async function renderOptionalSection(heading: string, blocks: readonly ReportBlock[]): Promise<Html> {
-  return blocks.length === 0 ? html`` : renderSection({ heading, blocks });
+function renderTableSection(heading: string, tables: readonly TableBlock[]): Html | false {
+  return (
+    tables.length > 0 && html`<section><h2>${heading}</h2>${tables.map(renderResponsiveTable)}</section>`
+  );
 }
 
 function renderScenarioDetails(result: Result): Promise<Html[]> {

@@ -1,5 +1,7 @@
 /** The styles of the page of a connection run or a chaos run. */
-export const verdictPageCss = `
+import { responsiveTableCss } from '../run/stacked.ts';
+
+export const verdictPageCss: string = `${responsiveTableCss}
 main.verdicts{padding-bottom:24px}
 .verdicts h1{padding-top:20px;font-size:clamp(22px,2.6vw,30px);max-width:none}
 .verdicts>section:not(.failures){padding-top:44px}.verdicts>section>h2{font-size:20px}
