@@ -54,8 +54,9 @@ export function client(context, options) {
   const { exitCode, report } = await runScenario(context, DETECTS, SYSTEM, source);
   expect(exitCode).toBe(1);
   expect(report).toMatch(
-    /within 5 s; after [\d.]+ s, it called down\(\) with a value that it never passed to up\(\) Does down\(\) get the same value/,
+    /within 5 s; after [\d.]+ s, it called down\(\) with a value that it never passed to up\(\)/,
   );
+  expect(report).toContain('pass down() the same value as up()');
   expect(report).not.toContain('Look at the timer');
 });
 
@@ -89,7 +90,7 @@ expect: [{ trusted: { nodes: server } }]
 `;
   const { cwd, report } = await runScenario(context, scenario, SYSTEM, source);
   const drop = String.raw`the client dropped the connection at [\d.]+ m?s \("<b>bored</b> of ws://me:•••@chat"\)`;
-  expect(report).toMatch(new RegExp(`FAIL mine false_positives <= 0: .*; ${drop}`));
+  expect(report).toMatch(new RegExp(`FAIL mine: .* check false_positives <= 0: .*; ${drop}`));
 
   const folder = join(cwd, '.flatline/runs/one');
   const { scenarios } = JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8'));

@@ -68,7 +68,6 @@ test('a log line, a reason and a source line stay text, without their password',
   expect(prose).not.toMatch(/(?<!\\)<img|^```/m);
   expect(`${printed}\n${explained}`.match(/^\s*::\w+(?: \w+=[\w.]+)?/gm)).toEqual([
     '::error file=it.mjs',
-    '::error title=FAIL',
     '::notice title=flatline',
   ]);
 });
