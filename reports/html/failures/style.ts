@@ -54,11 +54,11 @@ const diagramCss = `
 .lanes i{position:absolute;top:5px;left:calc(var(--pad) + var(--c)*var(--gap) - 4px);width:8px;height:8px;border-radius:50%;background:currentColor;box-shadow:0 0 0 1.5px var(--paper)}
 li.is-message{color:var(--go)}li.is-log{color:var(--soft)}li.is-fault{color:var(--amber);font-weight:600}li.is-up{color:var(--green);font-weight:600}li.is-down{font-weight:600}
 li.is-error,li.is-evidence{color:var(--red);font-weight:650}.sequence li.is-evidence::before{background:var(--red-strip)}
-li.is-evidence::after{content:"";position:absolute;left:3px;top:calc(var(--mid) - 1px);width:11px;height:2px;background:var(--red)}
+.rows:has(.bracket) li.is-evidence::after{content:"";position:absolute;left:3px;top:calc(var(--mid) - 1px);width:11px;height:2px;background:var(--red)}
 .sequence li.is-collapsed,.sequence li.is-silence{color:var(--soft);font-style:italic;padding:6px 0;margin:3px 0}
 .sequence li.is-collapsed::before{background:var(--strip)}
 .sequence li.is-silence::before{border:dashed var(--mute);border-width:1px 0;border-radius:0;opacity:.6}
-.sequence .time{font-style:normal}
+.sequence .time{font-style:normal;font-weight:400}
 .skipped label{grid-column:5;justify-self:start;padding:0 8px;border:1px solid var(--line);border-radius:10px;background:var(--paper);color:var(--soft);font-size:12px;cursor:pointer}.skipped label:hover{color:var(--go);border-color:var(--go)}
 .drawing>*{grid-column:4;justify-self:start;position:relative;top:var(--mid);left:calc(var(--pad) + var(--c)*var(--gap));width:calc(var(--w)*var(--gap));pointer-events:none}
 .drawing>svg{height:0;min-height:100%;overflow:visible;stroke:var(--go);stroke-width:1.2}.drawing>.level{height:1px;min-height:0;stroke-dasharray:1 3}
@@ -85,8 +85,8 @@ const responsiveCss = `
 @media (max-width:859px){.failure>.body{grid-template-columns:minmax(0,1fr)}.sequence{--gap:84px}}
 @media (max-width:680px){section.failures>details.failure{border-width:1px 0 0;border-radius:0}.failure>summary{padding:12px 0}.failure>.body{padding:0 0 16px;gap:14px}.failure h2{font-size:17px}
 .diagnosis{font-size:15px}.body>.source{order:1}.body>.facts{order:2}.body>.facts div{grid-template-columns:minmax(0,1fr)}
-.sequence{--pad:15px;--gap:42px;--x:10px 50px 0 calc(2*var(--pad) + (var(--n) - 1)*var(--gap)) minmax(0,1fr);font-size:13px}
-.heads .time{visibility:hidden}.sequence .time{padding-right:2px;font-size:11px}.heads b{font-size:10.5px}li.is-evidence::after{width:7px}}
+.sequence{--pad:15px;--gap:42px;--x:10px 54px 0 calc(2*var(--pad) + (var(--n) - 1)*var(--gap)) minmax(0,1fr);font-size:13px}
+.heads .time{visibility:hidden}.sequence .time{padding-right:2px;font-size:11px}.heads b{font-size:10.5px}.rows:has(.bracket) li.is-evidence::after{width:5px}}
 @media print{section.failures,.sequence{break-inside:auto}.sequence .top{position:static}}
 `;
 

@@ -96,7 +96,7 @@ test('a fixed time limit for connecting does not fail a long timeout', async () 
 test('a client that never reconnects is reported as such', async () => {
   const args = ['run', 'frozen', '--system', './heartbeat.mjs:neverReconnects=true', '--simulate'];
   const { stdout } = await flatline(args, { cwd: createProject({}) });
-  expect(stdout.replace(/\s+/g, ' ')).toContain('FAIL frozen the client had no connection 5 s into');
+  expect(stdout.replace(/\s+/g, ' ')).toMatch(/FAIL frozen: .* check the client had no connection 5 s into/);
   expect(stdout).not.toContain('too little time');
 });
 
