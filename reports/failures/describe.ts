@@ -67,7 +67,9 @@ export function listViolationFacts(result: Result, failure: Failure): LabelledVa
   const others = result.scenarios.filter(
     ({ id }) => id !== scenario.id && failure.checks.some((check) => check.scenario === id),
   );
-  const descriptions = new Set(own.map(describeViolation));
+  // An endless suspicion only invalidates a threshold. Another check says which connection was missing.
+  const telling = own.filter(({ endless }) => !endless);
+  const descriptions = new Set((telling.length > 0 ? telling : own).map(describeViolation));
   const facts = [...descriptions].map((text, i): LabelledValue => [i === 0 ? 'check' : '', text]);
   if (others.length > 0) facts.push(['also in', formatList(others.map(({ title }) => title))]);
   return facts;
