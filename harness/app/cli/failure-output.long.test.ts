@@ -74,7 +74,7 @@ test('a log line, a reason and a source line stay text, without their password',
 
 test('the overhead of simulated programs has traffic, but no CPU time or memory', () => {
   expect(printed).toMatch(/^it +\d+ B\/s +[\d.]+ B\/s +[\d.]+ +not measured +not measured$/m);
-  expect(readReport('report.html')).toContain('<td>not measured</td>');
+  expect(readReport('report.html')).toContain('<td data-head="peak memory">not measured</td>');
 });
 
 test('explain shows a trial that passed, and adds it to the JSON', async () => {

@@ -95,10 +95,13 @@ function describeLiveRepeats(repeated: readonly PlannedScenario[]): string {
   return `Now repeating the scenarios live (up to ${formatDurationInWords(length)}, plus up to 4 minutes to install Toxiproxy on first use). Ctrl-C stops here and keeps the results.`;
 }
 
+const MAX_ENGINE_LINE_CHARS = 80;
+
 function formatEngine({ name, origin }: TracedScenarioRun['engine'], cluster: HeartbeatOrigin): string {
-  // The path of Toxiproxy is long, and is in the report and in the output of `flatline doctor`.
-  if (name.startsWith('toxiproxy ')) return `network: ${name}`;
-  return `${cluster === 'real' ? 'programs' : 'network'}: ${name} (${origin})`;
+  const label = cluster === 'real' && !name.startsWith('toxiproxy ') ? 'programs' : 'network';
+  const line = `${label}: ${name} (${origin})`;
+  // The origin of a Toxiproxy from the cache fills two lines. The report and `flatline doctor` still show it.
+  return label === 'network' && line.length > MAX_ENGINE_LINE_CHARS ? `${label}: ${name}` : line;
 }
 
 /** Creates a display that logs one line when a live trial starts and one when it ends, for CI and pipes. */
