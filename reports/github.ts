@@ -17,7 +17,9 @@ import { formatFailureText } from './failures/plain-text.ts';
 import { formatRunHeadline } from './findings.ts';
 import { renderMarkdownReport } from './markdown.ts';
 
-/** Reports to GitHub Actions: annotations on the lines of failures and of failed checks, and a job summary. */
+/**
+ * Reports to GitHub Actions: annotations on the lines of failures and of failed checks, and a job summary.
+ */
 export default defineReporter<Result>({
   description: 'GitHub Actions annotations on standard output, and a job summary',
   render(report, { pathOf, summaryRoom = MAX_SUMMARY_BYTES }) {

@@ -53,7 +53,7 @@ export type EventTrigger =
   | { readonly kind: 'input'; readonly connection?: number };
 
 /** What a program does. The number of a timer is unique in its process. */
-export type ProgramAction =
+export type ObservedAction =
   | {
       readonly kind: 'timer-set';
       readonly timer: number;
@@ -76,7 +76,7 @@ export type ProgramAction =
   | { readonly kind: 'log'; readonly text: string }
   | { readonly kind: 'uncaught-error'; readonly message: string };
 
-export type ProgramEvent = ProgramAction & {
+export type ProgramEvent = ObservedAction & {
   readonly node: NodeId;
   readonly connection?: number;
   readonly peer?: NodeId;
@@ -85,7 +85,9 @@ export type ProgramEvent = ProgramAction & {
   readonly trigger?: EventTrigger;
 };
 
-/** What the kernel of a node does. `message` numbers the writes of one end of a connection, or all datagrams. */
+/**
+ * What the kernel of a node does. `message` numbers the writes of one end of a connection, or all datagrams.
+ */
 export type NetworkAction =
   | { readonly kind: 'connect' | 'open' | 'fin-sent' | 'fin-received' | 'rst-sent' | 'closed' }
   | { readonly kind: 'socket-error'; readonly code: string }
@@ -115,7 +117,7 @@ export type MessageLabel =
   | 'RST_STREAM'
   | 'WINDOW_UPDATE';
 
-export type NetworkEvent = NetworkAction & {
+export type KernelEvent = NetworkAction & {
   readonly node: NodeId;
   readonly peer: NodeId;
   /** Numbers the trial's attempts to connect from 1. Absent for a datagram. */
@@ -126,7 +128,9 @@ export type NodeEvent = { readonly node: NodeId } & (
   | { readonly kind: 'started' | 'exited' }
   /** A node of a cluster has logged a new opinion of a peer. */
   | { readonly kind: 'suspects' | 'trusts'; readonly peer: NodeId }
-  /** The node's pending timers, and what it has sent since the trial began. `timers` is absent for a command. */
+  /**
+   * The node's pending timers, and what it has sent since the trial began. `timers` is absent for a command.
+   */
   | { readonly kind: 'counts'; readonly timers?: number; readonly messages: number; readonly bytes: number }
 );
 
@@ -146,7 +150,7 @@ export interface OmittedEvents {
   readonly attempts: number;
 }
 
-export type TrialEvent = (ProgramEvent | NetworkEvent | NodeEvent | FaultChangeEvent | OmittedEvents) & {
+export type TrialEvent = (ProgramEvent | KernelEvent | NodeEvent | FaultChangeEvent | OmittedEvents) & {
   readonly at: Ms;
 };
 

@@ -25,6 +25,7 @@ const LAYERS = [
   'harness/run/cluster/',
   'harness/judge/outage/',
   'harness/judge/compare/',
+  'harness/judge/failures/',
   'harness/judge/explain/',
   'harness/judge/watch/',
   'harness/judge/tuning/',

@@ -53,8 +53,8 @@ export async function runScenarios(
 }
 
 /**
- * Groups the scenarios that can run side by side, because they share a kind of cluster, a network and a `jobs`
- * limit.
+ * Groups the scenarios that can run side by side, because they share a kind of cluster, a network and a
+ * `jobs` limit.
  */
 function groupIntoBatches(request: RunRequest): PlannedScenario[][] {
   return CLUSTER_ORDER.flatMap((kind) => {

@@ -181,7 +181,7 @@ function readLatestRunId(out: string): string | undefined {
 
 /** Matches the files that flatline itself leaves in the directory of a finished run. */
 const FLATLINE_FILES =
-  /^(run\.json|result\.json|report\.html|summary\.md|metrics\.csv|overhead\.(json|csv)|junit\.xml|[^/]+\.svg|traces(\/[^/]+\.fltrace)?)$/;
+  /^(run\.json|result\.json|report\.html|summary\.md|metrics\.csv|overhead\.(json|csv)|junit\.xml|[^/]+\.svg|timeline\.html|traces(\/[^/]+\.fltrace)?|event-logs(\/[^/]+\.jsonl)?)$/;
 
 /**
  * Returns when a run ended, in ms since 1970. Returns undefined if the run has not ended, or if its directory
@@ -203,7 +203,7 @@ function readEndTime(folder: string): number | undefined {
 
 /** Returns whether a file name in a run directory is reserved, because later commands read that file. */
 export function isReservedRunFile(name: string): boolean {
-  return /^(run\.json|result\.json|running|(traces|scores)(\/.*)?)$/.test(name);
+  return /^(run\.json|result\.json|running|(traces|scores|event-logs)(\/.*)?)$/.test(name);
 }
 
 /** Adds the files that custom reporters wrote to the manifest, so that they are deleted with their run. */

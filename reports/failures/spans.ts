@@ -24,7 +24,9 @@ export function listConnectionSpans(rows: readonly TimelineRow[], node: NodeId):
   return open > 0 ? [...spans, { from, until: 'never' }] : spans;
 }
 
-/** Returns the stretch from the first row of evidence to the last, or undefined if there are fewer than two. */
+/**
+ * Returns the stretch from the first row of evidence to the last, or undefined if there are fewer than two.
+ */
 export function findEvidenceSpan(rows: readonly TimelineRow[]): RowSpan | undefined {
   const from = rows.findIndex(({ emphasis }) => emphasis === 'evidence');
   const until = rows.findLastIndex(({ emphasis }) => emphasis === 'evidence');

@@ -9,7 +9,10 @@ const CLIENT_NOTE = 'It includes handling the writes of flatline’s client.';
 
 const NOT_MEASURED = 'not measured';
 
-/** Returns no table unless the processes of a configuration, or the traffic of a connection system, were measured. */
+/**
+ * Returns no table unless the processes of a configuration, or the traffic of a connection system, were
+ * measured.
+ */
 export function buildSystemOverheadTable(configurations: readonly ConfigurationSummary[]): TableBlock[] {
   const measured = configurations.filter(
     ({ processes, traffic, rows }) =>

@@ -30,8 +30,8 @@ interface TimelineSource {
 }
 
 /**
- * Returns undefined unless the traces belong to a scored run of a connection system or of a cluster in virtual
- * time, and `--detector` selects no model or detector.
+ * Returns undefined unless the traces belong to a scored run of a connection system or of a cluster in
+ * virtual time, and `--detector` selects no model or detector.
  * @param incident the event that `--at` or `--peer` selects, or else the last one
  */
 export async function explainTimelines(

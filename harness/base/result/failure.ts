@@ -3,7 +3,9 @@ import type { FaultEffect, Ms, NodeId } from '../model.ts';
 
 /** One distinct failure. Several checks and scenarios can share it. */
 export interface Failure {
-  /** The checks that the failure violated. The timeline is from the scenario of the first. Empty for an error. */
+  /**
+   * The checks that the failure violated. The timeline is from the scenario of the first. Empty for an error.
+   */
   readonly checks: readonly FailedCheckReference[];
   /** `warn` if all its checks only warn. */
   readonly level: 'fail' | 'warn';

@@ -5,7 +5,9 @@ import { createSecretRedactor } from './hide.ts';
 /** More text is searched for secrets than is kept, so that the cut cannot leave half a password. */
 const MAX_SEARCHED_CHARACTERS = 10_000;
 
-/** Returns one line of at most `maxLength` characters, without colour codes, control characters and secrets. */
+/**
+ * Returns one line of at most `maxLength` characters, without colour codes, control characters and secrets.
+ */
 export type LineCleaner = (text: string, maxLength: number) => string;
 
 /** @param env the variables that the programs inherit, whose secret values are redacted too */

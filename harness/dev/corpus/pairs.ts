@@ -89,7 +89,8 @@ export const RELEASE_PAIRS: readonly ReleasePair[] = [
     file: 'mqtt.js',
     scenario: 'reconnect',
     diagnosis: 'stale-timer',
-    // This scenario slows the link in proportion to `timeout`, and the broker tolerates only half an interval.
+    // This scenario slows the link in proportion to `timeout`, and the broker tolerates only half an
+    // interval.
     bad: mqtt('5.3.4'),
     fixed: mqtt('5.3.5'),
   },

@@ -79,7 +79,10 @@ export function runsInVirtualTime({ candidates }: Pick<PlannedScenario, 'candida
   return candidates.some(({ pattern }) => isInVirtualTime(pattern));
 }
 
-/** Whether the trials of a scenario can have event logs, as connection systems and programs in virtual time do. */
+/**
+ * Whether the trials of a scenario can have event logs, as connection systems and programs in virtual time
+ * do.
+ */
 export function hasEventLogs(planned: Pick<PlannedScenario, 'candidates'>): boolean {
   return testsConnectionSystems(planned) || runsInVirtualTime(planned);
 }

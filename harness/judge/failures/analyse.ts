@@ -48,7 +48,9 @@ function pickSettings({ plan }: LoggedTrial['trial']): Pick<RuleContext, 'interv
   return { interval: heartbeat.interval, timeout };
 }
 
-/** The rules are about connections, so a cluster gets only the opinion or the error, and the timer before it. */
+/**
+ * The rules are about connections, so a cluster gets only the opinion or the error, and the timer before it.
+ */
 function findInCluster(index: EventLogIndex, { kind, node, peer, at }: Symptom): RuleFinding | undefined {
   const [error] = index.list('uncaught-error');
   if (kind === 'error') return error && { events: [error], call: { site: error.site } };
@@ -65,7 +67,8 @@ function findInCluster(index: EventLogIndex, { kind, node, peer, at }: Symptom):
 
 function formatHeadline({ trial, log }: LoggedTrial, symptom: Symptom): string {
   const { kind, since, at } = symptom;
-  const [node, peer] = [nameNode(symptom.node), nameNode(symptom.peer)];
+  const node = nameNode(symptom.node);
+  const peer = nameNode(symptom.peer);
   const time = formatTrialTime(at, log);
   const length = formatLength(at - since);
   if (kind === 'error') return formatError(log) ?? trial.end.failure!.split('\n', 1)[0]!;

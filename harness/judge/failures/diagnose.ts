@@ -1,4 +1,7 @@
-/** Finds the cause of a symptom in the event log. A wrong diagnosis is worse than none, so each rule needs proof. */
+/**
+ * Finds the cause of a symptom in the event log. A wrong diagnosis is worse than none, so each rule needs
+ * proof.
+ */
 import type { Symptom } from '../../base/result/failure.ts';
 import { diagnoseLostConnection } from './rules/false-positive.ts';
 import { diagnoseMissedDetection } from './rules/missed-detection.ts';

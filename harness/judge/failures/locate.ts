@@ -26,8 +26,8 @@ const MAX_SEARCHED_CHARACTERS = 10_000;
 export interface CallReference {
   readonly site: number | undefined;
   /**
-   * The site of the timer that led to the call. Its package made the decision, and not the transport below it,
-   * such as `ws`.
+   * The site of the timer that led to the call. Its package made the decision, and not the transport below
+   * it, such as `ws`.
    */
   readonly decidedAt?: number | undefined;
   /** The site of a correct call of the same function. The mistake is in the first frame that it lacks. */
@@ -79,7 +79,9 @@ export class SourceLocator {
     return this.#findDeciderFrame(call) ?? this.#chooseFrame({ site: call.decidedAt }) ?? own;
   }
 
-  /** Whether a frame only passes on a callback and a delay, as `(run, delay) => setTimeout(run, delay)` does. */
+  /**
+   * Whether a frame only passes on a callback and a delay, as `(run, delay) => setTimeout(run, delay)` does.
+   */
   #isTimerWrapper(frame: StackFrame): boolean {
     if (TIMER_PACKAGES.has(getPackageName(frame) ?? '')) return true;
     const { lines, line } = this.#reader.read(frame);

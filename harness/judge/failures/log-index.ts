@@ -10,7 +10,7 @@ export interface TimerHistory {
   readonly set: EventOfKind<'timer-set'>;
   /** The `file:line` that has set it, by which timers count as the same. Undefined if it is not known. */
   readonly line: string | undefined;
-  /** Its refreshes, firings and clears, and the exit of its process. */
+  /** The timer's refreshes, firings and clears, and the exit of its process. */
   readonly changes: TrialEvent[];
   /** The timers that replace one another: each was set by the same line when the one before was cleared. */
   readonly lineage: TimerHistory[];
@@ -167,7 +167,9 @@ export function isWithin({ at }: { readonly at: Ms }, { after, until }: TimeWind
   return after < at && at <= until;
 }
 
-/** Returns the event that last started a timer's delay, or undefined if the timer is not pending at `time`. */
+/**
+ * Returns the event that last started a timer's delay, or undefined if the timer is not pending at `time`.
+ */
 export function findArming({ set, changes }: TimerHistory, time: Ms): TrialEvent | undefined {
   const last = changes.findLast(({ at }) => at <= time) ?? set;
   const isArming =
@@ -175,7 +177,9 @@ export function findArming({ set, changes }: TimerHistory, time: Ms): TrialEvent
   return isArming && set.at <= time ? last : undefined;
 }
 
-/** Lists the events that restarted the delay of a lineage: its refreshes, and the timers that replaced others. */
+/**
+ * Lists the events that restarted the delay of a lineage: its refreshes, and the timers that replaced others.
+ */
 export function listRestarts(lineage: readonly TimerHistory[]): TrialEvent[] {
   return lineage.flatMap(({ set, changes }, i) => [
     ...(i > 0 ? [set] : []),

@@ -34,7 +34,9 @@ export class CauseFinder {
     this.#tools = tools;
   }
 
-  /** Like `find`, for the first trials. Each later one counts as known if its rule has a diagnosed failure. */
+  /**
+   * Like `find`, for the first trials. Each later one counts as known if its rule has a diagnosed failure.
+   */
   async screen(found: FoundFailure): Promise<FoundCause> {
     if (this.#screenedTrials++ < MAX_SCREENED_TRIALS) return this.find(found);
     const [check] = this.#describe(found).checks;
@@ -47,10 +49,9 @@ export class CauseFinder {
     const { analyst, collector } = this.#tools;
     const violation = toViolation(found);
     const analysed = isInVirtualTime(found.plan.pattern) ? await analyst.analyse(violation) : undefined;
-    if (!analysed?.analysis.diagnosis) return { kind: 'undiagnosed', analysed };
-    return collector.addToKnownCause(violation, analysed, this.#describe(found))
-      ? { kind: 'known' }
-      : { kind: 'new', analysed };
+    if (analysed && collector.addToKnownCause(violation, analysed, this.#describe(found)))
+      return { kind: 'known' };
+    return analysed?.analysis.diagnosis ? { kind: 'new', analysed } : { kind: 'undiagnosed', analysed };
   }
 
   /** Records the failure of a trial that has been saved as a scenario file. */

@@ -84,7 +84,9 @@ export async function shrinkChaosFailures(
   return shrunk;
 }
 
-/** Lists the failed trials so that each rule, and then each configuration, comes once before any comes again. */
+/**
+ * Lists the failed trials so that each rule, and then each configuration, comes once before any comes again.
+ */
 async function listFailures(
   scenarios: readonly PlannedScenario[],
   result: Result,

@@ -1,7 +1,7 @@
 /** Gets the event log of a failed trial, by a replay if it was simulated, and analyses the failure. */
 import { getSendingNode, getWallClockStep } from '../../base/effects.ts';
 import type { FaultEffect, PlannedScenario, TrialPlan } from '../../base/model.ts';
-import type { Symptom } from '../../base/result/failure.ts';
+import type { DiagnosisRule, Symptom } from '../../base/result/failure.ts';
 import { getSubjectTraits, isInVirtualTime } from '../../base/subject.ts';
 import { analyseFailure, type FailureAnalysis } from '../../judge/failures/analyse.ts';
 import { buildSummaryLog } from '../../judge/failures/summary-log.ts';
@@ -14,7 +14,13 @@ import type { TrialReplayer } from '../chaos/replayer.ts';
 const DIFFERENT_REPLAY_NOTE =
   'A replay of this trial did not fail in the same way. Does the program depend on something outside the simulation, such as a file?';
 
-export type AnalysedScenario = Pick<PlannedScenario, 'id' | 'candidates' | 'checks'>;
+const RULES_THAT_REPLAYS_SETTLE: readonly DiagnosisRule[] = [
+  'wall-clock',
+  'refreshed-by-sending',
+  'unanswered-heartbeats',
+];
+
+type AnalysedScenario = Pick<PlannedScenario, 'id' | 'candidates' | 'checks'>;
 
 /** A requirement that one configuration violated in one trial. */
 export interface Violation {
@@ -59,16 +65,23 @@ export class FailureAnalyst {
     const logged = await this.#getLoggedTrial(violation);
     const symptom = logged && findSymptom(logged.trial, row, requirement);
     if (logged && symptom && (!original || isSameSymptom(original, symptom, violation.plan))) {
-      const needs = {
-        ...(await this.#tryWithout('clockSteps', getWallClockStep, violation, symptom)),
-        ...(await this.#tryWithout('traffic', getSendingNode, violation, symptom)),
-      };
-      return { analysis: analyseFailure(logged, symptom, needs), log: logged.log };
+      return { analysis: await this.#diagnose(violation, logged, symptom), log: logged.log };
     }
     if (!recorded || !original) return undefined;
     const analysis = analyseFailure({ trial: recorded, log: buildSummaryLog(recorded) }, original, {});
     const notes = [...analysis.timeline.notes, ...(logged ? [DIFFERENT_REPLAY_NOTE] : [])];
     return { analysis: { ...analysis, timeline: { ...analysis.timeline, notes } }, log: undefined };
+  }
+
+  /** Replays the trial without some faults only if that can change the diagnosis. */
+  async #diagnose(violation: Violation, logged: LoggedTrial, symptom: Symptom): Promise<FailureAnalysis> {
+    const analysis = analyseFailure(logged, symptom, {});
+    if (analysis.diagnosis && !RULES_THAT_REPLAYS_SETTLE.includes(analysis.diagnosis.rule)) return analysis;
+    const needs = {
+      ...(await this.#tryWithout('clockSteps', getWallClockStep, violation, symptom)),
+      ...(await this.#tryWithout('traffic', getSendingNode, violation, symptom)),
+    };
+    return Object.keys(needs).length === 0 ? analysis : analyseFailure(logged, symptom, needs);
   }
 
   async #getLoggedTrial({ planned, plan, recorded }: Violation): Promise<LoggedTrial | undefined> {

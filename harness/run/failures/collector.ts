@@ -22,10 +22,15 @@ export class FailureCollector {
     return this.failures.find(({ checks }) => checks.some((known) => isSameCheck(known, check)));
   }
 
-  /** Adds the checks to the failure with the same diagnosed cause. Returns false if there is none. */
+  /**
+   * Adds the checks to the failure with the same cause, or at least the same line. Returns false if there is
+   * none.
+   */
   addToKnownCause({ row }: Violation, { analysis }: AnalysedViolation, context: FailureContext): boolean {
     const identity = { ...analysis, row, scenario: context.scenario };
-    const known = analysis.diagnosis && this.failures.find((failure) => hasSameCause(failure, identity));
+    const known =
+      (analysis.diagnosis ?? analysis.location) &&
+      this.failures.find((failure) => hasSameCause(failure, identity));
     if (known) this.addChecks(known, context);
     return known !== undefined;
   }

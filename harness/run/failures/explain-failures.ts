@@ -1,10 +1,11 @@
 /** The step of a run that finds out why its checks failed: it shrinks, replays and diagnoses. */
 import { join } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
-import type { PlannedScenario } from '../../base/model.ts';
+import type { PlannedScenario, TrialPlan } from '../../base/model.ts';
 import type { CheckResult } from '../../base/result/checks.ts';
 import type { FailedCheckReference } from '../../base/result/failure.ts';
 import type { Result, ScenarioResult } from '../../base/result.ts';
+import { formatTrialName } from '../../base/trial-number.ts';
 import { getErrorMessage } from '../../base/util/errors.ts';
 import { hasEventLogs } from '../../judge/candidates/connection-systems.ts';
 import { type Requirement, toRequirement } from '../../judge/failures/symptoms.ts';
@@ -42,7 +43,15 @@ export async function explainFailures(request: RunRequest, result: Result, folde
   const failedLogs = new Set<string>();
   const shrunk = await shrinkChaosFailures(request, result, folder, { replayer, analyst, collector });
   try {
-    const explainer = new ScenarioExplainer({ result, folder, stop, analyst, collector, failedLogs });
+    const explainer = new ScenarioExplainer({
+      result,
+      folder,
+      stop,
+      log: (line) => progress.log(line),
+      analyst,
+      collector,
+      failedLogs,
+    });
     await explainer.explainAll(request.scenarios.filter(hasEventLogs));
     if (!keepLogs) removeEventLogs(folder, new Set([...failedLogs, ...listLogPaths(collector, folder)]));
   } catch (error) {
@@ -62,6 +71,7 @@ interface ExplainerOptions {
   readonly result: Result;
   readonly folder: string;
   readonly stop: AbortSignal;
+  log(line: string): void;
   readonly analyst: FailureAnalyst;
   readonly collector: FailureCollector;
   /** Receives the paths of the event logs of all trials that failed. */
@@ -115,7 +125,7 @@ class ScenarioExplainer {
   }
 
   async #explainScenario(planned: PlannedScenario, scenario: ScenarioResult): Promise<void> {
-    const { folder, stop, analyst, collector, failedLogs } = this.#options;
+    const { folder, stop, log, analyst, collector, failedLogs } = this.#options;
     const questions = listQuestions(planned, scenario);
     const path = scenarioTracePath(folder, planned.id);
     if (questions.length === 0 || !traceExists(path)) return;
@@ -124,6 +134,7 @@ class ScenarioExplainer {
         ({ check }) => !check || !(check.known || collector.findFailure(refer(scenario, check))),
       ),
     );
+    let replayed: TrialPlan | undefined;
     const findSymptom = await analyst.getSymptomFinder(planned);
     for (const recorded of new ScenarioTraceReader(path).trials()) {
       const { plan } = recorded;
@@ -134,6 +145,9 @@ class ScenarioExplainer {
         if (!findSymptom(recorded, row, requirement)) continue;
         failedLogs.add(getEventLogPath(liveTrialFolder(folder, planned, plan)));
         if (!open.delete(question) || this.#analyses++ >= MAX_ANALYSES) continue;
+        if (planned.virtualTime && replayed !== plan)
+          log(`replaying ${formatTrialName(plan)} of ${scenario.title}`);
+        replayed = plan;
         const violation = { planned, plan, recorded, row, requirement };
         const analysed = await analyst.analyse(violation);
         const checks = check ? [refer(scenario, check)] : [];

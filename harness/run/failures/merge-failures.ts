@@ -14,11 +14,13 @@ export function repeatsShrunkFailure(
   known: ShrunkFailure,
   other: ShrunkFailure,
 ): boolean {
-  const [a, b] = [known, other].map((shrunk) => {
+  const findFailure = (shrunk: ShrunkFailure): Failure | undefined => {
     const { failures = [], shrunk: all = [] } = parts.find(({ result }) => result?.shrunk?.includes(shrunk))!
       .result!;
     return failures.find((failure) => failure.shrunk === all.indexOf(shrunk));
-  });
+  };
+  const a = findFailure(known);
+  const b = findFailure(other);
   return a?.diagnosis && b?.diagnosis ? hasSameCause(a, b) : isSameFailure(known, other);
 }
 

@@ -48,7 +48,9 @@ function buildSummaryTimeline(trial: RecordedTrial, note: string): SequenceTimel
   return { ...timeline, notes: [...timeline.notes, note] };
 }
 
-/** Compares what happened and how many messages were sent, but no sizes or times, which TLS can move a little. */
+/**
+ * Compares what happened and how many messages were sent, but no sizes or times, which TLS can move a little.
+ */
 function isSameTrial(a: RecordedTrial, b: RecordedTrial): boolean {
   const describeEvent = (event: TrialEvent): unknown =>
     event.kind === 'counts' ? [event.timers, event.messages] : event.kind;

@@ -1,4 +1,6 @@
-/** Bounds an event log. It keeps the events near landmarks, such as faults and drops, and omits the others. */
+/**
+ * Bounds an event log. It keeps the events near landmarks, such as faults and drops, and omits the others.
+ */
 import type { OmittedEvents, TrialEvent } from '../../base/event-log.ts';
 
 const LANDMARK_KINDS: ReadonlySet<TrialEvent['kind']> = new Set([
@@ -14,7 +16,7 @@ const LANDMARK_KINDS: ReadonlySet<TrialEvent['kind']> = new Set([
 ]);
 /** How many events stay on each side of a landmark. The first margin with which the log fits is taken. */
 const MARGINS = [2000, 500, 120, 30];
-/** Of a program that leaks timers, only the first and the last stay among omitted events. */
+/** Limits the timers that stay among omitted events, because a program may leak them. */
 const MAX_TIMER_CHANGES = 40;
 
 /**
@@ -77,7 +79,9 @@ function countEvent(event: TrialEvent): Omit<OmittedEvents, 'kind'> {
   return { events: 1, messages: Number(kind === 'sent'), attempts: Number(kind === 'connect'), until: at };
 }
 
-/** Keeps the creation and the last change of each timer, unless the timer both began and ended in `events`. */
+/**
+ * Keeps the creation and the last change of each timer, unless the timer both began and ended in `events`.
+ */
 function listLastingTimerChanges(events: readonly TrialEvent[]): TrialEvent[] {
   const created = new Map<string, TrialEvent & { repeats: boolean }>();
   const lastChanges = new Map<string, TrialEvent>();

@@ -26,7 +26,9 @@ import {
   type RuleFinding,
 } from './rule.ts';
 
-/** A deadline this many times the interval plus the timeout is a mistake, and not a choice. A judgement call. */
+/**
+ * A deadline this many times the interval plus the timeout is a mistake, and not a choice. A judgement call.
+ */
 const LONG_TIMER_PROMISES = 1.5;
 
 const RULES = [
@@ -88,7 +90,7 @@ function explainClosing(
       diagnosis: {
         rule: 'close-not-reported',
         cause: 'The socket was closed, but the application was not told.',
-        evidence: `${nameNodeFirst(node)} destroyed the socket of ${nameConnection(connection)} at ${formatTime(context, destroyed)}, and down() was not called for it.`,
+        evidence: `${nameNodeFirst(node)} destroyed the socket of ${nameConnection(connection)} at ${formatTime(context, destroyed)}, and no call of down() named that connection.`,
         fix: 'Report the lost connection on this path too, and pass down() the same value as up().',
       },
       events: [fired, destroyed],
@@ -185,7 +187,7 @@ function explainOtherPeers(
       diagnosis: {
         rule: 'refreshed-by-other-peer',
         cause: 'Other connections postpone the deadline.',
-        evidence: `While ${nameConnection(connection)} was silent, data from other connections restarted ${nameTimer(timer)} ${pluralize(restarts.length, 'time')}, so it never fired.`,
+        evidence: `While ${nameConnection(connection)} was silent, data from other connections kept restarting ${nameTimer(timer)}, so it never fired.`,
         fix: 'Give each connection a deadline of its own, which only its own data restarts.',
       },
       events: [first, restarts.at(-1)],
@@ -203,7 +205,8 @@ function explainSending(
   const writes = index.list('sent', node, window).filter((sent) => sent.connection === connection);
   const isWithWrite = ({ at }: TrialEvent): boolean =>
     writes.some((sent) => Math.abs(sent.at - at) <= index.sameMoment);
-  // A timer that only sending restarts may just postpone a heartbeat, so a deadline is the better explanation.
+  // A timer that only sending restarts may just postpone a heartbeat, so a deadline is the better
+  // explanation.
   const candidates = pending.toSorted(
     (a, b) => Number(isDeadlineOf(context, b, connection)) - Number(isDeadlineOf(context, a, connection)),
   );
@@ -215,12 +218,11 @@ function explainSending(
     const [first] = restarts;
     const site = getSite(first!);
     const isSocketTimeout = site !== undefined && index.log.sites[site]!.isInSocket;
-    const times = `${restarts.length < postponements.length ? 'at least ' : ''}${pluralize(restarts.length, 'time')}`;
     return {
       diagnosis: {
         rule: 'refreshed-by-sending',
         cause: 'Sending postpones the deadline.',
-        evidence: `Nothing arrived for ${formatLength(window.until - window.after)}, but ${nameNode(node)} restarted ${nameTimer(timer)} ${times} when it sent something, so it never fired.`,
+        evidence: `Nothing arrived for ${formatLength(window.until - window.after)}, but ${nameNode(node)} restarted ${nameTimer(timer)} each time that it sent something, so it never fired.`,
         fix: isSocketTimeout
           ? 'socket.setTimeout() counts writes as activity. Use a timer that only incoming data restarts.'
           : 'Restart the deadline only when data arrives. Sending is no sign of the peer’s life.',
@@ -313,7 +315,9 @@ function explainMissingTimer(
   };
 }
 
-/** No timer is restarted, so sending must change what a periodic check reads. Only a replay can prove that. */
+/**
+ * No timer is restarted, so sending must change what a periodic check reads. Only a replay can prove that.
+ */
 function explainCountedTraffic(context: RuleContext, { node, window }: Silence): RuleFinding | undefined {
   const { index, needs } = context;
   const sends = index.faults.some(({ effect }) => getSendingNode(effect) === node);

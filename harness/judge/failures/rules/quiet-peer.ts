@@ -1,7 +1,6 @@
 /** Diagnoses a connection that one end rightly gave up, because the other had stopped its heartbeats. */
 import { getCrashedNode, getStalledNode } from '../../../base/effects.ts';
 import type { Ms } from '../../../base/model.ts';
-import { pluralize } from '../../../base/util/text.ts';
 import {
   findArming,
   getSite,
@@ -22,7 +21,10 @@ import {
   type RuleFinding,
 } from './rule.ts';
 
-/** A heartbeat is overdue after this many intervals. Libraries add jitter of up to a quarter. A judgement call. */
+/**
+ * A heartbeat is overdue after this many intervals. Libraries add jitter of up to a quarter. A judgement
+ * call.
+ */
 const OVERDUE_INTERVALS = 1.3;
 
 interface QuietPeriod extends TimedDrop {
@@ -95,7 +97,7 @@ function explainPostponing(context: RuleContext, period: QuietPeriod): RuleFindi
       diagnosis: {
         rule: 'heartbeats-postponed',
         cause: 'Receiving postpones the heartbeat.',
-        evidence: `${summary} Incoming data restarted ${nameTimer(timer)} ${pluralize(restarts.length, 'time')}, so it never fired.`,
+        evidence: `${summary} Incoming data kept restarting ${nameTimer(timer)}, so it never fired.`,
         fix: 'Postpone a heartbeat only when this end sends. The peer cannot see what this end receives.',
       },
       events: [restarts[0], restarts.at(-1), call],

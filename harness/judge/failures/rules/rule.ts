@@ -13,8 +13,8 @@ export interface RuleContext {
   readonly interval: Ms;
   readonly timeout: Ms;
   /**
-   * Whether the failure goes away in a replay without the steps of the wall clock, or without the application's
-   * traffic. Undefined if that was not tried, as in a live run.
+   * Whether the failure goes away in a replay without the steps of the wall clock, or without the
+   * application's traffic. Undefined if that was not tried, as in a live run.
    */
   readonly needs: { readonly clockSteps?: boolean; readonly traffic?: boolean };
 }

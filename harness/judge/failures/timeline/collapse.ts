@@ -116,5 +116,5 @@ export function describeCollapsed({
     : '';
   const lost =
     lostMessages === 0 ? '' : `; ${lostMessages === total ? 'none arrives' : `${lostMessages} lost`}`;
-  return `${parts.join(' and ') || pluralize(events, 'more event')} in ${formatLength(until - at)}${names}${lost}`;
+  return `${parts.join(' and ') || pluralize(events, 'more event')}${until - at < 1 ? '' : ` in ${formatLength(until - at)}`}${names}${lost}`;
 }

@@ -1,4 +1,7 @@
-/** A row of a timeline while it is being built. Rows refer to one another by identity until their places are final. */
+/**
+ * A row of a timeline while it is being built. Rows refer to one another by identity until their places are
+ * final.
+ */
 import type { TrialEvent } from '../../../base/event-log.ts';
 import type { FaultEffect, Ms, NodeId } from '../../../base/model.ts';
 import type { Symptom, TimelineRow } from '../../../base/result/failure.ts';

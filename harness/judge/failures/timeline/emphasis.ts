@@ -28,9 +28,14 @@ export function chooseEmphases(rows: readonly RowDraft[], failureAt: Ms): RowEmp
     rows.findLastIndex(({ at }) => at < failureAt),
   );
   const firstEvidence = evidence[0] ?? last;
-  const leadingFaults = indexes
+  const latestFaults = indexes
     .filter((i) => i < firstEvidence && rows[i]!.kind === 'fault')
     .slice(-LEADING_FAULTS);
+  // The end of a fault says little without its start.
+  const leadingFaults = indexes.filter((i) => {
+    const row = rows[i]!;
+    return latestFaults.some((other) => other === i || (row.kind === 'fault' && row.end === rows[other]));
+  });
   const first = Math.max(0, Math.min(firstEvidence, last - KEY_ROWS, ...leadingFaults));
   const distanceToEvidence = (i: number): number =>
     Math.min(last - i, ...evidence.map((other) => Math.abs(other - i)));
@@ -41,8 +46,10 @@ export function chooseEmphases(rows: readonly RowDraft[], failureAt: Ms): RowEmp
   const distantFaults = new Set(
     candidates.filter((i) => rows[i]!.kind === 'fault').slice(MAX_PREFERRED_FAULTS),
   );
-  const score = (i: number): number =>
-    (distantFaults.has(i) ? DISTANT_FAULT_RANK : rankRow(rows[i]!)) + candidates.indexOf(i) / KEY_ROWS;
+  const score = (i: number): number => {
+    if (leadingFaults.includes(i)) return 0;
+    return (distantFaults.has(i) ? DISTANT_FAULT_RANK : rankRow(rows[i]!)) + candidates.indexOf(i) / KEY_ROWS;
+  };
   const keys = new Set(
     candidates.toSorted((a, b) => score(a) - score(b)).slice(0, Math.max(0, KEY_ROWS - evidence.length)),
   );

@@ -1,5 +1,5 @@
 /** Builds the sequence diagram of a trial from its event log. */
-import type { RecordingGap } from '../../../base/event-log.ts';
+import type { EventLog, RecordingGap } from '../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import type { RowEmphasis, SequenceTimeline, TimelineRow } from '../../../base/result/failure.ts';
 import { formatTruncatedList } from '../../../base/util/text.ts';
@@ -25,7 +25,7 @@ export function buildSequenceTimeline(
   interval: Ms,
   focus: TimelineFocus | undefined,
 ): SequenceTimeline {
-  const { mode, nodes, gaps, warmup } = index.log;
+  const { mode, nodes, gaps } = index.log;
   const columns = chooseColumns(index, focus);
   const all = new RowBuilder(index, locator, columns, focus?.evidence ?? new Set()).build();
   const collapsed = collapseRepeats(focus ? withFailureRow(all, focus) : all);
@@ -41,7 +41,7 @@ export function buildSequenceTimeline(
   return {
     mode,
     columns,
-    rows: drafts.map((draft, i) => finishRow(draft, emphases[i]!, positions, warmup)),
+    rows: drafts.map((draft, i) => finishRow(draft, emphases[i]!, positions, index.log)),
     notes: [
       ...gaps.filter((gap) => gap.kind === 'summary' || columns.includes(gap.node)).map(describeGap),
       ...(others.length > 0 ? [`Not shown: ${formatTruncatedList(others)}.`] : []),
@@ -102,8 +102,9 @@ function finishRow(
   draft: RowDraft,
   emphasis: RowEmphasis,
   positions: ReadonlyMap<RowDraft, number>,
-  warmup: Ms,
+  { warmup, gaps }: EventLog,
 ): TimelineRow {
+  const hasMessages = !gaps.some(({ kind }) => kind === 'summary');
   const toShownTime = (time: Ms): Ms => roundToMicroseconds(time - warmup);
   const common = { at: toShownTime(draft.at), emphasis };
   switch (draft.kind) {
@@ -137,7 +138,7 @@ function finishRow(
         ...common,
         kind: 'silence',
         until: toShownTime(draft.until),
-        text: `no traffic for ${formatLength(draft.until - draft.at)}`,
+        text: `${hasMessages ? 'no traffic' : 'no recorded event'} for ${formatLength(draft.until - draft.at)}`,
       };
   }
 }

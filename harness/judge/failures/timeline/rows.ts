@@ -1,5 +1,7 @@
-/** Turns the events of the nodes that a timeline shows into rows, one for each event that is worth reading. */
-import type { EventOfKind, NetworkEvent, TrialEvent } from '../../../base/event-log.ts';
+/**
+ * Turns the events of the nodes that a timeline shows into rows, one for each event that is worth reading.
+ */
+import type { EventOfKind, KernelEvent, TrialEvent } from '../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import type { SourceLocator } from '../locate.ts';
 import { type EventLogIndex, getConnection, type TimerHistory } from '../log-index.ts';
@@ -195,7 +197,13 @@ export class RowBuilder {
       case 'timer-cleared':
       case 'timer-fired':
         return this.#buildTimerRow(event);
-      default:
+      case 'write':
+      case 'counts':
+      case 'started':
+      case 'exited':
+      case 'omitted':
+      case 'fault-began':
+      case 'fault-ended':
         return undefined;
     }
   }
@@ -270,7 +278,7 @@ export class RowBuilder {
   }
 
   /** Starts an arrow, which counts as lost until its arrival is seen. */
-  #send(event: NetworkEvent, row: EventDraft, channel: Channel, name = '', number = 0): EventDraft {
+  #send(event: KernelEvent, row: EventDraft, channel: Channel, name = '', number = 0): EventDraft {
     // The kernel takes the answer to the FIN of a closed socket, and tells nobody.
     const isUnseen = channel === 'FIN' && this.#closedSockets.has(`${event.peer} ${event.connection}`);
     row.arrow = { peer: event.peer, arrival: isUnseen ? 'not-shown' : 'lost' };
@@ -282,13 +290,13 @@ export class RowBuilder {
   }
 
   #listUnderWay(
-    event: NetworkEvent,
+    event: KernelEvent,
     channel: Channel,
   ): { readonly number: number; readonly name: string; readonly row: EventDraft }[] {
     return this.#underWay.get(getChannel(event.peer, event, channel)) ?? [];
   }
 
-  #arrive(event: NetworkEvent, row: EventDraft, channel: Channel): EventDraft {
+  #arrive(event: KernelEvent, row: EventDraft, channel: Channel): EventDraft {
     for (const sent of this.#listUnderWay(event, channel)) sent.row.arrow!.arrival = row;
     this.#underWay.delete(getChannel(event.peer, event, channel));
     return row;
@@ -297,6 +305,6 @@ export class RowBuilder {
 
 type Channel = 'data' | 'SYN' | 'FIN' | 'RST';
 
-function getChannel(sender: NodeId, { connection, node, peer }: NetworkEvent, channel: Channel): string {
+function getChannel(sender: NodeId, { connection, node, peer }: KernelEvent, channel: Channel): string {
   return `${sender} ${sender === node ? peer : node} ${connection} ${channel}`;
 }

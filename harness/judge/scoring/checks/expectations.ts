@@ -236,7 +236,10 @@ function describeViolation(
   return undefined;
 }
 
-/** A suspicion is a false positive if it ended a trust that began in the phase, or that lasted to the deadline. */
+/**
+ * A suspicion is a false positive if it ended a trust that began in the phase, or that lasted to the
+ * deadline.
+ */
 function toSymptom(
   expectation: Expectation,
   { plan }: RecordedTrial,

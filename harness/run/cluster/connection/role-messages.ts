@@ -1,5 +1,5 @@
 /** The messages between the harness and the process of a role. */
-import type { ProgramAction } from '../../../base/event-log.ts';
+import type { ObservedAction } from '../../../base/event-log.ts';
 import type { Ms } from '../../../base/model.ts';
 import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
 import type { ProgramObservation, SocketPorts } from '../event-log/program-probe.ts';
@@ -21,10 +21,10 @@ export interface RoleEvent {
 
 /** Returns a call of `up()` or `down()` as the event log records it. */
 export function toProgramReport({ kind, connection: report, reason, remotePort }: RoleEvent): {
-  readonly action: ProgramAction;
+  readonly action: ObservedAction;
   readonly ports: SocketPorts;
 } {
-  const action: ProgramAction = kind === 'up' ? { kind, report } : { kind, report, reason };
+  const action: ObservedAction = kind === 'up' ? { kind, report } : { kind, report, reason };
   return { action, ports: remotePort === undefined ? [] : [remotePort] };
 }
 

@@ -1,4 +1,6 @@
-/** Names the control frames of WebSocket and HTTP/2 in the bytes of a connection. It cannot see inside TLS. */
+/**
+ * Names the control frames of WebSocket and HTTP/2 in the bytes of a connection. It cannot see inside TLS.
+ */
 import type { MessageLabel } from '../../../base/event-log.ts';
 
 const HTTP2_PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';

@@ -1,5 +1,7 @@
-/** Records what one process of the user's program does, and in which callback. It runs inside that process. */
-import type { LoggedCallSite, ProgramAction } from '../../../base/event-log.ts';
+/**
+ * Records what one process of the user's program does, and in which callback. It runs inside that process.
+ */
+import type { LoggedCallSite, ObservedAction } from '../../../base/event-log.ts';
 import type { Ms } from '../../../base/model.ts';
 
 /** The ports of a socket, by which the recorder finds its connection. */
@@ -17,7 +19,7 @@ interface RefusedAttempt {
 
 export interface ProgramObservation {
   readonly at: Ms;
-  readonly action: ProgramAction | RefusedAttempt;
+  readonly action: ObservedAction | RefusedAttempt;
   readonly ports?: SocketPorts | undefined;
   readonly site?: LoggedCallSite | undefined;
   readonly trigger?: ObservedTrigger | undefined;
@@ -33,8 +35,8 @@ interface ProbeHost {
 }
 
 /**
- * The probe cannot see the start of every callback, such as that of a file operation. So a trigger counts only
- * for this long, which is more than a callback and its promises usually take. A judgement call.
+ * The probe cannot see the start of every callback, such as that of a file operation. So a trigger counts
+ * only for this long, which is more than a callback and its promises usually take. A judgement call.
  */
 const MAX_TRIGGER_AGE_MS: Ms = 25;
 
@@ -68,14 +70,14 @@ export class ProgramProbe {
   }
 
   /** Records an action with the line that called it. */
-  recordCall(action: ProgramAction, ports?: SocketPorts): void {
+  recordCall(action: ObservedAction, ports?: SocketPorts): void {
     const site = this.#host.captureCallSite();
     this.record(action, ports, site === 'unknown' ? undefined : site);
   }
 
   /** Returns the number of the timer, or undefined if Node.js or flatline has set it for its own use. */
   recordNewTimer(
-    timer: Omit<Extract<ProgramAction, { kind: 'timer-set' }>, 'kind' | 'timer'>,
+    timer: Omit<Extract<ObservedAction, { kind: 'timer-set' }>, 'kind' | 'timer'>,
   ): number | undefined {
     const site = this.#host.captureCallSite();
     if (!site) return undefined;

@@ -1,4 +1,6 @@
-/** Collects the events of one trial from its programs, its network and its faults, live or in virtual time. */
+/**
+ * Collects the events of one trial from its programs, its network and its faults, live or in virtual time.
+ */
 import { relative, sep } from 'node:path';
 import {
   EVENT_LOG_SCHEMA,
@@ -8,7 +10,7 @@ import {
   type LoggedCallSite,
   type NetworkAction,
   type NodeEvent,
-  type ProgramAction,
+  type ObservedAction,
   type RecordingGap,
   type TrialEvent,
 } from '../../../base/event-log.ts';
@@ -141,9 +143,11 @@ export class EventRecorder {
     if (isSummaryEvent(event)) this.#summary = append(this.#summary, omitCallSite(event), MAX_SUMMARY_EVENTS);
   }
 
-  /** The value that a program passes to `up()` may not show its socket, but the callback that passes it does. */
+  /**
+   * The value that a program passes to `up()` may not show its socket, but the callback that passes it does.
+   */
   #findConnectionOf(
-    action: ProgramAction,
+    action: ObservedAction,
     node: NodeId,
     ports: SocketPorts,
     trigger: ObservedTrigger | undefined,
@@ -192,25 +196,18 @@ function finishEvents(events: readonly TrialEvent[], limit: number, origin: Ms):
   const toTrialTime = (time: Ms): Ms => roundToMicroseconds(time - origin);
   return thinEvents(sortByTime(events), limit).map((event): TrialEvent => {
     const at = toTrialTime(event.at);
-    switch (event.kind) {
-      case 'omitted':
-        return { ...event, at, until: toTrialTime(event.until) };
-      case 'log':
-        return { ...event, at, text: cleanLine(event.text, MAX_TEXT_CHARACTERS) };
-      case 'down':
-        return { ...event, at, reason: cleanLine(event.reason, MAX_TEXT_CHARACTERS) };
-      case 'uncaught-error':
-        return { ...event, at, message: cleanLine(event.message, MAX_TEXT_CHARACTERS) };
-      case 'sent':
-        if (event.payload === undefined) return { ...event, at };
-        return { ...event, at, payload: cleanLine(event.payload, MAX_PAYLOAD_CHARACTERS) };
-      default:
-        return { ...event, at };
-    }
+    if (event.kind === 'omitted') return { ...event, at, until: toTrialTime(event.until) };
+    if (event.kind === 'log') return { ...event, at, text: cleanLine(event.text, MAX_TEXT_CHARACTERS) };
+    if (event.kind === 'down') return { ...event, at, reason: cleanLine(event.reason, MAX_TEXT_CHARACTERS) };
+    if (event.kind === 'uncaught-error')
+      return { ...event, at, message: cleanLine(event.message, MAX_TEXT_CHARACTERS) };
+    if (event.kind === 'sent' && event.payload !== undefined)
+      return { ...event, at, payload: cleanLine(event.payload, MAX_PAYLOAD_CHARACTERS) };
+    return { ...event, at };
   });
 }
 
-function cutText(action: ProgramAction): ProgramAction {
+function cutText(action: ObservedAction): ObservedAction {
   const isLong = action.kind === 'log' && action.text.length > MAX_SEARCHED_CHARACTERS;
   // A copy, because a slice would keep the whole text in memory.
   return isLong ? { ...action, text: [...action.text.slice(0, MAX_SEARCHED_CHARACTERS)].join('') } : action;

@@ -13,8 +13,8 @@ interface SocketHandle {
 const portsBySocket = new WeakMap<Socket, SocketPorts>();
 
 /**
- * Asks the handle, because the getters of a socket would remember an address that is not final yet. The kernel
- * forgets the ports after a reset, so call this early. Returns no ports for a pipe.
+ * Asks the handle, because the getters of a socket would remember an address that is not final yet. The
+ * kernel forgets the ports after a reset, so call this early. Returns no ports for a pipe.
  */
 export function readSocketPorts(socket: Socket): SocketPorts {
   const known = portsBySocket.get(socket);

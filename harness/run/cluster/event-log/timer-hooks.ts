@@ -1,7 +1,7 @@
 /**
- * Lets a probe see every timer, including those of `node:timers/promises` and `socket.setTimeout()`. It watches
- * the fields that Node.js assigns on its timer objects. `async_hooks` would slow down every promise, and reports
- * neither a refresh nor the moment of a clear.
+ * Lets a probe see every timer, including those of `node:timers/promises` and `socket.setTimeout()`. It
+ * watches the fields that Node.js assigns on its timer objects. `async_hooks` would slow down every promise,
+ * and reports neither a refresh nor the moment of a clear.
  */
 import type { Ms } from '../../../base/model.ts';
 import type { ProgramProbe } from './program-probe.ts';

@@ -1,5 +1,5 @@
 /** Records the event log of a trial in virtual time. Observing changes nothing that a program can see. */
-import type { NetworkAction, NodeEvent, ProgramAction } from '../../../base/event-log.ts';
+import type { NetworkAction, NodeEvent, ObservedAction } from '../../../base/event-log.ts';
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { writeEventLog, writeSummaryEvents } from '../../../trace/event-log/file.ts';
 import { testsConnectionSystem } from '../connection/tested-system.ts';
@@ -43,7 +43,7 @@ export class SimulationObserver implements DatagramObserver {
     const isNode = this.#plan.nodes.some(({ id }) => id === node);
     if (!isNode || !(this.#order || testsConnectionSystem(this.#plan))) return undefined;
     const probe = this.#order && this.#createProbe(node);
-    const record = (action: ProgramAction, ports?: SocketPorts): void => {
+    const record = (action: ObservedAction, ports?: SocketPorts): void => {
       if (probe) probe.recordCall(action, ports);
       else this.recorder.addProgramEvent(node, { at: this.#now, action, ports });
     };

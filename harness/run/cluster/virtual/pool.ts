@@ -81,7 +81,8 @@ export class VirtualTrialPool {
   }
 
   /**
-   * Runs a trial that belongs to no run, and records its whole event log. A program's error is part of the result.
+   * Runs a trial that belongs to no run, and records its whole event log. A program's error is part of the
+   * result.
    * @returns undefined if the trial was skipped or stopped, or its child was lost
    */
   async replayWithEventLog(plan: TrialPlan, keepsPayloads: boolean): Promise<LoggedTrial | undefined> {

@@ -19,7 +19,9 @@ type Emit = (seen: Omit<RelayObservation, 'connection'>) => void;
 
 /** What the relay's socket to one program reports. */
 export interface EndpointWatch {
-  /** @param at the start of the handshake, because the server can report the connection before it has ended */
+  /**
+   * @param at the start of the handshake, because the server can report the connection before it has ended
+   */
   onOpen(clientPort: number | undefined, at: Ms): void;
   onSent(data: Buffer): void;
   onDelivered(bytes: number): void;

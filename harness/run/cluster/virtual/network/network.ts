@@ -78,7 +78,9 @@ export class VirtualNetwork implements HostNetwork {
     return { ...(typeof host === 'string' ? this.#requireHost(host) : host).traffic };
   }
 
-  /** All hosts take their ephemeral ports from one sequence, so that the port of a peer identifies its host. */
+  /**
+   * All hosts take their ephemeral ports from one sequence, so that the port of a peer identifies its host.
+   */
   allocatePort(host: VirtualHost, isFree: (port: number) => boolean): number {
     for (let tried = MIN_EPHEMERAL_PORT; tried <= MAX_EPHEMERAL_PORT; tried++) {
       const port = this.#nextPort;

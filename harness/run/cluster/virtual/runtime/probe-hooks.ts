@@ -1,4 +1,6 @@
-/** Installs the hooks of the event log. They slow timers down, so only a child that replays a trial has them. */
+/**
+ * Installs the hooks of the event log. They slow timers down, so only a child that replays a trial has them.
+ */
 import { installSocketHooks } from '../../event-log/socket-hooks.ts';
 import { installTimerHooks } from '../../event-log/timer-hooks.ts';
 import { addContextSwitch, getCurrentProcess } from './current.ts';

@@ -1,6 +1,6 @@
 /** One run of a Node.js program on a virtual host, from its start to its exit. */
 import { EventEmitter } from 'node:events';
-import type { ProgramAction } from '../../../../base/event-log.ts';
+import type { ObservedAction } from '../../../../base/event-log.ts';
 import type { Ms } from '../../../../base/model.ts';
 import { Rng } from '../../../../base/stats/random.ts';
 import { importUserModule } from '../../../../base/util/modules.ts';
@@ -61,7 +61,7 @@ export interface SocketObserver {
 export interface ProcessObserver {
   /** Set if timers, reads and call sites are recorded too. */
   readonly probe: ProgramProbe | undefined;
-  record(action: ProgramAction, ports?: SocketPorts): void;
+  record(action: ObservedAction, ports?: SocketPorts): void;
   recordUncaughtError(error: NonNullable<VirtualExit['error']>): void;
   watchConnection(connection: TcpConnection): SocketObserver;
 }
@@ -95,7 +95,9 @@ export class VirtualProcess {
   readonly handles = new Set<ProcessHandle>();
   /** The listeners that the program has added to `process`. */
   readonly events = new EventEmitter();
-  /** What the program did that may make the simulation differ from a live run, as sentences for the report. */
+  /**
+   * What the program did that may make the simulation differ from a live run, as sentences for the report.
+   */
   readonly warnings = new Set<string>();
   /** The wall clock when the process started. */
   readonly timeOrigin: Ms;
