@@ -76,7 +76,7 @@ export type ObservedAction =
   | { readonly kind: 'log'; readonly text: string }
   | { readonly kind: 'uncaught-error'; readonly message: string };
 
-export type ProgramEvent = ObservedAction & {
+type ProgramEvent = ObservedAction & {
   readonly node: NodeId;
   readonly connection?: number;
   readonly peer?: NodeId;
@@ -134,7 +134,7 @@ export type NodeEvent = { readonly node: NodeId } & (
   | { readonly kind: 'counts'; readonly timers?: number; readonly messages: number; readonly bytes: number }
 );
 
-export interface FaultChangeEvent {
+interface FaultChangeEvent {
   readonly kind: 'fault-began' | 'fault-ended';
   /** An index into `faults`. */
   readonly fault: number;

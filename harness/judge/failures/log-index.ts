@@ -31,7 +31,7 @@ export interface TimeWindow {
   readonly until: Ms;
 }
 
-export const WHOLE_TRIAL: TimeWindow = { after: -Infinity, until: Infinity };
+const WHOLE_TRIAL: TimeWindow = { after: -Infinity, until: Infinity };
 
 export class EventLogIndex {
   readonly log: EventLog;

@@ -5,7 +5,7 @@ import type { Result } from '../../base/result.ts';
 /**
  * A judgement call: further failures show once the first ones are fixed, and their checks are still listed.
  */
-export const MAX_FAILURES = 30;
+const MAX_FAILURES = 30;
 
 type FailureIdentity = Pick<Failure, 'row' | 'scenario' | 'symptom' | 'diagnosis' | 'location'>;
 

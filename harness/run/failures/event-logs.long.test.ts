@@ -152,3 +152,10 @@ test('a graceful close of an HTTP/2 session is shown at its own line', async () 
   const { result } = await simulate(source, ['silent']);
   expect(result.failures).toMatchObject([{ diagnosis: { rule: 'graceful-close' }, location: { line: 10 } }]);
 });
+
+test('--keep deletes an old run although it has an event log', async () => {
+  const cwd = createTestFolder();
+  await simulate(NEVER_GIVES_UP, ['silent'], cwd);
+  const { result } = await simulate(NEVER_GIVES_UP, ['silent', '--keep', '1'], cwd);
+  expect(readdirSync(join(cwd, 'out', 'runs'))).toEqual([result.id]);
+});
