@@ -57,6 +57,7 @@ export type DiagnosisRule =
   | 'timer-overflow'
   | 'timer-too-short'
   | 'timer-too-long'
+  | 'duplicate-retry'
   | 'stale-timer'
   | 'stale-state'
   | 'overwritten-timer'

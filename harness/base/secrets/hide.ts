@@ -5,7 +5,7 @@ import { BOOLEAN_VALUE_PATTERN, findSecrets, SECRET_NAME_PATTERN, type SecretRan
 
 export type SecretRedactor = (text: string) => string;
 
-const REDACTED = '•••';
+export const REDACTED = '•••';
 /**
  * The length from which a secret is redacted wherever it occurs. Shorter strings also occur by chance, so a
  * shorter password is redacted only as a whole word. A shorter value of an environment variable is not

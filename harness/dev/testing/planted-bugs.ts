@@ -210,9 +210,42 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     isSimulatedOnly: true,
   },
   {
+    name: 'seconds',
+    scenario: withFault({ fault: 'latency', delay: '50ms' }, '1s', NO_FALSE_POSITIVES),
+    edits: [
+      [
+        SET_BEATS,
+        "const beats = setInterval(() => {\n send('beat');\n deadline = setTimeout(() => socket.destroy(), timeout / 200);\n }, interval);",
+      ],
+      [SET_DEADLINE, 'let deadline;'],
+      [REFRESH, 'clearTimeout(deadline);'],
+      [
+        "socket.on('data', hear);",
+        "socket.on('data', (data) => (data.includes('beat') ? send('ack') : hear())).setNoDelay(true);",
+      ],
+    ],
+    rule: 'timer-too-short',
+    line: 'timeout / 200',
+    isSimulatedOnly: true,
+  },
+  {
     name: 'ignored-input',
     scenario: 'idle',
     edits: [
+      [REFRESH, ''],
+      ['setImmediate(giveUp);', 'giveUp();'],
+    ],
+    rule: 'input-ignored',
+    line: SET_DEADLINE,
+  },
+  {
+    name: 'up-on-connect',
+    scenario: 'idle',
+    edits: [
+      [
+        "socket.once('data', () => up(socket, send));",
+        "if (socket.server) up(socket, send);\n socket.on('connect', () => up(socket, send));",
+      ],
       [REFRESH, ''],
       ['setImmediate(giveUp);', 'giveUp();'],
     ],
@@ -311,6 +344,87 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     ],
     rule: 'wall-clock',
     line: 'const now = Date.now();',
+  },
+  {
+    name: 'connect-timeout',
+    scenario: RESET,
+    edits: [
+      [
+        "  socket.on('close', () => setTimeout(client",
+        "  if (globalThis.isLater) setTimeout(() => socket.destroy(), 3); // in seconds\n  globalThis.isLater = true;\n  socket.on('close', () => setTimeout(client",
+      ],
+    ],
+    rule: 'timer-too-short',
+    line: '// in seconds',
+    isSimulatedOnly: true,
+  },
+  {
+    name: 'two-retries',
+    scenario: RESET_WITHOUT_DROPS,
+    edits: [
+      [
+        'const socket = connect(context.port, context.host);',
+        "globalThis.last?.destroy();\n const socket = (globalThis.last = connect(context.port, context.host));\n socket.on('error', () => setTimeout(client, 1000, context, options));",
+      ],
+    ],
+    rule: 'duplicate-retry',
+    line: 'client, 1000',
+    isSimulatedOnly: true,
+  },
+  {
+    name: 'grace',
+    scenario: 'idle',
+    edits: [
+      [REFRESH, ''],
+      ['setImmediate(giveUp);', 'setTimeout(() => socket.destroy(), 50);'],
+    ],
+    rule: 'input-ignored',
+    line: SET_DEADLINE,
+    isSimulatedOnly: true,
+  },
+  {
+    name: 'farewell',
+    scenario: 'idle',
+    edits: [
+      [REFRESH, ''],
+      ['setImmediate(giveUp);', "send('bye');\n setTimeout(() => socket.destroy(), 50);"],
+    ],
+    rule: undefined,
+    line: 'socket.destroy(), 50',
+    isSimulatedOnly: true,
+  },
+  {
+    name: 'beside-idle-timer',
+    scenario: 'silent',
+    edits: [
+      ['interval + timeout);', '1000 * timeout);'],
+      [
+        SET_BEATS,
+        "const idle = setTimeout(() => {}, 60_000);\n const beats = setInterval(() => (idle.refresh(), send('beat')), interval);",
+      ],
+    ],
+    rule: 'timer-too-long',
+    line: '1000 * timeout',
+    isSimulatedOnly: true,
+  },
+  {
+    name: 'busy-graceful',
+    scenario: 'silent',
+    edits: [
+      [SET_BEATS, "const beats = setInterval(() => socket.writable && send('beat'), 1);"],
+      [DESTROY, 'socket.end();'],
+    ],
+    rule: 'graceful-close',
+    line: 'socket.end();',
+    isSimulatedOnly: true,
+  },
+  {
+    name: 'first-backoff',
+    scenario: RESET,
+    edits: [['client, 200,', 'client, 200 * 1000,']],
+    rule: 'backoff-too-long',
+    line: '200 * 1000',
+    isSimulatedOnly: true,
   },
   {
     name: 'own-decision',

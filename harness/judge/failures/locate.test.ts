@@ -1,3 +1,4 @@
+import { utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
@@ -61,6 +62,15 @@ test.each([
   ['a map without its source', inline(MAP)],
 ])('stays in the generated file with %s', (_, comment) => {
   const locator = createLocator({ 'dist/feed.js': `go();\n${comment}` }, ['dist/feed.js:1']);
+  expect(locator.format({ site: 0 })).toMatch(/dist\/feed\.js:1$/);
+});
+
+test('stays in the generated file if its source was edited after the build', () => {
+  const folder = createTestFolder();
+  writeTestFiles(folder, { 'dist/feed.js': `go();\n${inline(MAP)}`, 'src/feed.ts': ORIGINAL });
+  const file = join(folder, 'dist/feed.js');
+  utimesSync(file, 1000, 1000);
+  const locator = new SourceLocator({ sites: [{ frames: [{ file, line: 1, column: 1 }] }] });
   expect(locator.format({ site: 0 })).toMatch(/dist\/feed\.js:1$/);
 });
 

@@ -2,7 +2,7 @@
 import { relative, sep } from 'node:path';
 import type { EventLog, StackFrame } from '../../base/event-log.ts';
 import type { SourceLocation } from '../../base/result/failure.ts';
-import { createSecretRedactor } from '../../base/secrets/hide.ts';
+import { createProgramTextRedactor } from '../../base/secrets/program-text.ts';
 import { SourceReader } from './source-maps.ts';
 
 /** Packages that only set a timer for their caller. */
@@ -48,7 +48,7 @@ export class SourceLocator {
     const frame = this.#chooseFrame(call);
     if (!frame) return undefined;
     const { file, line, column, lines } = this.#reader.read(frame);
-    const redact = createSecretRedactor([], process.env);
+    const redact = createProgramTextRedactor(process.env, 'source');
     const first = Math.max(1, line - EXCERPT_LINES_AROUND);
     const excerpt = lines.slice(first - 1, line + EXCERPT_LINES_AROUND).map((text, i) => ({
       line: first + i,

@@ -89,6 +89,11 @@ export class EventLogIndex {
     return this.#timerByEffect.get(event);
   }
 
+  /** Whether events were left out at a time, so that the absence of one proves nothing. */
+  isOmitted(time: Ms): boolean {
+    return this.list('omitted').some(({ at, until }) => at <= time && time <= until);
+  }
+
   /** Whether the log shows what happens inside a node. */
   canSeeTimers(node: NodeId): boolean {
     return !this.log.gaps.some((gap) => gap.kind === 'summary' || gap.node === node);

@@ -4,9 +4,12 @@ import { SourceMap, type SourceMapPayload } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { StackFrame } from '../../base/event-log.ts';
+import type { Ms } from '../../base/model.ts';
 
 /** Larger than the bundles and maps of libraries. */
 const MAX_FILE_BYTES = 30_000_000;
+/** A checkout writes a source and its build within this time. */
+const MAX_CHECKOUT_TIME_MS: Ms = 2000;
 const MAP_COMMENT = /\/\/# sourceMappingURL=(\S+)\s*$/;
 /** As in `webpack://app/src/client.ts`. */
 const BUNDLER_PREFIX = /^[\w-]+:\/\/[^/]*\//;
@@ -28,7 +31,7 @@ export class SourceReader {
   readonly #texts = new Map<string, string | undefined>();
   readonly #maps = new Map<string, LoadedMap | undefined>();
 
-  /** Stays in the generated file if the original source is neither in the map nor on disk. */
+  /** Stays in the generated file if the source that it was built from is neither in the map nor on disk. */
   read(frame: StackFrame): SourcePosition {
     const generated = { ...frame, file: resolve(frame.file) };
     return (
@@ -45,7 +48,9 @@ export class SourceReader {
     const { sources, sourcesContent, sourceRoot = '' } = loaded.payload;
     const { originalSource: source, originalLine, originalColumn } = entry;
     const path = resolveSource(source, resolve(loaded.folder, sourceRoot));
-    const text = sourcesContent?.[sources.indexOf(source)] ?? this.#readText(path);
+    const text =
+      sourcesContent?.[sources.indexOf(source)] ??
+      (isEditedAfterBuild(path, file) ? undefined : this.#readText(path));
     if (text === undefined) return undefined;
     return { file: path, line: originalLine + 1, column: originalColumn + 1, lines: splitLines(text) };
   }
@@ -81,6 +86,12 @@ function resolveSource(source: string, folder: string): string {
   if (path === source) return resolve(folder, path);
   const candidates = ['.', '..', '../..'].map((parent) => resolve(folder, parent, path));
   return candidates.find((candidate) => existsSync(candidate)) ?? candidates[1]!;
+}
+
+/** The files of a package have the time of their installation, in any order. */
+function isEditedAfterBuild(source: string, generated: string): boolean {
+  const readTime = (path: string): Ms => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  return !generated.includes('node_modules') && readTime(source) > readTime(generated) + MAX_CHECKOUT_TIME_MS;
 }
 
 function readSmallFile(path: string): string | undefined {

@@ -55,6 +55,24 @@ describe.each(['simulated', 'live'])('%s', (mode) => {
     expect(existsSync(join(cwd, 'out', 'latest', eventLog))).toBe(true);
   });
 
+  test('a log line is in the timeline once, and a report follows its connection', () => {
+    const listRows = (name) => result.failures.find(({ row }) => row === name).timeline.rows;
+    const lines = listRows('no-effect').filter(({ category }) => category === 'log');
+    expect(lines.map(({ node, text }) => `${node} ${text}`).sort()).toEqual([
+      'client log: the peer is silent',
+      'server log: the peer is silent',
+    ]);
+    const ofClient = listRows('up-on-connect').filter(
+      ({ node, text }) => node === 'client' && /^(connects|UP)/.test(text),
+    );
+    expect(ofClient.slice(0, 4).map(({ text }) => text)).toEqual([
+      'connects #1',
+      'UP #1',
+      'connects #2',
+      'UP #2',
+    ]);
+  });
+
   test('the healthy subject has no failure, and leaves no event log', () => {
     expect(result.failures.filter(({ row }) => row === 'healthy')).toEqual([]);
     expect(existsSync(join(cwd, 'out', 'latest', 'event-logs', 'healthy.silent.1.jsonl'))).toBe(false);

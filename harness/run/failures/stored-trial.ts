@@ -1,4 +1,5 @@
 /** Shows any trial of a stored run: from its event log if that was kept, and otherwise from a replay. */
+import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import type { TrialEvent } from '../../base/event-log.ts';
 import type { Candidate } from '../../base/model.ts';
@@ -14,6 +15,9 @@ import { TrialReplayer } from '../chaos/replayer.ts';
 const NOT_KEPT_NOTE = 'To keep the event log of a live trial that passes, run it with --keep-logs.';
 const CHANGED_NOTE =
   'A replay went differently, so the code has probably changed since the run. Run the scenario again.';
+
+const REPLAY_NOTE =
+  'This is a replay with the present code. Its connections and traffic are those of the run.';
 
 interface StoredTrial {
   /** The run's directory. */
@@ -32,11 +36,14 @@ export async function loadTrialTimeline(
   const kept = readEventLog(getEventLogPath(liveTrialFolder(folder, { id, candidates }, trial.plan)));
   if (kept) return buildTrialTimeline({ trial, log: kept });
   if (!isInVirtualTime(trial.plan.pattern)) return buildSummaryTimeline(trial, NOT_KEPT_NOTE);
+  const { file } = trial.plan.pattern!;
+  if (file !== undefined && !existsSync(file))
+    return buildSummaryTimeline(trial, `The trial cannot be replayed, because ${file} no longer exists.`);
   const replayer = new TrialReplayer(stop);
   try {
     const replayed = await replayer.replayWithEventLog(trial.plan, false);
     return replayed && isSameTrial(trial, replayed.trial)
-      ? buildTrialTimeline(replayed)
+      ? withNote(buildTrialTimeline(replayed), REPLAY_NOTE)
       : buildSummaryTimeline(trial, CHANGED_NOTE);
   } finally {
     await replayer.close();
@@ -44,13 +51,14 @@ export async function loadTrialTimeline(
 }
 
 function buildSummaryTimeline(trial: RecordedTrial, note: string): SequenceTimeline {
-  const timeline = buildTrialTimeline({ trial, log: buildSummaryLog(trial) });
+  return withNote(buildTrialTimeline({ trial, log: buildSummaryLog(trial) }), note);
+}
+
+function withNote(timeline: SequenceTimeline, note: string): SequenceTimeline {
   return { ...timeline, notes: [...timeline.notes, note] };
 }
 
-/**
- * Compares what happened and how many messages were sent, but no sizes or times, which TLS can move a little.
- */
+/** Compares no times, and no sizes if the simulation has warned that they vary, as with some certificates. */
 function isSameTrial(a: RecordedTrial, b: RecordedTrial): boolean {
   const describeEvent = (event: TrialEvent): unknown =>
     event.kind === 'counts' ? [event.timers, event.messages] : event.kind;
@@ -59,7 +67,9 @@ function isSameTrial(a: RecordedTrial, b: RecordedTrial): boolean {
     // A trace from flatline 0.4.0 has no events.
     a.product?.events && product?.events?.map(describeEvent),
     observations.map(({ opinions }) => opinions[0]?.map(({ state }) => state)),
-    Object.values(traffic).map(({ messages }) => messages),
+    Object.values(traffic).map(({ messages, bytes }) =>
+      a.end.simulationWarnings ? messages : [messages, bytes],
+    ),
   ];
   return isDeepStrictEqual(describe(a), describe(b));
 }

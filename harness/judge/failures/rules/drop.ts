@@ -6,13 +6,17 @@ import {
   type EventLogIndex,
   getConnection,
   getSite,
+  isCausedByInput,
+  isPeriodic,
   type TimerHistory,
   type TimeWindow,
 } from '../log-index.ts';
 import type { RuleContext } from './rule.ts';
 
-/** A timer this short only defers the work of the timer that has set it. */
+/** A timer this short may only defer the work of the timer that has set it. */
 const MAX_DEFERRAL_MS: Ms = 10;
+/** The same holds for a timer with at most this share of the other's delay. A judgement call. */
+const MAX_DEFERRAL_SHARE = 0.25;
 
 export type ClosingCall = TrialEvent & { readonly node: NodeId };
 
@@ -43,14 +47,42 @@ export function listClosingCalls(
   ].sort((a, b) => a.at - b.at);
 }
 
-/** Returns undefined unless a timer made the call. */
+/** Lists what a timer's callback did at one moment. */
+export function listActions(
+  index: EventLogIndex,
+  timer: TimerHistory,
+  kind: 'sent' | 'connect',
+  at: Ms,
+): TrialEvent[] {
+  const moment = { after: at - index.sameMoment, until: at + index.sameMoment };
+  return index
+    .list(kind, timer.set.node, moment)
+    .filter((event) => index.getTriggeringTimer(event) === timer);
+}
+
+/**
+ * Returns the timer that decided to close: the one that closed, or the one whose work it only deferred.
+ * Returns undefined if a message and a short wait could be a ping and its deadline, or a farewell.
+ */
+function findDecidingTimer(index: EventLogIndex, direct: TimerHistory): TimerHistory | undefined {
+  const { set, line, parent } = direct;
+  if (!parent || parent.line === line || set.repeats || set.overflowedDelay !== undefined) return direct;
+  const isShort = set.delay <= Math.max(MAX_DEFERRAL_MS, MAX_DEFERRAL_SHARE * parent.set.delay);
+  if (!isShort || listActions(index, parent, 'connect', set.at).length > 0) return direct;
+  if (set.delay <= 1) return parent;
+  const waitsForInput = index
+    .listTimers(set.node)
+    .some((other) => other.line === line && other.changes.some((change) => isCausedByInput(change)));
+  const messages = listActions(index, parent, 'sent', set.at);
+  if (messages.length === 0) return waitsForInput && set.delay > MAX_DEFERRAL_MS ? direct : parent;
+  return waitsForInput || isPeriodic(parent) ? direct : undefined;
+}
+
+/** Returns undefined unless a known timer made the call. */
 export function findTimedDrop(index: EventLogIndex, call: ClosingCall, peer: NodeId): TimedDrop | undefined {
   const direct = index.getTriggeringTimer(call);
-  if (!direct) return undefined;
-  const { set, parent } = direct;
-  const isDeferral =
-    parent && set.delay <= MAX_DEFERRAL_MS && set.overflowedDelay === undefined && !set.repeats;
-  const timer = isDeferral && parent.line !== direct.line ? parent : direct;
+  const timer = direct && findDecidingTimer(index, direct);
+  if (!timer) return undefined;
   const position = timer.changes.findLastIndex(({ kind, at }) => kind === 'timer-fired' && at <= call.at);
   const fired = timer.changes[position];
   if (!fired) return undefined;

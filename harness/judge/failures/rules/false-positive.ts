@@ -5,7 +5,7 @@ import type { Ms, NodeId } from '../../../base/model.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { isCausedByInput, isPeriodic, isWithin, listFirings, type TimerHistory } from '../log-index.ts';
 import { formatLength, nameConnection, nameNode, nameNodeFirst } from '../wording.ts';
-import { findTimedDrop, listClosingCalls, referToCall, type TimedDrop } from './drop.ts';
+import { findTimedDrop, listActions, listClosingCalls, referToCall, type TimedDrop } from './drop.ts';
 import { explainQuietPeer } from './quiet-peer.ts';
 import {
   applyFirstRule,
@@ -24,6 +24,7 @@ const SHORT_TIMER_SHARE = 0.25;
 const RULES = [
   explainOverflow,
   explainClockStep,
+  explainSecondRetry,
   explainStaleTimer,
   explainUnreadInput,
   explainOverwrittenTimer,
@@ -93,6 +94,25 @@ function explainClockStep(context: RuleContext, drop: TimedDrop): RuleFinding | 
     },
     events: [step.began, read, fired, call],
     call: { site: read.site },
+  };
+}
+
+function explainSecondRetry(context: RuleContext, drop: TimedDrop): RuleFinding | undefined {
+  const { index } = context;
+  const { node, connection, timer, fired, armed, call } = drop;
+  const moment = { after: armed.at - index.sameMoment, until: armed.at + index.sameMoment };
+  const ended = index.list('closed', node, moment).find((closed) => closed.connection !== connection);
+  const [attempt] = listActions(index, timer, 'connect', call.at);
+  if (!ended || !attempt || timer.set.repeats) return undefined;
+  return {
+    diagnosis: {
+      rule: 'duplicate-retry',
+      cause: 'One lost connection led to two attempts to connect.',
+      evidence: `When ${nameConnection(ended.connection)} ended at ${formatTime(context, ended)}, ${nameNode(node)} set ${nameTimer(timer)}. It connected again at ${formatTime(context, fired)}, and closed ${nameConnection(connection)}, which had already replaced the lost one.`,
+      fix: 'Retry from one event only, such as close, or keep a single timer for the next attempt.',
+    },
+    events: [ended, armed, fired, call, attempt],
+    call: { site: timer.set.site },
   };
 }
 
@@ -209,7 +229,9 @@ function explainIgnoredInput(context: RuleContext, drop: TimedDrop): RuleFinding
       rule: 'input-ignored',
       cause: 'A timer closed the connection although data was arriving.',
       evidence: `${nameNodeFirst(node)} started ${nameTimer(timer)} at ${formatTime(context, armed)}. Data then arrived ${count > 1 ? `about ${pluralize(count, 'time')}, last` : 'once,'} ${formatLength(fired.at - last.at)} before the timer fired, and did not stop it.`,
-      fix: 'Count everything that arrives as a sign of life: clear or refresh this timer, or reset what it checks.',
+      fix: isPeriodic(timer)
+        ? 'Reset what this timer checks whenever data arrives. If you do, check its threshold and the unit.'
+        : 'Count everything that arrives as a sign of life: clear or refresh this timer.',
     },
     events: [armed, last, fired, call],
     call: { site: timer.set.site },

@@ -205,11 +205,9 @@ function explainSending(
   const writes = index.list('sent', node, window).filter((sent) => sent.connection === connection);
   const isWithWrite = ({ at }: TrialEvent): boolean =>
     writes.some((sent) => Math.abs(sent.at - at) <= index.sameMoment);
-  // A timer that only sending restarts may just postpone a heartbeat, so a deadline is the better
-  // explanation.
-  const candidates = pending.toSorted(
-    (a, b) => Number(isDeadlineOf(context, b, connection)) - Number(isDeadlineOf(context, a, connection)),
-  );
+  // Beside a deadline, a timer that only sending restarts has another job, such as the next heartbeat.
+  const deadlines = pending.filter((timer) => isDeadlineOf(context, timer, connection));
+  const candidates = deadlines.length > 0 ? deadlines : pending;
   for (const timer of candidates) {
     const postponements = listPostponements(timer, window).filter((restart) => !isCausedByInput(restart));
     const restarts = postponements.slice(0, 50).filter(isWithWrite);
@@ -270,6 +268,7 @@ function explainIdleDeadline(
   const parents = new Set(index.listTimers(node).map(({ parent }) => parent));
   for (const fired of index.list('timer-fired', node, window)) {
     const timer = index.getChangedTimer(fired);
+    if (index.isOmitted(fired.at)) continue;
     if (!timer || timer.set.repeats || senders.has(timer) || parents.has(timer)) continue;
     if (timer.set.delay < context.timeout / 2 || !isDeadlineOf(context, timer, connection)) continue;
     return {

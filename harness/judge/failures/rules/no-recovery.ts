@@ -109,16 +109,22 @@ function explainEndOfAttempts(context: RuleContext, { client, closed, at }: Outa
   if (!closed || at - closed.at < interval + timeout) return undefined;
   const attempts = index.list('connect', client, { after: -Infinity, until: at });
   const dialers = attempts.flatMap((attempt) => index.getTriggeringTimer(attempt) ?? []);
-  const retry = index
-    .listTimers(client)
-    .find((timer) => findArming(timer, at) && dialers.some(({ line }) => line === timer.line));
+  const pending = index.listTimers(client).filter((timer) => findArming(timer, at));
+  const setAtClose = pending.filter(
+    ({ set }) => !set.repeats && Math.abs(set.at - closed.at) <= index.sameMoment,
+  );
+  // Before the first retry, no line is known to dial.
+  const retry =
+    dialers.length === 0 && setAtClose.length === 1
+      ? setAtClose[0]
+      : pending.find((timer) => dialers.some(({ line }) => line === timer.line));
   if (retry)
     return {
       diagnosis: {
         rule: 'backoff-too-long',
         cause: 'The next attempt to connect comes too late.',
         evidence: `At ${formatTime(context, retry.set)}, ${nameNode(client)} set ${nameTimer(retry)} to retry after ${formatLength(retry.set.delay)}.`,
-        fix: 'Limit the backoff, and reset it when a connection has come up.',
+        fix: 'Check the unit of the delay, limit the backoff, and reset it when a connection has come up.',
       },
       events: [closed, retry.set],
       call: { site: retry.set.site },

@@ -85,7 +85,9 @@ function withFailureRow(
 ): readonly RowDraft[] {
   const { kind, node, peer, at } = symptom;
   const texts = {
-    'missed-detection': reportsConnections ? 'FAILS: is still up' : `FAILS: still trusts ${peer}`,
+    'missed-detection': reportsConnections
+      ? `FAILS: has not given ${peer} up`
+      : `FAILS: still trusts ${peer}`,
     'no-recovery': reportsConnections ? 'FAILS: has no connection' : `FAILS: still suspects ${peer}`,
     'false-positive': `FAILS: suspects ${peer}`,
     error: 'FAILS: the trial ends with an error',

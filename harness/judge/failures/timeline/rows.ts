@@ -269,7 +269,8 @@ export class RowBuilder {
     const { delay, repeats, overflowedDelay, site } = timer.set;
     const length =
       overflowedDelay === undefined ? formatLength(delay) : `${overflowedDelay} ms, which overflows`;
-    const place = this.#locator.format({ site });
+    const isOwnCall = event.kind === 'timer-refreshed' && event.site !== undefined;
+    const place = this.#locator.format({ site: isOwnCall ? event.site : site });
     return this.#createRow(
       event,
       'timer',

@@ -107,22 +107,39 @@ function watchInput(probe: ProgramProbe): void {
   subscribe('net.server.socket', (message) => void readSocketPorts((message as { socket: Socket }).socket));
 }
 
-/** The standard streams of a role are files, so they write through `node:fs`, as fast loggers do. */
+/** Watches the standard streams, and `node:fs`, through which fast loggers write. */
 function watchOutput(probe: ProgramProbe): void {
   const partialLines = new Map<unknown, string>();
-  for (const name of ['write', 'writeSync'] as const) {
-    const original = fs[name];
+  let isWriting = false;
+  const watch = (target: object, name: string, locate: (values: unknown[]) => unknown[]): void => {
+    const original = Reflect.get(target, name) as (...values: unknown[]) => unknown;
     const watched = (...values: unknown[]): unknown => {
-      const [descriptor, data] = values;
-      if (OUTPUT_DESCRIPTORS.includes(descriptor) && (typeof data === 'string' || Buffer.isBuffer(data))) {
-        const lines = `${partialLines.get(descriptor) ?? ''}${data.toString()}`.split(/\r?\n/);
-        partialLines.set(descriptor, lines.pop()!);
-        for (const text of lines) probe.record({ kind: 'log', text });
+      const [descriptor, data] = locate(values);
+      const isText = typeof data === 'string' || Buffer.isBuffer(data);
+      // A stream may write through `node:fs` in turn.
+      if (isWriting || !isText || !OUTPUT_DESCRIPTORS.includes(descriptor))
+        return Reflect.apply(original, target, values);
+      const lines = `${partialLines.get(descriptor) ?? ''}${data.toString()}`.split(/\r?\n/);
+      partialLines.set(descriptor, lines.pop()!);
+      for (const text of lines) probe.record({ kind: 'log', text });
+      isWriting = true;
+      try {
+        return Reflect.apply(original, target, values);
+      } finally {
+        isWriting = false;
       }
-      return Reflect.apply(original, fs, values);
     };
     // `util.promisify` reads a symbol of the original.
-    Reflect.set(fs, name, Object.setPrototypeOf(watched, original));
-  }
+    Reflect.set(target, name, Object.setPrototypeOf(watched, original));
+  };
+  for (const stream of [process.stdout, process.stderr])
+    watch(stream, '_write', ([data]) => [stream.fd, data]);
+  for (const name of ['write', 'writeSync']) watch(fs, name, selectWrittenData);
   syncBuiltinESMExports();
+}
+
+/** Returns the descriptor and the data of a call of `fs.write`, which may write only a part of a buffer. */
+function selectWrittenData([descriptor, data, offset, length]: unknown[]): unknown[] {
+  if (!Buffer.isBuffer(data) || typeof offset !== 'number') return [descriptor, data];
+  return [descriptor, data.subarray(offset, typeof length === 'number' ? offset + length : undefined)];
 }

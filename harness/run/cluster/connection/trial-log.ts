@@ -10,13 +10,18 @@ import { readHostTime } from './host-time.ts';
 import type { ConnectionNetwork } from './network.ts';
 import { getTestedSystem } from './tested-system.ts';
 
+interface ProgramBatch {
+  readonly node: NodeId;
+  readonly observations: readonly ProgramObservation[];
+}
+
 export class LiveTrialLog {
   readonly recorder: EventRecorder;
   readonly #network: ConnectionNetwork;
   readonly #createdAt = readHostTime();
   readonly #lock = new Semaphore(1);
   /** The events of programs wait until the relays have reported the connections that they refer to. */
-  readonly #waiting: { readonly node: NodeId; readonly observations: readonly ProgramObservation[] }[] = [];
+  readonly #waiting: ProgramBatch[] = [];
 
   constructor(plan: TrialPlan, network: ConnectionNetwork) {
     this.recorder = new EventRecorder(plan, 'live');
@@ -38,10 +43,13 @@ export class LiveTrialLog {
   collect(): Promise<void> {
     return this.#lock.use(1, async () => {
       const batches = this.#waiting.splice(0);
-      const ofNetwork = (await this.#network.takeObservations()).map((observation) => ({
-        at: observation.at,
-        add: () => this.recorder.addNetworkEvent(observation),
-      }));
+      const firstUses = findFirstUsesOfPorts(batches);
+      const ofNetwork = (await this.#network.takeObservations()).map((observation) => {
+        // A program can use a new connection before the relay's thread has heard of it.
+        const usedAt = firstUses.get(`${observation.node} ${observation.port}`) ?? Infinity;
+        const at = Math.min(observation.at, usedAt);
+        return { at, add: () => this.recorder.addNetworkEvent({ ...observation, at }) };
+      });
       const ofPrograms = batches.flatMap(({ node, observations }) =>
         observations.map((observation) => ({
           at: observation.at,
@@ -62,4 +70,16 @@ export class LiveTrialLog {
     writeSummaryEvents(folder, this.recorder.buildSummary(origin));
     writeEventLog(getEventLogPath(folder), this.recorder.buildLog(origin));
   }
+}
+
+/** Returns when each node first used each port, by `node port`. */
+function findFirstUsesOfPorts(batches: readonly ProgramBatch[]): Map<string, Ms> {
+  const uses = batches.flatMap(({ node, observations }) =>
+    observations.flatMap(({ at, ports = [], trigger }) =>
+      [...ports, ...(trigger?.kind === 'input' ? trigger.ports : [])].map(
+        (port) => [`${node} ${port}`, at] as const,
+      ),
+    ),
+  );
+  return new Map(uses.reverse());
 }

@@ -179,9 +179,11 @@ export class EventRecorder {
   }
 }
 
-/** The events of a live trial arrive in batches from several sources. */
+/**
+ * The events of a live trial arrive in batches. A fault is recorded only after it has had its first effects.
+ */
 function sortByTime(events: readonly TrialEvent[]): TrialEvent[] {
-  return events.toSorted((a, b) => a.at - b.at);
+  return events.toSorted((a, b) => a.at - b.at || Number('fault' in b) - Number('fault' in a));
 }
 
 /** Thins the list whenever it has doubled, so that the cost per event stays constant. */
