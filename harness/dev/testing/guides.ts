@@ -34,9 +34,12 @@ export function readGuideText(guide: string): string {
  */
 export function extractGuideExampleFiles(guide: string): Record<string, string> {
   const blocks = readGuideText(guide).matchAll(
-    /^```\w+\n(?:#|\/\/) (\S+\.(?:yaml|ts|js|conf|py|log))\n([\s\S]*?)^```$/gm,
+    /^```\w+\n(?:#|\/\/) (\S+\.(?:yaml|ts|m?js|conf|py|log))\n([\s\S]*?)^```$/gm,
   );
-  return Object.fromEntries([...blocks].map(([, file, content]) => [file!, content!]));
+  // A script keeps its first line, so that its line numbers are those that a reader gets.
+  const toText = (file: string, content: string): string =>
+    /\.m?js$/.test(file) ? `// ${file}\n${content}` : content;
+  return Object.fromEntries([...blocks].map(([, file, content]) => [file!, toText(file!, content!)]));
 }
 
 /** Creates a temporary project that contains the example files of a guide, and returns its directory. */

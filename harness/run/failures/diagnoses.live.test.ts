@@ -11,6 +11,8 @@ const HEALTHY = readFileSync(
   'utf8',
 );
 const HEALTHY_PROJECT = { name: 'healthy', scenario: 'silent', edits: [] };
+/** A run shows at most 30 failures. */
+const PROJECTS_PER_RUN = 24;
 
 const root = mkdtempSync(join(tmpdir(), 'flatline-diagnoses-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
@@ -29,34 +31,40 @@ function writeProject(cwd, { name, scenario, edits }) {
 
 describe.each(['simulated', 'live'])('%s', (mode) => {
   const bugs = PLANTED_BUGS.filter(({ isSimulatedOnly }) => mode === 'simulated' || !isSimulatedOnly);
-  const cwd = mkdtempSync(join(root, 'run-'));
-  let result: ReturnType<typeof readLatestResult>;
+  const failures = [];
+  /** The directory of the run, by the name of a project. */
+  const folders = new Map();
   beforeAll(async () => {
-    const projects = [HEALTHY_PROJECT, ...bugs].map((bug) => writeProject(cwd, bug));
-    writeFileSync(join(cwd, 'flatline.config.mjs'), `export default ${JSON.stringify({ projects })};`);
-    const flags = ['--config', 'flatline.config.mjs', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
-    const { exitCode, stderr } = await spawnFlatline(
-      ['run', ...flags, ...(mode === 'live' ? [] : ['--simulate'])],
-      { cwd },
-    );
-    expect(exitCode, stderr).toBe(1);
-    result = readLatestResult(cwd);
+    const subjects = [HEALTHY_PROJECT, ...bugs];
+    for (let first = 0; first < subjects.length; first += PROJECTS_PER_RUN) {
+      const cwd = mkdtempSync(join(root, 'run-'));
+      const projects = subjects.slice(first, first + PROJECTS_PER_RUN).map((bug) => writeProject(cwd, bug));
+      writeFileSync(join(cwd, 'flatline.config.mjs'), `export default ${JSON.stringify({ projects })};`);
+      const flags = ['--config', 'flatline.config.mjs', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
+      const { exitCode, stderr } = await spawnFlatline(
+        ['run', ...flags, ...(mode === 'live' ? [] : ['--simulate'])],
+        { cwd },
+      );
+      expect(exitCode, stderr).toBe(1);
+      failures.push(...readLatestResult(cwd).failures);
+      for (const { name } of projects) folders.set(name, join(cwd, 'out', 'latest'));
+    }
   });
 
   test.each(bugs)('$name', ({ name, rule, line }) => {
-    const failures = result.failures.filter(({ row }) => row === name);
-    expect([...new Set(failures.map(({ diagnosis }) => diagnosis?.rule))]).toEqual([rule]);
-    const [{ location, timeline, eventLog }] = failures;
+    const own = failures.filter(({ row }) => row === name);
+    expect([...new Set(own.map(({ diagnosis }) => diagnosis?.rule))]).toEqual([rule]);
+    const [{ location, timeline, eventLog }] = own;
     expect(location.file).toBe(`${name}.mjs`);
     expect(location.excerpt.find((shown) => shown.line === location.line).text).toContain(line);
     const shown = timeline.rows.filter(({ emphasis }) => emphasis === 'evidence' || emphasis === 'key');
     expect(shown.length).toBeLessThanOrEqual(12);
     expect(timeline).toMatchObject({ mode });
-    expect(existsSync(join(cwd, 'out', 'latest', eventLog))).toBe(true);
+    expect(existsSync(join(folders.get(name), eventLog))).toBe(true);
   });
 
   test('a log line is in the timeline once, and a report follows its connection', () => {
-    const listRows = (name) => result.failures.find(({ row }) => row === name).timeline.rows;
+    const listRows = (name) => failures.find(({ row }) => row === name).timeline.rows;
     const lines = listRows('no-effect').filter(({ category }) => category === 'log');
     expect(lines.map(({ node, text }) => `${node} ${text}`).sort()).toEqual([
       'client log: the peer is silent',
@@ -74,7 +82,7 @@ describe.each(['simulated', 'live'])('%s', (mode) => {
   });
 
   test('the healthy subject has no failure, and leaves no event log', () => {
-    expect(result.failures.filter(({ row }) => row === 'healthy')).toEqual([]);
-    expect(existsSync(join(cwd, 'out', 'latest', 'event-logs', 'healthy.silent.1.jsonl'))).toBe(false);
+    expect(failures.filter(({ row }) => row === 'healthy')).toEqual([]);
+    expect(existsSync(join(folders.get('healthy'), 'event-logs', 'healthy.silent.1.jsonl'))).toBe(false);
   });
 });
