@@ -1,4 +1,5 @@
 /** States the result of a run that only checks the rules of a chaos search. */
+import { isChaosRule } from '../harness/base/model.ts';
 import type { Finding } from '../harness/base/result/findings.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import { sumBy } from '../harness/base/stats/arrays.ts';
@@ -8,7 +9,9 @@ import { pluralize } from '../harness/base/util/text.ts';
 export function isChaosRun({ scenarios }: Pick<Result, 'scenarios'>): boolean {
   return (
     scenarios.length > 0 &&
-    scenarios.every(({ invalid, checks }) => invalid.length === 0 && checks.some(({ rule }) => rule))
+    scenarios.every(
+      ({ invalid, checks }) => invalid.length === 0 && checks.some(({ rule }) => isChaosRule(rule)),
+    )
   );
 }
 

@@ -16,7 +16,7 @@ phases:
     faults:
       # A leftover timer does harm only while a ping is under way, so the new connection is slow.
       # The handshake is spared: a library's time limit for connecting does not grow with `timeout`.
-      - { fault: latency, delay: 0.3 timeout, at: 0.25 promise }
+      - { fault: latency, delay: 0.3 timeout, at: 0.25 promise, whileUp: true }
     expect:
       - trusted: { nodes: all, within: 5 promise }
   - name: silent-again

@@ -27,7 +27,7 @@ phases:
   - name: recovery
     for: 5.5 promise
     faults:
-      - { fault: latency, delay: 0.3 timeout }
+      - { fault: latency, delay: 0.3 timeout, whileUp: true }
     expect:
       - trusted: { nodes: all, within: 5 promise }
 thresholds:

@@ -7,4 +7,4 @@ faults:
   - { fault: partition, kind: drop }
 expect:
   - suspected: { nodes: all, within: 5 promise }
-  - { suspected: { nodes: all, within: 2 promise }, level: warn }
+  - { suspected: { nodes: all, within: 1.5 promise }, level: warn }

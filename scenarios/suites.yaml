@@ -51,7 +51,7 @@ scale:
   description: Detection time and traffic in clusters of 10 to 10,000 nodes (--simulate).
   scenarios: [one-crash, crash-of-100, crash-of-1000, crash-of-10000]
 connection:
-  description: The heartbeat of your own server and client, under silence, traffic, stalls, clock steps and resets (--system with a connection system).
+  description: The heartbeat of your own server and client, under silence, traffic, stalls, clock steps, resets and outages (--system with a connection system).
   scenarios:
     - idle
     - only-sends
@@ -71,3 +71,17 @@ connection:
     - clock-back
     - reset-mid-ping
     - reconnect
+    - server-restart
+    - long-outage
+    - no-answer
+    - accept-and-close
+    - nat
+    - fifty-reconnects
+    - many-clients
+    - handshake-steps
+    - heartbeat-steps
+    - reconnect-steps
+    - client-close
+    - server-close
+    - close-steps
+    - day

@@ -90,6 +90,23 @@ export function getSendingNode(effect: FaultEffect): NodeId | undefined {
   return effect.kind === 'traffic' ? effect.node : undefined;
 }
 
+/** Returns the node whose own close() an effect calls, or undefined for other effects. */
+export function getClosedNode(effect: FaultEffect): NodeId | undefined {
+  return effect.kind === 'down' && effect.callsClose ? effect.node : undefined;
+}
+
+/** Returns how long a node has to shut down before it is killed. */
+export function getGracePeriod(effect: FaultEffect): Ms {
+  return effect.kind === 'down' ? (effect.grace ?? 0) : 0;
+}
+
+/** Whether an effect leaves the open connections of its links silent for good, and sends no FIN or RST. */
+export function silencesOpenConnections(effect: FaultEffect): boolean {
+  const action = targetsLinks(effect) ? effect.impairment.middlebox : undefined;
+  const how = action?.does === 'truncate' ? action.ending : action?.does;
+  return how === 'forget' || how === 'hang';
+}
+
 /** Returns the step of a node's wall clock, or undefined for other effects. */
 export function getWallClockStep(
   effect: FaultEffect,
@@ -142,11 +159,14 @@ export function getLossProbability({
   jitter,
   rate,
   draws,
+  middlebox,
+  whileUp,
   ...others
 }: LinkImpairment): number {
   // This fails to compile if `LinkImpairment` gains a field that is not considered here.
   others satisfies Record<string, never>;
-  return cut === 'drop' || cut === 'refuse' || reset ? 1 : loss;
+  const isTakenOver = middlebox?.does === 'close' || middlebox?.does === 'hang';
+  return cut === 'drop' || cut === 'refuse' || reset || isTakenOver ? 1 : loss;
 }
 
 /**

@@ -129,9 +129,18 @@ export type NodeEvent = { readonly node: NodeId } & (
   /** A node of a cluster has logged a new opinion of a peer. */
   | { readonly kind: 'suspects' | 'trusts'; readonly peer: NodeId }
   /**
-   * The node's pending timers, and what it has sent since the trial began. `timers` is absent for a command.
+   * The node's pending timers, how many of them repeat, and what it has sent since the trial began. The
+   * timers of a command are not known.
    */
-  | { readonly kind: 'counts'; readonly timers?: number; readonly messages: number; readonly bytes: number }
+  | {
+      readonly kind: 'counts';
+      readonly timers?: number;
+      readonly intervals?: number;
+      /** How often the node's latest process has called `up()`. */
+      readonly upCalls: number;
+      readonly messages: number;
+      readonly bytes: number;
+    }
 );
 
 interface FaultChangeEvent {

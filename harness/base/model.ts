@@ -249,7 +249,10 @@ export type ClusterCapability =
   | 'slow'
   | 'clock'
   | 'wall-clock'
-  | 'traffic';
+  | 'traffic'
+  | 'middlebox'
+  | 'while-up'
+  | 'close-call';
 
 // Section 3: faults, and their effects on nodes and links.
 
@@ -270,7 +273,23 @@ export interface LinkImpairment {
   readonly reset?: true;
   /** Random delays and duplicates, drawn independently for each heartbeat. The delays add up. */
   readonly draws?: readonly RandomImpairment[];
+  readonly middlebox?: MiddleboxAction;
+  /** Set if the impairment applies only while the client of the link has reported a connection as up. */
+  readonly whileUp?: true;
 }
+
+/** What a load balancer, a proxy or a NAT does to TCP connections. None that it has touched works again. */
+export type MiddleboxAction =
+  /** Takes over open and new connections. `close` sends a FIN, and `hang` only acknowledges data. */
+  | { readonly does: 'close' | 'hang' }
+  /** Drops all further packets of the connections that are open. */
+  | { readonly does: 'forget' }
+  /** Forgets each connection that has carried no packet for `idle`. */
+  | { readonly does: 'expire'; readonly idle: Ms }
+  /** Delivers half of the next message, and then ends the open connections. */
+  | { readonly does: 'truncate'; readonly ending: ConnectionEnding };
+
+export type ConnectionEnding = 'reset' | 'close' | 'forget';
 
 /**
  * How a partition treats heartbeats: `drop` loses them, `hold` delivers them in a burst after the heal, and
@@ -303,7 +322,8 @@ export type FaultEffect =
   /**
    * The node crashes. The crash comes up to one heartbeat interval later than planned, unless `exact` is set.
    * Peers see the node's sockets close, unless `silent` makes the crash a host failure. If `grace` is set,
-   * the node is first asked to shut down, and is killed after that much time.
+   * the node is first asked to shut down, and is killed after that much time. It is asked with SIGTERM, or
+   * with `callsClose`, by a call of the function that its `client` or `server` has returned.
    */
   | {
       readonly kind: 'down';
@@ -311,6 +331,7 @@ export type FaultEffect =
       readonly exact?: true;
       readonly silent?: true;
       readonly grace?: Ms;
+      readonly callsClose?: true;
     }
   /** With `asleep`, the node's monotonic clock and its network stop too. */
   | { readonly kind: 'paused'; readonly node: NodeId; readonly asleep?: true }
@@ -429,6 +450,9 @@ export interface ScenarioBody {
   readonly patience?: readonly Ms[] | undefined;
   /** The interval between the writes of each of these clients, unless it is the default. */
   readonly pace?: Ms | undefined;
+  /** The number of clients of a connection system, in place of its own. Only the clients then watch. */
+  readonly clients?: number | undefined;
+  readonly simulatedOnly?: boolean | undefined;
   readonly background: FaultSpec[];
   readonly phases: readonly {
     readonly name: string;
@@ -448,6 +472,7 @@ export interface ScenarioBody {
         readonly recovery?: Ms | undefined;
         readonly kinds?: readonly string[] | undefined;
         readonly trial?: number | undefined;
+        readonly aim?: AimTarget | undefined;
       }
     | undefined;
   readonly trials: number;
@@ -459,6 +484,11 @@ export interface ScenarioBody {
   readonly lateness: number;
   readonly delivery: { readonly tolerance: number };
 }
+
+/**
+ * The exchange at whose steps a search aims its faults. For `close`, the fault is the client's own close().
+ */
+export type AimTarget = 'handshake' | 'heartbeat' | 'reconnect' | 'close';
 
 interface ExpectedOpinion {
   nodes: string | string[];
@@ -581,8 +611,8 @@ export interface Expectation {
   readonly level: 'fail' | 'warn';
   /** Set if the times are those of one configuration of a sweep: the label of that configuration. */
   readonly configuration?: string;
-  /** Set for a rule of a chaos search, which takes its nodes and times from the faults of each trial. */
-  readonly rule?: ChaosRule;
+  /** Set for a rule, which takes its nodes and times from the faults of each trial. */
+  readonly rule?: TrialRule;
   /** The key path of the expectation in the scenario file. */
   readonly path: readonly (string | number)[];
 }
@@ -597,6 +627,36 @@ export interface ChaosBounds {
 export interface ChaosRule {
   readonly name: 'detection' | 'recovery' | 'stability';
   readonly bounds: ChaosBounds;
+}
+
+export const CONNECTION_RULE_NAMES = [
+  'no-crash',
+  'no-collateral-damage',
+  'no-dead-connection',
+  'one-connection',
+  'no-leak',
+  'no-storm',
+  'stays-closed',
+  'clean-shutdown',
+  'idle-traffic',
+  'retry-jitter',
+] as const;
+
+/** A rule on what the programs of a connection system do. It holds in every scenario. */
+export interface ConnectionRule {
+  readonly name: (typeof CONNECTION_RULE_NAMES)[number];
+}
+
+export type TrialRule = ChaosRule | ConnectionRule;
+
+export function isChaosRule<Rule extends TrialRule>(rule: Rule | undefined): rule is Rule & ChaosRule {
+  return rule !== undefined && 'bounds' in rule;
+}
+
+export function isConnectionRule<Rule extends TrialRule>(
+  rule: Rule | undefined,
+): rule is Rule & ConnectionRule {
+  return rule !== undefined && !isChaosRule(rule);
 }
 
 /**

@@ -1,9 +1,11 @@
 /**
  * Merges shards, or runs of different scenarios, into one run: joins their traces and scores them together.
  */
+
 import { existsSync, rmSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import {
+  CONNECTION_RULE_NAMES,
   type EarlyStop,
   getReportedOrigin,
   type PlannedScenario,
@@ -32,6 +34,7 @@ import { mergeShrunkFailures } from './chaos/shrunk.ts';
 import { runTrialsInRounds } from './cluster/trials.ts';
 import { decideExitCode, findRunError } from './exit-code.ts';
 import { mergeFailures, repeatsShrunkFailure } from './failures/merge-failures.ts';
+import { toKnownRuleEntry } from './known-failures.ts';
 import { measureOverhead } from './measure-overhead.ts';
 import { findRunsToMerge, loadRecordedScenarios, NO_RESULT_MESSAGE, type RunToMerge } from './recover.ts';
 import type { RunOutcome } from './request.ts';
@@ -57,6 +60,7 @@ interface MergedScenario {
   readonly planned: PlannedScenario;
   readonly traces: readonly string[];
   readonly isKnownFailure: boolean;
+  readonly knownRules: readonly string[];
 }
 
 /**
@@ -74,6 +78,9 @@ export async function mergeRuns({ folders, out, name, stop, say }: MergeRequest)
     .map((trace) => ({ ...trace, mine: true }));
   const knownFailures = [
     ...merged.filter(({ isKnownFailure }) => isKnownFailure).map(({ planned }) => planned.id),
+    ...merged.flatMap(({ knownRules, planned }) =>
+      knownRules.map((rule) => toKnownRuleEntry(planned.id, rule)),
+    ),
     ...traces.map(({ id }) => id).filter((id) => isListedAsKnownFailure(parts, id)),
   ];
   const run = createRunFolder(out, new Date(), name);
@@ -169,6 +176,9 @@ function mergeScenarios(group: RunGroup): MergedScenario[] {
         planned: withLocalDetectors({ ...first.planned, trials, planOf }, manifest, directories),
         traces: recordedParts.map(({ trace }) => trace),
         isKnownFailure: isListedAsKnownFailure(group, manifest.id),
+        knownRules: CONNECTION_RULE_NAMES.filter((rule) =>
+          isListedAsKnownFailure(group, toKnownRuleEntry(manifest.id, rule)),
+        ),
       },
     ];
   });

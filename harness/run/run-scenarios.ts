@@ -123,6 +123,11 @@ async function runBatch(
 /** Returns undefined unless the scenario is a chaos search on programs in virtual time. */
 async function prepareAiming(planned: PlannedScenario): Promise<FailingVariantSearch | undefined> {
   if (!planned.chaos || !runsInVirtualTime(planned)) return undefined;
+  const target = planned.scenario.chaos!.aim;
+  if (target) {
+    const { createStepSearch } = await import('./chaos/steps.ts');
+    return createStepSearch(planned, planned.chaos, target);
+  }
   const { createAimedSearch } = await import('./chaos/aim.ts');
   return createAimedSearch(planned, planned.chaos);
 }

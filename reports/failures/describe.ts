@@ -1,4 +1,5 @@
 /** Words a failure's title, evidence and commands, the same way in every format. */
+import { isConnectionRule } from '../../harness/base/model.ts';
 import type { CheckResult } from '../../harness/base/result/checks.ts';
 import type { Failure } from '../../harness/base/result/failure.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
@@ -50,10 +51,36 @@ export function listDiagnosisFacts(
       ['cause', diagnosis.cause],
       ['evidence', diagnosis.evidence],
       ['fix', diagnosis.fix],
+      ...listStackFacts(failure),
     ];
-  // A hint is about the scenario's checks, which an error did not reach.
-  const hint = symptom.kind === 'error' ? undefined : formatHint(getFailureScenario(result, failure));
-  return hint === undefined ? [] : [['hint', hint]];
+  // A hint is about the scenario's own checks.
+  const hint =
+    symptom.kind === 'error' || symptom.kind === 'defect'
+      ? undefined
+      : formatHint(getFailureScenario(result, failure));
+  return hint === undefined ? listStackFacts(failure) : [['hint', hint]];
+}
+
+function listStackFacts({ stack = [] }: Failure): LabelledValue[] {
+  return stack.map((text, i) => [i === 0 ? 'stack' : '', { text, code: true }]);
+}
+
+/** Says how to accept a violated rule, or a limit on attempts, which may both be intended. */
+function listAcceptanceFacts(result: Result, failure: Failure): LabelledValue[] {
+  if (failure.level === 'warn') return [];
+  const names = result.scenarios.flatMap(({ id, name, checks }) =>
+    checks
+      .filter(({ row, condition }) =>
+        failure.checks.some((own) => own.scenario === id && own.row === row && own.condition === condition),
+      )
+      .map(({ rule }) =>
+        isConnectionRule(rule) ? { name: rule.name, isRule: true } : { name, isRule: false },
+      ),
+  );
+  const isLimit = failure.diagnosis?.rule === 'no-further-attempt';
+  if (names.length === 0 || !(isLimit || names.every(({ isRule }) => isRule))) return [];
+  const text = `--known-failures ${[...new Set(names.map(({ name }) => name))].join(',')}`;
+  return [['if intended', { text, code: true }]];
 }
 
 /** Lists the violated checks of the scenario that is shown, and names the other scenarios. */
@@ -98,7 +125,11 @@ export function listShrinkFacts({ shrunk = [] }: Result, failure: Failure): Labe
   return entry ? [['shrunk', describeReduction(entry)], ...listShrunkFaults(entry)] : [];
 }
 
-export function listFailureCommands({ shrunk = [] }: Result, failure: Failure): LabelledValue[] {
-  const entry = failure.shrunk === undefined ? undefined : shrunk[failure.shrunk];
-  return [['reproduce', { text: failure.reproduce, code: true }], ...(entry ? listLiveReplay(entry) : [])];
+export function listFailureCommands(result: Result, failure: Failure): LabelledValue[] {
+  const entry = failure.shrunk === undefined ? undefined : result.shrunk?.[failure.shrunk];
+  return [
+    ['reproduce', { text: failure.reproduce, code: true }],
+    ...(entry ? listLiveReplay(entry) : []),
+    ...listAcceptanceFacts(result, failure),
+  ];
 }

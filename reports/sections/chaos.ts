@@ -1,5 +1,5 @@
 /** The opening section of a run that only checks the rules of a chaos search. */
-import type { ChaosRule } from '../../harness/base/model.ts';
+import { type ChaosRule, isChaosRule } from '../../harness/base/model.ts';
 import type { CheckResult } from '../../harness/base/result/checks.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { formatDurationExact } from '../../harness/base/util/format-time.ts';
@@ -19,6 +19,7 @@ import {
 import { buildReliabilityNotes } from '../trust.ts';
 import { buildFailedCheckBlocks } from './failed-checks.ts';
 import { buildFailureBlocks } from './failures.ts';
+import { buildHeldRuleBlocks } from './held-rules.ts';
 import { buildFixedFailureBlocks, buildKnownFailureBlocks } from './known-failures.ts';
 import { buildSkippedScenarioBlocks } from './skipped.ts';
 
@@ -35,6 +36,7 @@ export function buildChaosSection(result: Result): ReportSection {
       ...buildFailureBlocks(result),
       ...buildUnexplainedRuleBlocks(result),
       buildRuleTable(result),
+      ...buildHeldRuleBlocks(result),
       ...buildChaosRemarks(result),
       ...buildSkippedScenarioBlocks(result),
     ],
@@ -75,7 +77,7 @@ function omitExpectedWarnings(scenario: ScenarioResult): ScenarioResult {
 
 export function buildRuleTable({ scenarios }: Result): TableBlock {
   const rows = scenarios.flatMap(({ title, checks }) => {
-    const rules = checks.filter(({ rule }) => rule);
+    const rules = checks.filter(({ rule }) => isChaosRule(rule));
     return [...Map.groupBy(rules, ({ row }) => row)].map(
       ([label, own]): RuleRow => ({
         name: scenarios.length > 1 ? `${title} › ${label}` : label,
@@ -109,6 +111,6 @@ function defineVerdictColumn(name: ChaosRule['name']): ColumnDefinition<RuleRow>
 function defineBoundColumn(name: keyof ChaosRule['bounds']): ColumnDefinition<RuleRow> {
   return defineNumberColumn('within', ({ checks }) => {
     const rule = checks.find((check) => check.rule!.name === name)?.rule;
-    return rule ? formatDurationExact(rule.bounds[name]) : '';
+    return isChaosRule(rule) ? formatDurationExact(rule.bounds[name]) : '';
   });
 }

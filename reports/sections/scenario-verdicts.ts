@@ -11,6 +11,7 @@ import { listScenarioVerdicts, type ScenarioVerdict, VERDICT_TONES } from '../sc
 import { buildReliabilityNotes } from '../trust.ts';
 import { buildConnectionMeasurementBlocks } from './connection-measurements.ts';
 import { buildFailureBlocks } from './failures.ts';
+import { buildHeldRuleBlocks } from './held-rules.ts';
 import { buildFixedFailureBlocks } from './known-failures.ts';
 import { buildSkippedScenarioBlocks } from './skipped.ts';
 
@@ -35,6 +36,7 @@ export function buildVerdictListBlocks(run: Result): ReportBlock[] {
   return [
     ...(facts.length > 0 ? [verdictList] : []),
     ...(isSingleConnectionRun(result) ? buildConnectionMeasurementBlocks(result) : []),
+    ...buildHeldRuleBlocks(result),
     ...buildScenarioRemarks(result),
     ...buildSkippedScenarioBlocks(result),
     ...buildReproduceBlock(notPassed),

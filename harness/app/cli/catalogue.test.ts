@@ -10,7 +10,14 @@ test('marks the faults that need --simulate or --system', async () => {
   const faults = (await buildCatalogue()).find(({ name }) => name === 'faults')!.items;
   const marked = (mark: string): string[] =>
     faults.filter(({ description }) => description.endsWith(mark)).map(({ name }) => name);
-  expect(marked('(--system only)')).toEqual(['kill-process', 'traffic']);
+  expect(marked('(--system only)')).toEqual([
+    'close',
+    'hang',
+    'forget',
+    'truncate',
+    'kill-process',
+    'traffic',
+  ]);
   expect(marked('(--simulate only)')).toEqual(['duplicate', 'reorder', 'slow', 'clock-drift', 'clock-jump']);
 });
 

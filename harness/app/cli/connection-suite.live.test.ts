@@ -40,7 +40,7 @@ test('a healthy heartbeat passes every scenario, and each bug fails its own', as
   expect(exitCode, stderr).toBe(1);
   const { scenarios } = readLatestResult(cwd);
   const healthy = scenarios.filter(({ project }) => project === 'healthy');
-  expect(healthy.map(({ state }) => state)).toEqual(Array(18).fill('complete'));
+  expect(healthy.map(({ state }) => state)).toEqual(Array(19).fill('complete'));
   const failed = scenarios.filter(({ checks }) =>
     checks.some(({ level, verdict }) => level === 'fail' && verdict === 'fail'),
   );

@@ -76,7 +76,9 @@ describe('explain', () => {
     // Give each fault its own phase, because some faults cannot be active together.
     const phases = entries.map((entry, i) => `  - { name: p${i}, for: 20s, faults: [${entry.slice(2)}] }\n`);
     // Skip the faults that need a persistent connection or a real system.
-    const oneshot = phases.filter((phase) => !/bandwidth|kill-process|traffic/.test(phase));
+    const oneshot = phases.filter(
+      (phase) => !/bandwidth|kill-process|traffic|close|hang|forget|truncate/.test(phase),
+    );
     writeFileSync(join(cwd, 'all.yaml'), `phases:\n${oneshot.join('')}`);
     const { exitCode, stderr } = await flatline(['validate', './all.yaml', '--simulate'], { cwd });
     expect([exitCode, stderr]).toEqual([0, '']);

@@ -43,11 +43,18 @@ test('the project passes every scenario, and misses a silent peer without its he
 
   expect(healthyRun.exitCode, healthyRun.stderr).toBe(0);
   const healthyResult = readLatestResult(healthy);
-  expect(healthyResult.scenarios.map(({ state }) => state)).toEqual(Array(18).fill('complete'));
-  expect(listFailedScenarios(healthyResult)).toEqual([]);
+  const projects = Map.groupBy(healthyResult.scenarios, ({ project }) => project);
+  expect([...projects].map(([name, { length }]) => [name, length])).toEqual([
+    ['heartbeat', 32],
+    ['search', 1],
+    ['live', 3],
+  ]);
+  expect(
+    healthyResult.scenarios.flatMap(({ checks }) => checks).filter(({ verdict }) => verdict !== 'pass'),
+  ).toEqual([]);
 
   expect(brokenRun.exitCode, brokenRun.stderr).toBe(1);
   const brokenResult = readLatestResult(broken);
-  expect(brokenResult.scenarios.map(({ name }) => name)).toEqual(['idle', 'silent']);
-  expect(listFailedScenarios(brokenResult)).toEqual(['silent']);
+  expect(brokenResult.scenarios.map(({ name }) => name)).toEqual(['idle', 'silent', 'idle', 'silent']);
+  expect(listFailedScenarios(brokenResult)).toEqual(['silent', 'silent']);
 });

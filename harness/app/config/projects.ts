@@ -4,7 +4,7 @@
  */
 import { existsSync, globSync } from 'node:fs';
 import { basename, isAbsolute, relative, resolve, sep } from 'node:path';
-import type { ClusterKind, HeartbeatOrigin, Ms } from '../../base/model.ts';
+import { type ClusterKind, CONNECTION_RULE_NAMES, type HeartbeatOrigin, type Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { escapeToSingleLine } from '../../base/util/escape.ts';
 import { formatSourceLocation } from '../../base/util/source-file.ts';
@@ -236,11 +236,16 @@ export async function rejectUnknownScenarioNames(
 ): Promise<void> {
   const selected = [...new Set(refs.map(({ name }) => name))];
   for (const name of names) {
+    if (CONNECTION_RULE_NAMES.some((rule) => rule === name)) continue;
     if (selected.includes(name) || (!isScenarioPath(name) && (await scenarioExists(name)))) continue;
-    throw new UnknownScenarioError(name, `unknown scenario "${name}"${didYouMean(name, selected)}`, {
-      where,
-      fix: `choose from: ${formatTruncatedList(selected)}`,
-    });
+    throw new UnknownScenarioError(
+      name,
+      `unknown scenario "${name}"${didYouMean(name, [...selected, ...CONNECTION_RULE_NAMES])}`,
+      {
+        where,
+        fix: `choose from: ${formatTruncatedList(selected)}`,
+      },
+    );
   }
 }
 

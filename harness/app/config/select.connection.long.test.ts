@@ -36,8 +36,8 @@ test('each configuration of a sweep gets faults and deadlines that follow its ow
   ]);
   expect(scenarios.flatMap(findUndecidableChecks)).toEqual([]);
   expect(jitter!.checks.thresholds).toHaveLength(1);
-  expect(silent!.checks.expectations.filter(({ level }) => level === 'warn')).toMatchObject([
-    { configuration: expect.stringContaining('timeout=1s'), from: 5250, until: 11_250 },
-    { configuration: expect.stringContaining('timeout=4s'), from: 11_250, until: 26_250 },
+  expect(silent!.checks.expectations.filter(({ level, rule }) => level === 'warn' && !rule)).toMatchObject([
+    { configuration: expect.stringContaining('timeout=1s'), from: 4250, until: 11_250 },
+    { configuration: expect.stringContaining('timeout=4s'), from: 8750, until: 26_250 },
   ]);
 });

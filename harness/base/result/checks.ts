@@ -1,5 +1,5 @@
 /** The verdicts of checks and comparisons, as they are stored in results. */
-import type { ChaosRule, MetricUnit } from '../model.ts';
+import type { ConnectionRule, MetricUnit, TrialRule } from '../model.ts';
 import type { Estimate } from '../stats/intervals.ts';
 
 /** How to treat inconclusive checks: accept them, accept them with a warning, or fail the run. */
@@ -33,6 +33,15 @@ export interface ExpectationViolation {
   readonly cause?: 'unmatched-down';
 }
 
+/** A rule for connection systems that no trial of a scenario violated. */
+export interface HeldRule {
+  readonly name: ConnectionRule['name'];
+  /** The row's label. */
+  readonly row: string;
+  /** The number of trials that exercised the rule. */
+  readonly trials: number;
+}
+
 /** A threshold or an expectation, applied to one row. */
 export interface CheckResult {
   /**
@@ -47,7 +56,7 @@ export interface CheckResult {
    */
   readonly where: string;
   readonly level: 'fail' | 'warn';
-  /** Set if the level is `warn` only because the user lists the scenario as a known failure. */
+  /** Set if the level is `warn` only because the user lists the scenario or the rule as a known failure. */
   readonly known?: true;
   /** The row's label. */
   readonly row: string;
@@ -56,8 +65,8 @@ export interface CheckResult {
   readonly verdict: CheckVerdict;
   /** A sentence that explains the verdict: the measured value, its bounds and the evidence. */
   readonly why: string;
-  /** Set for a rule of a chaos search: the trials that exercised the rule, and those in which it held. */
-  readonly rule?: ChaosRule & { readonly exercised: number; readonly held: number };
+  /** Set for a rule: the trials that exercised the rule, and those in which it held. */
+  readonly rule?: TrialRule & { readonly exercised: number; readonly held: number };
   /** Set if a trial violated an expectation other than a chaos rule. Absent in results of 0.4 and earlier. */
   readonly violation?: ExpectationViolation;
   /** Thresholds only: the measured value, with one-sided bounds at the requested confidence. */

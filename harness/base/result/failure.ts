@@ -22,6 +22,8 @@ export interface Failure {
   readonly diagnosis?: Diagnosis;
   /** The line of the diagnosis, or else the line that acted last. Absent if no line is known. */
   readonly location?: SourceLocation;
+  /** The frames of the uncaught error with which a program crashed. */
+  readonly stack?: readonly string[];
   readonly timeline: SequenceTimeline;
   /** The command that runs the scenario again, or the shrunk file of a search. */
   readonly reproduce: string;
@@ -39,7 +41,16 @@ export interface FailedCheckReference {
 }
 
 /** Times count from time 0 of the trial. */
-export interface Symptom {
+export type Symptom = SymptomPlace & (OpinionSymptom | DefectSymptom);
+
+interface SymptomPlace {
+  readonly node: NodeId;
+  readonly peer: NodeId;
+  readonly since: Ms;
+  readonly at: Ms;
+}
+
+interface OpinionSymptom {
   /**
    * - `missed-detection`: `node` still trusted `peer` at `at`, although it had been dead or silent `since`.
    * - `false-positive`: `node` gave up a healthy `peer` at `at`.
@@ -47,11 +58,25 @@ export interface Symptom {
    * - `error`: the trial ended with an error at `at`.
    */
   readonly kind: 'missed-detection' | 'false-positive' | 'no-recovery' | 'error';
-  readonly node: NodeId;
-  readonly peer: NodeId;
-  readonly since: Ms;
-  readonly at: Ms;
 }
+
+/** What `node` did with its sockets or timers from `since` until `at` violated a rule. */
+interface DefectSymptom {
+  readonly kind: 'defect';
+  readonly defect: Defect;
+  readonly description: string;
+}
+
+export type Defect =
+  | 'duplicate-connection'
+  | 'open-socket'
+  | 'growing-timers'
+  | 'growing-traffic'
+  | 'high-traffic'
+  | 'attempt-storm'
+  | 'attempts-in-step'
+  | 'attempt-after-close'
+  | 'alive-after-close';
 
 export type DiagnosisRule =
   | 'timer-overflow'
@@ -76,7 +101,14 @@ export type DiagnosisRule =
   | 'socket-left-open'
   | 'no-further-attempt'
   | 'attempt-hangs'
-  | 'backoff-too-long';
+  | 'backoff-too-long'
+  | 'unhandled-socket-error'
+  | 'closed-with-other-peer'
+  | 'leaked-timer'
+  | 'no-backoff'
+  | 'no-jitter'
+  | 'retry-after-close'
+  | 'timer-after-close';
 
 export interface Diagnosis {
   readonly rule: DiagnosisRule;

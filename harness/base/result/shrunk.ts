@@ -1,5 +1,5 @@
 /** A failure of a chaos search, reduced to a few faults. */
-import type { ChaosRule } from '../model.ts';
+import type { TrialRule } from '../model.ts';
 
 /** A failure of a chaos search, reduced to a scenario that flatline has seen fail in the same way. */
 export interface ShrunkFailure {
@@ -8,7 +8,7 @@ export interface ShrunkFailure {
   /** The label of the configuration that failed. */
   readonly row: string;
   /** The rule that was violated, or `error` if a program failed. */
-  readonly rule: ChaosRule['name'] | 'error';
+  readonly rule: TrialRule['name'] | 'error';
   /** What happens in the reduced scenario. */
   readonly why: string;
   /** The trial that found the failure, counted from 1. */

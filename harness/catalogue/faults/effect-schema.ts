@@ -21,6 +21,14 @@ const impairment: Readonly<Record<keyof LinkImpairment, z.ZodType>> = {
   draws: z
     .array(z.object({ adds: z.enum(['delay', 'copy']), share: probability, law: z.string() }))
     .optional(),
+  middlebox: z
+    .discriminatedUnion('does', [
+      z.object({ does: z.enum(['close', 'hang', 'forget']) }),
+      z.object({ does: z.literal('expire'), idle: time }),
+      z.object({ does: z.literal('truncate'), ending: z.enum(['reset', 'close', 'forget']) }),
+    ])
+    .optional(),
+  whileUp: z.literal(true).optional(),
 };
 
 const kinds: Readonly<Record<FaultEffect['kind'], z.ZodRawShape>> = {
@@ -33,6 +41,7 @@ const kinds: Readonly<Record<FaultEffect['kind'], z.ZodRawShape>> = {
     exact: z.literal(true).optional(),
     silent: z.literal(true).optional(),
     grace: time.optional(),
+    callsClose: z.literal(true).optional(),
   },
   paused: { node, asleep: z.literal(true).optional() },
   process: { node, process: z.string() },

@@ -4,9 +4,12 @@ import burstLoss from './burst-loss.ts';
 import busy from './busy.ts';
 import clockDrift from './clock-drift.ts';
 import clockJump from './clock-jump.ts';
+import close from './close.ts';
 import crash from './crash.ts';
 import duplicate from './duplicate.ts';
 import flapping from './flapping.ts';
+import forget from './forget.ts';
+import hang from './hang.ts';
 import killProcess from './kill-process.ts';
 import latency from './latency.ts';
 import loss from './loss.ts';
@@ -21,6 +24,7 @@ import spike from './spike.ts';
 import stall from './stall.ts';
 import tcpOutage from './tcp-outage.ts';
 import traffic from './traffic.ts';
+import truncate from './truncate.ts';
 
 /**
  * The built-in faults by name. Use `faults.loss.with({ rate: 0.05 })` in a TypeScript scenario or in a
@@ -37,6 +41,10 @@ export const faults = {
   'tcp-outage': tcpOutage,
   bandwidth,
   reset,
+  close,
+  hang,
+  forget,
+  truncate,
   duplicate,
   reorder,
   crash,

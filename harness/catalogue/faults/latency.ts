@@ -1,3 +1,4 @@
+import * as z from 'zod';
 import type { LinkImpairment } from '../../base/model.ts';
 import { distributionTextSchema } from '../../base/stats/distributions.ts';
 import { delayParam as anyDelay, applyThroughoutFault, defineFault, positiveDelayParam } from './define.ts';
@@ -20,6 +21,12 @@ export default defineFault({
       .describe(
         'Delay distribution to use instead of `delay`, such as `lognormal:median=80ms,sigma=0.4`. `trace:mine.fltrace` uses the delays of a trace. Not available on live links.',
       ),
+    whileUp: z
+      .boolean()
+      .optional()
+      .describe(
+        'With a connection system: delay only while the client has a connection up, and so spare its handshakes (default: false).',
+      ),
   },
   problem({ delay, jitter, law }) {
     if (law !== undefined) {
@@ -33,9 +40,10 @@ export default defineFault({
       message: 'must not exceed delay: a heartbeat cannot arrive before it was sent',
     };
   },
-  effects({ delay, jitter, law }, context) {
-    const impairment: LinkImpairment =
+  effects({ delay, jitter, law, whileUp }, context) {
+    const delays: LinkImpairment =
       law === undefined ? { delay: delay!, jitter } : { draws: [{ adds: 'delay', share: 1, law }] };
+    const impairment: LinkImpairment = whileUp ? { ...delays, whileUp } : delays;
     return applyThroughoutFault(context, { kind: 'impairment', links: context.links, impairment });
   },
 });

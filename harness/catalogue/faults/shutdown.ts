@@ -19,12 +19,19 @@ export default defineFault({
       .describe(
         'Grace period before SIGKILL. Docker uses 10s, Kubernetes 30s and systemd 90s. Only a real system can use this time to leave the cluster or hand over leadership. For other nodes, a shutdown is the same as a crash.',
       ),
+    by: z
+      .enum(['signal', 'close'])
+      .optional()
+      .describe(
+        '`close` sends no signal, and calls the function that the `client` or `server` of a connection system has returned (default: signal).',
+      ),
   },
-  effects: ({ exact, grace }, context) =>
+  effects: ({ exact, grace, by }, context) =>
     applyThroughoutFault(context, {
       kind: 'down',
       node: context.node,
       ...(exact && { exact: true as const }),
       grace,
+      ...(by === 'close' && { callsClose: true as const }),
     }),
 });

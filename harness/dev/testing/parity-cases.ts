@@ -10,6 +10,8 @@ type ParityOutcome =
       readonly server: string;
       readonly client: string;
     }
+  /** The rule `no-crash` fails, because this node has thrown an error with this message. */
+  | { readonly verdict: 'crash'; readonly node: string; readonly message: string }
   /** The run ends with exit code 64, and an error that contains the message. */
   | { readonly verdict: 'error'; readonly message: string };
 
@@ -120,7 +122,7 @@ const AGREEING_CASES: readonly ParityCase[] = [
     'reset',
     { phases: [{ name: 'fault', for: '100ms', faults: [{ fault: 'reset', for: '1ms' }] }, RECOVERED] },
     [IDLE, outcome('pass', 'up, ECONNRESET, up', 'up, ECONNRESET, up')],
-    [`${IDLE},ignoresErrors=true`, { verdict: 'error', message: 'the server failed: read ECONNRESET' }],
+    [`${IDLE},ignoresErrors=true`, { verdict: 'crash', node: 'server', message: 'read ECONNRESET' }],
   ),
   ...listPair(
     'server-crash',

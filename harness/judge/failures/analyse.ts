@@ -3,14 +3,17 @@ import type { EventLog, TrialEvent } from '../../base/event-log.ts';
 import type { Failure, SequenceTimeline, Symptom } from '../../base/result/failure.ts';
 import { getSubjectTraits, requireConnectionSystem } from '../../base/subject.ts';
 import type { LoggedTrial } from '../../trace/trace.ts';
+import { formatLength, formatTrialTime, nameNode } from '../scoring/trial-wording.ts';
 import { diagnoseSymptom } from './diagnose.ts';
 import { SourceLocator } from './locate.ts';
 import { EventLogIndex } from './log-index.ts';
 import type { RuleContext, RuleFinding } from './rules/rule.ts';
 import { buildSequenceTimeline } from './timeline/index.ts';
-import { formatLength, formatTrialTime, nameNode } from './wording.ts';
 
-export type FailureAnalysis = Pick<Failure, 'symptom' | 'headline' | 'diagnosis' | 'location' | 'timeline'>;
+export type FailureAnalysis = Pick<
+  Failure,
+  'symptom' | 'headline' | 'diagnosis' | 'location' | 'stack' | 'timeline'
+>;
 
 export function analyseFailure(
   { trial, log }: LoggedTrial,
@@ -27,11 +30,14 @@ export function analyseFailure(
   const location = finding && locator.locate(finding.call);
   const evidence = new Set(finding?.events.filter((event): event is TrialEvent => event !== undefined));
   const focus = { symptom, evidence, reportsConnections };
+  const { early } = trial.end;
+  const stack = symptom.kind === 'error' && early?.kind === 'crash' ? early.stack : [];
   return {
     symptom,
     headline: formatHeadline({ trial, log }, symptom),
     ...(finding?.diagnosis && { diagnosis: finding.diagnosis }),
     ...(location && { location }),
+    ...(stack.length > 0 && { stack }),
     timeline: buildSequenceTimeline(index, locator, scenario.heartbeat.interval, focus),
   };
 }
@@ -71,6 +77,9 @@ function formatHeadline({ trial, log }: LoggedTrial, symptom: Symptom): string {
   const peer = nameNode(symptom.peer);
   const time = formatTrialTime(at, log);
   const length = formatLength(at - since);
+  const { early } = trial.end;
+  if (symptom.kind === 'defect') return symptom.description;
+  if (kind === 'error' && early?.kind === 'crash') return `${node} crashed at ${time}: ${early.reason}`;
   if (kind === 'error') return formatError(log) ?? trial.end.failure!.split('\n', 1)[0]!;
   if (kind === 'missed-detection')
     return `${node} did not detect within ${length} that ${peer} was dead or silent`;

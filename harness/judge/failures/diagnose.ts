@@ -3,6 +3,7 @@
  * proof.
  */
 import type { Symptom } from '../../base/result/failure.ts';
+import { diagnoseDefect, diagnoseUncaughtError } from './rules/defects.ts';
 import { diagnoseLostConnection } from './rules/false-positive.ts';
 import { diagnoseMissedDetection } from './rules/missed-detection.ts';
 import { diagnoseMissingConnection } from './rules/no-recovery.ts';
@@ -11,8 +12,9 @@ import type { RuleContext, RuleFinding } from './rules/rule.ts';
 /** Returns undefined if the log shows neither a cause nor a line that acted. */
 export function diagnoseSymptom(context: RuleContext, symptom: Symptom): RuleFinding | undefined {
   const { index } = context;
-  const { kind, node, peer, at } = symptom;
-  switch (kind) {
+  const { node, peer, at } = symptom;
+  if (symptom.kind === 'defect') return diagnoseDefect(context, symptom);
+  switch (symptom.kind) {
     case 'missed-detection':
       return diagnoseMissedDetection(context, symptom);
     case 'no-recovery':
@@ -26,7 +28,7 @@ export function diagnoseSymptom(context: RuleContext, symptom: Symptom): RuleFin
     }
     case 'error': {
       const [error] = index.list('uncaught-error');
-      if (error) return { events: [error], call: { site: error.site } };
+      if (error) return diagnoseUncaughtError(context, error);
       // A trial that never began has failed because a client did not connect.
       return index.list('up', node).length === 0 ? diagnoseMissingConnection(context, symptom) : undefined;
     }

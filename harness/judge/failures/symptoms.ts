@@ -1,5 +1,5 @@
 /** Finds where in a trial a check was violated: by which node, about which peer, and when. */
-import type { ChaosRule, PlannedScenario } from '../../base/model.ts';
+import type { PlannedScenario, TrialRule } from '../../base/model.ts';
 import type { CheckResult } from '../../base/result/checks.ts';
 import type { Symptom } from '../../base/result/failure.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
@@ -11,13 +11,13 @@ import { isCandidateInTrial, TrialScorer } from '../scoring/trial.ts';
 /** What a trial can violate. */
 export type Requirement =
   | { readonly kind: 'expectation'; readonly condition: string }
-  | { readonly kind: 'chaos-rule'; readonly name: ChaosRule['name'] }
+  | { readonly kind: 'rule'; readonly name: TrialRule['name'] }
   | { readonly kind: 'no-false-positive'; readonly phase: string | null }
   | { readonly kind: 'no-error' };
 
 /** Returns undefined for a check that no single event violates, such as a limit on traffic. */
 export function toRequirement(check: CheckResult): Requirement | undefined {
-  if (check.rule) return { kind: 'chaos-rule', name: check.rule.name };
+  if (check.rule) return { kind: 'rule', name: check.rule.name };
   if (check.kind === 'expectation') return { kind: 'expectation', condition: check.condition };
   return isFalsePositiveCheck(check) ? { kind: 'no-false-positive', phase: check.phase } : undefined;
 }
@@ -49,9 +49,7 @@ export async function createSymptomFinder({
     const expectation = checks.expectations.find(
       ({ text, rule, configuration = row }) =>
         configuration === row &&
-        (requirement.kind === 'chaos-rule'
-          ? rule?.name === requirement.name
-          : text === requirement.condition),
+        (requirement.kind === 'rule' ? rule?.name === requirement.name : text === requirement.condition),
     );
     const { pairs, opinionOf } = opinions;
     const ofRow = pairs.map((pair) => opinionOf(index, pair)!);

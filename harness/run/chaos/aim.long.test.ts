@@ -94,7 +94,7 @@ test('shrinks the faults that make a program throw', async () => {
   await search(cwd, './greeter.mjs:throws=true', '--jobs', '1');
   expect(readLatestResult(cwd).shrunk).toMatchObject([
     {
-      rule: 'error',
+      rule: 'no-crash',
       why: expect.stringContaining('no answer to the greeting'),
       faults: [{ fault: 'reset' }, { fault: 'reset' }],
       replay: expect.stringContaining('greeter.mjs:throws=true'),

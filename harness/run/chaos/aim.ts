@@ -16,12 +16,12 @@ export async function createAimedSearch(
   planner: ChaosPlanner,
 ): Promise<FailingVariantSearch> {
   const findViolations = await createViolationFinder(planned);
-  return async (trial, simulate) => {
+  return async (trial, simulator) => {
     if (findViolations(trial).length > 0) return undefined;
     const aimed = planAimedTrial(trial, planner);
     if (!aimed) return undefined;
     // An error recurs when the caller records the trial, and is reported there.
-    const repeated = await simulate(aimed).catch(() => undefined);
+    const repeated = await simulator.simulateTrial(aimed).catch(() => undefined);
     return repeated && findViolations(repeated).length === 0 ? undefined : aimed;
   };
 }

@@ -76,6 +76,6 @@ export class CauseFinder {
 
 function toViolation({ planned, plan, violation: { candidate, rule } }: FoundFailure): Violation {
   const requirement =
-    rule === 'error' ? ({ kind: 'no-error' } as const) : ({ kind: 'chaos-rule', name: rule } as const);
+    rule === 'error' ? ({ kind: 'no-error' } as const) : ({ kind: 'rule', name: rule } as const);
   return { planned, plan, recorded: undefined, row: candidate.label, requirement };
 }

@@ -1,12 +1,13 @@
 /** The step of a run that reduces the failures of its chaos searches to scenario files. */
 
 import { setImmediate as turn } from 'node:timers/promises';
-import type { PlannedScenario } from '../../base/model.ts';
+import { isConnectionRule, type PlannedScenario } from '../../base/model.ts';
 import type { ShrunkFailure } from '../../base/result/shrunk.ts';
 import type { Result, ScenarioResult } from '../../base/result.ts';
 import { getTrialNumber } from '../../base/trial-number.ts';
 import { getErrorMessage } from '../../base/util/errors.ts';
 import { runsInVirtualTime } from '../../judge/candidates/connection-systems.ts';
+import { findFailedPrerequisite } from '../../judge/scoring/real-systems/prerequisites.ts';
 import { ScenarioTraceReader, scenarioTracePath } from '../../trace/run-traces.ts';
 import type { RunRequest } from '../request.ts';
 import { toFaultInput } from '../scenario/chaos/replay.ts';
@@ -53,8 +54,12 @@ export async function shrinkChaosFailures(
       const { planned, violation } = found;
       const trial = getTrialNumber(found.plan);
       const name = `trial ${trial} of ${planned.title} for ${violation.candidate.label}`;
-      progress.log(`shrinking ${name}`);
-      const { plan, isPartial } = await reduceFailedTrial(planned, found, replayer);
+      // An aimed trial has only the faults that it needs.
+      const isAimed = planned.scenario.chaos?.aim !== undefined;
+      progress.log(`${isAimed ? 'saving' : 'shrinking'} ${name}`);
+      const { plan, isPartial } = isAimed
+        ? { plan: found.plan, isPartial: false }
+        : await reduceFailedTrial(planned, found, replayer);
       const reduced = { ...found, plan };
       const cause = await causes.find(reduced);
       if (isKnown(reduced, cause)) continue;
@@ -97,7 +102,7 @@ async function listFailures(
   for (const planned of scenarios) {
     const scored = result.scenarios.find(({ id }) => id === planned.id);
     const isSimulated = planned.cluster === 'simulated' || runsInVirtualTime(planned);
-    if (planned.chaos && isSimulated && scored)
+    if (planned.chaos && isSimulated && scored && !findFailedPrerequisite(scored, result.scenarios))
       found.push(...(await readFailures(planned, scored, folder, stop)));
   }
   const byRule = Map.groupBy(found, ([first]) => first!.violation.rule);
@@ -122,6 +127,8 @@ async function readFailures(
     for (const violation of findViolations(trial)) {
       // A program that fails before the first fault needs no faults to fail.
       if (violation.rule === 'error' && trial.faultRecords.length === 0) continue;
+      if (checks.some(({ rule, known }) => known && isConnectionRule(rule) && rule.name === violation.rule))
+        continue;
       const key = JSON.stringify([violation.candidate.label, getViolationKind(violation)]);
       const failures = byKind.get(key) ?? [];
       if (failures.length < MAX_TRIALS_PER_KIND) failures.push({ planned, plan: trial.plan, violation });

@@ -1,5 +1,5 @@
 /** Finds the ways in which a chaos trial failed. */
-import type { Candidate, ChaosBounds, PlannedScenario } from '../../base/model.ts';
+import { type Candidate, type ChaosBounds, isChaosRule, type PlannedScenario } from '../../base/model.ts';
 import type { ShrunkFailure } from '../../base/result/shrunk.ts';
 import { judgeExpectation } from '../../judge/scoring/checks/expectations.ts';
 import { isCandidateInTrial, TrialScorer } from '../../judge/scoring/trial.ts';
@@ -9,13 +9,13 @@ import { omitEarlierOutput, omitLogPath } from '../cluster/failure-text.ts';
 /** A rule that one configuration violated in one trial, or the error with which its program failed. */
 export interface ChaosViolation extends Pick<ShrunkFailure, 'rule' | 'why'> {
   readonly candidate: Candidate;
-  /** The bounds of the configuration. Absent for an error. */
+  /** The bounds of the configuration. Set for a rule of the search itself. */
   readonly bounds?: ChaosBounds;
 }
 
 export type ViolationFinder = (trial: RecordedTrial) => ChaosViolation[];
 
-/** Returns a function that checks the chaos rules of a scenario, and computes no metrics. */
+/** Returns a function that checks the rules of a scenario, and computes no metrics. */
 export async function createViolationFinder({
   candidates,
   checks,
@@ -38,10 +38,11 @@ export async function createViolationFinder({
       const index = candidates.indexOf(candidate);
       const opinions = pairs.map((pair) => opinionOf(index, pair)!);
       return checks.expectations.flatMap((expectation): ChaosViolation[] => {
-        const { rule, configuration } = expectation;
-        if (!rule || configuration !== candidate.label) return [];
+        const { rule, level, configuration = candidate.label } = expectation;
+        if (!rule || level === 'warn' || configuration !== candidate.label) return [];
         const why = judgeExpectation(expectation, trial, pairs, opinions)?.violation;
-        return why === undefined ? [] : [{ candidate, rule: rule.name, bounds: rule.bounds, why }];
+        if (why === undefined) return [];
+        return [{ candidate, rule: rule.name, ...(isChaosRule(rule) && { bounds: rule.bounds }), why }];
       });
     });
   };

@@ -43,6 +43,10 @@ const NO_SLOW_PROGRAMS = 'flatline cannot add random processing delays to your c
 const NO_PROGRAM_CLOCKS = 'flatline cannot move the timers of your code; use clock-jump with `clock: wall`';
 const NO_WALL_CLOCK = `flatline cannot step the wall clock of these nodes apart from their timers; ${CONNECTION_SYSTEM_FIX}`;
 const NO_TRAFFIC = `flatline cannot make these nodes send application messages; ${CONNECTION_SYSTEM_FIX}`;
+const NO_MIDDLEBOX = `flatline can take over single connections only for a connection system; ${CONNECTION_SYSTEM_FIX}`;
+const NO_UP_REPORTS = `these nodes report no connections; leave out \`whileUp\`, or ${CONNECTION_SYSTEM_FIX}`;
+const NO_CLOSE_FUNCTION = `these nodes have no close() to call; leave out \`by\`, or ${CONNECTION_SYSTEM_FIX}`;
+const NO_COMMAND_CLOSE = 'it has no close() to call';
 const NO_COMMAND_TRAFFIC = 'flatline cannot make it send messages';
 
 /**
@@ -140,6 +144,27 @@ const LIMITATIONS: Readonly<Record<ClusterCapability, Limitations>> = {
     liveCommand: NO_COMMAND_TRAFFIC,
     virtualCommand: NO_COMMAND_TRAFFIC,
   },
+  middlebox: {
+    live: NO_MIDDLEBOX,
+    simulated: NO_MIDDLEBOX,
+    liveSystem: NO_MIDDLEBOX,
+    virtualSystem: NO_MIDDLEBOX,
+    liveConnection: 'only the simulated network can take over single connections; use --simulate',
+  },
+  'while-up': {
+    live: NO_UP_REPORTS,
+    simulated: NO_UP_REPORTS,
+    liveSystem: NO_UP_REPORTS,
+    virtualSystem: NO_UP_REPORTS,
+  },
+  'close-call': {
+    live: NO_CLOSE_FUNCTION,
+    simulated: NO_CLOSE_FUNCTION,
+    liveSystem: NO_CLOSE_FUNCTION,
+    virtualSystem: NO_CLOSE_FUNCTION,
+    liveConnection: 'flatline calls close() only in virtual time; use --simulate',
+    virtualCommand: NO_COMMAND_CLOSE,
+  },
 };
 
 /** The faults that a kind of cluster supports, and its limits on the size of a scenario. */
@@ -225,7 +250,7 @@ export function findCommandLimitation(effect: FaultEffect, mode: CommandMode): s
 export function listRequiredCapabilities(effect: FaultEffect): ClusterCapability[] {
   switch (effect.kind) {
     case 'down':
-      return ['kill'];
+      return effect.callsClose ? ['kill', 'close-call'] : ['kill'];
     case 'paused':
       return [effect.asleep ? 'sleep' : 'pause'];
     case 'stalled':
@@ -250,6 +275,8 @@ function listImpairmentCapabilities({
   rate,
   reset,
   draws = [],
+  middlebox,
+  whileUp,
   ...others
 }: LinkImpairment): ClusterCapability[] {
   others satisfies Record<string, never>;
@@ -261,6 +288,8 @@ function listImpairmentCapabilities({
     ...(rate ? (['bandwidth'] as const) : []),
     ...(rate && !Number.isInteger(rate) ? (['fine-bandwidth'] as const) : []),
     ...(reset ? (['reset'] as const) : []),
+    ...(middlebox ? (['middlebox'] as const) : []),
+    ...(whileUp ? (['while-up'] as const) : []),
     ...draws.map(({ adds, share }) =>
       adds === 'copy' ? 'duplicate' : share < 1 ? ('reorder' as const) : ('delay-law' as const),
     ),

@@ -14,6 +14,11 @@ export interface Cluster {
    */
   kill(node: NodeId, silent: boolean, grace?: Ms): Promise<UndoFault>;
   /**
+   * Calls the function that shuts a node's role down, and kills the node if it still runs after `grace`. Only
+   * connection systems in virtual time support this.
+   */
+  callClose?(node: NodeId, grace: Ms): Promise<UndoFault>;
+  /**
    * Kills one named process of a node. The returned `UndoFault` restarts the process only if flatline started
    * it.
    */

@@ -89,6 +89,7 @@ function startFault(
 ): Promise<UndoFault> | undefined {
   switch (effect.kind) {
     case 'down':
+      if (effect.callsClose) return cluster.callClose?.(effect.node, effect.grace ?? 0);
       return cluster.kill(effect.node, effect.silent ?? false, effect.grace);
     case 'paused':
       if (!effect.asleep) return cluster.pause(effect.node);

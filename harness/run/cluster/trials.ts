@@ -7,15 +7,20 @@ import type { Progress } from '../../base/progress.ts';
 import type { RemoteWorkers } from '../../base/workers/work.ts';
 import type { TrialFollowUp } from '../../trace/follow-up.ts';
 import type { RecordedTrialGroup } from '../../trace/run-traces.ts';
-import type { RecordedTrial, TracedScenarioRun } from '../../trace/trace.ts';
+import type { LoggedTrial, RecordedTrial, TracedScenarioRun } from '../../trace/trace.ts';
+
+/** Runs plans without recording them in the run. */
+export interface TrialSimulator {
+  simulateTrial(plan: TrialPlan): Promise<RecordedTrial>;
+  replayWithEventLog(plan: TrialPlan, keepsPayloads: boolean): Promise<LoggedTrial | undefined>;
+}
 
 /**
  * Looks for a variant of a complete trial that fails. Resolves to its plan, or to undefined if there is none.
- * @param simulate runs a plan without recording it
  */
 export type FailingVariantSearch = (
   trial: RecordedTrial,
-  simulate: (plan: TrialPlan) => Promise<RecordedTrial>,
+  simulator: TrialSimulator,
 ) => Promise<TrialPlan | undefined>;
 
 export interface RunTrialsRequest {

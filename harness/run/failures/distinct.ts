@@ -25,6 +25,8 @@ export function hasSameCause(a: FailureIdentity, b: FailureIdentity): boolean {
   if (a.diagnosis && !b.diagnosis) return isSameLine && a.location !== undefined;
   if (a.diagnosis?.rule !== b.diagnosis?.rule) return false;
   if (a.diagnosis) return isSameLine;
+  if (a.symptom.kind === 'defect' && b.symptom.kind === 'defect')
+    return a.symptom.defect === b.symptom.defect && isSameLine;
   return (
     a.symptom.kind === b.symptom.kind &&
     isSameLine &&

@@ -32,11 +32,14 @@ test('a trial that passes stores only the summary, in its trace', async () => {
   expect(readdirSync(folder)).not.toContain('event-logs');
   const { events } = readScenarioTrace(join(folder, 'traces', 'silent.fltrace')).trials[0].product;
   const ofClient = events.filter(({ node }) => node === 'client');
-  expect(ofClient.slice(0, 8).map(({ kind }) => kind)).toEqual([
+  expect(ofClient.slice(0, 10).map(({ kind }) => kind)).toEqual([
     'started',
     'connect',
     'open',
     'up',
+    // At `up`, at time 0, before the fault, and after one promise.
+    'counts',
+    'counts',
     'counts',
     'counts',
     'closed',

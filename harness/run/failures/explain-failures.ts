@@ -4,6 +4,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import type { PlannedScenario, TrialPlan } from '../../base/model.ts';
 import type { CheckResult } from '../../base/result/checks.ts';
 import type { FailedCheckReference } from '../../base/result/failure.ts';
+import type { ShrunkFailure } from '../../base/result/shrunk.ts';
 import type { Result, ScenarioResult } from '../../base/result.ts';
 import { formatTrialName } from '../../base/trial-number.ts';
 import { getErrorMessage } from '../../base/util/errors.ts';
@@ -41,7 +42,10 @@ export async function explainFailures(request: RunRequest, result: Result, folde
   const analyst = new FailureAnalyst(folder, replayer, keepPayloads);
   const collector = new FailureCollector(folder);
   const failedLogs = new Set<string>();
-  const shrunk = await shrinkChaosFailures(request, result, folder, { replayer, analyst, collector });
+  const [searches = [], others = []] = [true, false].map((isSearch) =>
+    request.scenarios.filter((planned) => hasEventLogs(planned) && Boolean(planned.chaos) === isSearch),
+  );
+  let shrunk: ShrunkFailure[] = [];
   try {
     const explainer = new ScenarioExplainer({
       result,
@@ -52,7 +56,10 @@ export async function explainFailures(request: RunRequest, result: Result, folde
       collector,
       failedLogs,
     });
-    await explainer.explainAll(request.scenarios.filter(hasEventLogs));
+    // A cause that a plain scenario shows needs no shrunk file.
+    await explainer.explainAll(others);
+    shrunk = await shrinkChaosFailures(request, result, folder, { replayer, analyst, collector });
+    await explainer.explainAll(searches);
     if (!keepLogs) removeEventLogs(folder, new Set([...failedLogs, ...listLogPaths(collector, folder)]));
   } catch (error) {
     if (!stop.aborted) progress.log(`cannot show why the checks failed: ${getErrorMessage(error)}`);

@@ -6,6 +6,7 @@ import { referToBuiltInScenario } from './find.ts';
 import { parseScenario } from './parse.ts';
 import { planTrials } from './plan.ts';
 import { listTimeoutDurations } from './relative-durations.ts';
+import { hasConnectionKeys } from './requirements.ts';
 import type { ScenarioInput } from './schema.ts';
 import { countScenarioNodes } from './subjects.ts';
 
@@ -24,7 +25,8 @@ export async function describeScenario(
   clusters: readonly ClusterCapabilities[],
 ): Promise<{ name: string; description: string; clusters: ClusterCapabilities[] }> {
   const { body, relative } = await parseScenario(await referToBuiltInScenario(name));
-  if (listTimeoutDurations(relative).length > 0) return { name, description: body.description, clusters: [] };
+  if (listTimeoutDurations(relative).length > 0 || hasConnectionKeys(body))
+    return { name, description: body.description, clusters: [] };
   const scenario = { ...body, name, file: name };
   const { transport } = scenario.heartbeat;
   const canRun = ({ refuses, maxNodes }: ClusterCapabilities): boolean =>

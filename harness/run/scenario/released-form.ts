@@ -16,10 +16,28 @@ const RELEASED_WITH_HOLD = new Set([
   'clock-back',
 ]);
 
+/** In flatline 0.4, the latency of these scenarios also slowed the handshakes. */
+const RELEASED_WITHOUT_WHILE_UP = new Set(['frozen', 'reset-mid-ping', 'reconnect']);
+
+type Phase = Scenario['phases'][number];
+
 /** Returns the phases as the scenario had them when it was released. */
 export function toReleasedPhases({ name, file, phases }: Scenario): Scenario['phases'] {
-  if (!RELEASED_WITH_HOLD.has(name) || !isBuiltInScenarioFile(file)) return phases;
-  const toHold = (spec: FaultSpec): FaultSpec =>
+  const hasChanged = RELEASED_WITH_HOLD.has(name) || RELEASED_WITHOUT_WHILE_UP.has(name);
+  if (!hasChanged || !isBuiltInScenarioFile(file)) return phases;
+  const toReleased = ({ whileUp: _, ...spec }: FaultSpec): FaultSpec =>
     spec.fault === 'partition' ? { ...spec, kind: 'hold' } : spec;
-  return phases.map((phase) => ({ ...phase, faults: phase.faults.map(toHold) }));
+  return phases.map((phase) => ({
+    ...phase,
+    faults: phase.faults.map(toReleased),
+    expect: name === 'silent' ? withReleasedWarning(phase.expect) : phase.expect,
+  }));
+}
+
+/** In flatline 0.4, `silent` failed after 5 promises as it does now, but warned only after 2. */
+function withReleasedWarning(expect: Phase['expect']): Phase['expect'] {
+  const within = (2 * expect[0]!.suspected!.within!) / 5;
+  return expect.map((entry) =>
+    entry.level === 'warn' ? { ...entry, suspected: { ...entry.suspected!, within } } : entry,
+  );
 }

@@ -1,4 +1,4 @@
-# Tests the heartbeat of heartbeat.mjs through Toxiproxy, and fails if a scenario fails.
+# Tests the heartbeat of heartbeat.mjs in virtual time and through Toxiproxy, and fails if a scenario fails.
 # `npx --no` runs the project's own flatline, and never installs a package of that name from the registry.
 name: flatline
 on:

@@ -36,8 +36,8 @@ export interface ConnectionContext {
   readonly port: number;
   /**
    * Reports that a connection is ready. Call it after the handshake of the protocol.
-   * @param connection any value that identifies the connection, such as its socket. With several `clients`, the
-   * server must pass a socket or a remote address.
+   * @param connection any value that identifies the connection, such as its socket. With several `clients`,
+   * the server must pass a socket or a remote address.
    * @param send sends a message of the application. Scenarios with traffic need it.
    */
   readonly up: (connection: unknown, send?: (text: string) => unknown) => void;
@@ -47,7 +47,7 @@ export interface ConnectionContext {
 
 /**
  * The export `server` or `client` of a connection system. Each runs in its own process. The server returns
- * once it listens, and the client reconnects by itself.
+ * once it listens, and the client reconnects by itself. Each may return a function that shuts it down.
  *
  * @example
  * export const client: ConnectionFunction = ({ host, port, up, down }) => {
@@ -103,7 +103,10 @@ export interface ConnectionModule {
   readonly client: ConnectionFunction | ConnectionCommand;
   /** The ends that must detect a dead peer (default: both). */
   readonly watchers?: readonly ConnectionRole[];
-  /** The number of clients, up to 16, or 100 in a simulated run (default: 1). Each has its own process and link. */
+  /**
+   * The number of clients, up to 16, or 100 in a simulated run (default: 1). Each has its own process and
+   * link.
+   */
   readonly clients?: number;
 }
 

@@ -3,9 +3,24 @@ import { getStalledNode } from '../../../base/effects.ts';
 import type { TrialEvent } from '../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import { pluralize } from '../../../base/util/text.ts';
-import { isCausedByInput, isPeriodic, isWithin, listFirings, type TimerHistory } from '../log-index.ts';
-import { formatLength, nameConnection, nameNode, nameNodeFirst } from '../wording.ts';
-import { findTimedDrop, listActions, listClosingCalls, referToCall, type TimedDrop } from './drop.ts';
+import { formatLength, nameConnection, nameNode, nameNodeFirst } from '../../scoring/trial-wording.ts';
+import {
+  getConnection,
+  getSite,
+  isCausedByInput,
+  isPeriodic,
+  isWithin,
+  listFirings,
+  type TimerHistory,
+} from '../log-index.ts';
+import {
+  type ClosingCall,
+  findTimedDrop,
+  listActions,
+  listClosingCalls,
+  referToCall,
+  type TimedDrop,
+} from './drop.ts';
 import { explainQuietPeer } from './quiet-peer.ts';
 import {
   applyFirstRule,
@@ -49,6 +64,8 @@ export function diagnoseLostConnection(context: RuleContext, lost: LostConnectio
     (event) => 'connection' in event && event.connection === lost.connection,
   );
   if (!call) return undefined;
+  const withOther = explainLossOfOtherPeer(context, call);
+  if (withOther) return withOther;
   const drop = findTimedDrop(index, call, call.node === lost.node ? lost.peer : lost.node);
   const diagnosed = drop && applyFirstRule(RULES, context, drop);
   return (
@@ -57,6 +74,40 @@ export function diagnoseLostConnection(context: RuleContext, lost: LostConnectio
       call: drop ? { site: drop.timer.set.site } : referToCall(context, call),
     }
   );
+}
+
+/** The program closed this connection in the callback in which it learned of the end of another client's. */
+function explainLossOfOtherPeer(context: RuleContext, call: ClosingCall): RuleFinding | undefined {
+  const { index } = context;
+  const peer = 'peer' in call ? call.peer : undefined;
+  const trigger = 'trigger' in call ? call.trigger : undefined;
+  const moment = { after: call.at - index.sameMoment, until: call.at + index.sameMoment };
+  const position = index.log.events.indexOf(call);
+  const endings = [
+    ...index.list('destroy-called', call.node, moment),
+    ...index.list('closed', call.node, moment),
+  ];
+  const other = endings.find((closed) => {
+    if (closed.peer === undefined || closed.peer === peer || index.log.events.indexOf(closed) > position)
+      return false;
+    if (trigger?.kind === 'input') return trigger.connection === closed.connection;
+    const timer = index.getTriggeringTimer(call);
+    return (
+      timer?.changes.some((change) => isCausedByInput(change, closed.connection)) &&
+      !timer.changes.some((change) => isCausedByInput(change, getConnection(call)))
+    );
+  });
+  if (!other || peer === undefined) return undefined;
+  return {
+    diagnosis: {
+      rule: 'closed-with-other-peer',
+      cause: 'The end of one client’s connection closed that of another.',
+      evidence: `When ${nameConnection(other.connection)} to ${other.peer} ended at ${formatTime(context, other)}, ${nameNode(call.node)} also closed ${nameConnection(getConnection(call))} to ${peer}.`,
+      fix: 'Keep the state of each connection apart, and close only the one that has ended.',
+    },
+    events: [other, call],
+    call: { site: getSite(call) },
+  };
 }
 
 function explainOverflow(_context: RuleContext, { timer, fired, call }: TimedDrop): RuleFinding | undefined {

@@ -4,6 +4,7 @@ import type { TrialEvent } from '../../../base/event-log.ts';
 import type { NodeId } from '../../../base/model.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import { pluralize } from '../../../base/util/text.ts';
+import { formatLength, nameConnection, nameNode, nameNodeFirst } from '../../scoring/trial-wording.ts';
 import {
   findArming,
   getConnection,
@@ -15,7 +16,6 @@ import {
   type TimerHistory,
   type TimeWindow,
 } from '../log-index.ts';
-import { formatLength, nameConnection, nameNode, nameNodeFirst } from '../wording.ts';
 import { type ClosingCall, listClosingCalls, referToCall } from './drop.ts';
 import {
   applyFirstRule,

@@ -1,6 +1,7 @@
 /** Diagnoses a connection that one end rightly gave up, because the other had stopped its heartbeats. */
 import { getCrashedNode, getStalledNode } from '../../../base/effects.ts';
 import type { Ms } from '../../../base/model.ts';
+import { formatLength, nameConnection, nameNode, nameNodeFirst } from '../../scoring/trial-wording.ts';
 import {
   findArming,
   getSite,
@@ -10,7 +11,6 @@ import {
   listRestarts,
   type TimeWindow,
 } from '../log-index.ts';
-import { formatLength, nameConnection, nameNode, nameNodeFirst } from '../wording.ts';
 import type { TimedDrop } from './drop.ts';
 import {
   applyFirstRule,

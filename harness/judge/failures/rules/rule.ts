@@ -3,9 +3,9 @@ import { getWallClockStep } from '../../../base/effects.ts';
 import type { TrialEvent } from '../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import type { Diagnosis } from '../../../base/result/failure.ts';
+import { formatTrialTime } from '../../scoring/trial-wording.ts';
 import type { CallReference, SourceLocator } from '../locate.ts';
 import type { EventLogIndex, FaultSpan, TimerHistory } from '../log-index.ts';
-import { formatTrialTime } from '../wording.ts';
 
 export interface RuleContext {
   readonly index: EventLogIndex;

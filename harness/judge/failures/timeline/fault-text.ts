@@ -1,9 +1,9 @@
 /** Describes the start and the end of a fault in a timeline. */
 import { targetsLinks, targetsNode } from '../../../base/effects.ts';
 import type { LoggedFault } from '../../../base/event-log.ts';
-import type { FaultEffect, Link, LinkImpairment, NodeId } from '../../../base/model.ts';
+import type { FaultEffect, Link, LinkImpairment, MiddleboxAction, NodeId } from '../../../base/model.ts';
 import { formatPercent } from '../../../base/util/units.ts';
-import { formatLength } from '../wording.ts';
+import { formatLength } from '../../scoring/trial-wording.ts';
 
 export interface FaultText {
   readonly start: string;
@@ -21,6 +21,7 @@ export function describeFault({ name, effect }: LoggedFault): FaultText {
     case 'impairment':
       return describeImpairment(name, effect.impairment, describeDirection(effect.links));
     case 'down': {
+      if (effect.callsClose) return { start: 'application calls close()', end: 'restarts' };
       const how = effect.silent ? 'loses power, and its sockets stay silent' : 'crashes';
       return { start: effect.grace === undefined ? how : 'is told to shut down', end: 'restarts' };
     }
@@ -58,9 +59,10 @@ function describeDirection(links: readonly Link[]): string {
 
 function describeImpairment(
   name: string,
-  { cut, reset, loss, delay, rate }: LinkImpairment,
+  { cut, reset, loss, delay, rate, middlebox }: LinkImpairment,
   direction: string,
 ): FaultText {
+  if (middlebox) return describeMiddlebox(middlebox);
   if (reset) return { start: 'connections are reset', end: undefined };
   if (cut === 'refuse') return { start: 'link refuses connections', end: 'link heals' };
   if (cut !== undefined || loss === 1)
@@ -73,4 +75,24 @@ function describeImpairment(
   const start =
     effects.length > 0 ? `link${direction} ${effects.join(' and ')}` : `${name} begins${direction}`;
   return { start, end: `${name} ends${direction}` };
+}
+
+function describeMiddlebox(action: MiddleboxAction): FaultText {
+  switch (action.does) {
+    case 'close':
+      return { start: 'connections are closed with a FIN', end: 'new connections work' };
+    case 'hang':
+      return { start: 'connections get no more answers', end: 'new connections work' };
+    case 'forget':
+      return { start: 'open connections go silent for good', end: undefined };
+    case 'expire':
+      return {
+        start: `NAT forgets what is idle for ${formatLength(action.idle)}`,
+        end: 'NAT stops forgetting',
+      };
+    case 'truncate': {
+      const ending = { reset: 'a reset', close: 'a FIN', forget: 'silence' }[action.ending];
+      return { start: `half a message, then ${ending}`, end: undefined };
+    }
+  }
 }

@@ -1,12 +1,12 @@
 /** Builds the sequence diagram of a trial from its event log. */
 import type { EventLog, RecordingGap } from '../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
-import type { RowEmphasis, SequenceTimeline, TimelineRow } from '../../../base/result/failure.ts';
+import type { Defect, RowEmphasis, SequenceTimeline, TimelineRow } from '../../../base/result/failure.ts';
 import { formatTruncatedList } from '../../../base/util/text.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
+import { formatLength, nameNodeFirst } from '../../scoring/trial-wording.ts';
 import type { SourceLocator } from '../locate.ts';
 import type { EventLogIndex } from '../log-index.ts';
-import { formatLength, nameNodeFirst } from '../wording.ts';
 import { collapseRepeats, describeCollapsed, limitRows, markSilences } from './collapse.ts';
 import { type EventDraft, isEvidence, type RowDraft, type TimelineFocus } from './draft.ts';
 import { chooseEmphases } from './emphasis.ts';
@@ -17,6 +17,18 @@ import { RowBuilder } from './rows.ts';
 const MAX_COLUMNS = 3;
 /** A time without rows is labelled from this many heartbeat intervals on. */
 const MIN_SILENCE_INTERVALS = 1.5;
+
+const DEFECT_TEXTS: Readonly<Record<Defect, string>> = {
+  'duplicate-connection': 'has one connection too many',
+  'open-socket': 'leaves the socket open',
+  'growing-timers': 'has leaked timers',
+  'growing-traffic': 'sends more than before',
+  'high-traffic': 'sends far too often',
+  'attempt-storm': 'retries without a pause',
+  'attempts-in-step': 'comes back with all others',
+  'attempt-after-close': 'connects after close()',
+  'alive-after-close': 'has not exited',
+};
 
 /** @param focus undefined for a trial that did not fail */
 export function buildSequenceTimeline(
@@ -91,6 +103,7 @@ function withFailureRow(
     'no-recovery': reportsConnections ? 'FAILS: has no connection' : `FAILS: still suspects ${peer}`,
     'false-positive': `FAILS: suspects ${peer}`,
     error: 'FAILS: the trial ends with an error',
+    defect: symptom.kind === 'defect' ? `FAILS: ${DEFECT_TEXTS[symptom.defect]}` : '',
   };
   const hasOwnRow =
     (kind === 'false-positive' || kind === 'error') &&

@@ -3,9 +3,9 @@
  */
 import type { EventOfKind, KernelEvent, TrialEvent } from '../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
+import { formatLength } from '../../scoring/trial-wording.ts';
 import type { SourceLocator } from '../locate.ts';
 import { type EventLogIndex, getConnection, type TimerHistory } from '../log-index.ts';
-import { formatLength } from '../wording.ts';
 import type { EventCategory, EventDraft, FaultDraft, RowDraft } from './draft.ts';
 import { describeFault, listFaultNodes } from './fault-text.ts';
 

@@ -87,7 +87,7 @@ export function judgeChaosStability(
  * clock, counts with its start. So does the reset of a connection system, which spares later connections.
  * Application traffic is no fault.
  */
-function findEndOfFaults({ plan, faultRecords }: RecordedTrial): Ms {
+export function findEndOfFaults({ plan, faultRecords }: RecordedTrial): Ms {
   return faultRecords.reduce((latest, { faultEvent, began, ended }) => {
     const { effect, until } = plan.faultEvents[faultEvent]!;
     if (getSendingNode(effect) !== undefined) return latest;

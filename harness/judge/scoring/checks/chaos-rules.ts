@@ -14,7 +14,7 @@ import { judgeChaosRecovery, judgeChaosStability } from './chaos-recovery.ts';
  * Returns the rules for one configuration. Each covers the whole trial, and finds its own nodes and times.
  */
 export function listChaosExpectations(
-  { warmup, phases }: Scenario,
+  { warmup, phases, chaos }: Scenario,
   { label, pattern }: Candidate,
   bounds: ChaosBounds,
 ): Expectation[] {
@@ -23,7 +23,9 @@ export function listChaosExpectations(
     recovery: `a live peer is trusted from ${formatDurationExact(bounds.recovery)} after the last fault`,
     stability: 'a connection that opens after the last fault stays open',
   };
-  const names: ChaosRule['name'][] = ['detection'];
+  if (chaos?.aim === 'close') return [];
+  // An aimed fault ends one connection, and leaves the peer alive.
+  const names: ChaosRule['name'][] = chaos?.aim ? [] : ['detection'];
   // A system that has no allowance may never log that it trusts a node again.
   if (!isRealSystem(pattern) || pattern.allowance !== undefined) names.push('recovery');
   if (getSubjectTraits(pattern).reportsConnections) names.push('stability');
@@ -64,6 +66,9 @@ export function judgeChaosRule(
     case 'recovery':
       return judgeChaosRecovery(trial, judged, bounds.recovery);
     case 'stability':
-      return judgeChaosStability(trial, judged);
+      // A client may hide the loss of one connection, and so pass an aimed fault without a new `up()`.
+      return (
+        judgeChaosStability(trial, judged) ?? (trial.plan.scenario.chaos?.aim && { violation: undefined })
+      );
   }
 }

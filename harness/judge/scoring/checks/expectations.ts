@@ -4,7 +4,15 @@
  */
 
 import * as z from 'zod';
-import type { Expectation, Link, Ms, Scenario, WithSourceLocation } from '../../../base/model.ts';
+import {
+  type Expectation,
+  isChaosRule,
+  isConnectionRule,
+  type Link,
+  type Ms,
+  type Scenario,
+  type WithSourceLocation,
+} from '../../../base/model.ts';
 import type { CheckResult, ExpectationViolation } from '../../../base/result/checks.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import { CompositeTally } from '../../../base/stats/tally.ts';
@@ -16,6 +24,7 @@ import { positiveDuration } from '../../../base/util/units.ts';
 import { buildTopology, resolveNodeSelector } from '../../../catalogue/patterns/topology.ts';
 import { intersectSpans, type OpinionTimeline, type TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
+import { judgeConnectionRule } from '../connection-rules/index.ts';
 import type { ObserverPeerPair } from '../pairs.ts';
 import { type DescribedViolation, describeConnectionViolation } from '../real-systems/drops.ts';
 import { getPhaseSpans } from '../truth.ts';
@@ -115,7 +124,7 @@ export interface ExpectationOutcome extends Pick<ExpectationViolation, 'cause'> 
 
 /**
  * Checks one expectation in one trial. Returns undefined if the trial ended before the phase was over, or did
- * not exercise a chaos rule.
+ * not exercise a rule.
  * @param opinions The opinion of each pair, in the order of `pairs`.
  */
 export function judgeExpectation(
@@ -124,9 +133,12 @@ export function judgeExpectation(
   pairs: readonly ObserverPeerPair[],
   opinions: readonly OpinionTimeline[],
 ): ExpectationOutcome | undefined {
-  if (trial.end.end < expectation.until) return undefined;
-  if (expectation.rule) {
-    const outcome = judgeChaosRule(expectation.rule, trial, pairs, opinions);
+  const { rule, until } = expectation;
+  if (trial.end.end < until && !isConnectionRule(rule)) return undefined;
+  if (rule) {
+    const outcome = isChaosRule(rule)
+      ? judgeChaosRule(rule, trial, pairs, opinions)
+      : judgeConnectionRule(rule, trial);
     return outcome && { trial: getTrialNumber(trial.plan), ...outcome };
   }
   const described = describeViolation(expectation, trial, pairs, opinions);

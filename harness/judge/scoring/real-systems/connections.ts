@@ -65,8 +65,8 @@ function listDisconnections({ opinions: [changes = []], until: end }: Observatio
 }
 
 /**
- * Returns the spans in which a fault closed the connections of a pair: resets, refusals and crashes of the
- * peer.
+ * Returns the spans in which a fault closed the connections of a pair: resets, refusals, middleboxes and
+ * crashes of the peer.
  */
 function findClosingFaultSpans({ plan, faultRecords }: RecordedTrial, link: Link): Closing[] {
   const ends = [link.from, link.to];
@@ -74,8 +74,10 @@ function findClosingFaultSpans({ plan, faultRecords }: RecordedTrial, link: Link
     const { effect } = plan.faultEvents[faultEvent]!;
     if (getCrashedNode(effect) === link.from) return [{ from: began[0], until: ended[0], seenBy: Infinity }];
     if (!targetsLinks(effect)) return [];
-    const { reset, cut } = effect.impairment;
+    const { reset, cut, middlebox } = effect.impairment;
     const hitsPair = effect.links.some(({ from, to }) => ends.includes(from) && ends.includes(to));
+    if (hitsPair && middlebox && middlebox.does !== 'expire')
+      return [{ from: began[0], until: ended[1], seenBy: Infinity }];
     if (!hitsPair || !(reset || cut === 'refuse')) return [];
     // A client can reconnect before flatline learns that the reset is complete. Such a connection survives.
     const seenBy = reset ? began[1] + requireConnectionSystem(plan.pattern).timeout : Infinity;

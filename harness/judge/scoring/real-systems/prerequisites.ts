@@ -19,6 +19,17 @@ const BASED_ON_IDLE = [
   'server-stall',
   'clock-forward',
   'reset-mid-ping',
+  'server-restart',
+  'long-outage',
+  'no-answer',
+  'accept-and-close',
+  'nat',
+  'fifty-reconnects',
+  'many-clients',
+  'handshake-steps',
+  'heartbeat-steps',
+  'reconnect-steps',
+  'day',
 ];
 
 /** Returns the run of `idle` in which all configurations of a scenario failed, if there is one. */

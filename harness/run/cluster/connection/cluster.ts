@@ -5,8 +5,10 @@ import { startCpuBurner } from '../live/burners.ts';
 import type { OrphanProcessReaper } from '../live/reaper.ts';
 import { ProcessFaultInjector } from '../process-faults.ts';
 import type { ConnectionEnd } from './end.ts';
+import type { EndRecorder } from './end-recorder.ts';
 import { BOTH_SENDERS, type DuplexLink } from './link.ts';
 import type { ConnectionNetwork } from './network.ts';
+import { impairWhileUp } from './while-up.ts';
 
 /** Injects faults into the ends of a connection system and the links between them. */
 export class ConnectionCluster implements Cluster {
@@ -63,7 +65,11 @@ export class ConnectionCluster implements Cluster {
     return this.#getEnd(node).process.startTraffic(options);
   }
 
-  impairment(links: readonly Link[], impairment: LinkImpairment): Promise<UndoFault> {
+  impairment(links: readonly Link[], { whileUp, ...impairment }: LinkImpairment): Promise<UndoFault> {
+    if (whileUp) {
+      const getRecorder = (client: NodeId): EndRecorder => this.#getEnd(client).recorder;
+      return impairWhileUp(links, getRecorder, (own) => this.impairment(own, impairment));
+    }
     const sendersByLink = new Map<DuplexLink, ConnectionRole[]>();
     for (const { from, to } of links) {
       for (const link of this.#network.listLinks(from === 'server' ? to : from))

@@ -34,6 +34,10 @@ export class EndRecorder {
   canSend = false;
   /** The opinions of the latest process. */
   opinions: PeerOpinions;
+  /** How often this end has lost its last connection to a peer. */
+  drops = 0;
+  /** Called when this end gains its first connection to a peer, or loses its last. */
+  readonly changeListeners = new Set<() => Promise<void>>();
   readonly #options: EndRecorderOptions;
   readonly #peers: readonly NodeId[];
   #journal: JournalWriter | undefined;
@@ -81,8 +85,10 @@ export class EndRecorder {
       timeout: getTestedSystem(plan).timeout,
       onChange: (peer, opinion, at) => {
         if (this.#clock) this.#recordOpinion(peer, opinion, this.#toTrialTime(at));
+        for (const listener of this.changeListeners) listener().catch(this.#options.onFailure);
       },
       onDrop: (peer, reason, at) => {
+        this.drops++;
         if (!this.#journal) return;
         appendConnectionDrop(folder, {
           node,

@@ -3,6 +3,7 @@
 import type { Ms, NodeId } from '../../../base/model.ts';
 import { RECORD_KIND } from '../../../trace/journal.ts';
 import type { LiveClock } from '../../../trace/record/clock.ts';
+import type { EarlyEnd } from '../../../trace/trace.ts';
 import type { OrphanProcessReaper } from '../live/reaper.ts';
 import { Semaphore } from '../semaphore.ts';
 import { EndRecorder, type EndRecorderOptions } from './end-recorder.ts';
@@ -10,6 +11,7 @@ import type { ConnectionNetwork } from './network.ts';
 import { buildTrafficRecord, buildUsageRecord } from './overhead.ts';
 import type { MeteredTraffic } from './relay/wire-meter.ts';
 import { launchRole, type RoleProcess } from './role.ts';
+import { RoleCrashError } from './role-errors.ts';
 import { getTestedSystem } from './tested-system.ts';
 import type { LiveTrialLog } from './trial-log.ts';
 
@@ -24,6 +26,8 @@ export class ConnectionEnd {
   readonly recorder: EndRecorder;
   /** The longest unplanned delay of this end's event loop, as of the latest sample. */
   longestLag: Ms = 0;
+  /** Set once the user's code has thrown or exited. */
+  crashed: EarlyEnd | undefined;
   readonly #options: EndOptions;
   /** Keeps the reports of the process in order while one of them waits for the relays. */
   readonly #reportLock = new Semaphore(1);
@@ -64,7 +68,10 @@ export class ConnectionEnd {
     });
     this.#process = launched;
     recorder.opinions = opinions;
-    launched.failure.catch(onFailure);
+    launched.failure.catch((error: unknown) => {
+      if (error instanceof RoleCrashError) this.crashed = error.toEarlyEnd(this.node);
+      onFailure(error);
+    });
     if (this.#isClosed) await launched.stop();
   }
 
@@ -90,7 +97,7 @@ export class ConnectionEnd {
   async sample(): Promise<void> {
     const { network, log, plan } = this.#options;
     const { journal } = this.recorder;
-    const [{ usage, longestLag, timers }, traffic] = await Promise.all([
+    const [{ usage, longestLag, timers, intervals, upCalls }, traffic] = await Promise.all([
       this.process.readCounters(),
       network.readTraffic(this.node),
     ]);
@@ -102,7 +109,8 @@ export class ConnectionEnd {
     log.addNodeEvent({
       kind: 'counts',
       node: this.node,
-      ...(timers !== undefined && { timers }),
+      ...(timers !== undefined && { timers, intervals }),
+      upCalls,
       messages,
       bytes,
     });

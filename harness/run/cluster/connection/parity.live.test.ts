@@ -40,6 +40,9 @@ async function runCases(cases, mode) {
 function readOutcome({ cwd, stderr }, name) {
   const { id, checks, invalid } = readLatestResult(cwd).scenarios.find(({ project }) => project === name);
   expect(invalid, stderr).toEqual([]);
+  const crash = checks.find(({ rule }) => rule?.name === 'no-crash');
+  const [, node, message] = /the (\w+) crashed at \S+: (.*)/.exec(crash?.why ?? '') ?? [];
+  if (crash) return { verdict: 'crash', node, message };
   const readEvents = (node) => {
     const lines = readFileSync(join(cwd, 'out', 'latest', 'traces', `${id}.1`, `${node}.log`), 'utf8').split(
       '\n',

@@ -20,6 +20,8 @@ export class ReportedConnections {
   #nextId = 0;
   /** While this is set, `up()` is ignored. */
   isMuted = false;
+  /** How often `up()` has been called, also for a connection that was up already. */
+  upCalls = 0;
 
   /**
    * @param onUnmatchedDown called if `down()` gets a value that `up()` never got, while a connection is up
@@ -33,6 +35,7 @@ export class ReportedConnections {
     if (isObject(connection)) this.#seenObjects.add(connection);
     else this.#seenPrimitives.add(connection);
     if (this.isMuted) return;
+    this.upCalls++;
     // `up` can be an event listener, whose second argument is not a function.
     const send = typeof sender === 'function' ? sender : undefined;
     const known = this.#open.get(connection);

@@ -1,19 +1,22 @@
 /** Explains why a role failed or dropped a connection, in the words of the user's code. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, isAbsolute, sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model.ts';
 import { createLineCleaner } from '../../../base/secrets/clean-line.ts';
 import { createSecretRedactor } from '../../../base/secrets/hide.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
+import type { EarlyEnd } from '../../../trace/trace.ts';
 import type { RoleAddress } from './role-messages.ts';
 
 export const MAX_ROLE_START_TIME_MS: Ms = 30_000;
 const MAX_LOG_TAIL_CHARACTERS = 500;
 const MAX_REASON_CHARACTERS = 120;
+const MAX_SHOWN_FRAMES = 6;
+const MAX_FRAME_CHARACTERS = 200;
 /** More of the log is searched for secrets than is quoted, so that the cut cannot leave half a password. */
 const MAX_SEARCHED_CHARACTERS = 10_000;
 /** The directory of the code that calls the user's code, live or in virtual time. */
@@ -26,20 +29,36 @@ interface FailedRole {
   readonly logPath: string;
 }
 
+/** An uncaught error or an exit. It is a failed check once the ends have connected, and an error before. */
+export class RoleCrashError extends FlatlineError {
+  readonly #reason: string;
+  readonly #frames: readonly string[];
+
+  constructor(message: string, where: string, reason: string, frames: readonly string[]) {
+    super('detector-failed', message, { where });
+    this.#reason = createLineCleaner(process.env)(reason, MAX_FRAME_CHARACTERS);
+    this.#frames = frames;
+  }
+
+  toEarlyEnd(node: NodeId): EarlyEnd {
+    return { kind: 'crash', node, reason: this.#reason, stack: this.#frames };
+  }
+}
+
 export function roleThrewError(
   { file, role }: FailedRole,
   { message, stack }: { readonly message: string; readonly stack: string },
-): FlatlineError {
-  return new FlatlineError('detector-failed', appendQuote(`the ${role} failed`, cleanOutput(message)), {
-    where: findUserFrame(stack, file) ?? file,
-  });
+): RoleCrashError {
+  const text = appendQuote(`the ${role} failed`, cleanOutput(message));
+  return new RoleCrashError(text, findUserFrame(stack, file) ?? file, message, listFrames(stack));
 }
 
-export function roleExitedError({ file, role, logPath }: FailedRole, exitReason: string): FlatlineError {
+export function roleExitedError({ file, role, logPath }: FailedRole, exitReason: string): RoleCrashError {
   const log = existsSync(logPath) ? readFileSync(logPath, 'utf8') : '';
   const tail = cleanOutput(log.trim().slice(-MAX_SEARCHED_CHARACTERS)).slice(-MAX_LOG_TAIL_CHARACTERS);
   const message = appendQuote(`the ${role} exited unexpectedly (${exitReason})`, tail);
-  return new FlatlineError('detector-failed', message, { where: file });
+  const reason = [`it exited (${exitReason})`, ...tail.split('\n').slice(-1).filter(Boolean)].join(': ');
+  return new RoleCrashError(message, file, reason, []);
 }
 
 export function roleStartTimeoutError(
@@ -86,6 +105,18 @@ function appendQuote(headline: string, quote: string): string {
 function cleanOutput(printed: string): string {
   const text = stripVTControlCharacters(printed).trim();
   return createSecretRedactor([text], process.env)(text);
+}
+
+/** Returns the innermost frames that are not the host's, with paths from the working directory. */
+function listFrames(stack: string): string[] {
+  const cleanLine = createLineCleaner(process.env);
+  const folders = [`${pathToFileURL(process.cwd()).href}/`, process.cwd() + sep];
+  return [...stack.matchAll(STACK_FRAME)]
+    .map(([frame]) => frame)
+    .filter((frame) => !frame.includes(HOST_FOLDER) && !frame.includes(pathToFileURL(HOST_FOLDER).href))
+    .slice(0, MAX_SHOWN_FRAMES)
+    .map((frame) => folders.reduce((text, folder) => text.replace(folder, ''), frame.trim()))
+    .map((frame) => cleanLine(frame.replace(/\?[^:)]*(?=:\d+:\d+\)?$)/, ''), MAX_FRAME_CHARACTERS));
 }
 
 /** Returns the innermost `path:line:column` that belongs neither to Node.js, a package nor the host. */

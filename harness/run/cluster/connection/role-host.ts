@@ -105,6 +105,8 @@ function readCounters(): RoleCounters {
     usage: readUsage(),
     longestLag: lag.longest,
     timers: isWatched ? live.probe.pendingTimers : undefined,
+    intervals: live.probe.pendingIntervals,
+    upCalls: connections.upCalls,
   };
 }
 

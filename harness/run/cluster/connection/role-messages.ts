@@ -42,6 +42,9 @@ export interface RoleCounters {
   readonly longestLag: Ms;
   /** The pending timers of the user's code. Undefined if they cannot be seen, as in a command. */
   readonly timers: number | undefined;
+  /** How many of those timers repeat. */
+  readonly intervals: number;
+  readonly upCalls: number;
 }
 
 export interface RoleAddress {

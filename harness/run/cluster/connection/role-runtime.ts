@@ -19,6 +19,8 @@ interface RolePlatform {
 
 export class RoleRuntime {
   readonly connections: ReportedConnections;
+  /** The function that the role has returned to shut itself down, if any. */
+  close: (() => unknown) | undefined;
   readonly #platform: RolePlatform;
 
   constructor(platform: RolePlatform) {
@@ -36,9 +38,16 @@ export class RoleRuntime {
     };
     if (typeof definition !== 'function')
       return this.#platform.runCommand(new CommandSupervisor(definition, context, settings, dirname(file)));
-    const returned = Promise.resolve(definition(context, settings));
+    const returned = Promise.resolve(definition(context, settings)).then((value) => {
+      if (isCloseFunction(value)) this.close = value;
+    });
     // A client may reconnect in a loop that never returns.
     if (role === 'server') await returned;
     else returned.catch(this.#platform.onFailure);
   }
+}
+
+/** An Express app and a request handler are functions too, but have properties or several parameters. */
+function isCloseFunction(value: unknown): value is () => unknown {
+  return typeof value === 'function' && value.length <= 1 && Object.keys(value).length === 0;
 }

@@ -88,7 +88,7 @@ export class RoleProcess {
   #isFrozen = false;
   #isStopping = false;
   #hasEnded = false;
-  #counters: RoleCounters = { usage: undefined, longestLag: 0, timers: undefined };
+  #counters: RoleCounters = { usage: undefined, longestLag: 0, timers: undefined, intervals: 0, upCalls: 0 };
 
   constructor(options: RoleOptions) {
     this.#options = options;

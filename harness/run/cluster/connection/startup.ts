@@ -12,6 +12,8 @@ import { getTestedSystem } from './tested-system.ts';
 const MAX_CONNECT_TIME_MS: Ms = 15_000;
 const CONNECT_POLL_PERIOD_MS: Ms = 10;
 
+const NOT_SEVERAL_CLIENTS = 'the server does not keep several copies of the client connected at once';
+
 interface StartupClock {
   now(): Ms;
   sleep(length: Ms): Promise<void>;
@@ -26,7 +28,8 @@ export async function waitUntilReady(
   plan: TrialPlan,
   clock: StartupClock,
 ): Promise<string | undefined> {
-  await waitUntilConnected(ends, plan, clock);
+  if (plan.scenario.clients === undefined) await waitUntilConnected(ends, plan, clock);
+  else if (!(await staysConnected(ends, plan, clock))) return NOT_SEVERAL_CLIENTS;
   await waitForSenders(ends, plan, clock);
   const senders = ends.filter(({ canSend }) => canSend).map(({ node }) => node);
   return explainIfInapplicable(plan, senders);
@@ -47,6 +50,23 @@ async function waitUntilConnected(
     if (clock.now() > deadline) throw notConnectedError(waiting, limit, file);
     await clock.sleep(CONNECT_POLL_PERIOD_MS);
   }
+}
+
+/** A file that was written for one client may give all the same ID, so that each replaces the one before. */
+async function staysConnected(
+  ends: readonly EndRecorder[],
+  plan: TrialPlan,
+  clock: StartupClock,
+): Promise<boolean> {
+  const { interval, timeout } = getTestedSystem(plan);
+  try {
+    await waitUntilConnected(ends, plan, clock);
+  } catch (error) {
+    if (error instanceof FlatlineError) return false;
+    throw error;
+  }
+  await clock.sleep(2 * (interval + timeout));
+  return ends.every(({ role, drops }) => role === 'server' || drops === 0);
 }
 
 /** Gives a server that must send traffic, but is not a watcher, one timeout to call `up()`. */

@@ -9,7 +9,7 @@ import { ensureFolder } from '../../../base/util/files.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { appendFaultChange, writeTrialEnd, writeTrialPlan } from '../../../trace/live-trial.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
-import type { FaultStartOrEnd, TrialEnd } from '../../../trace/trace.ts';
+import type { EarlyEnd, FaultStartOrEnd, TrialEnd } from '../../../trace/trace.ts';
 import { injectFaults } from '../inject-faults.ts';
 import { NetworkEngineDiedError } from '../live/network.ts';
 import { PortTakenError } from '../live/processes.ts';
@@ -94,11 +94,12 @@ export async function runConnectionTrial(
   const findKeepalive = async (): Promise<void> => {
     for (const node of await network.listKeepaliveNodes()) keepaliveNodes.add(node);
   };
-  const finish = <How extends TrialEnd['how']>(how: How, reason?: unknown): How => {
+  const finish = <How extends TrialEnd['how']>(how: How, reason?: unknown, early?: EarlyEnd): How => {
     writeTrialEnd(folder, {
       end: Math.min(plan.end, clock?.now() ?? 0),
       how,
       ...(reason !== undefined && { failure: getErrorMessage(reason) }),
+      ...(early && { early }),
       ...(keepaliveNodes.size > 0 && { keepaliveNodes: [...keepaliveNodes].sort() }),
       detectorFailures: [],
     });
@@ -137,6 +138,8 @@ export async function runConnectionTrial(
   } catch (error) {
     const diskFullError = asDiskFullError(error, folder);
     if (resources.stop.aborted && !diskFullError) return finish('interrupted');
+    const crash = clock && !diskFullError && ends.find(({ crashed }) => crashed)?.crashed;
+    if (crash) return finish('complete', undefined, crash);
     const reason = diskFullError ?? explainTakenPort(error);
     try {
       finish('failed', reason);

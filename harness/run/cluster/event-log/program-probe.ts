@@ -43,6 +43,8 @@ const MAX_TRIGGER_AGE_MS: Ms = 25;
 export class ProgramProbe {
   /** The timers of the program that are waiting to fire. */
   pendingTimers = 0;
+  /** How many of them repeat. */
+  pendingIntervals = 0;
   readonly #host: ProbeHost;
   #timerCount = 0;
   #trigger: ObservedTrigger | undefined;

@@ -11,6 +11,7 @@ type Callback = (...values: unknown[]) => unknown;
 interface WatchedTimer {
   readonly probe: ProgramProbe;
   readonly timer: number;
+  readonly repeats: boolean;
   isPending: boolean;
 }
 
@@ -53,7 +54,9 @@ export function installTimerHooks(getProbe: () => ProgramProbe | undefined): boo
 }
 
 function setPending(watched: WatchedTimer, isPending: boolean): void {
-  watched.probe.pendingTimers += Number(isPending) - Number(watched.isPending);
+  const change = Number(isPending) - Number(watched.isPending);
+  watched.probe.pendingTimers += change;
+  if (watched.repeats) watched.probe.pendingIntervals += change;
   watched.isPending = isPending;
 }
 
@@ -83,7 +86,7 @@ function watchNewTimer(timeout: NodeTimeout, probe: ProgramProbe | undefined): W
   });
   overflowedDelay = undefined;
   if (!probe || timer === undefined) return undefined;
-  const watched = { probe, timer, isPending: false };
+  const watched = { probe, timer, repeats: timeout._repeat !== null, isPending: false };
   setPending(watched, true);
   return watched;
 }

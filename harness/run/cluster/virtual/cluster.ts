@@ -3,7 +3,9 @@
 import type { ApplicationTraffic, Link, LinkImpairment, Ms, NodeId } from '../../../base/model.ts';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
 import type { Cluster, UndoFault } from '../cluster.ts';
+import type { EndRecorder } from '../connection/end-recorder.ts';
 import { testsConnectionSystem } from '../connection/tested-system.ts';
+import { impairWhileUp } from '../connection/while-up.ts';
 import { ProcessFaultInjector } from '../process-faults.ts';
 import type { VirtualMachine } from './machine.ts';
 import type { ProgramSimulation } from './simulation.ts';
@@ -13,6 +15,12 @@ import type { ProgramSimulation } from './simulation.ts';
  */
 export interface VirtualNode {
   readonly machine: VirtualMachine;
+  /** Set for an end of a connection system. */
+  readonly connectionEnd?: {
+    readonly recorder: EndRecorder;
+    /** Calls the role's own close(). Resolves when its process has exited, or was killed after `grace`. */
+    callClose(grace: Ms): Promise<void>;
+  };
   /**
    * Ends the node's processes, after a graceful shutdown if `grace` is set. Resolves when they have exited.
    */
@@ -61,6 +69,14 @@ export class VirtualCluster implements Cluster {
     });
   }
 
+  callClose(id: NodeId, grace: Ms): Promise<UndoFault> {
+    const node = this.#nodes.get(id)!;
+    return this.#faults.kill(node, async () => {
+      const ended = node.connectionEnd!.callClose(grace);
+      return () => ended;
+    });
+  }
+
   /** After a pause, as after a stall, Node.js runs its late timers before it reads its sockets. */
   pause(id: NodeId): Promise<UndoFault> {
     return this.#faults.pause(this.#nodes.get(id)!);
@@ -94,7 +110,11 @@ export class VirtualCluster implements Cluster {
     return stop ? async () => stop() : rejectUnsupported('traffic');
   }
 
-  async impairment(links: readonly Link[], impairment: LinkImpairment): Promise<UndoFault> {
+  async impairment(links: readonly Link[], { whileUp, ...impairment }: LinkImpairment): Promise<UndoFault> {
+    if (whileUp) {
+      const getRecorder = (client: NodeId): EndRecorder => this.#nodes.get(client)!.connectionEnd!.recorder;
+      return impairWhileUp(links, getRecorder, (own) => this.impairment(own, impairment));
+    }
     const { network, plan } = this.#simulation;
     const { reset, ...lasting } = impairment;
     // As in a live run, the reset of a connection system spares the connections that are opened afterwards.

@@ -11,6 +11,7 @@ import { getTestedSystem } from '../connection/tested-system.ts';
 import type { VirtualNode } from './cluster.ts';
 import { VirtualRole } from './connection-role.ts';
 import type { VirtualMachine } from './machine.ts';
+import type { RunawayGuard } from './runaway-guard.ts';
 import type { ProgramSimulation } from './simulation.ts';
 import { buildTrafficRecords } from './traffic-records.ts';
 import type { VirtualTrialClock } from './trial-clock.ts';
@@ -22,15 +23,18 @@ const LISTEN_POLL_PERIOD_MS: Ms = 10;
 export class VirtualEnd implements VirtualNode {
   readonly machine: VirtualMachine;
   readonly recorder: EndRecorder;
+  readonly connectionEnd = this;
   readonly #simulation: ProgramSimulation;
+  readonly #guard: RunawayGuard;
   #role: VirtualRole | undefined;
   /** The journal of an incarnation that is shutting down. */
   #closing: JournalWriter | undefined;
   /** The file descriptor of the log, which is opened for the first line. */
   #log: number | undefined;
 
-  constructor(node: NodeId, simulation: ProgramSimulation, network: ClientLinks) {
+  constructor(node: NodeId, simulation: ProgramSimulation, network: ClientLinks, guard: RunawayGuard) {
     const { plan, folder } = simulation;
+    this.#guard = guard;
     this.#simulation = simulation;
     this.machine = simulation.addMachine(node);
     this.recorder = new EndRecorder({
@@ -62,15 +66,29 @@ export class VirtualEnd implements VirtualNode {
   /** Starts to record, at time 0 of the clock. */
   go(clock: VirtualTrialClock): void {
     this.machine.takeTraffic();
-    this.#recordCounts();
+    this.recordCounts();
     this.recorder.go(clock);
   }
 
-  async crash(grace?: Ms): Promise<void> {
-    const journal = this.recorder.takeJournal();
+  /** Whether the role has returned a function that shuts it down. */
+  get canClose(): boolean {
+    return this.#role?.canClose ?? false;
+  }
+
+  crash(grace?: Ms): Promise<void> {
     this.#role!.expectExit();
+    return this.#stop(grace);
+  }
+
+  callClose(grace: Ms): Promise<void> {
+    const role = this.#role!;
+    return this.#stop(grace, () => role.callClose());
+  }
+
+  async #stop(grace: Ms | undefined, ask?: () => void): Promise<void> {
+    const journal = this.recorder.takeJournal();
     this.#closing = journal;
-    await this.machine.stop(grace);
+    await this.machine.stop(grace, ask);
     this.#simulation.observer.recordNodeEvent({ kind: 'exited', node: this.recorder.node });
     if (grace !== undefined) journal?.write({ kind: RECORD_KIND.ended, at: this.#simulation.now() });
     this.#closeJournal();
@@ -82,6 +100,7 @@ export class VirtualEnd implements VirtualNode {
     this.recorder.opinions = this.recorder.createOpinions();
     this.recorder.openJournal(this.#simulation.now());
     this.#startRole();
+    this.recordCounts();
   }
 
   startTraffic(traffic: ApplicationTraffic): () => void {
@@ -89,7 +108,7 @@ export class VirtualEnd implements VirtualNode {
   }
 
   close(): void {
-    this.#recordCounts();
+    this.recordCounts();
     this.#role?.expectExit();
     this.#closing ??= this.recorder.takeJournal();
     this.#closeJournal();
@@ -113,20 +132,22 @@ export class VirtualEnd implements VirtualNode {
         writeSync(this.#log, `${line}\n`);
       },
       onConnect: () => {
-        if (recorder.role === 'client') recorder.recordConnect();
+        if (recorder.role !== 'client') return;
+        recorder.recordConnect();
+        this.#guard.recordAttempt(recorder.node);
       },
-      onReport: () => this.#recordCounts(),
+      onReport: () => this.recordCounts(),
     });
     return this.#role;
   }
 
-  #recordCounts(): void {
-    const { pendingTimers: timers, host } = this.machine;
-    const { writes: messages, payloadBytes: bytes } = host.traffic;
+  recordCounts(): void {
+    const { writes: messages, payloadBytes: bytes } = this.machine.host.traffic;
     this.#simulation.observer.recordNodeEvent({
       kind: 'counts',
       node: this.recorder.node,
-      timers,
+      ...this.machine.countPendingTimers(),
+      upCalls: this.#role?.upCalls ?? 0,
       messages,
       bytes,
     });

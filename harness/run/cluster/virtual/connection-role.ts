@@ -6,13 +6,13 @@ import { importUserModule } from '../../../base/util/modules.ts';
 import { type CommandSupervisor, describeExit } from '../connection/command-supervisor.ts';
 import type { EndRecorder } from '../connection/end-recorder.ts';
 import { selectRole } from '../connection/role-definition.ts';
-import { roleExitedError, roleThrewError } from '../connection/role-errors.ts';
+import { type RoleCrashError, roleExitedError, roleThrewError } from '../connection/role-errors.ts';
 import { type RoleAddress, toProgramReport } from '../connection/role-messages.ts';
 import { RoleRuntime } from '../connection/role-runtime.ts';
 import { getTestedSystem } from '../connection/tested-system.ts';
 import type { VirtualMachine } from './machine.ts';
 import { parseNodeCommand, resolveMainFile } from './node-command.ts';
-import type { VirtualExit, VirtualProcess } from './runtime/process.ts';
+import type { ProcessHandle, VirtualExit, VirtualProcess } from './runtime/process.ts';
 import type { ProgramSimulation } from './simulation.ts';
 
 interface VirtualRoleOptions {
@@ -35,10 +35,13 @@ export class VirtualRole {
   readonly #runtime: RoleRuntime;
   /** The process that loads the user's module, and runs the role unless that is a command. */
   readonly #host: VirtualProcess;
+  /** As in a live run, the process stays when the role has nothing left to do. */
+  readonly #keepAlive: ProcessHandle = { hasRef: () => true, release: () => undefined };
   #isCommand = false;
+  #isClosing = false;
   #isStopping = false;
 
-  /** Starts the role. If it fails, so does the simulation. */
+  /** Starts the role. If it crashes, the trial ends. */
   constructor(options: VirtualRoleOptions) {
     const { simulation, machine, recorder, onLine, onConnect } = options;
     const { scheduler, queue, plan } = simulation;
@@ -68,14 +71,38 @@ export class VirtualRole {
       onConnect,
       onExit: (how) => this.#onHostExit(how),
     });
-    // As in a live run, the process stays when the role has nothing left to do.
-    this.#host.handles.add({ hasRef: () => true, release: () => undefined });
+    this.#host.handles.add(this.#keepAlive);
     this.#host.post(() => void this.#start().catch(onFailure));
   }
 
   /** Makes the exit of the role's processes expected. */
   expectExit(): void {
     this.#isStopping = true;
+  }
+
+  get upCalls(): number {
+    return this.#runtime.connections.upCalls;
+  }
+
+  get canClose(): boolean {
+    return this.#runtime.close !== undefined;
+  }
+
+  /** Calls the role's own close(), and lets the process exit when nothing keeps it alive. */
+  callClose(): void {
+    this.#isClosing = true;
+    this.#host.post(() => void this.#close());
+  }
+
+  /** Runs in the role's process. */
+  async #close(): Promise<void> {
+    this.#host.handles.delete(this.#keepAlive);
+    try {
+      await this.#runtime.close?.();
+    } catch (error) {
+      // An application can catch this error, so only what follows from it counts.
+      this.#host.write('stderr', `close() threw: ${getErrorMessage(error)}\n`);
+    }
   }
 
   /** Returns a function that stops the traffic. */
@@ -130,21 +157,26 @@ export class VirtualRole {
   }
 
   #onHostExit(how: VirtualExit): void {
-    if (this.#isStopping || this.#isCommand) return;
-    const { simulation, recorder } = this.#options;
+    const isClosed = this.#isClosing && !how.error;
+    if (this.#isStopping || this.#isCommand || isClosed) return;
+    const { recorder } = this.#options;
     const failed = { file: this.#file, role: recorder.role, logPath: recorder.logPath };
-    simulation.fail(
-      how.error ? roleThrewError(failed, how.error) : roleExitedError(failed, describeExit(how)),
-    );
+    this.#crash(how.error ? roleThrewError(failed, how.error) : roleExitedError(failed, describeExit(how)));
   }
 
   #fail(thrown: unknown): void {
     if (this.#isStopping) return;
-    const { simulation, recorder } = this.#options;
+    const { recorder } = this.#options;
     const { message = getErrorMessage(thrown), stack = '' } = Object(thrown) as Partial<Error>;
     const failed = { file: this.#file, role: recorder.role, logPath: recorder.logPath };
     const error = { message: String(message), stack: String(stack) };
     this.#host.observer?.recordUncaughtError(error);
-    simulation.fail(roleThrewError(failed, error));
+    this.#crash(roleThrewError(failed, error));
+  }
+
+  #crash(error: RoleCrashError): void {
+    const { simulation, recorder } = this.#options;
+    if (simulation.hasBegun) simulation.endEarly(error.toEarlyEnd(recorder.node));
+    else simulation.fail(error);
   }
 }

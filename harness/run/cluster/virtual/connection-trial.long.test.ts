@@ -37,11 +37,14 @@ test('a healthy heartbeat passes the suite, with the same metrics for any number
     const { exitCode, stderr, readScenarios } = await simulate(cwd, [
       '--suite',
       'connection',
+      // The day would take longer than all other scenarios together. The test of `init` runs it.
+      '--grep',
+      '^(?!day$)',
       '--jobs',
       jobs,
     ]);
     expect(exitCode, stderr).toBe(0);
-    expect(readScenarios().map(({ state }) => state)).toEqual(Array(18).fill('complete'));
+    expect(readScenarios().map(({ state }) => state)).toEqual(Array(28).fill('complete'));
     expect(readScenarios().filter(hasFailed)).toEqual([]);
     const csv = readFileSync(join(cwd, 'out', 'latest', 'metrics.csv'), 'utf8');
     metrics.push(csv.replaceAll(readLatestRunId(cwd, 'out'), ''));

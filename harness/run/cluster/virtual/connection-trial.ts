@@ -1,30 +1,67 @@
 /** Runs one trial of a connection system in virtual time. */
 
-import type { Ms, NodeId } from '../../../base/model.ts';
+import { getClosedNode } from '../../../base/effects.ts';
+import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+import { sumBy } from '../../../base/stats/arrays.ts';
 import { type ClientLinks, mustTellClientsApart, unknownClientError } from '../connection/peers.ts';
 import { waitUntilReady } from '../connection/startup.ts';
+import { getTestedSystem } from '../connection/tested-system.ts';
 import type { VirtualTrialOutcome } from './channel.ts';
 import { VirtualCluster } from './cluster.ts';
 import { VirtualEnd } from './connection-end.ts';
+import { RunawayGuard } from './runaway-guard.ts';
 import type { ProgramSimulation } from './simulation.ts';
+
+/** Bounds the size of the summary. */
+const MAX_SAMPLES = 32;
 
 export async function runVirtualConnectionTrial(simulation: ProgramSimulation): Promise<VirtualTrialOutcome> {
   const { plan, queue } = simulation;
   const links = createClientLinks(simulation);
-  const ends = plan.nodes.map(({ id }) => new VirtualEnd(id, simulation, links));
+  const guard = new RunawayGuard(simulation);
+  const ends = plan.nodes.map(({ id }) => new VirtualEnd(id, simulation, links, guard));
   for (const end of ends) simulation.defer(() => end.close());
   for (const end of ends) await end.start();
 
   const recorders = ends.map(({ recorder }) => recorder);
   const startupClock = { now: () => queue.now(), sleep: (length: Ms) => simulation.sleep(length) };
-  const reason = await waitUntilReady(recorders, plan, startupClock);
+  const reason =
+    (await waitUntilReady(recorders, plan, startupClock)) ?? (await explainIfUnclosable(simulation, ends));
   if (reason !== undefined) return { how: 'skipped', reason };
 
   const clock = simulation.begin();
   for (const end of ends) end.go(clock);
+  for (const time of listSampleTimes(plan)) {
+    clock.at(time, () => {
+      for (const end of ends) end.recordCounts();
+      guard.recordMessages(sumBy(ends, ({ machine }) => machine.host.traffic.writes));
+    });
+  }
   const nodes = new Map(ends.map((end) => [end.recorder.node, end]));
   await simulation.injectFaults(new VirtualCluster(simulation, nodes));
   return { how: 'complete' };
+}
+
+/** Returns when to count timers and traffic: evenly over the trial, and just before its first fault. */
+function listSampleTimes(plan: TrialPlan): Ms[] {
+  const { interval, timeout } = getTestedSystem(plan);
+  const period = Math.ceil(Math.max(interval + timeout, plan.end / MAX_SAMPLES));
+  const even = Array.from({ length: Math.ceil(plan.end / period) - 1 }, (_, i) => (i + 1) * period);
+  return [...even, ...plan.faultEvents.slice(0, 1).map(({ from }) => Math.max(0, from - 1))];
+}
+
+/** Gives each role whose close() is to be called one timeout to return it. */
+async function explainIfUnclosable(
+  simulation: ProgramSimulation,
+  ends: readonly VirtualEnd[],
+): Promise<string | undefined> {
+  const { plan } = simulation;
+  const closed = plan.faultEvents.map(({ effect }) => getClosedNode(effect));
+  const findLacking = (): VirtualEnd | undefined =>
+    ends.find(({ recorder, canClose }) => closed.includes(recorder.node) && !canClose);
+  if (findLacking()) await simulation.sleep(getTestedSystem(plan).timeout);
+  const lacking = findLacking();
+  return lacking && `${lacking.recorder.role}() returns no function that shuts it down`;
 }
 
 function createClientLinks({ plan, network }: ProgramSimulation): ClientLinks {

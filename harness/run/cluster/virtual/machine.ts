@@ -43,8 +43,12 @@ export class VirtualMachine {
     return Array.from(strayDatagramCounts, ([port, count]) => ({ node: name, port, count }));
   }
 
-  get pendingTimers(): number {
-    return sumBy([...this.#processes.keys()], countPendingTimers);
+  countPendingTimers(): { timers: number; intervals: number } {
+    const counts = [...this.#processes.keys()].map(countPendingTimers);
+    return {
+      timers: sumBy(counts, ({ timers }) => timers),
+      intervals: sumBy(counts, ({ intervals }) => intervals),
+    };
   }
 
   /** Creates a process, which runs once it is given a file or other work. */
@@ -117,12 +121,15 @@ export class VirtualMachine {
     };
   }
 
-  /** Ends all processes, with SIGTERM first if `grace` is set. Resolves when they have exited. */
-  async stop(grace?: Ms): Promise<void> {
+  /**
+   * Ends all processes. Resolves when they have exited.
+   * @param ask first asks a process to exit, if `grace` is set (default: sends SIGTERM)
+   */
+  async stop(grace?: Ms, ask = (running: VirtualProcess): void => running.signal('SIGTERM')): Promise<void> {
     const stopping = [...this.#processes.keys()];
     const exited = Promise.all(this.#processes.values());
     if (grace !== undefined) {
-      for (const running of stopping) running.signal('SIGTERM');
+      for (const running of stopping) ask(running);
       await Promise.race([exited, this.#options.sleep(grace)]);
     }
     for (const running of stopping) running.kill();

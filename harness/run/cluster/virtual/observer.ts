@@ -24,6 +24,7 @@ export class SimulationObserver implements DatagramObserver {
   readonly #order: EventLogOrder | undefined;
   readonly #taps = new Map<string, MessageTap>();
   readonly #datagramNumbers = new WeakMap<UdpPacket, number>();
+  readonly #openSockets = new Map<NodeId, number>();
   #datagramCount = 0;
   #isFinished = false;
 
@@ -57,6 +58,11 @@ export class SimulationObserver implements DatagramObserver {
       },
       watchConnection: (connection) => this.#watchConnection(node, connection, probe),
     };
+  }
+
+  /** Counts the sockets with which a node is connecting or connected to another. */
+  countOutgoingSockets(node: NodeId): number {
+    return this.#openSockets.get(node) ?? 0;
   }
 
   recordNodeEvent(event: NodeEvent): void {
@@ -108,9 +114,11 @@ export class SimulationObserver implements DatagramObserver {
     const tap = this.#order && (this.#taps.get(key) ?? new MessageTap(this.#order.keepsPayloads));
     if (tap && connection.isOutgoing) this.#taps.set(key, tap);
     else this.#taps.delete(key);
-    return new ConnectionWatch(connection, tap && probe && { tap, probe }, (action, port) =>
-      this.recorder.addNetworkEvent({ at: this.#now, action, node, peer, key, port }),
-    );
+    return new ConnectionWatch(connection, tap && probe && { tap, probe }, (action, port) => {
+      const change = Number(action.kind === 'connect') - Number(action.kind === 'closed');
+      if (connection.isOutgoing) this.#openSockets.set(node, this.countOutgoingSockets(node) + change);
+      this.recorder.addNetworkEvent({ at: this.#now, action, node, peer, key, port });
+    });
   }
 
   #recordDatagram(action: NetworkAction, node: NodeId, peer: NodeId): void {

@@ -59,9 +59,7 @@ async function runAll(
     let outcome = await pool.record(plan, folder, advanceTo);
     advanceTo(plan.end);
     if (outcome.how === 'complete' && planned.findFailingVariant) {
-      const variant = await planned.findFailingVariant(readLiveTrial(folder), (other) =>
-        pool.simulateTrial(other),
-      );
+      const variant = await planned.findFailingVariant(readLiveTrial(folder), pool);
       if (variant && !isHalted()) outcome = await pool.record(variant, folder);
     }
     await driver.run(planned, plan, async () => {

@@ -2,7 +2,9 @@
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
+import { formatDuration } from '../../../base/util/format-time.ts';
 import { appendFaultChange, writeTrialEnd } from '../../../trace/live-trial.ts';
+import type { EarlyEnd } from '../../../trace/trace.ts';
 import type { Cluster } from '../cluster.ts';
 import { injectFaults } from '../inject-faults.ts';
 import { addRoundedDelay, EventQueue } from '../simulated/event-queue.ts';
@@ -35,6 +37,7 @@ export class ProgramSimulation {
   readonly #machines: VirtualMachine[] = [];
   readonly #cleanUps: (() => void)[] = [];
   #clock: VirtualTrialClock | undefined;
+  #earlyEnd: EarlyEnd | undefined;
   #failure: { readonly error: unknown } | undefined;
 
   constructor(plan: TrialPlan, folder: string, eventLog?: EventLogOrder) {
@@ -56,6 +59,10 @@ export class ProgramSimulation {
   /** The time of the trial. It is 0 until `begin` is called. */
   now(): Ms {
     return this.#clock?.now() ?? 0;
+  }
+
+  get hasBegun(): boolean {
+    return this.#clock !== undefined;
   }
 
   addMachine(node: NodeId): VirtualMachine {
@@ -100,6 +107,11 @@ export class ProgramSimulation {
     this.#failure ??= { error };
   }
 
+  /** Ends the trial, which keeps its result so far. */
+  endEarly(reason: EarlyEnd): void {
+    this.#earlyEnd ??= reason;
+  }
+
   /** Registers work for the end of the trial, however it ends, such as closing a journal. */
   defer(cleanUp: () => void): void {
     this.#cleanUps.push(cleanUp);
@@ -121,6 +133,7 @@ export class ProgramSimulation {
     try {
       await this.scheduler.runUntil(() => {
         onStep();
+        if (this.#earlyEnd) outcome ??= { how: 'complete' };
         return outcome !== undefined || this.#failure !== undefined;
       });
     } catch (error) {
@@ -140,11 +153,17 @@ export class ProgramSimulation {
     const failure = this.#failure;
     const how = outcome?.how === 'complete' ? 'complete' : 'interrupted';
     const simulationWarnings = [...new Set(this.#machines.flatMap(({ warnings }) => warnings))];
+    const early = failure ? undefined : this.#earlyEnd;
+    if (early?.kind === 'messages')
+      simulationWarnings.push(
+        `the trial ended after ${formatDuration(Math.round(this.now()))}, at the limit of ${early.count} messages`,
+      );
     const strayDatagrams = this.#machines.flatMap((machine) => machine.strayDatagrams);
     writeTrialEnd(this.folder, {
       end: Math.min(this.plan.end, this.now()),
       how: failure ? 'failed' : how,
       ...(failure && { failure: getErrorMessage(failure.error) }),
+      ...(early && { early }),
       ...(simulationWarnings.length > 0 && { simulationWarnings }),
       ...(strayDatagrams.length > 0 && { strayDatagrams }),
       detectorFailures: [],

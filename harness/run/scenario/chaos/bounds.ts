@@ -1,7 +1,8 @@
 /** Derives the bounds of the chaos rules from the settings of a subject. */
-import type { Candidate, ChaosBounds, Ms } from '../../../base/model.ts';
+import type { Candidate, ChaosBounds, Ms, ScenarioBody } from '../../../base/model.ts';
 import { getSubjectTraits, isRealSystem } from '../../../base/subject.ts';
 import { loadDetector } from '../../../judge/candidates/load.ts';
+import { LIBRARY_PATIENCE_MS } from './aims.ts';
 
 /**
  * A subject may take this many times its own timeout to suspect a dead peer. The suite `connection` has the
@@ -42,10 +43,11 @@ const FALLBACK_ALLOWANCE_INTERVALS = 25;
 export async function resolveChaosBounds(
   candidate: Candidate,
   interval: Ms,
-  given: { readonly detection?: Ms | undefined; readonly recovery?: Ms | undefined },
+  given: NonNullable<ScenarioBody['chaos']>,
 ): Promise<ChaosBounds> {
   const derived = await deriveDetectionBound(candidate, interval);
   const detection = given.detection ?? derived;
+  if (given.aim) return { detection, recovery: given.recovery ?? detection + LIBRARY_PATIENCE_MS };
   // The next retransmission can take as long again as the outage lasted.
   const backoff = isRealSystem(candidate.pattern)
     ? Math.min(FAULT_WINDOW_IN_BOUNDS * detection, MAX_RETRANSMISSION_WAIT_MS)

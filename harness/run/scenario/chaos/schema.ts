@@ -34,12 +34,21 @@ export const chaosSchema = z
       .describe(
         'The faults to draw. `[]` draws none, and applies the rules to the scenario’s own faults (default: all that the subject supports).',
       ),
+    aim: z
+      .enum(['handshake', 'heartbeat', 'reconnect', 'close'])
+      .optional()
+      .describe(
+        'With a connection system in virtual time: draw nothing, and try a reset, a close and silence at each step of this exchange. `close` calls the client’s own close() at each step instead (default: draw faults).',
+      ),
     trial: z
       .int()
       .min(1)
       .max(1_000_000)
       .optional()
       .describe('With `kinds: []`: the trial of a search whose random numbers to use (default: 1).'),
+  })
+  .refine(({ aim, kinds }) => aim === undefined || kinds === undefined, {
+    error: '`aim` cannot be combined with `kinds`',
   })
   .optional()
   .describe('Draw random faults for each trial, and check detection and recovery (default: no search).');

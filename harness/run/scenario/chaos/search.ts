@@ -16,6 +16,7 @@ import type { ScenarioLoadRequest } from '../overrides.ts';
 import { rejectScenarioProblems } from '../parse.ts';
 import { MAX_TRIAL_MS } from '../plan.ts';
 import { loadCandidates, loadProtocols } from '../subjects.ts';
+import { getAimWindow } from './aims.ts';
 import { FAULT_WINDOW_IN_BOUNDS, resolveChaosBounds } from './bounds.ts';
 import { drawsFaults } from './schema.ts';
 import { planDrawnTrials, planReplayedTrials } from './trials.ts';
@@ -51,7 +52,7 @@ export async function prepareChaosSearch(
     detection: Math.max(...bounds.map(({ detection }) => detection)),
     recovery: Math.max(...bounds.map(({ recovery }) => recovery)),
   };
-  const adapted = drawsFaults(chaos) ? withSearchDuration(request, given, longest) : given;
+  const adapted = drawsFaults(chaos) ? withSearchDuration(request, given, longest, patterns) : given;
 
   const where = formatSourceLocation(request.parsed.source, ['chaos']);
   const rules = candidates
@@ -85,8 +86,15 @@ function withSearchDuration(
   { overrides, parsed }: ScenarioLoadRequest,
   adapted: AdaptedScenario,
   { detection, recovery }: ChaosBounds,
+  patterns: readonly PatternConfiguration[],
 ): AdaptedScenario {
-  const length = FAULT_WINDOW_IN_BOUNDS * detection + recovery + detection;
+  const promises = patterns.map((pattern) =>
+    pattern.kind === 'connection' ? pattern.heartbeat.interval + pattern.timeout : 0,
+  );
+  const window = adapted.scenario.chaos!.aim
+    ? getAimWindow(Math.max(...promises))
+    : FAULT_WINDOW_IN_BOUNDS * detection;
+  const length = window + recovery + detection;
   if (adapted.scenario.warmup + length > MAX_TRIAL_MS) {
     const bounds = `bounds of ${formatDuration(detection)} and ${formatDuration(recovery)}`;
     const message = `${bounds} make a trial longer than 24h; set a shorter \`chaos.detection\` and \`chaos.recovery\``;

@@ -1,5 +1,6 @@
 /** Plans the trials of a chaos search, and those that repeat one of them. */
 import type {
+  AimTarget,
   ChaosBounds,
   ChaosFault,
   ChaosPlanner,
@@ -10,7 +11,12 @@ import type {
   TrialPlan,
 } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
-import { isInVirtualTime, isRealSystem, listCommandEnds } from '../../../base/subject.ts';
+import {
+  isInVirtualTime,
+  isRealSystem,
+  listCommandEnds,
+  requireConnectionSystem,
+} from '../../../base/subject.ts';
 import { getNodeRole } from '../../../catalogue/systems/connection/define.ts';
 import type { AdaptedScenario } from '../adapt.ts';
 import type { ScenarioLoadRequest } from '../overrides.ts';
@@ -18,6 +24,7 @@ import { rejectScenarioProblems } from '../parse.ts';
 import { planTrials } from '../plan.ts';
 import { scenarioSchema } from '../schema.ts';
 import { planScenarioTrials, type TrialPlanningResult } from '../trials.ts';
+import { getAim, getAimWindow } from './aims.ts';
 import { FAULT_WINDOW_IN_BOUNDS } from './bounds.ts';
 import { type ChaosSpace, drawChaosFault, drawChaosFaults } from './draw.ts';
 import { toFaultInput } from './replay.ts';
@@ -64,10 +71,18 @@ export function planDrawnTrials(
     if (latest?.trialIndex === trialIndex) return latest;
     const plan = calm.planOf(trialIndex);
     const random = new Rng(seed, scenario.name, 'chaos', plan.repetition ?? trialIndex);
-    latest = planWith(trialIndex, drawChaosFaults(space, random));
+    const target = scenario.chaos!.aim;
+    latest = planWith(trialIndex, target ? listUnaimedFaults(target, plan) : drawChaosFaults(space, random));
     return latest;
   };
   return { planOf, chaos: { window: space.window, drawFault, planWith } };
+}
+
+/** The trial from which a search takes its steps has the fault too, but only after the exchange. */
+function listUnaimedFaults(target: AimTarget, plan: TrialPlan): ChaosFault[] {
+  const { heartbeat, timeout } = requireConnectionSystem(plan.pattern);
+  const { prelude, strike } = getAim(target, plan);
+  return [...prelude, strike(getAimWindow(heartbeat.interval + timeout))];
 }
 
 /** Describes what a search can draw for a trial. `kinds` includes those that the subject does not support. */

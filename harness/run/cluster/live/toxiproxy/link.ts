@@ -62,9 +62,20 @@ export class ToxiproxyLink implements NetworkLink {
   }
 
   async set(impairment: LinkImpairment): Promise<void> {
-    // `draws` (random per-message delays and duplicates) is ignored, because `LIVE_CAPABILITIES` rejects
-    // scenarios that need it.
-    const { delay = 0, jitter = 0, loss = 0, cut, rate, reset, draws, ...others } = impairment;
+    // `draws` (random per-message delays and duplicates), `middlebox` and `whileUp` are ignored, because
+    // `LIVE_CAPABILITIES` rejects scenarios that need them.
+    const {
+      delay = 0,
+      jitter = 0,
+      loss = 0,
+      cut,
+      rate,
+      reset,
+      draws,
+      middlebox,
+      whileUp,
+      ...others
+    } = impairment;
     others satisfies Record<string, never>;
     const isHeld = cut === 'hold';
     await this.#update('rst', { toxicity: reset ? 1 : 0 });

@@ -147,9 +147,11 @@ export class VirtualHost implements LinkEnd, TcpHost {
   /** Acts as if a reset had arrived for each connection to `peer`. */
   resetConnectionsTo(peer: LinkEnd): void {
     if (!this.#isPowered) return;
-    for (const connection of [...this.#connections.values()]) {
-      if (connection.remoteAddress === peer.address) connection.receiveReset();
-    }
+    for (const connection of this.listConnectionsTo(peer)) connection.receiveReset();
+  }
+
+  listConnectionsTo({ address }: LinkEnd): TcpConnection[] {
+    return [...this.#connections.values()].filter(({ remoteAddress }) => remoteAddress === address);
   }
 
   findLinkTo(address: string): VirtualLink | undefined {

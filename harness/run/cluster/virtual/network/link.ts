@@ -5,7 +5,13 @@ import { combineImpairments } from '../../../../catalogue/faults/define.ts';
 import { PacketQueue } from '../../packet-queue.ts';
 import { addRoundedDelay, type EventQueue } from '../../simulated/event-queue.ts';
 import { NetworkEvent, type NetworkEventHeap } from './event-heap.ts';
-import { buildResetInPlaceOf, buildResetReply, type VirtualPacket } from './packet.ts';
+import {
+  buildResetInPlaceOf,
+  buildResetReply,
+  isTcpPacket,
+  type TcpPacket,
+  type VirtualPacket,
+} from './packet.ts';
 
 /**
  * The base delay varies by this share in each direction (a judgement call). Without jitter, a heartbeat and a
@@ -24,6 +30,13 @@ export interface LinkEnd {
   receive(packet: VirtualPacket, from: LinkEnd): void;
 }
 
+/** Sees the TCP packets of a link. */
+export interface PacketInterceptor {
+  /** Returns true if it has taken a packet that a host is sending. */
+  intercept(packet: TcpPacket, link: VirtualLink): boolean;
+  discardsOnArrival(packet: TcpPacket): boolean;
+}
+
 interface TravellingPacket {
   readonly packet: VirtualPacket;
   readonly arrivesAt: Ms;
@@ -38,6 +51,7 @@ export class VirtualLink extends NetworkEvent {
   readonly to: LinkEnd;
   /** When the link last stopped holding packets back, or Infinity while it holds them. */
   heldUntil: Ms = 0;
+  interceptor: PacketInterceptor | undefined;
   readonly #events: NetworkEventHeap;
   readonly #baseDelay: Ms;
   readonly #jitterRandom: Rng;
@@ -58,7 +72,7 @@ export class VirtualLink extends NetworkEvent {
     this.#events = from.network.events;
     this.#baseDelay = baseDelay;
     this.#jitterRandom = random.fork('jitter');
-    const travel = (packet: VirtualPacket): void => this.#travel(packet);
+    const travel = (packet: VirtualPacket): void => this.travel(packet);
     this.#impaired = new PacketQueue(from.network.queue, random.fork('faults'), travel);
     this.#prioritised = new PacketQueue(from.network.queue, random.fork('acks'), travel);
   }
@@ -84,6 +98,13 @@ export class VirtualLink extends NetworkEvent {
     this.from.countPacket(this.to, packet);
     const { cut, reset, rate } = this.#impairment;
     if (cut === 'drop') return;
+    if (
+      cut !== 'refuse' &&
+      this.interceptor &&
+      isTcpPacket(packet) &&
+      this.interceptor.intercept(packet, this)
+    )
+      return;
     if (cut === 'refuse' || (reset && packet.data !== undefined)) this.#reject(packet);
     else if (rate !== undefined && packet.kind === 'ack') this.#prioritised.take(packet);
     else this.#impaired.take(packet);
@@ -93,6 +114,7 @@ export class VirtualLink extends NetworkEvent {
     const { packet } = this.#travelling.shift()!;
     const next = this.#travelling[0];
     if (next) this.#events.put(next.arrivesAt, this);
+    if (this.interceptor && isTcpPacket(packet) && this.interceptor.discardsOnArrival(packet)) return;
     this.to.receive(packet, this.from);
   }
 
@@ -106,12 +128,13 @@ export class VirtualLink extends NetworkEvent {
 
   /** Resets the packet's connection at both ends. A datagram has no connection, and is only lost. */
   #reject(packet: VirtualPacket): void {
-    if (packet.kind === 'datagram' || packet.kind === 'port-unreachable' || packet.kind === 'reset') return;
-    this.reverse.#travel(buildResetReply(packet));
-    if (packet.kind !== 'syn') this.#travel(buildResetInPlaceOf(packet));
+    if (!isTcpPacket(packet) || packet.kind === 'reset') return;
+    this.reverse.travel(buildResetReply(packet));
+    if (packet.kind !== 'syn') this.travel(buildResetInPlaceOf(packet));
   }
 
-  #travel(packet: VirtualPacket): void {
+  /** Carries a packet without the impairments. */
+  travel(packet: VirtualPacket): void {
     const delay = this.#baseDelay * (1 + BASE_JITTER_SHARE * (2 * this.#jitterRandom.float() - 1));
     const arrivesAt = addRoundedDelay(this.#events.now(), delay);
     this.#travelling.push({ packet, arrivesAt });

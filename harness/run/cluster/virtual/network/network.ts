@@ -5,6 +5,7 @@ import type { EventQueue } from '../../simulated/event-queue.ts';
 import { NetworkEventHeap } from './event-heap.ts';
 import { type DatagramObserver, type HostNetwork, type HostTraffic, VirtualHost } from './host.ts';
 import { type LinkEnd, VirtualLink } from './link.ts';
+import { Middlebox } from './middlebox.ts';
 
 /** A judgement call: a local network, on which a handshake outlasts a `reset` of 1 ms. */
 const DEFAULT_BASE_DELAY: Ms = 1;
@@ -29,6 +30,7 @@ export class VirtualNetwork implements HostNetwork {
   readonly #hostsByName = new Map<string, VirtualHost>();
   readonly #hostsByAddress = new Map<string, VirtualHost>();
   readonly #hostsByPort = new Map<number, VirtualHost>();
+  readonly #middleboxes = new Map<VirtualLink, Middlebox>();
   #nextPort = MIN_EPHEMERAL_PORT;
   #connectionCount = 0;
 
@@ -62,6 +64,13 @@ export class VirtualNetwork implements HostNetwork {
       .map(({ from, to }) => ({ from: this.#requireHost(from), to: this.#requireHost(to) }))
       .filter(({ from, to }) => from !== to);
     const undos = impaired.map(({ from, to }) => from.getLinkTo(to).impair(impairment));
+    const { middlebox: action } = impairment;
+    if (action) {
+      for (const [middlebox, own] of Map.groupBy(impaired, ({ from, to }) => this.#getMiddlebox(from, to))) {
+        const directions = own.map(({ from, to }) => from.getLinkTo(to));
+        undos.push(middlebox.start(action, directions));
+      }
+    }
     if (impairment.reset || impairment.cut === 'refuse') {
       for (const { from, to } of impaired) {
         from.resetConnectionsTo(to);
@@ -103,6 +112,15 @@ export class VirtualNetwork implements HostNetwork {
 
   allocateEndId(): number {
     return 2 * this.#connectionCount++;
+  }
+
+  #getMiddlebox(a: VirtualHost, b: VirtualHost): Middlebox {
+    const middlebox = this.#middleboxes.get(a.getLinkTo(b)) ?? new Middlebox(a, b);
+    for (const link of [a.getLinkTo(b), b.getLinkTo(a)]) {
+      link.interceptor = middlebox;
+      this.#middleboxes.set(link, middlebox);
+    }
+    return middlebox;
   }
 
   #requireHost(name: string): VirtualHost {

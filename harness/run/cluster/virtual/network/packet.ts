@@ -54,6 +54,10 @@ export interface TcpPacket extends BasePacket {
 
 export type VirtualPacket = TcpPacket | UdpPacket | PortUnreachablePacket;
 
+export function isTcpPacket(packet: VirtualPacket): packet is TcpPacket {
+  return packet.kind !== 'datagram' && packet.kind !== 'port-unreachable';
+}
+
 /**
  * The two ends of a connection have the ids 2n and 2n + 1. Ids are never reused, so a packet of an old
  * connection cannot be mistaken for one of a new connection between the same ports.

@@ -161,6 +161,11 @@ export class TcpConnection {
     this.#end();
   }
 
+  /** Sends an acknowledgement at once. */
+  acknowledge(): void {
+    this.#send('ack');
+  }
+
   /** Turns Nagle's algorithm off or on. */
   setNoDelay(hasNoDelay: boolean): void {
     this.#sender.hasNoDelay = hasNoDelay;

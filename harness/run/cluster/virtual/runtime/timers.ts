@@ -54,11 +54,15 @@ export function hasReferencedTimer(owner: VirtualProcess): boolean {
 }
 
 /** Includes the timers that do not keep the process alive. Valid between turns. */
-export function countPendingTimers(owner: VirtualProcess): number {
-  let count = 0;
-  for (const [, list] of states.get(owner).lists)
-    for (let timer = list._idleNext; timer !== list; timer = timer._idleNext) count++;
-  return count;
+export function countPendingTimers(owner: VirtualProcess): { timers: number; intervals: number } {
+  const counts = { timers: 0, intervals: 0 };
+  for (const [, list] of states.get(owner).lists) {
+    for (let timer = list._idleNext; timer !== list; timer = timer._idleNext) {
+      counts.timers++;
+      if (Reflect.get(timer, '_repeat')) counts.intervals++;
+    }
+  }
+  return counts;
 }
 
 export function runDueTimers(owner: VirtualProcess): void {

@@ -1,0 +1,224 @@
+/** Diagnoses the violations of the rules for connection systems. */
+import type { EventOfKind, TrialEvent } from '../../../base/event-log.ts';
+import type { Symptom } from '../../../base/result/failure.ts';
+import { formatLength, nameConnection, nameNode, nameNodeFirst } from '../../scoring/trial-wording.ts';
+import { findArming, isPeriodic, type TimerHistory } from '../log-index.ts';
+import { listClosingCalls, referToCall } from './drop.ts';
+import { formatTime, nameTimer, type RuleContext, type RuleFinding } from './rule.ts';
+
+type DefectSymptom = Extract<Symptom, { kind: 'defect' }>;
+
+/** Fewer timers of one line may all have a job. */
+const MIN_LEAKED_TIMERS = 3;
+const MAX_STORM_DELAY_MS = 20;
+/** A live relay records a reset a little before the program learns of it. */
+const MAX_ERROR_DELAY_MS = 1000;
+
+export function diagnoseDefect(context: RuleContext, symptom: DefectSymptom): RuleFinding | undefined {
+  switch (symptom.defect) {
+    case 'duplicate-connection':
+      return explainDuplicate(context, symptom);
+    case 'open-socket':
+      return explainOpenSocket(context, symptom);
+    case 'growing-timers':
+    case 'growing-traffic':
+      return explainLeakedTimers(context, symptom);
+    case 'high-traffic':
+      return findBusiestSender(context, symptom);
+    case 'attempt-storm':
+    case 'attempts-in-step':
+    case 'attempt-after-close':
+      return explainAttempt(context, symptom);
+    case 'alive-after-close':
+      return explainLastTimer(context, symptom);
+  }
+}
+
+/**
+ * The stack of a socket's error has no frame of the program, so the line that reported the socket is shown.
+ */
+export function diagnoseUncaughtError(
+  context: RuleContext,
+  error: EventOfKind<'uncaught-error'>,
+): RuleFinding {
+  const { index } = context;
+  const { node, at, site, message } = error;
+  const before = { after: -Infinity, until: at + index.sameMoment };
+  const cause = index.list('socket-error', node, before).findLast(({ code }) => message.includes(code));
+  const hasFrames = site !== undefined && index.log.sites[site]!.frames.length > 0;
+  if (hasFrames || !cause || at - cause.at > MAX_ERROR_DELAY_MS) return { events: [error], call: { site } };
+  const up = index.list('up', node, before).findLast(({ connection }) => connection === cause.connection);
+  return {
+    diagnosis: {
+      rule: 'unhandled-socket-error',
+      cause: 'Nothing handled the error of a socket.',
+      evidence: `The kernel reported ${cause.code} for ${nameConnection(cause.connection)} at ${formatTime(context, cause)}, and it became an uncaught error of ${nameNode(node)}.`,
+      fix: 'Listen for the event `error` of every socket, also of one that was given up, until it has closed.',
+    },
+    events: [cause, error],
+    call: { site: up?.site, isReport: true },
+  };
+}
+
+function explainDuplicate(context: RuleContext, { node, at }: DefectSymptom): RuleFinding | undefined {
+  const { index } = context;
+  const closed = new Set(index.list('closed', node).map(({ connection }) => connection));
+  const [first, second] = index
+    .list('connect', node, { after: -Infinity, until: at + index.sameMoment })
+    .filter(({ connection }) => !closed.has(connection))
+    .slice(-2);
+  if (!first || !second) return undefined;
+  const firstTimer = index.getTriggeringTimer(first);
+  const timer = index.getTriggeringTimer(second);
+  const describe = (attempt: EventOfKind<'connect'>, by: TimerHistory | undefined): string =>
+    `${nameConnection(attempt.connection)} at ${formatTime(context, attempt)}${by ? `, from ${nameTimer(by)}` : ''}`;
+  return {
+    diagnosis: {
+      rule: 'duplicate-retry',
+      cause: 'One lost connection led to two attempts to connect.',
+      evidence: `${nameNodeFirst(node)} began ${describe(first, firstTimer)}, and ${describe(second, timer)}. It closed neither.`,
+      fix: 'Retry from one event only, such as close, or keep a single timer for the next attempt.',
+    },
+    events: [firstTimer?.set, timer?.set, first, second],
+    call: { site: (timer ?? firstTimer)?.set.site },
+  };
+}
+
+function explainOpenSocket(context: RuleContext, { node, since }: DefectSymptom): RuleFinding | undefined {
+  const { index } = context;
+  const [down] = index.list('down', node, {
+    after: since - index.sameMoment,
+    until: since + index.sameMoment,
+  });
+  if (!down) return undefined;
+  const closing = listClosingCalls(index, node, { after: -Infinity, until: Infinity }).find(
+    (call) => call.kind !== 'down' && 'connection' in call && call.connection === down.connection,
+  );
+  const gaveUp = `${nameNodeFirst(node)} gave ${nameConnection(down.connection)} up at ${formatTime(context, down)}`;
+  if (closing)
+    return {
+      diagnosis: {
+        rule: 'graceful-close',
+        cause: 'A graceful close waits for a dead peer.',
+        evidence: `${gaveUp}, and began to close it at ${formatTime(context, closing)}. The peer never answered.`,
+        fix: 'After a timeout, destroy the socket: socket.destroy(), ws.terminate() or session.destroy().',
+      },
+      events: [down, closing],
+      call: referToCall(context, closing),
+    };
+  return {
+    diagnosis: {
+      rule: 'socket-left-open',
+      cause: 'down() was called, but the socket stayed open.',
+      evidence: `${gaveUp}, and never closed it.`,
+      fix: 'Destroy the socket when you give the connection up.',
+    },
+    events: [down],
+    call: referToCall(context, down),
+  };
+}
+
+function findLargestGroup<Item>(items: readonly Item[], getLine: (item: Item) => string | undefined): Item[] {
+  const groups = [...Map.groupBy(items, getLine)].filter(([line]) => line !== undefined);
+  return groups.map(([, group]) => group).sort((a, b) => b.length - a.length)[0] ?? [];
+}
+
+function explainLeakedTimers(context: RuleContext, { node, at }: DefectSymptom): RuleFinding | undefined {
+  const pending = context.index
+    .listTimers(node)
+    .filter((timer) => findArming(timer, at - context.index.sameMoment));
+  const leaked = findLargestGroup(pending, ({ line }) => line);
+  const last = leaked.at(-1);
+  if (!last || leaked.length < MIN_LEAKED_TIMERS) return undefined;
+  return {
+    diagnosis: {
+      rule: 'leaked-timer',
+      cause: 'Each connection leaves a timer behind.',
+      evidence: `When the trial ended, at least ${leaked.length} timers of ${last.line} were pending.`,
+      fix: 'Clear the timer when its connection closes.',
+    },
+    events: [last.set],
+    call: { site: last.set.site },
+  };
+}
+
+/** The traffic may be the application's own, so this names a line and no cause. */
+function findBusiestSender({ index }: RuleContext, { node }: DefectSymptom): RuleFinding | undefined {
+  const senders = index.list('sent', node).flatMap((sent) => index.getTriggeringTimer(sent) ?? []);
+  const [timer] = findLargestGroup(senders, ({ line }) => line);
+  return timer && { events: [timer.set], call: { site: timer.set.site } };
+}
+
+function explainAttempt(
+  context: RuleContext,
+  { defect, node, since, at }: DefectSymptom,
+): RuleFinding | undefined {
+  const { index } = context;
+  // The first attempt of a storm may follow a longer delay than the others.
+  const attempts = index.list('connect', node, { after: at - index.sameMoment, until: Infinity });
+  const attempt = attempts[defect === 'attempt-storm' ? 2 : 0];
+  const timer = attempt && index.getTriggeringTimer(attempt);
+  if (!timer) return undefined;
+  const events: TrialEvent[] = [timer.set, attempt];
+  const call = { site: timer.set.site };
+  const set = `${nameNodeFirst(node)} set ${nameTimer(timer)} at ${formatTime(context, timer.set)}`;
+  if (defect === 'attempt-after-close')
+    return {
+      diagnosis: {
+        rule: 'retry-after-close',
+        cause: 'close() does not stop the retries.',
+        evidence: `${set}, ${timer.set.at < since ? 'before' : 'after'} close() was called. It fired, and connected.`,
+        fix: 'Let close() clear the timer of the next attempt, and set a flag that keeps a new one from being set.',
+      },
+      events,
+      call,
+    };
+  const evidence = `${set}, and it connected after ${formatLength(timer.set.delay)}.`;
+  if (defect === 'attempts-in-step')
+    return {
+      diagnosis: {
+        rule: 'no-jitter',
+        cause: 'The delay of a retry has no jitter.',
+        evidence,
+        fix: 'Multiply the delay by a random factor between 0.5 and 1.5.',
+      },
+      events,
+      call,
+    };
+  // With a longer delay, the storm comes from many retries at once.
+  if (timer.set.delay > MAX_STORM_DELAY_MS) return { events, call };
+  return {
+    diagnosis: {
+      rule: 'no-backoff',
+      cause: 'Failed attempts are retried at once.',
+      evidence,
+      fix: 'Wait longer after each failed attempt, and reset the delay only when a connection has worked.',
+    },
+    events,
+    call,
+  };
+}
+
+/**
+ * The log does not show which timers keep a process alive, so this needs the last one to fire, or a single
+ * one.
+ */
+function explainLastTimer(context: RuleContext, { node, since, at }: DefectSymptom): RuleFinding | undefined {
+  const { index } = context;
+  const exit = index.list('exited', node).find((event) => event.at >= since);
+  const fired = exit && index.list('timer-fired', node, { after: since, until: exit.at }).at(-1);
+  const pending = index.listTimers(node).filter((timer) => findArming(timer, at) && isPeriodic(timer));
+  const timer = fired ? index.getChangedTimer(fired) : pending.length === 1 ? pending[0] : undefined;
+  if (!timer) return undefined;
+  const finding = { events: [timer.set, fired], call: { site: timer.set.site } };
+  if (!fired) return finding;
+  return {
+    diagnosis: {
+      rule: 'timer-after-close',
+      cause: 'A timer outlived close().',
+      evidence: `${nameNodeFirst(node)} could exit only when ${nameTimer(timer)} had fired, ${formatLength(fired.at - since)} after close().`,
+      fix: 'Let close() clear this timer, and do not set it afterwards.',
+    },
+    ...finding,
+  };
+}

@@ -1,0 +1,108 @@
+/** The rule `one-connection`: a client has no more connections after a reconnect than before. */
+import { getMaxAddedDelay, targetsLinks } from '../../../base/effects.ts';
+import type { Ms, NodeId } from '../../../base/model.ts';
+import { findMax } from '../../../base/stats/arrays.ts';
+import type { ChaosOutcome } from '../checks/chaos-pairs.ts';
+import { formatLength, nameNode } from '../trial-wording.ts';
+import { type ConnectionHistory, type InjectedFault, RULE_HELD, type SocketLife } from './history.ts';
+import { findTrafficGrowth } from './traffic.ts';
+
+// The following numbers are judgement calls.
+/** Node's HTTP server and agent close an idle connection sooner. */
+export const MIN_LASTING_MS: Ms = 10_000;
+/** The usual pools are smaller. */
+const MAX_POOL_GROWTH = 16;
+/** Requests that a fault has held up may still be waiting for this many promises after it. */
+const BACKLOG_PROMISES = 5;
+
+export function judgeDuplicates(history: ConnectionHistory): ChaosOutcome | undefined {
+  const { trial, clients, end, calmFrom } = history;
+  const { early } = trial.end;
+  if (early?.kind === 'sockets') {
+    const description = `${nameNode(early.node)} had ${early.count} sockets at once`;
+    return history.reportDefect('duplicate-connection', early.node, { from: end, until: end }, description);
+  }
+  if (!history.hasBaseline || history.hasTraffic || end - calmFrom < MIN_LASTING_MS) return undefined;
+  const outcomes = clients.flatMap((client) => judgeClient(history, client) ?? []);
+  return outcomes.find(({ violation }) => violation !== undefined) ?? outcomes[0];
+}
+
+function judgeClient(history: ConnectionHistory, client: NodeId): ChaosOutcome | undefined {
+  const { firstFaultAt, end } = history;
+  const atServer = new Set(history.listOpenSockets('server', end).map(({ connection }) => connection));
+  const lasting = history
+    .listOpenSockets(client, end)
+    .filter(({ connection, openedAt }) => atServer.has(connection) && end - openedAt >= MIN_LASTING_MS);
+  const renewed = lasting.filter(({ beganAt }) => beganAt > firstFaultAt);
+  if (renewed.length === 0) return undefined;
+
+  const before = countLastingBefore(history, client, renewed[0]!);
+  const extra = lasting.length - before;
+  if (extra <= 0) return RULE_HELD;
+  const unexplained = renewed.filter((socket) => !hasOtherReason(history, socket, renewed[0]!));
+  const isDuplicate =
+    (unexplained.length > before && hasComeUpTwice(history, client, renewed)) ||
+    extra > MAX_POOL_GROWTH ||
+    history.nodes.some((node) => findTrafficGrowth(history, node)?.hasGrown);
+  if (!isDuplicate) return RULE_HELD;
+  const from = renewed.at(-1)!.openedAt;
+  const description = `${nameNode(client)} kept ${lasting.length} connections open for ${formatLength(end - from)} after it had reconnected, and had ${before} before the faults`;
+  return history.reportDefect('duplicate-connection', client, { from, until: from }, description);
+}
+
+/**
+ * Counts the connections before the first fault. If that came early, some were only short-lived, such as one
+ * for a login. The last reconnect shows how many, provided that it had more sockets at once than the start.
+ */
+function countLastingBefore(history: ConnectionHistory, client: NodeId, first: SocketLife): number {
+  const { firstFaultAt, calmFrom } = history;
+  const before = Math.max(1, history.listOpenSockets(client, firstFaultAt - 1).length);
+  const later = history
+    .listSockets(client)
+    .filter(({ closedAt }) => closedAt > Math.max(calmFrom, first.openedAt));
+  const peak = findMax(later.map(({ openedAt }) => history.listOpenSockets(client, openedAt).length));
+  if (firstFaultAt >= MIN_LASTING_MS || peak <= before) return before;
+  return Math.max(1, before - later.filter(({ closedAt }) => Number.isFinite(closedAt)).length);
+}
+
+/**
+ * Whether the client has called `up()` for more of the new connections than at the start. The connections of
+ * a pool share one call, or else the client calls it for every answer, and so far more often.
+ */
+function hasComeUpTwice(history: ConnectionHistory, client: NodeId, renewed: readonly SocketLife[]): boolean {
+  const counts = history.list('counts', client);
+  const countUntil = (time: Ms): number => counts.findLast(({ at }) => at <= time)?.upCalls ?? 0;
+  const calls = countUntil(history.end) - countUntil(Math.min(...renewed.map(({ beganAt }) => beganAt)));
+  const atStart = history.list('up', client).filter(({ at }) => at < history.firstFaultAt).length;
+  return calls > atStart && calls <= renewed.length + 1;
+}
+
+/**
+ * A pool grows while answers are late, and a client may open a second connection some time after its first.
+ */
+function hasOtherReason(history: ConnectionHistory, socket: SocketLife, first: SocketLife): boolean {
+  const { faults, firstFaultAt, promise } = history;
+  const isUnlikeStart = firstFaultAt < MIN_LASTING_MS && socket.beganAt - first.openedAt > firstFaultAt;
+  const isOnDemand = faults.some(
+    (fault) =>
+      fault.from <= socket.beganAt &&
+      socket.beganAt <= fault.until + BACKLOG_PROMISES * promise &&
+      delaysAnswers(history, fault),
+  );
+  return isUnlikeStart || isOnDemand;
+}
+
+/** Whether a request can still be waiting for its answer when the next one is due. */
+function delaysAnswers(history: ConnectionHistory, { effect, from, until }: InjectedFault): boolean {
+  const { clients, firstFaultAt, interval } = history;
+  const { messages, length } = history.measureTraffic(clients[0]!, { from: 0, until: firstFaultAt });
+  const gap = messages > 0 ? Math.min(interval, length / messages) : interval;
+  if (!targetsLinks(effect)) return until - from >= gap / 2;
+  const { impairment } = effect;
+  const { reset, cut, middlebox, loss, rate, draws } = impairment;
+  if (reset) return false;
+  if (middlebox?.does === 'close' || cut === 'refuse') return until - from >= gap / 2;
+  if (middlebox?.does === 'truncate') return middlebox.ending === 'forget';
+  // A new connection needs two round trips for its first answer.
+  return Boolean(cut ?? middlebox ?? loss ?? rate ?? draws) || 4 * getMaxAddedDelay(impairment) >= gap;
+}

@@ -1,0 +1,100 @@
+/** The rules that hold for a connection system in every scenario, whatever its own checks are. */
+import {
+  type Candidate,
+  CONNECTION_RULE_NAMES,
+  type ConnectionRule,
+  type Expectation,
+  isConnectionRule,
+  type Scenario,
+} from '../../../base/model.ts';
+import type { CheckResult, HeldRule } from '../../../base/result/checks.ts';
+import type { RecordedTrial } from '../../../trace/trace.ts';
+import type { ChaosOutcome } from '../checks/chaos-pairs.ts';
+import { judgeRetryJitter, judgeStorm } from './attempts.ts';
+import { judgeDuplicates } from './duplicates.ts';
+import { ConnectionHistory } from './history.ts';
+import { judgeLeaks } from './leaks.ts';
+import { judgeCollateralDamage, judgeCrash, judgeDeadConnection } from './losses.ts';
+import { judgeAttemptsAfterClose, judgeShutdown } from './shutdown.ts';
+import { judgeIdleTraffic } from './traffic.ts';
+
+interface RuleDefinition {
+  readonly demand: string;
+  readonly level: Expectation['level'];
+  /** Returns undefined if the trial did not exercise the rule. */
+  judge(history: ConnectionHistory): ChaosOutcome | undefined;
+}
+
+const RULES: Readonly<Record<ConnectionRule['name'], RuleDefinition>> = {
+  'no-crash': { demand: 'no end throws or exits', level: 'fail', judge: judgeCrash },
+  'no-collateral-damage': {
+    demand: 'a client that no fault touches stays connected',
+    level: 'fail',
+    judge: judgeCollateralDamage,
+  },
+  'no-dead-connection': {
+    demand: 'a client gives up a connection that stays silent',
+    level: 'fail',
+    judge: judgeDeadConnection,
+  },
+  'one-connection': { demand: 'a reconnect adds no connection', level: 'fail', judge: judgeDuplicates },
+  'no-leak': { demand: 'sockets, timers and idle traffic do not grow', level: 'fail', judge: judgeLeaks },
+  'no-storm': { demand: 'attempts to connect are bounded', level: 'fail', judge: judgeStorm },
+  'stays-closed': {
+    demand: 'after close(), no attempt is made',
+    level: 'fail',
+    judge: judgeAttemptsAfterClose,
+  },
+  'clean-shutdown': {
+    demand: 'after close(), nothing keeps the process alive',
+    level: 'fail',
+    judge: judgeShutdown,
+  },
+  'idle-traffic': { demand: 'idle traffic fits the interval', level: 'warn', judge: judgeIdleTraffic },
+  'retry-jitter': { demand: 'clients do not all come back at once', level: 'warn', judge: judgeRetryJitter },
+};
+
+const histories = new WeakMap<RecordedTrial, ConnectionHistory>();
+
+/** Returns no rules unless the candidates are connection systems. */
+export function listConnectionExpectations(
+  { phases, warmup }: Scenario,
+  candidates: readonly Candidate[],
+): Expectation[] {
+  if (!candidates.some(({ pattern }) => pattern?.kind === 'connection')) return [];
+  return CONNECTION_RULE_NAMES.map((name) => ({
+    phase: phases.at(-1)!.name,
+    opinion: 'trust',
+    nodes: [],
+    by: 'all',
+    from: warmup,
+    until: warmup,
+    text: `${name}: ${RULES[name].demand}`,
+    level: RULES[name].level,
+    rule: { name },
+    path: [],
+  }));
+}
+
+/** Returns undefined if the trial did not exercise the rule. */
+export function judgeConnectionRule(
+  { name }: ConnectionRule,
+  trial: RecordedTrial,
+): ChaosOutcome | undefined {
+  if (trial.end.how !== 'complete') return undefined;
+  if (!histories.has(trial)) histories.set(trial, new ConnectionHistory(trial));
+  return RULES[name].judge(histories.get(trial)!);
+}
+
+/**
+ * Keeps a rule among the checks only if it was violated, so that the checks that a scenario states stand out.
+ * `clean-shutdown` also stays if it held, because it is the purpose of a scenario that exercises it.
+ */
+export function separateHeldRules(all: readonly CheckResult[]): { checks: CheckResult[]; held: HeldRule[] } {
+  const isShown = ({ rule, verdict }: CheckResult): boolean =>
+    !isConnectionRule(rule) || verdict === 'fail' || (rule.name === 'clean-shutdown' && verdict === 'pass');
+  const held = all.flatMap(({ rule, row, verdict }) =>
+    isConnectionRule(rule) && verdict === 'pass' ? [{ name: rule.name, row, trials: rule.exercised }] : [],
+  );
+  return { checks: all.filter(isShown), held };
+}

@@ -1,0 +1,59 @@
+/** A fault at each step finds a bug whatever the interval, and is saved as a file that repeats it. */
+import { expect, test } from 'vitest';
+import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../dev/testing/cli.ts';
+import { extractGuideExampleFiles } from '../../dev/testing/guides.ts';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
+
+const STALE = extractGuideExampleFiles('docs/debug.md')['feed.mjs'];
+const FIXED = STALE.replace('clearInterval(pings);', 'clearInterval(pings);\nclearTimeout(deadline);');
+const FLAGS = ['--simulate', '--jobs', '1', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
+
+test.each(['200ms', '1s', '5s', '30s', '60s'])(
+  'a stale timer is found at an interval of %s',
+  async (interval) => {
+    const cwd = createTestFolder();
+    writeTestFiles(cwd, { 'feed.mjs': STALE });
+    const system = ['--system', `./feed.mjs:interval=${interval}`];
+    // The first trial has the resets.
+    const { exitCode } = await flatline(['run', 'heartbeat-steps', '--trials', '1', ...system, ...FLAGS], {
+      cwd,
+    });
+    expect(exitCode).toBe(1);
+    const { failures, shrunk } = readLatestResult(cwd);
+    expect(failures.map(({ diagnosis }) => diagnosis.rule)).toEqual(['stale-timer']);
+    expect(shrunk[0].faults.map(({ fault }) => fault)).toEqual(['reset']);
+    if (interval !== '5s') return;
+
+    const replay = ['run', shrunk[0].file, ...system, ...FLAGS];
+    expect((await flatline(replay, { cwd })).exitCode).toBe(1);
+    writeTestFiles(cwd, { 'feed.mjs': FIXED });
+    expect((await flatline(replay, { cwd })).exitCode).toBe(0);
+  },
+);
+
+test('a parser that keeps half a message is found only by a fault inside a message', async () => {
+  const cwd = createTestFolder();
+  const parser = `socket.on('data', (data) => {
+    const lines = (rest + data).split('\\n');
+    rest = lines.pop();
+    if (lines.some((line) => line !== 'ping')) throw new Error('unknown message');
+  });`;
+  const source = FIXED.replace('let socket;', "let socket;\nlet rest = '';").replace(
+    "socket.once('data'",
+    `${parser}\nsocket.once('data'`,
+  );
+  writeTestFiles(cwd, { 'feed.mjs': source });
+  await flatline(['run', 'heartbeat-steps', '--trials', '1', '--system', './feed.mjs', ...FLAGS], { cwd });
+  const [{ rule, faults }] = readLatestResult(cwd).shrunk;
+  expect(rule).toBe('no-crash');
+  expect(faults).toMatchObject([{ fault: 'truncate', ending: 'reset' }]);
+});
+
+test('a live run skips what only virtual time can do, and says why', async () => {
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, { 'feed.mjs': FIXED });
+  const args = ['run', 'idle', 'day', 'reconnect-steps', '--system', './feed.mjs', '--list', '--json'];
+  const { stdout } = await flatline(args, { cwd });
+  expect(stdout).toContain('it would take too long in real time');
+  expect(stdout).toContain('a live fault cannot hit the millisecond between two packets');
+});

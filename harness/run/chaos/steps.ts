@@ -1,0 +1,156 @@
+/**
+ * Tries a fault at each step of an exchange. A simulation repeats exactly until the first fault that differs,
+ * so the times of the steps can come from the event log of a trial without that fault.
+ */
+import { getClosedNode } from '../../base/effects.ts';
+import type { EventLog, TrialEvent } from '../../base/event-log.ts';
+import {
+  type AimTarget,
+  type ChaosFault,
+  type ChaosPlanner,
+  isChaosRule,
+  type Ms,
+  type PlannedScenario,
+  type TrialPlan,
+} from '../../base/model.ts';
+import { requireConnectionSystem } from '../../base/subject.ts';
+import { roundToMicroseconds } from '../../base/util/units.ts';
+import { MIN_LASTING_MS } from '../../judge/scoring/connection-rules/duplicates.ts';
+import type { RecordedTrial } from '../../trace/trace.ts';
+import type { FailingVariantSearch } from '../cluster/trials.ts';
+import { type Aim, getAim, getAimWindow } from '../scenario/chaos/aims.ts';
+import { createViolationFinder } from './violations.ts';
+
+// The following numbers are judgement calls.
+/** An exchange with more steps keeps its first and its last ones. */
+const MAX_STEPS = 16;
+const MAX_MESSAGES = 4;
+/** The first requests on a new connection follow its `up()` within this time. */
+const AFTERMATH_MS: Ms = 6;
+/** Events that are closer, such as those of one callback, are one step. */
+const MIN_STEP_MS: Ms = 0.02;
+/** One heartbeat exchange lies within this share of an interval. */
+const INTERVAL_SHARE = 0.95;
+/** Most clients have recovered after this many promises, and need no longer trial. */
+const QUICK_RECOVERY_PROMISES = 4;
+const QUICK_TRIAL_PROMISES = 6;
+
+const STEP_KINDS: ReadonlySet<TrialEvent['kind']> = new Set([
+  'connect',
+  'open',
+  'sent',
+  'delivered',
+  'closed',
+  'up',
+  'down',
+]);
+
+/** Returns a search that finds the first step at which a fault makes the trial fail. */
+export async function createStepSearch(
+  planned: PlannedScenario,
+  planner: ChaosPlanner,
+  target: AimTarget,
+): Promise<FailingVariantSearch> {
+  const findViolations = await createViolationFinder(planned);
+  const findQuickViolations = await createViolationFinder(withQuickRecovery(planned));
+  return async (trial, simulator) => {
+    if (findViolations(trial).length > 0) return undefined;
+    const { plan } = trial;
+    const aim = getAim(target, plan);
+    const promise = getPromise(plan);
+    const logged = await simulator.replayWithEventLog(cutPlan(plan, findEndOfExchange(aim, trial)), false);
+    if (!logged) return undefined;
+    for (const fault of listAimedFaults(aim, logged.log, plan)) {
+      const variant = planner.planWith(plan.trialIndex, [...aim.prelude, fault]);
+      const quickEnd = fault.at + Math.max(QUICK_TRIAL_PROMISES * promise, 2 * MIN_LASTING_MS);
+      // An error recurs when the caller records the trial, and is reported there.
+      const quick = await simulator.simulateTrial(cutPlan(variant, quickEnd)).catch(() => undefined);
+      if (quick && findQuickViolations(quick).length === 0 && hasExitedIfClosed(quick)) continue;
+      const full = await simulator.simulateTrial(variant).catch(() => undefined);
+      if (!full || findViolations(full).length > 0) return variant;
+    }
+    return undefined;
+  };
+}
+
+/** Recording the whole event log is slow, so its trial ends with the exchange. Counts from the warm-up. */
+function findEndOfExchange({ client, from, reconnects }: Aim, { plan, product }: RecordedTrial): Ms {
+  const { warmup } = plan.scenario;
+  const promise = getPromise(plan);
+  const up = product?.events?.find(
+    (event) => event.kind === 'up' && event.node === client && event.at > warmup + from,
+  );
+  const end = reconnects ? (up?.at ?? Infinity) - warmup + 2 * AFTERMATH_MS : from + 2 * promise;
+  return Math.min(end, getAimWindow(promise));
+}
+
+function getPromise({ pattern }: Pick<TrialPlan, 'pattern'>): Ms {
+  const { heartbeat, timeout } = requireConnectionSystem(pattern);
+  return heartbeat.interval + timeout;
+}
+
+/** @param end counts from the end of the warm-up */
+function cutPlan(plan: TrialPlan, end: Ms): TrialPlan {
+  return { ...plan, end: Math.min(plan.end, plan.scenario.warmup + Math.ceil(end)) };
+}
+
+/** Returns the scenario with rules that a short trial can decide. */
+function withQuickRecovery({
+  candidates,
+  checks,
+}: PlannedScenario): Pick<PlannedScenario, 'candidates' | 'checks'> {
+  const expectations = checks.expectations.map((expectation) => {
+    const { rule, configuration } = expectation;
+    if (!isChaosRule(rule)) return expectation;
+    const { pattern } = candidates.find(({ label }) => label === configuration)!;
+    const recovery = Math.min(
+      rule.bounds.recovery,
+      QUICK_RECOVERY_PROMISES * getPromise({ pattern: pattern! }),
+    );
+    return { ...expectation, until: 0, rule: { ...rule, bounds: { ...rule.bounds, recovery } } };
+  });
+  return { candidates, checks: { ...checks, expectations } };
+}
+
+function hasExitedIfClosed({ plan, product }: RecordedTrial): boolean {
+  const isClosed = plan.faultEvents.some(({ effect }) => getClosedNode(effect) !== undefined);
+  return !isClosed || (product?.events ?? []).some(({ kind }) => kind === 'exited');
+}
+
+/** Returns one fault between each two events of the exchange, and one inside each of its first messages. */
+function listAimedFaults(aim: Aim, log: EventLog, plan: TrialPlan): ChaosFault[] {
+  const events = listExchange(aim, log, plan);
+  const toFaultTime = (time: Ms): Ms => roundToMicroseconds(time - log.warmup);
+  const steps = events.flatMap(({ at }, i) => {
+    const next = events[i + 1]?.at ?? at + 2;
+    return next - at < MIN_STEP_MS ? [] : toFaultTime((at + next) / 2);
+  });
+  const messages = [...new Set(events.filter(({ kind }) => kind === 'sent').map(({ at }) => at))];
+  return [
+    ...steps.toSpliced(MAX_STEPS / 4, Math.max(0, steps.length - MAX_STEPS)).map(aim.strike),
+    ...messages
+      .slice(0, MAX_MESSAGES)
+      .flatMap((at) => aim.strikeInMessage(toFaultTime(at - MIN_STEP_MS)) ?? []),
+  ];
+}
+
+/** A reconnect lasts from the loss of the connection until both ends have reported the next one. */
+function listExchange({ client, from, reconnects }: Aim, log: EventLog, plan: TrialPlan): TrialEvent[] {
+  const start = log.warmup + from;
+  const events = log.events.filter(
+    (event) =>
+      event.at >= start &&
+      STEP_KINDS.has(event.kind) &&
+      'node' in event &&
+      (event.node === client || ('peer' in event && event.peer === client)),
+  );
+  if (!reconnects) {
+    const first = events.find(({ kind }) => kind === 'sent')?.at ?? start;
+    const { interval } = requireConnectionSystem(plan.pattern).heartbeat;
+    return events.filter(({ at }) => at >= first && at < first + INTERVAL_SHARE * interval);
+  }
+  const ofClient = events.filter((event) => 'node' in event && event.node === client);
+  const loss = ofClient.find(({ kind }) => kind === 'down' || kind === 'connect' || kind === 'closed');
+  const up = ofClient.find(({ kind, at }) => kind === 'up' && at > (loss?.at ?? start));
+  return events.filter(({ at }) => at >= (loss?.at ?? Infinity) && at <= (up?.at ?? Infinity) + AFTERMATH_MS);
+}

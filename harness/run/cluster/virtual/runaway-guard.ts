@@ -1,0 +1,47 @@
+/** Ends a trial whose programs have run away, because simulating them further would take too long. */
+import { getSendingNode } from '../../../base/effects.ts';
+import type { Ms, NodeId } from '../../../base/model.ts';
+import { getStormLimit, STORM_WINDOW_MS } from '../../../base/storm.ts';
+import { getTestedSystem } from '../connection/tested-system.ts';
+import type { ProgramSimulation } from './simulation.ts';
+
+/** Connections that double with each reconnect get here in nine. A judgement call. */
+const MAX_SOCKETS = 500;
+/** A storm may go on for this many of its windows, so that the event log shows it well. */
+const MAX_STORM_WINDOWS = 3;
+/** For the long scenarios that are only simulated. Enough for a day of heartbeats every 500 ms. */
+const MAX_MESSAGES = 400_000;
+
+export class RunawayGuard {
+  readonly #simulation: ProgramSimulation;
+  readonly #maxAttempts: number;
+  /** An application may open a connection for each message. */
+  readonly #hasTraffic: boolean;
+  readonly #attempts = new Map<NodeId, Ms[]>();
+
+  constructor(simulation: ProgramSimulation) {
+    const { plan } = simulation;
+    this.#simulation = simulation;
+    this.#maxAttempts = MAX_STORM_WINDOWS * getStormLimit(getTestedSystem(plan).interval);
+    this.#hasTraffic = plan.faultEvents.some(({ effect }) => getSendingNode(effect) !== undefined);
+  }
+
+  recordAttempt(node: NodeId): void {
+    const simulation = this.#simulation;
+    if (this.#hasTraffic || !simulation.hasBegun) return;
+    const attempts = this.#attempts.get(node) ?? [];
+    this.#attempts.set(node, attempts);
+    attempts.push(simulation.now());
+    while (attempts[0]! < simulation.now() - MAX_STORM_WINDOWS * STORM_WINDOW_MS) attempts.shift();
+    const sockets = simulation.observer.countOutgoingSockets(node);
+    if (sockets >= MAX_SOCKETS) simulation.endEarly({ kind: 'sockets', node, count: sockets });
+    else if (attempts.length > this.#maxAttempts + MAX_SOCKETS)
+      simulation.endEarly({ kind: 'attempts', node, count: attempts.length });
+  }
+
+  /** @param count the messages that all nodes have sent so far */
+  recordMessages(count: number): void {
+    if (this.#simulation.plan.scenario.simulatedOnly && count > MAX_MESSAGES)
+      this.#simulation.endEarly({ kind: 'messages', count: MAX_MESSAGES });
+  }
+}

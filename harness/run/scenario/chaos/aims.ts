@@ -1,0 +1,85 @@
+/**
+ * Says what each trial of an aimed search does: which faults lead to an exchange, and which one strikes it.
+ */
+import type { AimTarget, ChaosFault, ConnectionEnding, Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+import { requireConnectionSystem } from '../../../base/subject.ts';
+
+// The following numbers are judgement calls.
+/** A library's own time limits and its backoff do not scale with its heartbeat, and may take this long. */
+export const LIBRARY_PATIENCE_MS: Ms = 300_000;
+/** The connections that only the start needs have closed by then. */
+const MIN_SETTLING_TIME_MS: Ms = 12_000;
+const SETTLING_PROMISES = 2;
+/** An outage lasts this many promises, and the exchange that it leads to is over after this time more. */
+const OUTAGE_PROMISES = 5;
+const MAX_EXCHANGE_TIME_MS: Ms = 60_000;
+const INSTANT_MS: Ms = 1;
+const ENDINGS: readonly ConnectionEnding[] = ['reset', 'close', 'forget'];
+
+/** Times count from the end of the warm-up. */
+export interface Aim {
+  readonly client: NodeId;
+  /** The faults that lead to the exchange. */
+  readonly prelude: readonly ChaosFault[];
+  /** The time at which the prelude or the exchange begins. */
+  readonly from: Ms;
+  /** Whether the exchange is a new connection, or else one interval of heartbeats. */
+  readonly reconnects: boolean;
+  strike(at: Ms): ChaosFault;
+  /** Returns the fault that strikes in the middle of the next message, if the aim has one. */
+  strikeInMessage(at: Ms): ChaosFault | undefined;
+}
+
+/** Returns the time by which every aimed fault has struck. */
+export function getAimWindow(promise: Ms): Ms {
+  return getSettlingTime(promise) + OUTAGE_PROMISES * promise + MAX_EXCHANGE_TIME_MS;
+}
+
+function getSettlingTime(promise: Ms): Ms {
+  return Math.max(MIN_SETTLING_TIME_MS, SETTLING_PROMISES * promise);
+}
+
+/** Successive trials take the three endings in turn, and then the preludes. */
+export function getAim(
+  target: AimTarget,
+  { pattern, nodes, trialIndex, repetition = trialIndex }: TrialPlan,
+): Aim {
+  const { heartbeat, timeout } = requireConnectionSystem(pattern);
+  const promise = heartbeat.interval + timeout;
+  const client = nodes.find(({ id }) => id !== 'server')!.id;
+  const from = getSettlingTime(promise);
+  const onLink = (fault: string, at: Ms, length = INSTANT_MS): ChaosFault => ({
+    fault,
+    from: client,
+    to: 'server',
+    ways: 'both',
+    at,
+    for: length,
+  });
+  const outage = (kind: string): ChaosFault => ({
+    ...onLink('partition', from, OUTAGE_PROMISES * promise),
+    kind,
+  });
+  const preludes: Readonly<Record<AimTarget, readonly (readonly ChaosFault[])[]>> = {
+    handshake: [[{ fault: 'crash', node: client, exact: true, at: from, for: INSTANT_MS }]],
+    heartbeat: [[]],
+    reconnect: [[onLink('reset', from)], [onLink('forget', from)]],
+    close: [[], [onLink('reset', from)], [outage('drop')], [outage('refuse')]],
+  };
+  const choices = preludes[target];
+  const turn = target === 'close' ? repetition : Math.floor(repetition / ENDINGS.length);
+  const prelude = choices[turn % choices.length]!;
+  const common = { client, prelude, from, reconnects: prelude.length > 0 };
+  if (target === 'close')
+    return {
+      ...common,
+      strike: (at) => ({ fault: 'shutdown', node: client, by: 'close', exact: true, grace: '24h', at }),
+      strikeInMessage: () => undefined,
+    };
+  const ending = ENDINGS[repetition % ENDINGS.length]!;
+  return {
+    ...common,
+    strike: (at) => onLink(ending, at),
+    strikeInMessage: (at) => ({ ...onLink('truncate', at), ending }),
+  };
+}

@@ -1,0 +1,53 @@
+/** Applies the keys with which a scenario asks for a kind of run, or for more clients. */
+import type { ScenarioBody } from '../../base/model.ts';
+import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
+import { InapplicableScenarioError } from './inapplicable.ts';
+import type { ScenarioLoadRequest } from './overrides.ts';
+import { NeedsConnectionSystemError } from './subject-timing.ts';
+
+const TOO_LONG = 'it would take too long in real time; use --simulate';
+const CANNOT_AIM = 'a live fault cannot hit the millisecond between two packets; use --simulate';
+
+/** Whether a scenario aims its faults, sets a number of clients, or calls close(). */
+export function hasConnectionKeys({ chaos, clients, phases }: ScenarioBody): boolean {
+  const callsClose = phases.some(({ faults }) =>
+    faults.some((spec) => spec.fault === 'shutdown' && spec['by'] === 'close'),
+  );
+  return chaos?.aim !== undefined || clients !== undefined || callsClose;
+}
+
+/** Throws if the scenario cannot apply to this kind of run. */
+export function rejectUnmetRequirements(
+  { capabilities, parsed: { body, source } }: ScenarioLoadRequest,
+  systems: ResolvedRealSystems | undefined,
+): void {
+  const where = source.file;
+  const isAimed = body.chaos?.aim !== undefined;
+  if (hasConnectionKeys(body) && systems?.patterns[0]?.kind !== 'connection') {
+    const reason = 'needs a connection system, which exports `server` and `client`';
+    const fix = 'pass its file with --system';
+    throw new NeedsConnectionSystemError(
+      { code: 'unsupported', message: `${source.name} ${reason}`, where, fix },
+      reason,
+    );
+  }
+  if (capabilities.cluster === 'simulated' || capabilities.virtualTime) return;
+  const reason = isAimed ? CANNOT_AIM : body.simulatedOnly ? TOO_LONG : undefined;
+  if (reason === undefined) return;
+  const message = `${source.name} cannot run live: ${reason}`;
+  throw new InapplicableScenarioError({ code: 'unsupported', message, where }, reason);
+}
+
+/** Only the clients watch, because a server that was written for one need not tell them apart. */
+export function withClients(systems: ResolvedRealSystems, clients: number | undefined): ResolvedRealSystems {
+  if (clients === undefined || systems.patterns[0]!.kind !== 'connection') return systems;
+  const count = Math.max(clients, systems.members - 1);
+  const patterns = systems.patterns.map((pattern) =>
+    pattern.kind === 'connection' ? { ...pattern, clients: count, watchers: ['client'] as const } : pattern,
+  );
+  const candidates = systems.candidates.map((candidate) => ({
+    ...candidate,
+    pattern: patterns.find(({ label }) => label === candidate.pattern!.label)!,
+  }));
+  return { ...systems, patterns, candidates, members: count + 1 };
+}
