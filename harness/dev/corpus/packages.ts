@@ -1,4 +1,6 @@
-/** Installs exact releases of npm packages into the user's cache, so that none is a dependency of flatline. */
+/**
+ * Installs exact releases of npm packages into the user's cache, so that none is a dependency of flatline.
+ */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -17,11 +19,16 @@ function toAlias(name: string, version: string): string {
 }
 
 /** Installs the releases unless they are cached, and returns their directory. Runs no install scripts. */
-export async function installReleases(releases: readonly PackageVersions[]): Promise<string> {
+export function installReleases(releases: readonly PackageVersions[]): Promise<string> {
   const aliases = releases
     .flatMap((versions) => Object.entries(versions))
     .map(([name, version]) => [toAlias(name, version), `npm:${name}@${version}`]);
-  const manifest = JSON.stringify({ private: true, dependencies: Object.fromEntries(aliases.toSorted()) });
+  return installPackages(Object.fromEntries(aliases.toSorted()));
+}
+
+/** Installs packages under their own names, as those with peer dependencies need. Returns their directory. */
+export async function installPackages(dependencies: PackageVersions): Promise<string> {
+  const manifest = JSON.stringify({ private: true, dependencies });
   const hash = createHash('sha256').update(manifest).update(LAST_RELEASE_DATE).digest('hex');
   const folder = join(userCacheFolder('libraries'), hash.slice(0, 12));
   if (existsSync(folder)) return folder;

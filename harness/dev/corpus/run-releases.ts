@@ -1,5 +1,5 @@
 /** Runs connection systems with exact releases of their libraries, in a temporary project. */
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import type { Ms } from '../../base/model.ts';
@@ -10,13 +10,15 @@ import { findOrInstallPrograms, listRequiredPrograms } from '../../run/cluster/r
 import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../testing/cli.ts';
 import { extractGuideExampleFiles } from '../testing/guides.ts';
 import { writeTestFiles } from '../testing/projects.ts';
-import { installReleases, linkReleases, type PackageVersions } from './packages.ts';
+import { installPackages, installReleases, linkReleases, type PackageVersions } from './packages.ts';
 
 export interface ReleaseProject {
   readonly name: string;
   /** A connection system in `harness/dev/testdata/libraries/`, or an example of `docs/connections.md`. */
   readonly file: string;
   readonly packages: PackageVersions;
+  /** Set if the packages need a directory of their own, because they have peer dependencies. */
+  readonly installsAlone?: boolean;
   /** Overrides the settings of the file, in the syntax of `--system`. */
   readonly settings?: string;
   /** The scenarios to run (default: the suite `connection`). */
@@ -79,12 +81,16 @@ async function runProjects(
 
 /** Gives each project a directory with the subjects and its own packages, and writes the config file. */
 async function writeProjects(folder: string, projects: readonly ReleaseProject[]): Promise<void> {
-  const installFolder = await installReleases(projects.map(({ packages }) => packages));
+  const installFolder = await installReleases(
+    projects.filter(({ installsAlone }) => !installsAlone).map(({ packages }) => packages),
+  );
   const guideExamples = extractGuideExampleFiles('docs/connections.md');
-  for (const { name, packages } of projects) {
+  for (const { name, packages, installsAlone } of projects) {
     cpSync(SUBJECTS_FOLDER, join(folder, name), { recursive: true });
     writeTestFiles(join(folder, name), guideExamples);
-    linkReleases(installFolder, packages, join(folder, name));
+    if (!installsAlone) linkReleases(installFolder, packages, join(folder, name));
+    else
+      symlinkSync(join(await installPackages(packages), 'node_modules'), join(folder, name, 'node_modules'));
   }
   writeTestFiles(folder, {
     'package.json': { type: 'module' },

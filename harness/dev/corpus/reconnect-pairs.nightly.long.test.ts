@@ -1,0 +1,34 @@
+/** Runs the pairs of `reconnect-pairs.ts` in virtual time. */
+import { beforeAll, expect, test } from 'vitest';
+import type { Result } from '../../base/result.ts';
+import { RECONNECT_PAIRS } from './reconnect-pairs.ts';
+import { MAX_RELEASES_RUN_TIME_MS, simulateReleases } from './run-releases.ts';
+import { describeProjectChecks, listProjectDiagnoses } from './verdicts.ts';
+
+let result: Result;
+
+beforeAll(async () => {
+  const projects = RECONNECT_PAIRS.flatMap(({ file, scenario, bad, fixed }, index) => [
+    { name: `bad-${index}`, file, scenarios: [scenario], packages: bad, installsAlone: true },
+    { name: `fixed-${index}`, file, scenarios: [scenario], packages: fixed, installsAlone: true },
+  ]);
+  ({ result } = await simulateReleases(projects));
+}, MAX_RELEASES_RUN_TIME_MS);
+
+function listViolations(project) {
+  const { checks, invalid } = result.scenarios.find((scenario) => scenario.project === project);
+  expect(invalid).toEqual([]);
+  return checks
+    .filter(({ verdict }) => verdict === 'fail')
+    .map(({ rule, level }) => rule?.name ?? (level === 'warn' ? 'warning' : 'check'));
+}
+
+for (const [index, { scenario, bug, violates, diagnosis }] of RECONNECT_PAIRS.entries()) {
+  test(`${scenario} finds that ${bug}`, () => {
+    expect(listViolations(`bad-${index}`)).toContain(violates);
+    expect(listViolations(`fixed-${index}`), describeProjectChecks(result, `fixed-${index}`)).not.toContain(
+      violates,
+    );
+    expect(listProjectDiagnoses(result, `bad-${index}`)).toContain(diagnosis);
+  });
+}
