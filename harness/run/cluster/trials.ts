@@ -10,7 +10,7 @@ import type { RecordedTrialGroup } from '../../trace/run-traces.ts';
 import type { LoggedTrial, RecordedTrial, TracedScenarioRun } from '../../trace/trace.ts';
 
 /** Runs plans without recording them in the run. */
-export interface TrialSimulator {
+interface TrialSimulator {
   simulateTrial(plan: TrialPlan): Promise<RecordedTrial>;
   replayWithEventLog(plan: TrialPlan, keepsPayloads: boolean): Promise<LoggedTrial | undefined>;
 }

@@ -82,14 +82,18 @@ function hasComeUpTwice(history: ConnectionHistory, client: NodeId, renewed: rea
  */
 function hasOtherReason(history: ConnectionHistory, socket: SocketLife, first: SocketLife): boolean {
   const { faults, firstFaultAt, promise } = history;
-  const isUnlikeStart = firstFaultAt < MIN_LASTING_MS && socket.beganAt - first.openedAt > firstFaultAt;
+  const isReportedApart = history
+    .list('up')
+    .some(({ node, connection }) => node !== 'server' && connection === socket.connection);
+  const isLateSecond =
+    isReportedApart && firstFaultAt < MIN_LASTING_MS && socket.beganAt - first.openedAt > firstFaultAt;
   const isOnDemand = faults.some(
     (fault) =>
       fault.from <= socket.beganAt &&
       socket.beganAt <= fault.until + BACKLOG_PROMISES * promise &&
       delaysAnswers(history, fault),
   );
-  return isUnlikeStart || isOnDemand;
+  return isLateSecond || isOnDemand;
 }
 
 /** Whether a request can still be waiting for its answer when the next one is due. */
