@@ -52,11 +52,11 @@ function expectVerdicts(projectName: string, expected: Record<string, string>): 
     .toEqual(expected);
 }
 
-for (const [index, { scenario, bug, diagnosis, onlyWarns }] of RELEASE_PAIRS.entries()) {
+for (const [index, { scenario, bug, diagnosis, liveDiagnosis, onlyWarns }] of RELEASE_PAIRS.entries()) {
   test(`${scenario} finds that ${bug}`, () => {
     expectVerdicts(`bad-${index}`, { [scenario]: onlyWarns ? 'warn' : 'fail' });
     expectVerdicts(`fixed-${index}`, { [scenario]: 'pass' });
-    expect(listProjectDiagnoses(result, `bad-${index}`)).toEqual([diagnosis]);
+    expect(listProjectDiagnoses(result, `bad-${index}`)).toEqual([liveDiagnosis ?? diagnosis]);
   });
 }
 

@@ -25,6 +25,8 @@ export interface ReleasePair {
   readonly onlyWarnsWithDefaults?: true;
   /** The cause that flatline gives for the bad release. Undefined if it gives none. */
   readonly diagnosis: DiagnosisRule | undefined;
+  /** Set if the cause needs a replay as proof, so that a live run can name only this effect of it. */
+  readonly liveDiagnosis?: DiagnosisRule;
   readonly bad: LibraryRelease;
   readonly fixed: LibraryRelease;
 }
@@ -107,6 +109,7 @@ export const RELEASE_PAIRS: readonly ReleasePair[] = [
     file: 'mqtt.js',
     scenario: 'clock-back',
     diagnosis: 'wall-clock',
+    liveDiagnosis: 'unanswered-heartbeats',
     bad: oldMqtt('5.5.5'),
     fixed: mqtt('5.6.0'),
   },

@@ -269,7 +269,10 @@ function explainIgnoredInput(context: RuleContext, drop: TimedDrop): RuleFinding
   // A periodic check may count several periods, so only data within the timeout proves that it is wrong.
   const after = Math.max(armed.at + index.sameMoment, isPeriodic(timer) ? fired.at - timeout : -Infinity);
   const window = { after, until: fired.at - index.sameMoment };
-  const arrivals = [...index.list('delivered', node, window), ...index.list('read', node, window)]
+  // A live answer can come within a moment of the check that asked for it, but a read is on the same clock.
+  const isExact = isPeriodic(timer) && index.log.mode === 'live';
+  const readWindow = isExact ? { ...window, after: Math.max(armed.at, fired.at - timeout) } : window;
+  const arrivals = [...index.list('delivered', node, window), ...index.list('read', node, readWindow)]
     .filter((event) => event.connection === connection)
     .sort((a, b) => a.at - b.at);
   const last = arrivals.at(-1);
