@@ -231,3 +231,17 @@ test('a sender that stops after an hour fails the day', async () => {
   expect(exitCode).toBe(1);
   expect(stdout).toMatch(/FAIL {2}day: the \w+ dropped a healthy connection at 3\d{3}\./);
 });
+
+test('a warning in idle leaves the passes of the other scenarios standing', async () => {
+  const cwd = mkdtempSync(join(root, 'chatty-'));
+  writeFileSync(
+    join(cwd, 'chatty.mjs'),
+    HEALTHY.replace(BEATS, BEATS.replace('interval)', 'interval / 25)')),
+  );
+  const { exitCode, stdout } = await flatline(
+    ['run', 'idle', 'silent', '--system', './chatty.mjs', '--simulate'],
+    { cwd },
+  );
+  expect(exitCode).toBe(0);
+  expect(stdout).toContain('2 simulated scenarios: 1 warned, 1 passed.');
+});

@@ -1,4 +1,5 @@
 /** Finds the results in the suite `connection` that follow from the failure of a more basic scenario. */
+import { isConnectionRule } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ScenarioResult } from '../../../base/result.ts';
 
@@ -114,8 +115,11 @@ function listSiblingsNamed(
 }
 
 /**
- * Lists the violated checks of the scenario file. A threshold of the config file says nothing about a cause.
+ * Lists the violated checks of the scenario file. A threshold of the config file says nothing about a cause,
+ * and neither does a rule that holds in every scenario.
  */
 function listViolations({ checks, file }: ScenarioResult): CheckResult[] {
-  return checks.filter(({ verdict, where }) => verdict === 'fail' && where.startsWith(file));
+  return checks.filter(
+    ({ verdict, where, rule }) => verdict === 'fail' && !isConnectionRule(rule) && where.startsWith(file),
+  );
 }
