@@ -2,6 +2,7 @@
 import { dirname, resolve } from 'node:path';
 import type { Candidate } from '../../base/model.ts';
 import type { Result, ScenarioResult } from '../../base/result.ts';
+import { asClusterSystem } from '../../base/subject.ts';
 import { getTrialNumber } from '../../base/trial-number.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { pluralize } from '../../base/util/text.ts';
@@ -61,6 +62,9 @@ export async function explainTimelines(
   );
   if (failures.length > 0) return { result, folder, shown: { kind: 'failures', failures } };
   const source = selected.find(hasFailedCheck) ?? selected[0]!;
+  // A cluster that passed may still have a false positive or a slow detection, which is the better answer.
+  const isCluster = asClusterSystem(source.candidate.pattern) !== undefined;
+  if (isCluster && trial === undefined && incident.trialNumber !== undefined) return undefined;
   return { result, folder, shown: await loadTrial(source, folder, trial, stop) };
 }
 

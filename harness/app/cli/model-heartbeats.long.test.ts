@@ -58,6 +58,7 @@ test('no command presents the heartbeats of the model as recorded, or counts its
   const ofSystem = await print('explain', folder, '-d', 'healthy');
   expect(ofSystem).toMatch(/ s in trial 2, /);
   expect(ofSystem).not.toContain(NOTICE);
+  expect(await print('explain', folder, '-d', 'healthy', '--trial', '2')).toMatch(/^Timeline of .* trial 2 /);
   const ofModel = await print('explain', folder, '-d', 'system:healthy');
   expect(ofModel).toContain(NOTICE);
   expect(ofModel).toContain('in simulated trial 2');

@@ -45,7 +45,11 @@ test('a healthy heartbeat passes the suite, with the same metrics for any number
     ]);
     expect(exitCode, stderr).toBe(0);
     expect(readScenarios().map(({ state }) => state)).toEqual(Array(28).fill('complete'));
-    expect(readScenarios().filter(hasFailed)).toEqual([]);
+    // The subject retries after a fixed delay.
+    const violated = readScenarios().flatMap(({ checks }) =>
+      checks.filter(({ verdict }) => verdict !== 'pass'),
+    );
+    expect(violated).toMatchObject([{ rule: { name: 'retry-jitter' }, level: 'warn' }]);
     const csv = readFileSync(join(cwd, 'out', 'latest', 'metrics.csv'), 'utf8');
     metrics.push(csv.replaceAll(readLatestRunId(cwd, 'out'), ''));
   }
