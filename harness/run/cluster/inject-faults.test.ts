@@ -114,3 +114,26 @@ test('traffic starts only when a link fault that is due at the same time has tak
   await over;
   expect(started).toEqual(['limit', 'traffic']);
 });
+
+test('a fault whose end is due before its start has fired still begins once, and then ends', async () => {
+  const timers = new Map<number, () => void>();
+  const clock = {
+    now: () => 11,
+    at(time, call) {
+      timers.set(time, call);
+      return () => timers.delete(time);
+    },
+  };
+  const calls: string[] = [];
+  const cluster = {
+    async kill() {
+      calls.push('kill');
+      return async () => void calls.push('restart');
+    },
+  };
+  const plan = { faultEvents: [{ effect: { kind: 'down', node: 'n1' }, from: 10, until: 11 }], end: 20 };
+  const injected = injectFaults(plan, cluster, clock, new AbortController().signal, () => undefined);
+  for (const time of [11, 10, 20]) timers.get(time)();
+  await injected;
+  expect(calls).toEqual(['kill', 'restart']);
+});

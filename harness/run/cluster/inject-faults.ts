@@ -51,8 +51,9 @@ export function injectFaults(
     const linkFaults = new LinkFaultStarts(plan.faultEvents);
     plan.faultEvents.forEach((faultEvent, index) => {
       let undo: UndoFault | undefined;
-      let beginning: Promise<void> = Promise.resolve();
-      const begin = (): void => {
+      let beginning: Promise<void> | undefined;
+      const begin = (): Promise<void> => {
+        if (beginning) return beginning;
         const { leaderInsteadOf: plannedNode } = faultEvent;
         const leader = plannedNode === undefined ? undefined : cluster.leader?.();
         const actual = leader
@@ -65,14 +66,16 @@ export function injectFaults(
         beginning = apply(index, 'began', act, leader);
         linkFaults.add(faultEvent, beginning);
         track(faultEvent, beginning);
+        return beginning;
       };
       // Injecting a fault can take longer than the fault lasts, so the revert waits for the injection.
+      // And of two real timers that are a millisecond apart, the later one can fire first.
       const end = (): void =>
         track(
           faultEvent,
-          beginning.then(() => apply(index, 'ended', async () => undo?.())),
+          begin().then(() => apply(index, 'ended', async () => undo?.())),
         );
-      cancels.push(clock.at(faultEvent.from, begin));
+      cancels.push(clock.at(faultEvent.from, () => void begin()));
       if (Number.isFinite(faultEvent.until)) cancels.push(clock.at(faultEvent.until, end));
     });
     cancels.push(clock.at(plan.end, () => finish()));
