@@ -1,6 +1,7 @@
 /** Chooses the failures or the trial that `flatline explain` shows for a run whose trials have timelines. */
 import { dirname, resolve } from 'node:path';
 import type { Candidate } from '../../base/model.ts';
+import type { Failure } from '../../base/result/failure.ts';
 import type { Result, ScenarioResult } from '../../base/result.ts';
 import { asClusterSystem } from '../../base/subject.ts';
 import { getTrialNumber } from '../../base/trial-number.ts';
@@ -60,6 +61,7 @@ export async function explainTimelines(
       ) &&
       (trial === undefined || (failure.trial === trial && failure.shrunk === undefined)),
   );
+  if (failures.length === 0 && trial === undefined) failures.push(...listSharedCauses(result, selected));
   if (failures.length > 0) return { result, folder, shown: { kind: 'failures', failures } };
   const source = selected.find(hasFailedCheck) ?? selected[0]!;
   // A cluster that passed may still have a false positive or a slow detection, which is the better answer.
@@ -87,6 +89,17 @@ function listSources(
     );
     return (labelled.length > 0 ? labelled : named).map((candidate) => ({ scenario, part, candidate }));
   });
+}
+
+/** Returns the failures of other scenarios that also explain a failed check of these. */
+function listSharedCauses({ failures = [] }: Result, sources: readonly TimelineSource[]): Failure[] {
+  return failures.filter(({ checks }) =>
+    checks.some((check) =>
+      sources.some(
+        ({ scenario, candidate }) => scenario.id === check.scenario && candidate.label === check.row,
+      ),
+    ),
+  );
 }
 
 function hasFailedCheck({ scenario, candidate }: TimelineSource): boolean {

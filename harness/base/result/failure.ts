@@ -108,6 +108,7 @@ export type DiagnosisRule =
   | 'no-backoff'
   | 'no-jitter'
   | 'retry-after-close'
+  | 'socket-after-close'
   | 'timer-after-close';
 
 export interface Diagnosis {

@@ -18,6 +18,7 @@ const RULES_THAT_REPLAYS_SETTLE: readonly DiagnosisRule[] = [
   'wall-clock',
   'refreshed-by-sending',
   'unanswered-heartbeats',
+  'timer-too-long',
 ];
 
 type AnalysedScenario = Pick<PlannedScenario, 'id' | 'candidates' | 'checks'>;

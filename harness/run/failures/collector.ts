@@ -54,6 +54,7 @@ export class FailureCollector {
     // A shrunk failure has a file of its own, which the search has already found to be distinct.
     this.failures =
       context.shrunk === undefined ? addFailure(this.failures, failure) : [...this.failures, failure];
-    if (log?.mode === 'simulated' && this.failures.includes(failure)) writeEventLog(path, log);
+    const isShown = this.failures.some(({ timeline }) => timeline === analysis.timeline);
+    if (log?.mode === 'simulated' && isShown) writeEventLog(path, log);
   }
 }

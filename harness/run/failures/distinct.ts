@@ -51,11 +51,14 @@ export function isSameCheck(a: FailedCheckReference, b: FailedCheckReference): b
   return a.scenario === b.scenario && a.row === b.row && a.condition === b.condition;
 }
 
-/** Adds a failure, or only its checks if its cause is known. */
+/** Adds a failure, or only its checks if its cause is known. A failure takes the place of a mere warning. */
 export function addFailure(known: readonly Failure[], failure: Failure): Failure[] {
   const index = known.findIndex((other) => hasSameCause(other, failure));
-  if (index >= 0) return known.with(index, withChecks(known[index]!, failure.checks, failure.level));
-  return known.length < MAX_FAILURES ? [...known, failure] : [...known];
+  const same = known[index];
+  if (!same) return known.length < MAX_FAILURES ? [...known, failure] : [...known];
+  const [shown, other] =
+    same.level === 'warn' && failure.level === 'fail' ? [failure, same] : [same, failure];
+  return known.with(index, withChecks(shown, other.checks, other.level));
 }
 
 /** Failures come before warnings. */

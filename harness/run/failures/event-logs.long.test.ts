@@ -162,3 +162,26 @@ test('--keep deletes an old run although it has an event log', async () => {
   const { result } = await simulate(NEVER_GIVES_UP, ['silent', '--keep', '1'], cwd);
   expect(readdirSync(join(cwd, 'out', 'runs'))).toEqual([result.id]);
 });
+
+test('of two timers that read the wall clock, the watchdog is blamed, and its failure leads the warning', async () => {
+  const cwd = createTestFolder();
+  writeFileSync(join(cwd, 'stats.mjs'), 'export const sample = () => setInterval(() => Date.now(), 50);');
+  const watchdog =
+    'let heardAt = Date.now();\nconst deadline = setInterval(() => Date.now() - heardAt > interval + timeout && expire(), 100);';
+  const source = HEALTHY.replace('const deadline = setTimeout(expire, interval + timeout);', watchdog)
+    .replace('deadline.refresh();', 'heardAt = Date.now();')
+    .replace('export const settings', "import { sample } from './stats.mjs';\nexport const settings")
+    .replace('let isOverdue = false;', 'let isOverdue = false;\nglobalThis.sampler ??= sample();');
+  const { result } = await simulate(source, ['clock-forward', 'clock-back'], cwd);
+  expect(result.failures).toMatchObject([
+    {
+      level: 'fail',
+      scenario: 'clock-back',
+      diagnosis: { rule: 'wall-clock' },
+      location: { file: 'it.mjs' },
+    },
+  ]);
+
+  const { stdout } = await spawnFlatline(['explain', 'out/latest', '--scenario', 'clock-forward'], { cwd });
+  expect(stdout).toContain('The silence is measured with the wall clock.');
+});

@@ -1,10 +1,12 @@
 /** Diagnoses the violations of the rules for connection systems. */
 import type { EventOfKind, TrialEvent } from '../../../base/event-log.ts';
+import type { NodeId } from '../../../base/model.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import { formatLength, nameConnection, nameNode, nameNodeFirst } from '../../scoring/trial-wording.ts';
 import { findArming, isPeriodic, type TimerHistory } from '../log-index.ts';
-import { listClosingCalls, referToCall } from './drop.ts';
-import { formatTime, nameTimer, type RuleContext, type RuleFinding } from './rule.ts';
+import { type ClosingCall, listClosingCalls, referToCall } from './drop.ts';
+import { applyFirstRule, formatTime, nameTimer, type RuleContext, type RuleFinding } from './rule.ts';
+import { DUPLICATE_RETRY, GRACEFUL_CLOSE, SOCKET_LEFT_OPEN } from './shared-diagnoses.ts';
 
 type DefectSymptom = Extract<Symptom, { kind: 'defect' }>;
 
@@ -30,7 +32,7 @@ export function diagnoseDefect(context: RuleContext, symptom: DefectSymptom): Ru
     case 'attempt-after-close':
       return explainAttempt(context, symptom);
     case 'alive-after-close':
-      return explainLastTimer(context, symptom);
+      return applyFirstRule([explainLastSocket, explainLastTimer], context, symptom);
   }
 }
 
@@ -62,10 +64,11 @@ export function diagnoseUncaughtError(
 
 function explainDuplicate(context: RuleContext, { node, at }: DefectSymptom): RuleFinding | undefined {
   const { index } = context;
-  const closed = new Set(index.list('closed', node).map(({ connection }) => connection));
+  const endings = [...index.list('closed', node), ...index.list('down', node)];
+  const ended = new Set(endings.map(({ connection }) => connection));
   const [first, second] = index
     .list('connect', node, { after: -Infinity, until: at + index.sameMoment })
-    .filter(({ connection }) => !closed.has(connection))
+    .filter(({ connection }) => !ended.has(connection))
     .slice(-2);
   if (!first || !second) return undefined;
   const firstTimer = index.getTriggeringTimer(first);
@@ -74,14 +77,22 @@ function explainDuplicate(context: RuleContext, { node, at }: DefectSymptom): Ru
     `${nameConnection(attempt.connection)} at ${formatTime(context, attempt)}${by ? `, from ${nameTimer(by)}` : ''}`;
   return {
     diagnosis: {
-      rule: 'duplicate-retry',
-      cause: 'One lost connection led to two attempts to connect.',
+      ...DUPLICATE_RETRY,
       evidence: `${nameNodeFirst(node)} began ${describe(first, firstTimer)}, and ${describe(second, timer)}. It closed neither.`,
-      fix: 'Retry from one event only, such as close, or keep a single timer for the next attempt.',
     },
     events: [firstTimer?.set, timer?.set, first, second],
     call: { site: (timer ?? firstTimer)?.set.site },
   };
+}
+
+function findClosingCall(
+  { index }: RuleContext,
+  node: NodeId,
+  connection: number | undefined,
+): ClosingCall | undefined {
+  return listClosingCalls(index, node, { after: -Infinity, until: Infinity }).find(
+    (call) => call.kind !== 'down' && 'connection' in call && call.connection === connection,
+  );
 }
 
 function explainOpenSocket(context: RuleContext, { node, since }: DefectSymptom): RuleFinding | undefined {
@@ -91,27 +102,21 @@ function explainOpenSocket(context: RuleContext, { node, since }: DefectSymptom)
     until: since + index.sameMoment,
   });
   if (!down) return undefined;
-  const closing = listClosingCalls(index, node, { after: -Infinity, until: Infinity }).find(
-    (call) => call.kind !== 'down' && 'connection' in call && call.connection === down.connection,
-  );
+  const closing = findClosingCall(context, node, down.connection);
   const gaveUp = `${nameNodeFirst(node)} gave ${nameConnection(down.connection)} up at ${formatTime(context, down)}`;
   if (closing)
     return {
       diagnosis: {
-        rule: 'graceful-close',
-        cause: 'A graceful close waits for a dead peer.',
+        ...GRACEFUL_CLOSE,
         evidence: `${gaveUp}, and began to close it at ${formatTime(context, closing)}. The peer never answered.`,
-        fix: 'After a timeout, destroy the socket: socket.destroy(), ws.terminate() or session.destroy().',
       },
       events: [down, closing],
       call: referToCall(context, closing),
     };
   return {
     diagnosis: {
-      rule: 'socket-left-open',
-      cause: 'down() was called, but the socket stayed open.',
+      ...SOCKET_LEFT_OPEN,
       evidence: `${gaveUp}, and never closed it.`,
-      fix: 'Destroy the socket when you give the connection up.',
     },
     events: [down],
     call: referToCall(context, down),
@@ -196,6 +201,41 @@ function explainAttempt(
     },
     events,
     call,
+  };
+}
+
+/** Applies if a socket that was open at close(), or was opened after it, never closed. */
+function explainLastSocket(context: RuleContext, { node, since }: DefectSymptom): RuleFinding | undefined {
+  const { index } = context;
+  const startedAt = index.list('started', node, { after: -Infinity, until: since }).at(-1)?.at ?? -Infinity;
+  const life = { after: startedAt - index.sameMoment, until: Infinity };
+  const closed = new Set(index.list('closed', node, life).map(({ connection }) => connection));
+  const socket = index
+    .list(node === 'server' ? 'open' : 'connect', node, life)
+    .findLast(({ connection }) => !closed.has(connection));
+  if (!socket || index.list('exited', node, life).length > 0) return undefined;
+  const closing = findClosingCall(context, node, socket.connection);
+  const name = nameConnection(socket.connection);
+  if (closing)
+    return {
+      diagnosis: {
+        ...GRACEFUL_CLOSE,
+        evidence: `${nameNodeFirst(node)} began to close ${name} at ${formatTime(context, closing)}. The peer never answered.`,
+      },
+      events: [closing],
+      call: referToCall(context, closing),
+    };
+  const up = index.list('up', node, life).find(({ connection }) => connection === socket.connection);
+  const dialer = index.getTriggeringTimer(socket);
+  return {
+    diagnosis: {
+      rule: 'socket-after-close',
+      cause: 'close() leaves a socket open.',
+      evidence: `${nameNodeFirst(node)} opened ${name} at ${formatTime(context, socket)}, ${socket.at < since ? 'before' : 'after'} close() was called, and never closed it.`,
+      fix: 'Let close() end every socket, also one whose handshake is under way.',
+    },
+    events: [socket],
+    call: dialer ? { site: dialer.set.site } : { site: up?.site, isReport: true },
   };
 }
 

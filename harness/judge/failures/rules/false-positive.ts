@@ -30,6 +30,7 @@ import {
   type RuleContext,
   type RuleFinding,
 } from './rule.ts';
+import { DUPLICATE_RETRY } from './shared-diagnoses.ts';
 
 /** After a stall, a live process runs its late timers within this time. */
 const MAX_RESUME_DELAY_MS: Ms = 100;
@@ -157,10 +158,8 @@ function explainSecondRetry(context: RuleContext, drop: TimedDrop): RuleFinding 
   if (!ended || !attempt || timer.set.repeats) return undefined;
   return {
     diagnosis: {
-      rule: 'duplicate-retry',
-      cause: 'One lost connection led to two attempts to connect.',
+      ...DUPLICATE_RETRY,
       evidence: `When ${nameConnection(ended.connection)} ended at ${formatTime(context, ended)}, ${nameNode(node)} set ${nameTimer(timer)}. It connected again at ${formatTime(context, fired)}, and closed ${nameConnection(connection)}, which had already replaced the lost one.`,
-      fix: 'Retry from one event only, such as close, or keep a single timer for the next attempt.',
     },
     events: [ended, armed, fired, call, attempt],
     call: { site: timer.set.site },

@@ -25,6 +25,7 @@ import {
   type RuleContext,
   type RuleFinding,
 } from './rule.ts';
+import { GRACEFUL_CLOSE } from './shared-diagnoses.ts';
 
 /**
  * A deadline this many times the interval plus the timeout is a mistake, and not a choice. A judgement call.
@@ -98,10 +99,8 @@ function explainClosing(
     };
   return {
     diagnosis: {
-      rule: 'graceful-close',
-      cause: 'A graceful close waits for a dead peer.',
+      ...GRACEFUL_CLOSE,
       evidence: `${nameNodeFirst(node)} began to close ${nameConnection(connection)} at ${formatTime(context, first)}, with ${nameClosingCall(first)}. The peer never answered, and the socket was still open ${formatLength(window.until - first.at)} later.`,
-      fix: 'After a timeout, destroy the socket: socket.destroy(), ws.terminate() or session.destroy().',
     },
     events: [fired, first],
     call: referToCall(context, first),
@@ -123,7 +122,11 @@ function explainClockStep(context: RuleContext, { node, window, pending }: Silen
     after: Math.max(step.from, window.after),
     until: window.until,
   });
-  const checks = reads.filter((read) => index.getTriggeringTimer(read));
+  const checks = keepReadsOfWatchdog(
+    context,
+    node,
+    reads.filter((read) => index.getTriggeringTimer(read)),
+  );
   const read =
     checks.find((check) => !senders.has(index.getTriggeringTimer(check))) ??
     (needs.clockSteps ? checks[0] : undefined);
@@ -141,8 +144,23 @@ function explainClockStep(context: RuleContext, { node, window, pending }: Silen
       fix: 'Measure with performance.now(), or use a timer as the deadline.',
     },
     events: [step.began, event],
-    call: { site: (read ?? event).site },
+    call: { site: getSite(read ?? event) },
   };
+}
+
+/** Several timers may read the clock. The one that matters shares a file with the line that stamps input. */
+function keepReadsOfWatchdog(
+  { index, locator }: RuleContext,
+  node: NodeId,
+  reads: TrialEvent[],
+): TrialEvent[] {
+  const listFiles = (events: readonly TrialEvent[]): Map<number | undefined, string | undefined> =>
+    new Map([...new Set(events.map(getSite))].map((site) => [site, locator.locate({ site })?.file]));
+  const stamps = index.list('wall-clock-read', node).filter((read) => isCausedByInput(read));
+  const stampingFiles = new Set(listFiles(stamps).values());
+  const fileBySite = listFiles(reads);
+  const kept = reads.filter((read) => stampingFiles.has(fileBySite.get(getSite(read))));
+  return kept.length > 0 ? kept : reads;
 }
 
 /** Lists the restarts of a timer during the silence, if they kept it from firing. */

@@ -4,11 +4,12 @@ import type { Ms, NodeId } from '../../../base/model.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { formatLength, nameConnection, nameNode, nameNodeFirst } from '../../scoring/trial-wording.ts';
-import { findArming, getConnection } from '../log-index.ts';
+import { findArming, getConnection, listFirings } from '../log-index.ts';
 import { listClosingCalls, referToCall } from './drop.ts';
 import { diagnoseLostConnection } from './false-positive.ts';
 import { diagnoseMissedDetection } from './missed-detection.ts';
 import { applyFirstRule, formatTime, nameTimer, type RuleContext, type RuleFinding } from './rule.ts';
+import { SOCKET_LEFT_OPEN } from './shared-diagnoses.ts';
 
 const RULES = [
   explainOpenSocket,
@@ -55,10 +56,8 @@ function explainOpenSocket(context: RuleContext, { attempt, closed, at }: Outage
   if (closes.some((event) => event.kind !== 'down' && isOfAttempt(event))) return undefined;
   return {
     diagnosis: {
-      rule: 'socket-left-open',
-      cause: 'down() was called, but the socket stayed open.',
+      ...SOCKET_LEFT_OPEN,
       evidence: `${nameNodeFirst(down.node)} gave ${nameConnection(attempt.connection)} up at ${formatTime(context, down)}, and had not closed it ${formatLength(at - down.at)} later. Nothing made the client connect again.`,
-      fix: 'Destroy the socket when you give the connection up.',
     },
     events: [down],
     call: referToCall(context, down),
@@ -109,7 +108,10 @@ function explainEndOfAttempts(context: RuleContext, { client, closed, at }: Outa
   if (!closed || at - closed.at < interval + timeout) return undefined;
   const attempts = index.list('connect', client, { after: -Infinity, until: at });
   const dialers = attempts.flatMap((attempt) => index.getTriggeringTimer(attempt) ?? []);
-  const pending = index.listTimers(client).filter((timer) => findArming(timer, at));
+  // An interval that has fired since without connecting is not the wait for the next attempt.
+  const pending = index
+    .listTimers(client)
+    .filter((timer) => findArming(timer, at) && listFirings([timer]).every((fired) => fired.at <= closed.at));
   const setAtClose = pending.filter(
     ({ set }) => !set.repeats && Math.abs(set.at - closed.at) <= index.sameMoment,
   );

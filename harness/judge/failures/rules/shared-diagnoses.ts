@@ -1,0 +1,22 @@
+/** The diagnoses that several symptoms lead to. Each rule adds its own evidence. */
+import type { Diagnosis } from '../../../base/result/failure.ts';
+
+type DiagnosisWithoutEvidence = Omit<Diagnosis, 'evidence'>;
+
+export const GRACEFUL_CLOSE: DiagnosisWithoutEvidence = {
+  rule: 'graceful-close',
+  cause: 'A graceful close waits for a dead peer.',
+  fix: 'After a timeout, destroy the socket: socket.destroy(), ws.terminate() or session.destroy().',
+};
+
+export const SOCKET_LEFT_OPEN: DiagnosisWithoutEvidence = {
+  rule: 'socket-left-open',
+  cause: 'down() was called, but the socket stayed open.',
+  fix: 'Destroy the socket when you give the connection up.',
+};
+
+export const DUPLICATE_RETRY: DiagnosisWithoutEvidence = {
+  rule: 'duplicate-retry',
+  cause: 'One lost connection led to two attempts to connect.',
+  fix: 'Retry from one event only, such as close, or keep a single timer for the next attempt.',
+};
