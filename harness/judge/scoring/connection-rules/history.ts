@@ -85,6 +85,13 @@ export class ConnectionHistory {
     return this.listSockets(node).filter(({ openedAt, closedAt }) => openedAt <= time && time <= closedAt);
   }
 
+  /** Returns the node's last call of `down()` for a connection, unless it called `up()` for it afterwards. */
+  findGivingUp(node: NodeId, connection: number): EventOfKind<'down'> | undefined {
+    const down = this.list('down', node).findLast((event) => event.connection === connection);
+    const up = this.list('up', node).findLast((event) => event.connection === connection);
+    return down && (!up || up.at < down.at) ? down : undefined;
+  }
+
   /** Whether the summary has all events before the first fault, with which the later ones are compared. */
   get hasBaseline(): boolean {
     return this.list('omitted').every(({ at }) => at > this.firstFaultAt);

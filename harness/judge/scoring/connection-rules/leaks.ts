@@ -49,15 +49,9 @@ function findGivenUpSocket(history: ConnectionHistory, node: NodeId): ChaosOutco
   const latest = end - getClosingTime(history);
   if (calmFrom > latest || open.length <= history.listOpenSockets(node, firstFaultAt - 1).length)
     return undefined;
-  const ups = history.list('up', node);
-  const down = history
-    .list('down', node)
-    .find(
-      ({ connection, at }) =>
-        at <= latest &&
-        open.some((socket) => socket.connection === connection) &&
-        !ups.some((up) => up.connection === connection && up.at >= at),
-    );
+  const down = open
+    .flatMap(({ connection }) => history.findGivingUp(node, connection) ?? [])
+    .find(({ at }) => at <= latest);
   if (!down) return undefined;
   const description = `${nameNode(node)} gave ${nameConnection(down.connection)} up at ${formatChaosTime(trial, down.at)}, and its socket was still open ${formatLength(end - down.at)} later`;
   return history.reportDefect('open-socket', node, { from: down.at, until: down.at }, description);
