@@ -1,0 +1,123 @@
+/** Each scenario for reconnects fails a subject with the bug that it is meant for, and passes without it. */
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../dev/testing/cli.ts';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
+
+const HEALTHY = readFileSync(new URL('../../app/cli/templates/heartbeat.mjs', import.meta.url), 'utf8');
+const ON_CLOSE = "socket.on('close', scheduleRetry);";
+const BEATS = "const heartbeats = setInterval(() => socket.write('heartbeat\\n'), interval);";
+const WATCH = '  startHeartbeat(socket, settings);';
+const ON_ERROR = "socket.on('error', (error) => down(socket, error.message));";
+
+const BUGS = [
+  {
+    scenario: 'server-restart',
+    bug: 'a refused attempt is the last',
+    edits: [[ON_CLOSE, `socket.on('connect', () => ${ON_CLOSE.slice(0, -1)});`]],
+    reason: 'had no connection',
+  },
+  {
+    scenario: 'long-outage',
+    bug: 'a limit of 100 attempts',
+    edits: [
+      ['let retry;', 'let retry;\nlet attempts = 0;'],
+      [ON_CLOSE, `if (++attempts <= 100) ${ON_CLOSE}`],
+    ],
+    reason: 'had no connection',
+  },
+  {
+    scenario: 'no-answer',
+    bug: 'a handshake without a time limit',
+    edits: [[WATCH, `socket.once('data', () => {${WATCH}});`]],
+    reason: 'had no connection',
+  },
+  {
+    scenario: 'accept-and-close',
+    bug: 'a FIN before the first answer is not retried',
+    edits: [
+      [
+        ON_CLOSE,
+        `${ON_CLOSE}\nsocket.on('end', () => socket.bytesRead || socket.off('close', scheduleRetry));`,
+      ],
+    ],
+    reason: 'had no connection',
+  },
+  {
+    scenario: 'nat',
+    bug: 'no heartbeats and no deadline',
+    edits: [[WATCH, '']],
+    reason: 'went silent',
+  },
+  {
+    scenario: 'handshake-steps',
+    bug: 'only a client that has been connected retries',
+    edits: [
+      ['let retry;', 'let retry;\nlet wasUp = false;'],
+      [
+        ON_CLOSE,
+        "socket.on('data', () => (wasUp = true));\nsocket.on('close', () => wasUp && scheduleRetry());",
+      ],
+    ],
+    reason: 'had no connection',
+  },
+  {
+    scenario: 'fifty-reconnects',
+    bug: 'a server that keeps the sockets that its peer has closed',
+    edits: [
+      ['createServer((socket)', 'createServer({ allowHalfOpen: true }, (socket)'],
+      [
+        "socket.on('close', () => {\n    clearInterval(heartbeats);",
+        "socket.on('end', () => socket.server && [clearInterval(heartbeats), clearTimeout(deadline)]);\nsocket.on('close', () => {\n    clearInterval(heartbeats);",
+      ],
+    ],
+    reason: 'sockets that its peer had closed',
+  },
+  {
+    scenario: 'fifty-reconnects',
+    bug: 'one more heartbeat for each reconnect',
+    edits: [
+      [ON_ERROR, `${ON_ERROR}\nglobalThis.sessions = (globalThis.sessions ?? 0) + Number(!socket.server);`],
+      [
+        BEATS,
+        "const heartbeats = setInterval(() => socket.write('heartbeat\\n'), interval / Math.min(4, sessions || 1));",
+      ],
+    ],
+    reason: 'messages per interval after',
+  },
+];
+
+test.each(BUGS)('$scenario finds $bug', async ({ scenario, edits, reason }) => {
+  let broken = HEALTHY;
+  for (const [healthy, edited] of edits) {
+    expect(broken).toContain(healthy);
+    broken = broken.replace(healthy, () => edited);
+  }
+  const projects = ['healthy', 'broken'].map((name) => ({
+    name,
+    system: `./${name}.mjs:interval=2s`,
+    scenarios: [scenario],
+  }));
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, {
+    'healthy.mjs': HEALTHY,
+    'broken.mjs': broken,
+    'flatline.config.mjs': `export default ${JSON.stringify({ projects })};`,
+  });
+  await flatline(['run', '--simulate', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS], { cwd });
+  const [healthyChecks, brokenChecks] = readLatestResult(cwd).scenarios.map(({ checks }) => checks);
+  expect(new Set(healthyChecks.map(({ verdict }) => verdict))).toEqual(new Set(['pass']));
+  expect(brokenChecks).toContainEqual(
+    expect.objectContaining({ verdict: 'fail', why: expect.stringContaining(reason) }),
+  );
+});
+
+test('many-clients is skipped if each client replaces the one before', async () => {
+  const cwd = createTestFolder();
+  const exclusive = 'for (const other of sockets) other.destroy();\nsockets.add(socket);';
+  writeTestFiles(cwd, { 'one.mjs': HEALTHY.replace('sockets.add(socket);', exclusive) });
+  const args = ['run', 'idle', 'many-clients', '--system', './one.mjs', '--simulate'];
+  const { exitCode, stdout } = await flatline(args, { cwd });
+  expect(exitCode).toBe(0);
+  expect(stdout).toContain('Skipped many-clients: the server does not keep several copies');
+});
