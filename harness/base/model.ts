@@ -286,8 +286,8 @@ export type MiddleboxAction =
   | { readonly does: 'forget' }
   /** Forgets each connection that has carried no packet for `idle`. */
   | { readonly does: 'expire'; readonly idle: Ms }
-  /** Delivers half of the next message, and then ends the open connections. */
-  | { readonly does: 'truncate'; readonly ending: ConnectionEnding };
+  /** Lets `skip` messages pass, delivers half of the next one, and then ends the open connections. */
+  | { readonly does: 'truncate'; readonly ending: ConnectionEnding; readonly skip?: number };
 
 export type ConnectionEnding = 'reset' | 'close' | 'forget';
 

@@ -25,7 +25,11 @@ const impairment: Readonly<Record<keyof LinkImpairment, z.ZodType>> = {
     .discriminatedUnion('does', [
       z.object({ does: z.enum(['close', 'hang', 'forget']) }),
       z.object({ does: z.literal('expire'), idle: time }),
-      z.object({ does: z.literal('truncate'), ending: z.enum(['reset', 'close', 'forget']) }),
+      z.object({
+        does: z.literal('truncate'),
+        ending: z.enum(['reset', 'close', 'forget']),
+        skip: z.int().nonnegative().optional(),
+      }),
     ])
     .optional(),
   whileUp: z.literal(true).optional(),

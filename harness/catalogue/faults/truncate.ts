@@ -14,11 +14,12 @@ export default defineFault({
       .describe(
         'The fault that ends the open connections. If no message comes, they end when this fault does.',
       ),
+    skip: z.int().nonnegative().default(0).describe('The number of messages that pass whole first.'),
   },
-  effects: ({ ending }, context) =>
+  effects: ({ ending, skip }, context) =>
     applyThroughoutFault(context, {
       kind: 'impairment',
       links: context.links,
-      impairment: { middlebox: { does: 'truncate', ending } },
+      impairment: { middlebox: { does: 'truncate', ending, ...(skip > 0 && { skip }) } },
     }),
 });

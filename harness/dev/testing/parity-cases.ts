@@ -56,6 +56,10 @@ function mustDetectAndRecover(faults: readonly object[], suspected = 'all'): Pha
   return { ...scenario, phases: [...scenario.phases, RECOVERED] };
 }
 
+function mustRecover(faults: readonly object[], length: string): Phases {
+  return { phases: [{ name: 'fault', for: length, faults }, RECOVERED] };
+}
+
 /** The connection must outlast the faults, and the time after them. */
 function mustSurvive(faults: readonly object[], length: string, after = '1s'): Phases {
   const phases = [
@@ -81,6 +85,7 @@ function listPair(fault: string, scenario: Phases, correct: Subject, broken: Sub
 }
 
 const DROP = { fault: 'partition', kind: 'drop' };
+const RESET = { fault: 'reset', for: '1ms' };
 const HOLD = { fault: 'partition', kind: 'hold' };
 const NEVER_CHECKS = 'clientChecks=false,serverChecks=false';
 const RIDES_OUT_SILENCE = outcome('pass', 'up, timeout, up', 'up, timeout, handshake timeout, up');
@@ -120,10 +125,41 @@ const AGREEING_CASES: readonly ParityCase[] = [
   ),
   ...listPair(
     'reset',
-    { phases: [{ name: 'fault', for: '100ms', faults: [{ fault: 'reset', for: '1ms' }] }, RECOVERED] },
+    mustRecover([RESET], '100ms'),
     [IDLE, outcome('pass', 'up, ECONNRESET, up', 'up, ECONNRESET, up')],
     [`${IDLE},ignoresErrors=true`, { verdict: 'crash', node: 'server', message: 'read ECONNRESET' }],
   ),
+  ...listPair(
+    'close',
+    mustRecover([{ fault: 'close', for: '1s' }], '1s'),
+    [IDLE, outcome('pass', 'up, FIN, up', 'up, FIN, up')],
+    [`${IDLE},${ONCE}`, outcome('fail', 'up, FIN', 'up, FIN')],
+  ),
+  ...listPair(
+    'hang',
+    mustRecover([{ fault: 'hang', for: '3s' }], '3s'),
+    ['', RIDES_OUT_SILENCE],
+    [ONCE, TIMES_OUT],
+  ),
+  ...listPair(
+    'nat',
+    mustSurvive([{ fault: 'forget', idle: '800ms' }], '6s'),
+    ['', STAYS_UP],
+    [`interval=1400ms,${ONCE}`, TIMES_OUT],
+  ),
+  ...listPair(
+    'truncated-handshake',
+    mustRecover([RESET, { fault: 'truncate', ending: 'close', for: '1s' }], '1s'),
+    [IDLE, outcome('pass', 'up, ECONNRESET, up, FIN, up', 'up, ECONNRESET, FIN, up')],
+    [`${IDLE},${ONCE}`, outcome('fail', 'up, ECONNRESET', 'up, ECONNRESET')],
+  ),
+  {
+    // The latency is longer than the handshake may take.
+    name: 'latency-while-up',
+    scenario: mustRecover([RESET, { fault: 'latency', delay: '800ms', whileUp: true }], '3s'),
+    settings: IDLE,
+    expected: { kind: 'same', outcome: outcome('pass', 'up, ECONNRESET, up', 'up, ECONNRESET, up') },
+  },
   ...listPair(
     'server-crash',
     mustDetectAndRecover([crash('server')], 'server'),

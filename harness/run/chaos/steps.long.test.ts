@@ -52,8 +52,7 @@ test('a parser that keeps half a message is found only by a fault inside a messa
 test('a live run skips what only virtual time can do, and says why', async () => {
   const cwd = createTestFolder();
   writeTestFiles(cwd, { 'feed.mjs': FIXED });
-  const args = ['run', 'idle', 'day', 'reconnect-steps', '--system', './feed.mjs', '--list', '--json'];
+  const args = ['run', 'idle', 'day', '--system', './feed.mjs', '--list', '--json'];
   const { stdout } = await flatline(args, { cwd });
   expect(stdout).toContain('it would take too long in real time');
-  expect(stdout).toContain('a live fault cannot hit the millisecond between two packets');
 });

@@ -126,8 +126,9 @@ function listAimedFaults(aim: Aim, log: EventLog, plan: TrialPlan): ChaosFault[]
     return next - at < MIN_STEP_MS ? [] : toFaultTime((at + next) / 2);
   });
   const messages = [...new Set(events.filter(({ kind }) => kind === 'sent').map(({ at }) => at))];
+  const kept = steps.toSpliced(MAX_STEPS / 4, Math.max(0, steps.length - MAX_STEPS));
   return [
-    ...steps.toSpliced(MAX_STEPS / 4, Math.max(0, steps.length - MAX_STEPS)).map(aim.strike),
+    ...(aim.startsAtEnd ? kept.toReversed() : kept).map(aim.strike),
     ...messages
       .slice(0, MAX_MESSAGES)
       .flatMap((at) => aim.strikeInMessage(toFaultTime(at - MIN_STEP_MS)) ?? []),

@@ -149,7 +149,6 @@ const LIMITATIONS: Readonly<Record<ClusterCapability, Limitations>> = {
     simulated: NO_MIDDLEBOX,
     liveSystem: NO_MIDDLEBOX,
     virtualSystem: NO_MIDDLEBOX,
-    liveConnection: 'only the simulated network can take over single connections; use --simulate',
   },
   'while-up': {
     live: NO_UP_REPORTS,
@@ -162,7 +161,7 @@ const LIMITATIONS: Readonly<Record<ClusterCapability, Limitations>> = {
     simulated: NO_CLOSE_FUNCTION,
     liveSystem: NO_CLOSE_FUNCTION,
     virtualSystem: NO_CLOSE_FUNCTION,
-    liveConnection: 'flatline calls close() only in virtual time; use --simulate',
+    liveCommand: NO_COMMAND_CLOSE,
     virtualCommand: NO_COMMAND_CLOSE,
   },
 };

@@ -15,7 +15,7 @@ export interface Cluster {
   kill(node: NodeId, silent: boolean, grace?: Ms): Promise<UndoFault>;
   /**
    * Calls the function that shuts a node's role down, and kills the node if it still runs after `grace`. Only
-   * connection systems in virtual time support this.
+   * connection systems support this.
    */
   callClose?(node: NodeId, grace: Ms): Promise<UndoFault>;
   /**

@@ -6,7 +6,6 @@ import type { ScenarioLoadRequest } from './overrides.ts';
 import { NeedsConnectionSystemError } from './subject-timing.ts';
 
 const TOO_LONG = 'it would take too long in real time; use --simulate';
-const CANNOT_AIM = 'a live fault cannot hit the millisecond between two packets; use --simulate';
 
 /** Whether a scenario aims its faults, sets a number of clients, or calls close(). */
 export function hasConnectionKeys({ chaos, clients, phases }: ScenarioBody): boolean {
@@ -22,7 +21,6 @@ export function rejectUnmetRequirements(
   systems: ResolvedRealSystems | undefined,
 ): void {
   const where = source.file;
-  const isAimed = body.chaos?.aim !== undefined;
   if (hasConnectionKeys(body) && systems?.patterns[0]?.kind !== 'connection') {
     const reason = 'needs a connection system, which exports `server` and `client`';
     const fix = 'pass its file with --system';
@@ -31,11 +29,9 @@ export function rejectUnmetRequirements(
       reason,
     );
   }
-  if (capabilities.cluster === 'simulated' || capabilities.virtualTime) return;
-  const reason = isAimed ? CANNOT_AIM : body.simulatedOnly ? TOO_LONG : undefined;
-  if (reason === undefined) return;
-  const message = `${source.name} cannot run live: ${reason}`;
-  throw new InapplicableScenarioError({ code: 'unsupported', message, where }, reason);
+  if (capabilities.cluster === 'simulated' || capabilities.virtualTime || !body.simulatedOnly) return;
+  const message = `${source.name} cannot run live: ${TOO_LONG}`;
+  throw new InapplicableScenarioError({ code: 'unsupported', message, where }, TOO_LONG);
 }
 
 /** Only the clients watch, because a server that was written for one need not tell them apart. */

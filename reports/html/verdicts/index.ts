@@ -14,6 +14,8 @@ import {
   buildConnectionOverheadTable,
   buildDetectionTimeTable,
 } from '../../sections/connection-measurements.ts';
+import { buildHeldRuleBlocks } from '../../sections/held-rules.ts';
+import { buildLiveAimBlocks } from '../../sections/live-aims.ts';
 import { buildScenarioBlocks } from '../../sections/run.ts';
 import { buildScenarioRemarks, buildUnexplainedVerdictBlocks } from '../../sections/scenario-verdicts.ts';
 import { buildShrunkFailureSections } from '../../sections/shrunk.ts';
@@ -26,7 +28,9 @@ import { renderScenarioGrid } from './grid.ts';
 export async function renderVerdictPage({ result, facts, files }: Report<Result>): Promise<Html> {
   const isChaos = isChaosRun(result);
   const unexplained = isChaos ? buildUnexplainedRuleBlocks(result) : buildUnexplainedVerdictBlocks(result);
-  const remarks = isChaos ? buildChaosRemarks(result) : buildScenarioRemarks(result);
+  const remarks = isChaos
+    ? buildChaosRemarks(result)
+    : [...buildHeldRuleBlocks(result), ...buildScenarioRemarks(result), ...buildLiveAimBlocks(result)];
   return html`<a class="skip" href="#main:">Skip to the result</a>
 <header><b>flatline</b><span>${describeSubject(result)}</span><time datetime="${result.startedAt}">${result.startedAt.slice(0, 10)}</time></header>
 <main id="main:" class="verdicts"><h1>${renderWithUnbrokenNames(formatRunHeadline(result))}</h1>

@@ -92,7 +92,8 @@ function describeMiddlebox(action: MiddleboxAction): FaultText {
       };
     case 'truncate': {
       const ending = { reset: 'a reset', close: 'a FIN', forget: 'silence' }[action.ending];
-      return { start: `half a message, then ${ending}`, end: undefined };
+      const part = action.skip ? `half of message ${action.skip + 1} from now` : 'half a message';
+      return { start: `${part}, then ${ending}`, end: undefined };
     }
   }
 }

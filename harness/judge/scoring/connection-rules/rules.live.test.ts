@@ -15,6 +15,7 @@ const BEATS = "const heartbeats = setInterval(() => socket.write('heartbeat\\n')
 
 const withFault = (fault, duration) => ({ warmup: '1s', stretch: false, duration, faults: [fault] });
 const RESET = { fault: 'reset', for: '1ms' };
+const CLOSE = { fault: 'shutdown', node: 'client', by: 'close', exact: true, grace: '1h' };
 
 const DEFECTS = [
   {
@@ -79,6 +80,7 @@ const DEFECTS = [
     edits: [['}, interval + timeout);', '}, socket.server ? interval + timeout : 1000 * timeout);']],
     diagnosis: 'timer-too-long',
     line: 'const deadline',
+    isLive: true,
   },
   {
     name: 'leaked-interval',
@@ -116,6 +118,51 @@ const DEFECTS = [
     edits: [['clearTimeout(deadline);', '']],
     diagnosis: 'timer-after-close',
     line: 'const deadline',
+  },
+  {
+    name: 'retry-outlives-close',
+    rule: 'stays-closed',
+    scenario: {
+      ...withFault({ fault: 'partition', kind: 'refuse', for: '1500ms' }, '4s'),
+      background: [{ ...CLOSE, at: '2s' }],
+    },
+    edits: [['clearTimeout(retry);', '']],
+    diagnosis: 'retry-after-close',
+    line: RETRY,
+    isLive: true,
+  },
+  {
+    name: 'deadline-outlives-close',
+    rule: 'clean-shutdown',
+    scenario: withFault(CLOSE, '5s'),
+    edits: [['clearTimeout(deadline);', '']],
+    diagnosis: 'timer-after-close',
+    line: 'const deadline',
+    isLive: true,
+  },
+  {
+    name: 'socket-outlives-close',
+    rule: 'clean-shutdown',
+    scenario: 'server-close',
+    edits: [['for (const socket of sockets) socket.destroy();', '']],
+    diagnosis: 'socket-after-close',
+    line: 'up(socket, send)',
+  },
+  {
+    name: 'doubling-connections',
+    rule: 'one-connection',
+    scenario: 'fifty-reconnects',
+    edits: [[ON_CLOSE, `${ON_CLOSE}\n socket.on('close', () => setTimeout(open, 400));`]],
+    diagnosis: 'duplicate-retry',
+    line: 'setTimeout(open, ',
+  },
+  {
+    name: 'endless-loop',
+    rule: 'no-storm',
+    scenario: 'long-outage',
+    edits: [[RETRY, 'retry = setTimeout(open, 1);']],
+    diagnosis: 'no-backoff',
+    line: 'setTimeout(open, 1)',
   },
   {
     name: 'fixed-delay',

@@ -1,7 +1,9 @@
 /** After the application's own close(), a program stops connecting and can exit. */
-import { getClosedNode, getGracePeriod } from '../../../base/effects.ts';
+import { getClosedNode, getGracePeriod, targetsLinks } from '../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
+import { isInVirtualTime } from '../../../base/subject.ts';
 import { pluralize } from '../../../base/util/text.ts';
+import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { ChaosOutcome } from '../checks/chaos-pairs.ts';
 import { formatLength, nameNode } from '../trial-wording.ts';
 import { type ConnectionHistory, type InjectedFault, RULE_HELD } from './history.ts';
@@ -65,16 +67,38 @@ function judgeExit(
   const until = exitedAt ?? history.end;
   const grace = getGracePeriod(effect);
   const wasKilled = until - from >= grace;
+  const idleFrom = findLastClosing(history, node, { from, until });
+  const isIdleTooLong = idleFrom !== undefined && until - idleFrom > GRACE_MS;
   if (exitedAt === undefined || wasKilled) {
-    if (!wasKilled && until - from < MAX_CLOSING_TIME_MS) return undefined;
+    if (!wasKilled && !isIdleTooLong && until - from < MAX_CLOSING_TIME_MS) return undefined;
     const sockets = history.listOpenSockets(node, until).length;
     const state = sockets > 0 ? `with ${pluralize(sockets, 'open socket')}` : 'without an open socket';
     const description = `${nameNode(node)} was still alive ${formatLength(until - from)} after close(), ${state}`;
     return history.reportDefect('alive-after-close', node, { from, until: from + GRACE_MS }, description);
   }
-  const closings = history.list('closed', node).filter(({ at }) => at <= until);
-  const idleFrom = Math.max(from, closings.at(-1)?.at ?? from);
-  if (until - idleFrom <= GRACE_MS) return RULE_HELD;
+  if (!isIdleTooLong) return RULE_HELD;
   const description = `after close(), a timer kept ${nameNode(node)} alive for ${formatLength(until - idleFrom)} without a socket`;
   return history.reportDefect('alive-after-close', node, { from, until }, description);
+}
+
+/**
+ * Returns the time from which a node had no socket. Undefined if it still has one, or may have one: a live
+ * relay takes a half-close for a close, and on a silent link that socket stays open.
+ */
+function findLastClosing(
+  history: ConnectionHistory,
+  node: NodeId,
+  { from, until }: TimeSpan,
+): Ms | undefined {
+  const { trial, faults } = history;
+  const canBeSilent = faults.some(
+    ({ effect }) => targetsLinks(effect) && !effect.impairment.reset && effect.impairment.cut !== 'refuse',
+  );
+  if (canBeSilent && !isInVirtualTime(trial.plan.pattern)) return undefined;
+  const closings = history.list('closed', node).filter(({ at }) => at <= until);
+  const isAlive = findExit(history, node, from) === undefined;
+  const attempt = history.list('connect', node).at(-1);
+  const isConnecting = attempt && !closings.some(({ connection }) => connection === attempt.connection);
+  if (isAlive && (isConnecting || history.listOpenSockets(node, until).length > 0)) return undefined;
+  return Math.max(from, closings.at(-1)?.at ?? from);
 }

@@ -43,6 +43,16 @@ export class ConnectionCluster implements Cluster {
     });
   }
 
+  callClose(node: NodeId, grace: Ms): Promise<UndoFault> {
+    const end = this.#getEnd(node);
+    return this.#faults.kill(end, async () => {
+      const ended = end.callClose(grace);
+      // Without a restart, nothing awaits the exit.
+      ended.catch(() => undefined);
+      return () => ended;
+    });
+  }
+
   pause(node: NodeId): Promise<UndoFault> {
     return this.#faults.pause(this.#getEnd(node));
   }

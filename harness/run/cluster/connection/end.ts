@@ -124,10 +124,24 @@ export class ConnectionEnd {
   }
 
   /** Kills the process, after a graceful shutdown if `grace` is set. Resolves when it has exited. */
-  async crash(grace?: Ms): Promise<void> {
+  crash(grace?: Ms): Promise<void> {
+    return this.#stop(grace === undefined ? undefined : () => this.process.stop(grace));
+  }
+
+  /** Calls the role's own close(). Resolves when its process has exited, or was killed after `grace`. */
+  callClose(grace: Ms): Promise<void> {
+    return this.#stop(() => this.process.callClose(grace));
+  }
+
+  async canClose(): Promise<boolean> {
+    const { canClose } = await this.process.readCounters();
+    return canClose;
+  }
+
+  async #stop(shutDown: (() => Promise<void>) | undefined): Promise<void> {
     const journal = this.recorder.takeJournal();
-    if (grace !== undefined) {
-      await this.process.stop(grace);
+    if (shutDown) {
+      await shutDown();
       journal?.write({ kind: RECORD_KIND.ended, at: this.#clock!.now() });
     }
     const refusing = this.node === 'server' && this.#options.network.setServerListening(false);

@@ -44,6 +44,7 @@ export class DuplexLink {
   readonly #relayLock = new Semaphore(1);
   #proxy: ServerProxy | undefined;
   #isServerListening = false;
+  #impairmentCount = 0;
 
   constructor(control: ToxiproxyApiClient, relay: CallRelay) {
     this.#control = control;
@@ -81,10 +82,16 @@ export class DuplexLink {
     // Copy the impairment, because two fault events may share one object and the set compares by identity.
     const added = { ...impairment };
     for (const sender of senders) this.#impairments[sender].add(added);
-    await Promise.all([added.reset && this.relay('reset'), this.#apply()]);
-    return () => {
+    const { reset, middlebox } = added;
+    const id = this.#impairmentCount++;
+    await Promise.all([
+      reset && this.relay('reset'),
+      middlebox && this.relay('startMiddlebox', id, middlebox, senders),
+      this.#apply(),
+    ]);
+    return async () => {
       for (const sender of senders) this.#impairments[sender].delete(added);
-      return this.#apply();
+      await Promise.all([middlebox && this.relay('stopMiddlebox', id), this.#apply()]);
     };
   }
 

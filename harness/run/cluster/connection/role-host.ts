@@ -107,6 +107,7 @@ function readCounters(): RoleCounters {
     timers: isWatched ? live.probe.pendingTimers : undefined,
     intervals: live.probe.pendingIntervals,
     upCalls: connections.upCalls,
+    canClose: runtime.canClose,
   };
 }
 
@@ -125,6 +126,11 @@ async function carryOut({ id, order }: MessageToRole): Promise<void> {
       break;
     case 'start':
       await start(loaded!, order.address);
+      break;
+    case 'call-close':
+      // From now on, only the user's code keeps the process alive.
+      process.channel?.unref();
+      void runtime.callClose((line) => process.stderr.write(line));
       break;
     case 'stall':
       // After the check phase, Node.js runs late timers before it reads sockets. That order is the hazard of

@@ -13,7 +13,7 @@ export class EventLoopLagMeter {
   start(): void {
     if (this.#lastSample !== undefined) return;
     this.#lastSample = performance.now();
-    setInterval(() => this.#sample(), SAMPLE_INTERVAL_MS);
+    setInterval(() => this.#sample(), SAMPLE_INTERVAL_MS).unref();
     process.on('SIGCONT', () => {
       this.#unconfirmed = 0;
       this.#lastSample = performance.now();

@@ -45,6 +45,8 @@ export interface RoleCounters {
   /** How many of those timers repeat. */
   readonly intervals: number;
   readonly upCalls: number;
+  /** Whether the role has returned a function that shuts it down. */
+  readonly canClose: boolean;
 }
 
 export interface RoleAddress {
@@ -69,6 +71,7 @@ export type RoleOrder =
       readonly settings: Readonly<Record<string, number | boolean>>;
     }
   | { readonly kind: 'start'; readonly address: RoleAddress }
+  | { readonly kind: 'call-close' }
   | { readonly kind: 'stall'; readonly length: Ms }
   | { readonly kind: 'step-wall-clock'; readonly by: Ms }
   | { readonly kind: 'start-traffic'; readonly traffic: RoleTraffic }

@@ -1,5 +1,6 @@
 /** Runs the user's server or client inside its process. Live runs and virtual time share this code. */
 import { dirname } from 'node:path';
+import { getErrorMessage } from '../../../base/util/errors.ts';
 import type { ConnectionContext } from '../../../catalogue/systems/connection/define.ts';
 import { CommandSupervisor } from './command-supervisor.ts';
 import { ReportedConnections } from './role-connections.ts';
@@ -19,9 +20,9 @@ interface RolePlatform {
 
 export class RoleRuntime {
   readonly connections: ReportedConnections;
-  /** The function that the role has returned to shut itself down, if any. */
-  close: (() => unknown) | undefined;
   readonly #platform: RolePlatform;
+  /** The function that the role has returned to shut itself down, if any. */
+  #close: (() => unknown) | undefined;
 
   constructor(platform: RolePlatform) {
     this.#platform = platform;
@@ -39,11 +40,24 @@ export class RoleRuntime {
     if (typeof definition !== 'function')
       return this.#platform.runCommand(new CommandSupervisor(definition, context, settings, dirname(file)));
     const returned = Promise.resolve(definition(context, settings)).then((value) => {
-      if (isCloseFunction(value)) this.close = value;
+      if (isCloseFunction(value)) this.#close = value;
     });
     // A client may reconnect in a loop that never returns.
     if (role === 'server') await returned;
     else returned.catch(this.#platform.onFailure);
+  }
+
+  get canClose(): boolean {
+    return this.#close !== undefined;
+  }
+
+  /** An application can catch an error of close(), so that is only logged. What follows from it counts. */
+  async callClose(log: (line: string) => void): Promise<void> {
+    try {
+      await this.#close?.();
+    } catch (error) {
+      log(`close() threw: ${getErrorMessage(error)}\n`);
+    }
   }
 }
 

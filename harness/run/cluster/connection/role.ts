@@ -87,8 +87,17 @@ export class RoleProcess {
   #port: number | undefined;
   #isFrozen = false;
   #isStopping = false;
+  /** Set once close() was called. An exit is then expected, but an uncaught error is still a failure. */
+  #isClosing = false;
   #hasEnded = false;
-  #counters: RoleCounters = { usage: undefined, longestLag: 0, timers: undefined, intervals: 0, upCalls: 0 };
+  #counters: RoleCounters = {
+    usage: undefined,
+    longestLag: 0,
+    timers: undefined,
+    intervals: 0,
+    upCalls: 0,
+    canClose: false,
+  };
 
   constructor(options: RoleOptions) {
     this.#options = options;
@@ -166,6 +175,15 @@ export class RoleProcess {
     this.#isStopping = true;
     this.#signalGroup('SIGTERM');
     this.signal('SIGCONT');
+    const timer = setTimeout(() => this.kill(), grace);
+    await this.ended;
+    clearTimeout(timer);
+  }
+
+  /** Calls the role's own close(), kills the role if it still runs after `grace`, and resolves at its exit. */
+  async callClose(grace: Ms): Promise<void> {
+    this.#isClosing = true;
+    this.#send({ kind: 'call-close' });
     const timer = setTimeout(() => this.kill(), grace);
     await this.ended;
     clearTimeout(timer);
@@ -280,7 +298,7 @@ export class RoleProcess {
     this.#hasEnded = true;
     this.#watchdog.stop();
     this.#options.reaper.forget(-this.pid);
-    if (!this.#isStopping) this.#reject(roleExitedError(this.#options, exitReason));
+    if (!this.#isStopping && !this.#isClosing) this.#reject(roleExitedError(this.#options, exitReason));
     for (const id of this.#pending.keys()) this.#settle(id);
   }
 

@@ -23,7 +23,7 @@ import { TrialWaves } from './waves.ts';
  * How many processes run at once, unless `--jobs` sets a limit. They mostly sleep, so memory is the limit,
  * and not the number of cores. A judgement call: this many need about 3 GB.
  */
-const MAX_PROCESSES = 48;
+const MAX_PROCESSES = 52;
 /**
  * The CPU time that a trial gets to connect before the next one starts on its core. A library does much of
  * its setup on the first connection, and a whole wave doing so at once delays its own timers. A judgement

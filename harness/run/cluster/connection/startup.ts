@@ -1,6 +1,6 @@
 /** The start of a trial of a connection system: time 0 is when its ends have connected. */
 
-import { getSendingNode } from '../../../base/effects.ts';
+import { getClosedNode, getSendingNode } from '../../../base/effects.ts';
 import type { Ms, TrialPlan } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
@@ -19,20 +19,40 @@ interface StartupClock {
   sleep(length: Ms): Promise<void>;
 }
 
+interface StartingEnd {
+  readonly recorder: EndRecorder;
+  canClose(): boolean | Promise<boolean>;
+}
+
 /**
  * Resolves when the ends, which have been started, are ready for time 0.
  * @returns why the scenario cannot apply to the system, if it cannot
  */
 export async function waitUntilReady(
-  ends: readonly EndRecorder[],
+  starting: readonly StartingEnd[],
   plan: TrialPlan,
   clock: StartupClock,
 ): Promise<string | undefined> {
+  const ends = starting.map(({ recorder }) => recorder);
   if (plan.scenario.clients === undefined) await waitUntilConnected(ends, plan, clock);
   else if (!(await staysConnected(ends, plan, clock))) return NOT_SEVERAL_CLIENTS;
   await waitForSenders(ends, plan, clock);
   const senders = ends.filter(({ canSend }) => canSend).map(({ node }) => node);
-  return explainIfInapplicable(plan, senders);
+  return explainIfInapplicable(plan, senders) ?? explainIfUnclosable(starting, plan, clock);
+}
+
+/** Gives each role whose close() is to be called one timeout to return it. */
+async function explainIfUnclosable(
+  ends: readonly StartingEnd[],
+  plan: TrialPlan,
+  clock: StartupClock,
+): Promise<string | undefined> {
+  const closed = plan.faultEvents.map(({ effect }) => getClosedNode(effect));
+  for (const end of ends.filter(({ recorder }) => closed.includes(recorder.node))) {
+    if (!(await end.canClose())) await clock.sleep(getTestedSystem(plan).timeout);
+    if (!(await end.canClose())) return `${end.recorder.role}() returns no function that shuts it down`;
+  }
+  return undefined;
 }
 
 /** Resolves when every client and every watcher have called `up()`. */

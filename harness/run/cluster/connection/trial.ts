@@ -110,13 +110,12 @@ export async function runConnectionTrial(
     await unlessEnded(waitForWave());
     for (const end of ends) await unlessEnded(end.start());
     collectUntilStopped(log, stop).catch(onFailure);
-    const recorders = ends.map(({ recorder }) => recorder);
     const sinceStart = LiveClock.fromNow();
     const startupClock = {
       now: () => sinceStart.now(),
       sleep: (length: Ms) => sleep(length, undefined, { signal: stop }),
     };
-    const skipReason = await unlessEnded(waitUntilReady(recorders, plan, startupClock));
+    const skipReason = await unlessEnded(waitUntilReady(ends, plan, startupClock));
     if (skipReason !== undefined) {
       skip(skipReason);
       finish('interrupted');

@@ -71,7 +71,7 @@ export class VirtualEnd implements VirtualNode {
   }
 
   /** Whether the role has returned a function that shuts it down. */
-  get canClose(): boolean {
+  canClose(): boolean {
     return this.#role?.canClose ?? false;
   }
 

@@ -85,24 +85,16 @@ export class VirtualRole {
   }
 
   get canClose(): boolean {
-    return this.#runtime.close !== undefined;
+    return this.#runtime.canClose;
   }
 
   /** Calls the role's own close(), and lets the process exit when nothing keeps it alive. */
   callClose(): void {
     this.#isClosing = true;
-    this.#host.post(() => void this.#close());
-  }
-
-  /** Runs in the role's process. */
-  async #close(): Promise<void> {
-    this.#host.handles.delete(this.#keepAlive);
-    try {
-      await this.#runtime.close?.();
-    } catch (error) {
-      // An application can catch this error, so only what follows from it counts.
-      this.#host.write('stderr', `close() threw: ${getErrorMessage(error)}\n`);
-    }
+    this.#host.post(() => {
+      this.#host.handles.delete(this.#keepAlive);
+      void this.#runtime.callClose((line) => this.#host.write('stderr', line));
+    });
   }
 
   /** Returns a function that stops the traffic. */

@@ -1,6 +1,5 @@
 /** Runs one trial of a connection system in virtual time. */
 
-import { getClosedNode } from '../../../base/effects.ts';
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { type ClientLinks, mustTellClientsApart, unknownClientError } from '../connection/peers.ts';
@@ -23,10 +22,8 @@ export async function runVirtualConnectionTrial(simulation: ProgramSimulation): 
   for (const end of ends) simulation.defer(() => end.close());
   for (const end of ends) await end.start();
 
-  const recorders = ends.map(({ recorder }) => recorder);
   const startupClock = { now: () => queue.now(), sleep: (length: Ms) => simulation.sleep(length) };
-  const reason =
-    (await waitUntilReady(recorders, plan, startupClock)) ?? (await explainIfUnclosable(simulation, ends));
+  const reason = await waitUntilReady(ends, plan, startupClock);
   if (reason !== undefined) return { how: 'skipped', reason };
 
   const clock = simulation.begin();
@@ -48,20 +45,6 @@ function listSampleTimes(plan: TrialPlan): Ms[] {
   const period = Math.ceil(Math.max(interval + timeout, plan.end / MAX_SAMPLES));
   const even = Array.from({ length: Math.ceil(plan.end / period) - 1 }, (_, i) => (i + 1) * period);
   return [...even, ...plan.faultEvents.slice(0, 1).map(({ from }) => Math.max(0, from - 1))];
-}
-
-/** Gives each role whose close() is to be called one timeout to return it. */
-async function explainIfUnclosable(
-  simulation: ProgramSimulation,
-  ends: readonly VirtualEnd[],
-): Promise<string | undefined> {
-  const { plan } = simulation;
-  const closed = plan.faultEvents.map(({ effect }) => getClosedNode(effect));
-  const findLacking = (): VirtualEnd | undefined =>
-    ends.find(({ recorder, canClose }) => closed.includes(recorder.node) && !canClose);
-  if (findLacking()) await simulation.sleep(getTestedSystem(plan).timeout);
-  const lacking = findLacking();
-  return lacking && `${lacking.recorder.role}() returns no function that shuts it down`;
 }
 
 function createClientLinks({ plan, network }: ProgramSimulation): ClientLinks {

@@ -25,6 +25,11 @@ export interface Aim {
   readonly from: Ms;
   /** Whether the exchange is a new connection, or else one interval of heartbeats. */
   readonly reconnects: boolean;
+  /**
+   * A trial stops at its first failing step. Every other prelude therefore takes the steps from the end, so
+   * that a bug at an early step does not hide one at a late step.
+   */
+  readonly startsAtEnd: boolean;
   strike(at: Ms): ChaosFault;
   /** Returns the fault that strikes in the middle of the next message, if the aim has one. */
   strikeInMessage(at: Ms): ChaosFault | undefined;
@@ -35,7 +40,7 @@ export function getAimWindow(promise: Ms): Ms {
   return getSettlingTime(promise) + OUTAGE_PROMISES * promise + MAX_EXCHANGE_TIME_MS;
 }
 
-function getSettlingTime(promise: Ms): Ms {
+export function getSettlingTime(promise: Ms): Ms {
   return Math.max(MIN_SETTLING_TIME_MS, SETTLING_PROMISES * promise);
 }
 
@@ -48,20 +53,14 @@ export function getAim(
   const promise = heartbeat.interval + timeout;
   const client = nodes.find(({ id }) => id !== 'server')!.id;
   const from = getSettlingTime(promise);
-  const onLink = (fault: string, at: Ms, length = INSTANT_MS): ChaosFault => ({
-    fault,
-    from: client,
-    to: 'server',
-    ways: 'both',
-    at,
-    for: length,
-  });
+  const onLink = (fault: string, at: Ms, length?: Ms): ChaosFault =>
+    buildLinkFault(client, fault, at, length);
   const outage = (kind: string): ChaosFault => ({
     ...onLink('partition', from, OUTAGE_PROMISES * promise),
     kind,
   });
   const preludes: Readonly<Record<AimTarget, readonly (readonly ChaosFault[])[]>> = {
-    handshake: [[{ fault: 'crash', node: client, exact: true, at: from, for: INSTANT_MS }]],
+    handshake: [[buildRestartFault(client, from)]],
     heartbeat: [[]],
     reconnect: [[onLink('reset', from)], [onLink('forget', from)]],
     close: [[], [onLink('reset', from)], [outage('drop')], [outage('refuse')]],
@@ -69,11 +68,11 @@ export function getAim(
   const choices = preludes[target];
   const turn = target === 'close' ? repetition : Math.floor(repetition / ENDINGS.length);
   const prelude = choices[turn % choices.length]!;
-  const common = { client, prelude, from, reconnects: prelude.length > 0 };
+  const common = { client, prelude, from, reconnects: prelude.length > 0, startsAtEnd: turn % 2 === 1 };
   if (target === 'close')
     return {
       ...common,
-      strike: (at) => ({ fault: 'shutdown', node: client, by: 'close', exact: true, grace: '24h', at }),
+      strike: (at) => buildCloseFault(client, at),
       strikeInMessage: () => undefined,
     };
   const ending = ENDINGS[repetition % ENDINGS.length]!;
@@ -82,4 +81,16 @@ export function getAim(
     strike: (at) => onLink(ending, at),
     strikeInMessage: (at) => ({ ...onLink('truncate', at), ending }),
   };
+}
+
+export function buildLinkFault(client: NodeId, fault: string, at: Ms, length: Ms = INSTANT_MS): ChaosFault {
+  return { fault, from: client, to: 'server', ways: 'both', at, for: length };
+}
+
+export function buildRestartFault(client: NodeId, at: Ms): ChaosFault {
+  return { fault: 'crash', node: client, exact: true, at, for: INSTANT_MS };
+}
+
+export function buildCloseFault(client: NodeId, at: Ms): ChaosFault {
+  return { fault: 'shutdown', node: client, by: 'close', exact: true, grace: '24h', at };
 }

@@ -1,6 +1,6 @@
 /** Derives the bounds of the chaos rules from the settings of a subject. */
 import type { Candidate, ChaosBounds, Ms, ScenarioBody } from '../../../base/model.ts';
-import { getSubjectTraits, isRealSystem } from '../../../base/subject.ts';
+import { getSubjectTraits, isInVirtualTime, isRealSystem } from '../../../base/subject.ts';
 import { loadDetector } from '../../../judge/candidates/load.ts';
 import { LIBRARY_PATIENCE_MS } from './aims.ts';
 
@@ -47,7 +47,10 @@ export async function resolveChaosBounds(
 ): Promise<ChaosBounds> {
   const derived = await deriveDetectionBound(candidate, interval);
   const detection = given.detection ?? derived;
-  if (given.aim) return { detection, recovery: given.recovery ?? detection + LIBRARY_PATIENCE_MS };
+  if (given.aim) {
+    const patience = isInVirtualTime(candidate.pattern) ? LIBRARY_PATIENCE_MS : 0;
+    return { detection, recovery: given.recovery ?? detection + patience };
+  }
   // The next retransmission can take as long again as the outage lasted.
   const backoff = isRealSystem(candidate.pattern)
     ? Math.min(FAULT_WINDOW_IN_BOUNDS * detection, MAX_RETRANSMISSION_WAIT_MS)

@@ -7,6 +7,7 @@ import type {
   PlannedTrials,
   ScenarioChecks,
 } from '../../../base/model.ts';
+import { isInVirtualTime } from '../../../base/subject.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { formatSourceLocation } from '../../../base/util/source-file.ts';
 import type { ResolvedRealSystems } from '../../../judge/candidates/real-systems.ts';
@@ -18,6 +19,7 @@ import { MAX_TRIAL_MS } from '../plan.ts';
 import { loadCandidates, loadProtocols } from '../subjects.ts';
 import { getAimWindow } from './aims.ts';
 import { FAULT_WINDOW_IN_BOUNDS, resolveChaosBounds } from './bounds.ts';
+import { countLiveTrials, getLiveAimWindow } from './live-aims.ts';
 import { drawsFaults } from './schema.ts';
 import { planDrawnTrials, planReplayedTrials } from './trials.ts';
 
@@ -91,9 +93,10 @@ function withSearchDuration(
   const promises = patterns.map((pattern) =>
     pattern.kind === 'connection' ? pattern.heartbeat.interval + pattern.timeout : 0,
   );
-  const window = adapted.scenario.chaos!.aim
-    ? getAimWindow(Math.max(...promises))
-    : FAULT_WINDOW_IN_BOUNDS * detection;
+  const { aim } = adapted.scenario.chaos!;
+  const isLive = !patterns.some(isInVirtualTime);
+  const getWindow = isLive ? getLiveAimWindow : getAimWindow;
+  const window = aim ? getWindow(Math.max(...promises)) : FAULT_WINDOW_IN_BOUNDS * detection;
   const length = window + recovery + detection;
   if (adapted.scenario.warmup + length > MAX_TRIAL_MS) {
     const bounds = `bounds of ${formatDuration(detection)} and ${formatDuration(recovery)}`;
@@ -101,7 +104,8 @@ function withSearchDuration(
     rejectScenarioProblems(parsed, [{ path: ['chaos'], message }]);
   }
   const phases = adapted.scenario.phases.map((phase) => ({ ...phase, for: length }));
-  const scenario = { ...adapted.scenario, phases, trials: parsed.body.trials };
+  const trials = aim && isLive ? countLiveTrials(aim) : parsed.body.trials;
+  const scenario = { ...adapted.scenario, phases, trials };
   return {
     ...adapted,
     scenario: { ...scenario, ...resolveTrialCount(scenario, overrides) },

@@ -27,6 +27,7 @@ import { planScenarioTrials, type TrialPlanningResult } from '../trials.ts';
 import { getAim, getAimWindow } from './aims.ts';
 import { FAULT_WINDOW_IN_BOUNDS } from './bounds.ts';
 import { type ChaosSpace, drawChaosFault, drawChaosFaults } from './draw.ts';
+import { listLiveFaults } from './live-aims.ts';
 import { toFaultInput } from './replay.ts';
 import { CHAOS_KINDS, type ChaosKind } from './schema.ts';
 
@@ -72,7 +73,8 @@ export function planDrawnTrials(
     const plan = calm.planOf(trialIndex);
     const random = new Rng(seed, scenario.name, 'chaos', plan.repetition ?? trialIndex);
     const target = scenario.chaos!.aim;
-    latest = planWith(trialIndex, target ? listUnaimedFaults(target, plan) : drawChaosFaults(space, random));
+    const listAimed = isInVirtualTime(plan.pattern) ? listUnaimedFaults : listLiveFaults;
+    latest = planWith(trialIndex, target ? listAimed(target, plan) : drawChaosFaults(space, random));
     return latest;
   };
   return { planOf, chaos: { window: space.window, drawFault, planWith } };

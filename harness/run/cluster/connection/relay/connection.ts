@@ -2,13 +2,24 @@
  * One connection from a client to the server: a socket to each program, and two streams through Toxiproxy.
  */
 import type { Socket } from 'node:net';
+import type { ConnectionEnding, Ms } from '../../../../base/model.ts';
 import type { ConnectionRole } from '../../../../catalogue/systems/connection/define.ts';
-import { RelayEndpoint } from './endpoint.ts';
-import { RelayedStream, type StreamCondition } from './stream.ts';
+import { type OutgoingStream, RelayEndpoint } from './endpoint.ts';
+import { type CloseSignal, RelayedStream, type StreamCondition } from './stream.ts';
 import type { RelayWatch } from './watch.ts';
 import { type MeteredTraffic, WireMeter } from './wire-meter.ts';
 
 export type ByRole<Value> = Readonly<Record<ConnectionRole, Value>>;
+
+/** A judgement call: enough for a program on an idle host to read half a message. */
+const TRUNCATION_DELAY_MS: Ms = 10;
+
+interface ConnectionHooks {
+  /** Called before the connection forwards data, or a FIN or an RST. */
+  onSend(sender: ConnectionRole, data: Buffer | undefined): void;
+  /** Called when the connection has released all its sockets. */
+  onOver(): void;
+}
 
 export class RelayedConnection {
   readonly endpoints: ByRole<RelayEndpoint>;
@@ -16,11 +27,14 @@ export class RelayedConnection {
   readonly #streams: ByRole<RelayedStream>;
   readonly #meters: ByRole<WireMeter>;
   readonly #proxySockets: Socket[] = [];
-  readonly #onOver: () => void;
+  readonly #hooks: ConnectionHooks;
+  /** Set by a middlebox. After `forget`, what is already in the proxy still arrives. */
+  #fate: 'close' | 'hang' | 'forget' | undefined;
+  /** How the connection ends once the proxy has delivered a truncated message. */
+  #nextEnding: ConnectionEnding | undefined;
 
-  /** @param onOver called when the connection has released all its sockets */
-  constructor(traffic: ByRole<MeteredTraffic>, watch: RelayWatch, onOver: () => void) {
-    this.#onOver = onOver;
+  constructor(traffic: ByRole<MeteredTraffic>, watch: RelayWatch, hooks: ConnectionHooks) {
+    this.#hooks = hooks;
     this.#meters = { client: new WireMeter(traffic.client), server: new WireMeter(traffic.server) };
     this.#streams = {
       client: this.#createStream('client', 'server'),
@@ -44,6 +58,7 @@ export class RelayedConnection {
     const incoming = this.#streams[role === 'client' ? 'server' : 'client'];
     socket.on('data', (bytes: Buffer) => {
       incoming.receive(bytes);
+      this.#endIfDelivered();
       this.#releaseIfOver();
     });
     // Toxiproxy closes a connection only if it dies, or if the trial ends.
@@ -64,6 +79,33 @@ export class RelayedConnection {
     for (const endpoint of Object.values(this.endpoints)) endpoint.reset();
   }
 
+  /** Whether a middlebox has taken the connection over, so that it carries nothing more. */
+  get isCut(): boolean {
+    return this.#fate !== undefined;
+  }
+
+  /** Ends the connection as a middlebox does. `close` sends a FIN to both programs. */
+  end(how: ConnectionEnding | 'hang'): void {
+    if (how === 'reset') {
+      this.reset();
+      return;
+    }
+    if (this.#fate === 'close') return;
+    this.#fate = how;
+    for (const stream of Object.values(this.#streams)) stream.discardWaiting();
+    for (const endpoint of Object.values(this.endpoints)) {
+      if (endpoint.state === 'unconnected' && how !== 'forget') endpoint.reset();
+      else if (endpoint.socket && how === 'close') endpoint.deliverSignal('fin');
+    }
+  }
+
+  /** Forwards a last part of a message, and ends the connection when it has arrived. */
+  endAfter(sender: ConnectionRole, part: Buffer, ending: ConnectionEnding): void {
+    this.#streams[sender].send(part);
+    this.#fate = 'forget';
+    this.#nextEnding = ending;
+  }
+
   destroy(): void {
     this.reset();
     this.#release();
@@ -71,15 +113,40 @@ export class RelayedConnection {
 
   #createStream(from: ConnectionRole, to: ConnectionRole): RelayedStream {
     return new RelayedStream({
-      onData: (data) =>
-        this.endpoints[to].deliver(data, () => this.endpoints[from].recordDelivered(data.length)),
-      onSignal: (signal) => this.endpoints[to].deliverSignal(signal),
+      onData: (data) => {
+        if (this.#isTakenOver) return;
+        this.endpoints[to].deliver(data, () => this.endpoints[from].recordDelivered(data.length));
+      },
+      onSignal: (signal) => {
+        if (!this.#isTakenOver) this.endpoints[to].deliverSignal(signal);
+      },
     });
+  }
+
+  get #isTakenOver(): boolean {
+    return this.#fate === 'close' || this.#fate === 'hang';
+  }
+
+  #send(sender: ConnectionRole, item: Buffer | CloseSignal): void {
+    if (!this.isCut) this.#hooks.onSend(sender, typeof item === 'string' ? undefined : item);
+    if (!this.isCut) this.#streams[sender].send(item);
+  }
+
+  #endIfDelivered(): void {
+    const ending = this.#nextEnding;
+    if (ending === undefined || !Object.values(this.#streams).every(({ isIdle }) => isIdle)) return;
+    this.#nextEnding = undefined;
+    // An RST discards what the program has not read yet.
+    setTimeout(() => this.end(ending), TRUNCATION_DELAY_MS);
   }
 
   #createEndpoint(role: ConnectionRole, watch: RelayWatch): RelayEndpoint {
     const observers = { meter: this.#meters[role], watch: watch.watchEndpoint(role) };
-    return new RelayEndpoint(this.#streams[role], observers, () => this.#releaseIfOver());
+    const outgoing: OutgoingStream = {
+      send: (item) => this.#send(role, item),
+      discardWaiting: () => this.#streams[role].discardWaiting(),
+    };
+    return new RelayEndpoint(outgoing, observers, () => this.#releaseIfOver());
   }
 
   /**
@@ -95,6 +162,6 @@ export class RelayedConnection {
 
   #release(): void {
     for (const socket of this.#proxySockets) socket.destroy();
-    this.#onOver();
+    this.#hooks.onOver();
   }
 }

@@ -16,6 +16,8 @@ type EndpointState =
   | { readonly kind: 'forgotten' }
   | { readonly kind: 'closed' };
 
+export type OutgoingStream = Pick<RelayedStream, 'send' | 'discardWaiting'>;
+
 interface EndpointObservers {
   readonly meter: WireMeter;
   readonly watch: EndpointWatch;
@@ -24,7 +26,7 @@ interface EndpointObservers {
 export class RelayEndpoint {
   /** Whether the program has sent a FIN or an RST. */
   hasFinished = false;
-  readonly #outgoing: RelayedStream;
+  readonly #outgoing: OutgoingStream;
   readonly #meter: WireMeter;
   readonly #watch: EndpointWatch;
   readonly #onClose: () => void;
@@ -32,7 +34,7 @@ export class RelayEndpoint {
   #undeliveredBytes = 0;
 
   /** @param outgoing carries what the program sends */
-  constructor(outgoing: RelayedStream, { meter, watch }: EndpointObservers, onClose: () => void) {
+  constructor(outgoing: OutgoingStream, { meter, watch }: EndpointObservers, onClose: () => void) {
     this.#outgoing = outgoing;
     this.#meter = meter;
     this.#watch = watch;

@@ -5,10 +5,11 @@
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
-import type { Ms } from '../../../../base/model.ts';
+import type { MiddleboxAction, Ms } from '../../../../base/model.ts';
 import type { ConnectionRole } from '../../../../catalogue/systems/connection/define.ts';
 import { hasProgramClosed, type SocketAddresses } from '../socket-table.ts';
 import { type ByRole, RelayedConnection } from './connection.ts';
+import { RelayMiddlebox } from './middlebox.ts';
 import { type StreamCondition, UNIMPAIRED } from './stream.ts';
 import { type RelayObservation, RelayWatch } from './watch.ts';
 import type { MeteredTraffic } from './wire-meter.ts';
@@ -47,6 +48,7 @@ export class LinkRelay {
   readonly #fromClient = createServer(SOCKET_OPTIONS, (socket) => this.#acceptClient(socket));
   readonly #fromProxy = createServer(SOCKET_OPTIONS, (socket) => this.#acceptProxy(socket));
   readonly #connections = new Map<number, RelayedConnection>();
+  readonly #middlebox = new RelayMiddlebox(() => [...this.#connections.values()]);
   /** The ports from which the server saw this client connect, each with the time of its latest use. */
   readonly #usedAtByPort = new Map<number, Ms>();
   readonly #traffic: ByRole<MeteredTraffic> = {
@@ -92,6 +94,15 @@ export class LinkRelay {
   /** Sends an RST to both ends of every connection. New connections work at once. */
   reset(): void {
     for (const connection of this.#connections.values()) connection.reset();
+  }
+
+  /** @param senders the roles whose messages may be truncated */
+  startMiddlebox(id: number, action: MiddleboxAction, senders: readonly ConnectionRole[]): void {
+    this.#middlebox.start(id, action, senders);
+  }
+
+  stopMiddlebox(id: number): void {
+    this.#middlebox.stop(id);
   }
 
   /** Makes the host of a role lose its connections without a word, as in a power failure. */
@@ -148,11 +159,15 @@ export class LinkRelay {
     const watch = new RelayWatch(this.#keepsPayloads, (seen) =>
       this.#observations.push({ ...seen, connection: number }),
     );
-    const connection = new RelayedConnection(this.#traffic, watch, () => this.#connections.delete(number));
+    const connection: RelayedConnection = new RelayedConnection(this.#traffic, watch, {
+      onSend: (sender, data) => this.#middlebox.inspect(connection, sender, data),
+      onOver: () => this.#connections.delete(number),
+    });
     this.#connections.set(number, connection);
     connection.setConditions(this.#condition.streams);
     connection.attachProgram('client', socket);
-    this.#shakeHands(number);
+    this.#middlebox.accept(connection);
+    if (!connection.isCut) this.#shakeHands(number);
   }
 
   /**

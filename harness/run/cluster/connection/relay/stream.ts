@@ -53,6 +53,11 @@ export class RelayedStream {
     return this.#arrivedBytes === this.#writtenBytes;
   }
 
+  /** Whether everything that was sent has arrived. */
+  get isIdle(): boolean {
+    return this.isDrained && this.#waiting.length === 0;
+  }
+
   send(item: Buffer | CloseSignal): void {
     // An RST does not wait behind the send buffer.
     if (item === 'reset' && this.#condition.bytesPerMs !== undefined) this.discardWaiting();

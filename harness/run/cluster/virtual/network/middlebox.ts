@@ -16,6 +16,7 @@ interface RunningAction {
   readonly action: MiddleboxAction;
   readonly links: readonly VirtualLink[];
   readonly since: Ms;
+  passedMessages: number;
 }
 
 export class Middlebox implements PacketInterceptor {
@@ -37,7 +38,7 @@ export class Middlebox implements PacketInterceptor {
    * @param links the directions in which a message may be truncated
    */
   start(action: MiddleboxAction, links: readonly VirtualLink[]): () => void {
-    const running = { action, links, since: this.#now };
+    const running = { action, links, since: this.#now, passedMessages: 0 };
     this.#running.add(running);
     if (action.does !== 'expire' && action.does !== 'truncate') this.#endOpenConnections(action.does);
     return () => {
@@ -75,6 +76,7 @@ export class Middlebox implements PacketInterceptor {
         this.#fates.set(connection, 'forget');
       this.#lastPacketAt.set(connection, this.#now);
     } else if (action.does === 'truncate' && packet.data && links.includes(link)) {
+      if (running.passedMessages++ < (action.skip ?? 0)) return;
       this.#running.delete(running);
       this.#truncate(packet, packet.data, link, action.ending);
     }

@@ -1,0 +1,64 @@
+/**
+ * Aims faults as well as a live run can. Its timing does not repeat, so it cannot hit the gap between two
+ * packets. But the relays can count messages, and strike in the middle of one.
+ */
+import type { AimTarget, ChaosFault, ConnectionEnding, Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+import { requireConnectionSystem } from '../../../base/subject.ts';
+import { buildCloseFault, buildLinkFault, buildRestartFault, getSettlingTime } from './aims.ts';
+
+// The following numbers are judgement calls.
+/** Silence is left out, because a library may take minutes to give a silent handshake up. */
+const ENDINGS = ['reset', 'close'] as const;
+/** A request, its answer, and what follows. */
+const STRUCK_MESSAGES = 3;
+/** A fault waits for its message for one promise, and the client gets the rest of this to reconnect. */
+const ROUND_PROMISES = 1.25;
+
+/** Before close() is called, the client is connected, hangs in a handshake, or waits to retry. */
+const CLOSE_PRELUDES: readonly ((client: NodeId, at: Ms, length: Ms) => ChaosFault[])[] = [
+  () => [],
+  (client, at, length) => [
+    buildLinkFault(client, 'hang', at, length),
+    buildLinkFault(client, 'reset', at + 1),
+  ],
+  (client, at, length) => [{ ...buildLinkFault(client, 'partition', at, length), kind: 'refuse' }],
+];
+
+export function countLiveTrials(target: AimTarget): number {
+  return { handshake: ENDINGS.length, heartbeat: 1, reconnect: 1, close: CLOSE_PRELUDES.length }[target];
+}
+
+/** Returns the time by which every fault has ended. */
+export function getLiveAimWindow(promise: Ms): Ms {
+  return getSettlingTime(promise) + ENDINGS.length * STRUCK_MESSAGES * ROUND_PROMISES * promise;
+}
+
+export function listLiveFaults(
+  target: AimTarget,
+  { pattern, nodes, trialIndex, repetition = trialIndex }: TrialPlan,
+): ChaosFault[] {
+  const { heartbeat, timeout } = requireConnectionSystem(pattern);
+  const promise = heartbeat.interval + timeout;
+  const client = nodes.find(({ id }) => id !== 'server')!.id;
+  const from = getSettlingTime(promise);
+  const truncate = (at: Ms, ending: ConnectionEnding, skip: number): ChaosFault => ({
+    ...buildLinkFault(client, 'truncate', at, promise),
+    ending,
+    skip,
+  });
+  if (target === 'close') {
+    const prelude = CLOSE_PRELUDES[repetition % CLOSE_PRELUDES.length]!;
+    return [...prelude(client, from, 2 * promise), buildCloseFault(client, from + promise)];
+  }
+  // A second restart would revive a client that has given up, so each ending has a trial of its own.
+  if (target === 'handshake')
+    return [truncate(from, ENDINGS[repetition % ENDINGS.length]!, 0), buildRestartFault(client, from)];
+  const strikes = ENDINGS.flatMap((ending) =>
+    Array.from({ length: STRUCK_MESSAGES }, (_, skip) => ({ ending, skip })),
+  );
+  return strikes.flatMap(({ ending, skip }, round) => {
+    const at = from + round * ROUND_PROMISES * promise;
+    const prelude = target === 'reconnect' ? [buildLinkFault(client, 'reset', at)] : [];
+    return [truncate(at, ending, skip), ...prelude];
+  });
+}
