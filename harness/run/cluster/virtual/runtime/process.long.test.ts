@@ -135,6 +135,10 @@ const results = await simulatePrograms({
     net.Socket.prototype.setNoDelay = () => NODE + setNoDelay.length;
     if (NODE === 'a') Array.prototype.last = () => 'last';
     setTimeout(() => console.log(net.Socket.prototype.setNoDelay(), [].last?.()), 1);`),
+  hiddenGlobal: pair(`
+    const define = () => Object.defineProperty(globalThis, 'hidden', { value: 'of a', configurable: true });
+    if (process.env.NODE === 'a') setTimeout(define, 1);
+    setTimeout(() => console.log(globalThis.hidden), 2);`),
   latePatch: alone(`setTimeout(() => { JSON.parse = () => 'patched'; }, 1);`),
   afterPatches: alone(`console.log(JSON.parse('1'), [].last, globalThis.late);`),
   stored: alone(`setTimeout(() => { process[Symbol.for('registry')] = new Map(); }, 1);`),
@@ -202,6 +206,15 @@ describe('what a process has of its own', () => {
       '2 a exits with 0',
       '2 b: b two 1 2 3 1 b 101',
       '2 b exits with 0',
+    ]);
+  });
+
+  test('a late global that is not enumerable', () => {
+    expect(results.hiddenGlobal.log).toEqual([
+      '2 b: undefined',
+      '2 b exits with 0',
+      '2 a: of a',
+      '2 a exits with 0',
     ]);
   });
 
