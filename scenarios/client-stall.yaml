@@ -5,7 +5,7 @@ truth: { paused: suspect }
 warmup: 1.25 interval
 background:
   # A slow answer makes it likely that a stall starts between a ping and its answer.
-  - { fault: latency, from: server, to: client, delay: 0.6 timeout }
+  - { fault: latency, from: server, to: client, delay: 0.6 timeout, whileUp: true }
 duration: 12.5 promise
 faults:
   - { fault: stall, node: client, for: 1.25 timeout, every: 1.56 promise, times: 8 }

@@ -14,7 +14,7 @@ import type { AdaptedScenario } from './adapt.ts';
 import type { FaultDefinitionsByName } from './fault-events.ts';
 import { formatIntervals, formatIntervalTitle } from './interval-option.ts';
 import type { ScenarioLoadRequest, ScenarioOverrides } from './overrides.ts';
-import { toReleasedPhases } from './released-form.ts';
+import { toReleasedForm } from './released-form.ts';
 import type { TrialPlanningResult } from './trials.ts';
 
 /** Returns the fields that tell a scenario apart from the others of its run, and say how to run it again. */
@@ -152,8 +152,7 @@ export function buildStoredScenario(
   { planned, totalTrials }: TrialPlanningResult,
   ownFaults: FaultDefinitionsByName,
 ): Scenario {
-  const { background } = atOwnInterval;
-  const phases = toReleasedPhases({ ...scenario, phases: atOwnInterval.phases });
+  const { background, phases } = toReleasedForm(scenario, atOwnInterval);
   // Unchanged faults add no field, so that `--interval` at the scenario's own interval gives identical
   // traces.
   const doFaultsDiffer = hashJson([background, phases]) !== hashJson([scenario.background, scenario.phases]);

@@ -17,21 +17,35 @@ const RELEASED_WITH_HOLD = new Set([
 ]);
 
 /** In flatline 0.4, the latency of these scenarios also slowed the handshakes. */
-const RELEASED_WITHOUT_WHILE_UP = new Set(['frozen', 'reset-mid-ping', 'reconnect']);
+const RELEASED_WITHOUT_WHILE_UP = new Set([
+  'frozen',
+  'reset-mid-ping',
+  'reconnect',
+  'client-stall',
+  'server-stall',
+]);
 
 type Phase = Scenario['phases'][number];
 
-/** Returns the phases as the scenario had them when it was released. */
-export function toReleasedPhases({ name, file, phases }: Scenario): Scenario['phases'] {
+type WrittenFaults = Pick<Scenario, 'background' | 'phases'>;
+
+/** Returns the faults and phases as the scenario had them when it was released. */
+export function toReleasedForm(
+  { name, file }: Scenario,
+  { background, phases }: WrittenFaults,
+): WrittenFaults {
   const hasChanged = RELEASED_WITH_HOLD.has(name) || RELEASED_WITHOUT_WHILE_UP.has(name);
-  if (!hasChanged || !isBuiltInScenarioFile(file)) return phases;
+  if (!hasChanged || !isBuiltInScenarioFile(file)) return { background, phases };
   const toReleased = ({ whileUp: _, ...spec }: FaultSpec): FaultSpec =>
     spec.fault === 'partition' ? { ...spec, kind: 'hold' } : spec;
-  return phases.map((phase) => ({
-    ...phase,
-    faults: phase.faults.map(toReleased),
-    expect: name === 'silent' ? withReleasedWarning(phase.expect) : phase.expect,
-  }));
+  return {
+    background: background.map(toReleased),
+    phases: phases.map((phase) => ({
+      ...phase,
+      faults: phase.faults.map(toReleased),
+      expect: name === 'silent' ? withReleasedWarning(phase.expect) : phase.expect,
+    })),
+  };
 }
 
 /** In flatline 0.4, `silent` failed after 5 promises as it does now, but warned only after 2. */

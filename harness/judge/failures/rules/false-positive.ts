@@ -61,9 +61,10 @@ interface LostConnection {
 export function diagnoseLostConnection(context: RuleContext, lost: LostConnection): RuleFinding | undefined {
   const { index, interval, timeout } = context;
   const window = { after: lost.at - interval - timeout, until: lost.at + index.sameMoment };
-  const call = listClosingCalls(index, undefined, window).find(
+  const calls = listClosingCalls(index, undefined, window).filter(
     (event) => 'connection' in event && event.connection === lost.connection,
   );
+  const call = findIndependentCall(context, lost, calls) ?? calls[0];
   if (!call) return undefined;
   const withOther = explainLossOfOtherPeer(context, call);
   if (withOther) return withOther;
@@ -75,6 +76,22 @@ export function diagnoseLostConnection(context: RuleContext, lost: LostConnectio
       call: drop ? { site: drop.timer.set.site } : referToCall(context, call),
     }
   );
+}
+
+/** Finds a timer with which the reporting end closed after its peer, but before it had read anything more. */
+function findIndependentCall(
+  { index }: RuleContext,
+  { node, connection }: LostConnection,
+  calls: readonly ClosingCall[],
+): ClosingCall | undefined {
+  const [first] = calls;
+  const own = calls.find((call) => call.node === node);
+  if (!first || !own || own === first || !index.getTriggeringTimer(own)) return undefined;
+  const between = index.log.events.slice(index.log.events.indexOf(first), index.log.events.indexOf(own));
+  const hasRead = between.some(
+    (event) => event.kind === 'read' && event.node === node && event.connection === connection,
+  );
+  return hasRead ? undefined : own;
 }
 
 /** The program closed this connection in the callback in which it learned of the end of another client's. */
