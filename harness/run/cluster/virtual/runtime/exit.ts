@@ -69,6 +69,12 @@ export function handleUncaughtError(owner: VirtualProcess, thrown: unknown, orig
   }
 }
 
+/** Ends a process at once, as if an error that it cannot catch had been thrown. */
+export function endWithError(owner: VirtualProcess, error: NonNullable<VirtualExit['error']>): void {
+  owner.observer?.recordUncaughtError(error);
+  owner.end({ code: 1, signal: null, error });
+}
+
 export function installExit(): void {
   for (const method of ['exit', 'reallyExit']) {
     const exitReally = Reflect.get(process, method) as (code?: number) => never;

@@ -21,6 +21,7 @@ import { installOutput } from './output.ts';
 import { installProcessObject } from './process-object.ts';
 import { installRandomness } from './randomness.ts';
 import { installSockets } from './sockets/install-sockets.ts';
+import { installReconnectLoopGuard } from './sockets/reconnect-loop.ts';
 import { installTimeZones } from './time-zone.ts';
 import { installTimers } from './timers.ts';
 import { installUnsimulatedWarnings } from './unsimulated.ts';
@@ -29,6 +30,7 @@ const loadedTooEarly = realProcess.moduleLoadList.find((name) => /^NativeModule 
 if (loadedTooEarly) throw new Error(`${loadedTooEarly} was loaded before the runtime of virtual time`);
 
 installSockets();
+installReconnectLoopGuard();
 installTimers();
 installEventLoop();
 installClocks();

@@ -5,6 +5,7 @@ import { getCurrentProcess } from '../current.ts';
 import type { VirtualProcess } from '../process.ts';
 import { refuse } from '../refuse.ts';
 import { findHostAt, isOwnHostAlias, isWildcardAddress, type SocketAddress } from './addresses.ts';
+import { countNewSocket } from './reconnect-loop.ts';
 import { findRequestSite } from './request-sites.ts';
 
 /** The ports that the processes of each host have bound, as `TCP port 80`. */
@@ -25,6 +26,7 @@ export class SocketEndpoint {
   /** @param onRelease frees what the handle holds on the network, when it is closed or its process ends */
   constructor(protocol: 'TCP' | 'UDP', onRelease: () => void) {
     this.owner = getCurrentProcess() ?? refuse('a socket outside of every node');
+    countNewSocket(this.owner, this.#createdAt);
     this.#protocol = protocol;
     this.#onRelease = onRelease;
     // The code after a caught `process.exit()` still runs, and must not reach the network.
