@@ -126,6 +126,8 @@ function listAimedFaults(aim: Aim, log: EventLog, plan: TrialPlan): ChaosFault[]
     return next - at < MIN_STEP_MS ? [] : toFaultTime((at + next) / 2);
   });
   const messages = [...new Set(events.filter(({ kind }) => kind === 'sent').map(({ at }) => at))];
+  // On a dead link, the time before the first unanswered heartbeat is a step too.
+  if (!aim.reconnects && aim.prelude.length > 0) steps.unshift(aim.from + MIN_STEP_MS);
   const kept = steps.toSpliced(MAX_STEPS / 4, Math.max(0, steps.length - MAX_STEPS));
   return [
     ...(aim.startsAtEnd ? kept.toReversed() : kept).map(aim.strike),

@@ -62,6 +62,29 @@ const BUGS = [
     reason: 'had no connection',
   },
   {
+    scenario: 'server-restart',
+    bug: 'a reconnect loop that never returns to the event loop',
+    edits: [
+      [
+        ON_CLOSE,
+        `${ON_CLOSE}\nsocket.on('error', function spin() { connect(context.port, context.host).on('error', spin).destroy(new Error('again')); });`,
+      ],
+    ],
+    reason: 'endless loop',
+  },
+  {
+    scenario: 'close-steps',
+    bug: 'a graceful close whose heartbeat reconnects on a dead link',
+    edits: [
+      [
+        "socket.off('close', scheduleRetry).destroy();",
+        "socket.off('close', scheduleRetry);\nif (socket.bytesRead === 0) return socket.destroy();\nsocket.on('error', ({ message }) => message === 'heartbeat timeout' && open()).write('bye\\n');",
+      ],
+      [ON_ERROR, `${ON_ERROR}\nsocket.on('data', (data) => data.includes('bye') && socket.end());`],
+    ],
+    reason: 'after close()',
+  },
+  {
     scenario: 'fifty-reconnects',
     bug: 'a server that keeps the sockets that its peer has closed',
     edits: [
@@ -120,4 +143,14 @@ test('many-clients is skipped if each client replaces the one before', async () 
   const { exitCode, stdout } = await flatline(args, { cwd });
   expect(exitCode).toBe(0);
   expect(stdout).toContain('Skipped many-clients: the server does not keep several copies');
+});
+
+test('a client that does not watch need not recover from silence', async () => {
+  const cwd = createTestFolder();
+  const source = HEALTHY.replace('if (isOverdue) socket', 'if (isOverdue && socket.server) socket');
+  writeTestFiles(cwd, { 'deaf.mjs': `${source}export const watchers = ['server'];` });
+  const args = ['run', 'nat', 'heartbeat-steps', '--system', './deaf.mjs:interval=2s', '--simulate'];
+  const { exitCode, stdout } = await flatline(args, { cwd });
+  expect(stdout).toContain('Skipped nat: the client is not among the watchers');
+  expect(exitCode).toBe(0);
 });

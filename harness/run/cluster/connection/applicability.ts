@@ -2,7 +2,7 @@
  * Finds the faults that the file of a connection system does not allow. Some show only once it has connected.
  */
 
-import { getSendingNode, targetsNode } from '../../../base/effects.ts';
+import { getSendingNode, targetsLinks, targetsNode } from '../../../base/effects.ts';
 import type { NodeId, TrialPlan } from '../../../base/model.ts';
 import { getNodeRole } from '../../../catalogue/systems/connection/define.ts';
 import { findCommandLimitation } from '../capabilities.ts';
@@ -28,4 +28,15 @@ export function explainIfInapplicable(
     if (sends && !senders.includes(effect.node)) return `the ${role} passes no send function to up()`;
   }
   return undefined;
+}
+
+/** A scenario cannot demand that a client which does not watch recovers from a silence that nothing ends. */
+export function explainIfUnnoticeable({ faultEvents, pattern, scenario }: TrialPlan): string | undefined {
+  const last = faultEvents.toSorted((a, b) => a.from - b.from).at(-1);
+  const isForgotten =
+    last && targetsLinks(last.effect) && last.effect.impairment.middlebox?.does === 'forget';
+  const mustRecover = scenario.phases.at(-1)!.expect.some(({ trusted }) => trusted !== undefined);
+  if (!isForgotten || !mustRecover || getTestedSystem({ pattern }).watchers.includes('client'))
+    return undefined;
+  return 'the client is not among the watchers, so it cannot notice a forgotten connection';
 }

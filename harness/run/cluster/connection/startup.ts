@@ -4,7 +4,7 @@ import { getClosedNode, getSendingNode } from '../../../base/effects.ts';
 import type { Ms, TrialPlan } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
-import { explainIfInapplicable } from './applicability.ts';
+import { explainIfInapplicable, explainIfUnnoticeable } from './applicability.ts';
 import type { EndRecorder } from './end-recorder.ts';
 import { getTestedSystem } from './tested-system.ts';
 
@@ -38,7 +38,11 @@ export async function waitUntilReady(
   else if (!(await staysConnected(ends, plan, clock))) return NOT_SEVERAL_CLIENTS;
   await waitForSenders(ends, plan, clock);
   const senders = ends.filter(({ canSend }) => canSend).map(({ node }) => node);
-  return explainIfInapplicable(plan, senders) ?? explainIfUnclosable(starting, plan, clock);
+  return (
+    explainIfInapplicable(plan, senders) ??
+    explainIfUnnoticeable(plan) ??
+    explainIfUnclosable(starting, plan, clock)
+  );
 }
 
 /** Gives each role whose close() is to be called one timeout to return it. */

@@ -14,7 +14,6 @@ const SETTLING_PROMISES = 2;
 const OUTAGE_PROMISES = 5;
 const MAX_EXCHANGE_TIME_MS: Ms = 60_000;
 const INSTANT_MS: Ms = 1;
-const ENDINGS: readonly ConnectionEnding[] = ['reset', 'close', 'forget'];
 
 /** Times count from the end of the warm-up. */
 export interface Aim {
@@ -35,6 +34,8 @@ export interface Aim {
   strikeInMessage(at: Ms): ChaosFault | undefined;
 }
 
+type Prelude = Pick<Aim, 'prelude' | 'reconnects'>;
+
 /** Returns the time by which every aimed fault has struck. */
 export function getAimWindow(promise: Ms): Ms {
   return getSettlingTime(promise) + OUTAGE_PROMISES * promise + MAX_EXCHANGE_TIME_MS;
@@ -49,7 +50,7 @@ export function getAim(
   target: AimTarget,
   { pattern, nodes, trialIndex, repetition = trialIndex }: TrialPlan,
 ): Aim {
-  const { heartbeat, timeout } = requireConnectionSystem(pattern);
+  const { heartbeat, timeout, watchers } = requireConnectionSystem(pattern);
   const promise = heartbeat.interval + timeout;
   const client = nodes.find(({ id }) => id !== 'server')!.id;
   const from = getSettlingTime(promise);
@@ -59,23 +60,33 @@ export function getAim(
     ...onLink('partition', from, OUTAGE_PROMISES * promise),
     kind,
   });
-  const preludes: Readonly<Record<AimTarget, readonly (readonly ChaosFault[])[]>> = {
-    handshake: [[buildRestartFault(client, from)]],
-    heartbeat: [[]],
-    reconnect: [[onLink('reset', from)], [onLink('forget', from)]],
-    close: [[], [onLink('reset', from)], [outage('drop')], [outage('refuse')]],
+  // A client that does not watch cannot notice that a connection has gone silent.
+  const silence = watchers.includes('client') ? 'forget' : 'close';
+  const beforeHeartbeat = (...faults: ChaosFault[]): Prelude => ({ prelude: faults, reconnects: false });
+  const beforeReconnect = (fault: ChaosFault): Prelude => ({ prelude: [fault], reconnects: true });
+  const preludes: Readonly<Record<AimTarget, readonly Prelude[]>> = {
+    handshake: [beforeReconnect(buildRestartFault(client, from))],
+    heartbeat: [beforeHeartbeat()],
+    reconnect: [beforeReconnect(onLink('reset', from)), beforeReconnect(onLink(silence, from))],
+    close: [
+      beforeHeartbeat(),
+      beforeReconnect(onLink('reset', from)),
+      beforeReconnect(outage('drop')),
+      beforeReconnect(outage('refuse')),
+      beforeHeartbeat(outage('drop')),
+    ],
   };
   const choices = preludes[target];
-  const turn = target === 'close' ? repetition : Math.floor(repetition / ENDINGS.length);
-  const prelude = choices[turn % choices.length]!;
-  const common = { client, prelude, from, reconnects: prelude.length > 0, startsAtEnd: turn % 2 === 1 };
+  const endings: readonly ConnectionEnding[] = ['reset', 'close', silence];
+  const turn = target === 'close' ? repetition : Math.floor(repetition / endings.length);
+  const common = { client, from, ...choices[turn % choices.length]!, startsAtEnd: turn % 2 === 1 };
   if (target === 'close')
     return {
       ...common,
       strike: (at) => buildCloseFault(client, at),
       strikeInMessage: () => undefined,
     };
-  const ending = ENDINGS[repetition % ENDINGS.length]!;
+  const ending = endings[repetition % endings.length]!;
   return {
     ...common,
     strike: (at) => onLink(ending, at),
