@@ -1,15 +1,16 @@
 /**
- * `npm run libraries` runs the suite `connection` on current library releases, one after another, and writes
- * docs/libraries.md. `npm run libraries -- mqtt` tests only that library, and only prints its verdicts.
+ * `npm run libraries` simulates the suite `connection` on current library releases, one after another, and
+ * writes docs/libraries.md. `npm run libraries -- mqtt` tests only that library, and only prints its verdicts.
  * The page is left unchanged if a result is invalid, or if a failure has no cause in `current-releases.ts`.
  */
 import { parseArgs } from 'node:util';
 import { EXIT_CODES } from '../../base/util/errors.ts';
+import { findSuite } from '../../run/scenario/find.ts';
 import { logToStderr, printAndSavePage, runMeasurementScript } from '../scripts.ts';
 import { CURRENT_RELEASES } from './current-releases.ts';
-import { runReleases } from './run-releases.ts';
+import { simulateReleases } from './run-releases.ts';
 import { listPublishingProblems, renderLibrariesPage, type TestedRelease } from './table.ts';
-import { describeTrialValidity, getProjectVerdicts } from './verdicts.ts';
+import { describeTrialValidity, getScenarioAndRuleVerdicts } from './verdicts.ts';
 
 const { positionals: names } = parseArgs({ allowPositionals: true });
 const knownNames = CURRENT_RELEASES.map(({ name }) => name);
@@ -19,17 +20,20 @@ if (unknown !== undefined) {
   process.exit(EXIT_CODES.input);
 }
 
+// `day` would take most of the time of the run.
+const scenarios = (await findSuite('connection')).scenarios.filter((name) => name !== 'day');
 const isWholeTable = names.length === 0;
 const tested: TestedRelease[] = [];
 await runMeasurementScript(undefined, async (_workers, stop) => {
   for (const release of CURRENT_RELEASES.filter(({ name }) => isWholeTable || names.includes(name))) {
     logToStderr(`testing ${release.name}`);
-    const run = await runReleases([release]);
+    const run = await simulateReleases([{ ...release, installsAlone: true, scenarios }]);
     stop.throwIfAborted();
     for (const line of describeTrialValidity(run)) logToStderr(line);
-    const verdicts = getProjectVerdicts(run.result, release.name);
-    for (const [scenario, verdict] of Object.entries(verdicts)) console.log(`  ${verdict}  ${scenario}`);
-    tested.push({ release, verdicts });
+    const verdicts = getScenarioAndRuleVerdicts(run.result, release.name);
+    for (const [name, verdict] of Object.entries(verdicts)) console.log(`  ${verdict}  ${name}`);
+    const ran = run.result.scenarios.map(({ name }) => name);
+    tested.push({ release, verdicts, skipped: scenarios.filter((name) => !ran.includes(name)) });
   }
 });
 

@@ -11,7 +11,7 @@ import { userCacheFolder } from '../../base/util/host.ts';
 export type PackageVersions = Readonly<Record<string, string>>;
 
 /** npm ignores releases after this date, so that indirect dependencies do not change either. */
-const LAST_RELEASE_DATE = '2026-12-26';
+export const LAST_RELEASE_DATE = '2026-12-26';
 
 /** Each release is installed under an alias, so that one directory can hold several of the same package. */
 function toAlias(name: string, version: string): string {

@@ -1,24 +1,35 @@
 /** Renders the results of current library releases as a page of the manual. */
-import { renderMarkdownTable } from '../reference/markdown.ts';
+import { posix } from 'node:path';
+import { pluralize } from '../../base/util/text.ts';
+import { inlineCode, renderMarkdownTable, toHeadingAnchor } from '../reference/markdown.ts';
+import { CHECKS_BY_COLUMN } from './columns.ts';
 import type { CurrentRelease, FailureCause } from './current-releases.ts';
+import { LAST_RELEASE_DATE } from './packages.ts';
+import { CONCLUSIVE_VERDICTS } from './verdicts.ts';
 
 export interface TestedRelease {
   readonly release: CurrentRelease;
-  /** The verdict of each scenario that ran, by its name. */
+  /** The verdict of each scenario that ran and of each rule that was exercised, by its name. */
   readonly verdicts: Readonly<Record<string, string>>;
+  /** The scenarios that do not apply to the setup. */
+  readonly skipped: readonly string[];
 }
 
-const CONCLUSIVE_VERDICTS = ['pass', 'warn', 'fail'];
+/** The folder of the connection systems, as a link from docs/. */
+const SUBJECTS_LINK = '../harness/dev/testdata/libraries';
+const KINDS_FROM_WORST: readonly FailureCause['kind'][] = ['bug', 'unconfirmed', 'design'];
 
 /** Returns the reasons why a result must not be published. */
 export function listPublishingProblems({ release, verdicts }: TestedRelease): string[] {
   if (Object.keys(verdicts).length === 0) return [`${release.name}: no scenario ran`];
-  return Object.entries(verdicts).flatMap(([scenario, verdict]) => {
+  const checksWithColumn = Object.values(CHECKS_BY_COLUMN).flat();
+  return Object.entries(verdicts).flatMap(([check, verdict]) => {
+    if (!checksWithColumn.includes(check)) return [`${release.name}: add ${check} to a column in columns.ts`];
     if (!CONCLUSIVE_VERDICTS.includes(verdict))
-      return [`${release.name}: the result of ${scenario} is "${verdict}"; run again on an idle host`];
-    const hasCause = release.causes.some(({ scenarios }) => scenarios.includes(scenario));
+      return [`${release.name}: the result of ${check} is "${verdict}"; run it alone to see why`];
+    const hasCause = release.causes.some(({ checks }) => checks.includes(check));
     if (verdict === 'fail' && !hasCause)
-      return [`${release.name}: ${scenario} failed; add its cause to current-releases.ts`];
+      return [`${release.name}: ${check} failed; add its cause to current-releases.ts`];
     return [];
   });
 }
@@ -31,72 +42,104 @@ export function renderLibrariesPage(tested: readonly TestedRelease[], date: stri
   const problems = tested.flatMap(listPublishingProblems);
   if (problems.length > 0) throw new Error(problems.join('\n'));
 
-  const head = ['release', 'result', 'bug or design', 'command'];
+  const columnRows = Object.entries(CHECKS_BY_COLUMN).map(([column, checks]) => [
+    column,
+    formatNames(checks),
+  ]);
+  const bugCount = tested.flatMap(listObservedCauses).filter(({ kind }) => kind === 'bug').length;
   return `# Heartbeats of libraries
 
-Each release ran the suite [\`connection\`](connections.md) once, on ${date}, with an interval and a timeout of a few seconds.
-This is not a ranking: the setups differ, and [Toxiproxy is not a real network](connections.md#what-toxiproxy-cannot-imitate).
+${tested.length} library releases ran the suite [\`connection\`](connections.md) in [virtual time](virtual-time.md), without its scenario \`day\`. Each ran once, with the default seed, on ${date}.
+Standalone scripts confirm ${pluralize(bugCount, 'bug')}. This is not a ranking: the setups differ, and one bug can fail several columns.
 
-${renderMarkdownTable(head, tested.map(toCells)).trimEnd()}
+${renderMarkdownTable(['release', ...Object.keys(CHECKS_BY_COLUMN)], tested.map(toCells))}
 
-- Run the commands in a clone of flatline, after \`npm ci\`. Without a name, \`npm run libraries\` generates this page.
-- A failure is *design* if the library, its maintainers or its protocol document the behaviour, and a *bug* if it is undocumented or a regression. The maintainers may see it differently.
-- \`slow-upload\` and \`slow-download\` queue more data than the link carries within the timeout. If your application never does, [accept these failures](ci.md#accept-a-known-failure).
-- A warning marks behaviour that is allowed, but avoidable. It depends on when a fault strikes, so it can differ between runs.
-- Scenarios that do not apply to a setup are not counted. The [reference](reference/scenarios.md) describes each scenario.
+A cell shows the worst result of [its scenarios and rules](#method), in this order:
+
+| cell | meaning |
+| --- | --- |
+| **bug** | It failed, and a standalone script shows the same on real sockets, without flatline. The maintainers may see it differently. |
+| unconfirmed | It failed in virtual time, and the library's source explains why. No script confirms it, so we do not call it a bug. |
+| design | It failed, but the library or its protocol documents the behaviour, or has an option for it. |
+| warn | The behaviour is allowed, but avoidable. A warning can depend on when a fault strikes, and so on the seed. |
+| pass | Everything that ran passed. The library's section lists the scenarios that were skipped. |
+| n/a | Nothing in this column applies to the setup. |
 
 ${tested.map(renderSection).join('\n\n')}
+
+## Method
+
+The reference describes each [scenario](reference/scenarios.md) and each [rule](reference/connection-rules.md). A crash counts as a failure of the scenario in which it happens.
+
+${renderMarkdownTable(['column', 'scenarios and rules'], columnRows)}
+
+- Each library is at its newest release before ${LAST_RELEASE_DATE}. Intervals and timeouts are the library's defaults, unless its section gives others.
+- If the server is a stub, only the client is scored. Libraries that take a WebSocket class get that of ws, and may behave differently with another.
+- \`slow-upload\` and \`slow-download\` queue more data than the link carries within the timeout. If your application never does, [accept these failures](ci.md#accept-a-known-failure).
+
+To repeat this, run these commands in a clone of flatline, after \`npm ci\`:
+
+| command | what it does |
+| --- | --- |
+| \`npm run libraries\` | Generates this page. |
+| \`npm run libraries -- mqtt\` | Prints the verdicts of one library. The name is that of its file, without \`.js\`. |
+| \`npm run test:nightly -- library-bugs\` | Runs the script of each bug. |
+
+A script needs only the packages of its section: install them beside it, and run it with \`node\`. It takes less than a minute, and exits 1 if the bug shows.
 `;
 }
 
-/** Returns a line such as "15 passed, 1 warned, 2 failed". */
-function countVerdicts(tested: TestedRelease): string {
-  const labels = { pass: 'passed', warn: 'warned', fail: 'failed' };
-  return Object.entries(labels)
-    .map(([verdict, label]) => ({ label, count: listScenariosWith(verdict, tested).length }))
-    .filter(({ count }) => count > 0)
-    .map(({ label, count }) => `${count} ${label}`)
-    .join(', ');
-}
-
 function toCells(tested: TestedRelease): string[] {
-  const { name, library, packages, qualifier } = tested.release;
-  const version = `${library} ${packages[library]}`;
-  const causes = listObservedCauses(tested).map(
-    ({ kind, scenarios }) => `${kind}: ${formatNames(scenarios)}`,
-  );
+  const { library, packages, qualifier } = tested.release;
+  const version = `[${library}](#${toHeadingAnchor(library)}) ${packages[library]}`;
   return [
     qualifier ? `${version} (${qualifier})` : version,
-    countVerdicts(tested),
-    causes.join('; ') || 'no failure',
-    `\`npm run libraries -- ${name}\``,
+    ...Object.values(CHECKS_BY_COLUMN).map((checks) => summarizeColumn(tested, checks)),
   ];
 }
 
+function summarizeColumn(tested: TestedRelease, columnChecks: readonly string[]): string {
+  const kinds = listObservedCauses(tested)
+    .filter(({ checks }) => checks.some((check) => columnChecks.includes(check)))
+    .map(({ kind }) => kind);
+  const worstKind = KINDS_FROM_WORST.find((kind) => kinds.includes(kind));
+  if (worstKind) return worstKind === 'bug' ? '**bug**' : worstKind;
+  const verdicts = columnChecks.map((check) => tested.verdicts[check]);
+  return ['warn', 'pass'].find((verdict) => verdicts.includes(verdict)) ?? 'n/a';
+}
+
 function renderSection(tested: TestedRelease): string {
-  const { library, packages, setup } = tested.release;
-  const versions = Object.entries(packages).map(([name, version]) => `\`${name}@${version}\``);
-  const items = listObservedCauses(tested).map(
-    ({ kind, scenarios, explanation }) => `- **Failed (${kind}):** ${formatNames(scenarios)}. ${explanation}`,
-  );
-  const warned = listScenariosWith('warn', tested);
+  const { library, file, packages, setup } = tested.release;
+  const versions = Object.entries(packages).map(([name, version]) => `${name}@${version}`);
+  const items = listObservedCauses(tested).map(renderCause);
+  const warned = listChecksWith('warn', tested);
   if (warned.length > 0) items.push(`- **Warned:** ${formatNames(warned)}.`);
-  const paragraphs = [`## ${library}`, `${setup} Packages: ${versions.join(', ')}.`, items.join('\n')];
-  return paragraphs.join('\n\n').trimEnd();
+  if (tested.skipped.length > 0) items.push(`- **Skipped:** ${formatNames(tested.skipped)}.`);
+  const intro = `${setup} File: ${linkToFile(file)}. Packages: ${formatNames(versions)}.`;
+  return [`## ${library}`, intro, items.join('\n')].join('\n\n').trimEnd();
 }
 
-/** Returns the causes of the failures of this run, each with only the scenarios that failed. */
+function renderCause(cause: FailureCause): string {
+  const item = `- **Failed (${cause.kind}):** ${formatNames(cause.checks)}. ${cause.explanation}`;
+  return cause.kind === 'bug' ? `${item} Script: ${linkToFile(cause.script)}.` : item;
+}
+
+/** Returns the causes of the failures of this run, each with only the scenarios and rules that failed. */
 function listObservedCauses(tested: TestedRelease): FailureCause[] {
-  const failed = listScenariosWith('fail', tested);
+  const failed = listChecksWith('fail', tested);
   return tested.release.causes
-    .map((cause) => ({ ...cause, scenarios: cause.scenarios.filter((name) => failed.includes(name)) }))
-    .filter(({ scenarios }) => scenarios.length > 0);
+    .map((cause) => ({ ...cause, checks: cause.checks.filter((name) => failed.includes(name)) }))
+    .filter(({ checks }) => checks.length > 0);
 }
 
-function listScenariosWith(verdict: string, { verdicts }: TestedRelease): string[] {
-  return Object.keys(verdicts).filter((scenario) => verdicts[scenario] === verdict);
+function listChecksWith(verdict: string, { verdicts }: TestedRelease): string[] {
+  return Object.keys(verdicts).filter((check) => verdicts[check] === verdict);
 }
 
-function formatNames(scenarios: readonly string[]): string {
-  return scenarios.map((scenario) => `\`${scenario}\``).join(', ');
+function linkToFile(file: string): string {
+  return `[${inlineCode(posix.basename(file))}](${SUBJECTS_LINK}/${file})`;
+}
+
+function formatNames(names: readonly string[]): string {
+  return names.map(inlineCode).join(', ');
 }

@@ -1,4 +1,5 @@
 /** Summarizes a run of releases: one word for each scenario, and how many of its trials were valid. */
+import { isConnectionRule } from '../../base/model.ts';
 import type { Result, ScenarioResult } from '../../base/result.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import type { ReleasesRun } from './run-releases.ts';
@@ -7,6 +8,36 @@ import type { ReleasesRun } from './run-releases.ts';
 export function getProjectVerdicts({ scenarios }: Result, projectName: string): Record<string, string> {
   const ofProject = scenarios.filter(({ project }) => project === projectName);
   return Object.fromEntries(ofProject.map((scenario) => [scenario.name, toVerdict(scenario)]));
+}
+
+/** From best to worst. Any other verdict, such as `invalid`, is worse than these. */
+export const CONCLUSIVE_VERDICTS: readonly string[] = ['pass', 'warn', 'fail'];
+
+/**
+ * Returns a verdict for the own checks of each scenario of a project, and one for each rule over all scenarios.
+ * A crash ends a trial before its checks are decided, so it counts as a failure of its scenario.
+ */
+export function getScenarioAndRuleVerdicts(result: Result, projectName: string): Record<string, string> {
+  const verdicts: Record<string, string> = {};
+  const rank = (verdict: string): number =>
+    CONCLUSIVE_VERDICTS.includes(verdict) ? CONCLUSIVE_VERDICTS.indexOf(verdict) : Infinity;
+  function keepWorst(name: string, verdict: string): void {
+    if (rank(verdict) >= rank(verdicts[name] ?? 'pass')) verdicts[name] = verdict;
+  }
+
+  for (const scenario of result.scenarios.filter(({ project }) => project === projectName)) {
+    for (const { name } of scenario.heldRules ?? []) {
+      if (name !== 'no-crash') keepWorst(name, 'pass');
+    }
+    const checksByName = Object.groupBy(scenario.checks, ({ rule }) =>
+      isConnectionRule(rule) && rule.name !== 'no-crash' ? rule.name : scenario.name,
+    );
+    if (scenario.checks.length === 0) keepWorst(scenario.name, toVerdict(scenario));
+    for (const [name, checks = []] of Object.entries(checksByName)) {
+      keepWorst(name, toVerdict({ ...scenario, checks }));
+    }
+  }
+  return verdicts;
 }
 
 function toVerdict({ state, invalid, checks }: ScenarioResult): string {

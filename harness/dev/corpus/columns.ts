@@ -1,0 +1,28 @@
+/** The columns of the grid in docs/libraries.md. */
+
+/**
+ * The scenarios and rules that each column covers. `no-crash` has no column, because a crash counts as a failure
+ * of its scenario.
+ */
+export const CHECKS_BY_COLUMN: Readonly<Record<string, readonly string[]>> = {
+  healthy: ['idle', 'only-sends', 'only-receives', 'jitter', 'idle-traffic'],
+  silence: ['silent', 'silent-sending', 'silent-receiving', 'frozen', 'sleep', 'nat', 'no-dead-connection'],
+  'slow link': ['slow-upload', 'slow-download'],
+  stalls: ['short-stall', 'client-stall', 'server-stall'],
+  clocks: ['clock-forward', 'clock-back'],
+  reconnect: [
+    'reset-mid-ping',
+    'reconnect',
+    'server-restart',
+    'long-outage',
+    'accept-and-close',
+    'fifty-reconnects',
+    'many-clients',
+    'heartbeat-steps',
+    'no-collateral-damage',
+  ],
+  handshake: ['no-answer', 'handshake-steps', 'reconnect-steps'],
+  backoff: ['no-storm', 'retry-jitter'],
+  leaks: ['no-leak', 'one-connection'],
+  'close()': ['client-close', 'server-close', 'close-steps', 'stays-closed', 'clean-shutdown'],
+};
