@@ -31,12 +31,12 @@ export function explainIfInapplicable(
 }
 
 /** A scenario cannot demand that a client which does not watch recovers from a silence that nothing ends. */
-export function explainIfUnnoticeable({ faultEvents, pattern, scenario }: TrialPlan): string | undefined {
+export function explainIfUnnoticeable(plan: TrialPlan): string | undefined {
+  const { faultEvents, scenario } = plan;
   const last = faultEvents.toSorted((a, b) => a.from - b.from).at(-1);
   const isForgotten =
     last && targetsLinks(last.effect) && last.effect.impairment.middlebox?.does === 'forget';
   const mustRecover = scenario.phases.at(-1)!.expect.some(({ trusted }) => trusted !== undefined);
-  if (!isForgotten || !mustRecover || getTestedSystem({ pattern }).watchers.includes('client'))
-    return undefined;
+  if (!isForgotten || !mustRecover || getTestedSystem(plan).watchers.includes('client')) return undefined;
   return 'the client is not among the watchers, so it cannot notice a forgotten connection';
 }
