@@ -3,14 +3,20 @@
  * one trial that fails a check is evidence, although it is too little for a statistical test.
  */
 import type { CheckVerdict, ComparisonVerdict } from '../../base/result/checks.ts';
+import type { ConnectionOutcomes } from './connection-rows.ts';
 import type { UnjudgedComparison } from './measures.ts';
 import type { MatchedRowPair } from './pairs.ts';
 import { CHECK_METRIC } from './result.ts';
 
-/** Returns a comparison for each check of the new side. Returns none for other kinds of subject. */
+/**
+ * Returns a comparison for each check of the new side, and for each rule that only the old side violated.
+ * Returns none for other kinds of subject.
+ */
 export function measureConnectionChecks({ a, b }: MatchedRowPair): UnjudgedComparison[] {
-  return (b.connection?.checks ?? []).map(({ condition, phase, verdict }): UnjudgedComparison => {
-    const before = a.connection?.checks.find((old) => old.condition === condition && old.phase === phase);
+  const checksB = listChecks(b.connection, a.connection);
+  const checksA = listChecks(a.connection, b.connection);
+  return checksB.map(({ condition, phase, verdict }): UnjudgedComparison => {
+    const before = checksA.find((old) => old.condition === condition && old.phase === phase);
     const failedA = countFailure(before?.verdict);
     const failedB = countFailure(verdict);
     return {
@@ -28,6 +34,19 @@ export function measureConnectionChecks({ a, b }: MatchedRowPair): UnjudgedCompa
       evidence: 'the verdict of the check',
     };
   });
+}
+
+/** A rule that held is no check, unless the other side has one for it. */
+function listChecks(
+  own: ConnectionOutcomes | undefined,
+  other: ConnectionOutcomes | undefined,
+): ConnectionOutcomes['checks'] {
+  const { checks = [], heldRules = [] } = own ?? {};
+  const held = (other?.checks ?? []).filter(
+    ({ rule }) =>
+      rule !== undefined && heldRules.includes(rule) && !checks.some((check) => check.rule === rule),
+  );
+  return [...checks, ...held.map((check) => ({ ...check, verdict: 'pass' as const }))];
 }
 
 /** Returns 1 for a failed check, 0 for a passed one, and null for any other. */

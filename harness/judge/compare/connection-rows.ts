@@ -5,7 +5,11 @@ import type { Row } from '../../base/result/row.ts';
 import type { ScenarioResult } from '../../base/result.ts';
 
 export interface ConnectionOutcomes {
-  readonly checks: readonly Pick<CheckResult, 'condition' | 'phase' | 'verdict'>[];
+  readonly checks: readonly (Pick<CheckResult, 'condition' | 'phase' | 'verdict'> & {
+    readonly rule?: string;
+  })[];
+  /** The names of the rules that held. Absent in baselines of flatline 0.4. */
+  readonly heldRules?: readonly string[];
   readonly detections: readonly PartitionDetection[];
 }
 
@@ -26,13 +30,21 @@ export function isConnectionRun({ testsConnections, cluster, engine }: ScenarioR
 export function extractConnectionOutcomes(scenario: ScenarioResult, row: Row): ConnectionOutcomes {
   const checks = scenario.checks
     .filter((check) => check.row === row.label)
-    .map(({ condition, phase, verdict }) => ({ condition, phase, verdict }));
+    .map(({ condition, phase, verdict, rule }) => ({
+      condition,
+      phase,
+      verdict,
+      ...(rule && { rule: rule.name }),
+    }));
+  const heldRules = (scenario.heldRules ?? [])
+    .filter((held) => held.row === row.label)
+    .map(({ name }) => name);
   // The median of two watchers is the time of the faster one, so it would hide a change to the other.
   const detections = listDetectionsByWatcher(scenario, row);
   const { value: median = null, n: partitions = 0 } = row.metrics['unreachable_time_p50'] ?? {};
   if (median !== null && (partitions > 1 || detections.length === 0))
     detections.push({ time: median, partitions });
-  return { checks, detections };
+  return { checks, ...(heldRules.length > 0 && { heldRules }), detections };
 }
 
 /**

@@ -42,7 +42,8 @@ export function measureAtEqualSpeed(pair: ScenarioPair, paired: boolean): EqualS
   return detectors.flatMap((detector) => {
     const a = selectRows(pair.a, detector);
     const b = selectRows(pair.b, detector);
-    if (a.length === 0 || b.length === 0) return [];
+    // A connection system has no curve of detection time against false positives.
+    if (a.length === 0 || b.length === 0 || b[0]!.connection) return [];
     if (a.length < 2 || b.length < 2)
       return [{ detector, unmatched: 'at least one side ran only one configuration of the detector' }];
     const ambiguousParams = [findVaryingParams(a), findVaryingParams(b)].find((names) => names.length !== 1);

@@ -78,7 +78,7 @@ export function measureRowTraffic(
 
 /**
  * Compares the traffic of a real system. It includes reconnects and retransmissions, which vary between equal
- * runs, so a verdict needs several trials on each side. Returns undefined if a side did not measure it.
+ * runs, so a test needs several trials on each side. Returns undefined if a side did not measure it.
  */
 function measureSystemTraffic(
   metric: TrafficMetric,
