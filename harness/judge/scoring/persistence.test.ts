@@ -168,8 +168,9 @@ describe('after a restart', () => {
     expect(scoreObservation(pair, opinion(320, 901)).falsePositives).toEqual([persisted(900, 901)]);
   });
 
-  test('past an estimated allowance, a suspicion lowers accuracy, and counts only if it never ends', () => {
-    const pair = view({ lives, allowance: { afterRecovery: 250, isEstimate: true } }, { fresh });
+  test('past an estimated allowance, a suspicion lowers accuracy, and counts if it never ends or passes the limit', () => {
+    const pair = view({ lives, allowance: { afterRecovery: 250, estimateLimit: 350 } }, { fresh });
+    expect(scoreObservation(pair, opinion(320, 951)).falsePositives).toEqual([persisted(950, 951)]);
     expect(scoreObservation(pair, opinion(320, 950))).toMatchObject({
       falsePositives: [],
       suspected: [span(850, 950)],

@@ -59,7 +59,7 @@ export function findHealthySpans({ truth }: PairScoringInput, running: readonly 
  * Finds the suspicions that outlasted their allowance although the peer was up and reachable.
  * @returns `persistent`, the suspicions that count as false positives, and `pastAllowance`, all suspected
  * time after an allowance had ended. The two differ if the allowance is only an estimate, because a suspicion
- * may then outlast it as long as it ends eventually.
+ * may then outlast it up to a limit.
  */
 export function findPersistentSuspicions(
   view: PairScoringInput,
@@ -78,8 +78,8 @@ export function findPersistentSuspicions(
       suspicions[findLastStartedSpanIndex(suspicions, since)]!.until >=
       running[findLastStartedSpanIndex(running, since)]!.until;
     const due =
-      allowance.isEstimate && !endless
-        ? computeAllowanceEnd({ ...allowance, afterRecovery: Number.POSITIVE_INFINITY }, view.fresh, since)
+      allowance.estimateLimit !== undefined && !endless
+        ? computeAllowanceEnd({ ...allowance, afterRecovery: allowance.estimateLimit }, view.fresh, since)
         : end;
     if (due >= until) continue;
     const overdue = subtractSpans(intersectSpans([{ from: due, until }], view.scored), excused);

@@ -1,0 +1,26 @@
+/** Tells the author of a protocol which limit applied, if it has persistent suspicions and declares none. */
+import type { PlannedScenario } from '../../base/model.ts';
+import type { Row } from '../../base/result/row.ts';
+import type { ResultWarning } from '../../base/result.ts';
+import { formatDurationInSentence } from '../../base/util/format-time.ts';
+import { ESTIMATE_FACTOR, resolveAllowance } from './allowance.ts';
+
+export function warnOfEstimatedAllowances(
+  { candidates, trials, planOf }: PlannedScenario,
+  rows: readonly Row[],
+): ResultWarning[] {
+  const affected = candidates.flatMap(({ label, pattern }) => {
+    const persistent = rows.find((row) => row.label === label)?.persistent;
+    const hasEnded = persistent !== undefined && persistent.count > persistent.endless;
+    return hasEnded && pattern?.kind === 'protocol' && pattern.file !== undefined ? [pattern] : [];
+  });
+  return [...new Set(affected)].flatMap((pattern) => {
+    const limit = resolveAllowance({ ...planOf(trials[0]!), pattern })?.estimateLimit;
+    if (limit === undefined) return [];
+    return {
+      id: 'estimated-allowance',
+      message: `${pattern.label} declares no allowance, so it had at most ${formatDurationInSentence(limit)} to trust a recovered peer again, ${ESTIMATE_FACTOR} times the estimate`,
+      advice: 'if it needs longer, add allowance() to its definition',
+    };
+  });
+}
