@@ -205,7 +205,8 @@ function explainAttempt(
 }
 
 /** Applies if a socket that was open at close(), or was opened after it, never closed. */
-function explainLastSocket(context: RuleContext, { node, since }: DefectSymptom): RuleFinding | undefined {
+function explainLastSocket(context: RuleContext, symptom: DefectSymptom): RuleFinding | undefined {
+  const { node, since } = symptom;
   const { index } = context;
   const startedAt = index.list('started', node, { after: -Infinity, until: since }).at(-1)?.at ?? -Infinity;
   const life = { after: startedAt - index.sameMoment, until: Infinity };
@@ -227,6 +228,9 @@ function explainLastSocket(context: RuleContext, { node, since }: DefectSymptom)
     };
   const up = index.list('up', node, life).find(({ connection }) => connection === socket.connection);
   const dialer = index.getTriggeringTimer(socket);
+  // The socket is only the effect of a retry, which `stays-closed` reports too.
+  if (dialer && socket.at > since)
+    return explainAttempt(context, { ...symptom, defect: 'attempt-after-close', at: socket.at });
   return {
     diagnosis: {
       rule: 'socket-after-close',

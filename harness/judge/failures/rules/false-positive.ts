@@ -300,7 +300,7 @@ function explainIgnoredInput(context: RuleContext, drop: TimedDrop): RuleFinding
       cause: 'A timer closed the connection although data was arriving.',
       evidence: `${nameNodeFirst(node)} started ${nameTimer(timer)} at ${formatTime(context, armed)}. Data then arrived ${count > 1 ? `about ${pluralize(count, 'time')}, last` : 'once,'} ${formatLength(fired.at - last.at)} before the timer fired, and did not stop it.`,
       fix: isPeriodic(timer)
-        ? 'Reset what this timer checks whenever data arrives. If you do, check its threshold and the unit.'
+        ? 'Reset what this timer checks whenever data arrives. If you already do, check its threshold and the unit.'
         : 'Count everything that arrives as a sign of life: clear or refresh this timer.',
     },
     events: [armed, last, fired, call],

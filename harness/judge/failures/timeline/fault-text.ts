@@ -59,7 +59,7 @@ function describeDirection(links: readonly Link[]): string {
 
 function describeImpairment(
   name: string,
-  { cut, reset, loss, delay, rate, middlebox }: LinkImpairment,
+  { cut, reset, loss, delay, rate, middlebox, whileUp }: LinkImpairment,
   direction: string,
 ): FaultText {
   if (middlebox) return describeMiddlebox(middlebox);
@@ -74,7 +74,7 @@ function describeImpairment(
   ];
   const start =
     effects.length > 0 ? `link${direction} ${effects.join(' and ')}` : `${name} begins${direction}`;
-  return { start, end: `${name} ends${direction}` };
+  return { start: whileUp ? `${start}, except in handshakes` : start, end: `${name} ends${direction}` };
 }
 
 function describeMiddlebox(action: MiddleboxAction): FaultText {
