@@ -472,6 +472,7 @@ export interface ScenarioBody {
         readonly recovery?: Ms | undefined;
         readonly kinds?: readonly string[] | undefined;
         readonly trial?: number | undefined;
+        readonly search?: string | undefined;
         readonly aim?: AimTarget | undefined;
       }
     | undefined;
@@ -684,6 +685,9 @@ export interface ScenarioChecks {
 }
 
 // Section 5: the plans of trials, and the scenarios of a run.
+
+/** The name of the implicit phase of a scenario that has no `phases`. */
+export const IMPLICIT_PHASE_NAME = 'main';
 
 /** A named part of a trial with its own faults. Its times are measured from the start of the trial. */
 export interface PlannedPhase {

@@ -1,32 +1,57 @@
-/** Accepts known failures, so that a run fails only on new ones. */
+/**
+ * Accepts known failures, so that a run fails only on new ones. An entry is `scenario`, `scenario/check` or
+ * `scenario/check/end`. A user names the scenario, and a run stores its ID.
+ */
+import type { ConnectionEndName } from '../base/model.ts';
 import type { CheckResult } from '../base/result/checks.ts';
 import type { ScenarioResult } from '../base/result.ts';
 
-/** Returns the entry of a run's known failures that accepts one rule in one scenario. No ID has a slash. */
-export function toKnownRuleEntry(scenarioId: string, rule: string): string {
-  return `${scenarioId}/${rule}`;
+export function formatKnownFailure(scenario: string, check?: string, end?: ConnectionEndName): string {
+  return [scenario, check, end].filter((part) => part !== undefined).join('/');
 }
 
-/**
- * Lowers the accepted checks to the level `warn`. Their verdicts stay as they are.
- * @param knownFailures the IDs of the scenarios that are known to fail, and the entries of rules
- */
+/** Returns the entries that are about one scenario. No ID has a slash. */
+export function listEntriesOfScenario(knownFailures: readonly string[] = [], id: string): string[] {
+  return knownFailures.filter((entry) => entry === id || entry.startsWith(`${id}/`));
+}
+
+/** @param end undefined asks whether the check is accepted at every end */
+export function isKnownFailure(
+  knownFailures: readonly string[],
+  id: string,
+  check: string | undefined,
+  end?: ConnectionEndName,
+): boolean {
+  const entries = [id, formatKnownFailure(id, check), formatKnownFailure(id, check, end)];
+  return entries.some((entry) => knownFailures.includes(entry));
+}
+
+/** Lowers the accepted checks to the level `warn`. Their verdicts stay as they are. */
 export function acceptKnownFailures(
   scenarios: readonly ScenarioResult[],
   knownFailures: readonly string[] = [],
 ): ScenarioResult[] {
   if (knownFailures.length === 0) return [...scenarios];
-  return scenarios.map((scenario) => {
-    const isKnown = ({ rule }: CheckResult): boolean =>
-      knownFailures.includes(scenario.id) ||
-      (rule !== undefined && knownFailures.includes(toKnownRuleEntry(scenario.id, rule.name)));
-    return {
-      ...scenario,
-      checks: scenario.checks.map((check) => (isKnown(check) ? acceptCheck(check) : check)),
-    };
-  });
+  return scenarios.map((scenario) => ({
+    ...scenario,
+    checks: scenario.checks.map((check) => acceptIfKnown(check, scenario.id, knownFailures)),
+  }));
 }
 
-function acceptCheck(check: CheckResult): CheckResult {
-  return check.level === 'fail' ? { ...check, level: 'warn', known: true } : check;
+function acceptIfKnown(check: CheckResult, id: string, knownFailures: readonly string[]): CheckResult {
+  const { name, level, verdict, ends = [] } = check;
+  if (level !== 'fail') return check;
+  const accepted = { ...check, level: 'warn', known: true } as const;
+  if (isKnownFailure(knownFailures, id, name)) return accepted;
+  // A check that passes is marked too, so that the report can say that its entry is no longer needed.
+  const isListed = knownFailures.some((entry) => entry.startsWith(`${formatKnownFailure(id, name)}/`));
+  if (verdict === 'pass') return isListed ? accepted : check;
+
+  const { known = [], fresh = [] } = Object.groupBy(ends, ({ end }) =>
+    isKnownFailure(knownFailures, id, name, end) ? 'known' : 'fresh',
+  );
+  if (known.length === 0) return check;
+  if (fresh.length === 0) return accepted;
+  const knownEnd = known[0]!.end;
+  return { ...check, ends: fresh, knownEnd, why: `${fresh[0]!.why} (the ${knownEnd} is known to fail too)` };
 }

@@ -5,7 +5,6 @@
 import { existsSync, rmSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import {
-  CONNECTION_RULE_NAMES,
   type EarlyStop,
   getReportedOrigin,
   type PlannedScenario,
@@ -34,7 +33,7 @@ import { mergeShrunkFailures } from './chaos/shrunk.ts';
 import { runTrialsInRounds } from './cluster/trials.ts';
 import { decideExitCode, findRunError } from './exit-code.ts';
 import { mergeFailures, repeatsShrunkFailure } from './failures/merge-failures.ts';
-import { toKnownRuleEntry } from './known-failures.ts';
+import { listEntriesOfScenario } from './known-failures.ts';
 import { measureOverhead } from './measure-overhead.ts';
 import { findRunsToMerge, loadRecordedScenarios, NO_RESULT_MESSAGE, type RunToMerge } from './recover.ts';
 import type { RunOutcome } from './request.ts';
@@ -59,8 +58,7 @@ interface MergedScenario {
   readonly manifest: ScenarioManifest;
   readonly planned: PlannedScenario;
   readonly traces: readonly string[];
-  readonly isKnownFailure: boolean;
-  readonly knownRules: readonly string[];
+  readonly knownFailures: readonly string[];
 }
 
 /**
@@ -77,11 +75,8 @@ export async function mergeRuns({ folders, out, name, stop, say }: MergeRequest)
     .flatMap(([first]) => first.manifest.traces ?? [])
     .map((trace) => ({ ...trace, mine: true }));
   const knownFailures = [
-    ...merged.filter(({ isKnownFailure }) => isKnownFailure).map(({ planned }) => planned.id),
-    ...merged.flatMap(({ knownRules, planned }) =>
-      knownRules.map((rule) => toKnownRuleEntry(planned.id, rule)),
-    ),
-    ...traces.map(({ id }) => id).filter((id) => isListedAsKnownFailure(parts, id)),
+    ...merged.flatMap((scenario) => scenario.knownFailures),
+    ...traces.flatMap(({ id }) => listKnownFailures(parts, id)),
   ];
   const run = createRunFolder(out, new Date(), name);
   const { flatline, machine, inconclusive } = parts[0]!.manifest;
@@ -175,17 +170,14 @@ function mergeScenarios(group: RunGroup): MergedScenario[] {
         manifest: { ...manifest, trials },
         planned: withLocalDetectors({ ...first.planned, trials, planOf }, manifest, directories),
         traces: recordedParts.map(({ trace }) => trace),
-        isKnownFailure: isListedAsKnownFailure(group, manifest.id),
-        knownRules: CONNECTION_RULE_NAMES.filter((rule) =>
-          isListedAsKnownFailure(group, toKnownRuleEntry(manifest.id, rule)),
-        ),
+        knownFailures: listKnownFailures(group, manifest.id),
       },
     ];
   });
 }
 
-function isListedAsKnownFailure(parts: readonly RunToMerge[], id: string): boolean {
-  return parts.some(({ manifest }) => manifest.knownFailures?.includes(id));
+function listKnownFailures(parts: readonly RunToMerge[], id: string): string[] {
+  return [...new Set(parts.flatMap(({ manifest }) => listEntriesOfScenario(manifest.knownFailures, id)))];
 }
 
 /**

@@ -9,6 +9,7 @@ import { formatReportCommand } from '../trace/run-folder.ts';
 import { runSimulatedTrials } from './cluster/simulated/run-trials.ts';
 import { waitForPossibleInterrupt } from './cluster/terminal-signals.ts';
 import type { FailingVariantSearch, RunTrialsRequest } from './cluster/trials.ts';
+import { isKnownFailure } from './known-failures.ts';
 import type { InstalledPrograms } from './prepare.ts';
 import { filterScenariosByCluster, type RunRequest } from './request.ts';
 
@@ -87,13 +88,13 @@ async function openScenarios(
 async function runBatch(
   batch: readonly PlannedScenario[],
   running: readonly RunningScenario[],
-  { workers, keepLogs, keepPayloads, stop, progress }: RunRequest,
+  { workers, keepLogs, keepPayloads, knownFailures = [], stop, progress }: RunRequest,
   installed: InstalledPrograms,
   folder: string,
   onSkip: SkipHandler | undefined,
 ): Promise<FlatlineError | undefined> {
   const { cluster, jobs } = batch[0]!;
-  const searches = await Promise.all(batch.map(prepareAiming));
+  const searches = await Promise.all(batch.map((planned) => prepareAiming(planned, knownFailures)));
   let hasBegun = false;
   const trials: RunTrialsRequest = {
     scenarios: running.map((scenario, i) => ({
@@ -121,12 +122,19 @@ async function runBatch(
 }
 
 /** Returns undefined unless the scenario is a chaos search on programs in virtual time. */
-async function prepareAiming(planned: PlannedScenario): Promise<FailingVariantSearch | undefined> {
+async function prepareAiming(
+  planned: PlannedScenario,
+  knownFailures: readonly string[],
+): Promise<FailingVariantSearch | undefined> {
   if (!planned.chaos || !runsInVirtualTime(planned)) return undefined;
   const target = planned.scenario.chaos!.aim;
   if (target) {
     const { createStepSearch } = await import('./chaos/steps.ts');
-    return createStepSearch(planned, planned.chaos, target);
+    // If the whole scenario is known to fail, the first failure is enough.
+    const entries = knownFailures.filter((entry) => entry !== planned.id);
+    return createStepSearch(planned, planned.chaos, target, (rule, end) =>
+      isKnownFailure(entries, planned.id, rule, end),
+    );
   }
   const { createAimedSearch } = await import('./chaos/aim.ts');
   return createAimedSearch(planned, planned.chaos);

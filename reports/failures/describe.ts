@@ -1,8 +1,9 @@
 /** Words a failure's title, evidence and commands, the same way in every format. */
-import { isConnectionRule } from '../../harness/base/model.ts';
+
 import type { CheckResult } from '../../harness/base/result/checks.ts';
 import type { Failure } from '../../harness/base/result/failure.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
+import { quoteShellArgument } from '../../harness/base/util/escape.ts';
 import { formatList } from '../../harness/base/util/text.ts';
 import { formatHint } from '../failed-check.ts';
 import type { DisplayedVerdict, LabelledValue } from '../model.ts';
@@ -65,22 +66,21 @@ function listStackFacts({ stack = [] }: Failure): LabelledValue[] {
   return stack.map((text, i) => [i === 0 ? 'stack' : '', { text, code: true }]);
 }
 
-/** Says how to accept a violated rule, or a limit on attempts, which may both be intended. */
+/** Lists the known failures that accept exactly the checks and ends that this failure violates. */
 function listAcceptanceFacts(result: Result, failure: Failure): LabelledValue[] {
-  if (failure.level === 'warn') return [];
-  const names = result.scenarios.flatMap(({ id, name, checks }) =>
+  const entries = result.scenarios.flatMap(({ id, name: scenario, checks }) =>
     checks
       .filter(({ row, condition }) =>
         failure.checks.some((own) => own.scenario === id && own.row === row && own.condition === condition),
       )
-      .map(({ rule }) =>
-        isConnectionRule(rule) ? { name: rule.name, isRule: true } : { name, isRule: false },
-      ),
+      .flatMap(({ name, level, ends }) => {
+        if (name === undefined || level === 'warn') return [];
+        return ends?.map(({ end }) => `${scenario}/${name}/${end}`) ?? `${scenario}/${name}`;
+      }),
   );
-  const isLimit = failure.diagnosis?.rule === 'no-further-attempt';
-  if (names.length === 0 || !(isLimit || names.every(({ isRule }) => isRule))) return [];
-  const text = `--known-failures ${[...new Set(names.map(({ name }) => name))].join(',')}`;
-  return [['if intended', { text, code: true }]];
+  if (entries.length === 0) return [];
+  const text = `--known-failures ${quoteShellArgument([...new Set(entries)].join(','))}`;
+  return [['to accept', { text, code: true }]];
 }
 
 /** Lists the violated checks of the scenario that is shown, and names the other scenarios. */

@@ -15,7 +15,10 @@ export function buildKnownFailureBlocks({ scenarios }: Result): ReportBlock[] {
 
 /** Builds a line for each known failure that passes. */
 export function buildFixedFailureBlocks({ scenarios }: Result): ReportBlock[] {
-  return scenarios
-    .filter(isFixedKnownFailure)
-    .map(({ title }) => createTextBlock(`${title} passed: remove it from the known failures.`, 'pass'));
+  return scenarios.filter(isFixedKnownFailure).map(({ title, checks }) => {
+    const known = checks.filter((check) => check.known);
+    const isWhole = checks.every(({ level }) => level === 'warn');
+    const what = isWhole ? title : `${title}/${[...new Set(known.map(({ name }) => name))].join(', ')}`;
+    return createTextBlock(`${what} passed: remove it from the known failures.`, 'pass');
+  });
 }

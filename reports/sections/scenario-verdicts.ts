@@ -49,7 +49,7 @@ export function buildVerdictListBlocks(run: Result): ReportBlock[] {
 export function buildUnexplainedVerdictBlocks(result: Result): ReportBlock[] {
   return listUnexplainedVerdicts(result).map((judged): ReportBlock => {
     const { scenario, verdict, check } = judged;
-    const hint = check?.verdict === 'fail' ? formatHint(scenario) : undefined;
+    const hint = check?.verdict === 'fail' && !check.known ? formatHint(scenario) : undefined;
     const facts: LabelledValue[] = [[check ? 'check' : 'reason', describeReason(judged)]];
     if (hint !== undefined) facts.push(['hint', hint]);
     facts.push(['reproduce', { text: scenario.again, code: true }]);
@@ -110,7 +110,7 @@ function buildReliabilityBlocks(result: Result): ReportBlock[] {
 function describeVerdict(judged: ScenarioVerdict, width: number): LabelledValue[] {
   const { scenario, verdict, check } = judged;
   const reason = describeReason(judged);
-  const hint = check?.verdict === 'fail' ? formatHint(scenario) : undefined;
+  const hint = check?.verdict === 'fail' && !check.known ? formatHint(scenario) : undefined;
   const lines: LabelledValue[] = [[`${verdict.padEnd(width)}  ${scenario.title}`, reason]];
   if (hint !== undefined) lines.push(['', hint]);
   return lines;

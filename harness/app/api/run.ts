@@ -100,7 +100,7 @@ export interface RunOptions {
    * `'redis://queue:6379'` (default: use local threads).
    */
   readonly workers?: string | undefined;
-  /** Names of scenarios that are known to fail. Their checks only warn, and do not make `passed` false. */
+  /** Failures that are known, such as `frozen/recovery/client`. They only warn, and leave `passed` true. */
   readonly knownFailures?: readonly string[] | undefined;
   /** Thresholds to check in addition to the scenarios' own. */
   readonly thresholds?: ScenarioInput['thresholds'] | undefined;

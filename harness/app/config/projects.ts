@@ -4,7 +4,7 @@
  */
 import { existsSync, globSync } from 'node:fs';
 import { basename, isAbsolute, relative, resolve, sep } from 'node:path';
-import { type ClusterKind, CONNECTION_RULE_NAMES, type HeartbeatOrigin, type Ms } from '../../base/model.ts';
+import type { ClusterKind, HeartbeatOrigin, Ms } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { escapeToSingleLine } from '../../base/util/escape.ts';
 import { formatSourceLocation } from '../../base/util/source-file.ts';
@@ -29,6 +29,8 @@ import type { ProjectContext, ScenarioOverrides } from '../../run/scenario/overr
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { resolveTracePaths } from '../../trace/find.ts';
 import type { LoadedConfig, ProjectConfig } from './config.ts';
+import { rejectUnknownScenarioNames, scenarioExists } from './known-failures.ts';
+import { findShrunkOverrides } from './shrunk-overrides.ts';
 
 /** A reference to a scenario to run or a trace to replay, before its file is loaded. */
 export interface ScenarioRef {
@@ -60,6 +62,7 @@ export interface ScenarioSelection {
   readonly configless?: boolean | undefined;
   readonly interval?: readonly Ms[] | undefined;
   readonly patterns?: readonly string[] | undefined;
+  readonly detectors?: ScenarioOverrides['detectors'];
   readonly systems?: ScenarioOverrides['systems'];
   /** Keeps only the scenarios whose title, such as `project › scenario`, matches this pattern. */
   readonly grep?: RegExp | undefined;
@@ -82,7 +85,8 @@ export async function resolveScenarioRefs(
       : config?.projects
         ? await selectRefsFromProjects(config, inSuite, wanted)
         : await resolveRefsByName(await pinSuiteScenarios([...named, ...inSuite], named), wanted, config);
-  const refs = (await Promise.all(baseRefs.map((ref) => expandIntervals(ref, wanted.interval)))).flat();
+  const adapted = await Promise.all(baseRefs.map((ref) => adaptShrunkRef(ref, wanted)));
+  const refs = (await Promise.all(adapted.map((ref) => expandIntervals(ref, wanted.interval)))).flat();
   // Also match each title without its heartbeat interval, so that `--grep 'crash$'` selects the scenario at
   // every interval.
   const titlesOf = (ref: ScenarioRef): string[] => [
@@ -95,6 +99,14 @@ export async function resolveScenarioRefs(
     where: 'flag --grep',
     fix: `choose from: ${formatTruncatedList(refs.map(formatScenarioRefTitle))}`,
   });
+}
+
+async function adaptShrunkRef(ref: ScenarioRef, flags: ScenarioSelection): Promise<ScenarioRef> {
+  const { written, context, cluster } = ref;
+  const shrunk = cluster !== 'recorded' && (await findShrunkOverrides(written, context.own ?? {}, flags));
+  if (!shrunk) return ref;
+  const { own, simulatesOwnSubject } = shrunk;
+  return { ...ref, context: { ...context, own }, cluster: simulatesOwnSubject ? 'simulated' : cluster };
 }
 
 /**
@@ -225,34 +237,6 @@ function pinSuiteScenarios(
     scenarios.map(async (scenario) =>
       typeof scenario !== 'string' || named.includes(scenario) ? scenario : referToBuiltInScenario(scenario),
     ),
-  );
-}
-
-/** Throws if a name belongs to no scenario: neither to one of `refs`, nor to one that a name can select. */
-export async function rejectUnknownScenarioNames(
-  names: readonly string[],
-  refs: readonly ScenarioRef[],
-  where: string,
-): Promise<void> {
-  const selected = [...new Set(refs.map(({ name }) => name))];
-  for (const name of names) {
-    if (CONNECTION_RULE_NAMES.some((rule) => rule === name)) continue;
-    if (selected.includes(name) || (!isScenarioPath(name) && (await scenarioExists(name)))) continue;
-    throw new UnknownScenarioError(
-      name,
-      `unknown scenario "${name}"${didYouMean(name, [...selected, ...CONNECTION_RULE_NAMES])}`,
-      {
-        where,
-        fix: `choose from: ${formatTruncatedList(selected)}`,
-      },
-    );
-  }
-}
-
-function scenarioExists(name: string): Promise<boolean> {
-  return resolveScenarioPath(name).then(
-    () => true,
-    () => false,
   );
 }
 

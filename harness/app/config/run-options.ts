@@ -187,11 +187,11 @@ export const runOptionDefinitions = {
   knownFailures: {
     flag: [
       '--known-failures <names>',
-      'comma-separated scenarios and rules that are known to fail. Their checks only warn, so the run fails only on new failures',
+      'comma-separated failures that are known, each as scenario/check/end, scenario/check, a scenario or a rule. They only warn, so the run fails only on new failures',
     ],
     ...forCodeAndProject(
       z.array(nonEmptyString),
-      'Names of scenarios and rules that are known to fail. Their checks only warn, so the run fails only on new failures.',
+      'Failures that are known, each as `scenario/check/end`, `scenario/check`, a scenario or a rule. They only warn, so the run fails only on new failures.',
     ),
   },
   jobs: {

@@ -1,5 +1,5 @@
 /** The verdicts of checks and comparisons, as they are stored in results. */
-import type { ConnectionRule, MetricUnit, TrialRule } from '../model.ts';
+import type { ConnectionEndName, ConnectionRule, MetricUnit, TrialRule } from '../model.ts';
 import type { Estimate } from '../stats/intervals.ts';
 
 /** How to treat inconclusive checks: accept them, accept them with a warning, or fail the run. */
@@ -42,6 +42,12 @@ export interface HeldRule {
   readonly trials: number;
 }
 
+/** How one end of a connection system first violated a check. */
+export interface EndViolation {
+  readonly end: ConnectionEndName;
+  readonly why: string;
+}
+
 /** A threshold or an expectation, applied to one row. */
 export interface CheckResult {
   /**
@@ -49,6 +55,11 @@ export interface CheckResult {
    * within 2s of cut`.
    */
   readonly condition: string;
+  /**
+   * The name for a known failure: a rule, a metric, `detection` or `recovery`, with its phase, as in
+   * `false_positives@recovery`. Absent in results of 0.4 and earlier.
+   */
+  readonly name?: string;
   readonly kind: 'threshold' | 'expectation';
   /**
    * The source location of the check: `file:line:column`, or `file, key` for a JavaScript or TypeScript
@@ -56,8 +67,12 @@ export interface CheckResult {
    */
   readonly where: string;
   readonly level: 'fail' | 'warn';
-  /** Set if the level is `warn` only because the user lists the scenario or the rule as a known failure. */
+  /** Set if the level is `warn` only because the user lists the check as a known failure. */
   readonly known?: true;
+  /** The ends of a connection system that violated the check, apart from `knownEnd`. */
+  readonly ends?: readonly EndViolation[];
+  /** Set if both ends violated the check, and only this one is a known failure. */
+  readonly knownEnd?: ConnectionEndName;
   /** The row's label. */
   readonly row: string;
   /** The phase to which the check applies; null if it applies to all scored time. */

@@ -1,6 +1,7 @@
 import type { Detector } from '../../base/detector.ts';
 import { type Link, linkName, type Ms, type Opinion, type TrialPlan } from '../../base/model.ts';
 import { Rng } from '../../base/stats/random.ts';
+import { getStreamName } from '../../base/stream-name.ts';
 
 /**
  * Runs one detector for one sender. Given heartbeats and the current time, it reports each change between
@@ -75,5 +76,5 @@ export class PeerMonitor {
  * fraction of the period. The offset is random, but derived from the seed.
  */
 export function derivePeriodicCheckPhase({ seed, scenario, trialIndex }: TrialPlan, link: Link): number {
-  return new Rng(seed, scenario.name, 'checks', trialIndex, linkName(link)).float();
+  return new Rng(seed, getStreamName(scenario), 'checks', trialIndex, linkName(link)).float();
 }

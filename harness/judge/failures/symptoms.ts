@@ -1,5 +1,5 @@
 /** Finds where in a trial a check was violated: by which node, about which peer, and when. */
-import type { PlannedScenario, TrialRule } from '../../base/model.ts';
+import type { ConnectionEndName, PlannedScenario, TrialRule } from '../../base/model.ts';
 import type { CheckResult } from '../../base/result/checks.ts';
 import type { Symptom } from '../../base/result/failure.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
@@ -9,7 +9,12 @@ import { findFirstFalsePositive } from '../scoring/real-systems/drops.ts';
 import { isCandidateInTrial, TrialScorer } from '../scoring/trial.ts';
 
 /** What a trial can violate. */
-export type Requirement =
+export type Requirement = Demand & {
+  /** Set if only this end of a connection system is of interest. */
+  readonly end?: ConnectionEndName | undefined;
+};
+
+type Demand =
   | { readonly kind: 'expectation'; readonly condition: string }
   | { readonly kind: 'rule'; readonly name: TrialRule['name'] }
   | { readonly kind: 'no-false-positive'; readonly phase: string | null }
@@ -17,9 +22,10 @@ export type Requirement =
 
 /** Returns undefined for a check that no single event violates, such as a limit on traffic. */
 export function toRequirement(check: CheckResult): Requirement | undefined {
-  if (check.rule) return { kind: 'rule', name: check.rule.name };
-  if (check.kind === 'expectation') return { kind: 'expectation', condition: check.condition };
-  return isFalsePositiveCheck(check) ? { kind: 'no-false-positive', phase: check.phase } : undefined;
+  const end = check.knownEnd && check.ends?.[0]?.end;
+  if (check.rule) return { kind: 'rule', name: check.rule.name, end };
+  if (check.kind === 'expectation') return { kind: 'expectation', condition: check.condition, end };
+  return isFalsePositiveCheck(check) ? { kind: 'no-false-positive', phase: check.phase, end } : undefined;
 }
 
 /** Returns undefined if the configuration with that label met the requirement, or was not in the trial. */
@@ -45,7 +51,7 @@ export async function createSymptomFinder({
     if (requirement.kind === 'no-error') return findError(trial);
     const opinions = scorer.opinionsIn(trial);
     if (requirement.kind === 'no-false-positive')
-      return findFirstFalsePositive(trial, opinions, index, requirement.phase);
+      return findFirstFalsePositive(trial, opinions, index, requirement.phase, requirement.end);
     const expectation = checks.expectations.find(
       ({ text, rule, configuration = row }) =>
         configuration === row &&
@@ -53,7 +59,7 @@ export async function createSymptomFinder({
     );
     const { pairs, opinionOf } = opinions;
     const ofRow = pairs.map((pair) => opinionOf(index, pair)!);
-    return expectation && judgeExpectation(expectation, trial, pairs, ofRow)?.symptom;
+    return expectation && judgeExpectation(expectation, trial, pairs, ofRow, requirement.end)?.symptom;
   };
 }
 

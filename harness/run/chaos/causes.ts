@@ -74,8 +74,8 @@ export class CauseFinder {
   }
 }
 
-function toViolation({ planned, plan, violation: { candidate, rule } }: FoundFailure): Violation {
+function toViolation({ planned, plan, violation: { candidate, rule, end } }: FoundFailure): Violation {
   const requirement =
-    rule === 'error' ? ({ kind: 'no-error' } as const) : ({ kind: 'rule', name: rule } as const);
+    rule === 'error' ? ({ kind: 'no-error' } as const) : ({ kind: 'rule', name: rule, end } as const);
   return { planned, plan, recorded: undefined, row: candidate.label, requirement };
 }

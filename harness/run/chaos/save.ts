@@ -1,7 +1,7 @@
 /** Saves a reduced trial as a scenario file, and verifies the file with the command that reports print. */
 import { rmSync } from 'node:fs';
 import { relative } from 'node:path';
-import type { ChaosBounds, Ms, TrialPlan } from '../../base/model.ts';
+import { type ChaosBounds, CONNECTION_RULE_NAMES, type Ms, type TrialPlan } from '../../base/model.ts';
 import type { ShrunkFailure } from '../../base/result/shrunk.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { writeFilesAtomically } from '../../base/util/files.ts';
@@ -34,8 +34,8 @@ export async function saveVerifiedScenario(
   const subject = await buildSubjectOverrides(candidate, plan.scenario.heartbeat.interval);
   const failure = rule === 'error' ? 'fails with an error' : `violates the rule on ${rule}`;
   const description = `${candidate.label} ${failure}.`;
-  for (const duration of listDurations(plan, bounds)) {
-    const yaml = formatReplayScenario(plan, { description, bounds, duration });
+  for (const duration of listDurations(plan, bounds, rule)) {
+    const yaml = formatReplayScenario(plan, { description, bounds, subject, duration });
     const file = relative('.', writeFilesAtomically(folder, { [name]: yaml })[0]!);
     let why: string | undefined;
     try {
@@ -52,12 +52,22 @@ export async function saveVerifiedScenario(
   return undefined;
 }
 
-/** Returns the time that the rules need after the faults, and then the longer one of the search. */
-function listDurations({ chaos, end, scenario }: TrialPlan, { detection, recovery }: ChaosBounds): Ms[] {
+/**
+ * Returns ever longer durations: a short one for a rule that has no bound, the time that the bounds need after
+ * the faults, and that of the search.
+ */
+function listDurations(
+  { chaos, end, scenario }: TrialPlan,
+  { detection, recovery }: ChaosBounds,
+  rule: ShrunkFailure['rule'],
+): Ms[] {
   const faultsEnd = Math.max(0, ...chaos!.faults.map(({ at, for: length = 0 }) => at + length));
-  const needed = 1000 * Math.ceil((faultsEnd + recovery + detection) / 1000);
+  const hasBound = !CONNECTION_RULE_NAMES.some((name) => name === rule);
+  const needed = (hasBound ? [recovery] : [detection, recovery]).map(
+    (tail) => 1000 * Math.ceil((faultsEnd + tail + detection) / 1000),
+  );
   const searched = end - scenario.warmup;
-  return needed < searched ? [needed, searched] : [searched];
+  return [...needed.filter((duration) => duration < searched), searched];
 }
 
 async function planLiveReplay(

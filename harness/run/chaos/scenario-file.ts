@@ -7,14 +7,16 @@ import { toScenarioParamSyntax } from '../../base/util/params.ts';
 import type { FaultDefinition } from '../../catalogue/faults/define.ts';
 import { faults as builtInFaults } from '../../catalogue/faults/index.ts';
 import { buildReplayScenario } from '../scenario/chaos/replay.ts';
+import type { ScenarioOverrides } from '../scenario/overrides.ts';
 import { scenarioSchema } from '../scenario/schema.ts';
 
-const RANDOMNESS_COMMENT =
-  ' The name, the seed and `chaos.trial` decide the random numbers of the simulation.';
+const HEADER_COMMENT =
+  ' A regression test of one trial. You can rename this file, and move it within your project.';
 
 interface ScenarioFileOptions {
   readonly description: string;
   readonly bounds: ChaosBounds;
+  readonly subject: ScenarioOverrides;
   /** The length of the trial after its warm-up. */
   readonly duration: Ms;
 }
@@ -22,24 +24,32 @@ interface ScenarioFileOptions {
 /** Returns a scenario that repeats a chaos trial, as YAML with one fault on each line. */
 export function formatReplayScenario(
   plan: TrialPlan,
-  { description, bounds, duration }: ScenarioFileOptions,
+  { description, bounds, subject, duration }: ScenarioFileOptions,
 ): string {
   const { simulated, faults, ...replay } = buildReplayScenario(plan, plan.chaos!.faults, bounds);
   const document = new Document(
     {
       description,
       ...replay,
+      chaos: { ...replay.chaos, ...nameSubject(subject) },
       ...listChangedConditions(plan.scenario),
       duration: formatDurationExact(duration),
       faults,
     },
     { aliasDuplicateObjects: false },
   );
-  document.commentBefore = RANDOMNESS_COMMENT;
+  document.commentBefore = HEADER_COMMENT;
   for (const { value } of isMap(document.contents) ? document.contents.items : []) {
+    if (value === document.get('chaos')) continue;
     for (const node of isSeq(value) ? value.items : [value]) if (isCollection(node)) node.flow = true;
   }
   return document.toString({ lineWidth: 0 });
+}
+
+/** A detector that code has passed as an object has no name that a file could use. */
+function nameSubject({ systems, detectors, patterns }: ScenarioOverrides): object {
+  if (detectors?.uses.some(({ definition }) => definition)) return {};
+  return { system: systems?.written[0], detector: detectors?.written[0], pattern: patterns?.[0] };
 }
 
 /** Returns the keys that affect a trial besides its drawn faults, unless they have their defaults. */

@@ -121,14 +121,17 @@ async function readFailures(
       invalid.length > 0 || checks.some(({ row, verdict }) => row === label && verdict === 'fail'),
   );
   if (candidates.length === 0) return [];
-  const findViolations = await createViolationFinder({ ...planned, candidates });
+  const findViolations = await createViolationFinder({ ...planned, candidates }, (rule, end) =>
+    checks.some(
+      (check) =>
+        check.rule?.name === rule && (check.known ? isConnectionRule(check.rule) : check.knownEnd === end),
+    ),
+  );
   const byKind = new Map<string, FoundFailure[]>();
   for (const trial of new ScenarioTraceReader(scenarioTracePath(folder, planned.id)).trials()) {
     for (const violation of findViolations(trial)) {
       // A program that fails before the first fault needs no faults to fail.
       if (violation.rule === 'error' && trial.faultRecords.length === 0) continue;
-      if (checks.some(({ rule, known }) => known && isConnectionRule(rule) && rule.name === violation.rule))
-        continue;
       const key = JSON.stringify([violation.candidate.label, getViolationKind(violation)]);
       const failures = byKind.get(key) ?? [];
       if (failures.length < MAX_TRIALS_PER_KIND) failures.push({ planned, plan: trial.plan, violation });

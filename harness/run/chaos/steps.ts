@@ -19,7 +19,7 @@ import { MIN_LASTING_MS } from '../../judge/scoring/connection-rules/duplicates.
 import type { RecordedTrial } from '../../trace/trace.ts';
 import type { FailingVariantSearch } from '../cluster/trials.ts';
 import { type Aim, getAim, getAimWindow } from '../scenario/chaos/aims.ts';
-import { createViolationFinder } from './violations.ts';
+import { createViolationFinder, type KnownRuleTest } from './violations.ts';
 
 // The following numbers are judgement calls.
 /** An exchange with more steps keeps its first and its last ones. */
@@ -45,17 +45,23 @@ const STEP_KINDS: ReadonlySet<TrialEvent['kind']> = new Set([
   'down',
 ]);
 
-/** Returns a search that finds the first step at which a fault makes the trial fail. */
+/**
+ * Returns a search that finds the first step at which a fault makes the trial fail. A known failure counts only
+ * if no step has a new one.
+ */
 export async function createStepSearch(
   planned: PlannedScenario,
   planner: ChaosPlanner,
   target: AimTarget,
+  isKnown: KnownRuleTest,
 ): Promise<FailingVariantSearch> {
+  const findNewViolations = await createViolationFinder(planned, isKnown);
   const findViolations = await createViolationFinder(planned);
   const findQuickViolations = await createViolationFinder(withQuickRecovery(planned));
   return async (trial, simulator) => {
-    if (findViolations(trial).length > 0) return undefined;
+    if (findNewViolations(trial).length > 0) return undefined;
     const { plan } = trial;
+    let knownToFail = findViolations(trial).length > 0 ? plan : undefined;
     const aim = getAim(target, plan);
     const promise = getPromise(plan);
     const logged = await simulator.replayWithEventLog(cutPlan(plan, findEndOfExchange(aim, trial)), false);
@@ -67,9 +73,10 @@ export async function createStepSearch(
       const quick = await simulator.simulateTrial(cutPlan(variant, quickEnd)).catch(() => undefined);
       if (quick && findQuickViolations(quick).length === 0 && hasExitedIfClosed(quick)) continue;
       const full = await simulator.simulateTrial(variant).catch(() => undefined);
-      if (!full || findViolations(full).length > 0) return variant;
+      if (!full || findNewViolations(full).length > 0) return variant;
+      if (findViolations(full).length > 0) knownToFail ??= variant;
     }
-    return undefined;
+    return knownToFail === plan ? undefined : knownToFail;
   };
 }
 

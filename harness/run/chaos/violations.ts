@@ -1,6 +1,13 @@
 /** Finds the ways in which a chaos trial failed. */
-import { type Candidate, type ChaosBounds, isChaosRule, type PlannedScenario } from '../../base/model.ts';
+import {
+  type Candidate,
+  type ChaosBounds,
+  type ConnectionEndName,
+  isChaosRule,
+  type PlannedScenario,
+} from '../../base/model.ts';
 import type { ShrunkFailure } from '../../base/result/shrunk.ts';
+import { CONNECTION_ROLES } from '../../catalogue/systems/connection/define.ts';
 import { judgeExpectation } from '../../judge/scoring/checks/expectations.ts';
 import { isCandidateInTrial, TrialScorer } from '../../judge/scoring/trial.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
@@ -11,15 +18,20 @@ export interface ChaosViolation extends Pick<ShrunkFailure, 'rule' | 'why'> {
   readonly candidate: Candidate;
   /** The bounds of the configuration. Set for a rule of the search itself. */
   readonly bounds?: ChaosBounds;
+  /** Set if the rule is a known failure at the other end. */
+  readonly end?: ConnectionEndName;
 }
 
 export type ViolationFinder = (trial: RecordedTrial) => ChaosViolation[];
 
+/** Whether a rule is a known failure at an end, or at both if `end` is undefined. */
+export type KnownRuleTest = (rule: string, end?: ConnectionEndName) => boolean;
+
 /** Returns a function that checks the rules of a scenario, and computes no metrics. */
-export async function createViolationFinder({
-  candidates,
-  checks,
-}: Pick<PlannedScenario, 'candidates' | 'checks'>): Promise<ViolationFinder> {
+export async function createViolationFinder(
+  { candidates, checks }: Pick<PlannedScenario, 'candidates' | 'checks'>,
+  isKnown: KnownRuleTest = () => false,
+): Promise<ViolationFinder> {
   const scorer = await TrialScorer.create({
     candidates,
     expectations: [],
@@ -40,9 +52,12 @@ export async function createViolationFinder({
       return checks.expectations.flatMap((expectation): ChaosViolation[] => {
         const { rule, level, configuration = candidate.label } = expectation;
         if (!rule || level === 'warn' || configuration !== candidate.label) return [];
-        const why = judgeExpectation(expectation, trial, pairs, opinions)?.violation;
-        if (why === undefined) return [];
-        return [{ candidate, rule: rule.name, ...(isChaosRule(rule) && { bounds: rule.bounds }), why }];
+        const ends = CONNECTION_ROLES.filter((role) => !isKnown(rule.name, role));
+        const end = ends.length === 1 ? ends[0] : undefined;
+        const why = judgeExpectation(expectation, trial, pairs, opinions, end)?.violation;
+        if (why === undefined || ends.length === 0) return [];
+        const bounds = isChaosRule(rule) && { bounds: rule.bounds };
+        return [{ candidate, rule: rule.name, ...bounds, ...(end && { end }), why }];
       });
     });
   };

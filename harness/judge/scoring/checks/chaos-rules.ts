@@ -1,5 +1,13 @@
 /** States the rules of a chaos search as expectations, and checks them in a trial. */
-import type { Candidate, ChaosBounds, ChaosRule, Expectation, Scenario } from '../../../base/model.ts';
+import type {
+  Candidate,
+  ChaosBounds,
+  ChaosRule,
+  ConnectionEndName,
+  Expectation,
+  Scenario,
+} from '../../../base/model.ts';
+import type { CheckResult } from '../../../base/result/checks.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { getSubjectTraits, getWatchers, isRealSystem } from '../../../base/subject.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
@@ -53,8 +61,9 @@ export function judgeChaosRule(
   trial: RecordedTrial,
   pairs: readonly ObserverPeerPair[],
   opinions: readonly OpinionTimeline[],
+  end?: ConnectionEndName,
 ): ChaosOutcome | undefined {
-  const watchers = getWatchers(trial.plan.pattern);
+  const watchers = getWatchers(trial.plan.pattern)?.filter((role) => role === (end ?? role));
   const judged = pairs
     .map((pair, i) => ({ ...pair, opinion: opinions[i]! }))
     .filter(
@@ -71,4 +80,18 @@ export function judgeChaosRule(
         judgeChaosStability(trial, judged) ?? (trial.plan.scenario.chaos?.aim && { violation: undefined })
       );
   }
+}
+
+/**
+ * A shrunk file keeps only the faults that one rule needs, so the others may have nothing to judge. They stay
+ * inconclusive only if no rule had anything.
+ */
+export function omitUnexercisedRulesOfReplay(
+  checks: readonly CheckResult[],
+  { chaos }: Scenario,
+): CheckResult[] {
+  if (chaos?.trial === undefined) return [...checks];
+  const isJudged = (row: string): boolean =>
+    checks.some((check) => check.row === row && (check.rule?.exercised ?? 0) > 0);
+  return checks.filter(({ rule, row }) => rule?.exercised !== 0 || !isJudged(row));
 }

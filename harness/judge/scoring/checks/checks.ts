@@ -2,6 +2,7 @@
  * Reads a scenario's thresholds and expectations, and evaluates the thresholds against a candidate's
  * evidence.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import type * as z from 'zod';
 import type {
@@ -25,6 +26,7 @@ import { perCandidateMetrics, requireMetric } from '../metrics.ts';
 import { attachVerdictIfCensored, failIfNoCrashDetected } from './censored.ts';
 import { judgeEndlessSuspicions } from './endless.ts';
 import { readExpectations } from './expectations.ts';
+import { nameThreshold } from './names.ts';
 import { describeMissingEvidence } from './pattern-gaps.ts';
 import { type AllowedTagValues, readThresholds, type thresholdsSchema } from './thresholds.ts';
 import type { ThresholdSubject } from './unmeasured.ts';
@@ -361,9 +363,15 @@ export function doesThresholdApplyToRow(
   return detector === undefined || detector === row.detector || detector === row.label;
 }
 
-function buildCheckIdentity(
-  { text, where, level, tags }: Threshold & WithSourceLocation,
-  { label }: CandidateName,
-) {
-  return { condition: text, kind: 'threshold' as const, where, level, row: label, phase: tags.phase ?? null };
+function buildCheckIdentity(threshold: Threshold & WithSourceLocation, { label }: CandidateName) {
+  const { text, where, level, tags } = threshold;
+  return {
+    condition: text,
+    name: nameThreshold(threshold),
+    kind: 'threshold' as const,
+    where,
+    level,
+    row: label,
+    phase: tags.phase ?? null,
+  };
 }

@@ -5,6 +5,7 @@
 
 import * as z from 'zod';
 import {
+  type ConnectionEndName,
   type Expectation,
   isChaosRule,
   isConnectionRule,
@@ -22,6 +23,7 @@ import { formatDurationAbbreviated, formatDurationExact } from '../../../base/ut
 import type { ValidationProblem } from '../../../base/util/problems.ts';
 import { positiveDuration } from '../../../base/util/units.ts';
 import { buildTopology, resolveNodeSelector } from '../../../catalogue/patterns/topology.ts';
+import { getNodeRole } from '../../../catalogue/systems/connection/define.ts';
 import { intersectSpans, type OpinionTimeline, type TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { judgeConnectionRule } from '../connection-rules/index.ts';
@@ -29,6 +31,7 @@ import type { ObserverPeerPair } from '../pairs.ts';
 import { type DescribedViolation, describeConnectionViolation } from '../real-systems/drops.ts';
 import { getPhaseSpans } from '../truth.ts';
 import { judgeChaosRule } from './chaos-rules.ts';
+import { nameExpectation } from './names.ts';
 import { checkLevelSchema } from './thresholds.ts';
 
 const opinion = z.strictObject({
@@ -126,22 +129,26 @@ export interface ExpectationOutcome extends Pick<ExpectationViolation, 'cause'> 
  * Checks one expectation in one trial. Returns undefined if the trial ended before the phase was over, or did
  * not exercise a rule.
  * @param opinions The opinion of each pair, in the order of `pairs`.
+ * @param end Judges only this end of a connection system.
  */
 export function judgeExpectation(
   expectation: Expectation,
   trial: RecordedTrial,
   pairs: readonly ObserverPeerPair[],
   opinions: readonly OpinionTimeline[],
+  end?: ConnectionEndName,
 ): ExpectationOutcome | undefined {
   const { rule, until } = expectation;
   if (trial.end.end < until && !isConnectionRule(rule)) return undefined;
   if (rule) {
     const outcome = isChaosRule(rule)
-      ? judgeChaosRule(rule, trial, pairs, opinions)
-      : judgeConnectionRule(rule, trial);
+      ? judgeChaosRule(rule, trial, pairs, opinions, end)
+      : judgeConnectionRule(rule, trial, end);
     return outcome && { trial: getTrialNumber(trial.plan), ...outcome };
   }
-  const described = describeViolation(expectation, trial, pairs, opinions);
+  // An end judges the nodes of the other role.
+  const nodes = expectation.nodes.filter((node) => getNodeRole(node) !== end);
+  const described = describeViolation({ ...expectation, nodes }, trial, pairs, opinions);
   return {
     trial: getTrialNumber(trial.plan),
     violation: described?.description,
@@ -179,6 +186,7 @@ export class ExpectationTally extends CompositeTally<ReturnType<typeof emptyExpe
     const count = `held in ${kept} of ${relevant} trials${rule ? ' that exercised it' : ''}`;
     const head = {
       condition: text,
+      name: nameExpectation(this.#expectation),
       kind: 'expectation' as const,
       where,
       level,

@@ -2,12 +2,15 @@
 import {
   type Candidate,
   CONNECTION_RULE_NAMES,
+  type ConnectionEndName,
   type ConnectionRule,
   type Expectation,
   isConnectionRule,
+  type NodeId,
   type Scenario,
 } from '../../../base/model.ts';
 import type { CheckResult, HeldRule } from '../../../base/result/checks.ts';
+import { getNodeRole } from '../../../catalogue/systems/connection/define.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { ChaosOutcome } from '../checks/chaos-pairs.ts';
 import { judgeRetryJitter, judgeStorm } from './attempts.ts';
@@ -21,8 +24,11 @@ import { judgeIdleTraffic } from './traffic.ts';
 interface RuleDefinition {
   readonly demand: string;
   readonly level: Expectation['level'];
-  /** Returns undefined if the trial did not exercise the rule. */
-  judge(history: ConnectionHistory): ChaosOutcome | undefined;
+  /**
+   * Returns undefined if the trial did not exercise the rule.
+   * @param judged the nodes to judge, for a rule that both ends can violate in one trial
+   */
+  judge(history: ConnectionHistory, judged: readonly NodeId[]): ChaosOutcome | undefined;
 }
 
 const RULES: Readonly<Record<ConnectionRule['name'], RuleDefinition>> = {
@@ -80,10 +86,14 @@ export function listConnectionExpectations(
 export function judgeConnectionRule(
   { name }: ConnectionRule,
   trial: RecordedTrial,
+  end?: ConnectionEndName,
 ): ChaosOutcome | undefined {
   if (trial.end.how !== 'complete') return undefined;
   if (!histories.has(trial)) histories.set(trial, new ConnectionHistory(trial));
-  return RULES[name].judge(histories.get(trial)!);
+  const history = histories.get(trial)!;
+  const judged = history.nodes.filter((node) => getNodeRole(node) === (end ?? getNodeRole(node)));
+  const outcome = RULES[name].judge(history, judged);
+  return outcome?.symptom && !judged.includes(outcome.symptom.node) ? undefined : outcome;
 }
 
 /**

@@ -22,8 +22,8 @@ const MIN_GROWTH_PER_RECONNECT = 0.15;
 
 const CHECKS = [findGivenUpSocket, findAbandonedSockets, findTimerGrowth, findGrownTraffic];
 
-export function judgeLeaks(history: ConnectionHistory): ChaosOutcome | undefined {
-  const { nodes, clients, calmFrom, end, promise, hasBaseline } = history;
+export function judgeLeaks(history: ConnectionHistory, nodes: readonly NodeId[]): ChaosOutcome | undefined {
+  const { clients, calmFrom, end, promise, hasBaseline } = history;
   const reconnects = findMax(clients.map((client) => history.countReconnects(client)));
   if (!hasBaseline || reconnects === 0 || end - calmFrom < 2 * promise) return undefined;
   for (const check of CHECKS) {

@@ -20,18 +20,28 @@ type CloseJudge = (
   fault: InjectedFault,
 ) => ChaosOutcome | undefined;
 
-export function judgeAttemptsAfterClose(history: ConnectionHistory): ChaosOutcome | undefined {
-  return judgeEachClose(history, judgeAttempts);
+export function judgeAttemptsAfterClose(
+  history: ConnectionHistory,
+  nodes: readonly NodeId[],
+): ChaosOutcome | undefined {
+  return judgeEachClose(history, nodes, judgeAttempts);
 }
 
-export function judgeShutdown(history: ConnectionHistory): ChaosOutcome | undefined {
-  return judgeEachClose(history, judgeExit);
+export function judgeShutdown(
+  history: ConnectionHistory,
+  nodes: readonly NodeId[],
+): ChaosOutcome | undefined {
+  return judgeEachClose(history, nodes, judgeExit);
 }
 
-function judgeEachClose(history: ConnectionHistory, judge: CloseJudge): ChaosOutcome | undefined {
+function judgeEachClose(
+  history: ConnectionHistory,
+  nodes: readonly NodeId[],
+  judge: CloseJudge,
+): ChaosOutcome | undefined {
   const outcomes = history.faults.flatMap((fault) => {
     const node = getClosedNode(fault.effect);
-    return (node === undefined ? undefined : judge(history, node, fault)) ?? [];
+    return (node !== undefined && nodes.includes(node) ? judge(history, node, fault) : undefined) ?? [];
   });
   return outcomes.find(({ violation }) => violation !== undefined) ?? outcomes[0];
 }

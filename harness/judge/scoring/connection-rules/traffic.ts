@@ -21,8 +21,11 @@ export interface TrafficGrowth {
   readonly hasGrown: boolean;
 }
 
-export function judgeIdleTraffic(history: ConnectionHistory): ChaosOutcome | undefined {
-  const { nodes, clients, faults, hasTraffic, interval, end } = history;
+export function judgeIdleTraffic(
+  history: ConnectionHistory,
+  nodes: readonly NodeId[],
+): ChaosOutcome | undefined {
+  const { clients, faults, hasTraffic, interval, end } = history;
   if (faults.length > 0 || hasTraffic) return undefined;
   // What an end sends just after the handshake is not idle traffic.
   const span = { from: interval, until: end };

@@ -1,12 +1,20 @@
 /** Says which end of a connection system violated a check, when, and for which reason. */
 
 import { getStalledNode } from '../../../base/effects.ts';
-import type { Expectation, Link, Ms, NodeId, PlannedScenario } from '../../../base/model.ts';
+import type {
+  ConnectionEndName,
+  Expectation,
+  Link,
+  Ms,
+  NodeId,
+  PlannedScenario,
+} from '../../../base/model.ts';
 import type { CheckResult, ExpectationViolation } from '../../../base/result/checks.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import { getSubjectTraits, requireConnectionSystem } from '../../../base/subject.ts';
 import { formatTrialName } from '../../../base/trial-number.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
+import { getNodeRole } from '../../../catalogue/systems/connection/define.ts';
 import type { ConnectionDrop, RecordedTrial } from '../../../trace/trace.ts';
 import { isFalsePositiveCheck } from '../budget.ts';
 import { listCountedFalsePositives } from '../counted-false-positives.ts';
@@ -32,26 +40,36 @@ export function addDropsToChecks(
     if (!reportsConnections || !isFalsePositiveCheck(check)) return check;
     for (const trial of rereadTrials()) {
       const first = findFirstFalsePositive(trial, getOpinions(trial), index, check.phase);
-      const drop = first && findCausingDrop(trial, { from: first.peer, to: first.node }, first.at);
-      if (!drop) continue;
+      const drop = first && describeFalsePositive(trial, first);
+      if (drop === undefined) continue;
       const inTrial = scenario.trials > 1 ? `in ${formatTrialName(trial.plan)}, ` : '';
-      return { ...check, why: `${check.why}; ${inTrial}${describeDrop(drop, trial)}` };
+      return { ...check, why: `${check.why}; ${inTrial}${drop}` };
     }
     return check;
   });
 }
 
-/** Returns the first suspicion that counts as a false positive in a phase, or in any if `phase` is null. */
+/** Returns undefined if no drop of a connection caused it. */
+export function describeFalsePositive(trial: RecordedTrial, { node, peer, at }: Symptom): string | undefined {
+  const drop = findCausingDrop(trial, { from: peer, to: node }, at);
+  return drop && describeDrop(drop, trial);
+}
+
+/**
+ * Returns the first suspicion that counts as a false positive in a phase, or in any if `phase` is null.
+ * @param end restricts the search to this end of a connection system
+ */
 export function findFirstFalsePositive(
   trial: RecordedTrial,
   { pairs, opinionOf }: TrialPairOpinions,
   candidateIndex: number,
   phase: string | null,
+  end?: ConnectionEndName,
 ): Symptom | undefined {
   const { views } = buildScoringScope(trial, pairs, getPlannedScoredSpans(trial));
   const symptoms = pairs.flatMap((pair, i): Symptom | [] => {
     const opinion = opinionOf(candidateIndex, pair);
-    if (!opinion) return [];
+    if (!opinion || (end !== undefined && getNodeRole(pair.observation.link.to) !== end)) return [];
     const first = listCountedFalsePositives(scoreObservation(views[i]!, opinion)).find(
       ({ at }) =>
         phase === null || getPhaseSpans(trial, phase).some(({ from, until }) => from <= at && at < until),

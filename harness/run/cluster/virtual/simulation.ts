@@ -1,6 +1,8 @@
 /** What every trial of programs in virtual time has: its events, its network, its machines and its end. */
+
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
+import { getStreamName } from '../../../base/stream-name.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { appendFaultChange, writeTrialEnd } from '../../../trace/live-trial.ts';
@@ -45,7 +47,12 @@ export class ProgramSimulation {
     const nodes = plan.nodes.length;
     this.plan = plan;
     this.folder = folder;
-    this.random = new Rng(plan.seed, plan.scenario.name, 'virtual', plan.repetition ?? plan.trialIndex);
+    this.random = new Rng(
+      plan.seed,
+      getStreamName(plan.scenario),
+      'virtual',
+      plan.repetition ?? plan.trialIndex,
+    );
     this.#seed = this.random.fork('seed').below(SEED_COUNT);
     this.queue = new EventQueue(
       heartbeat.interval / (EVENTS_PER_HEARTBEAT * nodes),

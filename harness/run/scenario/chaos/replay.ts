@@ -15,7 +15,7 @@ export function toFaultInput({ fault, at, for: length, ...settings }: ChaosFault
 
 /**
  * Builds a scenario of one trial that injects fixed faults and checks the chaos rules. With the trial's own
- * faults it repeats that trial, because it keeps the name, the seed and the number of the trial, from which
+ * faults it repeats that trial, because it keeps the search's name, the seed and the number of the trial, from which
  * all random numbers follow. The scenario names no subject.
  * @param faults the trial's faults, or any others that end as early
  * @param bounds the bounds of the configuration that failed (see `ChaosRule`), if the trial had several
@@ -28,7 +28,6 @@ export function buildReplayScenario(
   const { scenario, seed, trialIndex, repetition = trialIndex } = plan;
   const { name, topology, heartbeat, warmup, simulated } = scenario;
   return {
-    name,
     seed,
     // A real system brings its own nodes and heartbeats.
     ...(topology.shape !== 'members' && {
@@ -45,6 +44,7 @@ export function buildReplayScenario(
       kinds: [],
       detection: formatDurationExact(bounds.detection),
       recovery: formatDurationExact(bounds.recovery),
+      search: name,
       trial: repetition + 1,
     },
     warmup: formatDurationExact(warmup),

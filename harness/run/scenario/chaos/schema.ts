@@ -18,6 +18,10 @@ export const CHAOS_KINDS = [
 
 export type ChaosKind = (typeof CHAOS_KINDS)[number];
 
+function nonEmptyText(description: string): z.ZodOptional<z.ZodString> {
+  return z.string().min(1).optional().describe(description);
+}
+
 export const chaosSchema = z
   .strictObject({
     detection: positiveDuration
@@ -38,14 +42,25 @@ export const chaosSchema = z
       .enum(['handshake', 'heartbeat', 'reconnect', 'close'])
       .optional()
       .describe(
-        'With a connection system in virtual time: draw nothing, and try a reset, a close and silence at each step of this exchange. `close` calls the client’s own close() at each step instead (default: draw faults).',
+        'With a connection system: draw nothing, and try a reset, a close and silence at each step of this exchange. `close` calls the client’s own close() at each step instead (default: draw faults).',
       ),
     trial: z
       .int()
       .min(1)
       .max(1_000_000)
       .optional()
-      .describe('With `kinds: []`: the trial of a search whose random numbers to use (default: 1).'),
+      .describe(
+        'With `kinds: []`: the trial of a search to repeat, with its random numbers. The thresholds and the trial count of a project then do not apply (default: none).',
+      ),
+    search: nonEmptyText('With `trial`: the name of that search (default: the name of this scenario).'),
+    system: nonEmptyText(
+      'With `trial`: the system to simulate unless a flag names a subject, as for `--system`. A path is looked up from this file’s directory upwards (default: none).',
+    ),
+    detector: nonEmptyText('With `trial`: the same for a detector, as for `--detector` (default: none).'),
+    pattern: nonEmptyText('With `trial`: the same for a protocol, as for `--pattern` (default: none).'),
+  })
+  .refine((chaos) => isReplay(chaos) || !(chaos.search ?? chaos.system ?? chaos.detector ?? chaos.pattern), {
+    error: '`search`, `system`, `detector` and `pattern` need `kinds: []` and `trial`',
   })
   .refine(({ aim, kinds }) => aim === undefined || kinds === undefined, {
     error: '`aim` cannot be combined with `kinds`',
@@ -56,4 +71,15 @@ export const chaosSchema = z
 /** Whether a scenario draws its faults and its duration, instead of listing them. */
 export function drawsFaults(chaos: { readonly kinds?: readonly string[] | undefined } | undefined): boolean {
   return chaos !== undefined && chaos.kinds?.length !== 0;
+}
+
+/** Whether a scenario repeats one trial of a search, as a shrunk file does. */
+export function isReplay({
+  kinds,
+  trial,
+}: {
+  readonly kinds?: readonly string[] | undefined;
+  readonly trial?: number | undefined;
+}): boolean {
+  return kinds?.length === 0 && trial !== undefined;
 }

@@ -1,0 +1,69 @@
+/** Checks the known failures that a user lists, and resolves them against the scenarios of a run. */
+import { CONNECTION_RULE_NAMES, type PlannedScenario, type ScenarioChecks } from '../../base/model.ts';
+import { FlatlineError } from '../../base/util/errors.ts';
+import { didYouMean } from '../../base/util/suggest.ts';
+import { formatTruncatedList } from '../../base/util/text.ts';
+import { CONNECTION_ROLES } from '../../catalogue/systems/connection/define.ts';
+import { nameExpectation, nameThreshold } from '../../judge/scoring/checks/names.ts';
+import { formatKnownFailure } from '../../run/known-failures.ts';
+import { isScenarioPath, resolveScenarioPath, UnknownScenarioError } from '../../run/scenario/find.ts';
+
+type NamedScenario = Pick<PlannedScenario, 'id' | 'name'> & { readonly checks?: ScenarioChecks };
+
+/** Throws if an entry names neither a rule, nor one of the selected scenarios, nor one that exists. */
+export async function rejectUnknownScenarioNames(
+  entries: readonly string[],
+  selected: readonly { readonly name: string }[],
+  where: string,
+): Promise<void> {
+  const names = [...new Set(selected.map(({ name }) => name))];
+  for (const entry of entries) {
+    if (CONNECTION_RULE_NAMES.some((rule) => rule === entry) || names.includes(entry)) continue;
+    const [name = ''] = entry.split('/');
+    if (names.includes(name) || (!isScenarioPath(name) && (await scenarioExists(name)))) continue;
+    const shown = name.startsWith('.') || name === '' ? entry : name;
+    throw new UnknownScenarioError(
+      shown,
+      `unknown scenario "${shown}"${didYouMean(shown, [...names, ...CONNECTION_RULE_NAMES])}`,
+      { where, fix: `choose from: ${formatTruncatedList(names)}` },
+    );
+  }
+}
+
+export function scenarioExists(name: string): Promise<boolean> {
+  return resolveScenarioPath(name).then(
+    () => true,
+    () => false,
+  );
+}
+
+/** Returns the entries that apply to a scenario, with its ID. Throws if one names no check or end of it. */
+export function resolveKnownFailures(entries: readonly string[], scenario: NamedScenario): string[] {
+  const { id, name } = scenario;
+  if (entries.includes(name)) return [id];
+  const rules = CONNECTION_RULE_NAMES.filter((rule) => entries.includes(rule));
+  const own = entries.filter((entry) => entry.startsWith(`${name}/`));
+  for (const entry of own) rejectUnknownParts(entry, scenario);
+  return [
+    ...rules.map((rule) => formatKnownFailure(id, rule)),
+    ...own.map((entry) => id + entry.slice(name.length)),
+  ];
+}
+
+function rejectUnknownParts(entry: string, { name, checks }: NamedScenario): void {
+  const [check = '', ...rest] = entry.slice(name.length + 1).split('/');
+  const { thresholds = [], expectations = [] } = checks ?? {};
+  const known = [...new Set([...thresholds.map(nameThreshold), ...expectations.map(nameExpectation)])];
+  const where = `known failure ${entry}`;
+  if (!known.includes(check))
+    throw new FlatlineError('unknown-name', `${name} has no check "${check}"${didYouMean(check, known)}`, {
+      where,
+      fix: `copy the entry that the failure prints, or choose from: ${formatTruncatedList(known)}`,
+    });
+  const end = rest.join('/');
+  if (rest.length > 0 && !CONNECTION_ROLES.some((role) => role === end))
+    throw new FlatlineError('unknown-name', `unknown end "${end}"`, {
+      where,
+      fix: 'write client or server, or leave the end out',
+    });
+}
