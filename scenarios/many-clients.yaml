@@ -1,13 +1,14 @@
-description: One of eight clients crashes. Then all lose the server together, and come back.
-hint: Does the server keep the state of each client apart? Do all clients reconnect?
+description: One of eight clients crashes, and one vanishes. Then all lose the server together, and come back.
+hint: Does the server drop only the client that has died? Do all clients reconnect?
 simulatedOnly: true
 clients: 8
 warmup: 0.25 promise
 phases:
-  - name: one-crash
-    for: 4 promise
+  - name: two-crashes
+    for: 7 promise
     faults:
       - { fault: crash, node: client1, exact: true, for: 2 promise }
+      - { fault: crash, node: client2, exact: true, sockets: silent, for: 5 promise }
   - name: outage
     for: 3s
     faults:

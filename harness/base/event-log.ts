@@ -136,6 +136,8 @@ export type NodeEvent = { readonly node: NodeId } & (
       readonly kind: 'counts';
       readonly timers?: number;
       readonly intervals?: number;
+      /** The timers that fire once, after more than `LONG_TIMER_MS`. Only virtual time counts them. */
+      readonly longTimers?: number;
       /** How often the node's latest process has called `up()`. */
       readonly upCalls: number;
       readonly messages: number;
@@ -157,6 +159,8 @@ export interface OmittedEvents {
   /** How many of them were `sent`, and how many `connect`. */
   readonly messages: number;
   readonly attempts: number;
+  /** Set if the log no longer shows which sockets were open afterwards. */
+  readonly lacksSockets?: true;
 }
 
 export type TrialEvent = (ProgramEvent | KernelEvent | NodeEvent | FaultChangeEvent | OmittedEvents) & {
@@ -184,3 +188,6 @@ const SUMMARY_KINDS: ReadonlySet<TrialEvent['kind']> = new Set([
 export function isSummaryEvent({ kind }: Pick<TrialEvent, 'kind'>): boolean {
   return SUMMARY_KINDS.has(kind);
 }
+
+/** Longer than the usual time limits of libraries for connecting and closing. A judgement call. */
+export const LONG_TIMER_MS: Ms = 180_000;

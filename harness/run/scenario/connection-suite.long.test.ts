@@ -50,6 +50,32 @@ const BUGS = [
     reason: 'went silent',
   },
   {
+    scenario: 'nat',
+    bug: 'a socket that stays open among thousands of short connections',
+    edits: [
+      [
+        "socket.destroy(new Error('heartbeat timeout'));",
+        "socket.server ? socket.destroy() : socket.emit('close');",
+      ],
+      [
+        '  open();\n',
+        "  open();\nsetInterval(() => connect(context.port, context.host).on('error', () => {}).resume().end(), 250);\n",
+      ],
+    ],
+    reason: 'its socket was still open',
+  },
+  {
+    scenario: 'many-clients',
+    bug: 'a timeout of one client that drops all',
+    edits: [
+      [
+        'sockets.add(socket);',
+        "sockets.add(socket);\nsocket.on('error', ({ code }) => code || sockets.forEach((other) => other.destroy()));",
+      ],
+    ],
+    reason: 'only other clients had faults',
+  },
+  {
     scenario: 'handshake-steps',
     bug: 'only a client that has been connected retries',
     edits: [
@@ -135,14 +161,35 @@ test.each(BUGS)('$scenario finds $bug', async ({ scenario, edits, reason }) => {
   );
 });
 
-test('many-clients is skipped if each client replaces the one before', async () => {
+test.each([
+  ['each client replaces the one before', 'for (const other of sockets) other.destroy();'],
+  ['the server throws', "if (sockets.size > 4) throw new Error('too many');"],
+])('many-clients is skipped if %s', async (_, line) => {
   const cwd = createTestFolder();
-  const exclusive = 'for (const other of sockets) other.destroy();\nsockets.add(socket);';
-  writeTestFiles(cwd, { 'one.mjs': HEALTHY.replace('sockets.add(socket);', exclusive) });
+  writeTestFiles(cwd, {
+    'one.mjs': HEALTHY.replace('sockets.add(socket);', `${line}\nsockets.add(socket);`),
+  });
   const args = ['run', 'idle', 'many-clients', '--system', './one.mjs', '--simulate'];
   const { exitCode, stdout } = await flatline(args, { cwd });
   expect(exitCode).toBe(0);
   expect(stdout).toContain('Skipped many-clients: the server does not keep several copies');
+});
+
+test('a session that expires ten minutes after its connection is no leak', async () => {
+  const cwd = createTestFolder();
+  const expiry = 'sockets.delete(socket) && setTimeout(() => {}, 600_000)';
+  writeTestFiles(cwd, { 'sessions.mjs': HEALTHY.replace('sockets.delete(socket)', expiry) });
+  const args = [
+    'run',
+    'fifty-reconnects',
+    '--system',
+    './sessions.mjs:interval=2s',
+    '--simulate',
+    '--out',
+    'out',
+  ];
+  expect((await flatline(args, { cwd })).exitCode).toBe(0);
+  expect(readLatestResult(cwd).scenarios[0].heldRules.map(({ name }) => name)).toContain('no-leak');
 });
 
 test('a client that does not watch need not recover from silence', async () => {

@@ -21,6 +21,8 @@ const LANDMARK_KINDS: ReadonlySet<TrialEvent['kind']> = new Set([
 const MARGINS = [2000, 500, 120, 30];
 /** Limits the timers that stay among omitted events, because a program may leak them. */
 const MAX_TIMER_CHANGES = 40;
+/** The same for sockets. */
+const MAX_SOCKET_CHANGES = 200;
 
 /**
  * Returns at most about `limit` events. The first and the last events count as landmarks. If the landmarks
@@ -56,22 +58,28 @@ function measureDistancesToLandmarks(events: readonly TrialEvent[]): number[] {
   return distances;
 }
 
-/** Replaces events with a marker, followed by those without which the state of a timer would be wrong. */
+/** Replaces events with a marker, followed by those without which a timer or a socket would be wrong. */
 function omitEvents(events: readonly TrialEvent[]): TrialEvent[] {
-  const kept = listLastingTimerChanges(events);
+  const ofSockets = listLastingSocketChanges(events);
+  const hasTooMany = ofSockets.length > MAX_SOCKET_CHANGES;
+  const lacksSockets = hasTooMany || events.some((event) => event.kind === 'omitted' && event.lacksSockets);
+  const lasting = new Set([...listLastingTimerChanges(events), ...(hasTooMany ? [] : ofSockets)]);
+  const kept = events.filter((event) => lasting.has(event));
   const marker = {
     kind: 'omitted' as const,
-    events: -kept.length,
+    events: 0,
     messages: 0,
     attempts: 0,
     until: events[0]!.at,
+    ...(lacksSockets && { lacksSockets }),
   };
   for (const event of events) {
     const { events: count, messages, attempts, until } = countEvent(event);
+    marker.until = Math.max(marker.until, until);
+    if (lasting.has(event)) continue;
     marker.events += count;
     marker.messages += messages;
     marker.attempts += attempts;
-    marker.until = Math.max(marker.until, until);
   }
   return [{ at: events[0]!.at, ...marker }, ...kept];
 }
@@ -100,4 +108,18 @@ function listLastingTimerChanges(events: readonly TrialEvent[]): TrialEvent[] {
   const lasting = new Set([...created.values(), ...lastChanges.values()]);
   const kept = events.filter((event) => lasting.has(event));
   return kept.toSpliced(MAX_TIMER_CHANGES / 2, Math.max(0, kept.length - MAX_TIMER_CHANGES));
+}
+
+/** Keeps the beginning and the end of each socket, unless it both began and ended in `events`. */
+function listLastingSocketChanges(events: readonly TrialEvent[]): TrialEvent[] {
+  const changesBySocket = new Map<string, TrialEvent[]>();
+  for (const event of events) {
+    if (event.kind !== 'connect' && event.kind !== 'open' && event.kind !== 'closed') continue;
+    const key = `${event.node} ${event.connection}`;
+    const earlier = changesBySocket.get(key) ?? [];
+    const beginning = event.node === 'server' ? 'open' : 'connect';
+    if (event.kind === 'closed' && earlier[0]?.kind === beginning) changesBySocket.delete(key);
+    else changesBySocket.set(key, [...earlier, event]);
+  }
+  return [...changesBySocket.values()].flat();
 }

@@ -139,7 +139,7 @@ function explainLeakedTimers(context: RuleContext, { node, at }: DefectSymptom):
     diagnosis: {
       rule: 'leaked-timer',
       cause: 'Each connection leaves a timer behind.',
-      evidence: `When the trial ended, at least ${leaked.length} timers of ${last.line} were pending.`,
+      evidence: `When the trial ended, timers of ${last.line} from many connections were still pending.`,
       fix: 'Clear the timer when its connection closes.',
     },
     events: [last.set],

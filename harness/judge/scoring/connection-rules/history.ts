@@ -92,6 +92,11 @@ export class ConnectionHistory {
     return down && (!up || up.at < down.at) ? down : undefined;
   }
 
+  /** Whether the summary shows every socket that stays open. */
+  get hasAllSockets(): boolean {
+    return this.list('omitted').every(({ lacksSockets }) => !lacksSockets);
+  }
+
   /** Whether the summary has all events before the first fault, with which the later ones are compared. */
   get hasBaseline(): boolean {
     return this.list('omitted').every(({ at }) => at > this.firstFaultAt);
@@ -125,7 +130,8 @@ export class ConnectionHistory {
     const attempts = new Map<number, Ms>();
     for (const event of this.#events) {
       const { kind, at } = event;
-      const endsAll = kind === 'omitted' || (kind === 'exited' && event.node === node);
+      const endsAll =
+        (kind === 'omitted' && event.lacksSockets) || (kind === 'exited' && event.node === node);
       if (endsAll) for (const socket of sockets.values()) socket.closedAt = Math.min(socket.closedAt, at);
       if (!('connection' in event) || event.connection === undefined || event.node !== node) continue;
       const { connection } = event;

@@ -1,4 +1,5 @@
 /** The rule `no-leak`: open sockets, pending timers and idle traffic do not grow with each reconnect. */
+import { type EventOfKind, LONG_TIMER_MS } from '../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';
@@ -13,8 +14,6 @@ import { findTrafficGrowth } from './traffic.ts';
 /** ws waits 30 s for the answer to its close frame. */
 const MIN_CLOSING_TIME_MS: Ms = 35_000;
 const CLOSING_PROMISES = 5;
-/** A timer that nobody clears still ends by itself, so only one that outlasts this time is a leak. */
-const MAX_TIME_LIMIT_MS: Ms = 180_000;
 /** Node.js and libraries set a few timers now and then. */
 const MIN_GROWTH = 3;
 /** Something leaks if at least this share of the reconnects has left one behind. */
@@ -32,7 +31,7 @@ export function judgeLeaks(history: ConnectionHistory, nodes: readonly NodeId[])
       if (outcome) return outcome;
     }
   }
-  return RULE_HELD;
+  return history.hasAllSockets ? RULE_HELD : undefined;
 }
 
 function hasGrown(growth: number, reconnects: number): boolean {
@@ -64,7 +63,7 @@ function findAbandonedSockets(
   reconnects: number,
 ): ChaosOutcome | undefined {
   const { trial, clients, end, calmFrom } = history;
-  const latest = end - Math.max(MAX_TIME_LIMIT_MS, getClosingTime(history));
+  const latest = end - Math.max(LONG_TIMER_MS, getClosingTime(history));
   if (calmFrom > latest || !requireConnectionSystem(trial.plan.pattern).watchers.includes(getNodeRole(node)))
     return undefined;
   const peers = node === 'server' ? clients : ['server'];
@@ -88,12 +87,14 @@ function findTimerGrowth(
 ): ChaosOutcome | undefined {
   const { firstFaultAt, calmFrom, end } = history;
   const counts = history.list('counts', node);
-  const isLongAfter = end - calmFrom > Math.max(MAX_TIME_LIMIT_MS, getClosingTime(history));
+  const isLongAfter = end - calmFrom > Math.max(LONG_TIMER_MS, getClosingTime(history));
   // An interval may belong to a socket that is still closing, but only as long as that takes.
   if (!isLongAfter && end - calmFrom < MIN_CLOSING_TIME_MS) return undefined;
   const kind = isLongAfter ? 'timers' : 'intervals';
-  const early = counts.filter(({ at }) => at >= 0 && at < firstFaultAt).flatMap((count) => count[kind] ?? []);
-  const late = counts.slice(-2).flatMap((count) => count[kind] ?? []);
+  const early = counts
+    .filter(({ at }) => at >= 0 && at < firstFaultAt)
+    .flatMap((count) => readCount(count, kind));
+  const late = counts.slice(-2).flatMap((count) => readCount(count, kind));
   if (early.length === 0 || late.length === 0 || history.hasTraffic) return undefined;
   const before = findMax(early);
   const after = Math.min(...late);
@@ -102,10 +103,22 @@ function findTimerGrowth(
     history.listOpenSockets(node, end).length - history.listOpenSockets(node, firstFaultAt - 1).length;
   if (extraSockets > 0 || !hasGrown(after - before, reconnects)) return undefined;
   // A timer that each heartbeat leaves behind makes the count grow without any reconnect, until it expires.
-  const sinceCalm = counts.filter(({ at }) => at > calmFrom).flatMap((count) => count[kind] ?? []);
+  const sinceCalm = counts.filter(({ at }) => at > calmFrom).flatMap((count) => readCount(count, kind));
   if (kind === 'timers' && isGrowingWhileCalm(early, sinceCalm)) return undefined;
   const description = `${nameNode(node)} had ${after} pending ${kind} after ${pluralize(reconnects, 'reconnect')}, and ${before} before`;
   return history.reportDefect('growing-timers', node, { from: firstFaultAt, until: end }, description);
+}
+
+/**
+ * A timer that fires once ends by itself, as the expiry of a session does. A short one that is still there long
+ * after its connection has ended must have been set again.
+ */
+function readCount(
+  { timers, intervals, longTimers = 0 }: EventOfKind<'counts'>,
+  kind: 'timers' | 'intervals',
+): number | [] {
+  if (kind === 'intervals') return intervals ?? [];
+  return timers === undefined ? [] : timers - longTimers;
 }
 
 function isGrowingWhileCalm(early: readonly number[], sinceCalm: readonly number[]): boolean {

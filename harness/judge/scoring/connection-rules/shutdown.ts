@@ -63,7 +63,7 @@ function judgeAttempts(
   const attempt = history
     .list('connect', node)
     .find(({ at, connection }) => isAfter(at, connection === up?.connection ? 0 : GRACE_MS));
-  if (!attempt) return RULE_HELD;
+  if (!attempt) return history.trial.end.early?.kind === 'crash' ? undefined : RULE_HELD;
   const description = `${nameNode(node)} tried to connect ${formatLength(attempt.at - from)} after close()`;
   return history.reportDefect('attempt-after-close', node, { from, until: attempt.at }, description);
 }
@@ -73,6 +73,7 @@ function judgeExit(
   node: NodeId,
   { from, effect }: InjectedFault,
 ): ChaosOutcome | undefined {
+  if (history.trial.end.early?.kind === 'crash') return undefined;
   const exitedAt = findExit(history, node, from);
   const until = exitedAt ?? history.end;
   const grace = getGracePeriod(effect);

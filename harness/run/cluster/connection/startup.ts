@@ -12,7 +12,7 @@ import { getTestedSystem } from './tested-system.ts';
 const MAX_CONNECT_TIME_MS: Ms = 15_000;
 const CONNECT_POLL_PERIOD_MS: Ms = 10;
 
-const NOT_SEVERAL_CLIENTS = 'the server does not keep several copies of the client connected at once';
+export const NOT_SEVERAL_CLIENTS = 'the server does not keep several copies of the client connected at once';
 
 interface StartupClock {
   now(): Ms;
@@ -54,7 +54,8 @@ async function explainIfUnclosable(
   const closed = plan.faultEvents.map(({ effect }) => getClosedNode(effect));
   for (const end of ends.filter(({ recorder }) => closed.includes(recorder.node))) {
     if (!(await end.canClose())) await clock.sleep(getTestedSystem(plan).timeout);
-    if (!(await end.canClose())) return `${end.recorder.role}() returns no function that shuts it down`;
+    if (!(await end.canClose()))
+      return `${end.recorder.role}() returns no function that shuts it down, or one with several parameters`;
   }
   return undefined;
 }

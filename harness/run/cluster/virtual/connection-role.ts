@@ -9,6 +9,7 @@ import { selectRole } from '../connection/role-definition.ts';
 import { type RoleCrashError, roleExitedError, roleThrewError } from '../connection/role-errors.ts';
 import { type RoleAddress, toProgramReport } from '../connection/role-messages.ts';
 import { RoleRuntime } from '../connection/role-runtime.ts';
+import { NOT_SEVERAL_CLIENTS } from '../connection/startup.ts';
 import { getTestedSystem } from '../connection/tested-system.ts';
 import type { VirtualMachine } from './machine.ts';
 import { parseNodeCommand, resolveMainFile } from './node-command.ts';
@@ -169,6 +170,8 @@ export class VirtualRole {
   #crash(error: RoleCrashError): void {
     const { simulation, recorder } = this.#options;
     if (simulation.hasBegun) simulation.endEarly(error.toEarlyEnd(recorder.node));
+    // The file may have been written for one client.
+    else if (simulation.plan.scenario.clients !== undefined) simulation.skip(NOT_SEVERAL_CLIENTS);
     else simulation.fail(error);
   }
 }

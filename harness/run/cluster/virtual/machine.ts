@@ -4,7 +4,7 @@ import { sumBy } from '../../../base/stats/arrays.ts';
 import type { StrayDatagrams } from '../../../trace/trace.ts';
 import type { HostTraffic, VirtualHost } from './network/host.ts';
 import { type ProcessObserver, VirtualProcess, type VirtualProcessOptions } from './runtime/process.ts';
-import { countPendingTimers } from './runtime/timers.ts';
+import { countPendingTimers, type TimerCounts } from './runtime/timers.ts';
 
 type LaunchOptions = Omit<VirtualProcessOptions, 'host' | 'seed' | 'scheduler' | 'observer'>;
 
@@ -43,11 +43,12 @@ export class VirtualMachine {
     return Array.from(strayDatagramCounts, ([port, count]) => ({ node: name, port, count }));
   }
 
-  countPendingTimers(): { timers: number; intervals: number } {
+  countPendingTimers(): TimerCounts {
     const counts = [...this.#processes.keys()].map(countPendingTimers);
     return {
       timers: sumBy(counts, ({ timers }) => timers),
       intervals: sumBy(counts, ({ intervals }) => intervals),
+      longTimers: sumBy(counts, ({ longTimers }) => longTimers),
     };
   }
 

@@ -4,7 +4,6 @@ import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { getStreamName } from '../../../base/stream-name.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
-import { formatDuration } from '../../../base/util/format-time.ts';
 import { appendFaultChange, writeTrialEnd } from '../../../trace/live-trial.ts';
 import type { EarlyEnd } from '../../../trace/trace.ts';
 import type { Cluster } from '../cluster.ts';
@@ -39,6 +38,7 @@ export class ProgramSimulation {
   readonly #machines: VirtualMachine[] = [];
   readonly #cleanUps: (() => void)[] = [];
   #clock: VirtualTrialClock | undefined;
+  #skipReason: string | undefined;
   #earlyEnd: EarlyEnd | undefined;
   #failure: { readonly error: unknown } | undefined;
 
@@ -119,6 +119,11 @@ export class ProgramSimulation {
     this.#earlyEnd ??= reason;
   }
 
+  /** Ends a trial that has not begun, because its scenario cannot apply to the programs. */
+  skip(reason: string): void {
+    this.#skipReason ??= reason;
+  }
+
   /** Registers work for the end of the trial, however it ends, such as closing a journal. */
   defer(cleanUp: () => void): void {
     this.#cleanUps.push(cleanUp);
@@ -141,6 +146,7 @@ export class ProgramSimulation {
       await this.scheduler.runUntil(() => {
         onStep();
         if (this.#earlyEnd) outcome ??= { how: 'complete' };
+        if (this.#skipReason !== undefined) outcome ??= { how: 'skipped', reason: this.#skipReason };
         return outcome !== undefined || this.#failure !== undefined;
       });
     } catch (error) {
@@ -161,10 +167,6 @@ export class ProgramSimulation {
     const how = outcome?.how === 'complete' ? 'complete' : 'interrupted';
     const simulationWarnings = [...new Set(this.#machines.flatMap(({ warnings }) => warnings))];
     const early = failure ? undefined : this.#earlyEnd;
-    if (early?.kind === 'messages')
-      simulationWarnings.push(
-        `the trial ended after ${formatDuration(Math.round(this.now()))}, at the limit of ${early.count} messages`,
-      );
     const strayDatagrams = this.#machines.flatMap((machine) => machine.strayDatagrams);
     writeTrialEnd(this.folder, {
       end: Math.min(this.plan.end, this.now()),

@@ -1,4 +1,5 @@
 /** Node's own timers, with separate lists for each process and its monotonic clock in place of libuv's. */
+import { LONG_TIMER_MS } from '../../../../base/event-log.ts';
 import type { Ms } from '../../../../base/model.ts';
 import { addContextSwitch, getCurrentProcess, ProcessLocal } from './current.ts';
 import {
@@ -13,6 +14,8 @@ import type { VirtualProcess } from './process.ts';
 
 /** Absorbs the rounding error of converting between virtual and monotonic time. */
 const ROUNDING_MARGIN: Ms = 1e-5;
+
+export type TimerCounts = Record<'timers' | 'intervals' | 'longTimers', number>;
 
 interface TimerState {
   lists: [duration: string, list: TimerList][];
@@ -54,12 +57,13 @@ export function hasReferencedTimer(owner: VirtualProcess): boolean {
 }
 
 /** Includes the timers that do not keep the process alive. Valid between turns. */
-export function countPendingTimers(owner: VirtualProcess): { timers: number; intervals: number } {
-  const counts = { timers: 0, intervals: 0 };
-  for (const [, list] of states.get(owner).lists) {
+export function countPendingTimers(owner: VirtualProcess): TimerCounts {
+  const counts = { timers: 0, intervals: 0, longTimers: 0 };
+  for (const [duration, list] of states.get(owner).lists) {
     for (let timer = list._idleNext; timer !== list; timer = timer._idleNext) {
       counts.timers++;
       if (Reflect.get(timer, '_repeat')) counts.intervals++;
+      else if (Number(duration) > LONG_TIMER_MS) counts.longTimers++;
     }
   }
   return counts;

@@ -1,0 +1,21 @@
+/** Deals with trials that the simulation cut short, because their programs had sent too many messages. */
+import type { Ms } from '../../../base/model.ts';
+import type { CheckResult } from '../../../base/result/checks.ts';
+import { findMin } from '../../../base/stats/arrays.ts';
+import { formatDurationInSentence } from '../../../base/util/format-time.ts';
+
+/**
+ * A check that passed has not seen the whole trial, so it becomes inconclusive.
+ * @param cutTimes the time at which each such trial ended
+ */
+export function markCutChecksInconclusive(
+  checks: readonly CheckResult[],
+  cutTimes: readonly Ms[],
+): CheckResult[] {
+  if (cutTimes.length === 0) return [...checks];
+  const time = formatDurationInSentence(findMin(cutTimes));
+  const why = `the trial ended after ${time}, at the simulation’s limit on messages; use a longer interval`;
+  return checks.map((check) =>
+    check.verdict === 'fail' ? check : { ...check, verdict: 'inconclusive', why },
+  );
+}
