@@ -1,7 +1,7 @@
 /**
  * Computes the network cost of one message: the IPv4 packets in both directions, without the link layer, on a
- * lossless path with an MTU of 1500 bytes. The constants are Linux's, and `app/cli/wire.live.test.ts` checks
- * them against the kernel's counters.
+ * lossless path with an MTU of 1500 bytes. The constants are Linux's, and `app/cli/wire.nightly.live.test.ts`
+ * checks them against the kernel's counters.
  */
 import type { Transport } from './model.ts';
 
