@@ -201,3 +201,23 @@ test('a client that does not watch need not recover from silence', async () => {
   expect(stdout).toContain('Skipped nat: the client is not among the watchers');
   expect(exitCode).toBe(0);
 });
+
+test('a pool that keeps the socket of an earlier answer has no leak', async () => {
+  const cwd = createTestFolder();
+  const pool = readFileSync(new URL('../../dev/testing/subjects/http-requests.js', import.meta.url), 'utf8');
+  const link = { from: 'client', to: 'server', ways: 'both' };
+  const scenario = {
+    stretch: false,
+    chaos: { kinds: [], search: 'chaos', trial: 106, system: './pool.mjs:maxSockets=5' },
+    warmup: '5s',
+    duration: '72s',
+    faults: [
+      { fault: 'reset', ...link, at: '1.8s', for: '1ms' },
+      { fault: 'loss', ...link, to: 'all', rate: '60%', at: '1.9s', for: '30s' },
+      { fault: 'partition', ...link, kind: 'hold', at: '11.8s', for: '700ms' },
+    ],
+  };
+  writeTestFiles(cwd, { 'pool.mjs': pool, 'lossy.yaml': scenario });
+  expect((await flatline(['run', './lossy.yaml', '--out', 'out'], { cwd })).exitCode).toBe(0);
+  expect(readLatestResult(cwd).scenarios[0].heldRules.map(({ name }) => name)).toContain('no-leak');
+});

@@ -30,11 +30,11 @@ export function judgeDuplicates(history: ConnectionHistory): ChaosOutcome | unde
 function judgeClient(history: ConnectionHistory, client: NodeId): ChaosOutcome | undefined {
   const { firstFaultAt, end } = history;
   const atServer = new Set(history.listOpenSockets('server', end).map(({ connection }) => connection));
-  // A socket that the client has given up is a matter for `no-leak`.
+  // A dead socket that the client has given up is a matter for `no-leak`.
   const lasting = history
     .listOpenSockets(client, end)
     .filter(({ connection, openedAt }) => atServer.has(connection) && end - openedAt >= MIN_LASTING_MS)
-    .filter(({ connection }) => !history.findGivingUp(client, connection));
+    .filter((socket) => history.isUsable(socket) || !history.findGivingUp(client, socket.connection));
   const renewed = lasting.filter(({ beganAt }) => beganAt > firstFaultAt);
   if (renewed.length === 0) return undefined;
 

@@ -1,5 +1,10 @@
 /** What the rules for connection systems read: a trial's sockets, counts and faults. */
-import { getSendingNode, getWallClockStep, targetsLinks } from '../../../base/effects.ts';
+import {
+  getSendingNode,
+  getWallClockStep,
+  silencesOpenConnections,
+  targetsLinks,
+} from '../../../base/effects.ts';
 import type { EventOfKind, TrialEvent } from '../../../base/event-log.ts';
 import type { FaultEffect, Ms, NodeId } from '../../../base/model.ts';
 import type { Defect } from '../../../base/result/failure.ts';
@@ -90,6 +95,16 @@ export class ConnectionHistory {
     const down = this.list('down', node).findLast((event) => event.connection === connection);
     const up = this.list('up', node).findLast((event) => event.connection === connection);
     return down && (!up || up.at < down.at) ? down : undefined;
+  }
+
+  /** Whether the server still has the other end of a client's socket, and no fault has cut it for good. */
+  isUsable({ connection, openedAt }: SocketLife): boolean {
+    const isCut = this.faults.some(
+      ({ effect, until }) => silencesOpenConnections(effect) && until >= openedAt,
+    );
+    return (
+      !isCut && this.listOpenSockets('server', this.end).some((other) => other.connection === connection)
+    );
   }
 
   /** Whether the summary shows every socket that stays open. */

@@ -48,7 +48,9 @@ function findGivenUpSocket(history: ConnectionHistory, node: NodeId): ChaosOutco
   const latest = end - getClosingTime(history);
   if (calmFrom > latest || open.length <= history.listOpenSockets(node, firstFaultAt - 1).length)
     return undefined;
+  // A pool may use a socket again on which a request has failed. `one-connection` judges such sockets.
   const down = open
+    .filter((socket) => node === 'server' || !history.isUsable(socket))
     .flatMap(({ connection }) => history.findGivingUp(node, connection) ?? [])
     .find(({ at }) => at <= latest);
   if (!down) return undefined;
