@@ -648,7 +648,24 @@ export interface ConnectionRule {
   readonly name: (typeof CONNECTION_RULE_NAMES)[number];
 }
 
-export type TrialRule = ChaosRule | ConnectionRule;
+export const LEADERSHIP_RULE_NAMES = ['leader-elected', 'single-leader'] as const;
+
+/** A rule on the leaders of a cluster that declares `leads`. It holds in every scenario. */
+export interface LeadershipRule {
+  readonly name: (typeof LEADERSHIP_RULE_NAMES)[number];
+  /** How long the cluster may have no leader, or several. */
+  readonly within: Ms;
+}
+
+/** A rule that holds in every scenario, and that is among the checks only if it was violated. */
+export type Invariant = ConnectionRule | LeadershipRule;
+
+export const INVARIANT_NAMES: readonly Invariant['name'][] = [
+  ...CONNECTION_RULE_NAMES,
+  ...LEADERSHIP_RULE_NAMES,
+];
+
+export type TrialRule = ChaosRule | Invariant;
 
 export function isChaosRule<Rule extends TrialRule>(rule: Rule | undefined): rule is Rule & ChaosRule {
   return rule !== undefined && 'bounds' in rule;
@@ -657,6 +674,16 @@ export function isChaosRule<Rule extends TrialRule>(rule: Rule | undefined): rul
 export function isConnectionRule<Rule extends TrialRule>(
   rule: Rule | undefined,
 ): rule is Rule & ConnectionRule {
+  return isInvariant(rule) && !isLeadershipRule(rule);
+}
+
+export function isLeadershipRule<Rule extends TrialRule>(
+  rule: Rule | undefined,
+): rule is Rule & LeadershipRule {
+  return rule !== undefined && 'within' in rule;
+}
+
+export function isInvariant<Rule extends TrialRule>(rule: Rule | undefined): rule is Rule & Invariant {
   return rule !== undefined && !isChaosRule(rule);
 }
 

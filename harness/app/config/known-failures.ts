@@ -1,5 +1,5 @@
 /** Checks the known failures that a user lists, and resolves them against the scenarios of a run. */
-import { CONNECTION_RULE_NAMES, type PlannedScenario, type ScenarioChecks } from '../../base/model.ts';
+import { INVARIANT_NAMES, type PlannedScenario, type ScenarioChecks } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
 import { formatTruncatedList } from '../../base/util/text.ts';
@@ -18,13 +18,13 @@ export async function rejectUnknownScenarioNames(
 ): Promise<void> {
   const names = [...new Set(selected.map(({ name }) => name))];
   for (const entry of entries) {
-    if (CONNECTION_RULE_NAMES.some((rule) => rule === entry) || names.includes(entry)) continue;
+    if (INVARIANT_NAMES.some((rule) => rule === entry) || names.includes(entry)) continue;
     const [name = ''] = entry.split('/');
     if (names.includes(name) || (!isScenarioPath(name) && (await scenarioExists(name)))) continue;
     const shown = name.startsWith('.') || name === '' ? entry : name;
     throw new UnknownScenarioError(
       shown,
-      `unknown scenario "${shown}"${didYouMean(shown, [...names, ...CONNECTION_RULE_NAMES])}`,
+      `unknown scenario "${shown}"${didYouMean(shown, [...names, ...INVARIANT_NAMES])}`,
       { where, fix: `choose from: ${formatTruncatedList(names)}` },
     );
   }
@@ -41,7 +41,7 @@ export function scenarioExists(name: string): Promise<boolean> {
 export function resolveKnownFailures(entries: readonly string[], scenario: NamedScenario): string[] {
   const { id, name } = scenario;
   if (entries.includes(name)) return [id];
-  const rules = CONNECTION_RULE_NAMES.filter((rule) => entries.includes(rule));
+  const rules = INVARIANT_NAMES.filter((rule) => entries.includes(rule));
   const own = entries.filter((entry) => entry.startsWith(`${name}/`));
   for (const entry of own) rejectUnknownParts(entry, scenario);
   return [

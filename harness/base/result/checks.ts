@@ -1,5 +1,5 @@
 /** The verdicts of checks and comparisons, as they are stored in results. */
-import type { ConnectionEndName, ConnectionRule, MetricUnit, TrialRule } from '../model.ts';
+import type { ConnectionEndName, Invariant, LeadershipRule, MetricUnit, TrialRule } from '../model.ts';
 import type { Estimate } from '../stats/intervals.ts';
 
 /** How to treat inconclusive checks: accept them, accept them with a warning, or fail the run. */
@@ -33,9 +33,9 @@ export interface ExpectationViolation {
   readonly cause?: 'unmatched-down';
 }
 
-/** A rule for connection systems that no trial of a scenario violated. */
+/** A rule for connection systems or for leadership that no trial of a scenario violated. */
 export interface HeldRule {
-  readonly name: ConnectionRule['name'];
+  readonly name: Invariant['name'];
   /** The row's label. */
   readonly row: string;
   /** The number of trials that exercised the rule. */
@@ -45,6 +45,15 @@ export interface HeldRule {
 /** How one end of a connection system first violated a check. */
 export interface EndViolation {
   readonly end: ConnectionEndName;
+  readonly why: string;
+}
+
+/** A rule for leadership that a scenario could not check. */
+export interface UncheckedRule {
+  readonly name: LeadershipRule['name'];
+  /** The row's label. */
+  readonly row: string;
+  /** The reason, such as `the definition has no stepsDown pattern`. */
   readonly why: string;
 }
 

@@ -60,7 +60,7 @@ interface OpinionSymptom {
   readonly kind: 'missed-detection' | 'false-positive' | 'no-recovery' | 'error';
 }
 
-/** What `node` did with its sockets or timers from `since` until `at` violated a rule. */
+/** What `node` did with its sockets, its timers or its leadership from `since` until `at` violated a rule. */
 interface DefectSymptom {
   readonly kind: 'defect';
   readonly defect: Defect;
@@ -76,7 +76,9 @@ export type Defect =
   | 'attempt-storm'
   | 'attempts-in-step'
   | 'attempt-after-close'
-  | 'alive-after-close';
+  | 'alive-after-close'
+  | 'no-leader'
+  | 'several-leaders';
 
 export type DiagnosisRule =
   | 'timer-overflow'

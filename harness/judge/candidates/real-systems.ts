@@ -130,6 +130,8 @@ export interface ResolvedRealSystems {
   /** One entry for each real system and each model. Each entry runs in separate trials. */
   readonly patterns: readonly (RealSystemConfiguration | ModelConfiguration)[];
   readonly configured: readonly ConfiguredSystem[];
+  /** The systems that declare `leads`. `allowance` is undefined if nothing is known about their timing. */
+  readonly electing: readonly { readonly label: string; readonly allowance: Ms | undefined }[];
   readonly members: number;
   /** The title of the system that needs the most nodes. */
   readonly title: string;
@@ -166,6 +168,12 @@ export async function resolveRealSystems(
   return {
     candidates,
     configured,
+    electing: resolved
+      .filter(({ configured: { system } }) => system.run?.leads?.length)
+      .map(({ realSystem: { label, pattern }, slowest }) => ({
+        label,
+        allowance: slowest > 0 ? computeSystemAllowance(slowest, pattern.heartbeat.interval) : undefined,
+      })),
     // The models come first, so that a run that is killed early still has their trials.
     patterns: [...models, ...resolved.map(({ realSystem }) => realSystem)].map(({ pattern }) => pattern),
     members,
@@ -211,6 +219,11 @@ async function resolveRealSystem(
   }
   const { run } = system;
   if (!run) throw notStartableError(name, system);
+  if (run.stepsDown && !run.leads?.length)
+    throw new FlatlineError('invalid-file', '`run.stepsDown` needs `run.leads`', {
+      where: written,
+      fix: 'add the patterns for the lines that announce a leader, such as leads: [/became leader/]',
+    });
   buildFirstNodeProcesses(system, currentValues);
   const { interval, slowest } = estimateSystemTiming(system, currentValues);
   const hasAllowance = slowest > 0 && !(run.log ?? system.log)?.lacksTrust;

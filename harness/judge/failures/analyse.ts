@@ -60,6 +60,7 @@ function pickSettings({ plan }: LoggedTrial['trial']): Pick<RuleContext, 'interv
 function findInCluster(index: EventLogIndex, { kind, node, peer, at }: Symptom): RuleFinding | undefined {
   const [error] = index.list('uncaught-error');
   if (kind === 'error') return error && { events: [error], call: { site: error.site } };
+  if (kind === 'defect') return undefined;
   const before = { after: -Infinity, until: at + index.sameMoment };
   const opinion = index
     .list(kind === 'missed-detection' ? 'trusts' : 'suspects', node, before)

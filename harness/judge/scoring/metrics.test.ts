@@ -38,6 +38,7 @@ const cluster: ClusterEvidence = {
   writes: { confirmed: 900, lost: 13 },
   blind: { times: 4, length: 1800 },
   bystanders: 14,
+  leadership: { longestOverlap: 2300, longestFailedElection: 0 },
   failovers: [],
 };
 
@@ -119,6 +120,7 @@ describe('each metric has its value, unit and direction', () => {
     ['writes_lost', 13, 'count', 'lower'],
     ['blind_time', 1800 / 4, 'ms', 'lower'],
     ['bystanders', 14, 'count', 'lower'],
+    ['leader_overlap', 2300, 'ms', 'lower'],
     ['disagreement', 1000 / 8000, 'share', 'lower'],
     ['refuted', 17, 'count', 'lower'],
     ['messages_sent', 600 / 20, '1/s', 'lower'],
@@ -253,6 +255,7 @@ describe('the table', () => {
       'writes_lost',
       'blind_time',
       'bystanders',
+      'leader_overlap',
       'disagreement',
       'refuted',
       'peak_messages',

@@ -1,7 +1,7 @@
 /** The step of a run that reduces the failures of its chaos searches to scenario files. */
 
 import { setImmediate as turn } from 'node:timers/promises';
-import { isConnectionRule, type PlannedScenario } from '../../base/model.ts';
+import { isInvariant, type PlannedScenario } from '../../base/model.ts';
 import type { ShrunkFailure } from '../../base/result/shrunk.ts';
 import type { Result, ScenarioResult } from '../../base/result.ts';
 import { getTrialNumber } from '../../base/trial-number.ts';
@@ -124,7 +124,7 @@ async function readFailures(
   const findViolations = await createViolationFinder({ ...planned, candidates }, (rule, end) =>
     checks.some(
       (check) =>
-        check.rule?.name === rule && (check.known ? isConnectionRule(check.rule) : check.knownEnd === end),
+        check.rule?.name === rule && (check.known ? isInvariant(check.rule) : check.knownEnd === end),
     ),
   );
   const byKind = new Map<string, FoundFailure[]>();

@@ -4,10 +4,12 @@ import {
   type ChaosBounds,
   type ConnectionEndName,
   isChaosRule,
+  isLeadershipRule,
   type PlannedScenario,
 } from '../../base/model.ts';
 import type { ShrunkFailure } from '../../base/result/shrunk.ts';
 import { CONNECTION_ROLES } from '../../catalogue/systems/connection/define.ts';
+import { findChaosRule } from '../../judge/scoring/checks/chaos-rules.ts';
 import { judgeExpectation } from '../../judge/scoring/checks/expectations.ts';
 import { isCandidateInTrial, TrialScorer } from '../../judge/scoring/trial.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
@@ -16,7 +18,7 @@ import { omitEarlierOutput, omitLogPath } from '../cluster/failure-text.ts';
 /** A rule that one configuration violated in one trial, or the error with which its program failed. */
 export interface ChaosViolation extends Pick<ShrunkFailure, 'rule' | 'why'> {
   readonly candidate: Candidate;
-  /** The bounds of the configuration. Set for a rule of the search itself. */
+  /** The bounds of the configuration. Set for a rule of the search itself, and for leadership. */
   readonly bounds?: ChaosBounds;
   /** Set if the rule is a known failure at the other end. */
   readonly end?: ConnectionEndName;
@@ -56,7 +58,9 @@ export async function createViolationFinder(
         const end = ends.length === 1 ? ends[0] : undefined;
         const why = judgeExpectation(expectation, trial, pairs, opinions, end)?.violation;
         if (why === undefined || ends.length === 0) return [];
-        const bounds = isChaosRule(rule) && { bounds: rule.bounds };
+        // The limit of a rule for leadership follows from the bounds of its configuration.
+        const bounded = isLeadershipRule(rule) ? findChaosRule(checks.expectations, candidate.label) : rule;
+        const bounds = isChaosRule(bounded) && { bounds: bounded.bounds };
         return [{ candidate, rule: rule.name, ...bounds, ...(end && { end }), why }];
       });
     });

@@ -43,6 +43,11 @@ export class SystemJournals {
    * mentioned.
    */
   readonly #reported = new Map<number, Set<number>>();
+  /** The announcements and step-downs from before the trial, with the nodes that logged them. */
+  readonly #earlyLeadership: { readonly member: number; readonly record: JournalRecord }[] = [];
+  /** The nodes that have announced their own leadership and not given it up, from the first to the latest. */
+  readonly #claimants = new Set<number>();
+  #leadershipRecords = 0;
   #leader: number | undefined;
   #controller: number | undefined;
   #clock: Pick<Clock, 'now'> | undefined;
@@ -70,7 +75,12 @@ export class SystemJournals {
       this.#applyOpinions(observer, changes);
     this.#clock = clock;
     for (const { number } of this.#members) this.#openJournal(number);
-    if (this.#leader !== undefined) this.leads(this.#leader);
+    if (this.#run.leads?.length) {
+      const flag = this.#run.stepsDown?.length ? 1 : 0;
+      this.#journal(this.#members[0]!.number, { kind: RECORD_KIND.elects, flag, at: this.#now() });
+    }
+    for (const { member, record } of this.#earlyLeadership) this.#journal(member, record);
+    if (this.#leader !== undefined) this.#recordLeader(this.#leader);
     if (this.#controller !== undefined) this.#recordController(this.#controller);
     if (server !== undefined) this.#journal(server, { kind: RECORD_KIND.serves, at: this.#now() });
   }
@@ -88,6 +98,7 @@ export class SystemJournals {
     this.#endBlindPeriod(member);
     const journal = this.#journals.get(member);
     this.#journals.delete(member);
+    this.#claimants.delete(member);
     return journal;
   }
 
@@ -114,6 +125,29 @@ export class SystemJournals {
   leads(nodeNumber: number, observer: number = nodeNumber): void {
     // A node that is shutting down may still claim to be the leader.
     if (this.#clock && !this.#journals.has(observer)) return;
+    this.#claimants.delete(observer);
+    if (nodeNumber === observer) this.#claimants.add(observer);
+    this.#recordLeadership(observer, { kind: RECORD_KIND.announced, peer: nodeNumber - 1 });
+    this.#recordLeader(nodeNumber, observer);
+  }
+
+  /** If the latest leader steps down, an earlier one that never did is the leader again. */
+  #stepDown(member: number): void {
+    this.#claimants.delete(member);
+    this.#recordLeadership(member, { kind: RECORD_KIND.steppedDown });
+    if (this.#leader !== member) return;
+    this.#leader = undefined;
+    const remaining = [...this.#claimants].at(-1);
+    if (remaining !== undefined) this.#recordLeader(remaining);
+  }
+
+  #recordLeadership(member: number, fields: Pick<JournalRecord, 'kind' | 'peer'>): void {
+    const record: JournalRecord = { ...fields, seq: this.#leadershipRecords++, at: this.#now() };
+    if (this.#clock) this.#journal(member, record);
+    else this.#earlyLeadership.push({ member, record });
+  }
+
+  #recordLeader(nodeNumber: number, observer: number = nodeNumber): void {
     this.#leader = nodeNumber;
     this.#journal(observer, { kind: RECORD_KIND.leads, peer: nodeNumber - 1, at: this.#now() });
   }
@@ -146,8 +180,11 @@ export class SystemJournals {
 
   /** Records the opinions and roles that a line of a node's log announces. */
   interpretLine(observer: number, line: string): void {
+    const isStepDown = this.#opinions.isStepDown(line);
+    if (isStepDown) this.#stepDown(observer);
+    // A line such as "no longer leader" can match `leads` too, whereas "following n2" does name a leader.
     const leader = this.#opinions.leader(observer, line);
-    if (leader !== undefined) this.leads(leader, observer);
+    if (leader !== undefined && !(isStepDown && leader === observer)) this.leads(leader, observer);
     const controller = this.#opinions.controller(observer, line);
     if (controller !== undefined) this.#recordController(controller, observer);
     this.#trackBlindPeriod(observer, line);

@@ -1,7 +1,7 @@
 /** The step of a run that finds out why its checks failed: it shrinks, replays and diagnoses. */
 import { join } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
-import { isConnectionRule, type PlannedScenario, type TrialPlan } from '../../base/model.ts';
+import { isInvariant, type PlannedScenario, type TrialPlan } from '../../base/model.ts';
 import type { CheckResult } from '../../base/result/checks.ts';
 import type { FailedCheckReference } from '../../base/result/failure.ts';
 import type { ShrunkFailure } from '../../base/result/shrunk.ts';
@@ -105,7 +105,7 @@ class ScenarioExplainer {
     for (const { planned, scenario, basis } of scored.sort(
       (a, b) => Number(Boolean(a.basis)) - Number(Boolean(b.basis)),
     )) {
-      for (const check of listFailedChecks(scenario).filter(({ rule }) => !isConnectionRule(rule))) {
+      for (const check of listFailedChecks(scenario).filter(({ rule }) => !isInvariant(rule))) {
         const cause = collector.failures.find(
           ({ row, checks }) => row === check.row && checks.some((other) => other.scenario === basis?.id),
         );

@@ -1,6 +1,7 @@
 /** Writes the definition of a cluster of the programs in this directory, as a user would. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { LeadershipLog } from '../../../trace/trace.ts';
 import { createTestFolder } from '../projects.ts';
 
 interface ClusterOptions {
@@ -36,4 +37,14 @@ export default defineSystem({
 `,
   );
   return path;
+}
+
+/** Returns the path of the definition of a cluster that elects a leader. Its allowance is about 1.5 s. */
+export function writeElectingClusterDefinition(bug: string, stepDowns: LeadershipLog['stepDowns']): string {
+  const fields = [
+    `start: (me, ...rest) => [{ ...member(me, ...rest), command: ['node', file('electing-member.js'), me.name] }]`,
+    'leads: [/^leading/]',
+    ...(stepDowns === 'logged' ? ['stepsDown: [/^following/]'] : []),
+  ];
+  return writeClusterDefinition({ transport: 'udp', bug, run: fields.join(', ') });
 }

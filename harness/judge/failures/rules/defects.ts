@@ -33,6 +33,9 @@ export function diagnoseDefect(context: RuleContext, symptom: DefectSymptom): Ru
       return explainAttempt(context, symptom);
     case 'alive-after-close':
       return applyFirstRule([explainLastSocket, explainLastTimer], context, symptom);
+    case 'no-leader':
+    case 'several-leaders':
+      return undefined;
   }
 }
 

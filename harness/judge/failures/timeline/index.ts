@@ -19,6 +19,8 @@ const MAX_COLUMNS = 3;
 const MIN_SILENCE_INTERVALS = 1.5;
 
 const DEFECT_TEXTS: Readonly<Record<Defect, string>> = {
+  'no-leader': 'no leader',
+  'several-leaders': 'several leaders',
   'duplicate-connection': 'has one connection too many',
   'open-socket': 'leaves the socket open',
   'growing-timers': 'has leaked timers',

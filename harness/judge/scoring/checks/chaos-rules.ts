@@ -1,11 +1,12 @@
 /** States the rules of a chaos search as expectations, and checks them in a trial. */
-import type {
-  Candidate,
-  ChaosBounds,
-  ChaosRule,
-  ConnectionEndName,
-  Expectation,
-  Scenario,
+import {
+  type Candidate,
+  type ChaosBounds,
+  type ChaosRule,
+  type ConnectionEndName,
+  type Expectation,
+  isChaosRule,
+  type Scenario,
 } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
@@ -50,6 +51,12 @@ export function listChaosExpectations(
     rule: { name, bounds },
     path: ['chaos'],
   }));
+}
+
+/** Returns one of the chaos rules of a configuration, all of which have the same bounds. */
+export function findChaosRule(expectations: readonly Expectation[], label: string): ChaosRule | undefined {
+  const rules = expectations.filter(({ configuration }) => configuration === label).map(({ rule }) => rule);
+  return rules.find((rule) => isChaosRule(rule));
 }
 
 /**

@@ -9,9 +9,11 @@ import {
   type Expectation,
   isChaosRule,
   isConnectionRule,
+  isLeadershipRule,
   type Link,
   type Ms,
   type Scenario,
+  type TrialRule,
   type WithSourceLocation,
 } from '../../../base/model.ts';
 import type { CheckResult, ExpectationViolation } from '../../../base/result/checks.ts';
@@ -27,9 +29,11 @@ import { getNodeRole } from '../../../catalogue/systems/connection/define.ts';
 import { intersectSpans, type OpinionTimeline, type TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { judgeConnectionRule } from '../connection-rules/index.ts';
+import { judgeLeadershipRule } from '../leadership/rules.ts';
 import type { ObserverPeerPair } from '../pairs.ts';
 import { type DescribedViolation, describeConnectionViolation } from '../real-systems/drops.ts';
 import { getPhaseSpans } from '../truth.ts';
+import type { ChaosOutcome } from './chaos-pairs.ts';
 import { judgeChaosRule } from './chaos-rules.ts';
 import { nameExpectation } from './names.ts';
 import { checkLevelSchema } from './thresholds.ts';
@@ -141,9 +145,7 @@ export function judgeExpectation(
   const { rule, until } = expectation;
   if (trial.end.end < until && !isConnectionRule(rule)) return undefined;
   if (rule) {
-    const outcome = isChaosRule(rule)
-      ? judgeChaosRule(rule, trial, pairs, opinions, end)
-      : judgeConnectionRule(rule, trial, end);
+    const outcome = judgeRule(rule, trial, pairs, opinions, end);
     return outcome && { trial: getTrialNumber(trial.plan), ...outcome };
   }
   // An end judges the nodes of the other role.
@@ -155,6 +157,17 @@ export function judgeExpectation(
     ...(described?.cause && { cause: described.cause }),
     ...(described?.symptom && { symptom: described.symptom }),
   };
+}
+
+function judgeRule(
+  rule: TrialRule,
+  trial: RecordedTrial,
+  pairs: readonly ObserverPeerPair[],
+  opinions: readonly OpinionTimeline[],
+  end: ConnectionEndName | undefined,
+): ChaosOutcome | undefined {
+  if (isChaosRule(rule)) return judgeChaosRule(rule, trial, pairs, opinions, end);
+  return isLeadershipRule(rule) ? judgeLeadershipRule(rule, trial) : judgeConnectionRule(rule, trial, end);
 }
 
 const emptyExpectationTotals = () => ({

@@ -27,6 +27,11 @@ export const explainIfNotRealSystem: MetricPrecondition = ({ candidate }) =>
     ? undefined
     : `this metric needs a real system; run with --system, or ${MOVE_HINT} has one`;
 
+export const explainIfNotCluster: MetricPrecondition = ({ candidate }) =>
+  candidate.pattern?.kind === 'cluster'
+    ? undefined
+    : `this metric needs a cluster; run one with --system, or ${MOVE_HINT} has one`;
+
 export const explainIfNoClientWrites: MetricPrecondition = (subject) =>
   explainIfNotRealSystem(subject) ??
   (subject.hasWrites === false

@@ -5,11 +5,9 @@ import {
   type ConnectionEndName,
   type ConnectionRule,
   type Expectation,
-  isConnectionRule,
   type NodeId,
   type Scenario,
 } from '../../../base/model.ts';
-import type { CheckResult, HeldRule } from '../../../base/result/checks.ts';
 import { getNodeRole } from '../../../catalogue/systems/connection/define.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { ChaosOutcome } from '../checks/chaos-pairs.ts';
@@ -94,17 +92,4 @@ export function judgeConnectionRule(
   const judged = history.nodes.filter((node) => getNodeRole(node) === (end ?? getNodeRole(node)));
   const outcome = RULES[name].judge(history, judged);
   return outcome?.symptom && !judged.includes(outcome.symptom.node) ? undefined : outcome;
-}
-
-/**
- * Keeps a rule among the checks only if it was violated, so that the checks that a scenario states stand out.
- * `clean-shutdown` also stays if it held, because it is the purpose of a scenario that exercises it.
- */
-export function separateHeldRules(all: readonly CheckResult[]): { checks: CheckResult[]; held: HeldRule[] } {
-  const isShown = ({ rule, verdict }: CheckResult): boolean =>
-    !isConnectionRule(rule) || verdict === 'fail' || (rule.name === 'clean-shutdown' && verdict === 'pass');
-  const held = all.flatMap(({ rule, row, verdict }) =>
-    isConnectionRule(rule) && verdict === 'pass' ? [{ name: rule.name, row, trials: rule.exercised }] : [],
-  );
-  return { checks: all.filter(isShown), held };
 }

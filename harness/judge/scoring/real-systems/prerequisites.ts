@@ -1,5 +1,5 @@
 /** Finds the results in the suite `connection` that follow from the failure of a more basic scenario. */
-import { isConnectionRule } from '../../../base/model.ts';
+import { isInvariant } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ScenarioResult } from '../../../base/result.ts';
 
@@ -120,6 +120,6 @@ function listSiblingsNamed(
  */
 function listViolations({ checks, file }: ScenarioResult): CheckResult[] {
   return checks.filter(
-    ({ verdict, where, rule }) => verdict === 'fail' && !isConnectionRule(rule) && where.startsWith(file),
+    ({ verdict, where, rule }) => verdict === 'fail' && !isInvariant(rule) && where.startsWith(file),
   );
 }

@@ -79,7 +79,7 @@ export function shouldObserverDetectCrash(
   const roles = findRoles(trial);
   if (!isMonitoredCrash(trial, peer, life)) return false;
   if (!roles) return true;
-  const isLeader = holderAt(roles.leaders, life.until) === peer;
+  const isLeader = wasLeaderAt(trial, roles, peer, life.until);
   if (isLeader && !wasHandedOver(trial, peer, life)) return true;
   return (
     (findFirstDetectingNode(trial, peer, life) ?? findResponsibleController(trial, roles, peer, life)) ===
@@ -124,7 +124,7 @@ export function countMonitoringPairs({
 function isMonitoredCrash(trial: RecordedTrial, node: NodeId, life: NodeIncarnation): boolean {
   const roles = findRoles(trial);
   if (roles?.controllers.length === 0)
-    return holderAt(roles.leaders, life.until) === node && !wasHandedOver(trial, node, life);
+    return wasLeaderAt(trial, roles, node, life.until) && !wasHandedOver(trial, node, life);
   if (wasHandedOver(trial, node, life)) return findFirstDetectingNode(trial, node, life) !== undefined;
   // A crashed controller can be replaced by another node, but a crashed server cannot be replaced by a
   // client.
@@ -196,6 +196,14 @@ function findRoleSpans({ leaders, controllers }: Roles, link: Link): TimeSpan[] 
     ...controllers.filter(({ node }) => node === link.to),
   ];
   return mergeSpans(terms.map(({ from, until }) => ({ from, until })));
+}
+
+/** A leader that has logged its step-down is a follower, even before the next leader is known. */
+function wasLeaderAt(trial: RecordedTrial, { leaders }: Roles, node: NodeId, at: Ms): boolean {
+  if (holderAt(leaders, at) !== node) return false;
+  if (!asClusterSystem(trial.plan.pattern)?.roles.includes('leader')) return true;
+  const latest = trial.product?.leadership?.events.findLast((event) => event.node === node && event.at <= at);
+  return latest?.kind !== 'stepped-down';
 }
 
 function holderAt(terms: readonly Term[], at: Ms): NodeId | undefined {

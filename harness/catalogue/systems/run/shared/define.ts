@@ -136,6 +136,11 @@ export interface RealSystemDefinition<Setting extends string = string> {
    */
   readonly leads?: readonly RegExp[];
   /**
+   * Patterns for the log lines with which the node that wrote them gives up leadership. With them, flatline
+   * can tell when several nodes lead at once. Needs `leads`.
+   */
+  readonly stepsDown?: readonly RegExp[];
+  /**
    * Patterns like `leads` for the node that monitors all others, if that role can move and is separate from
    * the leader.
    */

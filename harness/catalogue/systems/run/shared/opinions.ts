@@ -131,6 +131,11 @@ export class LogOpinionTracker {
     return this.#findRoleHolder(this.#run.leads, observer, line);
   }
 
+  /** Whether the line says that the node that wrote it no longer leads. */
+  isStepDown(line: string): boolean {
+    return (this.#run.stepsDown ?? []).some((pattern) => line.search(pattern) !== -1);
+  }
+
   /**
    * Returns the number of the node that monitors all others, such as Kafka's active controller, if the line
    * announces it.

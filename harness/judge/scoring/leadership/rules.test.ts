@@ -1,0 +1,190 @@
+import { describe, expect, test } from 'vitest';
+import { getCrashedNode } from '../../../base/effects.ts';
+import type { FaultEvent, LeadershipRule, LinkImpairment, Ms, NodeId } from '../../../base/model.ts';
+import type { CheckResult } from '../../../base/result/checks.ts';
+import { buildTestClusterSystem } from '../../../dev/testing/literal-patterns.ts';
+import {
+  buildLiteralTrial,
+  buildTestFaultEvent,
+  buildTestNodeHistory,
+  buildTestNodeLife,
+} from '../../../dev/testing/literal-trials.ts';
+import type { LeadershipEvent, LeadershipLog, NodeHistory, RecordedTrial } from '../../../trace/trace.ts';
+import type { Evidence } from '../aggregation/evidence.ts';
+import { shouldObserverDetectCrash } from '../real-systems/watchers.ts';
+import { collectLeadershipEvidence } from './evidence.ts';
+import { warnOfShortFaults } from './gaps.ts';
+import { judgeLeadershipRule } from './rules.ts';
+
+// The warm-up ends at 1000 ms, and the trial at 3000 ms.
+const WITHIN_MS = 400;
+const NODES = ['n1', 'n2', 'n3'];
+
+function announce(node: NodeId, at: Ms, leader: NodeId = node): LeadershipEvent {
+  return { kind: 'announced', node, at, leader };
+}
+
+function stepDown(node: NodeId, at: Ms): LeadershipEvent {
+  return { kind: 'stepped-down', node, at };
+}
+
+function crash(node: NodeId, from: Ms, until: Ms): FaultEvent {
+  return buildTestFaultEvent({ kind: 'down', node }, from, until);
+}
+
+/** Impairs all links of a node, in both directions. */
+function impair(node: NodeId, from: Ms, until: Ms, impairment: LinkImpairment = { cut: 'drop' }): FaultEvent {
+  const links = NODES.filter((other) => other !== node).flatMap((other) => [
+    { from: node, to: other },
+    { from: other, to: node },
+  ]);
+  return buildTestFaultEvent({ kind: 'impairment', links, impairment }, from, until);
+}
+
+function buildHistory(node: NodeId, faults: readonly FaultEvent[]): NodeHistory {
+  const crashes = faults.filter(({ effect }) => getCrashedNode(effect) === node);
+  const lives = [0, ...crashes.map(({ until }) => until)].map((from, i) =>
+    buildTestNodeLife(from, crashes[i]?.from ?? 3000, { crashed: i < crashes.length, incarnation: i }),
+  );
+  return buildTestNodeHistory(node, { lives });
+}
+
+function buildTrial(
+  stepDowns: LeadershipLog['stepDowns'],
+  faultEvents: readonly FaultEvent[],
+  events: readonly LeadershipEvent[],
+): RecordedTrial {
+  const pattern = buildTestClusterSystem({ roles: ['leader'] });
+  return buildLiteralTrial(
+    { faultEvents, pattern, links: [], nodes: NODES.map((id) => ({ id, offset: 0 })) },
+    {
+      nodes: NODES.map((node) => buildHistory(node, faultEvents)),
+      product: { blind: [], leaders: [{ node: 'n1', at: 0 }], leadership: { stepDowns, events } },
+    },
+  );
+}
+
+function judge(name: LeadershipRule['name'], trial: RecordedTrial): string {
+  const outcome = judgeLeadershipRule({ name, within: WITHIN_MS }, trial);
+  if (!outcome) return 'not exercised';
+  return outcome.violation === undefined ? 'held' : 'violated';
+}
+
+describe.for(['logged', 'unknown'] as const)('leader-elected, with step-downs %s', (stepDowns) => {
+  function judgeAfterN1(faults: readonly FaultEvent[], ...events: LeadershipEvent[]): string {
+    return judge('leader-elected', buildTrial(stepDowns, faults, [announce('n1', 0), ...events]));
+  }
+
+  test('an election exactly at the limit is in time', () => {
+    expect(judgeAfterN1([crash('n1', 1000, 2000)], announce('n2', 1400))).toBe('held');
+    expect(judgeAfterN1([crash('n1', 1000, 2000)], announce('n2', 1401))).toBe('violated');
+  });
+
+  test('a leader that is cut off does not count, and one that a peer names does', () => {
+    expect(judgeAfterN1([impair('n1', 1000, 2000)])).toBe('violated');
+    expect(judgeAfterN1([impair('n1', 1000, 2000)], announce('n3', 1200, 'n2'))).toBe('held');
+  });
+
+  test('a minority owes no leader', () => {
+    expect(judgeAfterN1([crash('n1', 1000, 3000), crash('n2', 1100, 3000)])).toBe('held');
+  });
+
+  test('loss in the majority excuses it, and a short delay does not', () => {
+    const lost = crash('n1', 1000, 3000);
+    expect(judgeAfterN1([lost, impair('n2', 0, 3000, { loss: 0.5 })])).toBe('not exercised');
+    expect(judgeAfterN1([lost, impair('n2', 0, 3000, { delay: 10 })])).toBe('violated');
+  });
+
+  test('after a partition, the limit starts when TCP has had as long again to retransmit', () => {
+    const faults = [crash('n1', 1000, 3000), impair('n2', 1000, 1500)];
+    expect(judgeAfterN1(faults, announce('n2', 2400))).toBe('held');
+    expect(judgeAfterN1(faults, announce('n2', 2401))).toBe('violated');
+  });
+
+  test('a replaced leader does not lead again by restarting', () => {
+    const faults = [crash('n1', 1000, 1500), crash('n2', 2000, 3000)];
+    expect(judgeAfterN1(faults, announce('n2', 1200))).toBe('violated');
+  });
+
+  test('only without logged step-downs may a leader carry on after a restart', () => {
+    expect(judgeAfterN1([crash('n1', 1000, 1100)])).toBe(stepDowns === 'logged' ? 'violated' : 'held');
+  });
+
+  test('a cluster that never announces a leader fails', () => {
+    expect(judge('leader-elected', buildTrial(stepDowns, [], []))).toBe('violated');
+  });
+});
+
+describe('an earlier leader whose step-down cannot be seen', () => {
+  test('may remain if its successor was elected during a fault', () => {
+    const faults = [impair('n1', 1000, 1300), crash('n2', 2000, 3000)];
+    const trial = buildTrial('unknown', faults, [announce('n1', 0), announce('n2', 1200)]);
+    expect(judge('leader-elected', trial)).toBe('held');
+    expect(judge('single-leader', trial)).toBe('not exercised');
+    expect(collectLeadershipEvidence(trial)!.longestOverlap).toBeUndefined();
+  });
+
+  test('is replaced by a successor that is announced without a fault', () => {
+    const trial = buildTrial('unknown', [crash('n2', 2000, 3000)], [announce('n1', 0), announce('n2', 0)]);
+    expect(judge('leader-elected', trial)).toBe('violated');
+  });
+});
+
+describe('single-leader', () => {
+  function buildSplit(...later: LeadershipEvent[]): RecordedTrial {
+    return buildTrial(
+      'logged',
+      [impair('n1', 1000, 1600)],
+      [announce('n1', 0), announce('n2', 1200), ...later],
+    );
+  }
+
+  test('a stale leader must step down within the limit after the backoff, and is measured', () => {
+    expect(judge('single-leader', buildSplit(stepDown('n1', 2600)))).toBe('held');
+    expect(judge('single-leader', buildSplit(stepDown('n1', 2601)))).toBe('violated');
+    expect(collectLeadershipEvidence(buildSplit(stepDown('n1', 2600)))!.longestOverlap).toBe(1400);
+  });
+
+  test('naming another leader is a step-down', () => {
+    expect(judge('single-leader', buildSplit(announce('n1', 1700, 'n2')))).toBe('held');
+  });
+
+  test('a crash ends a term, and a repeated announcement is no overlap', () => {
+    const events = [announce('n1', 0), announce('n2', 1200), announce('n2', 1300)];
+    const trial = buildTrial('logged', [crash('n1', 1000, 1500)], events);
+    expect(collectLeadershipEvidence(trial)!.longestOverlap).toBe(0);
+  });
+});
+
+test('a failed election that the end of its fault cuts short is a warning from a quarter of the limit', () => {
+  const check = {
+    row: 'mine',
+    verdict: 'pass',
+    rule: { name: 'leader-elected', within: WITHIN_MS },
+  } as CheckResult;
+  const countWarnings = (length: Ms, ...events: LeadershipEvent[]): number => {
+    const trial = buildTrial('unknown', [crash('n1', 1000, 1000 + length)], [announce('n1', 0), ...events]);
+    const evidence = { cluster: { leadership: collectLeadershipEvidence(trial) } } as Evidence;
+    return warnOfShortFaults([check], new Map([['mine', evidence]])).length;
+  };
+  expect([countWarnings(99), countWarnings(100), countWarnings(300, announce('n2', 1200))]).toEqual([
+    0, 1, 0,
+  ]);
+});
+
+test('a trace from before the rules exercises neither', () => {
+  const trial = { ...buildTrial('logged', [], []), product: { blind: [], leaders: [] } };
+  expect([judge('leader-elected', trial), judge('single-leader', trial)]).toEqual([
+    'not exercised',
+    'not exercised',
+  ]);
+});
+
+test('followers need not detect the crash of a leader that had stepped down', () => {
+  const mustDetect = (...events: LeadershipEvent[]): boolean => {
+    const trial = buildTrial('logged', [crash('n1', 1500, 2500)], [announce('n1', 0), ...events]);
+    return shouldObserverDetectCrash(trial, { from: 'n1', to: 'n2' }, trial.nodes[0]!.lives[0]!);
+  };
+  expect(mustDetect()).toBe(true);
+  expect(mustDetect(stepDown('n1', 1400))).toBe(false);
+});

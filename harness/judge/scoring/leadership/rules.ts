@@ -1,0 +1,95 @@
+/** The rules that hold in every scenario for a cluster that declares `leads`. */
+import type { LeadershipRule, Ms, NodeId } from '../../../base/model.ts';
+import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
+import { formatList } from '../../../base/util/text.ts';
+import { intersectSpans, mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
+import type { LeadershipLog, RecordedTrial } from '../../../trace/trace.ts';
+import { type ChaosOutcome, formatChaosTime } from '../checks/chaos-pairs.ts';
+import { findMajoritySpans, type MajoritySpan } from './majority.ts';
+import {
+  findOverlaps,
+  findOwnTerms,
+  findPossibleTerms,
+  type LeaderTerm,
+  listAnnouncedLeaders,
+} from './terms.ts';
+
+/** Returns undefined if the trial did not exercise the rule. */
+export function judgeLeadershipRule(
+  { name, within }: LeadershipRule,
+  trial: RecordedTrial,
+): ChaosOutcome | undefined {
+  const log = trial.product?.leadership;
+  if (!log || trial.end.how !== 'complete') return undefined;
+  return name === 'leader-elected'
+    ? judgeElection(trial, log, within)
+    : judgeSingleLeader(trial, log, within);
+}
+
+/** Returns the parts of a majority's span in which none of its nodes can have led. */
+export function findLeaderlessSpans(majority: MajoritySpan, terms: readonly LeaderTerm[]): TimeSpan[] {
+  return subtractSpans([majority], mergeSpans(terms.filter(({ node }) => majority.nodes.includes(node))));
+}
+
+function judgeElection(trial: RecordedTrial, log: LeadershipLog, within: Ms): ChaosOutcome | undefined {
+  const terms = findPossibleTerms(trial, log, within);
+  let isExercised = false;
+  for (const majority of findMajoritySpans(trial)) {
+    const gaps = findLeaderlessSpans(majority, terms);
+    const gap = gaps.find(({ from, until }) => until - from > within);
+    if (gap) return describeMissingLeader(trial, log, { ...gap, nodes: majority.nodes }, within);
+    const hasElected = gaps.some(({ until }) => until < majority.until);
+    isExercised ||= hasElected || majority.until - majority.from > within;
+  }
+  return isExercised ? { violation: undefined } : undefined;
+}
+
+function describeMissingLeader(
+  trial: RecordedTrial,
+  log: LeadershipLog,
+  { from, until, nodes }: MajoritySpan,
+  within: Ms,
+): ChaosOutcome {
+  const announced = listAnnouncedLeaders(log.events, from);
+  const latest = announced.at(-1);
+  const rivals = announced.filter((node) => node !== latest && nodes.includes(node));
+  const length = formatDurationAbbreviated(until - from);
+  const isLost = latest !== undefined && !nodes.includes(latest);
+  const period = `for ${length} ${isLost ? `after losing the leader ${latest}` : 'while connected'}`;
+  let description = `${formatList(nodes)} elected no leader ${period}, from ${formatTime(trial, from)}`;
+  if (log.events.every(({ kind }) => kind !== 'announced'))
+    description += ': no log line matched a `leads` pattern';
+  else if (log.stepDowns === 'unknown' && rivals.length > 0)
+    description = `several nodes lead at once, or none: ${formatList([...rivals, latest!])} each announced leadership, and none took over ${period} (\`stepsDown\` tells which)`;
+  const node = nodes[0]!;
+  const peer = isLost ? latest : nodes.at(-1)!;
+  return {
+    violation: description,
+    symptom: { kind: 'defect', defect: 'no-leader', description, node, peer, since: from, at: from + within },
+  };
+}
+
+/** Several leaders are a violation only while no fault is active, because Raft permits a stale leader. */
+function judgeSingleLeader(trial: RecordedTrial, log: LeadershipLog, within: Ms): ChaosOutcome | undefined {
+  if (log.stepDowns === 'unknown') return undefined;
+  const isLong = ({ from, until }: TimeSpan): boolean => until - from > within;
+  const calm = findMajoritySpans(trial).filter(({ nodes }) => nodes.length === trial.plan.nodes.length);
+  if (!calm.some(isLong)) return undefined;
+  const terms = findOwnTerms(trial, log);
+  const overlap = intersectSpans(findOverlaps(terms), calm).find(isLong);
+  if (!overlap) return { violation: undefined };
+
+  const at = overlap.from + within;
+  const leaders = terms.filter(({ from, until }) => from <= at && at < until).map(({ node }) => node);
+  const length = formatDurationAbbreviated(overlap.until - overlap.from);
+  const description = `${formatList(leaders)} led at once for ${length} without a fault, from ${formatTime(trial, overlap.from)}`;
+  const [node, peer] = leaders as [NodeId, NodeId];
+  return {
+    violation: description,
+    symptom: { kind: 'defect', defect: 'several-leaders', description, node, peer, since: overlap.from, at },
+  };
+}
+
+function formatTime(trial: RecordedTrial, time: Ms): string {
+  return time < trial.plan.scenario.warmup ? 'the warm-up' : formatChaosTime(trial, time);
+}
