@@ -32,6 +32,7 @@ import { judgeConnectionRule } from '../connection-rules/index.ts';
 import { judgeLeadershipRule } from '../leadership/rules.ts';
 import type { ObserverPeerPair } from '../pairs.ts';
 import { type DescribedViolation, describeConnectionViolation } from '../real-systems/drops.ts';
+import { isRecoveryUnproven } from '../real-systems/logged-trust.ts';
 import { getPhaseSpans } from '../truth.ts';
 import type { ChaosOutcome } from './chaos-pairs.ts';
 import { judgeChaosRule } from './chaos-rules.ts';
@@ -127,6 +128,8 @@ export interface ExpectationOutcome extends Pick<ExpectationViolation, 'cause'> 
   readonly violation: string | undefined;
   /** Absent if the expectation was met, or if no single observer violated it. */
   readonly symptom?: Symptom;
+  /** Set if the trial did not violate the expectation, but is no evidence for it either. */
+  readonly gap?: 'no-logged-trust';
 }
 
 /**
@@ -151,6 +154,8 @@ export function judgeExpectation(
   // An end judges the nodes of the other role.
   const nodes = expectation.nodes.filter((node) => getNodeRole(node) !== end);
   const described = describeViolation({ ...expectation, nodes }, trial, pairs, opinions);
+  if (!described && isRecoveryUnproven(expectation, trial))
+    return { trial: getTrialNumber(trial.plan), violation: undefined, gap: 'no-logged-trust' };
   return {
     trial: getTrialNumber(trial.plan),
     violation: described?.description,
@@ -173,6 +178,7 @@ function judgeRule(
 const emptyExpectationTotals = () => ({
   relevant: 0,
   kept: 0,
+  unproven: 0,
   first: undefined as (ExpectationOutcome & { readonly violation: string }) | undefined,
 });
 
@@ -187,7 +193,11 @@ export class ExpectationTally extends CompositeTally<ReturnType<typeof emptyExpe
 
   add(judged: ExpectationOutcome | undefined): void {
     if (!judged) return;
-    const { violation } = judged;
+    const { violation, gap } = judged;
+    if (gap) {
+      this.all.unproven++;
+      return;
+    }
     this.all.relevant++;
     if (violation === undefined) this.all.kept++;
     else this.all.first ??= { ...judged, violation };
@@ -195,7 +205,7 @@ export class ExpectationTally extends CompositeTally<ReturnType<typeof emptyExpe
 
   check(row: string): CheckResult {
     const { text, where, level, phase, opinion, rule } = this.#expectation;
-    const { kept, relevant, first } = this.all;
+    const { kept, relevant, unproven, first } = this.all;
     const count = `held in ${kept} of ${relevant} trials${rule ? ' that exercised it' : ''}`;
     const head = {
       condition: text,
@@ -209,6 +219,10 @@ export class ExpectationTally extends CompositeTally<ReturnType<typeof emptyExpe
     };
     if (relevant === 0 && rule)
       return { ...head, verdict: 'inconclusive', why: 'no trial exercised this rule' };
+    if (relevant === 0 && unproven > 0) {
+      const why = 'no log line matched a `trust` pattern, so the nodes may never have heard each other';
+      return { ...head, verdict: 'inconclusive', why };
+    }
     if (relevant === 0)
       return { ...head, verdict: 'inconclusive', why: 'every trial ended before this phase was over' };
     if (!first) return { ...head, verdict: 'pass', why: count };

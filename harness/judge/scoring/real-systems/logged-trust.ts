@@ -1,5 +1,6 @@
 /** Tells a cluster whose nodes trust each other from one that never formed, and therefore suspects nobody. */
-import { linkName } from '../../../base/model.ts';
+import { getCrashedNode, getPartitionedLinks } from '../../../base/effects.ts';
+import { type Expectation, linkName } from '../../../base/model.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import { asClusterSystem } from '../../../base/subject.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
@@ -29,4 +30,16 @@ export function lacksLoggedTrust({ plan, product, observations }: RecordedTrial)
     suspectedLinks.add(linkName(link));
   }
   return (product?.reported ?? []).every((link) => suspectedLinks.has(linkName(link)));
+}
+
+/**
+ * Whether an expectation demands trust after a crash or a partition, from a cluster whose log never showed
+ * trust. The absence of suspicions then proves no recovery.
+ */
+export function isRecoveryUnproven({ opinion, from }: Expectation, trial: RecordedTrial): boolean {
+  const followsOutage = trial.plan.faultEvents.some(
+    ({ effect, until }) =>
+      until <= from && (getCrashedNode(effect) !== undefined || getPartitionedLinks(effect).length > 0),
+  );
+  return opinion === 'trust' && followsOutage && lacksLoggedTrust(trial);
 }

@@ -76,6 +76,25 @@ test.each([
   if (bug) expect(found[0]!.message).toMatch(/^\d+ datagrams .* UDP port 7001 of n1$/);
 });
 
+test('`trusted` after a partition is inconclusive in a cluster that never formed', async () => {
+  const { checks, warnings } = await simulate({
+    system: ['', 'wrong-port'].map((bug) => writeClusterDefinition({ transport: 'udp', bug })),
+    scenario: {
+      ...TIMING,
+      truth: { partitioned: 'suspect' },
+      phases: [
+        { name: 'cut', for: '2s', faults: [{ fault: 'partition', from: 'n1', to: 'all' }] },
+        { name: 'healed', for: '2s', expect: [{ trusted: { nodes: 'n1', within: '1s' } }] },
+      ],
+    },
+  });
+  expect(checks.map(({ row, verdict }) => [row, verdict])).toEqual([
+    ['healthy', 'pass'],
+    ['wrong-port', 'inconclusive'],
+  ]);
+  expect(warnings.map(({ id }) => id)).toContain('stray-datagrams');
+});
+
 test('a suspicion counts even if the node takes it back at the same instant', async () => {
   const { programs } = await simulate({
     system: writeClusterDefinition({ transport: 'udp' }),
