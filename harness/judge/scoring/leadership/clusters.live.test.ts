@@ -62,8 +62,6 @@ test('without `stepsDown`, broken clusters fail, and the result says what was no
   const result = await runCluster({
     system: ['', 'no-reelection', 'all-lead'].map((bug) => writeElectingClusterDefinition(bug, 'unknown')),
     scenario: { ...ISOLATION, thresholds: { 'leader_overlap{detector:healthy}': '< 100ms' } },
-    // A known failure is not replayed for its timeline, which saves time.
-    knownFailures: ['leader-elected'],
   });
   const scenario = result.scenarios[0]!;
   expect(listFailures(scenario)).toEqual([
@@ -71,6 +69,7 @@ test('without `stepsDown`, broken clusters fail, and the result says what was no
     'no-reelection: leader-elected',
     'all-lead: leader-elected',
   ]);
+  expect(result.findings[0]!.kind).toBe('failed check');
   expect(scenario.checks[0]!.undecidable).toBe(true);
   expect(scenario.uncheckedRules).toContainEqual(
     expect.objectContaining({ name: 'single-leader', row: 'healthy' }),
