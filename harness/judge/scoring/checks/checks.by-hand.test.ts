@@ -125,6 +125,7 @@ describe('checking', () => {
     ).toStrictEqual([
       {
         condition: 'detection_time{phase:calm} p(50) < 1s @90%',
+        name: 'detection_time@calm',
         kind: 'threshold',
         where: thresholds[0]!.where,
         level: 'warn',
@@ -241,6 +242,7 @@ test('a detector that threw fails its thresholds and all expectations', () => {
     {
       ...failed,
       condition: 'missed < 1',
+      name: 'missed',
       kind: 'threshold',
       where: 'crash.ts, thresholds.missed',
       level: 'fail',
@@ -249,6 +251,7 @@ test('a detector that threw fails its thresholds and all expectations', () => {
     {
       ...failed,
       condition: checks.expectations[0]!.text,
+      name: 'detection@calm',
       kind: 'expectation',
       where: 'crash.ts, phases[0].expect[0].suspected',
       level: 'warn',

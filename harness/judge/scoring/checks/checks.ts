@@ -26,7 +26,7 @@ import { perCandidateMetrics, requireMetric } from '../metrics.ts';
 import { attachVerdictIfCensored, failIfNoCrashDetected } from './censored.ts';
 import { judgeEndlessSuspicions } from './endless.ts';
 import { readExpectations } from './expectations.ts';
-import { nameThreshold } from './names.ts';
+import { nameExpectation, nameThreshold } from './names.ts';
 import { describeMissingEvidence } from './pattern-gaps.ts';
 import { type AllowedTagValues, readThresholds, type thresholdsSchema } from './thresholds.ts';
 import type { ThresholdSubject } from './unmeasured.ts';
@@ -332,13 +332,14 @@ export function failChecksOnDetectorError(
     ...thresholds
       .filter((threshold) => doesThresholdApplyToRow(threshold, row))
       .map((threshold) => ({ ...buildCheckIdentity(threshold, row), ...failed })),
-    ...expectations.map(({ text, where, level, phase }) => ({
-      condition: text,
+    ...expectations.map((expectation) => ({
+      condition: expectation.text,
+      name: nameExpectation(expectation),
       kind: 'expectation' as const,
-      where,
-      level,
+      where: expectation.where,
+      level: expectation.level,
       row: row.label,
-      phase,
+      phase: expectation.phase,
       ...failed,
     })),
   ];
