@@ -44,7 +44,11 @@ export function formatChaosHeadline(result: Result): string | undefined {
   const isSimulated = scenarios.every(({ cluster, virtualTime }) => cluster === 'simulated' || virtualTime);
   const trials = pluralize(sumBy(scenarios, countJudgedTrials), isSimulated ? 'simulated trial' : 'trial');
   const total = pluralize(checks.length, 'check');
-  if (countChecks('fail') > 0) return `${countChecks('fail')} of ${total} failed in ${trials}.`;
+  const failed = checks.filter(({ verdict, level }) => verdict === 'fail' && level !== 'warn').length;
+  if (failed > 0) return `${failed} of ${total} failed in ${trials}.`;
+  // A known failure has the level `warn` too.
+  if (countChecks('fail') > 0)
+    return `No check failed the run in ${trials}, but ${countChecks('fail')} of ${total} warned.`;
   if (countChecks('inconclusive') > 0)
     return `No rule was violated in ${trials}, but ${countChecks('inconclusive')} of ${total} stayed inconclusive.`;
   return `All rules held in ${trials}.`;

@@ -1,4 +1,5 @@
 /** Builds the sentences that describe the result of a heartbeat-interval sweep. */
+
 import type { Finding, IntervalSweepStep } from '../harness/base/result/findings.ts';
 import type { Result } from '../harness/base/result.ts';
 import { findMax } from '../harness/base/stats/arrays.ts';
@@ -19,6 +20,7 @@ import {
   formatObservedLinkTime,
   formatRateConfidenceInterval,
 } from './quantities.ts';
+import { formatTooBriefToRank, isTooBriefToRank } from './ranking.ts';
 import { formatAbbreviatedList } from './text.ts';
 
 export type IntervalSweepFinding = Extract<Finding, { readonly kind: 'interval frontier' }>;
@@ -110,6 +112,9 @@ function formatHeadline(step: IntervalSweepStep, { finding, groups }: Context): 
     : `with at most ${formatFalsePositiveBudget(budget)}`;
   const origin = groups[0]!.cluster;
   const name = findStepWinnerName(step, groups);
+  const stepGroup = groups[finding.steps.indexOf(step)]!;
+  if (step.verdict === 'within budget' && isTooBriefToRank(stepGroup))
+    return `${formatTooBriefToRank(stepGroup, where)} So far, ${name} is the fastest ${criterion} ${heartbeat} (${origin}).`;
   const best = step.observe === undefined ? 'Best' : 'Best so far';
   if (recommendedInterval !== undefined)
     return `${best}${where}: ${name} ${heartbeat}, the fastest under the traffic limit ${criterion} (${origin}).`;

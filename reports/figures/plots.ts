@@ -7,11 +7,11 @@ import type { Row } from '../../harness/base/result/row.ts';
 import type { PooledResult, ScenarioResult } from '../../harness/base/result.ts';
 import { splitLabelIntoNameAndParams } from '../../harness/judge/candidates/label.ts';
 import { SYSTEM_MODEL_PREFIX } from '../../harness/judge/candidates/lineups.ts';
-import { findWinningConfigurations } from '../../harness/judge/scoring/answer.ts';
 import { buildTraceReplayRow } from '../../harness/judge/scoring/row.ts';
 import { groupScenarios, type ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
 import { computeTraceParetoFronts, downsampleParetoFront } from '../../harness/judge/tuning/frontier.ts';
 import type { TraceCurves } from '../../harness/judge/tuning/result.ts';
+import { findBestConfigurations } from '../ranking.ts';
 import { appendConfigurationCount } from '../text.ts';
 import {
   type FigureMetric,
@@ -78,7 +78,7 @@ function buildGroupPlot(
     (configuration) => configuration.slowest !== null || configuration.unnoticed > 0,
   );
   if (configurations.length === 0) return [];
-  const winners = findWinningConfigurations(group);
+  const winners = findBestConfigurations(group);
   const titles = group.scenarios.map((scenario) => scenario.title).join();
   const pooledResult = pooled.find(
     (pool) => pool.cluster === group.cluster && pool.scenarios.join() === titles,

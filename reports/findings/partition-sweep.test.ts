@@ -70,7 +70,7 @@ const SLOW = buildRow('slow', [3000, 3100, 3200]);
 test('names the fastest configuration without false positives, and charts the medians', async () => {
   const run = buildRun(SLOW, HASTY, STEADY);
   expect(describeFindings(run)[0]).toMatchObject({
-    text: 'Best so far: steady, the fastest with no false positives (partition detection p50 1.20 s).',
+    text: 'Too little data to rank the configurations (1 link-minute). So far, steady is the fastest with no false positives (partition detection p50 1.20 s).',
     more: 'Of the faster ones, hasty had 2 false positives.',
   });
   const { points } = buildTradeoffData(groupScenarios(run.scenarios)[0]!, [1]);
@@ -83,7 +83,7 @@ test('names the fastest configuration without false positives, and charts the me
 test('a configuration that missed a partition is never the best', () => {
   const patchy = buildRow('patchy', [400, 500, -9000]);
   expect(describeFindings(buildRun(patchy, STEADY))[0]).toMatchObject({
-    text: expect.stringContaining('Best so far: steady'),
+    text: expect.stringContaining('So far, steady is the fastest'),
     more: 'Of the faster ones, patchy missed a partition.',
   });
   expect(describeFindings(buildRun(patchy, HASTY))[0]!.text).toMatch(/^Every configuration had/);
@@ -115,7 +115,7 @@ test('a boolean setting keeps its name', () => {
     detector: 'ws',
     traffic: {},
   }));
-  expect(describeFindings(buildRun(...rows))[0]!.text).toContain('Best so far: ws careful=true,');
+  expect(describeFindings(buildRun(...rows))[0]!.text).toContain('So far, ws careful=true is');
 });
 
 test('a chart does not recommend a system whose measured rate exceeds the budget', () => {

@@ -1,10 +1,12 @@
 /** Describes a sweep of connection systems whose detection times come from partitions. */
+
 import type { Ms } from '../../harness/base/model.ts';
 import type { Figures } from '../../harness/base/result/row.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { summarizePartitionDetection } from '../../harness/judge/scoring/real-systems/partition-sweep.ts';
 import type { ConfigurationSummary, ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
+import { formatProvisionalBest } from '../ranking.ts';
 import { formatAbbreviatedList } from '../text.ts';
 import type { FindingStatement } from './statement.ts';
 
@@ -63,8 +65,9 @@ export function describePartitionSweep(
   const others = faster.some(({ configuration }) => configuration.falsePositives === 0)
     ? ' or other flaws'
     : '';
+  const merit = `the fastest with no false positives${others} (${time})`;
   return {
-    text: `Best so far${where}: ${best.configuration.name}, the fastest with no false positives${others} (${time}).`,
+    text: formatProvisionalBest(group, where, best.configuration.name, merit),
     ...(flaws.length + caveat.length > 0 && { more: [...flaws, ...caveat].join(' ') }),
   };
 }

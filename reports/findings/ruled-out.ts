@@ -31,6 +31,12 @@ export function findIncompleteConfigurations({ configurations }: FindingGroup): 
   return configurations.filter(({ byScenario }) => byScenario.size < ran.size).map(({ label }) => label);
 }
 
+/** Whether no configuration has results in every scenario of its group. */
+export function ranInDifferentScenarios(group: FindingGroup): boolean {
+  const { length } = findIncompleteConfigurations(group);
+  return length > 0 && length === group.configurations.length;
+}
+
 /**
  * Separates the configurations that lack results for some scenario from those that suspected live peers.
  * Stored results use the reason `live peers suspected` for both.

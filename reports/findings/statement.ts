@@ -11,7 +11,8 @@ export interface FindingStatement {
   readonly more?: string;
   /** The command to run next. If present, `more` ends with a sentence that introduces it. */
   readonly command?: string;
-  readonly kind: Finding['kind'];
+  /** `check verdict` sums up the checks of a run, and has no stored finding. */
+  readonly kind: Finding['kind'] | 'check verdict';
   /** The group or scenario that `text` is about, if the run has several. */
   readonly about?: string | undefined;
   /**

@@ -4,6 +4,7 @@ import type { Finding } from '../../harness/base/result/findings.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { findEligibleConfigurations } from '../../harness/judge/scoring/answer.ts';
 import type { ConfigurationSummary, ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
+import { formatProvisionalBest } from '../ranking.ts';
 import { buildTuneSettingsCommand } from '../system-findings.ts';
 import { formatAbbreviatedList } from '../text.ts';
 import { describeLongerRun } from './longer-run.ts';
@@ -52,7 +53,7 @@ function describeBestSoFar(
   const faster = fastestFirst.filter(({ mean, falsePositives }) => mean! < best.mean! && falsePositives > 0);
   if (faster.length === 0) return undefined;
   const where = group.title === undefined ? '' : ` in ${group.title}`;
-  const answer = `${best.name}, the fastest with no false positives (p50 ${formatMeasuredSeconds(best.typical)})`;
+  const merit = `the fastest with no false positives (p50 ${formatMeasuredSeconds(best.typical)})`;
   const counts = faster.map(({ name, falsePositives }) => `${falsePositives} with ${name}`);
-  return `Best so far${where}: ${answer}. Faster configurations had false positives: ${formatAbbreviatedList(counts)}.`;
+  return `${formatProvisionalBest(group, where, best.name, merit)} Faster configurations had false positives: ${formatAbbreviatedList(counts)}.`;
 }

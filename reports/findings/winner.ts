@@ -9,6 +9,7 @@ import {
   type WinnerFinding,
 } from '../best.ts';
 import { formatNoWinnerEvidence, formatNoWinnerHeadline, type NoWinnerFinding } from '../no-winner.ts';
+import { formatTooBriefToRank, isTooBriefToRank, RANKING_REQUIREMENT } from '../ranking.ts';
 import { formatAbbreviatedList } from '../text.ts';
 import { describeRuledOut, findConfigurationName } from './ruled-out.ts';
 import type { FindingStatement } from './statement.ts';
@@ -23,15 +24,18 @@ export function describeWinner(finding: WinnerFinding, group: FindingGroup): Omi
   const { candidates, settings: configurationCount, ruledOut, typical, crashes } = finding;
   const nameOf = (label: string): string => findConfigurationName(group, label);
   const names = candidates.map(nameOf);
+  const where = finding.group === undefined ? '' : ` in ${finding.group}`;
   if (configurationCount === 1 && typical === 0 && crashes > 0) {
-    const where = finding.group === undefined ? '' : ` in ${finding.group}`;
     return {
       text: `${formatAbbreviatedList(names)} already suspected ${crashes === 1 ? 'the node' : 'most nodes'} that crashed${where}.`,
       more: 'This run therefore does not measure detection time. Leave more time between the last fault and the crash.',
     };
   }
-  const subject = names.length === 1 ? 'It' : names[0]!;
+  const isUnranked = configurationCount > 1 && isTooBriefToRank(group);
+  const subject = names.length === 1 && !isUnranked ? 'It' : names[0]!;
   const evidence = `${subject} ${formatWinnerEvidence(finding, group)}${describePartitionedCount(finding)}.`;
+  if (isUnranked)
+    return { text: formatTooBriefToRank(group, where), more: `${evidence} ${RANKING_REQUIREMENT}` };
   return {
     text: formatWinnerHeadline(
       finding,

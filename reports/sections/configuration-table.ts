@@ -6,11 +6,7 @@ import type { ScenarioResult } from '../../harness/base/result.ts';
 import { downsampleEvenly } from '../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
-import {
-  findHeadlineAnswer,
-  findUndecidedConfigurations,
-  findWinningConfigurations,
-} from '../../harness/judge/scoring/answer.ts';
+import { findHeadlineAnswer, findUndecidedConfigurations } from '../../harness/judge/scoring/answer.ts';
 import { exceedsBudget } from '../../harness/judge/scoring/choice.ts';
 import { chooseDetectionStatistic } from '../../harness/judge/scoring/detection-statistic.ts';
 import {
@@ -42,6 +38,7 @@ import {
   formatRateWithConfidenceInterval,
   formatRoundedNumber,
 } from '../quantities.ts';
+import { findBestConfigurations } from '../ranking.ts';
 import { formatMedianDetectionTime } from '../text.ts';
 import { formatDowntimes, getShownDowntimes } from '../write-downtime.ts';
 import { buildSystemOverheadTable } from './system-overhead.ts';
@@ -57,7 +54,7 @@ const KNOWN_TO_ALL_NOTE = '“Known to all nodes” is the p50 time until every 
  */
 export function buildConfigurationTables(group: ScenarioGroup, place = 'in the report'): TableBlock[] {
   const { title, scenarios } = group;
-  const winners = findWinningConfigurations(group);
+  const winners = findBestConfigurations(group);
   const shown = selectConfigurationsForTable(group);
   // An interrupted run may have ended before a configuration could detect any crash.
   const formatTime = (time: Ms | null, { crashes }: ConfigurationSummary): string =>
@@ -265,7 +262,7 @@ export function selectConfigurationsForTable(group: ScenarioGroup): readonly Con
     return placeModelsAfterSystems(configurations.toSorted(compareByFalsePositives));
   const shown = new Set(
     [
-      ...findWinningConfigurations(group),
+      ...findBestConfigurations(group),
       ...findUndecidedConfigurations(group),
       ...findClosestToBudget(group),
     ].slice(0, MAX_TABLE_ROWS / 2),

@@ -2,6 +2,7 @@
  * The table for a sweep of heartbeat intervals: one row per interval, with its fastest configuration within
  * budget.
  */
+
 import type { IntervalSweepStep } from '../../harness/base/result/findings.ts';
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
@@ -22,6 +23,7 @@ import {
   formatRateWithConfidenceInterval,
   formatRoundedNumber,
 } from '../quantities.ts';
+import { isTooBriefToRank } from '../ranking.ts';
 import { formatAbbreviatedList } from '../text.ts';
 
 type Best = NonNullable<IntervalSweepStep['best']>;
@@ -33,6 +35,9 @@ export function buildIntervalFrontierTable(
   const { steps, statistic, group, byThresholds } = finding;
   const formatBest = (format: (best: Best) => string) => (step: IntervalSweepStep) =>
     step.best ? format(step.best) : '–';
+  const featured = findHeadlineStep(finding);
+  const isUnranked = groups.some((other) => other.title === featured.group && isTooBriefToRank(other));
+  const winner = featured.verdict === 'within budget' && !isUnranked ? featured : undefined;
   return buildTable<IntervalSweepStep>(
     steps,
     [
@@ -64,8 +69,7 @@ export function buildIntervalFrontierTable(
     ],
     {
       title: `Detection time against overhead${group === undefined ? '' : ` in ${group}`}`,
-      markOf: (step) =>
-        step === findHeadlineStep(finding) && step.verdict === 'within budget' ? 'winner' : undefined,
+      markOf: (step) => (step === winner ? 'winner' : undefined),
       notes: [
         ...buildVerdictNotes(finding, groups),
         [

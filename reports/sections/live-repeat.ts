@@ -2,10 +2,10 @@
  * Tables that compare simulated scenarios with a live run of the same scenarios, with a row for each
  * configuration.
  */
+
 import type { LiveAgreement, LiveRepeatFigures } from '../../harness/base/result/findings.ts';
 import type { Result } from '../../harness/base/result.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
-import { findWinningConfigurations } from '../../harness/judge/scoring/answer.ts';
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
 import {
   buildTable,
@@ -20,6 +20,7 @@ import {
   formatFalsePositiveRate,
   formatRateConfidenceInterval,
 } from '../quantities.ts';
+import { findBestConfigurations } from '../ranking.ts';
 import {
   formatRepeatDetectionTime,
   formatRepeatLinkTime,
@@ -46,7 +47,7 @@ export function buildLiveRepeatTables(result: Result): TableBlock[] {
 
 function buildRepeatTable(finding: LiveRepeatFinding, { scenarios }: Result): TableBlock {
   const group = groupScenarios(scenarios).find(({ title }) => title === finding.group);
-  const winners = (group ? findWinningConfigurations(group) : []).map(({ label }) => label);
+  const winners = (group ? findBestConfigurations(group) : []).map(({ label }) => label);
   const findName = (label: string): string =>
     group?.configurations.find((configuration) => configuration.label === label)?.name ?? label;
   const quantity = finding.budget === undefined ? 'false positives' : 'false positives per link-hour';

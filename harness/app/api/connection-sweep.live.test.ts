@@ -42,8 +42,9 @@ test.concurrent('a sweep reports the detection time, overhead and trial length o
     reporters: ['junit', 'html'],
   });
   expect(result.passed).toBe(true);
-  expect(result.headline).toMatch(
-    /^Partition detection: p50 .* with heartbeat 1s and p50 .* with heartbeat 2s/,
+  expect(result.headline).toBe('heartbeat 1s and heartbeat 2s passed all checks.');
+  expect(readFileSync(join(result.folder!, 'report.html'), 'utf8')).toMatch(
+    /class="lead"><b>Partition detection: p50 .* with heartbeat 1s and p50 .* with heartbeat 2s/,
   );
 
   const { rows } = result.json.scenarios[0]!;

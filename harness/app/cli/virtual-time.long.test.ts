@@ -75,7 +75,7 @@ test('every report calls the run simulated, and has no CPU time or memory of the
 test('a sweep says that it was simulated, and its progress counts the length of each configuration', async () => {
   const { cli } = createProject();
   const { stdout, stderr } = await cli("run silent --system './heartbeat.mjs:timeout=1s|5s' --simulate");
-  expect(stdout).toMatch(/^Simulated run\. Partition detection: /);
+  expect(stdout).toMatch(/^Simulated run\. .* passed all checks\.\nPartition detection: /);
   expect(stderr).toMatch(/^simulated (\S+) of \1 including warm-up, 2 of 2 trials/m);
 });
 

@@ -3,67 +3,10 @@ import { describeFindings } from '../../../reports/findings.ts';
 import type { CheckResult } from '../../base/result/checks.ts';
 import type { Row } from '../../base/result/row.ts';
 import type { Result, ResultWarning } from '../../base/result.ts';
-import { poissonInterval } from '../../base/stats/intervals.ts';
-import {
-  replaceRowCrashes,
-  SAMPLE_RESULT_WITH_CHECKS,
-  SAMPLE_RUN_RESULT,
-} from '../../dev/testing/results.ts';
+import { SAMPLE_RESULT_WITH_CHECKS, SAMPLE_RUN_RESULT } from '../../dev/testing/results.ts';
+import { buildTimeoutRun as run, type ObservedConfiguration as Seen } from '../../dev/testing/timeout-run.ts';
 import { deriveFindings } from './findings.ts';
 import { groupScenarios } from './summary.ts';
-
-interface Seen {
-  /** The number of hours for which live peers were observed (default: 100). */
-  readonly hours?: number;
-  /**
-   * Detection times in ms, each of which stands for ten crashes. Null means that the crash went undetected,
-   * and a list gives the times of several observers.
-   */
-  readonly times?: readonly (number | null | readonly number[])[];
-  readonly falsePositives?: number;
-  /** Median detection times by phase. */
-  readonly phases?: readonly (number | null)[];
-  readonly accuracy?: number;
-  readonly error?: string;
-}
-
-/** A run of one scenario with a fixed timeout of 1 s, 2 s and so on. Each of its crashes has one observer. */
-function run(...settings: readonly Seen[]): Result {
-  const [scenario] = SAMPLE_RUN_RESULT.scenarios as [Result['scenarios'][0]];
-  const rows = settings.map(
-    ({ hours = 100, times = [], falsePositives = 0, phases = [], accuracy = 1, error }, i): Row => ({
-      ...replaceRowCrashes(
-        {
-          ...scenario.rows[0]!,
-          label: `fixed timeout=${i + 1}s`,
-          metrics: {
-            false_positives: { value: falsePositives },
-            false_positive_rate: rateOf(falsePositives, hours),
-            query_accuracy: { value: accuracy },
-            ...(error === undefined && { observed_time: { value: hours } }),
-          },
-          phases: phases.map((value, phase) => ({
-            phase: `phase ${phase}`,
-            metrics: { detection_time_p50: { value, n: 3 } },
-          })),
-        },
-        Array.from({ length: 10 }, () => times.map((time) => (Array.isArray(time) ? time : [time]))).flat(),
-      ),
-      ...(error !== undefined && { error }),
-    }),
-  );
-  const changed = {
-    ...SAMPLE_RUN_RESULT,
-    simulationSpeed: 1000,
-    scenarios: [{ ...scenario, invalid: [], rows }],
-  };
-  return { ...changed, findings: deriveFindings(changed) };
-}
-
-function rateOf(count: number, hours: number) {
-  const { low, high } = poissonInterval(count);
-  return { value: count / hours, low: low / hours, high: high / hours };
-}
 
 /** Adds a row for the model of each configuration, as in a run of real systems that have one. */
 function withModels(scenario: Result['scenarios'][0]): Result['scenarios'][0] {
@@ -249,11 +192,11 @@ test('a setting that fails a check in one project has not passed all of them', (
   expect(failed).toMatch(/^FAIL {2}crash › fixed 1s: detection_time.* fixed 2s passed all checks\.$/);
 });
 
-test('who passed all checks is named, first of all if the run does not say which setting is best', () => {
+test('who passed all checks is named first, also if the run says which setting is best', () => {
   const pass = { row: 'fixed timeout=2s', verdict: 'pass' } as const;
   expect(said(flawed({ checks: [pass] })).slice(0, 2)).toEqual([
-    expect.stringMatching(/^Best: fixed 1s, the fastest /),
     'fixed 2s passed all checks.',
+    expect.stringMatching(/^Best: fixed 1s, the fastest /),
   ]);
   const short = run({ times: [100], hours: 0.1 }, { times: [200], hours: 0.1 });
   const scenarios = short.scenarios.map((scenario) => ({
@@ -445,7 +388,7 @@ test('a sweep of a real system begins with the fastest configuration that had no
   const sweep = realSweep(8, 2, 0, 0);
   expect(sweep.findings.map(({ kind }) => kind)).toEqual(['too short to choose', 'known to all']);
   expect(describeFindings(sweep)[0]!.text).toBe(
-    'Best so far: fixed 3s, the fastest with no false positives (p50 1.50 s). Faster configurations had false positives: 8 with fixed 1s and 2 with fixed 2s.',
+    'Too little data to rank the configurations (3 link-minutes). So far, fixed 3s is the fastest with no false positives (p50 1.50 s). Faster configurations had false positives: 8 with fixed 1s and 2 with fixed 2s.',
   );
 });
 

@@ -1,4 +1,5 @@
 /** Converts the results of a run into the points of its trade-off charts. */
+
 import type { Ms } from '../../../harness/base/model.ts';
 import type { Figures } from '../../../harness/base/result/row.ts';
 import type { ScenarioResult } from '../../../harness/base/result.ts';
@@ -6,7 +7,6 @@ import { findMax, findMin } from '../../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { pluralize } from '../../../harness/base/util/text.ts';
 import { splitLabelIntoNameAndParams } from '../../../harness/judge/candidates/label.ts';
-import { findWinningConfigurations } from '../../../harness/judge/scoring/answer.ts';
 import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
 import { exceedsBudget } from '../../../harness/judge/scoring/choice.ts';
 import {
@@ -40,6 +40,7 @@ import {
   formatObservedLinkTime,
   formatRateConfidenceInterval,
 } from '../../quantities.ts';
+import { findBestConfigurations, isTooBriefToRank } from '../../ranking.ts';
 import type { HeartbeatIntervalPoint } from './frontier.ts';
 import type { FalsePositiveBudgetView, TradeoffData, TradeoffPoint } from './model.ts';
 
@@ -229,13 +230,13 @@ function buildBudgetView(group: ScenarioGroup, budget: number): FalsePositiveBud
   const fastest = findFastestWithinBudget(group, budget);
   const { verdict, setting: configuration } = fastest;
   // With the run's own budget, the chart must show the same winners as the headline.
-  const winners = budget === resolveFalsePositiveBudget(group) ? findWinningConfigurations(group) : [];
+  const winners = budget === resolveFalsePositiveBudget(group) ? findBestConfigurations(group) : [];
   const isCandidate =
     configuration !== undefined &&
     verdict !== 'over budget' &&
     !isSystemMeasuredOverBudget(group, configuration, budget);
   const chosen = winners.length > 0 ? winners.slice(0, MAX_RINGS) : isCandidate ? [configuration] : [];
-  const isUndecided = isRunTooShortToChoose(fastest);
+  const isUndecided = isRunTooShortToChoose(fastest) || isTooBriefToRank(group);
   const statistic = chooseSharedDetectionStatistic(group);
   const choices = chosen.map((choice, index) => {
     const time = `${statistic} ${formatMeasuredSeconds(getDetectionTimeStatistic(choice, statistic))}`;

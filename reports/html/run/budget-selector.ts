@@ -17,7 +17,9 @@ import {
   hasDetectionTimes,
   isSystemMeasuredOverBudget,
 } from '../../charts/tradeoff/data.ts';
+import { ranInDifferentScenarios } from '../../findings/ruled-out.ts';
 import { formatFalsePositiveRate, formatRoundedNumber } from '../../quantities.ts';
+import { formatTooBriefToRank, isTooBriefToRank } from '../../ranking.ts';
 import { type Html, html } from '../markup.ts';
 import {
   budgetRadioId,
@@ -60,6 +62,7 @@ export function renderBudgetStatement(group: ScenarioGroup): Html {
 function renderBudgetChoice(group: ScenarioGroup, budget: number): Html {
   const fastest = findFastestWithinBudget(group, budget);
   const { verdict, setting: configuration, rivals } = fastest;
+  if (ranInDifferentScenarios(group)) return html`Not ranked: the configurations ran in different scenarios.`;
   if (!configuration) return html`<b class="bad">Every configuration is ruled out.</b>`;
   const { name, perHour } = configuration;
   if (verdict === 'over budget') {
@@ -79,6 +82,7 @@ function renderBudgetChoice(group: ScenarioGroup, budget: number): Html {
       : 'may be within budget';
     return html`<b>This run is too short to decide:</b> ${name} ${reason}.`;
   }
+  if (isTooBriefToRank(group)) return html`<b>${formatTooBriefToRank(group, '')}</b>`;
   const statistic = chooseSharedDetectionStatistic(group);
   const time = `${statistic} ${formatMeasuredSeconds(getDetectionTimeStatistic(configuration, statistic))}`;
   const names = rivals.length === 1 ? rivals[0]!.name : `${rivals.length} others`;

@@ -1,0 +1,56 @@
+/** Decides whether a run observed enough for its reports to call a configuration the best. */
+import type { Ms } from '../harness/base/model.ts';
+import { findMax } from '../harness/base/stats/arrays.ts';
+import { MINUTE } from '../harness/base/util/units.ts';
+import { findWinningConfigurations } from '../harness/judge/scoring/answer.ts';
+import type { ConfigurationSummary, ScenarioGroup } from '../harness/judge/scoring/summary.ts';
+import { formatObservedLinkTime } from './quantities.ts';
+
+/**
+ * A loose threshold on false positives can be met within seconds, which says little about a configuration.
+ * Reports therefore rank nothing from less observed time than this. The value is a judgement call.
+ */
+const MIN_RANKED_LINK_TIME_MS = 10 * MINUTE;
+
+export const RANKING_REQUIREMENT: string = `A ranking needs at least ${formatObservedLinkTime(MIN_RANKED_LINK_TIME_MS)}.`;
+
+type RankedGroup = Pick<ScenarioGroup, 'configurations'>;
+
+/** Whether a group has several configurations, but too little observed time to rank them. */
+export function isTooBriefToRank(group: RankedGroup): boolean {
+  const selectable = group.configurations.filter(({ modelOf }) => modelOf === undefined);
+  return selectable.length > 1 && getLongestObservedTime(group) < MIN_RANKED_LINK_TIME_MS;
+}
+
+/** Returns the configurations that reports highlight as the best. */
+export function findBestConfigurations(group: ScenarioGroup): ConfigurationSummary[] {
+  return isTooBriefToRank(group) ? [] : findWinningConfigurations(group);
+}
+
+/**
+ * Formats the sentence that replaces a ranking.
+ * @param where names the group, as in ` in nightly`, or is empty
+ */
+export function formatTooBriefToRank(group: RankedGroup, where: string): string {
+  const observed = formatObservedLinkTime(getLongestObservedTime(group));
+  return `Too little data to rank the configurations${where} (${observed}).`;
+}
+
+/**
+ * Names the configuration that leads a run which is too short for a final choice.
+ * @param merit why it leads, as in `the fastest with no false positives`
+ */
+export function formatProvisionalBest(
+  group: RankedGroup,
+  where: string,
+  name: string,
+  merit: string,
+): string {
+  return isTooBriefToRank(group)
+    ? `${formatTooBriefToRank(group, where)} So far, ${name} is ${merit}.`
+    : `Best so far${where}: ${name}, ${merit}.`;
+}
+
+function getLongestObservedTime({ configurations }: RankedGroup): Ms {
+  return findMax(configurations.map(({ observedTime }) => observedTime));
+}
