@@ -3,15 +3,18 @@
 import type { Finding, IntervalSweepStep } from '../harness/base/result/findings.ts';
 import type { Result } from '../harness/base/result.ts';
 import { findMax } from '../harness/base/stats/arrays.ts';
-import {
-  formatDurationInWords,
-  formatDurationRoundedUp,
-  formatMeasuredSeconds,
-} from '../harness/base/util/format-time.ts';
+import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../harness/base/util/text.ts';
+import type { LongerSimulation } from '../harness/judge/scoring/longer-simulation.ts';
 import { groupScenarios, type ScenarioGroup } from '../harness/judge/scoring/summary.ts';
 import { FALSE_POSITIVE_THRESHOLDS_PHRASE, formatAllCrashesPhrase } from './best.ts';
-import { buildLongerRunCommand, estimateSimulationTime } from './next-run.ts';
+import {
+  adviseLongerSimulation,
+  explainWhyNoRunDecides,
+  type LongerRunAdvice,
+  planSimulationOfLabels,
+} from './findings/longer-simulation.ts';
+import type { ResultWithFindings } from './findings/statement.ts';
 import {
   formatByteRate,
   formatFalsePositiveBudget,
@@ -25,8 +28,6 @@ import { formatAbbreviatedList } from './text.ts';
 
 export type IntervalSweepFinding = Extract<Finding, { readonly kind: 'interval frontier' }>;
 
-type Run = Pick<Result, 'scenarios' | 'tookMs' | 'simulationSpeed' | 'shard'>;
-
 interface Context {
   readonly finding: IntervalSweepFinding;
   /** The scenarios that ran at each heartbeat interval, in the order of `finding.steps`. */
@@ -35,7 +36,7 @@ interface Context {
 
 export function describeIntervalSweep(
   finding: IntervalSweepFinding,
-  run: Run,
+  run: ResultWithFindings,
 ): { readonly text: string; readonly more: string; readonly command?: string } {
   const { steps } = finding;
   const allGroups = groupScenarios(run.scenarios);
@@ -47,6 +48,7 @@ export function describeIntervalSweep(
     describeEvidence(featured, context),
     describeOtherIntervals(featured, context),
     describeTrafficLimit(finding),
+    ...describeUndecidableIntervals(context),
     next?.text,
   ];
   return {
@@ -102,7 +104,8 @@ export function describeFalsePositiveLimit({ byThresholds }: IntervalSweepFindin
   return byThresholds ? 'the thresholds' : 'the budget';
 }
 
-function formatHeadline(step: IntervalSweepStep, { finding, groups }: Context): string {
+function formatHeadline(step: IntervalSweepStep, context: Context): string {
+  const { finding, groups } = context;
   const { group, budget, recommendedInterval } = finding;
   const where = group === undefined ? '' : ` in ${group}`;
   const heartbeat = `with a heartbeat every ${formatHeartbeatInterval(step.interval)}`;
@@ -114,8 +117,8 @@ function formatHeadline(step: IntervalSweepStep, { finding, groups }: Context): 
   const name = findStepWinnerName(step, groups);
   const stepGroup = groups[finding.steps.indexOf(step)]!;
   if (step.verdict === 'within budget' && isTooBriefToRank(stepGroup))
-    return `${formatTooBriefToRank(stepGroup, where)} So far, ${name} is the fastest ${criterion} ${heartbeat} (${origin}).`;
-  const best = step.observe === undefined ? 'Best' : 'Best so far';
+    return `${formatTooBriefToRank(stepGroup, where)} So far, ${heartbeat}, ${name} is the fastest ${criterion} (${origin}).`;
+  const best = planStep(step, context).kind === 'decisive' ? 'Best so far' : 'Best';
   if (recommendedInterval !== undefined)
     return `${best}${where}: ${name} ${heartbeat}, the fastest under the traffic limit ${criterion} (${origin}).`;
   switch (step.verdict) {
@@ -197,24 +200,45 @@ function describeTrafficLimit({ steps, recommendedInterval }: IntervalSweepFindi
     : `The limit ${excluded}`;
 }
 
-function suggestLongerRun(
-  { finding, groups }: Context,
-  run: Run,
-): { text: string; command?: string } | undefined {
-  const undecided = finding.steps.filter(({ observe }) => observe !== undefined);
-  if (undecided.length === 0) return undefined;
-  const observe = findMax(undecided.map((step) => step.observe!));
-  const intervals = formatAbbreviatedList(undecided.map(({ interval }) => formatHeartbeatInterval(interval)));
-  const problem = `There is no winner yet with a heartbeat every ${intervals}.`;
+/** Plans the simulation that would settle the choice at one heartbeat interval. */
+function planStep(step: IntervalSweepStep, { finding, groups }: Context): LongerSimulation {
+  const { best, verdict, observe = 0 } = step;
+  if (!best || (verdict === 'over budget' && observe === 0)) return { kind: 'settled' };
+  const group = groups[finding.steps.indexOf(step)]!;
+  return planSimulationOfLabels(group, [best.candidate, ...best.rivals], observe);
+}
+
+/** Says once for each reason at which intervals no longer run would decide. */
+function describeUndecidableIntervals(context: Context): string[] {
+  const planned = context.finding.steps.map((step) => ({ step, plan: planStep(step, context) }));
+  const configurations = planned.flatMap(({ step, plan }) => {
+    if (plan.kind !== 'too close to the budget') return [];
+    const interval = formatHeartbeatInterval(step.interval);
+    return plan.configurations.map((other) => ({ ...other, name: `${other.name} at ${interval}` }));
+  });
+  return [...Map.groupBy(planned, ({ plan }) => plan.kind)].flatMap(([kind, entries]) => {
+    if (kind === 'decisive' || kind === 'settled') return [];
+    if (kind === 'too close to the budget') return explainWhyNoRunDecides({ kind, configurations });
+    const intervals = formatStepIntervals(entries.map(({ step }) => step));
+    return `The choice stays open at ${intervals}. ${explainWhyNoRunDecides({ kind })}`;
+  });
+}
+
+function suggestLongerRun(context: Context, run: ResultWithFindings): LongerRunAdvice | undefined {
+  const open = context.finding.steps.flatMap((step) => {
+    const plan = planStep(step, context);
+    return plan.kind === 'decisive' ? [{ step, observe: plan.observe }] : [];
+  });
+  if (open.length === 0) return undefined;
+  const problem = `The choice may still change at ${formatStepIntervals(open.map(({ step }) => step))}.`;
   if (run.shard) return { text: `${problem} Merge all shards first with flatline merge.` };
-  const scenarios = groups.flatMap((group) => group.scenarios);
+  const scenarios = context.groups.flatMap((group) => group.scenarios);
   const everyLabel = scenarios[0]!.rows.map(({ label }) => label);
-  const took = estimateSimulationTime(run, scenarios, observe);
-  const command = took === undefined ? undefined : buildLongerRunCommand(scenarios, everyLabel, observe);
-  if (command === undefined)
-    return { text: `${problem} To decide, rerun with --simulate ${formatDurationRoundedUp(observe)}.` };
-  return {
-    text: `${problem} Run longer to decide (up to ${formatDurationInWords(took!)} on this machine):`,
-    command,
-  };
+  const observe = findMax(open.map((entry) => entry.observe));
+  const advice = adviseLongerSimulation({ kind: 'decisive', observe }, scenarios, everyLabel, run);
+  return { ...advice, text: `${problem} ${advice.text}` };
+}
+
+function formatStepIntervals(steps: readonly IntervalSweepStep[]): string {
+  return formatAbbreviatedList(steps.map(({ interval }) => formatHeartbeatInterval(interval)));
 }

@@ -3,11 +3,12 @@
 import type { Finding } from '../../harness/base/result/findings.ts';
 import { formatDurationInWords, formatDurationRoundedUp } from '../../harness/base/util/format-time.ts';
 import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/budget.ts';
+import { MAX_SUGGESTED_RUN_MS } from '../../harness/judge/scoring/choice.ts';
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
-import { buildLongerRunCommand } from '../next-run.ts';
 import { formatFalsePositiveBudget } from '../quantities.ts';
 import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../text.ts';
-import { formatSimulationTimeHint, formatSingleTraceHint } from './longer-run.ts';
+import { formatSingleTraceHint } from './longer-run.ts';
+import { adviseLongerSimulation, planSimulationOfLabels } from './longer-simulation.ts';
 import { describeRuledOut } from './ruled-out.ts';
 import type { FindingStatement, ResultWithFindings } from './statement.ts';
 import { describeUndecidedSystems } from './undecided-systems.ts';
@@ -42,12 +43,15 @@ export function describeUndecidedRun(
   const text = `No winner yet${where}: ${state}.`;
   if (group.cluster === 'real') return describeUndecidedSystems(finding, group, text);
   const tooShort = `The run is too short to tell which configuration detects crashes fastest with at most ${formatFalsePositiveBudget(resolveFalsePositiveBudget(group))}.`;
-  const time = formatSimulationTimeHint(next, observe, scenarios, result);
-  // Suggest a command only together with a time estimate, because the run may take hours.
-  const command = time === '' ? undefined : buildLongerRunCommand(scenarios, candidates, observe);
-  if (command !== undefined) return { text, more: `${tooShort} Run longer to decide${time}:`, command };
+  if (next === 'simulate') {
+    const plan = planSimulationOfLabels(group, candidates, observe);
+    const { text: advice, command } = adviseLongerSimulation(plan, scenarios, candidates, result);
+    return { text, more: `${tooShort} ${advice}`, ...(command !== undefined && { command }) };
+  }
+  // The stored length is cut off at the longest suggested run.
+  if (next !== 'merge' && observe >= MAX_SUGGESTED_RUN_MS)
+    return { text, more: `${tooShort} Even ${formatDurationInWords(observe)} may not decide it.` };
   const what = {
-    simulate: `${formatDurationRoundedUp(observe)} of simulation`,
     observe: `${formatDurationRoundedUp(observe)} of real time`,
     record: `${formatDurationInWords(observe)} of heartbeats${formatSingleTraceHint(next, scenarios)}`,
     merge: 'Merging all shards with flatline merge',

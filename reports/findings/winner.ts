@@ -11,8 +11,9 @@ import {
 import { formatNoWinnerEvidence, formatNoWinnerHeadline, type NoWinnerFinding } from '../no-winner.ts';
 import { formatTooBriefToRank, isTooBriefToRank, RANKING_REQUIREMENT } from '../ranking.ts';
 import { formatAbbreviatedList } from '../text.ts';
+import { adviseLongerSimulation, type LongerRunAdvice, planSimulationOfLabels } from './longer-simulation.ts';
 import { describeRuledOut, findConfigurationName } from './ruled-out.ts';
-import type { FindingStatement } from './statement.ts';
+import type { FindingStatement, ResultWithFindings } from './statement.ts';
 
 export function isWinnerFinding(finding: Finding): finding is WinnerFinding {
   return (
@@ -20,7 +21,11 @@ export function isWinnerFinding(finding: Finding): finding is WinnerFinding {
   );
 }
 
-export function describeWinner(finding: WinnerFinding, group: FindingGroup): Omit<FindingStatement, 'kind'> {
+export function describeWinner(
+  finding: WinnerFinding,
+  group: FindingGroup,
+  result: ResultWithFindings,
+): Omit<FindingStatement, 'kind'> {
   const { candidates, settings: configurationCount, ruledOut, typical, crashes } = finding;
   const nameOf = (label: string): string => findConfigurationName(group, label);
   const names = candidates.map(nameOf);
@@ -36,6 +41,8 @@ export function describeWinner(finding: WinnerFinding, group: FindingGroup): Omi
   const evidence = `${subject} ${formatWinnerEvidence(finding, group)}${describePartitionedCount(finding)}.`;
   if (isUnranked)
     return { text: formatTooBriefToRank(group, where), more: `${evidence} ${RANKING_REQUIREMENT}` };
+  const { text: advice, command } = adviseOnTie(finding, group, result);
+  const more = evidence + describeRateUpperBound(finding, group) + describeTruthEffect(finding, nameOf);
   return {
     text: formatWinnerHeadline(
       finding,
@@ -43,8 +50,25 @@ export function describeWinner(finding: WinnerFinding, group: FindingGroup): Omi
       names,
       ruledOut && describeRuledOut(ruledOut, candidates, group, nameOf),
     ),
-    more: evidence + describeRateUpperBound(finding, group) + describeTruthEffect(finding, nameOf),
+    more: `${more} ${advice}`.trimEnd(),
+    ...(command !== undefined && { command }),
   };
+}
+
+/** Says whether a longer simulation would break a tie that is due to a rate near the budget. */
+function adviseOnTie(
+  { candidates }: WinnerFinding,
+  group: FindingGroup,
+  result: ResultWithFindings,
+): LongerRunAdvice {
+  const canSimulate = group.cluster === 'simulated' || group.cluster === 'live';
+  if (candidates.length < 2 || !canSimulate || result.shard) return { text: '' };
+  return adviseLongerSimulation(
+    planSimulationOfLabels(group, candidates, 0),
+    group.scenarios,
+    candidates,
+    result,
+  );
 }
 
 export function describeNoWinner(

@@ -193,7 +193,9 @@ describe('the claim of a headline', () => {
       candidate: 'fixed timeout=560ms',
       rivals: expect.arrayContaining(['fixed timeout=480ms']),
     });
-    expect(prose).toMatch(/^Best so far with a heartbeat every 100 ms: fixed 560ms/);
+    expect(prose).toMatch(
+      /^Too little data to rank .* So far, with a heartbeat every 100 ms, fixed 560ms is the fastest/,
+    );
   });
 
   test('counts a configuration once, at however many intervals it passed', async () => {

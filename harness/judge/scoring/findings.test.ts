@@ -47,7 +47,7 @@ test.each<[string, Seen[], string[]]>([
       { times: [400, 500] },
     ],
     [
-      'Best: fixed 1s, fixed 2s and fixed 3s, which this run cannot tell apart (live, heartbeat every 100 ms). fixed 1s detected all 30 crashes (p50 0.15 s, max 0.20 s), with 100 false positives in 100 link-hours.',
+      'Best: fixed 1s, fixed 2s and fixed 3s, which this run cannot tell apart (live, heartbeat every 100 ms). fixed 1s detected all 30 crashes (p50 0.15 s, max 0.20 s), with 100 false positives in 100 link-hours. Run longer to decide (up to 0.1 seconds on this machine): flatline run crash --simulate 48s -d fixed:timeout=1s fixed:timeout=2s fixed:timeout=3s',
     ],
   ],
   [

@@ -94,7 +94,9 @@ function renderBudgetChoice(group: ScenarioGroup, budget: number): Html {
     const rival = rivals.length === 1 ? names : `one of ${names}`;
     return html`<b>This run is too short to decide:</b> ${name} is within ${limit}, but a longer run may prefer ${rival}.`;
   }
-  const tie = rivals.length > 0 && ` Tied with ${names}.`;
+  const isUnproven = rivals.some((rival) => (rival.perHour.high ?? 0) > budget && !reliesOnThresholds(rival));
+  const tie =
+    rivals.length > 0 && (isUnproven ? ` This run cannot rule out ${names}.` : ` Tied with ${names}.`);
   const lead = `${group.configurations.length === 1 ? 'Within' : 'Fastest within'} ${limit}`;
   return html`${lead}: <b class="chosen">${name}</b>, ${time}.${tie || explainFasterRival(group, configuration, budget)}`;
 }

@@ -1,0 +1,69 @@
+/** Suggests the simulation that would settle an open choice, or says why none would. */
+
+import type { Ms } from '../../harness/base/model.ts';
+import type { ScenarioResult } from '../../harness/base/result.ts';
+import { formatDurationRoundedUp } from '../../harness/base/util/format-time.ts';
+import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/budget.ts';
+import { MAX_SUGGESTED_RUN_MS } from '../../harness/judge/scoring/choice.ts';
+import {
+  type LongerSimulation,
+  planLongerSimulation,
+} from '../../harness/judge/scoring/longer-simulation.ts';
+import type { FindingGroup } from '../best.ts';
+import { buildLongerRunCommand } from '../next-run.ts';
+import { formatRateWithConfidenceInterval } from '../quantities.ts';
+import { formatAbbreviatedList } from '../text.ts';
+import { formatSimulationTimeHint } from './longer-run.ts';
+import type { ResultWithFindings } from './statement.ts';
+
+export interface LongerRunAdvice {
+  /** If there is a command, the text ends with a sentence that introduces it. */
+  readonly text: string;
+  readonly command?: string;
+}
+
+/** Plans the simulation that would choose between the configurations with these labels. */
+export function planSimulationOfLabels(
+  group: FindingGroup,
+  labels: readonly string[],
+  minimum: Ms,
+): LongerSimulation {
+  const open = group.configurations.filter(({ label }) => labels.includes(label));
+  return planLongerSimulation(open, resolveFalsePositiveBudget(group), minimum);
+}
+
+/** @param labels the configurations to run again */
+export function adviseLongerSimulation(
+  plan: LongerSimulation,
+  scenarios: readonly ScenarioResult[],
+  labels: readonly string[],
+  result: ResultWithFindings,
+): LongerRunAdvice {
+  if (plan.kind !== 'decisive') return { text: explainWhyNoRunDecides(plan) };
+  const { observe } = plan;
+  const time = formatSimulationTimeHint('simulate', observe, scenarios, result);
+  // Suggest a command only together with a time estimate, because the run may take hours.
+  const command = time === '' ? undefined : buildLongerRunCommand(scenarios, labels, observe);
+  if (command === undefined)
+    return { text: `${formatDurationRoundedUp(observe)} of simulation would decide it.` };
+  return { text: `Run longer to decide${time}:`, command };
+}
+
+/** Returns an empty string if there is nothing left to decide. */
+export function explainWhyNoRunDecides(plan: Exclude<LongerSimulation, { kind: 'decisive' }>): string {
+  const noRun = `No run of up to ${formatDurationRoundedUp(MAX_SUGGESTED_RUN_MS)}`;
+  switch (plan.kind) {
+    case 'settled':
+      return '';
+    case 'budget too low':
+      return `${noRun} can show that a rate is within so low a budget. Raise the budget, or monitor more links.`;
+    case 'checks too close':
+      return `${noRun} will decide the checks, because the measured values are too close to their limits.`;
+    case 'too close to the budget': {
+      const rates = plan.configurations.map(
+        ({ name, perHour }) => `${formatRateWithConfidenceInterval(perHour)} for ${name}`,
+      );
+      return `No run of a practical length will decide, because the false positives per link-hour are too close to the budget: ${formatAbbreviatedList(rates)}.`;
+    }
+  }
+}
