@@ -29,7 +29,8 @@ export function renderMarkdownReport(
 ): string {
   let text = `# ${escapeMarkdown(title)}\n`;
   const footer = `\n${renderFacts(facts)}`;
-  for (const { heading, blocks, more } of sections) {
+  const truncatedEnd = `\nThe remaining sections exceed the size limit. See ${files.markdown}.\n${footer}`;
+  for (const [i, { heading, blocks, more }] of sections.entries()) {
     const body = blocks
       .map(renderBlock)
       .filter((part) => part !== '')
@@ -37,8 +38,10 @@ export function renderMarkdownReport(
     const section = more
       ? `\n${renderCollapsible(heading ?? '', body)}`
       : `\n${heading === undefined ? '' : `## ${escapeMarkdown(heading)}\n\n`}${body}`;
-    if (Buffer.byteLength(text) + Buffer.byteLength(section) + Buffer.byteLength(footer) > maxBytes)
-      return `${text}\nThe remaining sections exceed the size limit. See ${files.markdown}.\n${footer}`;
+    // If the next section does not fit, there must still be room to say so.
+    const end = i === sections.length - 1 ? footer : truncatedEnd;
+    if (Buffer.byteLength(text) + Buffer.byteLength(section) + Buffer.byteLength(end) > maxBytes)
+      return text + truncatedEnd;
     text += section;
   }
   return text + footer;

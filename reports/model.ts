@@ -295,9 +295,7 @@ export function compactTable(table: TableBlock, fits: (table: TableBlock) => boo
         ? [`${table.rows.length === 1 ? 'also' : 'in every row'}: ${constantValues.join(' · ')}`]
         : []),
       ...(droppedNames.length > 0
-        ? [
-            `columns left out here for lack of space (see the HTML or Markdown report): ${droppedNames.join(' · ')}`,
-          ]
+        ? [`columns left out here for lack of space (see the HTML report): ${droppedNames.join(' · ')}`]
         : []),
     ],
   });
