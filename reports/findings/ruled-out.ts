@@ -51,7 +51,7 @@ function splitReasons({ why, candidates }: RuledOutConfigurations, group: Findin
 }
 
 /**
- * Lists why configurations were ruled out, as in `18 of 21 configurations had more false positives; phi 1
+ * Lists why configurations were ruled out, as in `18 of 21 configurations had more false positives; fixed 9s
  * missed crashes`.
  * @param remaining the configurations that were not ruled out
  */

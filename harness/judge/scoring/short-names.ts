@@ -22,7 +22,8 @@ export function abbreviateLabels(rows: readonly Row[]): string[] {
 
 /**
  * Shortens a configuration's label by dropping the parameters that all configurations of its subject share.
- * If one parameter remains, only its value is shown: `fixed timeout=1s` becomes `fixed 1s`.
+ * If only a timeout remains, its value is enough: `fixed timeout=1s` becomes `fixed 1s`. Any other parameter
+ * keeps its name, as in `chen alpha=2s`.
  */
 function abbreviateLabel(row: Row, label: LabelParts, labels: readonly LabelParts[]): string {
   const { name, params } = label;
@@ -34,12 +35,10 @@ function abbreviateLabel(row: Row, label: LabelParts, labels: readonly LabelPart
   // A value without its parameter name is clear only if all configurations of the subject set the same
   // parameters. Protocols always keep the name.
   const isProtocol = Object.keys(row.traffic ?? {}).length > 0 && row.modelOf === undefined;
-  // A system's `true` or `false` says nothing without the name of its setting.
-  const isSwitch = row.traffic !== undefined && /=(true|false)$/.test(distinguishing[0] ?? '');
   const canDropKey =
     distinguishing.length === 1 &&
     !isProtocol &&
-    !isSwitch &&
+    distinguishing[0]!.startsWith('timeout=') &&
     siblings.every((sibling) => joinParameterKeys(sibling) === joinParameterKeys(label));
   const shown = canDropKey ? [distinguishing[0]!.replace(/^[^=]*=/, '')] : distinguishing;
   return [name, ...shown].join(' ');

@@ -219,7 +219,7 @@ describe('short names', () => {
     ],
     [
       ['phi threshold=8 window=50', 'phi threshold=12 window=50'],
-      ['phi 8', 'phi 12'],
+      ['phi threshold=8', 'phi threshold=12'],
     ],
     [
       ['phi threshold=8 window=50', 'phi threshold=12 window=9'],
@@ -235,7 +235,7 @@ describe('short names', () => {
     ],
     [
       ['own rule=a=b', 'own rule=c=d'],
-      ['own a=b', 'own c=d'],
+      ['own rule=a=b', 'own rule=c=d'],
     ],
     [
       ['phi a=1 b=2', 'phi b=2 a=1', 'fixed timeout=1s'],
@@ -265,7 +265,7 @@ describe('short names', () => {
     expect(settingsOf(buildTestScenarioResult('a', rows))).toMatchObject([
       { name: 'etcd 1s' },
       { name: 'model of etcd 1s', modelOf: 'etcd timeout=1s' },
-      { name: 'swim 2s', modelOf: 'serf' },
+      { name: 'swim period=2s', modelOf: 'serf' },
     ]);
   });
 });

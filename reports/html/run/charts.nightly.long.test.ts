@@ -160,7 +160,7 @@ describeInChromium((openPage) => {
 
   test('the configuration in use today gets a ring around its point', async () => {
     const { page } = await openPage(await pageOf('sweep'));
-    await page.locator('#today select').selectOption({ label: 'phi 3' });
+    await page.locator('#today select').selectOption({ label: 'phi threshold=3' });
     const chart = page.locator('.chart-row svg:visible').first();
     const ring = (await chart.locator('.today-mark circle').boundingBox())!;
     const point = (await chart.locator('[data-setting="phi threshold=3"]').boundingBox())!;
