@@ -3,10 +3,8 @@
 import type { Ms } from '../../harness/base/model.ts';
 import type { Figures } from '../../harness/base/result/row.ts';
 import type { ScenarioResult } from '../../harness/base/result.ts';
-import { downsampleEvenly } from '../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
-import { findHeadlineAnswer, findUndecidedConfigurations } from '../../harness/judge/scoring/answer.ts';
 import { exceedsBudget } from '../../harness/judge/scoring/choice.ts';
 import { chooseDetectionStatistic } from '../../harness/judge/scoring/detection-statistic.ts';
 import {
@@ -16,7 +14,6 @@ import {
 import {
   type ConfigurationSummary,
   getRowChecks,
-  hasPersistentSuspicion,
   listClusterSizes,
   type ScenarioGroup,
 } from '../../harness/judge/scoring/summary.ts';
@@ -42,6 +39,7 @@ import { findBestConfigurations } from '../ranking.ts';
 import { formatMedianDetectionTime } from '../text.ts';
 import { formatDowntimes, getShownDowntimes } from '../write-downtime.ts';
 import { buildSystemOverheadTable } from './system-overhead.ts';
+import { selectConfigurationsForTable } from './table-selection.ts';
 
 const ALL_OPTIMAL_NOTE = 'Every row is Pareto-optimal: no other configuration is better in every respect.';
 const KNOWN_TO_ALL_NOTE = '“Known to all nodes” is the p50 time until every node has detected a crash.';
@@ -50,9 +48,9 @@ const KNOWN_TO_ALL_NOTE = '“Known to all nodes” is the p50 time until every 
  * Builds the table of detection time, false positives and traffic per configuration. If the scenarios differ
  * only in cluster size, a second table shows how the values scale. The overhead of real systems has a table of
  * its own.
- * @param place Where readers can find the configurations that the table omits, as in "in the report".
+ * @param place Where readers can find the configurations that the table omits, as in "below".
  */
-export function buildConfigurationTables(group: ScenarioGroup, place = 'in the report'): TableBlock[] {
+export function buildConfigurationTables(group: ScenarioGroup, place = 'in the HTML report'): TableBlock[] {
   const { title, scenarios } = group;
   const winners = findBestConfigurations(group);
   const shown = selectConfigurationsForTable(group);
@@ -246,66 +244,6 @@ function buildScalingTable(
       settingOf: ({ label }) => label,
     }),
   ];
-}
-
-/** Limits the configurations table to what fits on a screen. */
-const MAX_TABLE_ROWS = 8;
-
-/**
- * Selects the configurations for the table, sorted by fewest false positives. If there are too many, the
- * winners and the configurations that could still win come first. The remaining rows are a sample of the
- * Pareto front, and then of the rest.
- */
-export function selectConfigurationsForTable(group: ScenarioGroup): readonly ConfigurationSummary[] {
-  const { configurations } = group;
-  if (configurations.length <= MAX_TABLE_ROWS)
-    return placeModelsAfterSystems(configurations.toSorted(compareByFalsePositives));
-  const shown = new Set(
-    [
-      ...findBestConfigurations(group),
-      ...findUndecidedConfigurations(group),
-      ...findClosestToBudget(group),
-    ].slice(0, MAX_TABLE_ROWS / 2),
-  );
-  const fill = (others: readonly ConfigurationSummary[]): void => {
-    const remaining = others
-      .filter((configuration) => !shown.has(configuration))
-      .toSorted(compareByFalsePositives);
-    for (const configuration of downsampleEvenly(remaining, MAX_TABLE_ROWS - shown.size))
-      shown.add(configuration);
-  };
-  fill(configurations.filter(({ isParetoOptimal }) => isParetoOptimal));
-  fill(configurations);
-  return placeModelsAfterSystems([...shown].toSorted(compareByFalsePositives));
-}
-
-/** Returns the configurations that the headline names when none is within budget. */
-function findClosestToBudget(group: ScenarioGroup): readonly ConfigurationSummary[] {
-  const answer = findHeadlineAnswer(group);
-  if (answer?.kind !== 'nobody without false positives') return [];
-  return answer.candidates.flatMap((label) =>
-    group.configurations.filter((configuration) => configuration.label === label),
-  );
-}
-
-/** Reorders the configurations so that each model directly follows the real system that it describes. */
-function placeModelsAfterSystems(
-  configurations: readonly ConfigurationSummary[],
-): readonly ConfigurationSummary[] {
-  const models = Map.groupBy(configurations, ({ modelOf }) => modelOf);
-  return (models.get(undefined) ?? []).flatMap((configuration) => [
-    configuration,
-    ...(models.get(configuration.label) ?? []),
-  ]);
-}
-
-function compareByFalsePositives(a: ConfigurationSummary, b: ConfigurationSummary): number {
-  return (
-    Number(hasPersistentSuspicion(a)) - Number(hasPersistentSuspicion(b)) ||
-    a.falsePositives - b.falsePositives ||
-    a.unnoticed - b.unnoticed ||
-    (a.mean ?? Number.MAX_VALUE) - (b.mean ?? Number.MAX_VALUE)
-  );
 }
 
 /**

@@ -9,6 +9,7 @@ main:has(.charts) h1.long{font-size:clamp(20px,2.2vw,26px)}
 main:has(.charts) .lead{font-size:16px;line-height:1.45;margin-top:8px;max-width:none}
 main:has(.charts) .stats{margin-top:18px}main:has(.charts) .passed{margin-top:8px}main:has(.charts) .checks{padding-top:28px}
 main:has(.charts) .answer>pre{margin-top:8px;padding:5px 0}
+.conditions{margin-top:8px;max-width:none;font-size:14px;line-height:1.4;color:var(--soft);overflow-wrap:anywhere}
 .answer+.charts,.passed+.charts{padding-top:16px}.checks+.charts{padding-top:40px}
 `;
 

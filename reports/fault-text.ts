@@ -1,0 +1,55 @@
+/** Puts a fault of a scenario into words. */
+
+import * as z from 'zod';
+import type { FaultSpec } from '../harness/base/model.ts';
+import { formatDurationExact } from '../harness/base/util/format-time.ts';
+import { type ParamSchema, toScenarioParamSyntax } from '../harness/base/util/params.ts';
+import { pluralize } from '../harness/base/util/text.ts';
+import { faults } from '../harness/catalogue/faults/index.ts';
+import { formatAbbreviatedList } from './text.ts';
+
+const BUILT_IN_FAULTS: Readonly<Record<string, { readonly params: ParamSchema }>> = faults;
+
+/** Returns the name of a fault. A custom fault is named after its file. */
+export function formatFaultName({ fault }: Pick<FaultSpec, 'fault'>): string {
+  return fault.replace(/^.*[\\/]/, '').replace(/(?<=.)\.[^.]*$/, '');
+}
+
+/** Describes a fault, as in `loss (rate 2%)` or `pause of n1 for 1.5s every 4m`. */
+export function describeScenarioFault(spec: FaultSpec): string {
+  const params = listParams(spec);
+  return [
+    formatFaultName(spec),
+    ...(params.length > 0 ? [`(${params.join(', ')})`] : []),
+    ...describeTarget('of', spec.node),
+    ...describeTarget('from', spec.from === 'all' ? undefined : spec.from),
+    ...describeTarget('to', spec.to === 'all' ? undefined : spec.to),
+    ...describeTime('for', spec.for),
+    ...describeTime('every', spec.every),
+    ...(spec.times === undefined ? [] : [`(up to ${pluralize(spec.times, 'time')})`]),
+  ].join(' ');
+}
+
+/** Lists the simple parameters that differ from their defaults. The units of a custom fault are not stored. */
+function listParams(spec: FaultSpec): string[] {
+  if (!Object.hasOwn(BUILT_IN_FAULTS, spec.fault)) return [];
+  const schema = BUILT_IN_FAULTS[spec.fault]!.params;
+  const changed = Object.entries(schema.shape)
+    .filter(
+      ([name, type]) => typeof spec[name] !== 'object' && spec[name] !== z.safeParse(type, undefined).data,
+    )
+    .map(([name]) => [name, spec[name]]);
+  const written = toScenarioParamSyntax(schema, Object.fromEntries(changed));
+  return Object.entries(written).map(([name, value]) => `${name} ${value}`);
+}
+
+function describeTarget(preposition: string, target: FaultSpec['node']): string[] {
+  return target === undefined ? [] : [`${preposition} ${formatAbbreviatedList([target].flat())}`];
+}
+
+function describeTime(preposition: string, time: FaultSpec['for']): string[] {
+  if (time === undefined) return [];
+  const text =
+    typeof time === 'number' ? formatDurationExact(time) : `${formatDurationExact(time.mean)} on average`;
+  return [`${preposition} ${text}`];
+}

@@ -1,0 +1,59 @@
+import { expect, test } from 'vitest';
+import type { FaultSpec } from '../../harness/base/model.ts';
+import type { ScenarioResult } from '../../harness/base/result.ts';
+import { renderReportFiles } from '../../harness/dev/testing/reports.ts';
+import { buildTimeoutRun } from '../../harness/dev/testing/timeout-run.ts';
+import { abbreviateLabels } from '../../harness/judge/scoring/short-names.ts';
+import { describeRunConditions } from './conditions.ts';
+import { buildRunReport } from './run.ts';
+
+const RUN = buildTimeoutRun({ times: [100] }, { times: [200] });
+const OLD_SCENARIO = RUN.scenarios[0]!;
+const FAULTS: readonly FaultSpec[] = [
+  { fault: 'latency', from: 'n1', to: 'all', at: 0, delay: 40, jitter: 0 },
+  { fault: 'loss', from: 'all', to: 'all', at: 0, rate: 0.02 },
+  { fault: 'crash', node: ['n2', 'n3'], at: 0, for: 3000, every: { mean: 20_000 } },
+  { fault: './faults/brownout.ts', at: 0, depth: 3 },
+];
+const SCENARIO: ScenarioResult = { ...OLD_SCENARIO, faults: FAULTS, transport: 'oneshot' };
+
+test('names the faults, the transport and the parameters', () => {
+  expect(describeRunConditions({ scenarios: [SCENARIO] })).toEqual([
+    'Faults: latency (delay 40ms) from n1; loss (rate 2%); crash of n2 and n3 for 3s every 20s on average; brownout.',
+    'Transport: a new TCP connection per heartbeat (oneshot).',
+    'Parameters: fixed timeout=1s|2s.',
+  ]);
+});
+
+test.each<[string, ScenarioResult[], string]>([
+  ['a result of an earlier version', [OLD_SCENARIO], 'Faults: crash.'],
+  [
+    'several scenarios',
+    [SCENARIO, { ...SCENARIO, id: 'b', name: 'b' }],
+    'Faults in 2 scenarios: latency, loss, crash and brownout.',
+  ],
+])('names only the kinds of fault for %s', (_, scenarios, faults) => {
+  expect(describeRunConditions({ scenarios })[0]).toBe(faults);
+});
+
+test('says nothing if the run compares nothing', () => {
+  expect(describeRunConditions({ scenarios: [{ ...SCENARIO, rows: SCENARIO.rows.slice(0, 1) }] })).toEqual(
+    [],
+  );
+});
+
+test('the conditions come before the first table or chart', async () => {
+  const report = buildRunReport({ ...RUN, scenarios: [SCENARIO] });
+  const files = await renderReportFiles(report, ['terminal', 'markdown', 'html']);
+  expect(files['stdout']!.split(/^configuration /m)[0]).toContain('Faults: latency');
+  expect(files['summary.md']!.split('| configuration')[0]).toContain('Faults: latency');
+  expect(files['report.html']!.split('<section class="charts"')[0]).toContain('Faults: latency');
+});
+
+test('a short name keeps the name of every parameter but a timeout', () => {
+  const rows = ['chen alpha=2s', 'chen alpha=4s', 'phi threshold=8', 'fixed timeout=1s'].map((label) => ({
+    ...SCENARIO.rows[0]!,
+    label,
+  }));
+  expect(abbreviateLabels(rows)).toEqual(['chen alpha=2s', 'chen alpha=4s', 'phi threshold=8', 'fixed 1s']);
+});

@@ -1,0 +1,97 @@
+/** States what a comparison of configurations measured, for a reader who has not seen the scenario. */
+
+import type { FaultSpec } from '../../harness/base/model.ts';
+import type { Result, ScenarioResult } from '../../harness/base/result.ts';
+import { formatList, pluralize } from '../../harness/base/util/text.ts';
+import { splitLabelIntoNameAndParams } from '../../harness/judge/candidates/label.ts';
+import { type ConfigurationSummary, groupScenarios } from '../../harness/judge/scoring/summary.ts';
+import { describeScenarioFault, formatFaultName } from '../fault-text.ts';
+import { createTextBlock, type ReportBlock } from '../model.ts';
+
+/** With more faults than this, only their kinds are named, so that the sentence fits in a few lines. */
+const MAX_DETAILED_FAULTS = 6;
+
+/** With more values of one parameter than this, only the first and the last are shown. */
+const MAX_LISTED_VALUES = 6;
+
+/** With more detectors or systems than this, the parameters are left to the tables. */
+const MAX_LISTED_SUBJECTS = 8;
+
+const TRANSPORT_DESCRIPTIONS: Readonly<Record<string, string>> = {
+  oneshot: 'a new TCP connection per heartbeat (oneshot)',
+  stream: 'one persistent TCP connection per link (stream)',
+};
+
+export function buildConditionBlocks(result: Result): ReportBlock[] {
+  const sentences = describeRunConditions(result);
+  return sentences.length > 0
+    ? [{ kind: 'list', items: sentences.map((text) => createTextBlock(text)) }]
+    : [];
+}
+
+/** Names the faults, the transport and the parameters. Returns nothing if the run compares nothing. */
+export function describeRunConditions(result: Pick<Result, 'scenarios'>): string[] {
+  const groups = groupScenarios(result.scenarios).filter(
+    ({ configurations, scenarios }) =>
+      configurations.filter(({ modelOf }) => modelOf === undefined).length > 1 ||
+      scenarios.some(({ sweep }) => sweep !== undefined),
+  );
+  const scenarios = groups.flatMap((group) => group.scenarios);
+  const configurations = groups.flatMap((group) => group.configurations);
+  return [
+    ...describeFaults(scenarios),
+    ...describeTransports(scenarios),
+    ...describeParameters(configurations),
+  ];
+}
+
+function describeFaults(allScenarios: readonly ScenarioResult[]): string[] {
+  const scenarios = allScenarios.filter(({ cluster }) => cluster !== 'recorded');
+  if (scenarios.length === 0) return [];
+  const scenarioCount = new Set(scenarios.map(({ name }) => name)).size;
+  const label = scenarioCount > 1 ? `Faults in ${pluralize(scenarioCount, 'scenario')}` : 'Faults';
+  const isStored = scenarios.every(({ faults }) => faults !== undefined);
+  const kinds = unique(scenarios.flatMap(listFaults).map(formatFaultName));
+  if (kinds.length === 0) return isStored ? [`${label}: none.`] : [];
+  const details = unique(scenarios.flatMap(({ faults = [] }) => faults.map(describeScenarioFault)));
+  const isDetailed = isStored && scenarioCount === 1 && details.length <= MAX_DETAILED_FAULTS;
+  return [`${label}: ${isDetailed ? details.join('; ') : formatList(kinds)}.`];
+}
+
+/** Results of earlier versions name their faults only in the timelines of their links. */
+function listFaults({ faults, links }: ScenarioResult): readonly Pick<FaultSpec, 'fault'>[] {
+  return faults ?? links.flatMap((link) => link.faults);
+}
+
+function describeTransports(scenarios: readonly ScenarioResult[]): string[] {
+  // A real system has its own transport, and that of a recording is unknown.
+  const transports = scenarios
+    .filter(({ cluster }) => cluster === 'live' || cluster === 'simulated')
+    .map(({ transport }) => TRANSPORT_DESCRIPTIONS[transport] ?? transport);
+  return transports.length > 0 ? [`Transport: ${formatList(unique(transports), 'or')}.`] : [];
+}
+
+/** Lists the values of each parameter, as in `fixed timeout=1s|2s`, if a short name leaves a parameter out. */
+function describeParameters(configurations: readonly ConfigurationSummary[]): string[] {
+  const selectable = configurations.filter(({ modelOf }) => modelOf === undefined);
+  if (selectable.every(({ name, label }) => name === label)) return [];
+  const bySubject = Map.groupBy(selectable.map(splitLabelIntoNameAndParams), ({ name }) => name);
+  if (bySubject.size > MAX_LISTED_SUBJECTS) return [];
+  const subjects = [...bySubject].map(([name, labels]) => {
+    const assignments = unique(labels.flatMap(({ params }) => params));
+    const byKey = Map.groupBy(assignments, (assignment) => assignment.slice(0, assignment.indexOf('=') + 1));
+    const sweeps = [...byKey].map(
+      ([key, ofKey]) => key + formatValues(ofKey.map((assignment) => assignment.slice(key.length))),
+    );
+    return [name, ...sweeps].join(' ');
+  });
+  return [`Parameters: ${subjects.join('; ')}.`];
+}
+
+function formatValues(values: readonly string[]): string {
+  return (values.length > MAX_LISTED_VALUES ? [values[0], '…', values.at(-1)] : values).join('|');
+}
+
+function unique(texts: readonly string[]): string[] {
+  return [...new Set(texts)];
+}

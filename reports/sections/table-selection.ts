@@ -1,0 +1,97 @@
+/** Selects the rows of the configurations table. */
+
+import { downsampleEvenly } from '../../harness/base/stats/arrays.ts';
+import {
+  findHeadlineAnswer,
+  findUndecidedConfigurations,
+  findWinningConfigurations,
+} from '../../harness/judge/scoring/answer.ts';
+import {
+  type ConfigurationSummary,
+  dominates,
+  hasPersistentSuspicion,
+  type ScenarioGroup,
+} from '../../harness/judge/scoring/summary.ts';
+
+/** Limits the configurations table to what fits on a screen. */
+const MAX_TABLE_ROWS = 8;
+
+/**
+ * Selects the configurations for the table, sorted by fewest false positives. If there are too many, the
+ * winners and the configurations that could still win come first. The remaining rows are a sample of the
+ * Pareto front, and then the next best. No configuration is shown without those that are better.
+ */
+export function selectConfigurationsForTable(group: ScenarioGroup): readonly ConfigurationSummary[] {
+  const configurations = group.configurations.toSorted(compareByFalsePositives);
+  if (configurations.length <= MAX_TABLE_ROWS) return placeModelsAfterSystems(configurations);
+  const shown = new Set<ConfigurationSummary>();
+  const listMissingRows = (configuration: ConfigurationSummary): ConfigurationSummary[] =>
+    configurations.filter(
+      (other) => !shown.has(other) && (other === configuration || isBetter(other, configuration)),
+    );
+  const show = (rows: readonly ConfigurationSummary[]): void => {
+    for (const row of rows) shown.add(row);
+  };
+
+  const named = [
+    ...findWinningConfigurations(group),
+    ...findUndecidedConfigurations(group),
+    ...findClosestToBudget(group),
+  ];
+  for (const configuration of named.slice(0, MAX_TABLE_ROWS / 2)) {
+    const rows = listMissingRows(configuration);
+    if (shown.size === 0 || shown.size + rows.length <= MAX_TABLE_ROWS) show(rows);
+  }
+  // The first pass takes the Pareto front, and each later pass the front of what is left.
+  for (let pass = 0; pass < MAX_TABLE_ROWS && shown.size < MAX_TABLE_ROWS; pass++) {
+    const next = configurations.filter((other) => !shown.has(other) && listMissingRows(other).length === 1);
+    const eligible = next.filter((other) => !isRuledOut(other));
+    show(sample(eligible.length > 0 ? eligible : next, MAX_TABLE_ROWS - shown.size));
+  }
+  return placeModelsAfterSystems(configurations.filter((configuration) => shown.has(configuration)));
+}
+
+function sample(
+  configurations: readonly ConfigurationSummary[],
+  count: number,
+): readonly ConfigurationSummary[] {
+  return count === 1 ? configurations.slice(0, 1) : downsampleEvenly(configurations, count);
+}
+
+/** A configuration that is ruled out is not better than one that is not, however good its numbers are. */
+function isBetter(a: ConfigurationSummary, b: ConfigurationSummary): boolean {
+  return a.modelOf === undefined && (!isRuledOut(a) || isRuledOut(b)) && dominates(a, b);
+}
+
+function isRuledOut({ isComparable, flaw, modelOf }: ConfigurationSummary): boolean {
+  return !isComparable || flaw !== undefined || modelOf !== undefined;
+}
+
+/** Returns the configurations that the headline names when none is within budget. */
+function findClosestToBudget(group: ScenarioGroup): readonly ConfigurationSummary[] {
+  const answer = findHeadlineAnswer(group);
+  if (answer?.kind !== 'nobody without false positives') return [];
+  return answer.candidates.flatMap((label) =>
+    group.configurations.filter((configuration) => configuration.label === label),
+  );
+}
+
+/** Reorders the configurations so that each model directly follows the real system that it describes. */
+function placeModelsAfterSystems(
+  configurations: readonly ConfigurationSummary[],
+): readonly ConfigurationSummary[] {
+  const models = Map.groupBy(configurations, ({ modelOf }) => modelOf);
+  return (models.get(undefined) ?? []).flatMap((configuration) => [
+    configuration,
+    ...(models.get(configuration.label) ?? []),
+  ]);
+}
+
+function compareByFalsePositives(a: ConfigurationSummary, b: ConfigurationSummary): number {
+  return (
+    Number(hasPersistentSuspicion(a)) - Number(hasPersistentSuspicion(b)) ||
+    a.falsePositives - b.falsePositives ||
+    a.unnoticed - b.unnoticed ||
+    (a.mean ?? Number.MAX_VALUE) - (b.mean ?? Number.MAX_VALUE)
+  );
+}
