@@ -35,7 +35,8 @@ test('a healthy heartbeat passes every scenario, and each bug fails its own', as
   writeFileSync(join(cwd, 'suite.config.mjs'), `export default ${JSON.stringify({ projects })};`);
 
   const flags = ['--config', 'suite.config.mjs', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
-  const { exitCode, stderr } = await spawnFlatline(['run', ...flags], { cwd });
+  // `live-aims.live.test.ts` has the scenarios that aim their faults.
+  const { exitCode, stderr } = await spawnFlatline(['run', '--grep', '(?<!-steps)$', ...flags], { cwd });
 
   expect(exitCode, stderr).toBe(1);
   const { scenarios } = readLatestResult(cwd);

@@ -46,6 +46,7 @@ test('the project passes every scenario, and misses a silent peer without its he
   const projects = Map.groupBy(healthyResult.scenarios, ({ project }) => project);
   expect([...projects].map(([name, { length }]) => [name, length])).toEqual([
     ['heartbeat', 32],
+    ['own', 1],
     ['search', 1],
     ['live', 3],
   ]);

@@ -130,6 +130,7 @@ test('--connection creates a heartbeat file, and a config file and a workflow th
   expect(stdout.match(/(?<=^created ).*/gm)).toEqual([
     'chat/flatline.config.ts',
     'chat/heartbeat.mjs',
+    'chat/scenarios/late-heartbeats.yaml',
     '.github/workflows/flatline-chat.yml',
     'chat/.gitignore',
   ]);

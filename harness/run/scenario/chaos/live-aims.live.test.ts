@@ -17,7 +17,11 @@ test('a client that gives up after a FIN in the handshake fails, and its twin pa
   const projects = ['healthy', 'broken'].map((name) => ({
     name,
     system: `./${name}.mjs:interval=250ms,timeout=1500ms`,
-    scenarios: ['handshake-steps', 'reconnect-steps'],
+    scenarios: [
+      'handshake-steps',
+      'reconnect-steps',
+      ...(name === 'healthy' ? ['heartbeat-steps', 'close-steps'] : []),
+    ],
   }));
   writeTestFiles(cwd, {
     'healthy.mjs': HEALTHY,
@@ -26,12 +30,14 @@ test('a client that gives up after a FIN in the handshake fails, and its twin pa
   });
   const { exitCode, stdout } = await spawnFlatline(['run', '--out', 'out'], { cwd });
   expect(exitCode, stdout).toBe(1);
-  const recoveries = readLatestResult(cwd).scenarios.map(
-    ({ id, checks }) => `${id} ${checks.find(({ rule }) => rule?.name === 'recovery').verdict}`,
+  const verdicts = readLatestResult(cwd).scenarios.map(
+    ({ id, checks }) => `${id} ${checks.find(({ verdict }) => verdict !== 'pass')?.verdict ?? 'pass'}`,
   );
-  expect(recoveries).toEqual([
+  expect(verdicts).toEqual([
     'healthy.handshake-steps pass',
     'healthy.reconnect-steps pass',
+    'healthy.heartbeat-steps pass',
+    'healthy.close-steps pass',
     'broken.handshake-steps fail',
     'broken.reconnect-steps fail',
   ]);
