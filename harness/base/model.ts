@@ -511,7 +511,7 @@ export interface Scenario extends ScenarioBody {
   readonly faultEvents?: string;
   /**
    * The durations of the scenario's phases and faults after flatline lengthened them for a slow real system.
-   * Set only if a threshold on detection time then lengthened them further. `compare` identifies the scenario
+   * Set only if a threshold or a rule then lengthened them further. `compare` identifies the scenario
    * by these durations, so that a baseline still applies after a threshold changes.
    */
   readonly timesWithoutLimits?: ScenarioTimes;

@@ -131,7 +131,11 @@ export interface ResolvedRealSystems {
   readonly patterns: readonly (RealSystemConfiguration | ModelConfiguration)[];
   readonly configured: readonly ConfiguredSystem[];
   /** The systems that declare `leads`. `allowance` is undefined if nothing is known about their timing. */
-  readonly electing: readonly { readonly label: string; readonly allowance: Ms | undefined }[];
+  readonly electing: readonly {
+    readonly label: string;
+    readonly allowance: Ms | undefined;
+    readonly hasModel: boolean;
+  }[];
   readonly members: number;
   /** The title of the system that needs the most nodes. */
   readonly title: string;
@@ -170,8 +174,9 @@ export async function resolveRealSystems(
     configured,
     electing: resolved
       .filter(({ configured: { system } }) => system.run?.leads?.length)
-      .map(({ realSystem: { label, pattern }, slowest }) => ({
+      .map(({ realSystem: { label, pattern }, slowest, configured: { system } }) => ({
         label,
+        hasModel: hasModel(system),
         allowance: slowest > 0 ? computeSystemAllowance(slowest, pattern.heartbeat.interval) : undefined,
       })),
     // The models come first, so that a run that is killed early still has their trials.

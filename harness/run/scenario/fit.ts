@@ -6,6 +6,7 @@
 import { getCrashedNode } from '../../base/effects.ts';
 import type { FaultSpec, Ms, Scenario, ScenarioBody, ScenarioTimes } from '../../base/model.ts';
 import { faults as builtIn } from '../../catalogue/faults/index.ts';
+import { LEADER_TARGET_NAME } from '../../catalogue/patterns/topology.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
 import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
 import { findLongestDetectionLimit } from '../../judge/scoring/checks/thresholds.ts';
@@ -45,7 +46,7 @@ export interface SystemFittedScenario {
  */
 export function fitScenarioToSystems(
   body: ScenarioBody,
-  { members, title, slowest, patterns }: ResolvedRealSystems,
+  { members, title, slowest, patterns, electing }: ResolvedRealSystems,
   customFaults: FaultDefinitionsByName,
   extraThresholds: readonly SharedThresholds[] = [],
 ): SystemFittedScenario {
@@ -77,7 +78,7 @@ export function fitScenarioToSystems(
   const phases = body.phases.map(({ name }) => name);
   const limit = shortest?.isCrash ? findLongestDetectionLimit(thresholds, phases) : 0;
   const modelFactor = factorFor(slowest);
-  const stretched = Math.max(modelFactor, factorFor(limit));
+  const stretched = Math.max(modelFactor, factorFor(limit), factorFor(findElectionLimit(body, electing)));
   return {
     stretched,
     body: {
@@ -88,6 +89,20 @@ export function fitScenarioToSystems(
       ...(stretched > modelFactor && { timesWithoutLimits: stretchTimes(body, modelFactor, interval) }),
     },
   };
+}
+
+/**
+ * Returns how long a fault on the leader must last for `leader-elected` to be able to fail. A model already
+ * bounds the time of an election.
+ */
+function findElectionLimit({ phases, truth }: ScenarioBody, electing: ResolvedRealSystems['electing']): Ms {
+  const strikesLeader = phases.some(({ faults }) =>
+    faults.some((spec) => [spec['node'], spec['from']].flat().includes(LEADER_TARGET_NAME)),
+  );
+  const limits = electing.map(({ hasModel, allowance }) =>
+    hasModel ? 0 : (truth.allowance ?? allowance ?? 0),
+  );
+  return strikesLeader ? Math.max(0, ...limits) : 0;
 }
 
 function stretchTimes(body: ScenarioBody, factor: number, interval: Ms): ScenarioTimes {

@@ -32,7 +32,7 @@ export function listLeadershipExpectations(
     const limit = formatDurationAbbreviated(within);
     const demands: Record<LeadershipRule['name'], string> = {
       'leader-elected': `a connected majority has a leader within ${limit}`,
-      'single-leader': `without a fault, one leader remains within ${limit}`,
+      'single-leader': `of the leaders of a connected majority, one remains within ${limit}`,
     };
     return LEADERSHIP_RULE_NAMES.map(
       (name): Expectation => ({

@@ -1,4 +1,5 @@
 /** Runs healthy and broken clusters against the rules for leadership, live and in virtual time. */
+import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { Result, ScenarioResult } from '../../../base/result.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
@@ -87,4 +88,20 @@ test('chaos passes a healthy cluster, and shrinks a lasting split brain to one f
     expect([rule, faults.length]).toEqual(['single-leader', 1]);
     expect(file).toBeDefined();
   }
+});
+
+test('a fault on the leader is stretched past the limit, so that two leaders or none fail', async () => {
+  const system = ['', 'no-reelection', 'all-lead'].map((bug) =>
+    writeElectingClusterDefinition(bug, 'logged'),
+  );
+  for (const file of system) writeFileSync(file, readFileSync(file, 'utf8').replace(/ *model: .*\n/, ''));
+  const { scenarios } = await runCluster({
+    system,
+    scenario: {
+      truth: { allowance: '20s' },
+      duration: '6s',
+      faults: [{ fault: 'crash', node: 'leader', at: '1s', for: '4s' }],
+    },
+  });
+  expect(listFailures(scenarios[0]!)).toEqual(['no-reelection: leader-elected', 'all-lead: single-leader']);
 });

@@ -69,20 +69,30 @@ function describeMissingLeader(
   };
 }
 
-/** Several leaders are a violation only while no fault is active, because Raft permits a stale leader. */
+/**
+ * Several leaders are a violation only within a connected majority, because Raft permits a stale leader outside
+ * it. The rule holds only once the whole cluster has been connected for long enough.
+ */
 function judgeSingleLeader(trial: RecordedTrial, log: LeadershipLog, within: Ms): ChaosOutcome | undefined {
   if (log.stepDowns === 'unknown') return undefined;
   const isLong = ({ from, until }: TimeSpan): boolean => until - from > within;
-  const calm = findMajoritySpans(trial).filter(({ nodes }) => nodes.length === trial.plan.nodes.length);
-  if (!calm.some(isLong)) return undefined;
-  const terms = findOwnTerms(trial, log);
-  const overlap = intersectSpans(findOverlaps(terms), calm).find(isLong);
-  if (!overlap) return { violation: undefined };
+  const majorities = findMajoritySpans(trial).filter(isLong);
+  const allTerms = findOwnTerms(trial, log);
+  const [found] = majorities.flatMap((majority) => {
+    const terms = allTerms.filter(({ node }) => majority.nodes.includes(node));
+    const overlap = intersectSpans(findOverlaps(terms), [majority]).find(isLong);
+    return overlap ? [{ terms, overlap }] : [];
+  });
+  if (!found) {
+    const wasCalm = majorities.some(({ nodes }) => nodes.length === trial.plan.nodes.length);
+    return wasCalm ? { violation: undefined } : undefined;
+  }
 
+  const { terms, overlap } = found;
   const at = overlap.from + within;
   const leaders = terms.filter(({ from, until }) => from <= at && at < until).map(({ node }) => node);
   const length = formatDurationAbbreviated(overlap.until - overlap.from);
-  const description = `${formatList(leaders)} led at once for ${length} without a fault, from ${formatTime(trial, overlap.from)}`;
+  const description = `${formatList(leaders)} led at once for ${length} while connected, from ${formatTime(trial, overlap.from)}`;
   const [node, peer] = leaders as [NodeId, NodeId];
   return {
     violation: description,
