@@ -44,6 +44,18 @@ test.each([
     worse: ['bytes_sent', 'messages_sent', 'wire_bytes_sent'],
   },
   {
+    change: 'tenfold heartbeats only after a reconnect',
+    edits: [
+      ['let retry;', 'let retry;\nlet count = 0;'],
+      [
+        'handleConnection(socket, context, settings);\n    socket.on',
+        'handleConnection(socket, context, count++ ? { interval: 50, timeout: 2450 } : settings);\n    socket.on',
+      ],
+    ],
+    scenarios: ['idle', 'silent', 'frozen'],
+    worse: ['messages_sent'],
+  },
+  {
     change: 'a payload that is half as large again',
     edits: [[BEAT, "socket.write('heartbeat-1234\\n')"]],
     scenarios: ['idle'],

@@ -12,6 +12,8 @@ import { type ComparisonMargins, type ComparisonSideRow, isTrafficMetric } from 
 const TIME_FACTORS = { exact: 1.5, coarse: 3 };
 const TIME_SLACK_INTERVALS = { exact: 1, coarse: 2 };
 const COARSE_TRAFFIC_FACTOR = 2;
+/** In a simulated pair, so many times the messages count although other scenarios do not agree. */
+const DECISIVE_MESSAGE_FACTOR = 3;
 /** A shifted timer moves a ping and its answer across the start or the end of a trial. */
 const SLACK_MESSAGES = 2;
 /** Outside a simulated pair, or if the old side had some too, this many more false positives count. */
@@ -96,6 +98,11 @@ function judgeTraffic(metric: string, trial: SingleTrial): ComparisonVerdict | u
   const { row, allPairs, margins } = trial;
   const own = compareTraffic(metric, trial.pair, row, margins);
   if (own === undefined || own === 'no difference') return own;
+  const isBeyondReconnects =
+    metric === 'messages_sent' &&
+    isExactPair(trial.pair, row) &&
+    compareTraffic(metric, trial.pair, row, { ...margins, rate: DECISIVE_MESSAGE_FACTOR - 1 }) === own;
+  if (isBeyondReconnects) return own;
   const all = allPairs
     .filter(hasSingleTrial)
     .flatMap((pair) =>
