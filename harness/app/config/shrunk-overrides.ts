@@ -56,7 +56,7 @@ function readSubject(
       }),
     };
   if (detector === undefined && pattern === undefined) return undefined;
-  const isPatternFile = pattern?.startsWith('./');
+  const isPatternFile = pattern?.startsWith('.');
   return {
     ...(detector && {
       detectors: parseDetectorInputs([detector], findBase(detector, scenarioFolder), where),
@@ -73,7 +73,7 @@ function readSubject(
  */
 function findBase(subject: string, scenarioFolder: string): string {
   const [path = ''] = subject.split(':');
-  if (!path.startsWith('./')) return process.cwd();
+  if (!path.startsWith('.')) return process.cwd();
   for (let folder = resolve(scenarioFolder); ; folder = dirname(folder)) {
     if (existsSync(resolve(folder, path))) return folder;
     if (folder === dirname(folder)) return process.cwd();

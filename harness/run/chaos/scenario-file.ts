@@ -1,4 +1,5 @@
 /** Writes the faults of a chaos trial as the text of a scenario file. */
+import { isAbsolute, relative, sep } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Document, isCollection, isMap, isSeq } from 'yaml';
 import type { ChaosBounds, FaultSpec, Ms, Scenario, TrialPlan } from '../../base/model.ts';
@@ -49,7 +50,16 @@ export function formatReplayScenario(
 /** A detector that code has passed as an object has no name that a file could use. */
 function nameSubject({ systems, detectors, patterns }: ScenarioOverrides): object {
   if (detectors?.uses.some(({ definition }) => definition)) return {};
-  return { system: systems?.written[0], detector: detectors?.written[0], pattern: patterns?.[0] };
+  return {
+    system: toPortableSpec(systems?.written[0]),
+    detector: toPortableSpec(detectors?.written[0]),
+    pattern: toPortableSpec(patterns?.[0]),
+  };
+}
+
+/** An absolute path would name another checkout, or nothing, once the file is committed. */
+function toPortableSpec(spec: string | undefined): string | undefined {
+  return spec !== undefined && isAbsolute(spec) ? relative('.', spec).replaceAll(sep, '/') : spec;
 }
 
 /** Returns the keys that affect a trial besides its drawn faults, unless they have their defaults. */
