@@ -68,7 +68,8 @@ function describeTransports(scenarios: readonly ScenarioResult[]): string[] {
   const transports = scenarios
     .filter(({ cluster }) => cluster === 'live' || cluster === 'simulated')
     .map(({ transport }) => TRANSPORT_DESCRIPTIONS[transport] ?? transport);
-  return transports.length > 0 ? [`Transport: ${formatList(unique(transports), 'or')}.`] : [];
+  const mode = scenarios.every(({ cluster }) => cluster === 'simulated') ? ', simulated' : '';
+  return transports.length > 0 ? [`Transport: ${formatList(unique(transports), 'or')}${mode}.`] : [];
 }
 
 /** Lists the values of each parameter, as in `fixed timeout=1s|2s`, if a short name leaves a parameter out. */

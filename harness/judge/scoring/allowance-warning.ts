@@ -10,16 +10,15 @@ export function warnOfEstimatedAllowances(
   rows: readonly Row[],
 ): ResultWarning[] {
   const affected = candidates.flatMap(({ label, pattern }) => {
-    const persistent = rows.find((row) => row.label === label)?.persistent;
-    const hasEnded = persistent !== undefined && persistent.count > persistent.endless;
-    return hasEnded && pattern?.kind === 'protocol' && pattern.file !== undefined ? [pattern] : [];
+    const isAffected = rows.some((row) => row.label === label && row.persistent?.count);
+    return isAffected && pattern?.kind === 'protocol' && pattern.file !== undefined ? [pattern] : [];
   });
   return [...new Set(affected)].flatMap((pattern) => {
     const limit = resolveAllowance({ ...planOf(trials[0]!), pattern })?.estimateLimit;
     if (limit === undefined) return [];
     return {
       id: 'estimated-allowance',
-      message: `${pattern.label} declares no allowance, so it had at most ${formatDurationInSentence(limit)} to trust a recovered peer again, ${ESTIMATE_FACTOR} times the estimate`,
+      message: `${pattern.label} declares no allowance, so it had at most ${formatDurationInSentence(limit)} to trust a recovered peer again, ${ESTIMATE_FACTOR} times the estimate, or the estimate itself if it never did`,
       advice: 'if it needs longer, add allowance() to its definition',
     };
   });
