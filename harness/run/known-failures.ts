@@ -2,9 +2,10 @@
  * Accepts known failures, so that a run fails only on new ones. An entry is `scenario`, `scenario/check` or
  * `scenario/check/end`. A user names the scenario, and a run stores its ID.
  */
-import type { ConnectionEndName } from '../base/model.ts';
+import { type ConnectionEndName, isConnectionRule } from '../base/model.ts';
 import type { CheckResult } from '../base/result/checks.ts';
 import type { ScenarioResult } from '../base/result.ts';
+import { CONNECTION_ROLES } from '../catalogue/systems/connection/define.ts';
 
 export function formatKnownFailure(scenario: string, check?: string, end?: ConnectionEndName): string {
   return [scenario, check, end].filter((part) => part !== undefined).join('/');
@@ -34,19 +35,19 @@ export function acceptKnownFailures(
   if (knownFailures.length === 0) return [...scenarios];
   return scenarios.map((scenario) => ({
     ...scenario,
-    checks: scenario.checks.map((check) => acceptIfKnown(check, scenario.id, knownFailures)),
+    checks: scenario.checks.map((check) => {
+      const staleEntries = listStaleEntries(check, scenario.id, knownFailures);
+      const accepted = acceptIfKnown(check, scenario.id, knownFailures);
+      return staleEntries.length > 0 ? { ...accepted, staleEntries } : accepted;
+    }),
   }));
 }
 
 function acceptIfKnown(check: CheckResult, id: string, knownFailures: readonly string[]): CheckResult {
   const { name, level, verdict, ends = [] } = check;
-  if (level !== 'fail') return check;
+  if (level !== 'fail' || (verdict === 'pass' && !knownFailures.includes(id))) return check;
   const accepted = { ...check, level: 'warn', known: true } as const;
   if (isKnownFailure(knownFailures, id, name)) return accepted;
-  // A check that passes is marked too, so that the report can say that its entry is no longer needed.
-  const isListed = knownFailures.some((entry) => entry.startsWith(`${formatKnownFailure(id, name)}/`));
-  if (verdict === 'pass') return isListed ? accepted : check;
-
   const { known = [], fresh = [] } = Object.groupBy(ends, ({ end }) =>
     isKnownFailure(knownFailures, id, name, end) ? 'known' : 'fresh',
   );
@@ -54,4 +55,16 @@ function acceptIfKnown(check: CheckResult, id: string, knownFailures: readonly s
   if (fresh.length === 0) return accepted;
   const knownEnd = known[0]!.end;
   return { ...check, ends: fresh, knownEnd, why: `${fresh[0]!.why} (the ${knownEnd} is known to fail too)` };
+}
+
+/** The bare name of a rule may be listed for all scenarios, so it is never stale in one. */
+function listStaleEntries(check: CheckResult, id: string, knownFailures: readonly string[]): string[] {
+  const { name, level, verdict, rule, ends } = check;
+  if (name === undefined || level !== 'fail' || (verdict !== 'pass' && !ends)) return [];
+  const passingEnds = CONNECTION_ROLES.filter((role) => !ends?.some(({ end }) => end === role));
+  const entries = [
+    ...(verdict === 'pass' && !isConnectionRule(rule) ? [name] : []),
+    ...passingEnds.map((end) => `${name}/${end}`),
+  ];
+  return entries.filter((entry) => knownFailures.includes(formatKnownFailure(id, entry)));
 }

@@ -1,6 +1,6 @@
 /** Reports the scenarios that the user lists as known failures. */
 import type { Result } from '../../harness/base/result.ts';
-import { findKnownFailure, isFixedKnownFailure } from '../known-failures.ts';
+import { findKnownFailure, listFixedKnownFailures } from '../known-failures.ts';
 import { createTextBlock, type ReportBlock } from '../model.ts';
 
 /** Builds a line for each known failure that still fails. */
@@ -15,10 +15,7 @@ export function buildKnownFailureBlocks({ scenarios }: Result): ReportBlock[] {
 
 /** Builds a line for each known failure that passes. */
 export function buildFixedFailureBlocks({ scenarios }: Result): ReportBlock[] {
-  return scenarios.filter(isFixedKnownFailure).map(({ title, checks }) => {
-    const known = checks.filter((check) => check.known);
-    const isWhole = checks.every(({ level }) => level === 'warn');
-    const what = isWhole ? title : `${title}/${[...new Set(known.map(({ name }) => name))].join(', ')}`;
-    return createTextBlock(`${what} passed: remove it from the known failures.`, 'pass');
-  });
+  return scenarios
+    .flatMap(listFixedKnownFailures)
+    .map((entry) => createTextBlock(`${entry} passed: remove it from the known failures.`, 'pass'));
 }

@@ -30,7 +30,7 @@ test('the printed entry accepts one end, and the other end still fails', async (
   ).toBe(0);
 
   const fixed = await simulate(HEALTHY, args);
-  expect(fixed.stdout).toContain('passed: remove it from the known failures');
+  expect(fixed.stdout).toContain('silent/detection/server passed: remove it from the known failures');
 });
 
 test('an accepted check leaves the other checks of its scenario in force', async () => {
@@ -75,6 +75,7 @@ test('a known failure at an early step hides no new one at a later step', async 
     'clean-shutdown',
   ]);
   expect(stdout).toContain('no-crash: no end throws or exits (violated in 2 of 3');
+  expect(stdout).not.toContain('remove it from the known failures');
 });
 
 test.each([
@@ -85,4 +86,15 @@ test.each([
   const { exitCode, stderr } = await simulate(HEALTHY, ['silent', '--known-failures', entry]);
   expect(exitCode).toBe(64);
   expect(stderr).toContain(message);
+});
+
+test('an entry may name a check that its scenario has in only one project', async () => {
+  const cwd = createTestFolder();
+  const project = { cluster: 'simulated', scenarios: ['crash'] };
+  const projects = [
+    { ...project, name: 'a', thresholds: { missed: '<= 0' } },
+    { ...project, name: 'b' },
+  ];
+  writeTestFiles(cwd, { 'flatline.config.mjs': `export default ${JSON.stringify({ projects })};` });
+  expect((await flatline(['run', '--list', '--known-failures', 'crash/missed'], { cwd })).exitCode).toBe(0);
 });

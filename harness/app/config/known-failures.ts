@@ -37,28 +37,38 @@ export function scenarioExists(name: string): Promise<boolean> {
   );
 }
 
-/** Returns the entries that apply to a scenario, with its ID. Throws if one names no check or end of it. */
-export function resolveKnownFailures(entries: readonly string[], scenario: NamedScenario): string[] {
-  const { id, name } = scenario;
+/**
+ * Returns the entries that apply to a scenario, with its ID. Throws if one names no end, or a check that the
+ * scenario has in no project.
+ */
+export function resolveKnownFailures(
+  entries: readonly string[],
+  { id, name }: NamedScenario,
+  all: readonly NamedScenario[],
+): string[] {
   if (entries.includes(name)) return [id];
   const rules = INVARIANT_NAMES.filter((rule) => entries.includes(rule));
   const own = entries.filter((entry) => entry.startsWith(`${name}/`));
-  for (const entry of own) rejectUnknownParts(entry, scenario);
+  for (const entry of own) rejectUnknownParts(entry, name, all);
   return [
     ...rules.map((rule) => formatKnownFailure(id, rule)),
     ...own.map((entry) => id + entry.slice(name.length)),
   ];
 }
 
-function rejectUnknownParts(entry: string, { name, checks }: NamedScenario): void {
+function rejectUnknownParts(entry: string, name: string, all: readonly NamedScenario[]): void {
   const [check = '', ...rest] = entry.slice(name.length + 1).split('/');
-  const { thresholds = [], expectations = [] } = checks ?? {};
-  const known = [...new Set([...thresholds.map(nameThreshold), ...expectations.map(nameExpectation)])];
+  const names = all.flatMap(({ name: other, checks }) =>
+    other === name && checks
+      ? [...checks.thresholds.map(nameThreshold), ...checks.expectations.map(nameExpectation)]
+      : [],
+  );
+  const known = [...new Set(names)];
   const where = `known failure ${entry}`;
   if (!known.includes(check))
     throw new FlatlineError('unknown-name', `${name} has no check "${check}"${didYouMean(check, known)}`, {
       where,
-      fix: `copy the entry that the failure prints, or choose from: ${formatTruncatedList(known)}`,
+      fix: `choose from: ${formatTruncatedList(known)}`,
     });
   const end = rest.join('/');
   if (rest.length > 0 && !CONNECTION_ROLES.some((role) => role === end))

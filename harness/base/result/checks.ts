@@ -82,6 +82,8 @@ export interface CheckResult {
   readonly ends?: readonly EndViolation[];
   /** Set if both ends violated the check, and only this one is a known failure. */
   readonly knownEnd?: ConnectionEndName;
+  /** The known failures of this check that it no longer needs, without their scenario: `recovery/client`. */
+  readonly staleEntries?: readonly string[];
   /** The row's label. */
   readonly row: string;
   /** The phase to which the check applies; null if it applies to all scored time. */

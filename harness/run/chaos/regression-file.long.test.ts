@@ -51,6 +51,8 @@ test('a renamed file runs one trial of its own system, from the command line and
     expect.stringContaining(why),
   ]);
   expect((await run({ scenario })).failures).toEqual([expect.stringContaining('stability')]);
+  // The server only follows the client in giving the connection up.
+  expect(red.checks.flatMap(({ ends = [] }) => ends.map(({ end }) => end))).toEqual(['client']);
 
   writeTestFiles(cwd, { 'feed.mjs': FIXED });
   expect((await flatline(['run', '--inconclusive', 'fail', ...OUT], { cwd })).exitCode).toBe(0);

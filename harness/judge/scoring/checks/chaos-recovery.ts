@@ -1,7 +1,7 @@
 /** The chaos rules on the quiet time after the last fault. */
 import { getSendingNode, targetsLinks } from '../../../base/effects.ts';
 import { type Link, linkName, type Ms } from '../../../base/model.ts';
-import { getSubjectTraits } from '../../../base/subject.ts';
+import { getSubjectTraits, requireConnectionSystem } from '../../../base/subject.ts';
 import { formatDurationAbbreviated } from '../../../base/util/format-time.ts';
 import { hasOverlappingSpan, intersectSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
@@ -52,10 +52,12 @@ export function judgeChaosRecovery(
 /**
  * Checks that no connection ends that both ends accepted after the last fault. Returns undefined if there is
  * no such connection.
+ * @param judgesOneEnd set to ignore a loss that only follows from one that the peer has reported
  */
 export function judgeChaosStability(
   trial: RecordedTrial,
   pairs: readonly JudgedPair[],
+  judgesOneEnd = false,
 ): ChaosOutcome | undefined {
   const calm = findEndOfFaults(trial);
   const { end } = trial.end;
@@ -70,7 +72,9 @@ export function judgeChaosStability(
     );
   if (fresh.length === 0) return undefined;
 
-  const [first] = fresh.filter(({ until }) => until < end).sort((a, b) => a.until - b.until);
+  const [first] = fresh
+    .filter(({ link, until }) => until < end && !(judgesOneEnd && followsPeer(trial, link, until)))
+    .sort((a, b) => a.until - b.until);
   if (!first) return { violation: undefined };
   const { link, from, until } = first;
   const connected = `${link.to} connected at ${formatChaosTime(trial, from)}`;
@@ -80,6 +84,13 @@ export function judgeChaosStability(
     violation: `the faults ended at ${formatChaosTime(trial, calm)}; ${connected}, and ${lost}${reason}`,
     symptom: { kind: 'false-positive', node: link.to, peer: link.from, since: until, at: until },
   };
+}
+
+function followsPeer({ plan, product }: RecordedTrial, { from, to }: Link, lostAt: Ms): boolean {
+  const { timeout } = requireConnectionSystem(plan.pattern);
+  return (product?.drops ?? []).some(
+    ({ node, peer, at }) => node === from && peer === to && lostAt - timeout < at && at < lostAt,
+  );
 }
 
 /**

@@ -84,7 +84,8 @@ export function judgeChaosRule(
     case 'stability':
       // A client may hide the loss of one connection, and so pass an aimed fault without a new `up()`.
       return (
-        judgeChaosStability(trial, judged) ?? (trial.plan.scenario.chaos?.aim && { violation: undefined })
+        judgeChaosStability(trial, judged, end !== undefined) ??
+        (trial.plan.scenario.chaos?.aim && { violation: undefined })
       );
   }
 }
