@@ -91,7 +91,9 @@ function findIndependentCall(
   const hasRead = between.some(
     (event) => event.kind === 'read' && event.node === node && event.connection === connection,
   );
-  return hasRead ? undefined : own;
+  // A peer that has closed its socket has also stopped its timers, which would hide why it was quiet.
+  const hasPeerClosed = first.kind === 'destroy-called' || first.kind === 'down';
+  return hasRead || hasPeerClosed ? undefined : own;
 }
 
 /** The program closed this connection in the callback in which it learned of the end of another client's. */
