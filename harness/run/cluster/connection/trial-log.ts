@@ -4,15 +4,20 @@ import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { getNodeRole } from '../../../catalogue/systems/connection/define.ts';
 import { getEventLogPath, writeEventLog, writeSummaryEvents } from '../../../trace/event-log/file.ts';
 import type { ProgramObservation } from '../event-log/program-probe.ts';
-import { EventRecorder } from '../event-log/recorder.ts';
+import { EventRecorder, type NetworkObservation } from '../event-log/recorder.ts';
 import { Semaphore } from '../semaphore.ts';
 import { readHostTime } from './host-time.ts';
 import type { ConnectionNetwork } from './network.ts';
 import { getTestedSystem } from './tested-system.ts';
 
-interface ProgramBatch {
+/**
+ * A program sends its events in batches, so they can come this much later than the relay's. A judgement call.
+ */
+const MAX_REPORT_DELAY_MS: Ms = 1000;
+
+interface NodeObservation {
   readonly node: NodeId;
-  readonly observations: readonly ProgramObservation[];
+  readonly observation: ProgramObservation;
 }
 
 export class LiveTrialLog {
@@ -21,7 +26,8 @@ export class LiveTrialLog {
   readonly #createdAt = readHostTime();
   readonly #lock = new Semaphore(1);
   /** The events of programs wait until the relays have reported the connections that they refer to. */
-  readonly #waiting: ProgramBatch[] = [];
+  #ofPrograms: NodeObservation[] = [];
+  #ofNetwork: NetworkObservation[] = [];
 
   constructor(plan: TrialPlan, network: ConnectionNetwork) {
     this.recorder = new EventRecorder(plan, 'live');
@@ -32,31 +38,36 @@ export class LiveTrialLog {
   }
 
   addObservations(node: NodeId, observations: readonly ProgramObservation[]): void {
-    this.#waiting.push({ node, observations });
+    for (const observation of observations) this.#ofPrograms.push({ node, observation });
   }
 
   addNodeEvent(event: NodeEvent): void {
     this.recorder.addNodeEvent(readHostTime(), event);
   }
 
-  /** Fetches the events of the relays, and records them with those of the programs, in the order of time. */
-  collect(): Promise<void> {
+  /**
+   * Fetches the events of the relays, and records them with those of the programs, in the order of time.
+   * @param until later events wait for the next call
+   */
+  collect(until: Ms = readHostTime() - MAX_REPORT_DELAY_MS): Promise<void> {
     return this.#lock.use(1, async () => {
-      const batches = this.#waiting.splice(0);
-      const firstUses = findFirstUsesOfPorts(batches);
-      const ofNetwork = (await this.#network.takeObservations()).map((observation) => {
+      const fetched = await this.#network.takeObservations();
+      const firstUses = findFirstUsesOfPorts(this.#ofPrograms);
+      const ofNetwork = [...this.#ofNetwork, ...fetched].map((observation) => {
         // A program can use a new connection before the relay's thread has heard of it.
         const usedAt = firstUses.get(`${observation.node} ${observation.port}`) ?? Infinity;
-        const at = Math.min(observation.at, usedAt);
-        return { at, add: () => this.recorder.addNetworkEvent({ ...observation, at }) };
+        return { ...observation, at: Math.min(observation.at, usedAt) };
       });
-      const ofPrograms = batches.flatMap(({ node, observations }) =>
-        observations.map((observation) => ({
+      const additions = [
+        ...ofNetwork.map((seen) => ({ at: seen.at, add: () => this.recorder.addNetworkEvent(seen) })),
+        ...this.#ofPrograms.map(({ node, observation }) => ({
           at: observation.at,
           add: () => this.recorder.addProgramEvent(node, observation),
         })),
-      );
-      for (const { add } of [...ofNetwork, ...ofPrograms].sort((a, b) => a.at - b.at)) add();
+      ];
+      for (const { add } of additions.filter(({ at }) => at <= until).sort((a, b) => a.at - b.at)) add();
+      this.#ofNetwork = ofNetwork.filter(({ at }) => at > until);
+      this.#ofPrograms = this.#ofPrograms.filter(({ observation }) => observation.at > until);
     });
   }
 
@@ -66,19 +77,17 @@ export class LiveTrialLog {
    */
   async save(folder: string, origin: Ms = this.#createdAt): Promise<void> {
     // The relays may have failed, which the trial reports.
-    await this.collect().catch(() => undefined);
+    await this.collect(Infinity).catch(() => undefined);
     writeSummaryEvents(folder, this.recorder.buildSummary(origin));
     writeEventLog(getEventLogPath(folder), this.recorder.buildLog(origin));
   }
 }
 
 /** Returns when each node first used each port, by `node port`. */
-function findFirstUsesOfPorts(batches: readonly ProgramBatch[]): Map<string, Ms> {
-  const uses = batches.flatMap(({ node, observations }) =>
-    observations.flatMap(({ at, ports = [], trigger }) =>
-      [...ports, ...(trigger?.kind === 'input' ? trigger.ports : [])].map(
-        (port) => [`${node} ${port}`, at] as const,
-      ),
+function findFirstUsesOfPorts(observations: readonly NodeObservation[]): Map<string, Ms> {
+  const uses = observations.flatMap(({ node, observation: { at, ports = [], trigger } }) =>
+    [...ports, ...(trigger?.kind === 'input' ? trigger.ports : [])].map(
+      (port) => [`${node} ${port}`, at] as const,
     ),
   );
   return new Map(uses.reverse());
