@@ -167,13 +167,13 @@ ${more}`;
     expect(grudge.falsePositives).toBeLessThan(healthy.falsePositives);
     expect(grudge.mean).toBeLessThan(healthy.mean);
     expect(result().findings[0].candidates).toEqual(['grudge forgives=true']);
-    expect(text).toMatch(/grudge true .* grudge false .* a persistent suspicion/);
+    expect(text).toMatch(/grudge forgives=true .* grudge forgives=false .* a persistent suspicion/);
   });
 
   test('fails a limit on the rate that the short ones keep', async () => {
     const { exitCode, scenario, text } = await both('thresholds: { false_positive_rate: < 1000/h }');
     expect(exitCode).toBe(1);
-    expect(text).toMatch(/FAIL test › grudge false: .* never ended/);
+    expect(text).toMatch(/FAIL test › grudge forgives=false: .* never ended/);
     expect(scenario().checks.map(({ verdict }) => verdict)).toEqual(['fail', 'pass']);
   });
 });
