@@ -26,7 +26,7 @@ export interface Aim {
   readonly reconnects: boolean;
   /**
    * A trial stops at its first failing step. Every other prelude therefore takes the steps from the end, so
-   * that a bug at an early step does not hide one at a late step.
+   * that a bug at an early step does not hide one at a late step. An outage always starts at the beginning.
    */
   readonly startsAtEnd: boolean;
   strike(at: Ms): ChaosFault;
@@ -79,7 +79,10 @@ export function getAim(
   const choices = preludes[target];
   const endings: readonly ConnectionEnding[] = ['reset', 'close', silence];
   const turn = target === 'close' ? repetition : Math.floor(repetition / endings.length);
-  const common = { client, from, ...choices[turn % choices.length]!, startsAtEnd: turn % 2 === 1 };
+  const choice = choices[turn % choices.length]!;
+  // The steps that only an outage has, such as the wait for a retry, are its first ones.
+  const isOutage = choice.prelude.some(({ fault }) => fault === 'partition');
+  const common = { client, from, ...choice, startsAtEnd: turn % 2 === 1 && !isOutage };
   if (target === 'close')
     return {
       ...common,
