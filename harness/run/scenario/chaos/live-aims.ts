@@ -13,6 +13,8 @@ const ENDINGS = ['reset', 'close'] as const;
 const STRUCK_MESSAGES = 3;
 /** A fault waits for its message for one promise, and the client gets the rest of this to reconnect. */
 const ROUND_PROMISES = 1.25;
+/** A fault waits this long for the first message of a new process, which may be slow to load. */
+const START_PROMISES = 6;
 
 /** Before close() is called, the client is connected, hangs in a handshake, or waits to retry. */
 const CLOSE_PRELUDES: readonly ((client: NodeId, at: Ms, length: Ms) => ChaosFault[])[] = [
@@ -51,8 +53,12 @@ export function listLiveFaults(
     return [...prelude(client, from, 2 * promise), buildCloseFault(client, from + promise)];
   }
   // A second restart would revive a client that has given up, so each ending has a trial of its own.
-  if (target === 'handshake')
-    return [truncate(from, ENDINGS[repetition % ENDINGS.length]!, 0), buildRestartFault(client, from)];
+  if (target === 'handshake') {
+    // The client stays down until the server has stopped sending on the old connection.
+    const restart = { ...buildRestartFault(client, from), for: promise };
+    const strike = truncate(from + promise, ENDINGS[repetition % ENDINGS.length]!, 0);
+    return [{ ...strike, for: START_PROMISES * promise }, restart];
+  }
   const strikes = ENDINGS.flatMap((ending) =>
     Array.from({ length: STRUCK_MESSAGES }, (_, skip) => ({ ending, skip })),
   );
