@@ -102,6 +102,9 @@ function watchInput(probe: ProgramProbe): void {
   };
   Socket.prototype.emit = function (this: Socket, ...values: unknown[]): boolean {
     if (values[0] === 'connect') beginInput(this);
+    // The socket gets its port just after this event.
+    if (values[0] === 'connectionAttempt')
+      process.nextTick(() => probe.record({ kind: 'connecting' }, readSocketPorts(this)));
     return Reflect.apply(emit, this, values);
   };
   subscribe('net.server.socket', (message) => void readSocketPorts((message as { socket: Socket }).socket));

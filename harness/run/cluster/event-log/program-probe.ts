@@ -17,9 +17,14 @@ interface RefusedAttempt {
   readonly code: string;
 }
 
+/** The moment at which a program has begun to connect. A busy link may hear of the attempt much later. */
+interface BegunAttempt {
+  readonly kind: 'connecting';
+}
+
 export interface ProgramObservation {
   readonly at: Ms;
-  readonly action: ObservedAction | RefusedAttempt;
+  readonly action: ObservedAction | RefusedAttempt | BegunAttempt;
   readonly ports?: SocketPorts | undefined;
   readonly site?: LoggedCallSite | undefined;
   readonly trigger?: ObservedTrigger | undefined;

@@ -94,6 +94,7 @@ export class EventRecorder {
 
   /** The network's events up to the same time must have been added before. */
   addProgramEvent(node: NodeId, { at, action, ports = [], site, trigger }: ProgramObservation): void {
+    if (action.kind === 'connecting') return;
     if (action.kind === 'refused') {
       const attempt = { node, peer: 'server', connection: ++this.#connectionCount };
       this.#add({ at, kind: 'connect', ...attempt });
