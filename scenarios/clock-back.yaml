@@ -1,5 +1,5 @@
 description: The wall clocks of both ends step back by an hour, and again when the connection goes silent.
-hint: Is silence measured with Date.now()? Use performance.now() or a timer.
+hint: Is silence measured with the wall clock? Use a monotonic clock or a timer.
 truth: { partitioned: suspect }
 warmup: 1.25 interval
 background:

@@ -1,5 +1,5 @@
 description: The wall clocks of both ends step forward by an hour, eight times.
-hint: Is silence measured with Date.now()? If that is meant to detect sleep, ping before giving up.
+hint: Is silence measured with the wall clock? If that is meant to detect sleep, ping before giving up.
 warmup: 1.25 interval
 background:
   - { fault: traffic, node: client, bytes: 20, perSecond: 8 }

@@ -1,5 +1,5 @@
 description: The event loop of the server stalls for longer than the timeout, while an answer waits in its socket.
-hint: Node.js runs late timers before it reads sockets. Check again in setImmediate().
+hint: Does a late timer fire before the waiting data is read? Read first; in Node.js, check again in setImmediate().
 # The client may give up on a stalled server. Only the stalled end can be wrong.
 truth: { paused: suspect }
 warmup: 1.25 interval

@@ -27,7 +27,7 @@ export interface LoggedFault {
 }
 
 export type RecordingGap =
-  /** A command is seen only from outside: the log lacks its timers, reads, calls and refused attempts. */
+  /** A command is seen only from outside: the log lacks its timers, reads and calls. */
   | { readonly kind: 'command'; readonly node: NodeId }
   /** This version of Node.js hides its timers. */
   | { readonly kind: 'timers'; readonly node: NodeId }

@@ -148,7 +148,6 @@ export type SystemMode = 'live' | 'virtual';
 interface RealSystemProperties extends PatternProperties {
   readonly counts: 'suspect';
   readonly heartbeat: SystemHeartbeat;
-  readonly mode: SystemMode;
 }
 
 /**
@@ -160,6 +159,7 @@ export type MonitoringRole = 'leader' | 'controller';
 /** A real system whose nodes form a cluster, such as etcd, or a user's system from `defineSystem`. */
 export interface ClusterSystemConfiguration extends RealSystemProperties {
   readonly kind: 'cluster';
+  readonly mode: SystemMode;
   /** Whether a client writes to the system in this run. */
   readonly hasClient: boolean;
   /** Empty if the system's definition declares none. */
@@ -179,9 +179,13 @@ export interface ClusterSystemConfiguration extends RealSystemProperties {
 
 export type ConnectionEndName = 'server' | 'client';
 
+/** A connection system runs `live` through Toxiproxy, or on the `kernel` network that clusters always use. */
+export type ConnectionMode = SystemMode | 'kernel';
+
 /** A user's server and its clients. */
 export interface ConnectionSystemConfiguration extends RealSystemProperties {
   readonly kind: 'connection';
+  readonly mode: ConnectionMode;
   readonly file: string;
   readonly timeout: Ms;
   /** The ends that must detect a dead peer. */

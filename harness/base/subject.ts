@@ -62,6 +62,13 @@ export function isInVirtualTime(pattern: PatternConfiguration | undefined): bool
   return isRealSystem(pattern) && pattern.mode === 'virtual';
 }
 
+/** The name under which reports show the kernel network, in the place of Toxiproxy. */
+export const KERNEL_NETWORK_ENGINE = 'kernel namespaces';
+
+export function isOnKernelNetwork(pattern: PatternConfiguration | undefined): boolean {
+  return pattern?.kind === 'connection' && pattern.mode === 'kernel';
+}
+
 /** Whether a client writes to the subject, so that write downtime can be measured. */
 export function acceptsWrites(pattern: PatternConfiguration | undefined): boolean {
   return pattern?.kind === 'cluster' && pattern.hasClient;

@@ -4,7 +4,12 @@
  */
 
 import type { PlannedScenario } from '../base/model.ts';
-import { runsInVirtualTime, testsConnectionSystems } from '../judge/candidates/connection-systems.ts';
+import { listCommandEnds } from '../base/subject.ts';
+import {
+  runsInVirtualTime,
+  runsOnKernelNetwork,
+  testsConnectionSystems,
+} from '../judge/candidates/connection-systems.ts';
 import type { InstallLogger } from './cluster/installing.ts';
 import type { ToxiproxyLocation } from './cluster/live/toxiproxy/install.ts';
 import type { ProvisionedPrograms } from './cluster/real/provision.ts';
@@ -18,7 +23,9 @@ export interface InstalledPrograms {
 
 /** Finds or installs Toxiproxy, which carries the heartbeats of live clusters and connection systems. */
 export async function prepareToxiproxy(request: RunRequest): Promise<ToxiproxyLocation | undefined> {
-  const hasConnectionSystems = listLiveSystemScenarios(request).some(testsConnectionSystems);
+  const hasConnectionSystems = listLiveSystemScenarios(request).some(
+    (planned) => testsConnectionSystems(planned) && !runsOnKernelNetwork(planned),
+  );
   if (!hasLiveTrials(request) && !hasConnectionSystems) return undefined;
   const { provisionToxiproxy } = await import('./cluster/live/toxiproxy/install.ts');
   const toxiproxy = await provisionToxiproxy(createInstallLog(request), request.stop);
@@ -32,6 +39,21 @@ export async function prepareRealSystems(request: RunRequest): Promise<Provision
   if (scenarios.length === 0) return undefined;
   const { provisionRealSystems } = await import('./cluster/real/provision.ts');
   return provisionRealSystems(scenarios, createInstallLog(request), request.stop);
+}
+
+/** Checks that the kernel network is available if the run needs it, and runs the build steps of commands. */
+export async function prepareConnectionSystems(request: RunRequest): Promise<void> {
+  const { scenarios, stop } = request;
+  if (scenarios.some(runsOnKernelNetwork)) {
+    const { requireSandboxSupport } = await import('./cluster/real/sandbox-problem.ts');
+    await requireSandboxSupport(stop);
+  }
+  const files = scenarios
+    .flatMap(({ candidates }) => candidates)
+    .flatMap(({ pattern }) => (listCommandEnds(pattern).length > 0 ? pattern!.file! : []));
+  if (files.length === 0) return;
+  const { runBuildSteps } = await import('./cluster/connection/command/build.ts');
+  await runBuildSteps(files, createInstallLog(request), stop);
 }
 
 function listLiveSystemScenarios(request: RunRequest): PlannedScenario[] {

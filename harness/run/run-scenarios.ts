@@ -2,7 +2,11 @@
 
 import { type ClusterKind, type EarlyStop, getReportedOrigin, type PlannedScenario } from '../base/model.ts';
 import { asFlatlineError, FlatlineError } from '../base/util/errors.ts';
-import { runsInVirtualTime, testsConnectionSystems } from '../judge/candidates/connection-systems.ts';
+import {
+  runsInVirtualTime,
+  runsOnKernelNetwork,
+  testsConnectionSystems,
+} from '../judge/candidates/connection-systems.ts';
 import type { ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
 import { RunningScenario } from '../judge/scoring/running-scenario.ts';
 import { formatReportCommand } from '../trace/run-folder.ts';
@@ -61,7 +65,7 @@ function groupIntoBatches(request: RunRequest): PlannedScenario[][] {
   return CLUSTER_ORDER.flatMap((kind) => {
     const scenarios = filterScenariosByCluster(request, kind);
     const describeBatch = (planned: PlannedScenario): string =>
-      `${planned.jobs} ${testsConnectionSystems(planned)} ${runsInVirtualTime(planned)}`;
+      `${planned.jobs} ${testsConnectionSystems(planned)} ${runsInVirtualTime(planned)} ${runsOnKernelNetwork(planned)}`;
     return [...Map.groupBy(scenarios, describeBatch).values()];
   });
 }
@@ -164,8 +168,10 @@ async function runOnCluster(
         return runVirtualTrials({ ...trials, ...kept }, folder);
       }
       if (trials.scenarios.some(testsConnectionSystems)) {
-        const { runConnectionTrials } = await import('./cluster/connection/run-trials.ts');
-        return runConnectionTrials({ ...trials, toxiproxy: toxiproxy!, ...kept }, folder);
+        const { runKernelTrials, runProxiedTrials } = await import('./cluster/connection/run-trials.ts');
+        if (trials.scenarios.some(runsOnKernelNetwork))
+          return runKernelTrials({ ...trials, ...kept }, folder);
+        return runProxiedTrials({ ...trials, ...kept }, toxiproxy!, folder);
       }
       const { runRealSystemTrials } = await import('./cluster/real/run-trials.ts');
       return runRealSystemTrials({ ...trials, programs: programs!, ...kept }, folder);

@@ -41,6 +41,7 @@ export interface StoredPattern {
     readonly watchers: readonly ConnectionEndName[];
     readonly clients?: number;
     readonly commands?: readonly ConnectionEndName[];
+    readonly kernelNetwork?: true;
   };
 }
 
@@ -114,6 +115,7 @@ function toStoredConnectionFields(system: ConnectionSystemConfiguration): Partia
       watchers,
       ...(clients > 1 && { clients }),
       ...(commands.length > 0 && { commands }),
+      ...(system.mode === 'kernel' && { kernelNetwork: true }),
     },
     ...(system.mode === 'virtual' && { virtualTime: true }),
   };
@@ -140,9 +142,10 @@ function restorePattern(stored: StoredPattern): PatternConfiguration {
     mode: stored.virtualTime ? 'virtual' : 'live',
   } as const;
   if (connection) {
-    const { timeout, watchers, clients = 1, commands = [] } = connection;
+    const { timeout, watchers, clients = 1, commands = [], kernelNetwork } = connection;
+    const mode = kernelNetwork ? 'kernel' : system.mode;
     // No connection system is built in, so each has a file.
-    return { kind: 'connection', ...system, file: file!, timeout, watchers, clients, commands };
+    return { kind: 'connection', ...system, mode, file: file!, timeout, watchers, clients, commands };
   }
   const { defaultsNotice, version, lossMitigations } = stored;
   return {

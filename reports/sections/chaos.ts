@@ -21,7 +21,7 @@ import { buildFailedCheckBlocks } from './failed-checks.ts';
 import { buildFailureBlocks } from './failures.ts';
 import { buildHeldRuleBlocks } from './held-rules.ts';
 import { buildFixedFailureBlocks, buildKnownFailureBlocks } from './known-failures.ts';
-import { buildLiveAimBlocks } from './live-aims.ts';
+import { buildLiveCaveatBlocks } from './live-caveats.ts';
 import { buildSkippedScenarioBlocks } from './skipped.ts';
 
 /** The rules of one configuration in one scenario. */
@@ -39,7 +39,7 @@ export function buildChaosSection(result: Result): ReportSection {
       buildRuleTable(result),
       ...buildHeldRuleBlocks(result),
       ...buildChaosRemarks(result),
-      ...buildLiveAimBlocks(result),
+      ...buildLiveCaveatBlocks(result),
       ...buildSkippedScenarioBlocks(result),
     ],
   };

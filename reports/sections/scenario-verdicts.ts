@@ -13,7 +13,7 @@ import { buildConnectionMeasurementBlocks } from './connection-measurements.ts';
 import { buildFailureBlocks } from './failures.ts';
 import { buildHeldRuleBlocks } from './held-rules.ts';
 import { buildFixedFailureBlocks } from './known-failures.ts';
-import { buildLiveAimBlocks } from './live-aims.ts';
+import { buildLiveCaveatBlocks } from './live-caveats.ts';
 import { buildSkippedScenarioBlocks } from './skipped.ts';
 
 /**
@@ -39,7 +39,7 @@ export function buildVerdictListBlocks(run: Result): ReportBlock[] {
     ...(isSingleConnectionRun(result) ? buildConnectionMeasurementBlocks(result) : []),
     ...buildHeldRuleBlocks(result),
     ...buildScenarioRemarks(result),
-    ...buildLiveAimBlocks(result),
+    ...buildLiveCaveatBlocks(result),
     ...buildSkippedScenarioBlocks(result),
     ...buildReproduceBlock(notPassed),
   ];

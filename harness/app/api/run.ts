@@ -58,6 +58,11 @@ export interface RunOptions {
   readonly system?: string | System | readonly (string | System)[] | undefined;
   /** With `system`: the path of the system's settings file (default: the system's defaults). */
   readonly settings?: string | undefined;
+  /**
+   * With `system`: run a connection system in Linux network namespaces instead of through Toxiproxy (default:
+   * false).
+   */
+  readonly kernelNetwork?: boolean | undefined;
   /** With `settings`: continue even if lines that look like settings could not be parsed (default: false). */
   readonly ignoreUnread?: boolean | undefined;
   /** With `settings`: use the system's defaults if the file contains no known setting (default: false). */

@@ -10,7 +10,7 @@ import type { ChecklistItem } from './checklist.ts';
  * @param problem Why the sandbox is unavailable, or undefined if it works.
  */
 export function sandboxChecklistItem(problem: FlatlineError | undefined): ChecklistItem {
-  const works = 'this machine can run real systems in network namespaces';
+  const works = 'this machine can run real systems and --kernel-network in network namespaces';
   return { name: 'sandbox', text: problem?.message ?? works, problem: problem?.fix };
 }
 

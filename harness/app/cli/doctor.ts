@@ -6,6 +6,7 @@ import { flatlineVersion, getMachineInfo } from '../../base/util/host.ts';
 import type { HostTimingReport, LatencyPercentiles } from '../../run/cluster/live/self-test.ts';
 import type { ToxiproxyLocation } from '../../run/cluster/live/toxiproxy/install.ts';
 import { type ChecklistItem, formatChecklist } from './checklist.ts';
+import { buildCommandsChecklistItem, describeCommandSupport } from './doctor-commands.ts';
 import { sandboxChecklistItem, sandboxStatusJson } from './doctor-sandbox.ts';
 import { runInterruptibly, type Terminal } from './terminal.ts';
 
@@ -42,6 +43,11 @@ async function examineMachine(terminal: Terminal, json: true | undefined): Promi
   // measurements.
   const { checkSandboxSupport } = await import('../../run/cluster/real/sandbox-problem.ts');
   const sandbox = await checkSandboxSupport();
+  const { provisionWallClockLibrary } = await import(
+    '../../run/cluster/connection/command/wall-clock-library.ts'
+  );
+  const wallClock = await provisionWallClockLibrary();
+  const commands = describeCommandSupport(wallClock, sandbox === undefined);
   const accuracy = estimateTimingAccuracy(examination);
   if (json) {
     const toxiproxy = found instanceof FlatlineError ? null : { version: TOXIPROXY_VERSION, ...found };
@@ -52,9 +58,11 @@ async function examineMachine(terminal: Terminal, json: true | undefined): Promi
       ...examination,
       ...accuracy,
     };
-    terminal.print(JSON.stringify({ ...about, sandbox: sandboxStatusJson(sandbox) }));
-  } else
-    terminal.print(formatDoctorReport(TOXIPROXY_VERSION, found, examination, sandboxChecklistItem(sandbox)));
+    terminal.print(JSON.stringify({ ...about, sandbox: sandboxStatusJson(sandbox), commands }));
+  } else {
+    const features = [sandboxChecklistItem(sandbox), buildCommandsChecklistItem(commands, wallClock)];
+    terminal.print(formatDoctorReport(TOXIPROXY_VERSION, found, examination, features));
+  }
   if (!(found instanceof FlatlineError)) return;
   if (!json) terminal.fail(found);
   terminal.exitCode = EXIT_CODES.environment;
@@ -77,7 +85,7 @@ function formatDoctorReport(
   toxiproxyVersion: string,
   found: ToxiproxyLocation | FlatlineError,
   examination: HostTimingReport,
-  sandbox: ChecklistItem,
+  features: readonly ChecklistItem[],
 ): string {
   const { cores, cpu, platform, node } = getMachineInfo();
   const { timerLateness, loopLag, loopback, proxied, change, ports } = examination;
@@ -138,7 +146,7 @@ function formatDoctorReport(
           problem: 'use --simulate for the pause fault',
         }
       : { name: 'pause', text: 'processes can be paused with SIGSTOP and SIGCONT' },
-    sandbox,
+    ...features,
   ];
   const { errorMs, shortestInterval } = estimateTimingAccuracy(examination);
   return [

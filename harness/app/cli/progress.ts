@@ -2,6 +2,7 @@
  * Shows the progress of a run on standard error: as a self-updating list on a terminal, and as plain lines
  * elsewhere.
  */
+
 import { Listr, ListrLogger, type ListrTask, ProcessOutput } from 'listr2';
 import { describeFindings } from '../../../reports/findings.ts';
 import {
@@ -20,6 +21,7 @@ import {
   type TrialProgressInfo,
 } from '../../base/progress.ts';
 import { sum } from '../../base/stats/arrays.ts';
+import { KERNEL_NETWORK_ENGINE } from '../../base/subject.ts';
 import { escapeToSingleLine } from '../../base/util/escape.ts';
 import { formatDuration, formatDurationInWords } from '../../base/util/format-time.ts';
 import { pluralize, wrapText } from '../../base/util/text.ts';
@@ -98,7 +100,8 @@ function describeLiveRepeats(repeated: readonly PlannedScenario[]): string {
 const MAX_ENGINE_LINE_CHARS = 80;
 
 function formatEngine({ name, origin }: TracedScenarioRun['engine'], cluster: HeartbeatOrigin): string {
-  const label = cluster === 'real' && !name.startsWith('toxiproxy ') ? 'programs' : 'network';
+  const isNetwork = name.startsWith('toxiproxy ') || name === KERNEL_NETWORK_ENGINE;
+  const label = cluster === 'real' && !isNetwork ? 'programs' : 'network';
   const line = `${label}: ${name} (${origin})`;
   // The origin of a Toxiproxy from the cache fills two lines. The report and `flatline doctor` still show it.
   return label === 'network' && line.length > MAX_ENGINE_LINE_CHARS ? `${label}: ${name}` : line;

@@ -48,6 +48,7 @@ export const projectSchema = z
     ),
     system: runOptionDefinitions.system.project,
     settings: runOptionDefinitions.settings.project,
+    kernelNetwork: runOptionDefinitions.kernelNetwork.project,
     network: runOptionDefinitions.network.project,
     suite: runOptionDefinitions.suite.project,
     traces: optionalStringList.describe(
@@ -239,6 +240,7 @@ function findUnusedKeys(project: ProjectInput, i: number): ValidationProblem[] {
         'cluster',
         'system',
         'settings',
+        'kernelNetwork',
         'network',
         'interval',
         'seed',
@@ -252,6 +254,13 @@ function findUnusedKeys(project: ProjectInput, i: number): ValidationProblem[] {
     const isOwnCode = [project.system].flat().every((spec) => SYSTEM_FILE_PATTERN.test(spec));
     return problems([...(isOwnCode ? [] : (['cluster'] as const)), 'detectors', 'interval'], 'system');
   }
+  if (project.kernelNetwork)
+    return [
+      {
+        path: ['projects', i, 'kernelNetwork'],
+        message: 'needs `system`, with the file of a server and a client',
+      },
+    ];
   return project.settings === undefined
     ? []
     : [

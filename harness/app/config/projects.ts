@@ -85,7 +85,10 @@ export async function resolveScenarioRefs(
       : config?.projects
         ? await selectRefsFromProjects(config, inSuite, wanted)
         : await resolveRefsByName(await pinSuiteScenarios([...named, ...inSuite], named), wanted, config);
-  const adapted = await Promise.all(baseRefs.map((ref) => adaptShrunkRef(ref, wanted)));
+  const marked = baseRefs.map((ref) =>
+    named.some((text) => isNamed(ref, text)) ? { ...ref, context: { ...ref.context, isNamed: true } } : ref,
+  );
+  const adapted = await Promise.all(marked.map((ref) => adaptShrunkRef(ref, wanted)));
   const refs = (await Promise.all(adapted.map((ref) => expandIntervals(ref, wanted.interval)))).flat();
   // Also match each title without its heartbeat interval, so that `--grep 'crash$'` selects the scenario at
   // every interval.
@@ -352,7 +355,7 @@ async function resolveProjectRefs(config: LoadedConfig, project: ProjectConfig):
   };
   const refs = await Promise.all(
     [...new Set(paths)].map(async (path) => ({
-      context,
+      context: { ...context, isNamed: lists.flat().includes(path) },
       cluster,
       written: path,
       path,

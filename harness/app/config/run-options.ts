@@ -102,6 +102,16 @@ export const runOptionDefinitions = {
       'With `system`: the file to read its settings from, relative to the config file (default: the system’s defaults).',
     ),
   },
+  kernelNetwork: {
+    flag: [
+      '--kernel-network',
+      'with --system: run a connection system in Linux network namespaces instead of through Toxiproxy, so that TCP keepalive, packet loss and UDP work. Needs no root',
+    ],
+    ...forCodeAndProject(
+      z.boolean(),
+      'With `system`: run a connection system in Linux network namespaces instead of through Toxiproxy (default: false).',
+    ),
+  },
   ignoreUnread: {
     flag: [
       '--ignore-unread',

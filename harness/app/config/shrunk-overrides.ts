@@ -33,11 +33,11 @@ export async function findShrunkOverrides(
   const chaos = chaosKeySchema.safeParse(source?.value).data?.chaos;
   if (!source || !chaos || !isReplay(chaos)) return undefined;
 
-  const { systems, detectors, patterns, jobs, ignoreUnread, useDefaults } = project;
+  const { systems, detectors, patterns, jobs, kernelNetwork, ignoreUnread, useDefaults } = project;
   const hasSubjectFlag = Boolean(flags.systems ?? flags.detectors ?? flags.patterns);
   const subject = hasSubjectFlag ? undefined : readSubject(chaos, source.folder, source.file);
   return {
-    own: { jobs, ignoreUnread, useDefaults, ...(subject ?? { systems, detectors, patterns }) },
+    own: { jobs, kernelNetwork, ignoreUnread, useDefaults, ...(subject ?? { systems, detectors, patterns }) },
     simulatesOwnSubject: subject !== undefined,
   };
 }

@@ -91,7 +91,8 @@ export const errorCodes = {
   },
   'sandbox-unavailable': {
     exit: EXIT_CODES.environment,
-    meaning: 'This machine cannot run real systems in network namespaces.',
+    meaning:
+      'This machine cannot create the network namespaces that real systems and `--kernel-network` need.',
   },
   'program-unavailable': {
     exit: EXIT_CODES.environment,

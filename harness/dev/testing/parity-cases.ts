@@ -1,6 +1,6 @@
 /**
- * The cases that must end alike live and in virtual time: each fault, with a correct and a broken subject.
- * The subject is `subjects/logged-heartbeat.js`.
+ * The cases that must end alike in virtual time, live through Toxiproxy and on the kernel network: each fault,
+ * with a correct and a broken subject. The subject is `subjects/logged-heartbeat.js`.
  */
 
 type ParityOutcome =
@@ -23,6 +23,7 @@ type ParityExpectation =
       readonly reason: string;
       readonly simulated: ParityOutcome;
       readonly live: ParityOutcome;
+      readonly kernel: ParityOutcome;
     };
 
 /** The fields of a scenario that differ between the cases. */
@@ -278,6 +279,7 @@ const DIFFERING_CASES: readonly ParityCase[] = [
       reason: 'TCP keepalive detects a dead peer.',
       simulated: outcome('pass', 'up, ETIMEDOUT', 'up, ETIMEDOUT'),
       live: MISSES_SILENCE,
+      kernel: outcome('pass', 'up, ETIMEDOUT', 'up, ETIMEDOUT'),
     },
   },
   {
@@ -289,6 +291,7 @@ const DIFFERING_CASES: readonly ParityCase[] = [
       reason: 'Connecting hangs during an outage.',
       simulated: outcome('pass', 'up, timeout', 'connect, up, timeout, handshake timeout'),
       live: outcome('pass', 'up, timeout', 'connect, up, timeout, connect, handshake timeout, connect'),
+      kernel: outcome('pass', 'up, timeout', 'connect, up, timeout, handshake timeout'),
     },
   },
   {
@@ -300,6 +303,7 @@ const DIFFERING_CASES: readonly ParityCase[] = [
       reason: 'After an outage, data waits for the next retransmission.',
       simulated: TIMES_OUT,
       live: STAYS_UP,
+      kernel: TIMES_OUT,
     },
   },
   {
@@ -314,6 +318,7 @@ const DIFFERING_CASES: readonly ParityCase[] = [
       reason: 'When the latency rises suddenly, a busy sender pauses until its acknowledgements arrive.',
       simulated: outcome('fail', 'up, timeout', 'up, FIN'),
       live: STAYS_UP,
+      kernel: outcome('fail', 'up, timeout', 'up, FIN'),
     },
   },
   {
@@ -325,6 +330,7 @@ const DIFFERING_CASES: readonly ParityCase[] = [
       reason: 'An outage in one direction stops the other one too, whose acknowledgements are lost.',
       simulated: outcome('fail', 'up', 'up, timeout'),
       live: STAYS_UP,
+      kernel: outcome('fail', 'up', 'up, timeout'),
     },
   },
   {
@@ -336,6 +342,7 @@ const DIFFERING_CASES: readonly ParityCase[] = [
       reason: 'A sender soon feels backpressure.',
       simulated: outcome('pass', 'up, timeout', 'up, backpressure, timeout'),
       live: outcome('pass', 'up, timeout', 'up, timeout'),
+      kernel: outcome('pass', 'up, timeout', 'up, backpressure, timeout'),
     },
   },
   {
@@ -353,6 +360,7 @@ const DIFFERING_CASES: readonly ParityCase[] = [
       reason: 'Connections and acknowledgements share a slow link.',
       simulated: outcome('fail', 'up, timeout', 'up, FIN'),
       live: STAYS_UP,
+      kernel: outcome('fail', 'up, timeout', 'up, FIN'),
     },
   },
   {
@@ -364,6 +372,7 @@ const DIFFERING_CASES: readonly ParityCase[] = [
       reason: 'Single packets are lost, and UDP is affected too.',
       simulated: STAYS_UP,
       live: { verdict: 'error', message: 'Toxiproxy cannot lose single packets' },
+      kernel: STAYS_UP,
     },
   },
 ];

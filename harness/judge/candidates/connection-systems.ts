@@ -4,7 +4,7 @@ import type {
   PlannedScenario,
   RealSystemConfiguration,
 } from '../../base/model.ts';
-import { isInVirtualTime } from '../../base/subject.ts';
+import { isInVirtualTime, isOnKernelNetwork } from '../../base/subject.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { CONNECTION_ROLES, type ConnectionDescription } from '../../catalogue/systems/connection/define.ts';
 import type { SettingValues } from '../../catalogue/systems/model/define.ts';
@@ -77,6 +77,10 @@ export function testsConnectionSystems({ candidates }: Pick<PlannedScenario, 'ca
 /** Whether the programs of a scenario's real systems are simulated. */
 export function runsInVirtualTime({ candidates }: Pick<PlannedScenario, 'candidates'>): boolean {
   return candidates.some(({ pattern }) => isInVirtualTime(pattern));
+}
+
+export function runsOnKernelNetwork({ candidates }: Pick<PlannedScenario, 'candidates'>): boolean {
+  return candidates.some(({ pattern }) => isOnKernelNetwork(pattern));
 }
 
 /**

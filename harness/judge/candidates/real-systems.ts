@@ -8,11 +8,11 @@ import type {
   Candidate,
   ClusterKind,
   ClusterSystemConfiguration,
+  ConnectionMode,
   ModelConfiguration,
   MonitoringRole,
   Ms,
   RealSystemConfiguration,
-  SystemMode,
   WrittenParams,
 } from '../../base/model.ts';
 import type { UnreadInputOptions } from '../../base/unread.ts';
@@ -150,7 +150,7 @@ export interface ResolvedRealSystems {
 export async function resolveRealSystems(
   wanted: RequestedRealSystems,
   reading: UnreadInputOptions = {},
-  mode: SystemMode = 'live',
+  mode: ConnectionMode = 'live',
 ): Promise<ResolvedRealSystems> {
   const resolved = await Promise.all(
     expandSweeps(wanted).map((text) => resolveRealSystem(text, wanted, reading, mode)),
@@ -197,7 +197,7 @@ async function resolveRealSystem(
   text: string,
   { folder, settings }: RequestedRealSystems,
   reading: UnreadInputOptions,
-  mode: SystemMode,
+  mode: ConnectionMode,
 ) {
   const { system: written, version } = resolveStartableSystemSpec(text);
   const current = await loadSystemWithCurrentValues(written, settings, { folder, reading });
@@ -243,8 +243,8 @@ async function resolveRealSystem(
     writtenParams,
     counts: 'suspect',
     heartbeat,
-    mode,
-    hasClient: Boolean(run.client) && mode === 'live',
+    mode: mode === 'virtual' ? mode : 'live',
+    hasClient: Boolean(run.client) && mode !== 'virtual',
     roles: listMonitoringRoles(run),
     announcesShutdown: Boolean(run.announcesShutdown),
     ...(hasAllowance && {

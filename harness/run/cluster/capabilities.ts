@@ -21,19 +21,20 @@ type ClusterMode =
   | 'virtualSystem'
   /** A connection system behind Toxiproxy. */
   | 'liveConnection'
+  /** A connection system in network namespaces, on links that carry single packets. */
+  | 'kernelConnection'
   /** A connection system in virtual time, on the same links as a `virtualSystem`. */
   | 'virtualConnection';
 
-/** An end of a connection system that is a command instead of a function. It lacks more than its cluster. */
-type CommandMode = 'liveCommand' | 'virtualCommand';
-
 /** The reasons why a capability is missing. A mode or transport without a reason has the capability. */
-type Limitations = { readonly [where in ClusterMode | CommandMode | Transport | 'windows']?: string };
+type Limitations = { readonly [where in ClusterMode | 'virtualCommand' | Transport | 'windows']?: string };
 
 const CONNECTION_SYSTEM_FIX = 'use --system with a file that exports `server` and `client`';
 
 const ONE_PROCESS_PER_NODE =
   'flatline’s own nodes have only one process; use the crash fault, or start a real system with --system';
+const ONE_PROCESS_PER_END = 'each end of a connection is one process; use the crash fault';
+const NO_LIVE_SLEEP = 'only a simulated machine can sleep; leave out `host`, or use --simulate';
 const NO_SLEEP =
   'only a simulated machine can sleep; leave out `host`, or use --simulate with a --system in Node.js';
 const NO_VIRTUAL_CPU_LOAD =
@@ -46,13 +47,12 @@ const NO_TRAFFIC = `flatline cannot make these nodes send application messages; 
 const NO_MIDDLEBOX = `flatline can take over single connections only for a connection system; ${CONNECTION_SYSTEM_FIX}`;
 const NO_UP_REPORTS = `these nodes report no connections; leave out \`whileUp\`, or ${CONNECTION_SYSTEM_FIX}`;
 const NO_CLOSE_FUNCTION = `these nodes have no close() to call; leave out \`by\`, or ${CONNECTION_SYSTEM_FIX}`;
-const NO_COMMAND_CLOSE = 'it has no close() to call';
-const NO_COMMAND_TRAFFIC = 'flatline cannot make it send messages';
+const PACKET_FIX = 'use --kernel-network or --simulate';
 
 /**
  * Every refusal of a fault comes from this table. The transports `oneshot` and `stream` limit only flatline's
  * own nodes, whose simulated links follow the same rules of TCP as the live ones. `windows` adds to `live`
- * on that platform.
+ * on that platform, and `virtualCommand` to `virtualConnection` for an end that is a command.
  */
 const LIMITATIONS: Readonly<Record<ClusterCapability, Limitations>> = {
   kill: {},
@@ -63,18 +63,19 @@ const LIMITATIONS: Readonly<Record<ClusterCapability, Limitations>> = {
     live: NO_SLEEP,
     simulated: NO_SLEEP,
     liveSystem: NO_SLEEP,
-    liveConnection: 'only a simulated machine can sleep; leave out `host`, or use --simulate',
+    liveConnection: NO_LIVE_SLEEP,
+    kernelConnection: NO_LIVE_SLEEP,
   },
   process: {
     live: ONE_PROCESS_PER_NODE,
     simulated: ONE_PROCESS_PER_NODE,
-    liveConnection: 'each end of a connection is one process; use the crash fault',
+    liveConnection: ONE_PROCESS_PER_END,
+    kernelConnection: ONE_PROCESS_PER_END,
     virtualConnection: 'each simulated node is one process; use the crash fault',
   },
   stall: {
     liveSystem:
       'flatline cannot block a thread in a real system; use the pause fault, which stops the whole process',
-    liveCommand: 'flatline cannot block its event loop',
   },
   busy: {
     virtualSystem: NO_VIRTUAL_CPU_LOAD,
@@ -82,8 +83,7 @@ const LIMITATIONS: Readonly<Record<ClusterCapability, Limitations>> = {
   },
   delay: {},
   loss: {
-    liveConnection:
-      'Toxiproxy cannot lose single packets of a TCP connection; use --simulate, latency or a partition',
+    liveConnection: `Toxiproxy cannot lose single packets of a TCP connection; ${PACKET_FIX}`,
     stream:
       'the stream transport cannot lose individual heartbeats, because TCP retransmits them; use transport oneshot, or burst-loss with lossGood 0% and lossBad 100%',
   },
@@ -96,23 +96,22 @@ const LIMITATIONS: Readonly<Record<ClusterCapability, Limitations>> = {
   },
   'fine-bandwidth': {
     live: `${NO_FINE_BANDWIDTH}; use --simulate`,
-    liveConnection: NO_FINE_BANDWIDTH,
+    liveConnection: `${NO_FINE_BANDWIDTH}; ${PACKET_FIX}`,
   },
   reset: {},
   'delay-law': {
     live: 'Toxiproxy cannot draw delays from a distribution, and supports only whole milliseconds with uniform jitter; use --simulate',
-    liveConnection:
-      'Toxiproxy cannot draw delays from a distribution; use --simulate, or latency with jitter',
+    liveConnection: `Toxiproxy cannot draw delays from a distribution; ${PACKET_FIX}`,
   },
   duplicate: {
     live: 'Toxiproxy cannot duplicate heartbeats, because TCP delivers each byte once; use --simulate',
-    liveConnection: 'TCP delivers each byte of a connection once',
+    liveConnection: `TCP delivers each byte of a connection once; ${PACKET_FIX}`,
     stream:
       'the stream transport cannot duplicate heartbeats, because TCP delivers each byte once and in order; use transport oneshot',
   },
   reorder: {
     live: 'Toxiproxy cannot delay individual heartbeats, only all heartbeats on a link; use --simulate',
-    liveConnection: 'TCP delivers the bytes of a connection in order; use --simulate, or latency with jitter',
+    liveConnection: `TCP delivers the bytes of a connection in order; ${PACKET_FIX}`,
     stream:
       'the stream transport cannot reorder heartbeats, because TCP delivers each byte once and in order; use transport oneshot',
   },
@@ -121,6 +120,7 @@ const LIMITATIONS: Readonly<Record<ClusterCapability, Limitations>> = {
     liveSystem: 'flatline cannot add random processing delays to a real system; use the pause or busy fault',
     virtualSystem: NO_SLOW_PROGRAMS,
     liveConnection: NO_SLOW_PROGRAMS,
+    kernelConnection: NO_SLOW_PROGRAMS,
     virtualConnection: NO_SLOW_PROGRAMS,
   },
   clock: {
@@ -128,21 +128,20 @@ const LIMITATIONS: Readonly<Record<ClusterCapability, Limitations>> = {
     liveSystem: 'all nodes share this machine’s clock',
     virtualSystem: NO_PROGRAM_CLOCKS,
     liveConnection: NO_PROGRAM_CLOCKS,
+    kernelConnection: NO_PROGRAM_CLOCKS,
     virtualConnection: NO_PROGRAM_CLOCKS,
   },
   'wall-clock': {
     live: NO_WALL_CLOCK,
     simulated: NO_WALL_CLOCK,
     liveSystem: NO_WALL_CLOCK,
-    liveCommand: 'flatline cannot step its wall clock',
   },
   traffic: {
     live: NO_TRAFFIC,
     simulated: NO_TRAFFIC,
     liveSystem: NO_TRAFFIC,
     virtualSystem: NO_TRAFFIC,
-    liveCommand: NO_COMMAND_TRAFFIC,
-    virtualCommand: NO_COMMAND_TRAFFIC,
+    virtualCommand: 'it has no standard input in virtual time; run it live',
   },
   middlebox: {
     live: NO_MIDDLEBOX,
@@ -161,8 +160,7 @@ const LIMITATIONS: Readonly<Record<ClusterCapability, Limitations>> = {
     simulated: NO_CLOSE_FUNCTION,
     liveSystem: NO_CLOSE_FUNCTION,
     virtualSystem: NO_CLOSE_FUNCTION,
-    liveCommand: NO_COMMAND_CLOSE,
-    virtualCommand: NO_COMMAND_CLOSE,
+    virtualCommand: 'it has no close() to call; run it live, where it gets SIGTERM instead',
   },
 };
 
@@ -217,6 +215,11 @@ export const LIVE_CONNECTION_CAPABILITIES: ClusterCapabilities = {
   refuses: (capability) => LIMITATIONS[capability].liveConnection,
 };
 
+export const KERNEL_CONNECTION_CAPABILITIES: ClusterCapabilities = {
+  ...REAL_SYSTEM_CAPABILITIES,
+  refuses: (capability) => LIMITATIONS[capability].kernelConnection,
+};
+
 export const VIRTUAL_CONNECTION_CAPABILITIES: ClusterCapabilities = {
   cluster: 'real',
   virtualTime: true,
@@ -238,10 +241,10 @@ export const CAPABILITIES_BY_CLUSTER: Readonly<Record<ClusterKind, ClusterCapabi
   real: REAL_SYSTEM_CAPABILITIES,
 };
 
-/** Returns what flatline cannot do to a command that an effect targets, or undefined if the effect works. */
-export function findCommandLimitation(effect: FaultEffect, mode: CommandMode): string | undefined {
+/** Returns why an effect cannot target a command in virtual time, or undefined if it can. */
+export function findVirtualCommandLimitation(effect: FaultEffect): string | undefined {
   return listRequiredCapabilities(effect)
-    .map((capability) => LIMITATIONS[capability][mode])
+    .map((capability) => LIMITATIONS[capability].virtualCommand)
     .find((reason) => reason !== undefined);
 }
 

@@ -1,6 +1,6 @@
 /** The inputs of loading a scenario: the overrides of flags and projects, and how they combine. */
 
-import type { Ms } from '../../base/model.ts';
+import type { ClusterKind, Ms } from '../../base/model.ts';
 import type { UnreadInputOptions } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
@@ -36,6 +36,8 @@ export interface ScenarioOverrides extends UnreadInputOptions {
   readonly budget?: number | undefined;
   /** The real systems to start. */
   readonly systems?: RequestedRealSystems | undefined;
+  /** Whether live connection systems run in network namespaces instead of through Toxiproxy. */
+  readonly kernelNetwork?: boolean | undefined;
   /** The request timeouts of the clients that write to real systems. */
   readonly patience?: readonly Ms[] | undefined;
   /** The interval between the writes of each of these clients. */
@@ -63,6 +65,8 @@ export interface ProjectContext {
    * suffix.
    */
   readonly repeatsSimulated?: boolean;
+  /** True if the user has named the scenario, instead of a suite that contains it. */
+  readonly isNamed?: boolean;
   /** The project's overrides. Flags take precedence over them. */
   readonly own?: ScenarioOverrides;
 }
@@ -95,10 +99,13 @@ export function mergeOverrides(
 /** Throws if an override needs a real system and has none, or cannot be combined with a real system. */
 export async function rejectConflictingOverrides({
   capabilities,
+  context,
   overrides,
   parsed,
 }: ScenarioLoadRequest): Promise<void> {
   const { cluster } = capabilities;
+  // Among the projects of a config file, the option applies to those that run live systems.
+  if (context.project === undefined) rejectUnusedKernelNetwork(cluster, overrides);
   if (overrides.systems) {
     rejectSlowPace(overrides);
     if (overrides.interval) rejectIntervalWithSystems(overrides.systems);
@@ -125,6 +132,22 @@ export async function rejectConflictingOverrides({
 export function findWriteClientOption(overrides: ScenarioOverrides): WriteClientOption | undefined {
   const names = Object.keys(WRITE_CLIENT_OPTIONS) as WriteClientOption[];
   return names.find((name) => overrides[name] !== undefined);
+}
+
+function rejectUnusedKernelNetwork(
+  cluster: ClusterKind,
+  { kernelNetwork, systems }: ScenarioOverrides,
+): void {
+  if (!kernelNetwork) return;
+  const where = 'flag --kernel-network';
+  if (!systems) {
+    const fix = 'pass the file of your server and client with --system';
+    throw new FlatlineError('missing-value', 'the kernel network needs a system', { where, fix });
+  }
+  if (cluster === 'simulated') {
+    const fix = 'remove --simulate or --kernel-network';
+    throw new FlatlineError('conflicting-options', 'the kernel network runs only live', { where, fix });
+  }
 }
 
 function rejectSlowPace({ pace }: ScenarioOverrides): void {

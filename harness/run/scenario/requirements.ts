@@ -1,11 +1,12 @@
 /** Applies the keys with which a scenario asks for a kind of run, or for more clients. */
 import type { ScenarioBody } from '../../base/model.ts';
+import { listCommandEnds } from '../../base/subject.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
 import { InapplicableScenarioError } from './inapplicable.ts';
 import type { ScenarioLoadRequest } from './overrides.ts';
 import { NeedsConnectionSystemError } from './subject-timing.ts';
 
-const TOO_LONG = 'it would take too long in real time; use --simulate';
+const TOO_LONG = 'it would take too long in real time';
 
 /** Whether a scenario aims its faults, sets a number of clients, or calls close(). */
 export function hasConnectionKeys({ chaos, clients, phases }: ScenarioBody): boolean {
@@ -17,7 +18,7 @@ export function hasConnectionKeys({ chaos, clients, phases }: ScenarioBody): boo
 
 /** Throws if the scenario cannot apply to this kind of run. */
 export function rejectUnmetRequirements(
-  { capabilities, parsed: { body, source } }: ScenarioLoadRequest,
+  { capabilities, context, parsed: { body, source } }: ScenarioLoadRequest,
   systems: ResolvedRealSystems | undefined,
 ): void {
   const where = source.file;
@@ -30,8 +31,11 @@ export function rejectUnmetRequirements(
     );
   }
   if (capabilities.cluster === 'simulated' || capabilities.virtualTime || !body.simulatedOnly) return;
-  const message = `${source.name} cannot run live: ${TOO_LONG}`;
-  throw new InapplicableScenarioError({ code: 'unsupported', message, where }, TOO_LONG);
+  if (context.isNamed) return;
+  const hasCommands = systems?.patterns.some((pattern) => listCommandEnds(pattern).length > 0);
+  const reason = `${TOO_LONG}; ${hasCommands ? 'name it to run it anyway' : 'use --simulate'}`;
+  const message = `${source.name} is left out of a live run: ${reason}`;
+  throw new InapplicableScenarioError({ code: 'unsupported', message, where }, reason);
 }
 
 /** Only the clients watch, because a server that was written for one need not tell them apart. */

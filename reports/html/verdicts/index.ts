@@ -15,7 +15,7 @@ import {
   buildDetectionTimeTable,
 } from '../../sections/connection-measurements.ts';
 import { buildHeldRuleBlocks } from '../../sections/held-rules.ts';
-import { buildLiveAimBlocks } from '../../sections/live-aims.ts';
+import { buildLiveCaveatBlocks } from '../../sections/live-caveats.ts';
 import { buildScenarioBlocks } from '../../sections/run.ts';
 import { buildScenarioRemarks, buildUnexplainedVerdictBlocks } from '../../sections/scenario-verdicts.ts';
 import { buildShrunkFailureSections } from '../../sections/shrunk.ts';
@@ -30,7 +30,7 @@ export async function renderVerdictPage({ result, facts, files }: Report<Result>
   const unexplained = isChaos ? buildUnexplainedRuleBlocks(result) : buildUnexplainedVerdictBlocks(result);
   const remarks = isChaos
     ? buildChaosRemarks(result)
-    : [...buildHeldRuleBlocks(result), ...buildScenarioRemarks(result), ...buildLiveAimBlocks(result)];
+    : [...buildHeldRuleBlocks(result), ...buildScenarioRemarks(result), ...buildLiveCaveatBlocks(result)];
   return html`<a class="skip" href="#main:">Skip to the result</a>
 <header><b>flatline</b><span>${describeSubject(result)}</span><time datetime="${result.startedAt}">${result.startedAt.slice(0, 10)}</time></header>
 <main id="main:" class="verdicts"><h1>${renderWithUnbrokenNames(formatRunHeadline(result))}</h1>

@@ -62,14 +62,15 @@ export type ConnectionFunction<Settings = ConnectionSettings> = (
 ) => unknown;
 
 /**
- * The export `server` or `client` as a program in any language. Such a role cannot stall, step its wall clock
- * or send traffic, and its bytes, CPU time and memory are not measured.
+ * The export `server` or `client` as a program in any language. A stall stops all its threads, and SIGTERM takes
+ * the place of close().
  *
  * @example
  * export const client: ConnectionCommand = {
  *   command: 'python3 -u client.py {host} {port} {interval:s}',
  *   up: /^connected/,
  *   down: /^connection lost/,
+ *   send: 'stdin',
  * };
  */
 export interface ConnectionCommand {
@@ -85,6 +86,13 @@ export interface ConnectionCommand {
   readonly up?: RegExp;
   /** Matches the line that reports a lost connection. With `'exit'`, the program exits and is restarted. */
   readonly down?: RegExp | 'exit';
+  /**
+   * With `'stdin'`, the program gets each message of the application as a line on its standard input, and must
+   * send it on its connections. Scenarios with traffic need it.
+   */
+  readonly send?: 'stdin';
+  /** A shell command, or a program and its arguments, to run once before the trials, such as a compiler. */
+  readonly build?: string | readonly string[];
 }
 
 /**
@@ -113,8 +121,10 @@ export interface ConnectionModule {
 /** How a role runs, and which faults can be injected into its process. */
 export interface RoleDescription {
   readonly kind: 'function' | 'command';
-  /** Empty for a command, because these faults need code inside the process. */
+  /** A command has traffic only with `send`. */
   readonly capabilities: readonly ('stall' | 'wall-clock' | 'traffic')[];
+  /** The build step of a command. */
+  readonly build?: ConnectionCommand['build'];
 }
 
 /** What a `System` knows about the file of a connection system. */

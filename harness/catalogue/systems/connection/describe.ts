@@ -88,22 +88,34 @@ function describeRole(role: ConnectionRole, exported: unknown, mustReport: boole
   if (!isObject(exported))
     throw new TypeError(`${role} must be a function or { command, up, down }, not ${inspect(exported)}`);
   assertValidCommand(role, exported, mustReport);
-  return { kind: 'command', capabilities: [] };
+  const { send, build } = exported as Partial<ConnectionCommand>;
+  return {
+    kind: 'command',
+    capabilities: send ? ['stall', 'wall-clock', 'traffic'] : ['stall', 'wall-clock'],
+    ...(build && { build }),
+  };
 }
 
 function assertValidCommand(
   role: ConnectionRole,
-  { command, up, down }: Partial<Record<keyof ConnectionCommand, unknown>>,
+  { command, up, down, send, build }: Partial<Record<keyof ConnectionCommand, unknown>>,
   mustReport: boolean,
 ): void {
-  const words: unknown[] = [command].flat();
-  if (!words[0] || words.some((word) => typeof word !== 'string'))
-    throw new TypeError(`${role}.command must be a string or an array of strings, not ${inspect(command)}`);
+  assertCommandLine(`${role}.command`, command);
+  if (build !== undefined) assertCommandLine(`${role}.build`, build);
+  if (send !== undefined && send !== 'stdin')
+    throw new TypeError(`${role}.send must be 'stdin', not ${inspect(send)}`);
   if (!mustReport && up === undefined && down === undefined) return;
   if (!(up instanceof RegExp))
     throw new TypeError(`${role}.up must be a regular expression such as /connected/, not ${inspect(up)}`);
   if (!(down instanceof RegExp) && down !== 'exit')
     throw new TypeError(`${role}.down must be a regular expression or 'exit', not ${inspect(down)}`);
+}
+
+function assertCommandLine(name: string, line: unknown): void {
+  const words: unknown[] = [line].flat();
+  if (!words[0] || words.some((word) => typeof word !== 'string'))
+    throw new TypeError(`${name} must be a string or an array of strings, not ${inspect(line)}`);
 }
 
 function isObject(value: unknown): value is Exports {

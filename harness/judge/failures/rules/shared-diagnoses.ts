@@ -6,7 +6,7 @@ type DiagnosisWithoutEvidence = Omit<Diagnosis, 'evidence'>;
 export const GRACEFUL_CLOSE: DiagnosisWithoutEvidence = {
   rule: 'graceful-close',
   cause: 'A graceful close waits for a dead peer.',
-  fix: 'After a timeout, destroy the socket: socket.destroy(), ws.terminate() or session.destroy().',
+  fix: 'After a timeout, destroy the socket. In Node.js: socket.destroy(), ws.terminate() or session.destroy().',
 };
 
 export const SOCKET_LEFT_OPEN: DiagnosisWithoutEvidence = {

@@ -1,6 +1,6 @@
 /** Describes the start and the end of a fault in a timeline. */
 import { targetsLinks, targetsNode } from '../../../base/effects.ts';
-import type { LoggedFault } from '../../../base/event-log.ts';
+import type { EventLog, LoggedFault } from '../../../base/event-log.ts';
 import type { FaultEffect, Link, LinkImpairment, MiddleboxAction, NodeId } from '../../../base/model.ts';
 import { formatPercent } from '../../../base/util/units.ts';
 import { formatLength } from '../../scoring/trial-wording.ts';
@@ -16,12 +16,17 @@ export function listFaultNodes(effect: FaultEffect): NodeId[] {
   return targetsLinks(effect) ? [...new Set(effect.links.flatMap(({ from, to }) => [from, to]))] : [];
 }
 
-export function describeFault({ name, effect }: LoggedFault): FaultText {
+export function describeFault({ name, effect }: LoggedFault, { mode, gaps }: EventLog): FaultText {
+  const isLiveCommand =
+    mode === 'live' &&
+    targetsNode(effect) &&
+    gaps.some((gap) => gap.kind === 'command' && gap.node === effect.node);
   switch (effect.kind) {
     case 'impairment':
       return describeImpairment(name, effect.impairment, describeDirection(effect.links));
     case 'down': {
-      if (effect.callsClose) return { start: 'application calls close()', end: 'restarts' };
+      if (effect.callsClose)
+        return { start: isLiveCommand ? 'gets SIGTERM' : 'application calls close()', end: 'restarts' };
       const how = effect.silent ? 'loses power, and its sockets stay silent' : 'crashes';
       return { start: effect.grace === undefined ? how : 'is told to shut down', end: 'restarts' };
     }
@@ -30,7 +35,7 @@ export function describeFault({ name, effect }: LoggedFault): FaultText {
         ? { start: 'goes to sleep', end: 'wakes up' }
         : { start: 'is frozen', end: 'resumes' };
     case 'stalled':
-      return { start: 'event loop stalls', end: 'stall ends' };
+      return { start: isLiveCommand ? 'all threads stop' : 'event loop stalls', end: 'stall ends' };
     case 'wall-clock': {
       const start = `wall clock steps ${effect.by < 0 ? 'back' : 'forward'} by ${formatLength(Math.abs(effect.by))}`;
       return { start, end: 'wall clock is corrected' };

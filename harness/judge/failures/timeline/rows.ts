@@ -99,7 +99,7 @@ export class RowBuilder {
     const fault = this.#index.log.faults[event.fault]!;
     const all = listFaultNodes(fault.effect);
     const nodes = this.#columns.filter((node) => all.includes(node));
-    const { start, end } = describeFault(fault);
+    const { start, end } = describeFault(fault, this.#index.log);
     const text = event.kind === 'fault-began' ? start : end;
     if (text === undefined || nodes.length < Math.min(2, all.length)) return undefined;
     const row: FaultDraft = {

@@ -2,6 +2,7 @@
 import type { Ms, NodeId } from '../../../base/model.ts';
 import { getStormLimit, STORM_WINDOW_MS } from '../../../base/storm.ts';
 import type { ChaosOutcome } from '../checks/chaos-pairs.ts';
+import { hidesRefusedAttempts } from '../real-systems/command-caveats.ts';
 import { formatLength, nameNode } from '../trial-wording.ts';
 import { type ConnectionHistory, RULE_HELD } from './history.ts';
 
@@ -37,7 +38,7 @@ export function judgeStorm(history: ConnectionHistory): ChaosOutcome | undefined
     return history.reportDefect('attempt-storm', early.node, { from: end, until: end }, description);
   }
   const hasRetried = faults.length > 0 && history.list('connect').some(({ at }) => at > history.firstFaultAt);
-  return hasRetried ? RULE_HELD : undefined;
+  return hasRetried && !hidesRefusedAttempts(trial.plan) ? RULE_HELD : undefined;
 }
 
 function reportStorm(

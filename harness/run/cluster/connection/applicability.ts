@@ -5,7 +5,7 @@
 import { getSendingNode, targetsLinks, targetsNode } from '../../../base/effects.ts';
 import type { NodeId, TrialPlan } from '../../../base/model.ts';
 import { getNodeRole } from '../../../catalogue/systems/connection/define.ts';
-import { findCommandLimitation } from '../capabilities.ts';
+import { findVirtualCommandLimitation } from '../capabilities.ts';
 import { getTestedSystem } from './tested-system.ts';
 
 /**
@@ -17,15 +17,17 @@ export function explainIfInapplicable(
   senders: readonly NodeId[],
 ): string | undefined {
   const { commands, isSimulated } = getTestedSystem(plan);
-  // In virtual time, the event loop and the clocks of a command are flatline's.
-  const mode = isSimulated ? 'virtualCommand' : 'liveCommand';
   for (const { effect } of plan.faultEvents) {
     if (!targetsNode(effect)) continue;
     const role = getNodeRole(effect.node);
-    const limitation = commands.includes(role) ? findCommandLimitation(effect, mode) : undefined;
+    const limitation =
+      isSimulated && commands.includes(role) ? findVirtualCommandLimitation(effect) : undefined;
     if (limitation !== undefined) return `the ${role} is a command, so ${limitation}`;
     const sends = getSendingNode(effect) !== undefined;
-    if (sends && !senders.includes(effect.node)) return `the ${role} passes no send function to up()`;
+    if (!sends || senders.includes(effect.node)) continue;
+    return commands.includes(role)
+      ? `the ${role} takes no messages; give its command \`up\` and \`send: 'stdin'\`, and forward each line`
+      : `the ${role} passes no send function to up()`;
   }
   return undefined;
 }

@@ -2,11 +2,11 @@ import type { ApplicationTraffic, Link, LinkImpairment, Ms, NodeId } from '../..
 import { type ConnectionRole, getNodeRole } from '../../../catalogue/systems/connection/define.ts';
 import type { Cluster, UndoFault } from '../cluster.ts';
 import { startCpuBurner } from '../live/burners.ts';
-import type { OrphanProcessReaper } from '../live/reaper.ts';
+import type { ProcessWatcher } from '../live/reaper.ts';
 import { ProcessFaultInjector } from '../process-faults.ts';
+import { BOTH_SENDERS, type ClientLink } from './client-link.ts';
 import type { ConnectionEnd } from './end.ts';
 import type { EndRecorder } from './end-recorder.ts';
-import { BOTH_SENDERS, type DuplexLink } from './link.ts';
 import type { ConnectionNetwork } from './network.ts';
 import { impairWhileUp } from './while-up.ts';
 
@@ -14,14 +14,14 @@ import { impairWhileUp } from './while-up.ts';
 export class ConnectionCluster implements Cluster {
   readonly #ends: readonly ConnectionEnd[];
   readonly #network: ConnectionNetwork;
-  readonly #reaper: OrphanProcessReaper;
+  readonly #reaper: ProcessWatcher;
   readonly #faults = new ProcessFaultInjector<ConnectionEnd>({
     signal: (end, name) => end.process.signal(name),
     restart: (end) => end.restart(),
   });
   readonly #burners = new Set<UndoFault>();
 
-  constructor(ends: readonly ConnectionEnd[], network: ConnectionNetwork, reaper: OrphanProcessReaper) {
+  constructor(ends: readonly ConnectionEnd[], network: ConnectionNetwork, reaper: ProcessWatcher) {
     this.#ends = ends;
     this.#network = network;
     this.#reaper = reaper;
@@ -59,6 +59,8 @@ export class ConnectionCluster implements Cluster {
 
   async stall(node: NodeId, length: Ms): Promise<UndoFault> {
     const end = this.#getEnd(node);
+    // Nothing can block one thread of a command, so all its threads stop.
+    if (end.isCommand) return this.#faults.pause(end);
     const { began, ended } = await this.#faults.inTurn(end, async () => end.process.stall(length));
     // Wait outside the end's operation queue: a paused process responds late, and must still be resumed.
     await began;
@@ -80,7 +82,7 @@ export class ConnectionCluster implements Cluster {
       const getRecorder = (client: NodeId): EndRecorder => this.#getEnd(client).recorder;
       return impairWhileUp(links, getRecorder, (own) => this.impairment(own, impairment));
     }
-    const sendersByLink = new Map<DuplexLink, ConnectionRole[]>();
+    const sendersByLink = new Map<ClientLink, ConnectionRole[]>();
     for (const { from, to } of links) {
       for (const link of this.#network.listLinks(from === 'server' ? to : from))
         sendersByLink.set(link, [...(sendersByLink.get(link) ?? []), getNodeRole(from)]);
@@ -110,12 +112,12 @@ export class ConnectionCluster implements Cluster {
   async #cutPower(node: NodeId): Promise<UndoFault> {
     const links = this.#network.listLinks(node);
     const heal = await this.#impair(new Map(links.map((link) => [link, BOTH_SENDERS])), { cut: 'drop' });
-    await Promise.all(links.map(({ relay }) => relay('forget', getNodeRole(node))));
+    await Promise.all(links.map((link) => link.forget(getNodeRole(node))));
     return heal;
   }
 
   async #impair(
-    sendersByLink: ReadonlyMap<DuplexLink, readonly ConnectionRole[]>,
+    sendersByLink: ReadonlyMap<ClientLink, readonly ConnectionRole[]>,
     impairment: LinkImpairment,
   ): Promise<UndoFault> {
     const undos = await Promise.all(

@@ -4,26 +4,30 @@ import type { Ms, NodeId } from '../../../base/model.ts';
 import { RECORD_KIND } from '../../../trace/journal.ts';
 import type { LiveClock } from '../../../trace/record/clock.ts';
 import type { EarlyEnd } from '../../../trace/trace.ts';
-import type { OrphanProcessReaper } from '../live/reaper.ts';
+import type { ProcessWatcher } from '../live/reaper.ts';
 import { Semaphore } from '../semaphore.ts';
+import type { MeteredTraffic } from './client-link.ts';
+import { explainMissingReport } from './command/startup-problems.ts';
 import { EndRecorder, type EndRecorderOptions } from './end-recorder.ts';
 import type { ConnectionNetwork } from './network.ts';
 import { buildTrafficRecord, buildUsageRecord } from './overhead.ts';
-import type { MeteredTraffic } from './relay/wire-meter.ts';
 import { launchRole, type RoleProcess } from './role.ts';
-import { RoleCrashError } from './role-errors.ts';
+import { RoleCrashError, type StartupProblem } from './role-errors.ts';
 import { getTestedSystem } from './tested-system.ts';
 import type { LiveTrialLog } from './trial-log.ts';
 
 interface EndOptions extends EndRecorderOptions {
   readonly network: ConnectionNetwork;
   readonly log: LiveTrialLog;
-  readonly reaper: OrphanProcessReaper;
+  readonly reaper: ProcessWatcher;
+  /** The library to preload, if the end is a command whose wall clock the trial steps. */
+  readonly wallClockLibrary: string | undefined;
 }
 
 export class ConnectionEnd {
   readonly node: NodeId;
   readonly recorder: EndRecorder;
+  readonly isCommand: boolean;
   /** The longest unplanned delay of this end's event loop, as of the latest sample. */
   longestLag: Ms = 0;
   /** Set once the user's code has thrown or exited. */
@@ -40,6 +44,7 @@ export class ConnectionEnd {
     this.#options = options;
     this.node = options.node;
     this.recorder = new EndRecorder(options);
+    this.isCommand = getTestedSystem(options.plan).commands.includes(this.recorder.role);
   }
 
   /** The latest process. Defined once `load` has resolved. */
@@ -48,7 +53,7 @@ export class ConnectionEnd {
   }
 
   async load(): Promise<void> {
-    const { plan, network, log, reaper, onFailure } = this.#options;
+    const { plan, network, log, reaper, wallClockLibrary, onFailure } = this.#options;
     const { recorder } = this;
     const opinions = recorder.createOpinions();
     const launched = await launchRole({
@@ -56,6 +61,9 @@ export class ConnectionEnd {
       role: recorder.role,
       settings: getTestedSystem(plan).settings,
       logPath: recorder.logPath,
+      launcher: network.getHost(this.node).launcher,
+      wallClockLibrary,
+      carriesUdp: network.carriesPackets,
       reaper,
       onEvent: (event) =>
         this.#reportInOrder(async () => {
@@ -78,7 +86,7 @@ export class ConnectionEnd {
   /** For the server, resolves when clients can connect. */
   async start(): Promise<void> {
     this.#options.log.addNodeEvent({ kind: 'started', node: this.node });
-    await this.process.start({ host: '127.0.0.1', port: this.#options.network.getPort(this.node) });
+    await this.process.start(this.#options.network.getHost(this.node).address);
     await this.#waitForReports();
   }
 
@@ -114,9 +122,11 @@ export class ConnectionEnd {
       messages,
       bytes,
     });
-    if (usage && timers === undefined) log.recorder.addGap({ kind: 'timers', node: this.node });
-    // The CPU time and memory of a command are not measured, and the other end alone would understate them.
-    if (usage && getTestedSystem(plan).commands.length === 0) journal.write(buildUsageRecord(usage, now));
+    if (usage && timers === undefined && !this.isCommand)
+      log.recorder.addGap({ kind: 'timers', node: this.node });
+    // Only Linux shows the CPU time and memory of a command, and the other end alone would understate them.
+    const areAllMeasured = process.platform === 'linux' || getTestedSystem(plan).commands.length === 0;
+    if (usage && areAllMeasured) journal.write(buildUsageRecord(usage, now));
     // Of two samples that overlap, the one that read the relays first can be the last to get here.
     if (this.#lastTraffic && traffic.wireBytes < this.#lastTraffic.wireBytes) return;
     journal.write(buildTrafficRecord(traffic, this.#lastTraffic ?? traffic, now));
@@ -136,6 +146,13 @@ export class ConnectionEnd {
   async canClose(): Promise<boolean> {
     const { canClose } = await this.process.readCounters();
     return canClose;
+  }
+
+  async explainMissingReport(): Promise<StartupProblem | undefined> {
+    if (!this.isCommand) return undefined;
+    const { wireBytes } = await this.#options.network.readTraffic('server');
+    const hasConnected = wireBytes > 0;
+    return explainMissingReport(this.recorder.role, this.recorder.logPath, hasConnected);
   }
 
   async #stop(shutDown: (() => Promise<void>) | undefined): Promise<void> {

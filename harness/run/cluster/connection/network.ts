@@ -1,64 +1,46 @@
-/** The network of a trial: a link from each client to the server. */
+/** The network of a live trial: a host for each node, and a link from each client to the server. */
 
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { getNodeRole } from '../../../catalogue/systems/connection/define.ts';
 import type { NetworkObservation } from '../event-log/recorder.ts';
-import type { PortPool } from '../live/ports.ts';
-import type { ToxiproxyApiClient } from '../live/toxiproxy/client.ts';
-import { DuplexLink } from './link.ts';
+import type { ClientLink, MeteredTraffic, NetworkBackend, NodeHost } from './client-link.ts';
 import { type ClientLinks, mustTellClientsApart, unknownClientError } from './peers.ts';
-import type { RelayThread } from './relay/handle.ts';
-import type { MeteredTraffic } from './relay/wire-meter.ts';
-import { filterKeepaliveSockets } from './socket-table.ts';
-
-export interface NetworkResources {
-  readonly control: ToxiproxyApiClient;
-  readonly relays: RelayThread;
-  readonly ports: PortPool;
-  readonly keepsPayloads: boolean;
-}
 
 export class ConnectionNetwork implements ClientLinks {
-  /** The longest time for which a busy relay may have held data back, as of the latest `readTraffic`. */
+  /** The longest time for which a busy link may have held data back, as of the latest `readTraffic`. */
   longestLag: Ms = 0;
-  readonly #resources: NetworkResources;
+  readonly #backend: NetworkBackend;
   readonly #clients: readonly NodeId[];
   readonly #mustTellApart: boolean;
-  /** The link of each client. Filled by `open`. */
-  readonly #links = new Map<NodeId, DuplexLink>();
-  /** The port on which the server listens, and the port to which each client connects. Filled by `open`. */
-  readonly #portByNode = new Map<NodeId, number>();
-  readonly #takenPorts: number[] = [];
+  /** `open` fills these two maps. */
+  readonly #links = new Map<NodeId, ClientLink>();
+  readonly #hosts = new Map<NodeId, NodeHost>();
   readonly #clientByPort = new Map<number, NodeId>();
+  #opened: Promise<void> | undefined;
   #isClosed = false;
 
-  constructor(resources: NetworkResources, plan: TrialPlan) {
-    this.#resources = resources;
+  constructor(backend: NetworkBackend, plan: TrialPlan) {
+    this.#backend = backend;
     this.#clients = plan.nodes.map(({ id }) => id).filter((node) => node !== 'server');
     this.#mustTellApart = mustTellClientsApart(plan);
   }
 
-  async open(): Promise<void> {
-    const { control, relays, keepsPayloads } = this.#resources;
-    const server = await this.#takePort();
-    this.#portByNode.set('server', server);
-    for (const client of this.#clients) {
-      const ports = { client: await this.#takePort(), proxy: await this.#takePort(), server };
-      if (this.#isClosed) return;
-      const link = new DuplexLink(control, relays.addLink());
-      this.#portByNode.set(client, ports.client);
-      this.#links.set(client, link);
-      await link.open(ports, keepsPayloads);
-    }
+  get carriesPackets(): boolean {
+    return this.#backend.carriesPackets;
   }
 
-  getPort(node: NodeId): number {
-    return this.#portByNode.get(node)!;
+  open(): Promise<void> {
+    this.#opened ??= this.#addNodes();
+    return this.#opened;
+  }
+
+  getHost(node: NodeId): NodeHost {
+    return this.#hosts.get(node)!;
   }
 
   /** Returns the link of a client, or all links for the server. */
-  listLinks(node: NodeId): DuplexLink[] {
+  listLinks(node: NodeId): ClientLink[] {
     return node === 'server' ? [...this.#links.values()] : [this.#links.get(node)!];
   }
 
@@ -66,14 +48,11 @@ export class ConnectionNetwork implements ClientLinks {
     await Promise.all(this.listLinks('server').map((link) => link.setServerListening(isListening)));
   }
 
-  /** Asks the relays which client last used a port, so that `identifyClient` knows it. */
+  /** Asks the links which client last used a port, so that `identifyClient` knows it. */
   async lookUpPort(remotePort: number | undefined): Promise<void> {
     if (!this.#mustTellApart || remotePort === undefined) return;
     const uses = await Promise.all(
-      [...this.#links].map(async ([client, { relay }]) => ({
-        client,
-        at: await relay('findPortUse', remotePort),
-      })),
+      [...this.#links].map(async ([client, link]) => ({ client, at: await link.findPortUse(remotePort) })),
     );
     const [latest] = uses.filter(({ at }) => at !== undefined).sort((a, b) => b.at! - a.at!);
     if (latest) this.#clientByPort.set(remotePort, latest.client);
@@ -87,12 +66,12 @@ export class ConnectionNetwork implements ClientLinks {
   }
 
   acceptsWhileSilent(client: NodeId): boolean {
-    return this.#links.get(client)!.isSilent;
+    return this.#links.get(client)!.acceptsWhileSilent;
   }
 
   /** Returns what a node has sent so far. */
   async readTraffic(node: NodeId): Promise<MeteredTraffic> {
-    const readings = await Promise.all(this.listLinks(node).map(({ relay }) => relay('read')));
+    const readings = await Promise.all(this.listLinks(node).map((link) => link.read()));
     this.longestLag = Math.max(this.longestLag, ...readings.map(({ longestLag }) => longestLag));
     const sent = readings.map(({ traffic }) => traffic[getNodeRole(node)]);
     return {
@@ -102,40 +81,43 @@ export class ConnectionNetwork implements ClientLinks {
     };
   }
 
-  /** Returns what the relays have seen since the previous call. */
+  /** Returns what the links have seen since the previous call. */
   async takeObservations(): Promise<NetworkObservation[]> {
     const byLink = await Promise.all(
-      [...this.#links].map(async ([client, { relay }]) =>
-        (await relay('takeObservations')).map(({ role, connection, ...seen }): NetworkObservation => {
+      [...this.#links].map(async ([client, link]) =>
+        (await link.takeObservations()).map(({ role, connection, ...seen }): NetworkObservation => {
           const [node, peer] = role === 'server' ? ['server', client] : [client, 'server'];
-          return { ...seen, node, peer, key: `${client} ${connection}` };
+          const key = connection === undefined ? undefined : `${client} ${connection}`;
+          return { ...seen, node, peer, key };
         }),
       ),
     );
     return byLink.flat();
   }
 
-  /** Returns the nodes that have TCP keepalive on a connection that is open now. */
-  async listKeepaliveNodes(): Promise<NodeId[]> {
-    const socketsByLink = await Promise.all(
-      [...this.#links].map(async ([client, { relay }]) => {
-        const sockets = await relay('listProgramSockets');
-        return sockets.map((socket) => ({ ...socket, node: socket.role === 'server' ? 'server' : client }));
-      }),
+  /** Returns the nodes that have TCP keepalive on an open connection, if their link hides its probes. */
+  async listHiddenKeepalives(): Promise<NodeId[]> {
+    const byLink = await Promise.all(
+      [...this.#links].map(async ([client, link]) =>
+        (await link.listHiddenKeepalives()).map((role) => (role === 'server' ? 'server' : client)),
+      ),
     );
-    return (await filterKeepaliveSockets(socketsByLink.flat())).map(({ node }) => node);
+    return byLink.flat();
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    await Promise.all(this.listLinks('server').map((link) => link.close()));
-    // If closing fails, the ports are not released, because a hung Toxiproxy may still be using them.
-    for (const port of this.#takenPorts) this.#resources.ports.giveBack(port);
+    await this.#opened?.catch(() => undefined);
+    await this.#backend.close();
   }
 
-  async #takePort(): Promise<number> {
-    const port = await this.#resources.ports.take();
-    this.#takenPorts.push(port);
-    return port;
+  async #addNodes(): Promise<void> {
+    this.#hosts.set('server', await this.#backend.open());
+    for (const client of this.#clients) {
+      if (this.#isClosed) return;
+      const { host, link } = await this.#backend.addClient(client);
+      this.#hosts.set(client, host);
+      this.#links.set(client, link);
+    }
   }
 }

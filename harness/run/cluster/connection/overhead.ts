@@ -1,7 +1,7 @@
 /** Turns the measurements of one end into journal records. */
 import type { Ms } from '../../../base/model.ts';
 import { type JournalRecord, RECORD_KIND } from '../../../trace/journal.ts';
-import type { MeteredTraffic } from './relay/wire-meter.ts';
+import type { MeteredTraffic } from './client-link.ts';
 import type { RoleUsage } from './role-messages.ts';
 
 export function buildUsageRecord({ cpuTime, rss }: RoleUsage, at: Ms): JournalRecord {

@@ -1,11 +1,14 @@
-/** Runs one table of cases live and in virtual time, and demands the same verdicts and the same events. */
+/** Runs one table of cases in all three modes, and demands the same verdicts and the same events. */
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../../../dev/testing/cli.ts';
 import { PARITY_CASES } from '../../../dev/testing/parity-cases.ts';
+import { checkSandboxSupport } from '../real/sandbox-problem.ts';
 
+const FLAGS_BY_MODE = { simulated: ['--simulate'], live: [], kernel: ['--kernel-network'] };
+const lacksNamespaces = (await checkSandboxSupport()) !== undefined;
 const SUBJECT = new URL('../../../dev/testing/subjects/logged-heartbeat.js', import.meta.url);
 
 const root = mkdtempSync(join(tmpdir(), 'flatline-parity-'));
@@ -33,7 +36,7 @@ async function runCases(cases, mode) {
     'out',
     ...JSON_REPORTER_ONLY_FLAGS,
   ];
-  const printed = await spawnFlatline(['run', ...flags, ...(mode === 'live' ? [] : ['--simulate'])], { cwd });
+  const printed = await spawnFlatline(['run', ...flags, ...FLAGS_BY_MODE[mode]], { cwd });
   return { cwd, ...printed };
 }
 
@@ -53,7 +56,10 @@ function readOutcome({ cwd, stderr }, name) {
   return { verdict, server: readEvents('server'), client: readEvents('client') };
 }
 
-describe.each(['simulated', 'live'])('%s', (mode) => {
+for (const mode of Object.keys(FLAGS_BY_MODE))
+  describe.skipIf(mode === 'kernel' && lacksNamespaces)(mode, () => defineTests(mode));
+
+function defineTests(mode) {
   // An error ends its run, so each such case has a run of its own.
   const { alone = [], together } = Object.groupBy(PARITY_CASES, (row) =>
     getExpected(row, mode).verdict === 'error' ? 'alone' : 'together',
@@ -81,4 +87,4 @@ describe.each(['simulated', 'live'])('%s', (mode) => {
     const isVisible = mode === 'live' && process.platform === 'linux';
     expect(explained.map(({ project }) => project)).toEqual(isVisible ? ['keepalive'] : []);
   });
-});
+}

@@ -23,6 +23,12 @@ const MAX_SEARCHED_CHARACTERS = 10_000;
 const HOST_FOLDER = dirname(dirname(fileURLToPath(import.meta.url)));
 const STACK_FRAME = /^ {4}at (?:async )?(?:.*? \()?(.+?)(:\d+:\d+)\)?$/gm;
 
+/** Why a program has not listened or connected, as far as that can be seen from outside. */
+export interface StartupProblem {
+  readonly cause: string;
+  readonly fix: string;
+}
+
 interface FailedRole {
   readonly file: string;
   readonly role: ConnectionRole;
@@ -65,12 +71,18 @@ export function roleStartTimeoutError(
   { file, role }: Omit<FailedRole, 'logPath'>,
   address: RoleAddress,
   limit: Ms,
+  problem?: StartupProblem,
 ): FlatlineError {
   const isServer = role === 'server';
   const goal = isServer ? `listen on ${address.host}:${address.port}` : 'start';
   const message = `the ${role} did not ${goal} within ${formatDuration(limit)}`;
+  if (problem)
+    return new FlatlineError('detector-failed', `${message}: ${problem.cause}`, {
+      where: file,
+      fix: problem.fix,
+    });
   const fix = isServer
-    ? 'listen on the host and port that the server is given, and then return from server()'
+    ? 'listen on the host and port that the server is given ({host} and {port} in a command), and then return from server()'
     : 'return from client() without blocking';
   return new FlatlineError('detector-failed', message, { where: file, fix });
 }
@@ -91,7 +103,7 @@ export function cleanDropReason(reason: string): string {
 /**
  * Quotes several lines below the headline, because the error code is printed at the end of the first line.
  */
-function appendQuote(headline: string, quote: string): string {
+export function appendQuote(headline: string, quote: string): string {
   if (quote === '') return headline;
   const lines = quote.split(/\r?\n/);
   if (lines.length === 1) return `${headline}: ${quote}`;
@@ -102,7 +114,7 @@ function appendQuote(headline: string, quote: string): string {
  * Removes colour codes, and hides passwords and the values of secret environment variables, which roles
  * inherit.
  */
-function cleanOutput(printed: string): string {
+export function cleanOutput(printed: string): string {
   const text = stripVTControlCharacters(printed).trim();
   return createSecretRedactor([text], process.env)(text);
 }

@@ -8,15 +8,16 @@ import { importUserModule } from '../../../base/util/modules.ts';
 import { signalProcessGroup } from '../../../base/util/process-group.ts';
 import { parseProgramCallSite } from '../event-log/call-stack.ts';
 import { replaceWallClock } from '../wall-clock.ts';
-import { createLiveLauncher } from './role-command.ts';
+import { CommandHost } from './command/host.ts';
+import { listDescendantsOutsideGroup, signalProcesses } from './process-tree.ts';
 import { type LoadedRole, selectRole } from './role-definition.ts';
 import { EventLoopLagMeter } from './role-lag.ts';
 import { ListenerWatch } from './role-listening.ts';
 import {
   type MessageFromRole,
   type MessageToRole,
-  type RoleAddress,
   type RoleCounters,
+  type RoleStart,
   type RoleUsage,
   toProgramReport,
 } from './role-messages.ts';
@@ -48,20 +49,28 @@ const runtime = new RoleRuntime({
   onUnmatchedDown: () => tell({ kind: 'unmatched-down' }),
   onFailure: reportFailure,
   runCommand(supervisor) {
-    const stopped = supervisor.run(createLiveLauncher(supervisor));
-    stopped.then(() => signalProcessGroup(process.pid, 'SIGKILL'), reportFailure);
+    command!.run(supervisor).then(killAll, reportFailure);
   },
 });
 const { connections } = runtime;
 /** The functions that stop traffic, by the ID of the order that started it. */
 const trafficStoppers = new Map<number, () => void>();
 let loaded: LoadedRole | undefined;
+/** Set once a role that is a command has started. */
+let command: CommandHost | undefined;
+let wallClockProblem: string | undefined;
 let cpuAtStart: NodeJS.CpuUsage | undefined;
 let ownCpuTime: Ms = 0;
 
 function tell(message: MessageFromRole): void {
   // Sending fails only if the harness has died, which ends this process.
   process.send?.(message, () => undefined);
+}
+
+/** Ends this process, and everything that it has started. */
+function killAll(): void {
+  signalProcesses(listDescendantsOutsideGroup(process.pid), 'SIGKILL');
+  signalProcessGroup(process.pid, 'SIGKILL');
 }
 
 function reportFailure(thrown: unknown): void {
@@ -76,12 +85,14 @@ function reportFailure(thrown: unknown): void {
   tell({ kind: 'role-failed', ...error, takenPort: code === 'EADDRINUSE' ? Number(port) : undefined });
 }
 
-async function start(role: LoadedRole, address: RoleAddress): Promise<void> {
+async function start(role: LoadedRole, order: RoleStart): Promise<void> {
+  const { address } = order;
+  if (typeof role.definition !== 'function') command = new CommandHost(role.role, order);
   // No client gets through before the server is known to listen, so only the probe for that is ignored.
   connections.isMuted = role.role === 'server';
   const started = runtime.start(role, address);
   if (role.role === 'server') {
-    await listeners.waitFor(address, started);
+    await listeners.waitFor(order, started);
     connections.isMuted = false;
     serverPort = address.port;
     tell({ kind: 'listening', isListening: true });
@@ -92,7 +103,7 @@ async function start(role: LoadedRole, address: RoleAddress): Promise<void> {
 }
 
 function readUsage(): RoleUsage | undefined {
-  if (typeof loaded?.definition !== 'function' || !cpuAtStart) return undefined;
+  if (!cpuAtStart) return undefined;
   const { user, system } = process.cpuUsage(cpuAtStart);
   // The cost of recording is measured in real time, which a busy host can stretch.
   ownCpuTime = Math.max(ownCpuTime, (user + system) / 1000 - live.cost);
@@ -100,14 +111,15 @@ function readUsage(): RoleUsage | undefined {
 }
 
 function readCounters(): RoleCounters {
-  const isWatched = live.canSeeTimers && typeof loaded?.definition === 'function';
+  const isWatched = live.canSeeTimers && !command;
   return {
-    usage: readUsage(),
-    longestLag: lag.longest,
+    usage: command ? command.usage : readUsage(),
+    longestLag: Math.max(lag.longest, command?.longestWait ?? 0),
     timers: isWatched ? live.probe.pendingTimers : undefined,
     intervals: live.probe.pendingIntervals,
     upCalls: connections.upCalls,
-    canClose: runtime.canClose,
+    canClose: runtime.canClose || command !== undefined,
+    wallClockProblem,
   };
 }
 
@@ -125,9 +137,13 @@ async function carryOut({ id, order }: MessageToRole): Promise<void> {
       loaded = selectRole(await importUserModule(order.file), order);
       break;
     case 'start':
-      await start(loaded!, order.address);
+      await start(loaded!, order);
       break;
     case 'call-close':
+      if (command) {
+        command.terminate();
+        break;
+      }
       // From now on, only the user's code keeps the process alive.
       process.channel?.unref();
       void runtime.callClose((line) => process.stderr.write(line));
@@ -140,8 +156,12 @@ async function carryOut({ id, order }: MessageToRole): Promise<void> {
       tell({ kind: 'stall-began', id, length: order.length });
       lag.block(order.length);
       break;
+    case 'check-wall-clock':
+      wallClockProblem = command?.explainIfClockUnreachable();
+      break;
     case 'step-wall-clock':
-      wallClockOffset += order.by;
+      if (command) command.stepWallClock(order.by);
+      else wallClockOffset += order.by;
       break;
     case 'start-traffic':
       trafficStoppers.set(id, connections.startTraffic(order.traffic));
@@ -151,6 +171,7 @@ async function carryOut({ id, order }: MessageToRole): Promise<void> {
       break;
     case 'read-counters':
       await lag.settle();
+      command?.measure();
       break;
   }
   live.flush();
@@ -165,5 +186,5 @@ process.on('uncaughtException', (error) => {
   if (process.listenerCount('uncaughtException') === 1) reportFailure(error);
 });
 process.on('exit', () => live.flush());
-process.on('disconnect', () => signalProcessGroup(process.pid, 'SIGKILL'));
+process.on('disconnect', killAll);
 process.on('message', (message: MessageToRole) => void carryOut(message).catch(reportFailure));

@@ -4,7 +4,8 @@ import { once } from 'node:events';
 import { connect, type Server } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../../base/model.ts';
-import type { RoleAddress } from './role-messages.ts';
+import type { RoleAddress, RoleStart } from './role-messages.ts';
+import { readSocketTable } from './socket-table.ts';
 
 const POLL_INTERVAL_MS: Ms = 50;
 /** The time that a server gets to forget the probe's connection. A judgement call. */
@@ -31,7 +32,7 @@ export class ListenerWatch {
    * Resolves when something listens at the address. A server in this process is seen directly. A server in
    * another process is probed with one empty connection, once the role has started.
    */
-  async waitFor(address: RoleAddress, started: Promise<void>): Promise<void> {
+  async waitFor({ address, carriesUdp }: RoleStart, started: Promise<void>): Promise<void> {
     const isSeen = (): boolean => this.#ports.has(address.port);
     const seen = new Promise<void>((resolve) => {
       this.#onListen = () => isSeen() && resolve();
@@ -39,6 +40,7 @@ export class ListenerWatch {
     if (!isSeen()) await Promise.race([seen, started]);
     while (!isSeen()) {
       await Promise.race([seen, sleep(POLL_INTERVAL_MS)]);
+      if (carriesUdp && isBoundToUdp(address)) return;
       if (!isSeen() && (await acceptsConnection(address))) return sleep(PROBE_SETTLE_TIME_MS);
     }
   }
@@ -52,6 +54,12 @@ function watchClosing(server: Server, onClose: () => void): void {
     onClose();
     return Reflect.apply(close, handle, values);
   };
+}
+
+function isBoundToUdp({ port }: RoleAddress): boolean {
+  return Boolean(
+    readSocketTable('udp')?.some(({ localPort, isOnLoopback }) => localPort === port && !isOnLoopback),
+  );
 }
 
 async function acceptsConnection({ host, port }: RoleAddress): Promise<boolean> {

@@ -31,14 +31,14 @@ export function toProgramReport({ kind, connection: report, reason, remotePort }
 export interface RoleUsage {
   /** The CPU time since the role was started. */
   readonly cpuTime: Ms;
-  /** The current resident set size in bytes, including Node.js itself. */
+  /** The current resident set size in bytes, including the runtime itself. */
   readonly rss: number;
 }
 
 export interface RoleCounters {
-  /** Undefined for a command, which is not measured, and for a role that has not started. */
+  /** Undefined for a role that has not started, and for a command elsewhere than on Linux. */
   readonly usage: RoleUsage | undefined;
-  /** The longest delay of the event loop since the first connection, apart from stalls and freezes. */
+  /** The longest delay of the event loop, or of a command's thread, apart from stalls and freezes. */
   readonly longestLag: Ms;
   /** The pending timers of the user's code. Undefined if they cannot be seen, as in a command. */
   readonly timers: number | undefined;
@@ -47,6 +47,8 @@ export interface RoleCounters {
   readonly upCalls: number;
   /** Whether the role has returned a function that shuts it down. */
   readonly canClose: boolean;
+  /** What the latest order `check-wall-clock` has found. */
+  readonly wallClockProblem: string | undefined;
 }
 
 export interface RoleAddress {
@@ -63,6 +65,12 @@ export interface RoleTraffic {
   readonly burst?: number | undefined;
 }
 
+export interface RoleStart {
+  readonly address: RoleAddress;
+  readonly carriesUdp: boolean;
+  readonly wallClockLibrary: string | undefined;
+}
+
 export type RoleOrder =
   | {
       readonly kind: 'load';
@@ -70,9 +78,10 @@ export type RoleOrder =
       readonly role: ConnectionRole;
       readonly settings: Readonly<Record<string, number | boolean>>;
     }
-  | { readonly kind: 'start'; readonly address: RoleAddress }
+  | ({ readonly kind: 'start' } & RoleStart)
   | { readonly kind: 'call-close' }
   | { readonly kind: 'stall'; readonly length: Ms }
+  | { readonly kind: 'check-wall-clock' }
   | { readonly kind: 'step-wall-clock'; readonly by: Ms }
   | { readonly kind: 'start-traffic'; readonly traffic: RoleTraffic }
   | { readonly kind: 'stop-traffic'; readonly startedBy: number }

@@ -2,7 +2,7 @@
 import { dirname } from 'node:path';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import type { ConnectionContext } from '../../../catalogue/systems/connection/define.ts';
-import { CommandSupervisor } from './command-supervisor.ts';
+import { CommandSupervisor } from './command/supervisor.ts';
 import { ReportedConnections } from './role-connections.ts';
 import type { LoadedRole } from './role-definition.ts';
 import type { RoleAddress, RoleEvent } from './role-messages.ts';

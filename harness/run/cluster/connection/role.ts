@@ -9,8 +9,10 @@ import { signalProcessGroup } from '../../../base/util/process-group.ts';
 import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
 import type { ProgramObservation } from '../event-log/program-probe.ts';
 import { PortTakenError } from '../live/processes.ts';
-import type { OrphanProcessReaper } from '../live/reaper.ts';
-import { describeExit } from './command-supervisor.ts';
+import type { ProcessWatcher } from '../live/reaper.ts';
+import { explainWrongListener } from './command/startup-problems.ts';
+import { describeExit } from './command/supervisor.ts';
+import { listDescendantsOutsideGroup, type ProcessStatus, signalProcesses } from './process-tree.ts';
 import {
   MAX_ROLE_START_TIME_MS,
   roleExitedError,
@@ -42,7 +44,13 @@ export interface RoleOptions {
   readonly settings: Readonly<Record<string, number | boolean>>;
   /** The file that receives stdout and stderr. */
   readonly logPath: string;
-  readonly reaper: OrphanProcessReaper;
+  readonly reaper: ProcessWatcher;
+  /** The words before a command that run it on the role's host (default: none). */
+  readonly launcher?: readonly string[];
+  /** Whether a server may listen on UDP instead of TCP. */
+  readonly carriesUdp?: boolean;
+  /** The library to preload if the role is a command, so that its wall clock can be stepped. */
+  readonly wallClockLibrary?: string | undefined;
   /** How long the event loop may be blocked, apart from stalls and freezes. */
   readonly maxAnswerTime?: Ms;
   onEvent(event: RoleEvent): void;
@@ -90,6 +98,8 @@ export class RoleProcess {
   /** Set once close() was called. An exit is then expected, but an uncaught error is still a failure. */
   #isClosing = false;
   #hasEnded = false;
+  /** The descendants that have been seen outside the process group. */
+  #outsiders: readonly ProcessStatus[] = [];
   #counters: RoleCounters = {
     usage: undefined,
     longestLag: 0,
@@ -97,6 +107,7 @@ export class RoleProcess {
     intervals: 0,
     upCalls: 0,
     canClose: false,
+    wallClockProblem: undefined,
   };
 
   constructor(options: RoleOptions) {
@@ -107,7 +118,9 @@ export class RoleProcess {
     this.failure.catch(() => undefined);
 
     const log = openSync(options.logPath, 'a');
+    const [execPath, ...execArgv] = [...(options.launcher ?? []), process.execPath];
     this.#child = fork(childProcessScriptPath('role-host', import.meta.url), {
+      ...(execArgv.length > 0 && { execPath: execPath!, execArgv: [...execArgv, ...process.execArgv] }),
       stdio: ['ignore', log, log, 'ipc'],
       serialization: 'advanced',
       detached: true,
@@ -139,7 +152,7 @@ export class RoleProcess {
   async load(): Promise<void> {
     const { file, role, settings } = this.#options;
     const message = `the ${role} did not load within ${formatDuration(MAX_LOAD_TIME_MS)}`;
-    const tooSlow = new FlatlineError('host-unsuitable', message, { where: file });
+    const tooSlow = (): FlatlineError => new FlatlineError('host-unsuitable', message, { where: file });
     await this.#require({ kind: 'load', file, role, settings }, MAX_LOAD_TIME_MS, tooSlow);
   }
 
@@ -148,12 +161,12 @@ export class RoleProcess {
    * with a `PortTakenError` if the port is in use. After a rejection, the process has exited.
    */
   async start(address: RoleAddress, limit: Ms = MAX_ROLE_START_TIME_MS): Promise<void> {
-    if (this.#options.role === 'server') this.#port = address.port;
-    await this.#require(
-      { kind: 'start', address },
-      limit,
-      roleStartTimeoutError(this.#options, address, limit),
-    );
+    const { role, carriesUdp = false, wallClockLibrary } = this.#options;
+    if (role === 'server') this.#port = address.port;
+    await this.#require({ kind: 'start', address, carriesUdp, wallClockLibrary }, limit, () => {
+      const problem = role === 'server' ? explainWrongListener(this.pid, address) : undefined;
+      return roleStartTimeoutError(this.#options, address, limit, problem);
+    });
   }
 
   /** Freezes or resumes the role. */
@@ -195,7 +208,13 @@ export class RoleProcess {
     return { began, ended: done };
   }
 
-  /** Steps `Date`. Timers and monotonic clocks do not move. */
+  /** Returns why a step of the wall clock would not reach a command, or undefined if it would. */
+  async checkWallClock(): Promise<string | undefined> {
+    await this.#send({ kind: 'check-wall-clock' }).done;
+    return this.#counters.wallClockProblem;
+  }
+
+  /** Steps the wall clock. Timers and monotonic clocks do not move. */
   async stepWallClock(by: Ms): Promise<void> {
     await this.#sendAndConfirm({ kind: 'step-wall-clock', by });
   }
@@ -242,8 +261,8 @@ export class RoleProcess {
   }
 
   /** Sends an order without which the role is useless, and throws if it fails or takes too long. */
-  async #require(order: RoleOrder, limit: Ms, tooSlow: FlatlineError): Promise<void> {
-    const timer = setTimeout(() => this.#fail(tooSlow), limit);
+  async #require(order: RoleOrder, limit: Ms, tooSlow: () => FlatlineError): Promise<void> {
+    const timer = setTimeout(() => this.#fail(tooSlow()), limit);
     try {
       await Promise.race([this.failure, this.#send(order).done]);
     } catch (error) {
@@ -303,7 +322,18 @@ export class RoleProcess {
   }
 
   #signalGroup(signal: NodeJS.Signals): void {
-    if (!this.#hasEnded) signalProcessGroup(this.pid, signal);
+    if (this.#hasEnded) return;
+    const { reaper } = this.#options;
+    const known = this.#outsiders;
+    // Once the role has exited, its descendants can no longer be found.
+    const found = listDescendantsOutsideGroup(this.pid).filter(
+      ({ pid }) => !known.some((other) => other.pid === pid),
+    );
+    this.#outsiders = [...known, ...found];
+    if (signal === 'SIGSTOP') for (const { pid } of this.#outsiders) reaper.watch(pid);
+    signalProcessGroup(this.pid, signal);
+    signalProcesses(this.#outsiders, signal);
+    if (signal !== 'SIGSTOP') for (const { pid } of known) reaper.forget(pid);
   }
 }
 

@@ -1,7 +1,8 @@
-/** Runs the trials of connection systems side by side, through one Toxiproxy server. */
-import { availableParallelism } from 'node:os';
-import { targetsHost } from '../../../base/effects.ts';
+/** Runs the trials of connection systems side by side, through one Toxiproxy server or on kernel networks. */
+import { availableParallelism, release } from 'node:os';
+import { getWallClockStep, targetsHost } from '../../../base/effects.ts';
 import type { Ms, TrialPlan } from '../../../base/model.ts';
+import { KERNEL_NETWORK_ENGINE } from '../../../base/subject.ts';
 import { PortPool } from '../live/ports.ts';
 import { startOrphanReaper } from '../live/reaper.ts';
 import { ToxiproxyApiClient } from '../live/toxiproxy/client.ts';
@@ -15,8 +16,18 @@ import {
   TrialDriver,
 } from '../trial-driver.ts';
 import { runTrialsInRounds } from '../trials.ts';
+import { provisionWallClockLibrary, type WallClockSupport } from './command/wall-clock-library.ts';
+import { runKernelTrial } from './kernel/run-in-sandbox.ts';
+import { ProxyBackend } from './proxy-backend.ts';
 import { RelayThread } from './relay/handle.ts';
-import { type ConnectionTrialResources, HostInterferenceError, runConnectionTrial } from './trial.ts';
+import { getTestedSystem } from './tested-system.ts';
+import {
+  type ConnectionTrialOutcome,
+  type ConnectionTrialResources,
+  HostInterferenceError,
+  runConnectionTrial,
+  type TrialHooks,
+} from './trial.ts';
 import { TrialWaves } from './waves.ts';
 
 /**
@@ -33,37 +44,37 @@ const CONNECT_CPU_TIME_MS: Ms = 300;
 /** How often a trial runs before a busy host makes it invalid. A judgement call. */
 const MAX_ATTEMPTS = 3;
 
-interface ConnectionTrialsRequest extends DrivenTrialsRequest {
-  readonly toxiproxy: ToxiproxyLocation;
-}
+/** Runs one trial on the network of the run. */
+type TrialRunner = (
+  plan: TrialPlan,
+  folder: string,
+  shared: Pick<ConnectionTrialResources, 'loading' | 'wallClock' | 'stop'>,
+  hooks: TrialHooks,
+) => Promise<ConnectionTrialOutcome>;
 
-/** Runs the trials of all scenarios against connection systems. */
-export async function runConnectionTrials(
-  request: ConnectionTrialsRequest,
+export async function runProxiedTrials(
+  request: DrivenTrialsRequest,
+  toxiproxy: ToxiproxyLocation,
   runFolder: string,
 ): Promise<DrivenTrialsOutcome> {
   const reaper = await startOrphanReaper();
   try {
     const ports = await PortPool.open();
-    const server = await openToxiproxyServer(request.toxiproxy, ports, reaper, runFolder);
+    const server = await openToxiproxyServer(toxiproxy, ports, reaper, runFolder);
     const control = new ToxiproxyApiClient(server.url);
     const relays = new RelayThread();
     try {
-      request.begin({ name: `toxiproxy ${TOXIPROXY_VERSION}`, origin: request.toxiproxy.origin });
-      const loading = new Semaphore(2 * availableParallelism());
-      const driver = new TrialDriver(request, runFolder);
-      const resources = {
-        control,
-        relays,
-        proxyDied: server.died,
-        ports,
-        reaper,
-        loading,
-        keepsPayloads: request.keepPayloads ?? false,
-        stop: driver.stop,
-      };
-      await runAll(request, driver, resources);
-      return driver.outcome;
+      request.begin({ name: `toxiproxy ${TOXIPROXY_VERSION}`, origin: toxiproxy.origin });
+      const keepsPayloads = request.keepPayloads ?? false;
+      return await runAll(request, runFolder, (plan, folder, shared, hooks) => {
+        const backend = new ProxyBackend({ control, relays, ports, keepsPayloads });
+        return runConnectionTrial(
+          plan,
+          folder,
+          { ...shared, backend, reaper, proxyDied: server.died },
+          hooks,
+        );
+      });
     } finally {
       control.close();
       await Promise.all([relays.close(), server.stop()]);
@@ -73,12 +84,27 @@ export async function runConnectionTrials(
   }
 }
 
+export function runKernelTrials(
+  request: DrivenTrialsRequest,
+  runFolder: string,
+): Promise<DrivenTrialsOutcome> {
+  request.begin({ name: KERNEL_NETWORK_ENGINE, origin: `Linux ${release()}` });
+  const keepsPayloads = request.keepPayloads ?? false;
+  return runAll(request, runFolder, (plan, folder, shared, hooks) =>
+    runKernelTrial({ plan, folder, keepsPayloads, wallClock: shared.wallClock }, shared, hooks),
+  );
+}
+
 async function runAll(
-  { scenarios, jobs, progress }: ConnectionTrialsRequest,
-  driver: TrialDriver,
-  resources: ConnectionTrialResources,
-): Promise<void> {
+  request: DrivenTrialsRequest,
+  runFolder: string,
+  runTrial: TrialRunner,
+): Promise<DrivenTrialsOutcome> {
+  const { scenarios, jobs, progress } = request;
+  const driver = new TrialDriver(request, runFolder);
   const { stop } = driver;
+  const wallClock = await provisionWallClockIfNeeded(request);
+  const shared = { loading: new Semaphore(2 * availableParallelism()), wallClock, stop };
   const waves = new TrialWaves(jobs ?? MAX_PROCESSES, CONNECT_CPU_TIME_MS / availableParallelism());
   const countSlots = ({ nodes, faultEvents }: TrialPlan): number => {
     // A trial that puts CPU load on the host must run alone.
@@ -95,9 +121,7 @@ async function runAll(
       for (let attempt = 1; ; attempt++) {
         try {
           const how = await waves.join(countSlots(plan), async (waitForWave) =>
-            stop.aborted
-              ? 'skipped'
-              : runConnectionTrial(plan, folder, resources, { waitForWave, started, skip }),
+            stop.aborted ? 'skipped' : runTrial(plan, folder, shared, { waitForWave, started, skip }),
           );
           return how === 'skipped' ? 'not-begun' : how;
         } catch (error) {
@@ -130,4 +154,20 @@ async function runAll(
       ),
     ),
   );
+  return driver.outcome;
+}
+
+/** A search steps no clock of a command, and the trials of any other scenario have the same kinds of fault. */
+async function provisionWallClockIfNeeded({
+  scenarios,
+  stop,
+}: DrivenTrialsRequest): Promise<WallClockSupport | undefined> {
+  const isNeeded = scenarios.some(
+    ({ trials, planOf, candidates }) =>
+      candidates.some((candidate) => getTestedSystem(candidate).commands.length > 0) &&
+      trials
+        .slice(0, 1)
+        .some((trial) => planOf(trial).faultEvents.some(({ effect }) => getWallClockStep(effect))),
+  );
+  return isNeeded ? provisionWallClockLibrary(stop) : undefined;
 }

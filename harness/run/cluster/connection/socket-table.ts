@@ -1,31 +1,73 @@
-/** Reads what only the kernel knows about a program's socket. Only Linux has this list of sockets. */
+/** Reads what only the kernel knows about a program's sockets. Only Linux has these lists of sockets. */
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 
-const SOCKET_TABLES = ['/proc/net/tcp', '/proc/net/tcp6'];
-/** Matches the local port, the remote port, the state, the running timer and the inode. */
-const SOCKET_ROW = /^ *\d+: \w+:(\w{4}) \w+:(\w{4}) (\w\w) \w+:\w+ (\w\w):\w+ \w+ +\d+ +\d+ (\d+)/gm;
+/** Matches the local address and port, the remote port, the state, the running timer and the inode. */
+const SOCKET_ROW = /^ *\d+: (\w+):(\w{4}) \w+:(\w{4}) (\w\w) \w+:\w+ (\w\w):\w+ \w+ +\d+ +\d+ (\d+)/gm;
 const ESTABLISHED_STATE = '01';
+/** A TCP socket that listens, and a UDP socket that is not connected. */
+const LISTENING_STATES = { tcp: '0A', udp: '07' } as const;
+/** ESTABLISHED, SYN_RECV and CLOSE_WAIT, in which a connection can be waiting for `accept()`. */
+const UNACCEPTED_STATES = [ESTABLISHED_STATE, '03', '08'];
 const KEEPALIVE_TIMER = '02';
+/** 127.0.0.0/8 and ::1, in the byte order of little-endian machines. */
+const LOOPBACK_ADDRESS = /^(?:(?:0{16}FFFF0000)?[0-9A-F]{6}7F|0{24}01000000)$/;
+
+export type SocketProtocol = keyof typeof LISTENING_STATES;
 
 export interface SocketAddresses {
   readonly localPort: number;
   readonly remotePort: number;
 }
 
-interface SocketRow extends SocketAddresses {
+export interface SocketRow extends SocketAddresses {
+  readonly protocol: SocketProtocol;
+  readonly inode: number;
+  readonly isListening: boolean;
+  readonly isOnLoopback: boolean;
   readonly hasKeepalive: boolean;
-  /** Whether a program still has the socket. The kernel keeps a closed one until the peer has closed too. */
-  readonly isOwned: boolean;
+  /** Whether the program has closed the socket. The kernel keeps it until the peer has closed too. */
+  readonly isOrphan: boolean;
 }
 
-function parseRows(table: string): SocketRow[] {
-  return [...table.matchAll(SOCKET_ROW)].map(([, local = '', remote = '', state, timer, inode]) => ({
-    localPort: Number.parseInt(local, 16),
-    remotePort: Number.parseInt(remote, 16),
+function parseRows(table: string, protocol: SocketProtocol): SocketRow[] {
+  return [...table.matchAll(SOCKET_ROW)].map(([, address, local, remote, state, timer, inode]) => ({
+    protocol,
+    localPort: Number.parseInt(local!, 16),
+    remotePort: Number.parseInt(remote!, 16),
+    inode: Number(inode),
+    isListening: state === LISTENING_STATES[protocol],
+    isOnLoopback: LOOPBACK_ADDRESS.test(address!),
     hasKeepalive: state === ESTABLISHED_STATE && timer === KEEPALIVE_TIMER,
-    isOwned: inode !== '0',
+    isOrphan: inode === '0' && !UNACCEPTED_STATES.includes(state!),
   }));
+}
+
+function listTablePaths(protocol: SocketProtocol, pid: number | 'self'): string[] {
+  return [`/proc/${pid}/net/${protocol}`, `/proc/${pid}/net/${protocol}6`];
+}
+
+/**
+ * Returns the sockets of the network namespace of a process, or undefined if they cannot be read. Reading
+ * those of TCP takes some milliseconds.
+ */
+export function readSocketTable(
+  protocol: SocketProtocol,
+  pid: number | 'self' = 'self',
+): SocketRow[] | undefined {
+  const tables = listTablePaths(protocol, pid).flatMap((path) => {
+    try {
+      return readFileSync(path, 'latin1');
+    } catch {
+      return [];
+    }
+  });
+  return tables.length > 0 ? parseRows(tables.join('\n'), protocol) : undefined;
+}
+
+/** Returns the sockets of TCP and UDP in the network namespace of a process. */
+export function listNetworkSockets(pid: number | 'self' = 'self'): SocketRow[] {
+  return [...(readSocketTable('tcp', pid) ?? []), ...(readSocketTable('udp', pid) ?? [])];
 }
 
 function isSameSocket(a: SocketAddresses, b: SocketAddresses): boolean {
@@ -36,8 +78,10 @@ function isSameSocket(a: SocketAddresses, b: SocketAddresses): boolean {
 export async function filterKeepaliveSockets<Socket extends SocketAddresses>(
   sockets: readonly Socket[],
 ): Promise<Socket[]> {
-  const tables = await Promise.all(SOCKET_TABLES.map((path) => readFile(path, 'latin1').catch(() => '')));
-  const rows = parseRows(tables.join('\n')).filter(({ hasKeepalive }) => hasKeepalive);
+  const tables = await Promise.all(
+    listTablePaths('tcp', 'self').map((path) => readFile(path, 'latin1').catch(() => '')),
+  );
+  const rows = parseRows(tables.join('\n'), 'tcp').filter(({ hasKeepalive }) => hasKeepalive);
   return sockets.filter((socket) => rows.some((row) => isSameSocket(row, socket)));
 }
 
@@ -45,15 +89,6 @@ export async function filterKeepaliveSockets<Socket extends SocketAddresses>(
  * Tells a close from a half-close, which both send a FIN. Without the list of sockets, every FIN counts as a
  * half-close.
  */
-export function hasProgramClosed(socket: SocketAddresses): boolean {
-  const tables = SOCKET_TABLES.flatMap((path) => {
-    try {
-      return readFileSync(path, 'latin1');
-    } catch {
-      return [];
-    }
-  });
-  return (
-    tables.length > 0 && !parseRows(tables.join('\n')).some((row) => row.isOwned && isSameSocket(row, socket))
-  );
+export function hasProgramClosed(socket: SocketAddresses, table: readonly SocketRow[] | undefined): boolean {
+  return table !== undefined && !table.some((row) => !row.isOrphan && isSameSocket(row, socket));
 }

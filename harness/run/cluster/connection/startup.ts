@@ -6,6 +6,7 @@ import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { explainIfInapplicable, explainIfUnnoticeable } from './applicability.ts';
 import type { EndRecorder } from './end-recorder.ts';
+import type { StartupProblem } from './role-errors.ts';
 import { getTestedSystem } from './tested-system.ts';
 
 /** How long the ends may take to connect, unless five times the interval plus the timeout is longer. */
@@ -22,6 +23,8 @@ interface StartupClock {
 interface StartingEnd {
   readonly recorder: EndRecorder;
   canClose(): boolean | Promise<boolean>;
+  /** Says why the end has not reported a connection, if that can be seen from outside. */
+  explainMissingReport?(): Promise<StartupProblem | undefined>;
 }
 
 /**
@@ -34,8 +37,8 @@ export async function waitUntilReady(
   clock: StartupClock,
 ): Promise<string | undefined> {
   const ends = starting.map(({ recorder }) => recorder);
-  if (plan.scenario.clients === undefined) await waitUntilConnected(ends, plan, clock);
-  else if (!(await staysConnected(ends, plan, clock))) return NOT_SEVERAL_CLIENTS;
+  if (plan.scenario.clients === undefined) await waitUntilConnected(starting, plan, clock);
+  else if (!(await staysConnected(starting, plan, clock))) return NOT_SEVERAL_CLIENTS;
   await waitForSenders(ends, plan, clock);
   const senders = ends.filter(({ canSend }) => canSend).map(({ node }) => node);
   return (
@@ -62,7 +65,7 @@ async function explainIfUnclosable(
 
 /** Resolves when every client and every watcher have called `up()`. */
 async function waitUntilConnected(
-  ends: readonly EndRecorder[],
+  ends: readonly StartingEnd[],
   plan: TrialPlan,
   clock: StartupClock,
 ): Promise<void> {
@@ -70,16 +73,18 @@ async function waitUntilConnected(
   const limit = Math.max(MAX_CONNECT_TIME_MS, 5 * (interval + timeout));
   const deadline = clock.now() + limit;
   for (;;) {
-    const waiting = ends.findLast((end) => !end.isConnected && (end.isWatcher || end.role === 'client'));
+    const waiting = ends.findLast(
+      ({ recorder: { isConnected, isWatcher, role } }) => !isConnected && (isWatcher || role === 'client'),
+    );
     if (!waiting) return;
-    if (clock.now() > deadline) throw notConnectedError(waiting, limit, file);
+    if (clock.now() > deadline) throw await createNotConnectedError(waiting, limit, file);
     await clock.sleep(CONNECT_POLL_PERIOD_MS);
   }
 }
 
 /** A file that was written for one client may give all the same ID, so that each replaces the one before. */
 async function staysConnected(
-  ends: readonly EndRecorder[],
+  ends: readonly StartingEnd[],
   plan: TrialPlan,
   clock: StartupClock,
 ): Promise<boolean> {
@@ -91,7 +96,7 @@ async function staysConnected(
     throw error;
   }
   await clock.sleep(2 * (interval + timeout));
-  return ends.every(({ role, drops }) => role === 'server' || drops === 0);
+  return ends.every(({ recorder: { role, drops } }) => role === 'server' || drops === 0);
 }
 
 /** Gives a server that must send traffic, but is not a watcher, one timeout to call `up()`. */
@@ -108,8 +113,14 @@ async function waitForSenders(
     await clock.sleep(CONNECT_POLL_PERIOD_MS);
 }
 
-function notConnectedError({ role }: EndRecorder, limit: Ms, file: string): FlatlineError {
+async function createNotConnectedError(end: StartingEnd, limit: Ms, file: string): Promise<FlatlineError> {
+  const { role } = end.recorder;
   const time = formatDuration(limit);
+  const problem = await end.explainMissingReport?.();
+  if (problem) {
+    const message = `the ${role} did not report a connection within ${time}: ${problem.cause}`;
+    return new FlatlineError('detector-failed', message, { where: file, fix: problem.fix });
+  }
   return role === 'client'
     ? new FlatlineError('detector-failed', `the client did not connect within ${time}`, {
         where: file,

@@ -1,4 +1,4 @@
-/** Records the event log of a live trial, from the probes of its roles and the relays of its links. */
+/** Records the event log of a live trial, from the probes of its roles and its links. */
 import type { NodeEvent } from '../../../base/event-log.ts';
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { getNodeRole } from '../../../catalogue/systems/connection/define.ts';
@@ -11,7 +11,7 @@ import type { ConnectionNetwork } from './network.ts';
 import { getTestedSystem } from './tested-system.ts';
 
 /**
- * A program sends its events in batches, so they can come this much later than the relay's. A judgement call.
+ * A program sends its events in batches, so they can come this much later than the link's. A judgement call.
  */
 const MAX_REPORT_DELAY_MS: Ms = 1000;
 
@@ -25,7 +25,7 @@ export class LiveTrialLog {
   readonly #network: ConnectionNetwork;
   readonly #createdAt = readHostTime();
   readonly #lock = new Semaphore(1);
-  /** The events of programs wait until the relays have reported the connections that they refer to. */
+  /** The events of programs wait until the links have reported the connections that they refer to. */
   #ofPrograms: NodeObservation[] = [];
   #ofNetwork: NetworkObservation[] = [];
 
@@ -38,7 +38,10 @@ export class LiveTrialLog {
   }
 
   addObservations(node: NodeId, observations: readonly ProgramObservation[]): void {
-    for (const observation of observations) this.#ofPrograms.push({ node, observation });
+    for (const observation of observations) {
+      const isSeenByLink = observation.action.kind === 'refused' && this.#network.carriesPackets;
+      if (!isSeenByLink) this.#ofPrograms.push({ node, observation });
+    }
   }
 
   addNodeEvent(event: NodeEvent): void {
@@ -46,7 +49,7 @@ export class LiveTrialLog {
   }
 
   /**
-   * Fetches the events of the relays, and records them with those of the programs, in the order of time.
+   * Fetches the events of the links, and records them with those of the programs, in the order of time.
    * @param until later events wait for the next call
    */
   collect(until: Ms = readHostTime() - MAX_REPORT_DELAY_MS): Promise<void> {
@@ -54,7 +57,7 @@ export class LiveTrialLog {
       const fetched = await this.#network.takeObservations();
       const firstUses = findFirstUsesOfPorts(this.#ofPrograms);
       const ofNetwork = [...this.#ofNetwork, ...fetched].map((observation) => {
-        // A program can use a new connection before the relay's thread has heard of it.
+        // A program can use a new connection before its link has heard of it.
         const usedAt = firstUses.get(`${observation.node} ${observation.port}`) ?? Infinity;
         return { ...observation, at: Math.min(observation.at, usedAt) };
       });
@@ -76,7 +79,7 @@ export class LiveTrialLog {
    * @param origin time 0 of the trial on the host's clock; undefined if the trial never got there
    */
   async save(folder: string, origin: Ms = this.#createdAt): Promise<void> {
-    // The relays may have failed, which the trial reports.
+    // The links may have failed, which the trial reports.
     await this.collect(Infinity).catch(() => undefined);
     writeSummaryEvents(folder, this.recorder.buildSummary(origin));
     writeEventLog(getEventLogPath(folder), this.recorder.buildLog(origin));

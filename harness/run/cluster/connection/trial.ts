@@ -13,14 +13,17 @@ import type { EarlyEnd, FaultStartOrEnd, TrialEnd } from '../../../trace/trace.t
 import { injectFaults } from '../inject-faults.ts';
 import { NetworkEngineDiedError } from '../live/network.ts';
 import { PortTakenError } from '../live/processes.ts';
-import type { OrphanProcessReaper } from '../live/reaper.ts';
+import type { ProcessWatcher } from '../live/reaper.ts';
 import { ProxyPortTakenError } from '../live/toxiproxy/client.ts';
 import type { Semaphore } from '../semaphore.ts';
+import type { NetworkBackend } from './client-link.ts';
 import { ConnectionCluster } from './cluster.ts';
+import { stepsWallClockOf, verifyCommands } from './command/verify.ts';
+import type { WallClockSupport } from './command/wall-clock-library.ts';
 import { ConnectionEnd } from './end.ts';
 import { findLongestFaultLag, lacksTimedCrash } from './fault-timing.ts';
 import { findLagLimit } from './lag-limit.ts';
-import { ConnectionNetwork, type NetworkResources } from './network.ts';
+import { ConnectionNetwork } from './network.ts';
 import { waitUntilReady } from './startup.ts';
 import { getTestedSystem } from './tested-system.ts';
 import { LiveTrialLog } from './trial-log.ts';
@@ -28,18 +31,22 @@ import type { WaitForWave } from './waves.ts';
 
 const SAMPLE_PERIOD_MS: Ms = 1000;
 
-/** Resources that all trials of a run share. */
-export interface ConnectionTrialResources extends NetworkResources {
+export type ConnectionTrialOutcome = 'complete' | 'interrupted' | 'skipped';
+
+export interface ConnectionTrialResources {
+  readonly backend: NetworkBackend;
   /** Resolves with the reason if Toxiproxy dies. */
-  readonly proxyDied: Promise<string>;
-  readonly reaper: OrphanProcessReaper;
+  readonly proxyDied?: Promise<string>;
+  /** Undefined if no trial of the run steps the wall clock of a command. */
+  readonly wallClock: WallClockSupport | undefined;
+  readonly reaper: ProcessWatcher;
   /** Limits how many processes load at once. */
   readonly loading: Semaphore;
   /** Aborted when the run must stop. */
   readonly stop: AbortSignal;
 }
 
-interface TrialHooks {
+export interface TrialHooks {
   readonly waitForWave: WaitForWave;
   /** Called at time 0, when the ends are connected. */
   started(): void;
@@ -63,8 +70,8 @@ export async function runConnectionTrial(
   folder: string,
   resources: ConnectionTrialResources,
   { waitForWave, started, skip }: TrialHooks,
-): Promise<'complete' | 'interrupted' | 'skipped'> {
-  const { reaper, loading } = resources;
+): Promise<ConnectionTrialOutcome> {
+  const { backend, reaper, loading, wallClock } = resources;
   rmSync(folder, { recursive: true, force: true });
   ensureFolder(folder);
   writeTrialPlan(folder, plan);
@@ -73,7 +80,7 @@ export async function runConnectionTrial(
   const stop = AbortSignal.any([resources.stop, trialEnded.signal]);
   const { promise: failure, reject: onFailure } = Promise.withResolvers<never>();
   failure.catch(() => undefined);
-  void resources.proxyDied.then((reason) => onFailure(new NetworkEngineDiedError(reason)));
+  void resources.proxyDied?.then((reason) => onFailure(new NetworkEngineDiedError(reason)));
   const stopped = once(stop, 'abort');
   const unlessEnded = async <T>(work: Promise<T>): Promise<T> => {
     await Promise.race([failure, work, stopped]);
@@ -81,18 +88,23 @@ export async function runConnectionTrial(
     return work;
   };
 
-  const network = new ConnectionNetwork(resources, plan);
+  const network = new ConnectionNetwork(backend, plan);
   const log = new LiveTrialLog(plan, network);
-  const ends = plan.nodes.map(
-    ({ id: node }) => new ConnectionEnd({ node, plan, folder, network, log, reaper, onFailure }),
-  );
+  const library = wallClock?.kind === 'library' ? wallClock.path : undefined;
+  const ends = plan.nodes.map(({ id: node }) => {
+    const wallClockLibrary = stepsWallClockOf(node, plan) ? library : undefined;
+    return new ConnectionEnd({ node, plan, folder, network, log, reaper, wallClockLibrary, onFailure });
+  });
   const cluster = new ConnectionCluster(ends, network, reaper);
-  const loads = ends.map((end) => loading.use(1, async () => stop.aborted || end.load()));
+  const loads = ends.map(async (end) => {
+    await network.open();
+    await loading.use(1, async () => stop.aborted || end.load());
+  });
 
   let clock: LiveClock | undefined;
   const keepaliveNodes = new Set<NodeId>();
   const findKeepalive = async (): Promise<void> => {
-    for (const node of await network.listKeepaliveNodes()) keepaliveNodes.add(node);
+    for (const node of await network.listHiddenKeepalives()) keepaliveNodes.add(node);
   };
   const finish = <How extends TrialEnd['how']>(how: How, reason?: unknown, early?: EarlyEnd): How => {
     writeTrialEnd(folder, {
@@ -106,7 +118,7 @@ export async function runConnectionTrial(
     return how;
   };
   try {
-    await unlessEnded(Promise.all([...loads, network.open()]));
+    await unlessEnded(Promise.all(loads));
     await unlessEnded(waitForWave());
     for (const end of ends) await unlessEnded(end.start());
     collectUntilStopped(log, stop).catch(onFailure);
@@ -115,7 +127,9 @@ export async function runConnectionTrial(
       now: () => sinceStart.now(),
       sleep: (length: Ms) => sleep(length, undefined, { signal: stop }),
     };
-    const skipReason = await unlessEnded(waitUntilReady(ends, plan, startupClock));
+    const skipReason =
+      (await unlessEnded(waitUntilReady(ends, plan, startupClock))) ??
+      (await unlessEnded(verifyCommands(ends, plan, network, wallClock)));
     if (skipReason !== undefined) {
       skip(skipReason);
       finish('interrupted');

@@ -15,6 +15,9 @@ export interface OrphanProcessReaper {
   close(): Promise<void>;
 }
 
+/** The part of a reaper that a trial needs. */
+export type ProcessWatcher = Pick<OrphanProcessReaper, 'watch' | 'forget'>;
+
 export async function startOrphanReaper(): Promise<OrphanProcessReaper> {
   const child = execaNode(childProcessScriptPath('reaper-process', import.meta.url), {
     ipc: true,

@@ -121,12 +121,17 @@ export class NamespaceNetwork {
   }
 
   /**
-   * Starts a program in a node's namespace. The program runs as an ordinary user, because some systems refuse
-   * to run as root.
+   * Returns the words before a command that run it in a node's namespace. The program runs as an ordinary user,
+   * because some systems refuse to run as root.
    */
-  spawn(member: number, command: readonly string[], options: SpawnOptions = {}): ChildProcess {
+  buildLauncher(member: number): [program: string, ...args: string[]] {
     const user = ['unshare', '--user', '--map-user=1000', '--map-group=1000'];
-    return spawn('nsenter', [`--net=/run/netns/m${member}`, ...user, ...command], options);
+    return ['nsenter', `--net=/run/netns/m${member}`, ...user];
+  }
+
+  spawn(member: number, command: readonly string[], options: SpawnOptions = {}): ChildProcess {
+    const [program, ...args] = this.buildLauncher(member);
+    return spawn(program, [...args, ...command], options);
   }
 
   /** Returns the IDs of all processes in a node's namespace, including child processes. */
@@ -198,6 +203,17 @@ export class NamespaceNetwork {
     return () => this.#change(links, ({ impairments }) => impairments.delete(added));
   }
 
+  /** Passes every packet of a link to a function, in place of `impair`. It may `forward` them. */
+  async divert(link: NodeLink, take: (packet: Buffer) => void): Promise<void> {
+    if (this.#relay instanceof FlatlineError) throw this.#relay;
+    this.#relay.divert(formatRoute(link), take);
+    await this.#ip.run(formatRuleChange(link, 'relay', 'add'));
+  }
+
+  forward(packet: Buffer): void {
+    if (this.#relay instanceof PacketRelay) this.#relay.send(packet);
+  }
+
   /** Closes the relay and the `ip` process. The nodes keep running until the sandbox exits. */
   close(): Promise<void> {
     if (this.#relay instanceof PacketRelay) this.#relay.close();
@@ -213,8 +229,8 @@ export class NamespaceNetwork {
     return change;
   }
 
-  #updateLink([from, to]: NodeLink, act: (state: LinkState) => void): string[] {
-    const route = `${formatNodeAddress(from)} ${formatNodeAddress(to)}`;
+  #updateLink(link: NodeLink, act: (state: LinkState) => void): string[] {
+    const route = formatRoute(link);
     const state = this.#links.get(route) ?? { impairments: new Set(), way: 'direct' };
     this.#links.set(route, state);
     act(state);
@@ -223,14 +239,18 @@ export class NamespaceNetwork {
     state.way = chooseRouting(impairment);
     if (state.way !== 'cut' && this.#relay instanceof PacketRelay) this.#relay.set(route, impairment);
     if (state.way === before) return [];
-    const rule = (way: Routing, change: 'add' | 'del'): string[] =>
-      way === 'direct'
-        ? []
-        : [
-            `rule ${change} pref ${RULE_PRIORITIES[way]} from ${formatNodeAddress(from)} to ${formatNodeAddress(to)} ${RULE_ACTIONS[way]}`,
-          ];
-    return [...rule(state.way, 'add'), ...rule(before, 'del')];
+    return [...formatRuleChange(link, state.way, 'add'), ...formatRuleChange(link, before, 'del')];
   }
+}
+
+function formatRoute([from, to]: NodeLink): string {
+  return `${formatNodeAddress(from)} ${formatNodeAddress(to)}`;
+}
+
+function formatRuleChange([from, to]: NodeLink, way: Routing, change: 'add' | 'del'): string[] {
+  if (way === 'direct') return [];
+  const selector = `from ${formatNodeAddress(from)} to ${formatNodeAddress(to)}`;
+  return [`rule ${change} pref ${RULE_PRIORITIES[way]} ${selector} ${RULE_ACTIONS[way]}`];
 }
 
 /** Returns the inode of a process's network namespace, or undefined if the process has exited. */

@@ -4,6 +4,9 @@ export const IP_PROTOCOL_TCP = 6;
 export const IP_PROTOCOL_UDP = 17;
 export const IP_PROTOCOL_ICMP = 1;
 
+/** The size of a header without options. */
+export const IP_HEADER_BYTES = 20;
+
 const SOURCE_OFFSET = 12;
 const DESTINATION_OFFSET = 16;
 /** The offset of the checksum field within the TCP or UDP header, by protocol number. */
@@ -43,6 +46,17 @@ export function fillChecksum(packet: Buffer): void {
   for (let at = SOURCE_OFFSET; at < SOURCE_OFFSET + 8; at += 2) sum += packet.readUInt16BE(at);
   // A checksum of 0 would mean "no checksum", so it is sent as 0xffff.
   packet.writeUInt16BE(computeInternetChecksum(packet, start, end, sum) || 0xffff, start + field);
+}
+
+/** Writes an IPv4 header without options at the start of a new packet. */
+export function writeIpHeader(packet: Buffer, protocol: number, source: Buffer, destination: Buffer): void {
+  packet[0] = 0x45;
+  packet.writeUInt16BE(packet.length, 2);
+  packet[8] = 64;
+  packet[9] = protocol;
+  source.copy(packet, SOURCE_OFFSET);
+  destination.copy(packet, DESTINATION_OFFSET);
+  packet.writeUInt16BE(computeInternetChecksum(packet, 0, IP_HEADER_BYTES), 10);
 }
 
 /** Computes the Internet checksum (RFC 1071). */

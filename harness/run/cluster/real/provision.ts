@@ -9,9 +9,8 @@ import type {
 import { loadSystem } from '../../../catalogue/systems/model/load.ts';
 import type { TracedScenarioRun } from '../../../trace/trace.ts';
 import type { InstallLogger } from '../installing.ts';
-import { waitForPossibleInterrupt } from '../terminal-signals.ts';
 import { findOrInstallPrograms, type InstalledProgram, listRequiredPrograms } from './install.ts';
-import { checkSandboxSupport } from './sandbox-problem.ts';
+import { requireSandboxSupport } from './sandbox-problem.ts';
 
 export interface ProvisionedPrograms {
   /** Returns the names, versions and paths of the programs that these systems use. */
@@ -25,8 +24,7 @@ export async function provisionRealSystems(
   log: InstallLogger,
   stop: AbortSignal,
 ): Promise<ProvisionedPrograms> {
-  const problem = await checkSandboxSupport();
-  if (problem) throw (await waitForPossibleInterrupt(stop)) ? stop.reason : problem;
+  await requireSandboxSupport(stop);
   const programsBySystem = new Map<string, readonly InstalledProgram[]>();
   for (const { pattern } of scenarios.flatMap(({ candidates }) => candidates)) {
     if (pattern?.kind !== 'cluster' || programsBySystem.has(formatSystemKey(pattern))) continue;

@@ -4,27 +4,31 @@
  */
 import {
   computeInternetChecksum,
-  fillChecksum,
+  IP_HEADER_BYTES,
   IP_PROTOCOL_ICMP,
-  IP_PROTOCOL_TCP,
   IP_PROTOCOL_UDP,
   isFragment,
   readIpHeaderLength,
   readIpProtocol,
+  writeIpHeader,
 } from './packet.ts';
+import {
+  buildTcpPacket,
+  getSegmentEnd,
+  hasTcpFlag,
+  parseTcpSegment,
+  TCP_FLAGS,
+  type TcpSegment,
+} from './tcp-segment.ts';
 
-const FIN = 1;
-const SYN = 2;
-const RST = 4;
-const ACK = 16;
-const HEADER_BYTES = 20;
+const NO_DATA = Buffer.alloc(0);
 
 /**
  * Returns the RST packets that break a TCP packet's connection at both ends. Returns none for a packet
  * without data, such as a SYN or a bare ACK.
  */
 export function buildResetPackets(packet: Buffer): Buffer[] {
-  return hasTcpPayload(packet) ? buildResets(packet) : [];
+  return hasTcpPayload(packet) ? buildRefusalPackets(packet) : [];
 }
 
 /**
@@ -34,78 +38,34 @@ export function buildResetPackets(packet: Buffer): Buffer[] {
 export function buildRefusalPackets(packet: Buffer): Buffer[] {
   if (isFragment(packet)) return [];
   if (readIpProtocol(packet) === IP_PROTOCOL_UDP) return [buildPortUnreachable(packet)];
-  return readIpProtocol(packet) === IP_PROTOCOL_TCP ? buildResets(packet) : [];
+  const segment = parseTcpSegment(packet);
+  if (!segment || hasTcpFlag(segment, 'reset')) return [];
+  const answer = buildResetReply(segment);
+  if (hasTcpFlag(segment, 'syn')) return [answer];
+  return [answer, buildTcpPacket({ ...segment, flags: TCP_FLAGS.reset | TCP_FLAGS.ack, data: NO_DATA })];
 }
 
 export function hasTcpPayload(packet: Buffer): boolean {
-  return readIpProtocol(packet) === IP_PROTOCOL_TCP && !isFragment(packet) && readPayloadLength(packet) > 0;
+  return Boolean(parseTcpSegment(packet)?.data.length);
 }
 
-function buildResets(packet: Buffer): Buffer[] {
-  const flags = readTcpFlags(packet);
-  if (flags & RST) return [];
-  const answer = buildReset(packet, 'receiver');
-  return flags & SYN ? [answer] : [answer, buildReset(packet, 'sender')];
-}
-
-/**
- * Builds an RST packet that appears to come from the given end of the connection, and goes to the other end.
- */
-function buildReset(packet: Buffer, end: 'sender' | 'receiver'): Buffer {
-  const tcpOffset = readIpHeaderLength(packet);
-  const reset = Buffer.alloc(2 * HEADER_BYTES);
-  const flags = readTcpFlags(packet);
-  writeHeader(reset, packet, IP_PROTOCOL_TCP, end === 'receiver');
-  if (end === 'sender') {
-    // Copy the ports, the sequence number and the acknowledgement number from the original packet.
-    packet.copy(reset, HEADER_BYTES, tcpOffset, tcpOffset + 12);
-    reset[HEADER_BYTES + 13] = RST | ACK;
-  } else {
-    packet.copy(reset, HEADER_BYTES, tcpOffset + 2, tcpOffset + 4);
-    packet.copy(reset, HEADER_BYTES + 2, tcpOffset, tcpOffset + 2);
-    if (flags & ACK) packet.copy(reset, HEADER_BYTES + 4, tcpOffset + 8, tcpOffset + 12);
-    else {
-      const length = readPayloadLength(packet) + (flags & (SYN | FIN) ? 1 : 0);
-      reset.writeUInt32BE((packet.readUInt32BE(tcpOffset + 4) + length) >>> 0, HEADER_BYTES + 8);
-    }
-    reset[HEADER_BYTES + 13] = flags & ACK ? RST : RST | ACK;
-  }
-  reset[HEADER_BYTES + 12] = (HEADER_BYTES / 4) << 4;
-  fillChecksum(reset);
-  return reset;
+/** Builds the RST with which a host answers a segment of a connection that it does not know (RFC 9293). */
+export function buildResetReply(segment: TcpSegment): Buffer {
+  const reply = { from: segment.to, to: segment.from, data: NO_DATA };
+  if (hasTcpFlag(segment, 'ack'))
+    return buildTcpPacket({ ...reply, sequence: segment.ack, ack: 0, flags: TCP_FLAGS.reset });
+  const flags = TCP_FLAGS.reset | TCP_FLAGS.ack;
+  return buildTcpPacket({ ...reply, sequence: 0, ack: getSegmentEnd(segment), flags });
 }
 
 /** Builds an ICMP port-unreachable message (type 3, code 3) that quotes the start of the packet (RFC 792). */
 function buildPortUnreachable(packet: Buffer): Buffer {
   const quoted = packet.subarray(0, readIpHeaderLength(packet) + 8);
-  const answer = Buffer.alloc(HEADER_BYTES + 8 + quoted.length);
-  writeHeader(answer, packet, IP_PROTOCOL_ICMP, true);
-  answer[HEADER_BYTES] = 3;
-  answer[HEADER_BYTES + 1] = 3;
-  quoted.copy(answer, HEADER_BYTES + 8);
-  answer.writeUInt16BE(computeInternetChecksum(answer, HEADER_BYTES, answer.length), HEADER_BYTES + 2);
+  const answer = Buffer.alloc(IP_HEADER_BYTES + 8 + quoted.length);
+  writeIpHeader(answer, IP_PROTOCOL_ICMP, packet.subarray(16, 20), packet.subarray(12, 16));
+  answer[IP_HEADER_BYTES] = 3;
+  answer[IP_HEADER_BYTES + 1] = 3;
+  quoted.copy(answer, IP_HEADER_BYTES + 8);
+  answer.writeUInt16BE(computeInternetChecksum(answer, IP_HEADER_BYTES, answer.length), IP_HEADER_BYTES + 2);
   return answer;
-}
-
-/**
- * Writes an IPv4 header without options, using the addresses of `packet`. `isReply` swaps source and
- * destination.
- */
-function writeHeader(target: Buffer, packet: Buffer, protocol: number, isReply: boolean): void {
-  target[0] = 0x45;
-  target.writeUInt16BE(target.length, 2);
-  target[8] = 64;
-  target[9] = protocol;
-  packet.copy(target, isReply ? 16 : 12, 12, 16);
-  packet.copy(target, isReply ? 12 : 16, 16, 20);
-  target.writeUInt16BE(computeInternetChecksum(target, 0, HEADER_BYTES), 10);
-}
-
-function readTcpFlags(packet: Buffer): number {
-  return packet[readIpHeaderLength(packet) + 13]!;
-}
-
-function readPayloadLength(packet: Buffer): number {
-  const tcpOffset = readIpHeaderLength(packet);
-  return packet.readUInt16BE(2) - tcpOffset - (packet[tcpOffset + 12]! >> 4) * 4;
 }

@@ -44,6 +44,9 @@ export class PacketRelay {
    * The impaired links, keyed by source and destination address as `formatSourceAndDestination` formats them.
    */
   readonly #links = new Map<string, ImpairedLink>();
+  /** The functions that take all packets of a link instead, with the same keys. */
+  readonly #diversions = new Map<string, (packet: Buffer) => void>();
+  #isClosed = false;
 
   private constructor(socket: Socket, clock: Clock, random: Rng) {
     this.#socket = socket;
@@ -88,13 +91,24 @@ export class PacketRelay {
   set(route: string, impairment: LinkImpairment): void {
     let link = this.#links.get(route);
     if (!link) {
-      link = new ImpairedLink(this.#clock, this.#random.fork(route), (packet) => this.#send(packet));
+      link = new ImpairedLink(this.#clock, this.#random.fork(route), (packet) => this.send(packet));
       this.#links.set(route, link);
     }
     link.set(impairment);
   }
 
+  divert(route: string, take: (packet: Buffer) => void): void {
+    this.#diversions.set(route, take);
+  }
+
+  /** Hands a packet to the kernel, which routes it to its destination. */
+  send(packet: Buffer): void {
+    if (this.#isClosed) return;
+    this.#socket.send([TUNNEL_HEADERS, packet], VXLAN_PORT, KERNEL_ADDRESS, () => undefined);
+  }
+
   close(): void {
+    this.#isClosed = true;
     this.#socket.close();
   }
 
@@ -102,21 +116,20 @@ export class PacketRelay {
     // The device also sends IPv6 traffic of its own, which is ignored.
     if (datagram.readUInt16BE(TUNNEL_HEADERS.length - 2) !== ETHERTYPE_IPV4) return;
     const packet = datagram.subarray(TUNNEL_HEADERS.length);
-    const link = this.#links.get(formatSourceAndDestination(packet));
+    const route = formatSourceAndDestination(packet);
+    const divert = this.#diversions.get(route);
+    const link = this.#links.get(route);
     fillChecksum(packet);
-    if (link) link.take(packet);
-    else this.#send(packet);
-  }
-
-  #send(packet: Buffer): void {
-    this.#socket.send([TUNNEL_HEADERS, packet], VXLAN_PORT, KERNEL_ADDRESS, () => undefined);
+    if (divert) divert(packet);
+    else if (link) link.take(packet);
+    else this.send(packet);
   }
 }
 
 function vxlanMissingError(): FlatlineError {
   return new FlatlineError(
     'sandbox-unavailable',
-    'this kernel has no VXLAN, so partitions are the only network fault available',
+    'this kernel has no VXLAN, which --kernel-network and all network faults but partitions need',
     {
       fix: 'sudo apt-get install linux-modules-extra-$(uname -r), or use crashes, pauses and partitions only',
     },

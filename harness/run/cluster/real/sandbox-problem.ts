@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { which } from '../programs.ts';
+import { waitForPossibleInterrupt } from '../terminal-signals.ts';
 import { buildSandboxCommand } from './sandbox.ts';
 
 /** The programs that a sandbox needs, each with the Debian package that provides it. */
@@ -57,6 +58,11 @@ export async function checkSandboxSupport(): Promise<FlatlineError | undefined> 
     env: { LC_ALL: 'C' },
   });
   return exitCode === 0 ? undefined : diagnoseSandboxFailure(stderr || shortMessage || '', thisMachine);
+}
+
+export async function requireSandboxSupport(stop: AbortSignal): Promise<void> {
+  const problem = await checkSandboxSupport();
+  if (problem) throw (await waitForPossibleInterrupt(stop)) ? stop.reason : problem;
 }
 
 const thisMachine: HostRestrictions = {
@@ -115,10 +121,14 @@ function sysctlError(reason: string, sysctl: string, value: number): FlatlineErr
 }
 
 function sandboxError(reason: string, where: string, fix: string): FlatlineError {
-  return new FlatlineError('sandbox-unavailable', `cannot create a sandbox for real systems: ${reason}`, {
-    where,
-    fix,
-  });
+  return new FlatlineError(
+    'sandbox-unavailable',
+    `cannot create a sandbox for real systems or the kernel network: ${reason}`,
+    {
+      where,
+      fix,
+    },
+  );
 }
 
 function firstLine(text: string): string {

@@ -47,7 +47,7 @@ export function buildSandboxCommand(command: readonly string[]): [program: strin
  * @param module The module's path: a TypeScript file in the repository, or a JavaScript file in the package.
  * @param log The destination of stdout and stderr.
  */
-export function startInSandbox(module: string, log: WriteStream | 'inherit' = 'inherit') {
+export function startInSandbox(module: string, log: WriteStream | 'inherit' | 'pipe' = 'inherit') {
   const options = process.execArgv.filter((option) => !option.startsWith('--inspect'));
   const [program, ...args] = buildSandboxCommand([process.execPath, ...options, module]);
   return execa(program, args, {

@@ -3,7 +3,7 @@
 import type { ApplicationTraffic } from '../../../base/model.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import { importUserModule } from '../../../base/util/modules.ts';
-import { type CommandSupervisor, describeExit } from '../connection/command-supervisor.ts';
+import { type CommandSupervisor, describeExit } from '../connection/command/supervisor.ts';
 import type { EndRecorder } from '../connection/end-recorder.ts';
 import { selectRole } from '../connection/role-definition.ts';
 import { type RoleCrashError, roleExitedError, roleThrewError } from '../connection/role-errors.ts';

@@ -122,7 +122,7 @@ function listSupportedKinds(context: ChaosContext, space: ChaosSpace): ChaosKind
 
 function explainIfUnsupported(context: ChaosContext, space: ChaosSpace, kind: ChaosKind): string | undefined {
   if ((kind === 'stall' || kind === 'clock-jump') && space.instrumented.length === 0)
-    return `flatline cannot apply ${kind} to a command`;
+    return `a search does not apply ${kind} to a command`;
   const { problems } = planFaults(context, [drawChaosFault(kind, 0, space, new Rng(0))]);
   return problems.find(({ inapplicable }) => inapplicable)?.message;
 }

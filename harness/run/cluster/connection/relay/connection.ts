@@ -4,12 +4,11 @@
 import type { Socket } from 'node:net';
 import type { ConnectionEnding, Ms } from '../../../../base/model.ts';
 import type { ConnectionRole } from '../../../../catalogue/systems/connection/define.ts';
+import type { ByRole, MeteredTraffic } from '../client-link.ts';
+import type { ConnectionWatch } from '../link-watch.ts';
 import { type OutgoingStream, RelayEndpoint } from './endpoint.ts';
 import { type CloseSignal, RelayedStream, type StreamCondition } from './stream.ts';
-import type { RelayWatch } from './watch.ts';
-import { type MeteredTraffic, WireMeter } from './wire-meter.ts';
-
-export type ByRole<Value> = Readonly<Record<ConnectionRole, Value>>;
+import { WireMeter } from './wire-meter.ts';
 
 /** A judgement call: enough for a program on an idle host to read half a message. */
 const TRUNCATION_DELAY_MS: Ms = 10;
@@ -33,7 +32,7 @@ export class RelayedConnection {
   /** How the connection ends once the proxy has delivered a truncated message. */
   #nextEnding: ConnectionEnding | undefined;
 
-  constructor(traffic: ByRole<MeteredTraffic>, watch: RelayWatch, hooks: ConnectionHooks) {
+  constructor(traffic: ByRole<MeteredTraffic>, watch: ConnectionWatch, hooks: ConnectionHooks) {
     this.#hooks = hooks;
     this.#meters = { client: new WireMeter(traffic.client), server: new WireMeter(traffic.server) };
     this.#streams = {
@@ -140,7 +139,7 @@ export class RelayedConnection {
     setTimeout(() => this.end(ending), TRUNCATION_DELAY_MS);
   }
 
-  #createEndpoint(role: ConnectionRole, watch: RelayWatch): RelayEndpoint {
+  #createEndpoint(role: ConnectionRole, watch: ConnectionWatch): RelayEndpoint {
     const observers = { meter: this.#meters[role], watch: watch.watchEndpoint(role) };
     const outgoing: OutgoingStream = {
       send: (item) => this.#send(role, item),

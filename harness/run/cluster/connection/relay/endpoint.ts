@@ -1,8 +1,8 @@
 /** The relay's socket to one program. Towards that program, it acts as the kernel of the peer. */
 import type { Socket } from 'node:net';
 import { readHostTime } from '../host-time.ts';
+import type { EndpointWatch } from '../link-watch.ts';
 import type { CloseSignal, RelayedStream } from './stream.ts';
-import type { EndpointWatch } from './watch.ts';
 import type { WireMeter } from './wire-meter.ts';
 
 /** The most bytes that may be on their way to the peer: the largest send buffer of Linux (`tcp_wmem`). */
@@ -52,9 +52,12 @@ export class RelayEndpoint {
   attach(socket: Socket): void {
     this.#state = { kind: 'connected', socket };
     const attachedAt = readHostTime();
-    // The relay connects to the server, and accepts the client.
+    // The relay connects to the server, which can report the connection before its handshake has ended.
     if (socket.connecting) socket.once('connect', () => this.#watch.onOpen(socket.localPort, attachedAt));
-    else this.#watch.onOpen(socket.remotePort, attachedAt);
+    else {
+      this.#watch.onConnect(socket.remotePort, attachedAt);
+      this.#watch.onOpen(socket.remotePort, attachedAt);
+    }
     socket.on('data', (data: Buffer) => {
       this.#watch.onSent(data);
       this.#meter.recordSent(performance.now(), data.length);
@@ -102,7 +105,7 @@ export class RelayEndpoint {
   /** Sends an RST to the program. */
   reset(): void {
     const { socket } = this;
-    if (socket) this.#watch.onReset();
+    if (socket) this.#watch.onError('ECONNRESET');
     this.#close();
     // libuv cannot reset a socket that is connecting, or that is about to send its FIN.
     if (socket?.connecting || (socket?.writableEnded && !socket.writableFinished)) socket.destroy();
@@ -121,7 +124,7 @@ export class RelayEndpoint {
     if (!socket) return;
     this.#state = { kind: 'forgotten' };
     this.#outgoing.discardWaiting();
-    this.#watch.onForgotten();
+    this.#watch.onVanished();
     // The socket stays open until the program has died, which must not see a close of its own.
     socket.removeAllListeners('data').on('end', () => socket.destroy());
     socket.resume();

@@ -7,12 +7,12 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import type { MiddleboxAction, Ms } from '../../../../base/model.ts';
 import type { ConnectionRole } from '../../../../catalogue/systems/connection/define.ts';
-import { hasProgramClosed, type SocketAddresses } from '../socket-table.ts';
-import { type ByRole, RelayedConnection } from './connection.ts';
+import type { ByRole, LinkReading, MeteredTraffic } from '../client-link.ts';
+import { ConnectionWatch, type LinkObservation } from '../link-watch.ts';
+import { hasProgramClosed, readSocketTable, type SocketAddresses } from '../socket-table.ts';
+import { RelayedConnection } from './connection.ts';
 import { RelayMiddlebox } from './middlebox.ts';
 import { type StreamCondition, UNIMPAIRED } from './stream.ts';
-import { type RelayObservation, RelayWatch } from './watch.ts';
-import type { MeteredTraffic } from './wire-meter.ts';
 
 const HOST = '127.0.0.1';
 const SOCKET_OPTIONS = { allowHalfOpen: true, noDelay: true } as const;
@@ -38,12 +38,6 @@ interface ProgramSocket extends SocketAddresses {
   readonly role: ConnectionRole;
 }
 
-export interface LinkReading {
-  readonly traffic: ByRole<MeteredTraffic>;
-  /** The longest time for which a busy relay may have held data back, since the first connection. */
-  readonly longestLag: Ms;
-}
-
 export class LinkRelay {
   readonly #fromClient = createServer(SOCKET_OPTIONS, (socket) => this.#acceptClient(socket));
   readonly #fromProxy = createServer(SOCKET_OPTIONS, (socket) => this.#acceptProxy(socket));
@@ -63,7 +57,7 @@ export class LinkRelay {
     isRefusing: false,
     isServerListening: false,
   };
-  #observations: RelayObservation[] = [];
+  #observations: LinkObservation[] = [];
   #keepsPayloads = false;
   #connectionCount = 0;
   #longestLag: Ms = 0;
@@ -115,7 +109,7 @@ export class LinkRelay {
   }
 
   /** Returns what the relays have seen since the previous call. */
-  takeObservations(): RelayObservation[] {
+  takeObservations(): LinkObservation[] {
     const taken = this.#observations;
     this.#observations = [];
     return taken;
@@ -156,7 +150,7 @@ export class LinkRelay {
 
   #acceptClient(socket: Socket): void {
     const number = this.#connectionCount++;
-    const watch = new RelayWatch(this.#keepsPayloads, (seen) =>
+    const watch = new ConnectionWatch(this.#keepsPayloads, (seen) =>
       this.#observations.push({ ...seen, connection: number }),
     );
     const connection: RelayedConnection = new RelayedConnection(this.#traffic, watch, {
@@ -187,7 +181,7 @@ export class LinkRelay {
       const connection = this.#connections.get(number);
       const { hasFinished, socket } = connection?.endpoints.client ?? {};
       const ofClient = { localPort: socket?.remotePort ?? 0, remotePort: this.#ports!.client };
-      if (hasFinished && hasProgramClosed(ofClient)) connection!.reset();
+      if (hasFinished && hasProgramClosed(ofClient, readSocketTable('tcp'))) connection!.reset();
       else this.#shakeHands(number);
     }
   }

@@ -7,16 +7,9 @@ import type { Ms } from '../../../../base/model.ts';
 import { MTU, SYN_BYTES, TCP_HEADERS } from '../../../../base/wire.ts';
 import type { ConnectionRole } from '../../../../catalogue/systems/connection/define.ts';
 import { ACK_DELAY_MS, DelayedAcks } from '../../delayed-acks.ts';
+import type { MeteredTraffic } from '../client-link.ts';
 
 const MAX_SEGMENT_BYTES = MTU - TCP_HEADERS;
-
-/** What one end has sent. */
-export interface MeteredTraffic {
-  /** Writes that arrive together count as one message. */
-  messages: number;
-  payloadBytes: number;
-  wireBytes: number;
-}
 
 export class WireMeter {
   readonly #totals: MeteredTraffic;

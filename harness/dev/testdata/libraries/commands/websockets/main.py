@@ -22,8 +22,6 @@ options = {
     "ping_timeout": timeout,
     "open_timeout": interval + timeout,
     "close_timeout": 1,
-    # Compressed, repetitive test messages would put no load on a slow link.
-    "compression": None,
 }
 connections = set()
 

@@ -4,17 +4,18 @@
  */
 import { randomUUID } from 'node:crypto';
 import type { ICreateToxicBody, Proxy as ServerProxy } from 'toxiproxy-node-client';
-import type { LinkImpairment } from '../../../base/model.ts';
+import type { LinkImpairment, Ms } from '../../../base/model.ts';
 import { combineImpairments } from '../../../catalogue/faults/define.ts';
 import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
 import type { UndoFault } from '../cluster.ts';
 import type { ToxiproxyApiClient } from '../live/toxiproxy/client.ts';
 import { Semaphore } from '../semaphore.ts';
+import { BOTH_SENDERS, type ClientLink, type LinkReading } from './client-link.ts';
+import type { LinkObservation } from './link-watch.ts';
 import type { CallRelay } from './relay/handle.ts';
 import type { LinkPorts } from './relay/link-relay.ts';
 import type { StreamCondition } from './relay/stream.ts';
-
-export const BOTH_SENDERS: readonly ConnectionRole[] = ['client', 'server'];
+import { filterKeepaliveSockets } from './socket-table.ts';
 
 /** Toxiproxy's name for the direction in which each role sends. */
 const PROXY_STREAM_BY_SENDER = { client: 'upstream', server: 'downstream' } as const;
@@ -26,8 +27,8 @@ type Toxic = ICreateToxicBody<object> & { readonly name: string; readonly toxici
  * toxics on an active proxy closes connections and can hang Toxiproxy. No toxic holds data during a
  * partition, because a toxic cannot be updated while the one after it has 1024 writes queued.
  */
-export class DuplexLink {
-  readonly relay: CallRelay;
+export class ProxyLink implements ClientLink {
+  readonly #relay: CallRelay;
   readonly #control: ToxiproxyApiClient;
   readonly #name = `flatline-${randomUUID().slice(0, 8)}`;
   /** The impairments of what each role sends. */
@@ -48,16 +49,16 @@ export class DuplexLink {
 
   constructor(control: ToxiproxyApiClient, relay: CallRelay) {
     this.#control = control;
-    this.relay = relay;
+    this.#relay = relay;
   }
 
-  /** Whether a fault holds back all data in at least one direction. */
-  get isSilent(): boolean {
+  /** True while a fault holds back all data in at least one direction. */
+  get acceptsWhileSilent(): boolean {
     return BOTH_SENDERS.some((sender) => holdsData(this.#combine(sender)));
   }
 
   open(ports: LinkPorts, keepsPayloads: boolean): Promise<void> {
-    const opened = this.#relayLock.use(1, () => this.relay('open', ports, keepsPayloads));
+    const opened = this.#relayLock.use(1, () => this.#relay('open', ports, keepsPayloads));
     return this.#proxyLock.use(1, async () => {
       this.#proxy = await this.#control.client.createProxy({
         name: this.#name,
@@ -71,13 +72,11 @@ export class DuplexLink {
     });
   }
 
-  /** While the server does not listen, the link refuses connections, as the server's host would. */
   setServerListening(isListening: boolean): Promise<void> {
     this.#isServerListening = isListening;
     return this.#updateRelay();
   }
 
-  /** Impairs what the senders send. A reset happens once, at the start. */
   async impair(senders: readonly ConnectionRole[], impairment: LinkImpairment): Promise<UndoFault> {
     // Copy the impairment, because two fault events may share one object and the set compares by identity.
     const added = { ...impairment };
@@ -85,21 +84,42 @@ export class DuplexLink {
     const { reset, middlebox } = added;
     const id = this.#impairmentCount++;
     await Promise.all([
-      reset && this.relay('reset'),
-      middlebox && this.relay('startMiddlebox', id, middlebox, senders),
+      reset && this.#relay('reset'),
+      middlebox && this.#relay('startMiddlebox', id, middlebox, senders),
       this.#apply(),
     ]);
     return async () => {
       for (const sender of senders) this.#impairments[sender].delete(added);
-      await Promise.all([middlebox && this.relay('stopMiddlebox', id), this.#apply()]);
+      await Promise.all([middlebox && this.#relay('stopMiddlebox', id), this.#apply()]);
     };
+  }
+
+  forget(role: ConnectionRole): Promise<void> {
+    return this.#relay('forget', role);
+  }
+
+  findPortUse(port: number): Promise<Ms | undefined> {
+    return this.#relay('findPortUse', port);
+  }
+
+  read(): Promise<LinkReading> {
+    return this.#relay('read');
+  }
+
+  takeObservations(): Promise<LinkObservation[]> {
+    return this.#relay('takeObservations');
+  }
+
+  async listHiddenKeepalives(): Promise<ConnectionRole[]> {
+    const sockets = await filterKeepaliveSockets(await this.#relay('listProgramSockets'));
+    return sockets.map(({ role }) => role);
   }
 
   async close(): Promise<void> {
     try {
       await this.#proxyLock.use(1, async () => this.#proxy?.remove());
     } finally {
-      await this.#relayLock.use(1, () => this.relay('close'));
+      await this.#relayLock.use(1, () => this.#relay('close'));
     }
   }
 
@@ -115,7 +135,7 @@ export class DuplexLink {
 
   #updateRelay(): Promise<void> {
     return this.#relayLock.use(1, () =>
-      this.relay('setCondition', {
+      this.#relay('setCondition', {
         streams: {
           client: toStreamCondition(this.#combine('client')),
           server: toStreamCondition(this.#combine('server')),

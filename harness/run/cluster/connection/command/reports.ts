@@ -1,27 +1,38 @@
 /** Turns the lines and the exits of a role that is a command into calls of `up()` and `down()`. */
 import { stripVTControlCharacters } from 'node:util';
-import type { ConnectionCommand, ConnectionContext } from '../../../catalogue/systems/connection/define.ts';
+import type {
+  ConnectionCommand,
+  ConnectionContext,
+} from '../../../../catalogue/systems/connection/define.ts';
 
 /** Matches `{port}` and `{interval:s}`, but not the shell's `${port}`. */
 const PLACEHOLDER = /(?<!\$)\{([\w.-]+)(:s)?\}/g;
 
 type Values = Readonly<Record<string, unknown>>;
+type SendLine = (text: string) => void;
 
 export class CommandReports {
   /** The command with its placeholders filled in. A shell command is a single word. */
   readonly words: readonly string[];
   readonly #definition: ConnectionCommand;
   readonly #context: ConnectionContext;
+  readonly #send: SendLine | undefined;
   /** The peers that are up. A line that names no peer stands for the peer `''`. */
   readonly #peers = new Set<string>();
   #hasConnected = false;
   #lastLine = '';
 
-  constructor(definition: ConnectionCommand, context: ConnectionContext, settings: Values) {
+  constructor(
+    definition: ConnectionCommand,
+    context: ConnectionContext,
+    settings: Values,
+    send: SendLine | undefined,
+  ) {
     const values = { ...settings, host: context.host, port: context.port };
     this.words = [definition.command].flat().map((word) => fillPlaceholders(word, values));
     this.#definition = definition;
     this.#context = context;
+    this.#send = send;
   }
 
   /** Returns the line without its terminal codes. */
@@ -35,16 +46,26 @@ export class CommandReports {
     else if (newPeer !== undefined) {
       this.#hasConnected = true;
       this.#peers.add(newPeer);
-      this.#context.up(newPeer);
+      this.#context.up(newPeer, this.#send && ((text) => this.#sendOnce(newPeer, text)));
     }
     if (line.trim()) this.#lastLine = line.trim();
     return line;
   }
 
   /** Throws unless the exit reports a lost connection, in which case the program must be started again. */
-  readExit(exitReason: string): void {
-    if (this.#definition.down !== 'exit' || !this.#hasConnected) throw this.#exitedError(exitReason);
-    this.#reportDown('', exitReason);
+  readExit(exitReason: string, isInBackground: boolean): void {
+    if (this.#definition.down === 'exit' && this.#hasConnected) this.#reportDown('', exitReason);
+    else if (isInBackground)
+      throw new Error(
+        `"${this.words.join(' ')}" forks into the background, where flatline cannot watch or stop it; keep it in the foreground`,
+      );
+    else throw this.#exitedError(exitReason);
+  }
+
+  /** A message is sent on every connection, but the program needs only one line for all of them. */
+  #sendOnce(peer: string, text: string): void {
+    const [firstPeer] = this.#peers;
+    if (peer === firstPeer) this.#send!(text);
   }
 
   /** If only one of the two patterns names peers, a line applies to whichever peer is up. */

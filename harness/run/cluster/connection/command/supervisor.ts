@@ -1,11 +1,11 @@
 /** Runs a role that is a command, and starts it again if it reports a lost connection by exiting. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../../base/model.ts';
 import type {
   ConnectionCommand,
   ConnectionContext,
   ConnectionSettings,
-} from '../../../catalogue/systems/connection/define.ts';
-import { CommandReports } from './command-reports.ts';
+} from '../../../../catalogue/systems/connection/define.ts';
+import { CommandReports } from './reports.ts';
 
 const RESTART_DELAY_MS: Ms = 200;
 
@@ -14,6 +14,8 @@ export interface CommandExit {
   readonly signal: string | null | undefined;
   /** The uncaught error that ended the program. Only virtual time can see it. */
   readonly error?: unknown;
+  /** Whether the program went on in the background, where it had to be killed. */
+  readonly isInBackground?: boolean;
 }
 
 /** Starts programs, live or in virtual time. */
@@ -26,6 +28,8 @@ export interface CommandLauncher {
    */
   launch(readLine: (printed: string) => string): Promise<CommandExit>;
   sleep(length: Ms): Promise<void>;
+  /** Writes a line of this length to the program's standard input. Virtual time has none. */
+  sendMessage?(bytes: number): void;
 }
 
 export class CommandSupervisor {
@@ -33,7 +37,10 @@ export class CommandSupervisor {
   readonly command: string | readonly string[];
   /** The working directory. */
   readonly folder: string;
+  /** Whether the program gets messages on its standard input. */
+  readonly readsInput: boolean;
   readonly #reports: CommandReports;
+  #launcher: CommandLauncher | undefined;
 
   constructor(
     definition: ConnectionCommand,
@@ -41,18 +48,21 @@ export class CommandSupervisor {
     settings: ConnectionSettings,
     folder: string,
   ) {
-    this.#reports = new CommandReports(definition, context, settings);
+    this.readsInput = definition.send === 'stdin';
+    const send = (text: string): void => this.#launcher?.sendMessage?.(text.length);
+    this.#reports = new CommandReports(definition, context, settings, this.readsInput ? send : undefined);
     this.command = typeof definition.command === 'string' ? this.#reports.words[0]! : this.#reports.words;
     this.folder = folder;
   }
 
   /** Runs the command until the role is shut down. Rejects if it cannot start, or exits unexpectedly. */
   async run(launcher: CommandLauncher): Promise<void> {
+    this.#launcher = launcher;
     while (!launcher.isStopping()) {
       const exit = await launcher.launch((printed) => this.#reports.readLine(printed));
       if (launcher.isStopping()) return;
       try {
-        this.#reports.readExit(describeExit(exit));
+        this.#reports.readExit(describeExit(exit), exit.isInBackground ?? false);
       } catch (error) {
         throw exit.error ?? error;
       }

@@ -1,38 +1,37 @@
-/** Turns what the relays see of one connection into events. This needs nothing inside the programs. */
-import type { NetworkAction } from '../../../../base/event-log.ts';
-import type { Ms } from '../../../../base/model.ts';
-import type { ConnectionRole } from '../../../../catalogue/systems/connection/define.ts';
-import { MessageTap } from '../../event-log/message-tap.ts';
-import { readHostTime } from '../host-time.ts';
+/** Turns what a link sees of one connection into events. This needs nothing inside the programs. */
+import type { NetworkAction } from '../../../base/event-log.ts';
+import type { Ms } from '../../../base/model.ts';
+import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
+import { MessageTap } from '../event-log/message-tap.ts';
+import { readHostTime } from './host-time.ts';
 
-export interface RelayObservation {
+export interface LinkObservation {
   readonly at: Ms;
   readonly action: NetworkAction;
   readonly role: ConnectionRole;
-  /** Numbers the connections of one link. */
-  readonly connection: number;
+  /** Numbers the connections of one link. Undefined for a datagram. */
+  readonly connection: number | undefined;
   /** The client's port as the role sees it. */
   readonly port: number | undefined;
 }
 
-type Emit = (seen: Omit<RelayObservation, 'connection'>) => void;
+type Emit = (seen: Omit<LinkObservation, 'connection'>) => void;
 
-/** What the relay's socket to one program reports. */
+/** What a link reports of one end of a connection. */
 export interface EndpointWatch {
-  /**
-   * @param at the start of the handshake, because the server can report the connection before it has ended
-   */
+  onConnect(clientPort: number | undefined, at: Ms): void;
   onOpen(clientPort: number | undefined, at: Ms): void;
   onSent(data: Buffer): void;
   onDelivered(bytes: number): void;
-  /** The relay cannot tell a half-close from a close, so either counts as closing the socket. */
+  /** A link cannot tell a half-close from a close, so either counts as closing the socket. */
   onFinished(how: 'fin-sent' | 'rst-sent'): void;
   onFinReceived(): void;
-  onForgotten(): void;
-  onReset(): void;
+  /** The socket is gone, although no packet has said so. */
+  onVanished(): void;
+  onError(code: 'ECONNRESET' | 'ECONNREFUSED'): void;
 }
 
-export class RelayWatch {
+export class ConnectionWatch {
   readonly #tap: MessageTap;
   readonly #emit: Emit;
 
@@ -54,10 +53,8 @@ export class RelayWatch {
       record({ kind: 'closed' });
     };
     return {
-      onOpen: (port, at) => {
-        if (role === 'client') record({ kind: 'connect' }, port, at);
-        record({ kind: 'open' }, port, at);
-      },
+      onConnect: (port, at) => record({ kind: 'connect' }, port, at),
+      onOpen: (port, at) => record({ kind: 'open' }, port, at),
       onSent: (data) => record(this.#tap.recordWrite(role, data)),
       onDelivered: (bytes) => {
         deliveredBytes += bytes;
@@ -65,8 +62,8 @@ export class RelayWatch {
       },
       onFinished: (kind) => close({ kind }),
       onFinReceived: () => record({ kind: 'fin-received' }),
-      onForgotten: () => close(),
-      onReset: () => close({ kind: 'socket-error', code: 'ECONNRESET' }),
+      onVanished: () => close(),
+      onError: (code) => close({ kind: 'socket-error', code }),
     };
   }
 }

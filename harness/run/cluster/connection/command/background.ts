@@ -1,0 +1,38 @@
+/** Finds the processes that a command has left behind, which are no longer its descendants. Linux only. */
+import { randomUUID } from 'node:crypto';
+import {
+  listAllProcesses,
+  listSocketInodes,
+  type ProcessStatus,
+  readProcessStatus,
+  readProcFile,
+} from '../process-tree.ts';
+import { listNetworkSockets } from '../socket-table.ts';
+
+const TAG_VARIABLE = 'FLATLINE_COMMAND_ID';
+
+export class BackgroundProcessFinder {
+  /** Marks the command and everything that it starts. */
+  readonly environment = { [TAG_VARIABLE]: randomUUID() };
+  readonly #listeningPort: number | undefined;
+
+  /** @param listeningPort reveals a server that overwrites its environment with a title, as Redis does */
+  constructor(listeningPort: number | undefined) {
+    this.#listeningPort = listeningPort;
+  }
+
+  find(): ProcessStatus[] {
+    const own = readProcessStatus(process.pid);
+    if (!own) return [];
+    const tag = `${TAG_VARIABLE}=${this.environment[TAG_VARIABLE]}`;
+    const listeners = (this.#listeningPort === undefined ? [] : listNetworkSockets())
+      .filter(({ isListening, localPort }) => isListening && localPort === this.#listeningPort)
+      .map(({ inode }) => inode);
+    const isListener = (pid: number): boolean =>
+      listeners.length > 0 && listSocketInodes(pid).some((inode) => listeners.includes(inode));
+    return listAllProcesses()
+      .flatMap((pid) => readProcessStatus(pid) ?? [])
+      .filter(({ startedAt }) => startedAt >= own.startedAt)
+      .filter(({ pid }) => readProcFile(`${pid}/environ`).includes(tag) || isListener(pid));
+  }
+}

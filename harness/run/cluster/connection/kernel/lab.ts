@@ -1,0 +1,50 @@
+/**
+ * The entry point of a sandbox that runs one trial of a connection system. All other processes in the sandbox
+ * die with this one.
+ */
+import { asFlatlineError } from '../../../../base/util/errors.ts';
+import { Semaphore } from '../../semaphore.ts';
+import { HostInterferenceError, runConnectionTrial } from '../trial.ts';
+import { KernelBackend } from './backend.ts';
+import type { KernelTrialRequest, MessageFromKernelLab, MessageToKernelLab } from './messages.ts';
+
+const stop = new AbortController();
+const wave = Promise.withResolvers<void>();
+
+function tell(message: MessageFromKernelLab): void {
+  process.send?.(message);
+}
+
+async function run({ plan, folder, keepsPayloads, wallClock }: KernelTrialRequest): Promise<void> {
+  const resources = {
+    backend: new KernelBackend(plan, keepsPayloads),
+    // The end of the sandbox ends every process, also a stopped one.
+    reaper: { watch: () => undefined, forget: () => undefined },
+    // The harness limits how many sandboxes load at once.
+    loading: new Semaphore(1),
+    wallClock,
+    stop: stop.signal,
+  };
+  try {
+    const how = await runConnectionTrial(plan, folder, resources, {
+      waitForWave() {
+        tell({ kind: 'loaded' });
+        return wave.promise;
+      },
+      started: () => tell({ kind: 'started' }),
+      skip: (reason) => tell({ kind: 'skip', reason }),
+    });
+    tell({ kind: 'ended', how });
+  } catch (error) {
+    if (error instanceof HostInterferenceError) tell({ kind: 'disturbed', message: error.message });
+    else tell({ kind: 'failed', error: asFlatlineError(error, folder).details });
+  }
+}
+
+process.on('message', (message: MessageToKernelLab) => {
+  if (message.kind === 'run') void run(message);
+  else if (message.kind === 'go') wave.resolve();
+  else stop.abort();
+});
+process.on('disconnect', () => process.exit(0));
+tell({ kind: 'ready' });

@@ -1,0 +1,25 @@
+/** The messages between the harness and the process that runs one trial inside a sandbox. */
+import type { TrialPlan } from '../../../../base/model.ts';
+import type { ErrorDetails } from '../../../../base/util/errors.ts';
+import type { WallClockSupport } from '../command/wall-clock-library.ts';
+import type { ConnectionTrialOutcome } from '../trial.ts';
+
+export interface KernelTrialRequest {
+  readonly plan: TrialPlan;
+  readonly folder: string;
+  readonly keepsPayloads: boolean;
+  readonly wallClock: WallClockSupport | undefined;
+}
+
+export type MessageToKernelLab =
+  | ({ readonly kind: 'run' } & KernelTrialRequest)
+  /** The rest of the wave has loaded too. */
+  | { readonly kind: 'go' }
+  | { readonly kind: 'stop' };
+
+export type MessageFromKernelLab =
+  | { readonly kind: 'ready' | 'loaded' | 'started' }
+  | { readonly kind: 'skip'; readonly reason: string }
+  | { readonly kind: 'ended'; readonly how: ConnectionTrialOutcome }
+  | { readonly kind: 'disturbed'; readonly message: string }
+  | { readonly kind: 'failed'; readonly error: ErrorDetails };
