@@ -34,7 +34,7 @@ export function readGuideText(guide: string): string {
  */
 export function extractGuideExampleFiles(guide: string): Record<string, string> {
   const blocks = readGuideText(guide).matchAll(
-    /^```\w+\n(?:#|\/\/) (\S+\.(?:yaml|ts|m?js|conf|py|log))\n([\s\S]*?)^```$/gm,
+    /^```\w+\n(?:#|\/\/) (\S+\.(?:yaml|ts|m?js|conf|py|go|log))\n([\s\S]*?)^```$/gm,
   );
   // A script keeps its first line, so that its line numbers are those that a reader gets.
   const toText = (file: string, content: string): string =>

@@ -49,10 +49,12 @@ test('a parser that keeps half a message is found only by a fault inside a messa
   expect(faults).toMatchObject([{ fault: 'truncate', ending: 'reset' }]);
 });
 
-test('a live run skips what only virtual time can do, and says why', async () => {
+test('a live suite skips what takes long, unless it is named', async () => {
   const cwd = createTestFolder();
   writeTestFiles(cwd, { 'feed.mjs': FIXED });
-  const args = ['run', 'idle', 'day', '--system', './feed.mjs', '--list', '--json'];
-  const { stdout } = await flatline(args, { cwd });
-  expect(stdout).toContain('it would take too long in real time');
+  const args = ['run', 'nat', '--suite', 'connection', '--system', './feed.mjs', '--list', '--json'];
+  const listed = JSON.parse((await flatline(args, { cwd })).stdout);
+  const findScenario = (wanted) => listed.find(({ name }) => name === wanted);
+  expect(findScenario('day').skipped).toContain('it would take too long in real time');
+  expect(findScenario('nat')).not.toHaveProperty('skipped');
 });

@@ -44,7 +44,7 @@ test('reads watchers, the number of clients, and commands', async () => {
   expect((await loadSystem('./chat.mjs', folder)).system.connection).toMatchObject({
     watchers: ['client'],
     clients: 3,
-    roles: { server: { kind: 'command', capabilities: [] } },
+    roles: { server: { kind: 'command', capabilities: ['stall', 'wall-clock'] } },
   });
 });
 

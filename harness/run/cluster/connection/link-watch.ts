@@ -1,4 +1,4 @@
-/** Turns what a link sees of one connection into events. This needs nothing inside the programs. */
+/** Turns what a link sees of a connection into events. This needs nothing inside the programs. */
 import type { NetworkAction } from '../../../base/event-log.ts';
 import type { Ms } from '../../../base/model.ts';
 import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
@@ -31,7 +31,7 @@ export interface EndpointWatch {
   onError(code: 'ECONNRESET' | 'ECONNREFUSED'): void;
 }
 
-export class ConnectionWatch {
+export class LinkWatch {
   readonly #tap: MessageTap;
   readonly #emit: Emit;
 

@@ -157,7 +157,52 @@ describe('a role that is a command', () => {
     await expect
       .poll(() => readFileSync(client.logPath, 'utf8'))
       .toContain('127.0.0.1:1 1500 0.25 {other} x\n');
-    expect((await client.readCounters()).usage).toBeUndefined();
+  });
+
+  test.runIf(process.platform === 'linux')(
+    'is measured with its children, also short-lived ones',
+    async () => {
+      // Each child uses the CPU for a quarter of a second.
+      const burn = `${JSON.stringify(process.execPath)} -e "while (process.cpuUsage().user < 250000);"`;
+      const script = `read line; ${burn}; ${burn}; echo lost; sleep 600`;
+      const client = await launchCommand(
+        'client',
+        `{ command: ${JSON.stringify(`echo ready; ${script}`)}, up: /ready/, down: /lost/, send: 'stdin' }`,
+      );
+      await client.start(ANY_ADDRESS);
+      await expect.poll(() => client.events).toHaveLength(1);
+      expect((await client.readCounters()).usage.cpuTime).toBe(0);
+      await client.startTraffic({ bytes: 5, burst: 1 });
+      await expect.poll(() => client.events).toHaveLength(2);
+      const { cpuTime, rss } = (await client.readCounters()).usage;
+      expect(cpuTime).toBeGreaterThan(400);
+      expect(rss).toBeLessThan(20e6);
+    },
+  );
+
+  test.runIf(process.platform === 'linux')('shows that it has waited for a core', async () => {
+    // Beside a busy process on the same core, one of the lowest priority rarely gets a turn.
+    const loop = 'sh -c "while :; do :; done"';
+    const core = /Cpus_allowed_list:\s*(\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))[1];
+    const script = `taskset -c ${core} ${loop} & echo ready; taskset -c ${core} chrt --idle 0 ${loop}`;
+    const client = await launchCommand('client', `{ command: '${script}', up: /ready/, down: /lost/ }`);
+    await client.start(ANY_ADDRESS);
+    await expect
+      .poll(async () => (await client.readCounters()).longestLag, { interval: 250 })
+      .toBeGreaterThan(200);
+  });
+
+  test.runIf(process.platform === 'linux').each([
+    ["require('node:net').createServer().listen(0, '127.0.0.1')", /it listens on port \d+ instead/],
+    [
+      "require('node:dgram').createSocket('udp4').bind(PORT, '127.0.0.1')",
+      /UDP, which Toxiproxy cannot carry/,
+    ],
+  ])('names the cause if it never listens: %s', async (program, cause) => {
+    const address = await findFreeAddress();
+    const command = JSON.stringify([process.execPath, '-e', program.replace('PORT', '{port}')]);
+    const server = await launchCommand('server', `{ command: ${command} }`);
+    await expect(server.start(address, 4000)).rejects.toThrow(cause);
   });
 
   test.each([

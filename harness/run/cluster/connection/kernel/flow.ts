@@ -9,7 +9,7 @@ import {
 } from '../../real/tcp-segment.ts';
 import type { ByRole } from '../client-link.ts';
 import { readHostTime } from '../host-time.ts';
-import type { ConnectionWatch, EndpointWatch } from '../link-watch.ts';
+import type { EndpointWatch, LinkWatch } from '../link-watch.ts';
 
 /** What a middlebox has done to a connection. After any of these, it carries nothing more. */
 export type FlowFate = 'reset' | 'close' | 'hang' | 'forget';
@@ -19,7 +19,7 @@ export class TcpFlow {
   fate: FlowFate | undefined;
   readonly #firstSequence: number;
 
-  constructor(syn: TcpSegment, watch: ConnectionWatch) {
+  constructor(syn: TcpSegment, watch: LinkWatch) {
     const clientPort = syn.from.port;
     this.#firstSequence = syn.sequence;
     this.ends = {

@@ -13,7 +13,7 @@ import {
   type MeteredTraffic,
 } from '../client-link.ts';
 import { readHostTime } from '../host-time.ts';
-import { ConnectionWatch, type LinkObservation } from '../link-watch.ts';
+import { type LinkObservation, LinkWatch } from '../link-watch.ts';
 import type { EventLoopLagMeter } from '../role-lag.ts';
 import { DatagramWatch } from './datagrams.ts';
 import { LinkDirection } from './direction.ts';
@@ -175,7 +175,7 @@ export class KernelLink implements ClientLink {
     // The attempt that this one replaces must not seem to be still open.
     this.#findSilentCloses('client');
     const connection = this.#connectionCount++;
-    const watch = new ConnectionWatch(this.#options.keepsPayloads, (seen) =>
+    const watch = new LinkWatch(this.#options.keepsPayloads, (seen) =>
       this.#observations.push({ ...seen, connection }),
     );
     const flow = new TcpFlow(segment, watch);

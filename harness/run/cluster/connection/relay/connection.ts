@@ -5,7 +5,7 @@ import type { Socket } from 'node:net';
 import type { ConnectionEnding, Ms } from '../../../../base/model.ts';
 import type { ConnectionRole } from '../../../../catalogue/systems/connection/define.ts';
 import type { ByRole, MeteredTraffic } from '../client-link.ts';
-import type { ConnectionWatch } from '../link-watch.ts';
+import type { LinkWatch } from '../link-watch.ts';
 import { type OutgoingStream, RelayEndpoint } from './endpoint.ts';
 import { type CloseSignal, RelayedStream, type StreamCondition } from './stream.ts';
 import { WireMeter } from './wire-meter.ts';
@@ -32,7 +32,7 @@ export class RelayedConnection {
   /** How the connection ends once the proxy has delivered a truncated message. */
   #nextEnding: ConnectionEnding | undefined;
 
-  constructor(traffic: ByRole<MeteredTraffic>, watch: ConnectionWatch, hooks: ConnectionHooks) {
+  constructor(traffic: ByRole<MeteredTraffic>, watch: LinkWatch, hooks: ConnectionHooks) {
     this.#hooks = hooks;
     this.#meters = { client: new WireMeter(traffic.client), server: new WireMeter(traffic.server) };
     this.#streams = {
@@ -139,7 +139,7 @@ export class RelayedConnection {
     setTimeout(() => this.end(ending), TRUNCATION_DELAY_MS);
   }
 
-  #createEndpoint(role: ConnectionRole, watch: ConnectionWatch): RelayEndpoint {
+  #createEndpoint(role: ConnectionRole, watch: LinkWatch): RelayEndpoint {
     const observers = { meter: this.#meters[role], watch: watch.watchEndpoint(role) };
     const outgoing: OutgoingStream = {
       send: (item) => this.#send(role, item),

@@ -8,7 +8,7 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import type { MiddleboxAction, Ms } from '../../../../base/model.ts';
 import type { ConnectionRole } from '../../../../catalogue/systems/connection/define.ts';
 import type { ByRole, LinkReading, MeteredTraffic } from '../client-link.ts';
-import { ConnectionWatch, type LinkObservation } from '../link-watch.ts';
+import { type LinkObservation, LinkWatch } from '../link-watch.ts';
 import { hasProgramClosed, readSocketTable, type SocketAddresses } from '../socket-table.ts';
 import { RelayedConnection } from './connection.ts';
 import { RelayMiddlebox } from './middlebox.ts';
@@ -150,7 +150,7 @@ export class LinkRelay {
 
   #acceptClient(socket: Socket): void {
     const number = this.#connectionCount++;
-    const watch = new ConnectionWatch(this.#keepsPayloads, (seen) =>
+    const watch = new LinkWatch(this.#keepsPayloads, (seen) =>
       this.#observations.push({ ...seen, connection: number }),
     );
     const connection: RelayedConnection = new RelayedConnection(this.#traffic, watch, {
