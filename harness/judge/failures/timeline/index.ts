@@ -163,7 +163,7 @@ function finishRow(
 function describeGap(gap: RecordingGap): string {
   switch (gap.kind) {
     case 'command':
-      return `${nameNodeFirst(gap.node)} is a command, so its timers, reads and source lines are missing, and through Toxiproxy its refused attempts to connect.`;
+      return `${nameNodeFirst(gap.node)} is a command, so its timers and source lines are missing.`;
     case 'timers':
       return `The timers of ${gap.node} are missing, because this version of Node.js hides them.`;
     case 'summary':

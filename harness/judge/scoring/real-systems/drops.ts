@@ -151,7 +151,7 @@ function explainHiddenKeepalive(trial: RecordedTrial, link: Link): string {
   if (!trial.end.keepaliveNodes?.includes(link.to)) return '';
   if (trial.plan.faultEvents.some(({ effect }) => getStalledNode(effect) === link.from))
     return '; it uses TCP keepalive, which the kernel of a frozen peer still answers';
-  return '; it uses TCP keepalive, which the proxy hides by acknowledging every probe, so test keepalive with --kernel-network or --simulate, and a partition of the kind drop';
+  return '; it has TCP keepalive on, which the proxy hides by acknowledging every probe; if it relies on that, use --kernel-network or --simulate, and a partition of the kind drop';
 }
 
 function listDrops({ product }: RecordedTrial, link: Link): ConnectionDrop[] {

@@ -1,5 +1,6 @@
 /** The entry point of a role's process. It runs the user's server or client, and carries out orders. */
 import { subscribe } from 'node:diagnostics_channel';
+import { flushCompileCache } from 'node:module';
 import type { Socket } from 'node:net';
 import { setImmediate as nextCheckPhase } from 'node:timers/promises';
 import type { Ms } from '../../../base/model.ts';
@@ -41,7 +42,7 @@ const listeners = new ListenerWatch((port, isListening) => {
 });
 const runtime = new RoleRuntime({
   onEvent(event) {
-    live.runUnobserved(() => lag.start());
+    startLagMeter();
     const { action, ports } = toProgramReport(event);
     live.probe.recordCall(action, ports);
     tell({ kind: 'role-event', event });
@@ -123,9 +124,14 @@ function readCounters(): RoleCounters {
   };
 }
 
+/** For a command, lag counts from the first reading, because its server starts while other trials load. */
+function startLagMeter(): void {
+  if (!command) live.runUnobserved(() => lag.start());
+}
+
 function onSocket(message: unknown): void {
   // Lag counts from the first socket, because a role may import its library when it starts.
-  live.runUnobserved(() => lag.start());
+  startLagMeter();
   // Node.js remembers the remote address once it is read, and cannot look it up after a reset.
   void (message as { socket: Socket }).socket.remotePort;
 }
@@ -135,6 +141,8 @@ async function carryOut({ id, order }: MessageToRole): Promise<void> {
   switch (order.kind) {
     case 'load':
       loaded = selectRole(await importUserModule(order.file), order);
+      // Node.js would save the compiled code only at an exit, and this process gets killed.
+      flushCompileCache();
       break;
     case 'start':
       await start(loaded!, order);
@@ -170,6 +178,7 @@ async function carryOut({ id, order }: MessageToRole): Promise<void> {
       trafficStoppers.get(order.startedBy)?.();
       break;
     case 'read-counters':
+      if (command) lag.start();
       await lag.settle();
       command?.measure();
       break;

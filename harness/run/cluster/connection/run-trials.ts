@@ -17,6 +17,7 @@ import {
 } from '../trial-driver.ts';
 import { runTrialsInRounds } from '../trials.ts';
 import { provisionWallClockLibrary, type WallClockSupport } from './command/wall-clock-library.ts';
+import { HostInterferenceError } from './host-interference.ts';
 import { runKernelTrial } from './kernel/run-in-sandbox.ts';
 import { ProxyBackend } from './proxy-backend.ts';
 import { RelayThread } from './relay/handle.ts';
@@ -24,7 +25,6 @@ import { getTestedSystem } from './tested-system.ts';
 import {
   type ConnectionTrialOutcome,
   type ConnectionTrialResources,
-  HostInterferenceError,
   runConnectionTrial,
   type TrialHooks,
 } from './trial.ts';
@@ -120,9 +120,15 @@ async function runAll(
       const skip = (reason: string): void => planned.skip?.(reason);
       for (let attempt = 1; ; attempt++) {
         try {
-          const how = await waves.join(countSlots(plan), async (waitForWave) =>
-            stop.aborted ? 'skipped' : runTrial(plan, folder, shared, { waitForWave, started, skip }),
-          );
+          const how = await waves.join(countSlots(plan), async ({ waitForWave, markConnected }) => {
+            const onStarted = (): void => {
+              markConnected();
+              started();
+            };
+            return stop.aborted
+              ? 'skipped'
+              : runTrial(plan, folder, shared, { waitForWave, started: onStarted, skip });
+          });
           return how === 'skipped' ? 'not-begun' : how;
         } catch (error) {
           if (!(error instanceof HostInterferenceError) || attempt === MAX_ATTEMPTS || stop.aborted)

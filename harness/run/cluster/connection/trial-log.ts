@@ -23,6 +23,7 @@ interface NodeObservation {
 export class LiveTrialLog {
   readonly recorder: EventRecorder;
   readonly #network: ConnectionNetwork;
+  readonly #commands: readonly NodeId[];
   readonly #createdAt = readHostTime();
   readonly #lock = new Semaphore(1);
   /** The events of programs wait until the links have reported the connections that they refer to. */
@@ -32,15 +33,17 @@ export class LiveTrialLog {
   constructor(plan: TrialPlan, network: ConnectionNetwork) {
     this.recorder = new EventRecorder(plan, 'live');
     this.#network = network;
-    const { commands } = getTestedSystem(plan);
+    this.#commands = getTestedSystem(plan).commands;
     for (const { id: node } of plan.nodes)
-      if (commands.includes(getNodeRole(node))) this.recorder.addGap({ kind: 'command', node });
+      if (this.#commands.includes(getNodeRole(node))) this.recorder.addGap({ kind: 'command', node });
   }
 
   addObservations(node: NodeId, observations: readonly ProgramObservation[]): void {
+    // A link that carries packets sees refusals itself. Beside a command, they are those of flatline's probe.
+    const skipsRefusals = this.#network.carriesPackets || this.#commands.includes(getNodeRole(node));
     for (const observation of observations) {
-      const isSeenByLink = observation.action.kind === 'refused' && this.#network.carriesPackets;
-      if (!isSeenByLink) this.#ofPrograms.push({ node, observation });
+      if (observation.action.kind !== 'refused' || !skipsRefusals)
+        this.#ofPrograms.push({ node, observation });
     }
   }
 

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
-import { asDiskFullError, FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
+import { asDiskFullError, getErrorMessage } from '../../../base/util/errors.ts';
 import { ensureFolder } from '../../../base/util/files.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { appendFaultChange, writeTrialEnd, writeTrialPlan } from '../../../trace/live-trial.ts';
@@ -22,6 +22,7 @@ import { stepsWallClockOf, verifyCommands } from './command/verify.ts';
 import type { WallClockSupport } from './command/wall-clock-library.ts';
 import { ConnectionEnd } from './end.ts';
 import { findLongestFaultLag, lacksTimedCrash } from './fault-timing.ts';
+import { HostInterferenceError } from './host-interference.ts';
 import { findLagLimit } from './lag-limit.ts';
 import { ConnectionNetwork } from './network.ts';
 import { waitUntilReady } from './startup.ts';
@@ -52,13 +53,6 @@ export interface TrialHooks {
   started(): void;
   /** Called instead of `started` if the scenario cannot apply to the system. */
   skip(reason: string): void;
-}
-
-/** The host spoiled a trial, which may well succeed if it is repeated. */
-export class HostInterferenceError extends FlatlineError {
-  constructor(message: string) {
-    super('invalid-run', message);
-  }
 }
 
 /**
@@ -98,7 +92,10 @@ export async function runConnectionTrial(
   const cluster = new ConnectionCluster(ends, network, reaper);
   const loads = ends.map(async (end) => {
     await network.open();
-    await loading.use(1, async () => stop.aborted || end.load());
+    await loading.use(1, async () => {
+      if (!stop.aborted) await end.load();
+      if (!stop.aborted && startsEarly(end)) await end.start();
+    });
   });
 
   let clock: LiveClock | undefined;
@@ -120,7 +117,7 @@ export async function runConnectionTrial(
   try {
     await unlessEnded(Promise.all(loads));
     await unlessEnded(waitForWave());
-    for (const end of ends) await unlessEnded(end.start());
+    for (const end of ends) if (!startsEarly(end)) await unlessEnded(end.start());
     collectUntilStopped(log, stop).catch(onFailure);
     const sinceStart = LiveClock.fromNow();
     const startupClock = {
@@ -169,6 +166,11 @@ export async function runConnectionTrial(
     await Promise.allSettled([...ends.map((end) => end.close()), cluster.close(), ...loads]);
     await network.close().catch(() => undefined);
   }
+}
+
+/** A command loads only when it starts. A server can do so before its wave, because it waits for its clients. */
+function startsEarly({ node, isCommand }: ConnectionEnd): boolean {
+  return isCommand && node === 'server';
 }
 
 async function sampleUntilStopped(ends: readonly ConnectionEnd[], stop: AbortSignal): Promise<void> {

@@ -6,7 +6,7 @@ test('trials start when their whole wave has loaded or failed, and the next wave
   const waves = new TrialWaves(3);
   const steps: string[] = [];
   const run = (name: string, loadTurns: number): Promise<void> =>
-    waves.join(1, async (waitForWave) => {
+    waves.join(1, async ({ waitForWave }) => {
       for (let turn = 0; turn < loadTurns; turn++) await nextTurn();
       steps.push(`load ${name}`);
       if (name === 'broken') throw new Error('cannot load');
@@ -22,7 +22,7 @@ test('the trials of a wave start one gap apart', async () => {
   const waves = new TrialWaves(3, 30);
   const joinedAt = performance.now();
   const measureDelay = (): Promise<number> =>
-    waves.join(1, async (waitForWave) => {
+    waves.join(1, async ({ waitForWave }) => {
       await waitForWave();
       return performance.now() - joinedAt;
     });
@@ -30,4 +30,25 @@ test('the trials of a wave start one gap apart', async () => {
   // A timer can fire up to a millisecond early.
   expect(second).toBeGreaterThan(28);
   expect(third).toBeGreaterThan(58);
+});
+
+test('a trial starts when the one before it has connected', async () => {
+  const waves = new TrialWaves(2);
+  const steps: string[] = [];
+  const secondStarted = Promise.withResolvers<void>();
+  await Promise.all([
+    waves.join(1, async ({ waitForWave, markConnected }) => {
+      await waitForWave();
+      for (let turn = 0; turn < 100; turn++) await nextTurn();
+      steps.push('first connected');
+      markConnected();
+      await secondStarted.promise;
+    }),
+    waves.join(1, async ({ waitForWave }) => {
+      await waitForWave();
+      steps.push('second started');
+      secondStarted.resolve();
+    }),
+  ]);
+  expect(steps).toEqual(['first connected', 'second started']);
 });

@@ -8,9 +8,18 @@ import type { Ms } from '../../../base/model.ts';
 /** Reports that a trial has loaded, and resolves when the rest of its wave has too and it may start. */
 export type WaitForWave = () => Promise<void>;
 
+interface WaveMembership {
+  readonly waitForWave: WaitForWave;
+  /** Reports that the trial's programs have started and connected. */
+  markConnected(): void;
+}
+
+/** A JVM takes about a second to start. A trial that takes longer than this is probably only waiting. */
+const MAX_CONNECTING_TIME_MS: Ms = 2000;
+
 interface WaitingTrial {
   readonly slots: number;
-  run(waitForWave: WaitForWave): Promise<void>;
+  run(membership: WaveMembership): Promise<void>;
 }
 
 export class TrialWaves {
@@ -20,18 +29,18 @@ export class TrialWaves {
   readonly #waiting: WaitingTrial[] = [];
   #isRunning = false;
 
-  /** @param startGap the time between the starts of two trials of a wave */
+  /** @param startGap the shortest time between the starts of two trials of a wave */
   constructor(size: number, startGap: Ms = 0) {
     this.size = size;
     this.#startGap = startGap;
   }
 
   /** Runs `work` in the next wave that has room for it. */
-  join<T>(slots: number, work: (waitForWave: WaitForWave) => Promise<T>): Promise<T> {
+  join<T>(slots: number, work: (membership: WaveMembership) => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       this.#waiting.push({
         slots: Math.min(slots, this.size),
-        run: (waitForWave) => work(waitForWave).then(resolve, reject),
+        run: (membership) => work(membership).then(resolve, reject),
       });
       if (!this.#isRunning) void this.#runAll();
     });
@@ -60,18 +69,29 @@ export class TrialWaves {
 
 async function runWave(wave: readonly WaitingTrial[], startGap: Ms): Promise<void> {
   const loads = wave.map(() => Promise.withResolvers<void>());
-  const allLoaded = Promise.all(loads.map(({ promise }) => promise));
+  // A client that is a command loads only when it starts, so each trial also waits for the one before it.
+  let previousTurn: Promise<unknown> = Promise.all(loads.map(({ promise }) => promise));
   await Promise.all(
     wave.map(async (trial, i) => {
       const { resolve: markLoaded } = loads[i]!;
-      await trial.run(async () => {
+      const connected = Promise.withResolvers<void>();
+      const turn = previousTurn;
+      previousTurn = turn.then(() =>
+        Promise.all([wait(startGap), Promise.race([connected.promise, wait(MAX_CONNECTING_TIME_MS)])]),
+      );
+      const waitForWave = async (): Promise<void> => {
         markLoaded();
-        await allLoaded;
-        // The timer must not keep an interrupted run alive.
-        await sleep(i * startGap, undefined, { ref: false });
-      });
+        await turn;
+      };
+      await trial.run({ waitForWave, markConnected: connected.resolve });
       // A trial that failed to load must not hold up the others.
       markLoaded();
+      connected.resolve();
     }),
   );
+}
+
+/** The timer must not keep an interrupted run alive. */
+function wait(length: Ms): Promise<void> {
+  return sleep(length, undefined, { ref: false });
 }

@@ -5,6 +5,7 @@ import type { Ms, NodeId, TrialPlan } from '../../../../base/model.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { formatDuration } from '../../../../base/util/format-time.ts';
 import type { ConnectionEnd } from '../end.ts';
+import { HostInterferenceError } from '../host-interference.ts';
 import type { ConnectionNetwork } from '../network.ts';
 import { getTestedSystem } from '../tested-system.ts';
 import type { WallClockSupport } from './wall-clock-library.ts';
@@ -51,6 +52,7 @@ async function verifyForwarding(
   const readSentBytes = async (): Promise<number> => (await network.readTraffic(end.node)).payloadBytes;
   const before = await readSentBytes();
   const start = performance.now();
+  const { drops } = end.recorder;
   await end.process.startTraffic(PROBE_TRAFFIC);
   let sent = 0;
   while (sent < MIN_FORWARDED_BYTES && performance.now() - start < MAX_FORWARDING_TIME_MS) {
@@ -60,6 +62,10 @@ async function verifyForwarding(
   if (sent >= MIN_FORWARDED_BYTES && !(await sendsAsMuchAlone(readSentBytes, performance.now() - start)))
     return;
   const { role } = end.recorder;
+  if (end.recorder.drops > drops)
+    throw new HostInterferenceError(
+      `the ${role} lost its connection before the first message had crossed it`,
+    );
   const { bytes, burst } = PROBE_TRAFFIC;
   const seen =
     sent < MIN_FORWARDED_BYTES ? `only ${sent} bytes crossed the link` : 'its traffic did not change';

@@ -2,9 +2,11 @@
  * The entry point of a sandbox that runs one trial of a connection system. All other processes in the sandbox
  * die with this one.
  */
+import { flushCompileCache } from 'node:module';
 import { asFlatlineError } from '../../../../base/util/errors.ts';
 import { Semaphore } from '../../semaphore.ts';
-import { HostInterferenceError, runConnectionTrial } from '../trial.ts';
+import { HostInterferenceError } from '../host-interference.ts';
+import { runConnectionTrial } from '../trial.ts';
 import { KernelBackend } from './backend.ts';
 import type { KernelTrialRequest, MessageFromKernelLab, MessageToKernelLab } from './messages.ts';
 
@@ -47,4 +49,6 @@ process.on('message', (message: MessageToKernelLab) => {
   else stop.abort();
 });
 process.on('disconnect', () => process.exit(0));
+// Node.js would save the compiled code only at an exit, and this process gets killed.
+flushCompileCache();
 tell({ kind: 'ready' });

@@ -4,12 +4,8 @@ import { childProcessScriptPath } from '../../../../base/util/host.ts';
 import { startInSandbox } from '../../real/sandbox.ts';
 import { isTerminalSignal, waitForPossibleInterrupt } from '../../terminal-signals.ts';
 import { describeExit } from '../command/supervisor.ts';
-import {
-  type ConnectionTrialOutcome,
-  type ConnectionTrialResources,
-  HostInterferenceError,
-  type TrialHooks,
-} from '../trial.ts';
+import { HostInterferenceError } from '../host-interference.ts';
+import type { ConnectionTrialOutcome, ConnectionTrialResources, TrialHooks } from '../trial.ts';
 import type { KernelTrialRequest, MessageFromKernelLab, MessageToKernelLab } from './messages.ts';
 
 /** Returns and throws what `runConnectionTrial` does in the sandbox. */
