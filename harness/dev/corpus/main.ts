@@ -1,5 +1,5 @@
 /**
- * `npm run libraries` simulates the suite `connection` on current library releases, one after another, and
+ * `npm run libraries` runs the suite `connection` on current library releases, one after another, and
  * writes docs/libraries.md. `npm run libraries -- mqtt` tests only that library, and only prints its verdicts.
  * The page is left unchanged if a result is invalid, or if a failure has no cause in `current-releases.ts`.
  */
@@ -8,7 +8,7 @@ import { EXIT_CODES } from '../../base/util/errors.ts';
 import { findSuite } from '../../run/scenario/find.ts';
 import { logToStderr, printAndSavePage, runMeasurementScript } from '../scripts.ts';
 import { CURRENT_RELEASES } from './current-releases.ts';
-import { simulateReleases } from './run-releases.ts';
+import { runReleases, simulateReleases } from './run-releases.ts';
 import { listPublishingProblems, renderLibrariesPage, type TestedRelease } from './table.ts';
 import { describeTrialValidity, getScenarioAndRuleVerdicts } from './verdicts.ts';
 
@@ -27,7 +27,10 @@ const tested: TestedRelease[] = [];
 await runMeasurementScript(undefined, async (_workers, stop) => {
   for (const release of CURRENT_RELEASES.filter(({ name }) => isWholeTable || names.includes(name))) {
     logToStderr(`testing ${release.name}`);
-    const run = await simulateReleases([{ ...release, installsAlone: true, scenarios }]);
+    // Only a suite skips the scenarios that take too long live.
+    const run = await (release.command
+      ? runReleases([release])
+      : simulateReleases([{ ...release, installsAlone: true, scenarios }]));
     stop.throwIfAborted();
     for (const line of describeTrialValidity(run)) logToStderr(line);
     const verdicts = getScenarioAndRuleVerdicts(run.result, release.name);

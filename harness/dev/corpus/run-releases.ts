@@ -12,11 +12,19 @@ import { extractGuideExampleFiles } from '../testing/guides.ts';
 import { writeTestFiles } from '../testing/projects.ts';
 import { installPackages, installReleases, linkReleases, type PackageVersions } from './packages.ts';
 
+/** A release on PyPI, Maven Central, crates.io or the Go module proxy. */
+export interface CommandRelease {
+  readonly name: string;
+  readonly version: string;
+}
+
 export interface ReleaseProject {
   readonly name: string;
   /** A connection system in `harness/dev/testdata/libraries/`, or an example of `docs/connections.md`. */
   readonly file: string;
   readonly packages: PackageVersions;
+  /** Set if the program is a command, whose build step installs this release. It runs only live. */
+  readonly command?: CommandRelease;
   /** Set if the packages need a directory of their own, because they have peer dependencies. */
   readonly installsAlone?: boolean;
   /** Overrides the settings of the file, in the syntax of `--system`. */
@@ -85,9 +93,10 @@ async function writeProjects(folder: string, projects: readonly ReleaseProject[]
     projects.filter(({ installsAlone }) => !installsAlone).map(({ packages }) => packages),
   );
   const guideExamples = extractGuideExampleFiles('docs/connections.md');
-  for (const { name, packages, installsAlone } of projects) {
+  for (const { name, packages, command, installsAlone } of projects) {
     cpSync(SUBJECTS_FOLDER, join(folder, name), { recursive: true });
     writeTestFiles(join(folder, name), guideExamples);
+    if (command) writeTestFiles(join(folder, name), { 'commands/release.json': command });
     if (!installsAlone) linkReleases(installFolder, packages, join(folder, name));
     else
       symlinkSync(join(await installPackages(packages), 'node_modules'), join(folder, name, 'node_modules'));

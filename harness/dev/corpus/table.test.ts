@@ -3,7 +3,8 @@ import { expect, test } from 'vitest';
 import { CONNECTION_RULE_NAMES } from '../../base/model.ts';
 import { findSuite } from '../../run/scenario/find.ts';
 import { CHECKS_BY_COLUMN } from './columns.ts';
-import { CURRENT_RELEASES, type CurrentRelease } from './current-releases.ts';
+import type { CurrentRelease } from './current-release.ts';
+import { CURRENT_RELEASES } from './current-releases.ts';
 import { renderLibrariesPage } from './table.ts';
 
 const release: CurrentRelease = {

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { pluralize } from '../../base/util/text.ts';
 import { inlineCode, renderMarkdownTable, toHeadingAnchor } from '../reference/markdown.ts';
 import { CHECKS_BY_COLUMN } from './columns.ts';
-import type { CurrentRelease, FailureCause } from './current-releases.ts';
+import type { CurrentRelease, FailureCause } from './current-release.ts';
 import { LAST_RELEASE_DATE } from './packages.ts';
 import { CONCLUSIVE_VERDICTS } from './verdicts.ts';
 
@@ -49,7 +49,8 @@ export function renderLibrariesPage(tested: readonly TestedRelease[], date: stri
   const bugCount = tested.flatMap(listObservedCauses).filter(({ kind }) => kind === 'bug').length;
   return `# Heartbeats of libraries
 
-${tested.length} library releases ran the suite [\`connection\`](connections.md) in [virtual time](virtual-time.md), without its scenario \`day\`. Each ran once, with the default seed, on ${date}.
+${tested.length} library releases ran the suite [\`connection\`](connections.md), without its scenario \`day\`. Those for Node.js ran in [virtual time](virtual-time.md), and those in
+[other languages](languages.md) live through Toxiproxy, which skips the long scenarios. Each ran once, with the default seed, on ${date}.
 Standalone scripts confirm ${pluralize(bugCount, 'bug')}. This is not a ranking: the setups differ, and one bug can fail several columns.
 
 ${renderMarkdownTable(['release', ...Object.keys(CHECKS_BY_COLUMN)], tested.map(toCells))}
@@ -59,7 +60,7 @@ A cell shows the worst result of [its scenarios and rules](#method), in this ord
 | cell | meaning |
 | --- | --- |
 | **bug** | It failed, and a standalone script shows the same on real sockets, without flatline. The maintainers may see it differently. |
-| unconfirmed | It failed in virtual time, and the library's source explains why. No script confirms it, so we do not call it a bug. |
+| unconfirmed | It failed, and the library's source explains why. No script confirms it, so we do not call it a bug. |
 | design | It failed, but the library or its protocol documents the behaviour, or has an option for it. |
 | warn | The behaviour is allowed, but avoidable. A warning can depend on when a fault strikes, and so on the seed. |
 | pass | Everything that ran passed. The library's section lists the scenarios that were skipped. |
@@ -77,7 +78,7 @@ ${renderMarkdownTable(['column', 'scenarios and rules'], columnRows)}
 - If the server is a stub, only the client is scored. Libraries that take a WebSocket class get that of ws, and may behave differently with another.
 - \`slow-upload\` and \`slow-download\` queue more data than the link carries within the timeout. If your application never does, [accept these failures](ci.md#accept-a-known-failure).
 
-To repeat this, run these commands in a clone of flatline, after \`npm ci\`:
+To repeat this, run these commands in a clone of flatline, after \`npm ci\`. The other languages need Python, Go, Maven with a JDK, and Cargo.
 
 | command | what it does |
 | --- | --- |
@@ -90,8 +91,8 @@ A script needs only the packages of its section: install them beside it, and run
 }
 
 function toCells(tested: TestedRelease): string[] {
-  const { library, packages, qualifier } = tested.release;
-  const version = `[${library}](#${toHeadingAnchor(library)}) ${packages[library]}`;
+  const { library, packages, command, qualifier } = tested.release;
+  const version = `[${library}](#${toHeadingAnchor(library)}) ${command?.version ?? packages[library]}`;
   return [
     qualifier ? `${version} (${qualifier})` : version,
     ...Object.values(CHECKS_BY_COLUMN).map((checks) => summarizeColumn(tested, checks)),
@@ -109,8 +110,9 @@ function summarizeColumn(tested: TestedRelease, columnChecks: readonly string[])
 }
 
 function renderSection(tested: TestedRelease): string {
-  const { library, file, packages, setup } = tested.release;
-  const versions = Object.entries(packages).map(([name, version]) => `${name}@${version}`);
+  const { library, file, packages, command, setup } = tested.release;
+  const installed = { ...(command && { [command.name]: command.version }), ...packages };
+  const versions = Object.entries(installed).map(([name, version]) => `${name}@${version}`);
   const items = listObservedCauses(tested).map(renderCause);
   const warned = listChecksWith('warn', tested);
   if (warned.length > 0) items.push(`- **Warned:** ${formatNames(warned)}.`);

@@ -1,0 +1,30 @@
+/** Runs the pairs of `command-pairs.ts` live. Their build steps need Python, Go, Maven with a JDK, and Cargo. */
+import { beforeAll, expect, test } from 'vitest';
+import { COMMAND_PAIRS } from './command-pairs.ts';
+import { MAX_RELEASES_RUN_TIME_MS, runReleases } from './run-releases.ts';
+import { describeProjectChecks, getProjectVerdicts } from './verdicts.ts';
+
+let result;
+
+beforeAll(async () => {
+  const projects = COMMAND_PAIRS.flatMap((pair, index) =>
+    ['bad', 'fixed'].map((release) => ({
+      name: `${release}-${index}`,
+      file: `commands/${pair.file}`,
+      packages: pair.packages,
+      command: { name: pair.library, version: pair[release] },
+      scenarios: [pair.scenario],
+    })),
+  );
+  ({ result } = await runReleases(projects));
+}, MAX_RELEASES_RUN_TIME_MS);
+
+for (const [index, { scenario, bug, source }] of COMMAND_PAIRS.entries()) {
+  test(`${scenario} finds that ${bug}`, () => {
+    const [bad, fixed] = [`bad-${index}`, `fixed-${index}`];
+    expect(getProjectVerdicts(result, bad), source).toEqual({ [scenario]: 'fail' });
+    expect(['pass', 'warn'], describeProjectChecks(result, fixed)).toContain(
+      getProjectVerdicts(result, fixed)[scenario],
+    );
+  });
+}
