@@ -40,7 +40,7 @@ export function buildRefusalPackets(packet: Buffer): Buffer[] {
   if (readIpProtocol(packet) === IP_PROTOCOL_UDP) return [buildPortUnreachable(packet)];
   const segment = parseTcpSegment(packet);
   if (!segment || hasTcpFlag(segment, 'reset')) return [];
-  const answer = buildResetReply(segment);
+  const answer = buildRawResetReply(segment);
   if (hasTcpFlag(segment, 'syn')) return [answer];
   return [answer, buildTcpPacket({ ...segment, flags: TCP_FLAGS.reset | TCP_FLAGS.ack, data: NO_DATA })];
 }
@@ -50,7 +50,7 @@ export function hasTcpPayload(packet: Buffer): boolean {
 }
 
 /** Builds the RST with which a host answers a segment of a connection that it does not know (RFC 9293). */
-export function buildResetReply(segment: TcpSegment): Buffer {
+export function buildRawResetReply(segment: TcpSegment): Buffer {
   const reply = { from: segment.to, to: segment.from, data: NO_DATA };
   if (hasTcpFlag(segment, 'ack'))
     return buildTcpPacket({ ...reply, sequence: segment.ack, ack: 0, flags: TCP_FLAGS.reset });

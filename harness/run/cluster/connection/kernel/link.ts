@@ -3,7 +3,7 @@ import type { Clock, LinkImpairment, Ms } from '../../../../base/model.ts';
 import type { Rng } from '../../../../base/stats/random.ts';
 import type { ConnectionRole } from '../../../../catalogue/systems/connection/define.ts';
 import type { UndoFault } from '../../cluster.ts';
-import { buildRefusalPackets, buildResetReply } from '../../real/refusal.ts';
+import { buildRawResetReply, buildRefusalPackets } from '../../real/refusal.ts';
 import { hasTcpFlag, parseTcpSegment, TCP_FLAGS, type TcpSegment } from '../../real/tcp-segment.ts';
 import {
   BOTH_SENDERS,
@@ -74,7 +74,7 @@ export class KernelLink implements ClientLink {
     const flow = segment && this.#findOrBeginFlow(sender, segment);
     if (segment && flow?.ends[sender].isForgotten) {
       // The kernel still has the socket, which a power failure would have taken.
-      if (!hasTcpFlag(segment, 'reset')) this.#options.forward(buildResetReply(segment));
+      if (!hasTcpFlag(segment, 'reset')) this.#options.forward(buildRawResetReply(segment));
       return;
     }
     const freshBytes = segment

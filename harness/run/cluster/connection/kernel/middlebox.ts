@@ -1,7 +1,7 @@
 /** A load balancer, a proxy or a NAT on a link of the kernel network, which forges packets to end connections. */
 import type { MiddleboxAction, Ms } from '../../../../base/model.ts';
 import type { ConnectionRole } from '../../../../catalogue/systems/connection/define.ts';
-import { buildResetReply } from '../../real/refusal.ts';
+import { buildRawResetReply } from '../../real/refusal.ts';
 import {
   buildTcpPacket,
   getSegmentEnd,
@@ -111,7 +111,7 @@ export class PacketMiddlebox {
     const end = ends[sender];
     const isSyn = hasTcpFlag(segment, 'syn');
     if (fate === 'reset' || (isSyn && sender === 'server')) {
-      this.#link.deliver(sender, buildResetReply(segment));
+      this.#link.deliver(sender, buildRawResetReply(segment));
       return;
     }
     if (isSyn) {
