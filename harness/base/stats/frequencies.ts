@@ -58,13 +58,18 @@ export class FrequencyTally {
 
   get parts(): DurationFrequencyTable {
     this.#flushBuffer();
-    return { times: [...this.#times], counts: [...this.#counts], ...(this.#rounded && { rounded: true }) };
+    return {
+      times: toArray(this.#times),
+      counts: toArray(this.#counts),
+      ...(this.#rounded && { rounded: true }),
+    };
   }
 
   #flushBuffer(): void {
     const { times, counts } = this.#buffer;
     if (times.length === 0) return;
-    const order = Uint32Array.from(times.keys()).sort((a, b) => times[a]! - times[b]!);
+    // A plain array sorts by merging runs, and joined tables come as sorted runs.
+    const order = times.map((_, i) => i).sort((a, b) => times[a]! - times[b]!);
     const oldTimes = this.#times;
     const oldCounts = this.#counts;
     const mergedTimes = new Float64Array(oldTimes.length + times.length);
@@ -105,4 +110,11 @@ function roundToSignificantBits(time: Ms, significantBits: number): Ms {
   if (time === 0) return 0;
   const step = 2 ** (Math.floor(Math.log2(time)) + 1 - significantBits);
   return step * Math.round(time / step);
+}
+
+/** Several times as fast as spreading. */
+function toArray(values: Float64Array): number[] {
+  const copy: number[] = [];
+  for (let i = 0; i < values.length; i++) copy.push(values[i]!);
+  return copy;
 }

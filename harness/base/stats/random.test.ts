@@ -40,3 +40,15 @@ test('shuffling keeps all items and does not always keep their order', () => {
   expect(new Set(orders.map(String)).size).toBeGreaterThan(1);
   expect(items).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
 });
+
+test('a resample counts the same numbers that below() draws, and continues the stream', () => {
+  const [fast, plain] = [new Rng(7, 'resample'), new Rng(7, 'resample')];
+  for (const length of [1, 10, 500, 500]) {
+    const counts = new Uint32Array(length).fill(9);
+    const expected = new Uint32Array(length);
+    fast.resample(counts);
+    for (let i = 0; i < length; i++) expected[plain.below(length)]++;
+    expect(counts).toEqual(expected);
+  }
+  expect(fast.float()).toBe(plain.float());
+});

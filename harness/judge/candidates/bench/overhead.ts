@@ -13,6 +13,7 @@ import { loadDetector } from '../load.ts';
 import { getProcessCpuTime } from './cpu-time.ts';
 import { buildOverheadCacheKey, type DetectorMeasurementRequest } from './memory.ts';
 import type { DetectorCpuAndMemoryCost } from './overhead-thread.ts';
+import { readSavedCost, saveCost } from './saved-costs.ts';
 
 export interface ConfigurationToMeasure extends DetectorMeasurementRequest {
   /** The reason why the run skips measuring this configuration, if it does. */
@@ -118,11 +119,12 @@ class DetectorMeter {
 
   async costOf({ candidate, interval }: DetectorMeasurementRequest): Promise<DetectorCpuAndMemoryCost> {
     const source = candidate.file ?? candidate.detector;
-    const { thread, costs } = candidate.file === undefined ? builtIn : this.#fromFiles;
+    const isBuiltIn = candidate.file === undefined;
+    const { thread, costs } = isBuiltIn ? builtIn : this.#fromFiles;
     const timeout = AbortSignal.timeout(this.#limits.timeout);
     try {
       const key = buildOverheadCacheKey(await loadDetector(candidate), candidate);
-      const cached = costs.get(key);
+      const cached = costs.get(key) ?? (isBuiltIn ? readSavedCost(key) : undefined);
       if (cached) return cached;
       const notMeasured = this.#failures.get(source) ?? this.#findStopReason();
       if (notMeasured !== undefined) return { notMeasured };
@@ -131,6 +133,7 @@ class DetectorMeter {
         { signal: AbortSignal.any([this.#stop, timeout]) },
       );
       costs.set(key, cost);
+      if (isBuiltIn) saveCost(key, cost);
       return cost;
     } catch (error) {
       if (this.#stop.aborted) return { notMeasured: RUN_INTERRUPTED_REASON };

@@ -138,14 +138,14 @@ export class CandidateSumsTally {
  * default, nothing is rounded.
  */
 export function addFieldwise<T extends object>(a: T, b: T, round = (amount: number): number => amount): T {
-  const entries = Object.entries(a).map(([name, amount]) => {
+  const total = { ...a } as Record<string, unknown>;
+  for (const name in total) {
+    const amount = total[name];
     const other = b[name as keyof T];
-    return [
-      name,
+    total[name] =
       typeof amount === 'number'
         ? round(amount + round(other as number))
-        : addFieldwise(amount as object, other as object, round),
-    ];
-  });
-  return Object.fromEntries(entries) as T;
+        : addFieldwise(amount as object, other as object, round);
+  }
+  return total as T;
 }
