@@ -22,7 +22,7 @@ import {
   selectClusterForPattern,
   type TrialPlan,
 } from '../base/model.ts';
-import { isInVirtualTime } from '../base/subject.ts';
+import { isInVirtualTime, isRealSystem } from '../base/subject.ts';
 import { restoreCandidate, type StoredCandidate, toStoredCandidate } from './stored-candidate.ts';
 import { type WithStoredPattern, withRestoredPattern, withStoredPattern } from './stored-pattern.ts';
 import type { TimeSpan } from './timeline.ts';
@@ -174,9 +174,12 @@ export function buildRunTraceMetadata(
   const { seed } = planOf(trials[0]!);
   const description = `scenario ${scenario.name}, seed ${seed}`;
   const live = cluster !== 'simulated' && !candidates.some(({ pattern }) => isInVirtualTime(pattern));
-  const clocksOff = trials
-    .slice(0, MAX_SEARCHED_TRIALS)
-    .some((index) => planOf(index).faultEvents.some(({ effect }) => changesClock(effect)));
+  // A program has no clock that a fault could shift, and planning the trials of a search takes time.
+  const clocksOff =
+    !candidates.every(({ pattern }) => isRealSystem(pattern)) &&
+    trials
+      .slice(0, MAX_SEARCHED_TRIALS)
+      .some((index) => planOf(index).faultEvents.some(({ effect }) => changesClock(effect)));
   return {
     name: scenario.name,
     interval: scenario.heartbeat.interval,

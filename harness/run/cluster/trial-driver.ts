@@ -80,12 +80,15 @@ export class TrialDriver {
     this.#fatalError.abort();
   }
 
-  /** Reads a trial that has run, and keeps its logs if the user asked for them. Undefined if it never ran. */
-  collect(planned: RequestedScenario, plan: TrialPlan): RecordedTrial | undefined {
+  /**
+   * Reads a trial that has run, and keeps its logs if the user asked for them. Undefined if it never ran.
+   * @param known the trial, if the caller has read it already
+   */
+  collect(planned: RequestedScenario, plan: TrialPlan, known?: RecordedTrial): RecordedTrial | undefined {
     const folder = this.getFolder(planned, plan);
-    if (!isLiveTrialFolder(folder)) return undefined;
+    if (!known && !isLiveTrialFolder(folder)) return undefined;
     if (this.#request.keepLogs) keepTrialLogs(folder);
-    return readLiveTrial(folder);
+    return known ?? readLiveTrial(folder);
   }
 }
 

@@ -22,7 +22,7 @@ import type { AdaptedScenario } from '../adapt.ts';
 import type { ScenarioLoadRequest } from '../overrides.ts';
 import { rejectScenarioProblems } from '../parse.ts';
 import { planTrials } from '../plan.ts';
-import { scenarioSchema } from '../schema.ts';
+import { builtInFaultSchema } from '../schema.ts';
 import { planScenarioTrials, type TrialPlanningResult } from '../trials.ts';
 import { getAim, getAimWindow } from './aims.ts';
 import { FAULT_WINDOW_IN_BOUNDS } from './bounds.ts';
@@ -142,8 +142,8 @@ function planFaults(
   { request, adapted, patterns }: ChaosContext,
   faults: readonly ChaosFault[],
 ): TrialPlanningResult {
-  const [parsed] = scenarioSchema.parse({ duration: '1s', faults: faults.map(toFaultInput) }).phases;
-  const phases = adapted.scenario.phases.map((phase) => ({ ...phase, faults: parsed!.faults }));
+  const parsed = faults.map((fault) => builtInFaultSchema.parse(toFaultInput(fault)));
+  const phases = adapted.scenario.phases.map((phase) => ({ ...phase, faults: parsed }));
   const scenario = { ...adapted.scenario, phases, trials: 1 };
   const atOwnInterval = { ...adapted.atOwnInterval, phases };
   return planScenarioTrials(request, { ...adapted, scenario, atOwnInterval }, patterns);

@@ -21,7 +21,7 @@ export class SendBuffer {
   append(data: Uint8Array): void {
     if (this.#end - this.#origin + data.length > this.#memory.length) {
       const memory = Buffer.allocUnsafe(2 * this.size + data.length);
-      memory.set(this.view(this.#start, this.size));
+      if (this.size > 0) memory.set(this.view(this.#start, this.size));
       this.#memory = memory;
       this.#origin = this.#start;
     }

@@ -7,10 +7,10 @@
  */
 import { syncBuiltinESMExports } from 'node:module';
 import { addContextSwitch, ProcessLocal } from './current.ts';
-import { isSwitchedProperty } from './globals.ts';
 import { markChildSpent } from './health.ts';
 import { requireInternal } from './internals.ts';
 import type { VirtualProcess } from './process.ts';
+import { isSwitchedProperty } from './settings.ts';
 
 const WATCHED_GLOBALS =
   'Array Buffer Date Error Function JSON Map Math Number Object Promise Reflect RegExp Set String console performance process';

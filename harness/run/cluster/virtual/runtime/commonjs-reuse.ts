@@ -11,6 +11,7 @@ import {
   compileCommonJs,
   makeRequireFunction,
 } from './internals.ts';
+import { noteLoadedModule } from './loaded-files.ts';
 
 const PACKAGES_DIRECTORY = `${sep}node_modules${sep}`;
 
@@ -30,10 +31,11 @@ export function findResolvedFile(request: string, parent: CommonJsModule): strin
 function rememberResolutions(): void {
   const resolveFilename = commonJsLoader._resolveFilename;
   commonJsLoader._resolveFilename = (request, parent, isMain, options) => {
-    const resolve = (): string => resolveFilename.call(commonJsLoader, request, parent, isMain, options);
-    if (!parent?.path || options?.paths) return resolve();
-    const file = findResolvedFile(request, parent) ?? resolve();
-    resolvedFiles.set(toResolutionKey(request, parent), file);
+    const isRepeatable = parent?.path && !options?.paths;
+    const known = isRepeatable ? findResolvedFile(request, parent) : undefined;
+    const file = known ?? resolveFilename.call(commonJsLoader, request, parent, isMain, options);
+    if (isRepeatable) resolvedFiles.set(toResolutionKey(request, parent), file);
+    noteLoadedModule(file);
     return file;
   };
 }

@@ -29,9 +29,12 @@ export function leaveProcess(owner: VirtualProcess): void {
   for (const contextSwitch of contextSwitches) contextSwitch.leave(owner);
 }
 
+let localCount = 0;
+
 /** A value of which each process has its own, created at its first use. */
 export class ProcessLocal<T> {
-  readonly #values = new WeakMap<VirtualProcess, T>();
+  /** The index into `locals` of a process, which is several times as fast as a `WeakMap`. */
+  readonly #index = localCount++;
   readonly #create: (owner: VirtualProcess) => T;
 
   constructor(create: (owner: VirtualProcess) => T) {
@@ -39,15 +42,15 @@ export class ProcessLocal<T> {
   }
 
   get(owner: VirtualProcess): T {
-    const value = this.#values.get(owner);
-    if (value !== undefined || this.#values.has(owner)) return value as T;
+    const value = owner.locals[this.#index];
+    if (value !== undefined || this.#index in owner.locals) return value as T;
     const created = this.#create(owner);
-    this.#values.set(owner, created);
+    owner.locals[this.#index] = created;
     return created;
   }
 
   set(owner: VirtualProcess, value: T): void {
-    this.#values.set(owner, value);
+    owner.locals[this.#index] = value;
   }
 }
 

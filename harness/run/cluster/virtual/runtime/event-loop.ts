@@ -1,11 +1,14 @@
 /**
- * Runs turns on the real event loop. With virtual timers and sockets, the moment at which Node.js would exit
- * is the moment at which a process has no promise, immediate, file, zlib or crypto work left.
+ * Runs turns, and waits for the real event loop where they need it. With virtual timers and sockets, the moment
+ * at which Node.js would exit is the moment at which a process has no promise, immediate, file, zlib or crypto
+ * work left.
  */
+import { AsyncResource } from 'node:async_hooks';
 import type { Ms } from '../../../../base/model.ts';
+import { mayHaveBackgroundWork } from './background-work.ts';
 import { enterProcess, getCurrentProcess, leaveProcess } from './current.ts';
 import { markChildSpent } from './health.ts';
-import { internalTimers, realProcess, timersBinding } from './internals.ts';
+import { internalTimers, realProcess, timersBinding, triggerUncaughtException } from './internals.ts';
 import type { VirtualProcess } from './process.ts';
 import { refuseProcess } from './refuse.ts';
 import { timerCallbacks } from './timers.ts';
@@ -16,12 +19,14 @@ const TICK: Ms = 100;
 const MAX_TICKS_PER_TURN = 100;
 /** Far more than a program needs to work through a backlog, one item per iteration. A judgement call. */
 const MAX_LOOP_ITERATIONS_PER_TURN = 200_000;
+/** The real loop also runs the harness's timers and the tasks of the garbage collector. A judgement call. */
+const MAX_TURNS_WITHOUT_LOOP = 1000;
 /** A program's timers are virtual and its pipes are refused, so these never keep a turn busy. */
 const HARNESS_RESOURCES = new Set(['Timeout', 'PipeWrap']);
 
 // Programs may replace the globals.
 const { setImmediate, clearImmediate } = globalThis;
-const { nextTick } = process;
+const runTicksAndPromises = realProcess._tickCallback;
 const scheduleRealTimer = timersBinding.scheduleTimer.bind(timersBinding);
 const toggleRealTimerRef = timersBinding.toggleTimerRef.bind(timersBinding);
 
@@ -31,28 +36,72 @@ let onIdle: (() => void) | undefined;
 let turnCount = 0;
 let ticksInTurn = 0;
 let iterationsInTurn = 0;
+let turnsWithoutLoop = 0;
 
 /** Identifies the present turn. */
 export function countTurns(): number {
   return turnCount;
 }
 
-/** Runs `work` and all that follows from it as code of a process. A turn takes no virtual time. */
-export function runTurn(owner: VirtualProcess, work: () => void): Promise<void> {
+/** The steps of a simulation. They yield whenever they must wait until the real event loop is idle. */
+export type SimulationSteps = Generator<void, void, void>;
+
+/** Runs the steps in callbacks of their own, because only there can they run promises to their end. */
+export function runSteps(steps: SimulationSteps): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const advance = (): void => {
+      turnsWithoutLoop = 0;
+      try {
+        if (steps.next().done) resolve();
+        else onIdle = resume;
+      } catch (error) {
+        reject(error);
+      }
+    };
+    const resume = (): void => {
+      const owner = getCurrentProcess();
+      if (owner) leaveProcess(owner);
+      setImmediate(advance);
+    };
+    resume();
+  });
+}
+
+/**
+ * Runs `work` and all that follows from it as code of a process. A turn takes no virtual time.
+ * @returns false if the turn goes on until the real event loop is idle, for which the steps must yield
+ */
+export function runTurn(owner: VirtualProcess, work: () => void): boolean {
   turnCount++;
   ticksInTurn = 0;
   iterationsInTurn = 0;
-  return new Promise((resolve) => {
-    // The process enters in a callback of its own, after the harness's remaining microtasks.
-    setImmediate(() => {
-      onIdle = () => {
-        leaveProcess(owner);
-        resolve();
-      };
-      enterProcess(owner);
-      if (!owner.hasEnded) work();
-    });
-  });
+  enterProcess(owner);
+  // The scope keeps `AsyncLocalStorage.enterWith()` from outlasting the turn. An error is handled inside it,
+  // because only that handler closes the scope of a timer that has thrown.
+  if (!owner.hasEnded) new AsyncResource('Turn').runInAsyncScope(runAsCallback, undefined, work);
+  while (!runAsCallback(runTicksAndPromises));
+  if (mayHaveBackgroundWork() || ++turnsWithoutLoop > MAX_TURNS_WITHOUT_LOOP) {
+    keepLoopAlive();
+    return false;
+  }
+  leaveProcess(owner);
+  return true;
+}
+
+/** Returns false if the call has thrown, which is an uncaught error of the program. */
+function runAsCallback(call: () => void): boolean {
+  try {
+    call();
+    return true;
+  } catch (error) {
+    triggerUncaughtException(error, false);
+    return false;
+  }
+}
+
+/** Node.js emits `beforeExit` again only if the loop has had work since. */
+function keepLoopAlive(): void {
+  setImmediate(() => undefined);
 }
 
 /** Tells the watchdog that the present turn is loading modules, which may take long on a busy machine. */
@@ -74,26 +123,23 @@ export function handleIdleLoop(): boolean {
   return call !== undefined;
 }
 
-/** Resolves when the harness has no work left that needs no virtual time. */
-function waitForIdleLoop(): Promise<void> {
-  return new Promise((resolve) => {
-    onIdle = resolve;
-    ticksInTurn = 0;
-    // Node.js emits `beforeExit` again only if the loop has had work since.
-    setImmediate(() => undefined);
-  });
-}
-
-/** Lets the harness react to an event before virtual time advances. */
-export async function settleHarness(): Promise<void> {
+/**
+ * Lets the harness react to an event before virtual time advances.
+ * @param mayUseFiles whether code of the harness has run that can start requests to the file system
+ * @returns false if the harness has work left, for which the steps must yield
+ */
+export function settleHarness(mayUseFiles: boolean): boolean {
   if (areHarnessTimersDue) {
     areHarnessTimersDue = false;
     // Unlike a promise job, an immediate may run the tick queue between two timers.
     setImmediate(() => timerCallbacks.processTimers(timersBinding.getLibuvNow()));
   }
-  await new Promise((resolve) => nextTick(resolve));
-  if (internalTimers.immediateQueue.head || realProcess._getActiveRequests().length > 0)
-    await waitForIdleLoop();
+  runTicksAndPromises();
+  if (!internalTimers.immediateQueue.head && !(mayUseFiles && realProcess._getActiveRequests().length > 0))
+    return true;
+  ticksInTurn = 0;
+  keepLoopAlive();
+  return false;
 }
 
 /** Takes the real timer away from the harness, because it would keep the loop from becoming idle. */
@@ -102,7 +148,11 @@ export async function takeOverEventLoop(): Promise<void> {
   isSimulating = true;
   toggleRealTimerRef(false);
   scheduleRealTimer(TICK);
-  await waitForIdleLoop();
+  await new Promise<void>((resolve) => {
+    onIdle = resolve;
+    ticksInTurn = 0;
+    keepLoopAlive();
+  });
 }
 
 export function releaseEventLoop(): void {

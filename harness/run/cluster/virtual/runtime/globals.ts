@@ -1,103 +1,59 @@
-/** Keeps the globals and settings that a process creates or assigns from all other processes. */
+/** Keeps the globals that a process creates from all other processes. */
 import { addContextSwitch, defineLocalProperty, ProcessLocal } from './current.ts';
 import { markChildSpent } from './health.ts';
-import { listNodeSettings, type PropertyGroup } from './node-settings.ts';
+import { canDeclareGlobals, installNewGlobalWatch, takePossibleGlobal } from './new-globals.ts';
 import type { VirtualProcess } from './process.ts';
-
-/** A property whose value is exchanged for each turn. */
-interface SwitchedProperty {
-  readonly target: object;
-  readonly key: PropertyKey;
-  /** The value with which a process starts. */
-  readonly initial: unknown;
-  harnessValue?: unknown;
-}
-
-/** The properties that programs and common libraries assign. */
-const ASSIGNED_PROPERTIES: readonly PropertyGroup[] = [
-  [process, ['exitCode', 'mainModule', 'emit', 'exit', 'reallyExit']],
-  [Error, ['stackTraceLimit', 'prepareStackTrace']],
-  [console, ['log', 'info', 'warn', 'error', 'debug']],
-];
+import { switchProperty } from './settings.ts';
 
 /** Node.js keeps a value that is assigned to one of these behind its getter, where no search can see it. */
 const ACCESSOR_GLOBALS = ['Buffer', 'crypto', 'navigator', 'performance'];
 
-/** The globals in which undici keeps the connection pool of `fetch`. The harness may have created them. */
-const DISPATCHER_KEYS = [1, 2].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
+/** The globals in which undici keeps the connection pool of `fetch`. */
+export const DISPATCHER_KEYS: readonly symbol[] = [1, 2].map((version) =>
+  Symbol.for(`undici.globalDispatcher.${version}`),
+);
 
-const switched: SwitchedProperty[] = [];
-const switchedValues = new ProcessLocal<unknown[]>(() => []);
+/** Unlike its replacement, the original does not count as creating a global. */
+const { defineProperty } = Reflect;
 const createdGlobals = new ProcessLocal(() => new Map<PropertyKey, PropertyDescriptor>());
 let sharedKeys = new Set<PropertyKey>();
-let sharedVisibleCount = 0;
-/** Set when a program defines a global, which need not be enumerable. */
-let hasDefinedGlobal = false;
 
 /** Takes the present globals for those of Node.js and the harness. */
 export function shareExistingGlobals(): void {
   sharedKeys = new Set(Reflect.ownKeys(globalThis));
-  sharedVisibleCount = countVisibleGlobals();
+  takePossibleGlobal();
 }
 
-/** Counts the globals that an assignment can create. That takes a seventh of the time to list them all. */
-function countVisibleGlobals(): number {
-  let count = Object.getOwnPropertySymbols(globalThis).length;
-  for (const _ in globalThis) count++;
-  return count;
-}
-
-function watchDefinitions(): void {
-  const definers = [
-    [Object, 'defineProperty'],
-    [Object, 'defineProperties'],
-    [Reflect, 'defineProperty'],
-  ] as const;
-  for (const [holder, name] of definers) {
-    const watched = new Proxy(Reflect.get(holder, name), {
-      apply(define, self, values): unknown {
-        hasDefinedGlobal ||= values[0] === globalThis;
-        return Reflect.apply(define, self, values);
-      },
-    });
-    Reflect.set(holder, name, watched);
+/**
+ * Removes the globals that no turn was seen to create, so that they cannot outlast the simulation. A native
+ * addon or a future Node.js could make them.
+ * @param witness the process that carries the warning
+ */
+export function removeUnseenGlobals(witness: VirtualProcess): void {
+  for (const key of listNewGlobals()) {
+    witness.warnings.add(
+      `a program declares the global ${String(key)}, which in virtual time affects all nodes`,
+    );
+    if (!Reflect.deleteProperty(globalThis, key)) markChildSpent();
   }
 }
 
-export function isSwitchedProperty(target: object, key: PropertyKey): boolean {
-  return switched.some((property) => property.key === key && property.target === target);
-}
-
-/** Returns the value that the property had. */
-function exchange({ target, key }: SwitchedProperty, value: unknown): unknown {
-  const previous: unknown = Reflect.get(target, key);
-  if (previous !== value) Reflect.set(target, key, value);
-  return previous;
+function listNewGlobals(): PropertyKey[] {
+  return Reflect.ownKeys(globalThis).filter((key) => !sharedKeys.has(key));
 }
 
 function enter(owner: VirtualProcess): void {
-  const values = switchedValues.get(owner);
-  switched.forEach((property, i) => {
-    property.harnessValue = exchange(property, i < values.length ? values[i] : property.initial);
-  });
-  for (const [key, descriptor] of createdGlobals.get(owner))
-    Reflect.defineProperty(globalThis, key, descriptor);
+  const created = createdGlobals.get(owner);
+  if (created.size > 0) for (const [key, descriptor] of created) defineProperty(globalThis, key, descriptor);
 }
 
 function leave(owner: VirtualProcess): void {
-  if (hasDefinedGlobal || countVisibleGlobals() !== sharedVisibleCount) removeCreatedGlobals(owner);
-  switchedValues.set(
-    owner,
-    switched.map((property) => exchange(property, property.harnessValue)),
-  );
-}
-
-function removeCreatedGlobals(owner: VirtualProcess): void {
   const created = createdGlobals.get(owner);
+  const mayHaveMore = takePossibleGlobal() || canDeclareGlobals(owner);
+  if (!mayHaveMore && created.size === 0) return;
+  const keys = mayHaveMore ? listNewGlobals() : [...created.keys()];
   created.clear();
-  for (const key of Reflect.ownKeys(globalThis)) if (!sharedKeys.has(key)) removeGlobal(owner, key, created);
-  sharedVisibleCount = countVisibleGlobals();
-  hasDefinedGlobal = false;
+  for (const key of keys) removeGlobal(owner, key, created);
 }
 
 function removeGlobal(
@@ -105,14 +61,15 @@ function removeGlobal(
   key: PropertyKey,
   created: Map<PropertyKey, PropertyDescriptor>,
 ): void {
-  const descriptor = Reflect.getOwnPropertyDescriptor(globalThis, key)!;
+  const descriptor = Reflect.getOwnPropertyDescriptor(globalThis, key);
+  if (!descriptor) return;
   if (Reflect.deleteProperty(globalThis, key)) {
     created.set(key, descriptor);
     return;
   }
   sharedKeys.add(key);
   if (descriptor.writable) {
-    switched.push({ target: globalThis, key, initial: undefined });
+    switchProperty(globalThis, key, undefined);
     return;
   }
   owner.warnings.add(
@@ -121,19 +78,17 @@ function removeGlobal(
   markChildSpent();
 }
 
+/** Call this before `installSettings`, which takes over the globals that cannot be deleted. */
 export function installGlobals(): void {
-  for (const [target, keys] of [...ASSIGNED_PROPERTIES, ...listNodeSettings()])
-    for (const key of keys)
-      switched.push({ target, key, initial: key === 'mainModule' ? undefined : Reflect.get(target, key) });
   for (const key of DISPATCHER_KEYS) {
     Reflect.defineProperty(globalThis, key, { writable: true });
-    switched.push({ target: globalThis, key, initial: undefined });
+    switchProperty(globalThis, key, undefined);
   }
   for (const key of ACCESSOR_GLOBALS) {
     if (!Object.getOwnPropertyDescriptor(globalThis, key)?.set) continue;
     const initial: unknown = Reflect.get(globalThis, key);
     defineLocalProperty(globalThis, key, () => initial);
   }
-  watchDefinitions();
+  installNewGlobalWatch();
   addContextSwitch({ enter, leave });
 }

@@ -1,6 +1,7 @@
 /** Gives each process its own connection pools: the global agents, and those of `fetch` and `WebSocket`. */
 import type { Agent, AgentOptions } from 'node:http';
 import { defineLocalProperty, ProcessLocal } from './current.ts';
+import { DISPATCHER_KEYS } from './globals.ts';
 import { compileBuiltin, requireInternal } from './internals.ts';
 import type { VirtualProcess } from './process.ts';
 import { noteRequestSite } from './sockets/request-sites.ts';
@@ -27,13 +28,19 @@ export function installHttpClients(): void {
     defineLocalProperty(module, 'globalAgent', () => new module.Agent(AGENT_OPTIONS));
   }
 
+  keepSharedUndiciApart();
+
   // undici keeps a timer and a parser in its module, so each process evaluates its own copy.
   let evaluateUndici: (() => Record<string, unknown>) | undefined;
   const copies = new ProcessLocal(() => {
     evaluateUndici ??= compileBuiltin('internal/deps/undici/undici');
     return evaluateUndici();
   });
-  for (const name of UNDICI_GLOBALS.filter((global) => global in globalThis))
+  for (const name of UNDICI_GLOBALS.filter((global) => global in globalThis)) {
+    // The harness needs none of them, and a look at one would load undici.
+    const enumerable = name === 'fetch';
+    Reflect.deleteProperty(globalThis, name);
+    Reflect.defineProperty(globalThis, name, { configurable: true, enumerable });
     defineLocalProperty(globalThis, name, (owner) => {
       if (name === 'fetch') return createFetch(owner, () => copies.get(owner)[name] as typeof fetch);
       const value = copies.get(owner)[name];
@@ -41,6 +48,27 @@ export function installHttpClients(): void {
         ? noteConstructions(owner, value as object)
         : value;
     });
+  }
+}
+
+/**
+ * Importing `node:http` reads its classes for WebSockets, which loads the undici of Node.js. That must not give
+ * its connection pool to whichever process comes first.
+ */
+function keepSharedUndiciApart(): void {
+  const http = requireInternal<object>('node:http');
+  for (const name of UNDICI_GLOBALS) {
+    const load = Object.getOwnPropertyDescriptor(http, name)?.get;
+    if (!load) continue;
+    Object.defineProperty(http, name, {
+      get(): unknown {
+        const pools = DISPATCHER_KEYS.map((key): unknown => Reflect.get(globalThis, key));
+        const value: unknown = load.call(http);
+        DISPATCHER_KEYS.forEach((key, i) => Reflect.set(globalThis, key, pools[i]));
+        return value;
+      },
+    });
+  }
 }
 
 /** Loads undici at the first call, because libraries test for `fetch` more often than they call it. */

@@ -3,6 +3,7 @@
  * file, and before anything that loads `node:net`. Outside of a turn, everything but sockets stays real.
  */
 import { syncBuiltinESMExports } from 'node:module';
+import { installBackgroundWorkWatch } from './background-work.ts';
 import { installBuiltinPatches } from './builtin-patches.ts';
 import { installClocks } from './clocks.ts';
 import { installCommonJsReuse } from './commonjs-reuse.ts';
@@ -20,6 +21,7 @@ import { installModuleCaches } from './module-caches.ts';
 import { installOutput } from './output.ts';
 import { installProcessObject } from './process-object.ts';
 import { installRandomness } from './randomness.ts';
+import { installSettings } from './settings.ts';
 import { installSockets } from './sockets/install-sockets.ts';
 import { installReconnectLoopGuard } from './sockets/reconnect-loop.ts';
 import { installTimeZones } from './time-zone.ts';
@@ -46,7 +48,9 @@ installEscapeGuards();
 installHttpClients();
 installDiagnosticsChannels();
 installUnsimulatedWarnings();
+installBackgroundWorkWatch();
 installGlobals();
+installSettings();
 installBuiltinPatches();
 installComputingTimeWarning();
 disableFinalizers();

@@ -31,6 +31,11 @@ export const realProcess = process as NodeJS.Process & {
   _getActiveRequests(): unknown[];
 };
 
+/** Does what Node.js does if a callback throws. */
+export const { triggerUncaughtException } = internalBinding<{
+  triggerUncaughtException(error: unknown, isFromPromise: boolean): void;
+}>('errors');
+
 // Timers
 
 interface LinkedTimer {
@@ -39,6 +44,7 @@ interface LinkedTimer {
 
 /** The timers of one duration, which form a ring with the list. */
 export interface TimerList extends LinkedTimer {
+  readonly msecs: Ms;
   readonly expiry: Ms;
   readonly id: number;
   priorityQueuePosition: number | null;
@@ -68,6 +74,7 @@ export const internalTimers = requireInternal<{
 export const timersBinding = internalBinding<{
   /** The only element counts the timers that keep the process alive. */
   readonly timeoutInfo: Int32Array;
+  readonly immediateInfo: Uint32Array;
   getLibuvNow(): Ms;
   scheduleTimer(delay: Ms): void;
   toggleTimerRef(isReferenced: boolean): void;

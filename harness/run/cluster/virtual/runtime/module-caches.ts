@@ -1,11 +1,14 @@
 /** Gives each process its own instances of the modules that it loads, CommonJS and ES modules alike. */
 import { isBuiltin } from 'node:module';
+import { noteBackgroundWork } from './background-work.ts';
 import { claimPatchesOfTurn } from './builtin-patches.ts';
 import { evaluateKnownFile, findResolvedFile } from './commonjs-reuse.ts';
 import { excuseComputingTime } from './computing-time.ts';
 import { defineLocalProperty, getCurrentProcess } from './current.ts';
 import { noteTurnProgress } from './event-loop.ts';
 import { commonJsLoader, esModuleLoader, InternalLoadCache } from './internals.ts';
+import { noteLoadedModule } from './loaded-files.ts';
+import { notePossibleGlobal } from './new-globals.ts';
 
 /** Matches flatline's public API, which a program imports only for functions such as `defineSystem`. */
 const API_URLS = new Set(
@@ -19,6 +22,8 @@ function noteModuleLoad(): void {
   const owner = getCurrentProcess();
   if (!owner) return;
   noteTurnProgress();
+  noteBackgroundWork();
+  notePossibleGlobal();
   excuseComputingTime();
   claimPatchesOfTurn(owner);
 }
@@ -30,6 +35,7 @@ class ProcessLoadCache extends InternalLoadCache {
 
   override set(url: string, type: string | undefined, job: unknown): unknown {
     noteModuleLoad();
+    noteLoadedModule(url);
     return API_URLS.has(url) ? sharedModules.set(url, type, job) : super.set(url, type, job);
   }
 }

@@ -52,7 +52,8 @@ function installListeners(): void {
 
 /** `import { env } from 'node:process'` is one binding for all processes, so there is only one object. */
 function installEnvironment(): void {
-  const realEnvironment = process.env;
+  // Every read of the real object is a call into C++, and the harness only reads.
+  const realEnvironment = { ...process.env };
   const select = (): NodeJS.ProcessEnv => getCurrentProcess()?.env ?? realEnvironment;
   const followTimeZone = (isChanged: boolean): boolean => {
     const owner = getCurrentProcess();
@@ -80,13 +81,15 @@ function installEnvironment(): void {
 function installArguments(): void {
   const { argv, execPath } = process;
   const saved = new ProcessLocal((owner) => [execPath, ...owner.argv]);
-  let harnessArguments: string[] = [];
+  const differsFrom = (words: readonly string[]): boolean =>
+    words.length !== argv.length || words.some((word, i) => word !== argv[i]);
+  // The harness reads no arguments in this process, so those of the latest program can stay.
   addContextSwitch({
     enter(owner) {
-      harnessArguments = argv.splice(0, argv.length, ...saved.get(owner));
+      if (differsFrom(saved.get(owner))) argv.splice(0, argv.length, ...saved.get(owner));
     },
     leave(owner) {
-      saved.set(owner, argv.splice(0, argv.length, ...harnessArguments));
+      if (differsFrom(saved.get(owner))) saved.set(owner, [...argv]);
     },
   });
   defineLocalProperty(process, 'argv', () => argv);

@@ -93,6 +93,8 @@ export class VirtualProcess {
   /** The parent of the streams of random numbers that the program sees. */
   readonly rng: Rng;
   readonly handles = new Set<ProcessHandle>();
+  /** The values of each `ProcessLocal`. */
+  readonly locals: unknown[] = [];
   /** The listeners that the program has added to `process`. */
   readonly events = new EventEmitter();
   /**

@@ -2,10 +2,18 @@
 import type { Ms } from '../../../../base/model.ts';
 import { type EventQueue, QueuedEvent } from '../../simulated/event-queue.ts';
 import { type BuiltinPatch, restoreBuiltins, watchBuiltins } from './builtin-patches.ts';
-import { releaseEventLoop, runTurn, settleHarness, takeOverEventLoop } from './event-loop.ts';
+import {
+  releaseEventLoop,
+  runSteps,
+  runTurn,
+  type SimulationSteps,
+  settleHarness,
+  takeOverEventLoop,
+} from './event-loop.ts';
 import { emitBeforeExit, exitIdleProcess } from './exit.ts';
-import { shareExistingGlobals } from './globals.ts';
+import { removeUnseenGlobals, shareExistingGlobals } from './globals.ts';
 import type { TurnScheduler, VirtualProcess } from './process.ts';
+import { keepHarnessSettings } from './settings.ts';
 import { findNextExpiry, hasDueTimer, hasReferencedTimer, runDueTimers } from './timers.ts';
 
 // Programs may replace the global.
@@ -25,7 +33,8 @@ export class ProcessScheduler implements TurnScheduler {
   readonly #queue: EventQueue;
   /** The processes that have not ended. */
   readonly #alarms = new Map<VirtualProcess, TimerAlarm>();
-  readonly #ready = new Set<VirtualProcess>();
+  /** In the order in which they were woken. A list is faster than a set, because it is rarely long. */
+  readonly #ready: VirtualProcess[] = [];
   readonly #startsByHost = new Map<string, number>();
   readonly #harnessCalls: (() => void)[] = [];
   #sharedPatches: readonly BuiltinPatch[] = [];
@@ -49,7 +58,7 @@ export class ProcessScheduler implements TurnScheduler {
   }
 
   wake(woken: VirtualProcess): void {
-    this.#ready.add(woken);
+    if (!this.#ready.includes(woken)) this.#ready.push(woken);
   }
 
   callHarness(call: () => void): void {
@@ -69,42 +78,44 @@ export class ProcessScheduler implements TurnScheduler {
     if (this.#failure) throw this.#failure.error;
     await takeOverEventLoop();
     shareExistingGlobals();
+    keepHarnessSettings();
     watchBuiltins(this.#sharedPatches);
     try {
-      do {
-        await this.#runReadyProcesses();
-      } while (!isOver() && this.#queue.run(1) > 0);
+      await runSteps(this.#simulate(isOver));
     } finally {
       releaseEventLoop();
       const [witness = this.#latest] = this.#alarms.keys();
+      if (witness) removeUnseenGlobals(witness);
       this.#sharedPatches = restoreBuiltins(witness);
     }
   }
 
-  async #runReadyProcesses(): Promise<void> {
+  *#simulate(isOver: () => boolean): SimulationSteps {
+    let hasHarnessRun = true;
     for (;;) {
       do {
         if (this.#failure) throw this.#failure.error;
-        for (const call of this.#harnessCalls.splice(0)) call();
-        await settleHarness();
+        if (this.#harnessCalls.length > 0) {
+          hasHarnessRun = true;
+          for (const call of this.#harnessCalls.splice(0)) call();
+        }
+        if (!settleHarness(hasHarnessRun)) yield;
+        hasHarnessRun = false;
       } while (this.#harnessCalls.length > 0 || this.#failure);
 
-      const [next] = this.#ready;
-      if (!next) return;
-      this.#ready.delete(next);
-      if (next.canRun) await this.#advance(next);
-      this.#planNextTurn(next);
+      const owner = this.#ready.shift();
+      if (owner) {
+        const work = owner.canRun ? selectWork(owner) : undefined;
+        if (work && !runTurn(owner, work)) yield;
+        // A process that has not been given its first work is not about to exit.
+        if (work && isAboutToExit(owner)) yield* exitUnlessRevived(owner);
+        this.#planNextTurn(owner);
+        continue;
+      }
+      const event = isOver() ? undefined : this.#queue.runNext();
+      if (!event) return;
+      hasHarnessRun = event.settles;
     }
-  }
-
-  /** Runs one turn. As in libuv, due timers come before input, which matters after a stall. */
-  async #advance(owner: VirtualProcess): Promise<void> {
-    const work = hasDueTimer(owner) ? () => runTimersThenInput(owner) : owner.takeWork();
-    if (work) await runTurn(owner, work);
-    // A process that has not been given its first work is not about to exit.
-    if (!work || !isAboutToExit(owner)) return;
-    await runTurn(owner, () => emitBeforeExit(owner));
-    if (isAboutToExit(owner)) await runTurn(owner, () => exitIdleProcess(owner));
   }
 
   #planNextTurn(owner: VirtualProcess): void {
@@ -117,6 +128,16 @@ export class ProcessScheduler implements TurnScheduler {
     if (due === Number.POSITIVE_INFINITY) this.#queue.cancel(alarm);
     else if (alarm.ticket === 0 || alarm.at !== due) this.#queue.put(due, alarm);
   }
+}
+
+/** As in libuv, due timers come before input, which matters after a stall. */
+function selectWork(owner: VirtualProcess): (() => void) | undefined {
+  return hasDueTimer(owner) ? () => runTimersThenInput(owner) : owner.takeWork();
+}
+
+function* exitUnlessRevived(owner: VirtualProcess): SimulationSteps {
+  if (!runTurn(owner, () => emitBeforeExit(owner))) yield;
+  if (isAboutToExit(owner) && !runTurn(owner, () => exitIdleProcess(owner))) yield;
 }
 
 /**

@@ -42,7 +42,7 @@ export async function runSelfTest(): Promise<void> {
 
 /** Runs the program on one node for each role, until the last of them has exited. */
 async function runRoles(roles: readonly string[]): Promise<{ lines: string[]; failure: string | undefined }> {
-  const queue = new EventQueue(1, 16);
+  const queue = new EventQueue(1000, 16);
   const network = new VirtualNetwork({ queue, seed: 1 });
   const scheduler = new ProcessScheduler(queue);
   const lines: string[] = [];

@@ -18,24 +18,29 @@ const ROUNDING_MARGIN: Ms = 1e-5;
 export type TimerCounts = Record<'timers' | 'intervals' | 'longTimers', number>;
 
 interface TimerState {
-  lists: [duration: string, list: TimerList][];
+  /** By their duration, as a string. */
+  readonly lists: Map<PropertyKey, TimerList>;
+  readonly queue: TimerListQueue;
+  /** How many timers keep the process alive. Valid between turns. */
   referenced: number;
 }
 
 const { timerListMap, timerListQueue } = internalTimers;
 export const timerCallbacks = internalTimers.getTimerCallbacks(realProcess._tickCallback);
 
-const states = new ProcessLocal<TimerState>(() => ({ lists: [], referenced: 0 }));
-const harnessState: TimerState = { lists: [], referenced: 0 };
-const queues = new ProcessLocal(
-  () =>
-    new InternalPriorityQueue(
-      (a, b) => a.expiry - b.expiry || a.id - b.id,
-      (list, position) => {
-        list.priorityQueuePosition = position;
-      },
-    ),
-);
+function createState(): TimerState {
+  const queue = new InternalPriorityQueue(
+    (a, b) => a.expiry - b.expiry || a.id - b.id,
+    (list, position) => {
+      list.priorityQueuePosition = position;
+    },
+  );
+  return { lists: new Map(), queue, referenced: 0 };
+}
+
+const states = new ProcessLocal(createState);
+const harnessState = createState();
+let currentState = harnessState;
 
 /** Returns the time as libuv keeps it, in whole milliseconds. */
 function readLoopTime(owner: VirtualProcess): Ms {
@@ -44,7 +49,7 @@ function readLoopTime(owner: VirtualProcess): Ms {
 
 /** Returns the monotonic time of the next timer, or Infinity if there is none. */
 export function findNextExpiry(owner: VirtualProcess): Ms {
-  return queues.get(owner).peek()?.expiry ?? Number.POSITIVE_INFINITY;
+  return states.get(owner).queue.peek()?.expiry ?? Number.POSITIVE_INFINITY;
 }
 
 export function hasDueTimer(owner: VirtualProcess): boolean {
@@ -59,11 +64,11 @@ export function hasReferencedTimer(owner: VirtualProcess): boolean {
 /** Includes the timers that do not keep the process alive. Valid between turns. */
 export function countPendingTimers(owner: VirtualProcess): TimerCounts {
   const counts = { timers: 0, intervals: 0, longTimers: 0 };
-  for (const [duration, list] of states.get(owner).lists) {
+  for (const list of states.get(owner).lists.values()) {
     for (let timer = list._idleNext; timer !== list; timer = timer._idleNext) {
       counts.timers++;
       if (Reflect.get(timer, '_repeat')) counts.intervals++;
-      else if (Number(duration) > LONG_TIMER_MS) counts.longTimers++;
+      else if (list.msecs > LONG_TIMER_MS) counts.longTimers++;
     }
   }
   return counts;
@@ -73,12 +78,48 @@ export function runDueTimers(owner: VirtualProcess): void {
   timerCallbacks.processTimers(readLoopTime(owner));
 }
 
-function switchTimers(from: TimerState, to: TimerState): void {
-  from.lists = Object.entries(timerListMap);
-  from.referenced = timersBinding.timeoutInfo[0]!;
-  for (const [duration] of from.lists) delete timerListMap[duration];
-  for (const [duration, list] of to.lists) timerListMap[duration] = list;
-  timersBinding.timeoutInfo[0] = to.referenced;
+function switchTimers(next: TimerState): void {
+  currentState.referenced = timersBinding.timeoutInfo[0]!;
+  timersBinding.timeoutInfo[0] = next.referenced;
+  currentState = next;
+}
+
+/**
+ * Node.js keeps its lists in an object that cannot be replaced. That object stays empty, and its prototype
+ * forwards reads and writes. A `delete` is not forwarded, but always goes with a removal from the queue.
+ */
+function redirectLists(): void {
+  for (const [duration, list] of Object.entries(timerListMap)) {
+    delete timerListMap[duration];
+    harnessState.lists.set(duration, list);
+    harnessState.queue.insert(list);
+  }
+  const forwarder = new Proxy(Object.create(null) as object, {
+    get: (_, duration) => currentState.lists.get(duration),
+    set(_, duration, list: TimerList): boolean {
+      currentState.lists.set(duration, list);
+      return true;
+    },
+  });
+  Object.setPrototypeOf(timerListMap, forwarder);
+  Object.assign(timerListQueue, {
+    insert: (list) => currentState.queue.insert(list),
+    peek: () => currentState.queue.peek(),
+    percolateDown: (position) => currentState.queue.percolateDown(position),
+    shift() {
+      const list = currentState.queue.shift();
+      if (list) currentState.lists.delete(String(list.msecs));
+      return list;
+    },
+    removeAt(position) {
+      const { lists, queue } = currentState;
+      const list = [...lists.values()].find(
+        ({ priorityQueuePosition }) => priorityQueuePosition === position,
+      );
+      if (list) lists.delete(String(list.msecs));
+      queue.removeAt(position);
+    },
+  } satisfies TimerListQueue);
 }
 
 export function installTimers(): void {
@@ -88,15 +129,9 @@ export function installTimers(): void {
     return owner ? readLoopTime(owner) : readRealLoopTime();
   };
 
-  const shared = Object.getPrototypeOf(timerListQueue) as TimerListQueue;
-  for (const method of ['insert', 'peek', 'shift', 'removeAt', 'percolateDown'] as const)
-    timerListQueue[method] = (argument?: unknown) => {
-      const owner = getCurrentProcess();
-      return Reflect.apply(shared[method], owner ? queues.get(owner) : timerListQueue, [argument]);
-    };
-
+  redirectLists();
   addContextSwitch({
-    enter: (owner) => switchTimers(harnessState, states.get(owner)),
-    leave: (owner) => switchTimers(states.get(owner), harnessState),
+    enter: (owner) => switchTimers(states.get(owner)),
+    leave: () => switchTimers(harnessState),
   });
 }

@@ -1,0 +1,72 @@
+/** A turn skips the real event loop only if nothing can be waiting there, and it notices each new global. */
+import { expect, test } from 'vitest';
+import { simulatePrograms } from '../../../../dev/testing/virtual-programs.ts';
+
+const IMPORTS = `
+  import { generateKeyPair, randomFill, scrypt, subtle } from 'node:crypto';
+  import { readFile } from 'node:fs/promises';
+  import { promisify } from 'node:util';
+  import { brotliCompress, gzip, zstdCompress } from 'node:zlib';`;
+
+const WORK = {
+  file: 'readFile(import.meta.filename)',
+  gzip: "promisify(gzip)('a'.repeat(100000))",
+  brotli: "promisify(brotliCompress)('a')",
+  zstd: "promisify(zstdCompress)('a')",
+  scrypt: "promisify(scrypt)('a', 'b', 8)",
+  keys: "promisify(generateKeyPair)('ed25519')",
+  random: 'promisify(randomFill)(Buffer.alloc(8))',
+  digest: "subtle.digest('SHA-256', Buffer.from('a'))",
+  blob: "new Blob(['a']).text()",
+  wasm: 'WebAssembly.compile(new Uint8Array([0, 97, 115, 109, 1, 0, 0, 0]))',
+  module: "import('data:text/javascript,export default 1')",
+  immediate: 'new Promise((resolve) => setImmediate(resolve))',
+  // A channel comes last, because every later turn waits for the real loop.
+  port: `new Promise((resolve) => {
+    const { port1, port2 } = new MessageChannel();
+    port1.once('message', () => resolve(port1.close()));
+    port2.postMessage(1);
+  })`,
+};
+
+const GLOBALS = {
+  assigned: 'globalThis.assigned = 1',
+  merged: 'Object.assign(globalThis, { merged: 1 })',
+  defined: "Object.defineProperty(globalThis, 'defined', { value: 1, configurable: true, writable: true })",
+  sloppy: "new Function('sloppy = 1')()",
+  evaluated: "(0, eval)('var evaluated = 1')",
+  direct: "const local = 1; eval('globalThis.direct = local')",
+};
+
+const results = await simulatePrograms({
+  globals: {
+    files: {
+      'a.mjs': `
+        ${Object.values(GLOBALS)
+          .map((code, i) => `if (process.env.NODE === 'a') setTimeout(() => { ${code} }, ${i + 1})`)
+          .join(';')};
+        setTimeout(() => console.log(${JSON.stringify(Object.keys(GLOBALS))}.filter((name) => globalThis[name]).join() || 'none'), 10);`,
+    },
+    nodes: { a: 'a.mjs', b: 'a.mjs' },
+  },
+  work: {
+    files: {
+      'a.mjs': `${IMPORTS}
+        ${Object.entries(WORK)
+          .map(([name, code], i) => `setTimeout(() => ${code}.then(() => console.log('${name}')), ${i + 1})`)
+          .join(';')};
+        setTimeout(() => {}, 100);`,
+    },
+    nodes: { a: 'a.mjs' },
+  },
+});
+
+test('work outside of JavaScript takes no virtual time', () => {
+  const expected = Object.keys(WORK).map((name, i) => `${i + 1} a: ${name}`);
+  expect(results.work.log.slice(0, expected.length)).toEqual(expected);
+});
+
+test('a global that a timer creates belongs to its process', () => {
+  expect(results.globals.log).toContain(`10 a: ${Object.keys(GLOBALS).join()}`);
+  expect(results.globals.log).toContain('10 b: none');
+});
