@@ -888,6 +888,17 @@ export interface PlannedScenario extends ScenarioIdentity, PlannedTrials {
   readonly checks: ScenarioChecks;
   /** Set if the scenario draws its faults. Absent if the scenario was read back from a trace. */
   readonly chaos?: ChaosPlanner;
+  /** Set if a search runs for a time. `trials` is then only the most that it may run. */
+  readonly timed?: TimedSearchPlan;
+}
+
+export interface TimedSearchPlan {
+  /** The real time in which trials may start. */
+  readonly time: Ms;
+  /** The number of trials that share their faults, one for each configuration that needs its own. */
+  readonly trialsPerRepetition: number;
+  /** Plans the same search as `--trials` would. */
+  withRepetitions(count: number): Promise<PlannedScenario>;
 }
 
 /** Plans variants of the trials of a chaos search. */

@@ -24,6 +24,10 @@ export interface Progress {
    * summed over all trials.
    */
   advancing?(reached: () => Ms): void;
+  /** Called after each trial of a search that runs for a time. */
+  searching?(state: SearchProgress): void;
+  /** Called when such a search first sees a configuration violate a rule. */
+  found?(violation: FoundViolation): void;
   /**
    * Called with the results of the simulated scenarios, just before they are repeated on real processes as a
    * cross-check.
@@ -38,6 +42,27 @@ export interface Progress {
    * `log`).
    */
   working?(line: string, work: Promise<unknown>): void;
+}
+
+export interface SearchProgress {
+  /** The scenario's title. */
+  readonly scenario: string;
+  /** The real time so far, of `time`. */
+  readonly elapsed: Ms;
+  readonly time: Ms;
+  readonly trials: number;
+  readonly failedTrials: number;
+}
+
+interface FoundViolation {
+  /** The scenario's title. */
+  readonly scenario: string;
+  /** Counts from 1. */
+  readonly trial: number;
+  /** The label of the configuration. */
+  readonly row: string;
+  readonly rule: string;
+  readonly why: string;
 }
 
 /** A progress receiver that ignores every event. */

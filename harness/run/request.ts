@@ -48,6 +48,8 @@ export interface RunOutcome {
   readonly exit: ExitCode;
   /** The error that ended the run, or that a detector threw. A failed check is not an error. */
   readonly failure: FlatlineError | undefined;
+  /** For each search that was given a time, what it ran and how to repeat it. */
+  readonly searchSummaries?: readonly string[];
 }
 
 /** Returns the scenarios of a request that have trials to run on the given kind of cluster. */

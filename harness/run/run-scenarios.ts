@@ -10,8 +10,10 @@ import {
 import type { ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
 import { RunningScenario } from '../judge/scoring/running-scenario.ts';
 import { formatReportCommand } from '../trace/run-folder.ts';
+import type { TimedSearch } from './chaos/timed-search.ts';
 import { runSimulatedTrials } from './cluster/simulated/run-trials.ts';
 import { waitForPossibleInterrupt } from './cluster/terminal-signals.ts';
+import type { RequestedScenario } from './cluster/trial-driver.ts';
 import type { FailingVariantSearch, RunTrialsRequest } from './cluster/trials.ts';
 import { isKnownFailure } from './known-failures.ts';
 import type { InstalledPrograms } from './prepare.ts';
@@ -23,7 +25,12 @@ import { filterScenariosByCluster, type RunRequest } from './request.ts';
  */
 export type ScoreCache = Map<string, ScoredScenario>;
 
-type SkipHandler = (scenario: PlannedScenario, reason: string) => void;
+interface ScenarioHooks {
+  /** Called when a trial finds that its scenario cannot apply. */
+  onSkip?(scenario: PlannedScenario, reason: string): void;
+  /** The searches that run for a time, by scenario ID. */
+  readonly timedSearches?: ReadonlyMap<string, TimedSearch>;
+}
 
 /** Simulated scenarios run first, because they reveal problems soonest. */
 const CLUSTER_ORDER: readonly ClusterKind[] = ['simulated', 'live', 'real'];
@@ -31,7 +38,6 @@ const CLUSTER_ORDER: readonly ClusterKind[] = ['simulated', 'live', 'real'];
 /**
  * Runs the trials of all scenarios, batch by batch, until one batch fails or the user stops the run.
  * @param scoreCache receives the scores of simulated scenarios
- * @param onSkip called when a trial finds that its scenario cannot apply
  * @returns the error that ended the run, if any
  */
 export async function runScenarios(
@@ -39,13 +45,13 @@ export async function runScenarios(
   installed: InstalledPrograms,
   folder: string,
   scoreCache: ScoreCache,
-  onSkip?: SkipHandler,
+  hooks: ScenarioHooks = {},
 ): Promise<FlatlineError | undefined> {
   const { unsaved, stop } = request;
   for (const batch of groupIntoBatches(request)) {
     if (stop.aborted) return undefined;
     const running = await openScenarios(batch, request, folder);
-    const failure = await runBatch(batch, running, request, installed, folder, onSkip);
+    const failure = await runBatch(batch, running, request, installed, folder, hooks);
     const [finishError] = running.flatMap((scenario) => scenario.finish() ?? []);
     if (unsaved) stop.throwIfAborted();
     // After running out of memory, do not score now, because that would need even more memory. `flatline
@@ -95,14 +101,14 @@ async function runBatch(
   { workers, keepLogs, keepPayloads, knownFailures = [], stop, progress }: RunRequest,
   installed: InstalledPrograms,
   folder: string,
-  onSkip: SkipHandler | undefined,
+  { onSkip, timedSearches }: ScenarioHooks,
 ): Promise<FlatlineError | undefined> {
   const { cluster, jobs } = batch[0]!;
   const searches = await Promise.all(batch.map((planned) => prepareAiming(planned, knownFailures)));
   let hasBegun = false;
   const trials: RunTrialsRequest = {
     scenarios: running.map((scenario, i) => ({
-      ...scenario.request(),
+      ...withTimeLimit(scenario.request(), timedSearches?.get(batch[i]!.id)),
       findFailingVariant: searches[i],
       ...(onSkip && { skip: (reason: string) => onSkip(batch[i]!, reason) }),
     })),
@@ -123,6 +129,20 @@ async function runBatch(
     const wasInterruptedAtStartup = !hasBegun && (await waitForPossibleInterrupt(stop));
     return wasInterruptedAtStartup ? undefined : asFlatlineError(error, folder);
   }
+}
+
+function withTimeLimit(scenario: RequestedScenario, search: TimedSearch | undefined): RequestedScenario {
+  if (!search) return scenario;
+  // The search must see each trial, so workers cannot add them up.
+  const { groups: _, ...ungrouped } = scenario;
+  return {
+    ...ungrouped,
+    timeLimit: search.limit,
+    record(trial, followedUp) {
+      search.add(trial);
+      return scenario.record(trial, followedUp);
+    },
+  };
 }
 
 /** Returns undefined unless the scenario is a chaos search on programs in virtual time. */

@@ -96,6 +96,11 @@ export interface RunOptions {
   readonly observe?: string | Ms | undefined;
   /** Number of trials per scenario (default: set by the scenario). */
   readonly trials?: number | undefined;
+  /**
+   * With `simulate`: start trials of a chaos search for this much real time, such as `'10m'`. The scenario's
+   * `again` in the result repeats the same trials.
+   */
+  readonly searchFor?: string | Ms | undefined;
   /** Seed for all random numbers (default: set by the scenario). */
   readonly seed?: number | undefined;
   /** Number of trials to run in parallel (default: as many as fit on this machine). */
@@ -220,6 +225,7 @@ export async function runFromOptions(options: RunOptions): Promise<RunResult> {
         }),
     );
     const { result, measured, run: saved, failure } = outcome;
+    for (const summary of outcome.searchSummaries ?? []) say(summary);
     const reports =
       out === undefined
         ? undefined

@@ -11,7 +11,7 @@ interface WorkersRequest {
   readonly address: string | undefined;
   /** Where the user gave the address, such as `flag --workers`. Error messages show this text. */
   readonly where: string;
-  /** The scenarios of the run. Only simulated detectors and protocols can run on workers. */
+  /** The scenarios of the run. Only simulated ones can run on workers. */
   readonly scenarios?: readonly Pick<PlannedScenario, 'cluster' | 'virtualTime'>[];
   readonly stop: AbortSignal;
   say(line: string): void;
@@ -38,16 +38,7 @@ export async function withRemoteWorkers<T>(
 }
 
 function rejectIfWorkersWouldIdle(scenarios: NonNullable<WorkersRequest['scenarios']>, where: string): void {
-  if (scenarios.some(({ cluster }) => cluster === 'simulated')) return;
-  if (scenarios.some(({ virtualTime }) => virtualTime))
-    throw new FlatlineError(
-      'conflicting-options',
-      'workers simulate detectors and protocols, but not programs',
-      {
-        where,
-        fix: 'run without workers. To use several machines, split the run with --shard',
-      },
-    );
+  if (scenarios.some(({ cluster, virtualTime }) => cluster === 'simulated' || virtualTime)) return;
   throw new FlatlineError(
     'conflicting-options',
     'workers only run simulations, but none of the selected scenarios is simulated',

@@ -17,6 +17,7 @@ import {
 import {
   describeTrialForProgress,
   type Progress,
+  type SearchProgress,
   silentProgress,
   type TrialProgressInfo,
 } from '../../base/progress.ts';
@@ -74,6 +75,8 @@ export function createProgressDisplay(
     ended: (trial, how, why) => current.ended(trial, how, why),
     cutShort: (scenario, stop, reproduceCommand) => current.cutShort?.(scenario, stop, reproduceCommand),
     advancing: (reached) => current.advancing?.(reached),
+    searching: (state) => current.searching?.(state),
+    found: (violation) => current.found?.(violation),
     answered: (result) => {
       const [answer] = describeFindings(result);
       const paragraphs = [[answer?.text, answer?.more], [describeLiveRepeats(scenariosOn('live'))]];
@@ -273,16 +276,21 @@ function createSimulationProgress(
 ): ProgressDisplay {
   const count = sum(scenarios.map(({ trials }) => trials.length));
   const total = sum(scenarios.map(sumTrialLengths));
+  const isTimed = scenarios.some(({ timed }) => timed);
   let start: Ms = 0;
   let completed = 0;
   let reached: () => Ms = () => 0;
   let started = false;
   let timer: NodeJS.Timeout | undefined;
-  const update = (): void => {
+  const searches = new Map<string, SearchProgress>();
+  const describeSimulation = (): string => {
     const passed = reached();
     const speed = Math.round(passed / Math.max(1, performance.now() - start));
     const trials = count > 1 ? `, ${completed} of ${count} trials` : '';
-    const line = `simulated ${formatDuration(passed)} of ${formatDuration(total)} including warm-up${trials}, ${speed}× real time`;
+    return `simulated ${formatDuration(passed)} of ${formatDuration(total)} including warm-up${trials}, ${speed}× real time`;
+  };
+  const update = (): void => {
+    const line = isTimed ? describeSearches([...searches.values()]) : describeSimulation();
     if (interactive) stderr.write(`\r\x1b[K${line}`);
     else log(line);
   };
@@ -315,9 +323,22 @@ function createSimulationProgress(
       start ||= performance.now();
       timer ??= setInterval(update, interactive ? UPDATE_INTERVAL_MS.terminal : UPDATE_INTERVAL_MS.lines);
     },
+    searching: (state) => searches.set(state.scenario, state),
+    found: ({ scenario, trial, row, rule, why }) => {
+      if (interactive) stderr.write('\r\x1b[K');
+      log(escapeToSingleLine(`✗ ${scenario} (trial ${trial}), ${row}: ${rule}: ${why.split('\n', 1)[0]}`));
+    },
     judging: () => logBelow('scoring'),
     close: async () => stop(),
   };
+}
+
+function describeSearches(searches: readonly SearchProgress[]): string {
+  if (searches.length === 0) return 'searching';
+  const elapsed = Math.max(...searches.map((search) => search.elapsed));
+  const trials = pluralize(sum(searches.map((search) => search.trials)), 'trial');
+  const failed = sum(searches.map(({ failedTrials }) => failedTrials));
+  return `searched for ${formatDuration(elapsed)} of ${formatDuration(searches[0]!.time)}: ${trials}, ${failed} failed`;
 }
 
 /** Plans only the first trial unless the lengths differ, because a simulation can have a million trials. */

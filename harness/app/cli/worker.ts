@@ -13,7 +13,7 @@ Start a worker on each machine that can reach the Redis or Valkey server:
 Then start the run on the machine where you want the results:
   flatline run crash --simulate 1000h --workers redis://queue:6379
 
-Workers must run the same version of flatline as the run. If the server needs a password, set FLATLINE_REDIS_PASSWORD.`;
+Workers must run the same version of flatline as the run. To simulate your own programs, start them with --trust in a copy of your project. If the server needs a password, set FLATLINE_REDIS_PASSWORD.`;
 
 /**
  * Creates the `worker` command.
@@ -29,7 +29,7 @@ export function workerCommand(terminal: Terminal, extraJobModules: WorkerJobModu
     )
     .option(
       '--trust',
-      'accept jobs that contain custom detectors or protocols. Anyone who can reach the Redis or Valkey server can then run code on this worker',
+      'accept jobs that run custom detectors, protocols or programs. Anyone who can reach the Redis or Valkey server can then run code on this worker',
     )
     .addHelpText('after', HELP)
     .action(async (text, { jobs: threads = availableParallelism(), trust }) => {

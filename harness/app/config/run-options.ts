@@ -190,6 +190,13 @@ export const runOptionDefinitions = {
     flag: ['--trials <number>', 'number of trials per scenario (default: set by the scenario)'],
     ...forCodeAndProject(integerAtLeast(1), 'Number of trials per scenario (default: set by each scenario).'),
   },
+  searchFor: {
+    flag: [
+      '--search-for <time>',
+      'with --simulate: run trials of a chaos search for this much real time, such as 10m, instead of a number of trials',
+    ],
+    code: durationOrMsSchema,
+  },
   seed: {
     flag: ['--seed <number>', 'random seed (default: set by the scenario)'],
     ...forCodeAndProject(integerAtLeast(0), 'Random seed (default: set by each scenario).'),

@@ -2,13 +2,14 @@
 import { workerData } from 'node:worker_threads';
 import { asFlatlineError, FlatlineError } from '../util/errors.ts';
 import { decodeWorkerPayload, encodeWorkerPayload } from './packet.ts';
-import { UnpackedUserFiles } from './user-files.ts';
-import type {
-  JobHandlerFactory,
-  WorkerInputMessage,
-  WorkerJobKind,
-  WorkerJobModules,
-  WorkerJobOutcome,
+import { UnpackedUserFiles, untrustedFileError } from './user-files.ts';
+import {
+  type JobHandlerFactory,
+  runsLocalUserCode,
+  type WorkerInputMessage,
+  type WorkerJobKind,
+  type WorkerJobModules,
+  type WorkerJobOutcome,
 } from './work.ts';
 
 export interface WorkerThreadTask {
@@ -67,6 +68,7 @@ function prepareWork(
     throw new FlatlineError('unsupported', `this worker cannot process "${kind}" jobs`, {
       fix: 'start the workers from a clone of the flatline repository: npm run worker -- redis://…',
     });
+  if (runsLocalUserCode(kind) && folder === undefined) throw untrustedFileError('programs');
   const files = sent && folder !== undefined ? new UnpackedUserFiles(sent, folder) : undefined;
   const work = import(module).then(
     ({ begin: start }: { begin: JobHandlerFactory<unknown, unknown, unknown> }) =>

@@ -126,7 +126,7 @@ export function rejectUnsentFiles(
     if (entry?.file !== undefined && !files?.has(entry.file)) throw untrustedFileError(entry.file);
 }
 
-function untrustedFileError(file: string): FlatlineError {
+export function untrustedFileError(file: string): FlatlineError {
   return new FlatlineError('unsupported', `this worker is not allowed to run ${file}`, {
     fix: 'start the worker with --trust, but only if you trust everyone who can reach the queue',
   });

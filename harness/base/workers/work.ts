@@ -3,7 +3,12 @@ import type { ErrorDetails } from '../util/errors.ts';
 import type { UnpackedUserFiles, UserSourceFiles } from './user-files.ts';
 
 /** The kinds of job that workers can run. */
-export type WorkerJobKind = 'simulate' | 'replay' | 'advise';
+export type WorkerJobKind = 'simulate' | 'replay' | 'advise' | 'program';
+
+/** Whether jobs of a kind run the user's code that the worker has itself, which needs `--trust`. */
+export function runsLocalUserCode(kind: WorkerJobKind): boolean {
+  return kind === 'program';
+}
 
 /** The URL of the module for each kind of job. A run cannot make a worker load any other module. */
 export type WorkerJobModules = Readonly<Partial<Record<WorkerJobKind, string>>>;
@@ -101,8 +106,7 @@ export interface RemoteWorkers {
   /** The total number of threads of all workers. */
   readonly threads: number;
   /**
-   * Whether at least one worker was started with `--trust`, and therefore runs users' own detectors and
-   * protocols.
+   * Whether at least one worker was started with `--trust`, and therefore runs users' own code.
    */
   readonly trust: boolean;
   /**

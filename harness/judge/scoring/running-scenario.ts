@@ -131,7 +131,8 @@ export class RunningScenario {
   }
 
   async #scoreNow(): Promise<ScoredScenario | undefined> {
-    if (!this.#isSimulated) return undefined;
+    // A timed search is scored once it knows its number of trials.
+    if (!this.#isSimulated || this.#planned.timed) return undefined;
     this.#scoreAll();
     const scorer = this.#scorer!;
     this.#scorer = undefined;

@@ -23,6 +23,12 @@ export type FailingVariantSearch = (
   simulator: TrialSimulator,
 ) => Promise<TrialPlan | undefined>;
 
+/** Ends a scenario by the clock, before all of its planned trials have run. */
+export interface TrialTimeLimit {
+  /** Returns how many more trials to run before the next call, or 0 if the time is up. */
+  admit(completed: number, wanted: number): number;
+}
+
 export interface RunTrialsRequest {
   readonly scenarios: readonly (PlannedTrials & {
     readonly id: string;
@@ -37,6 +43,8 @@ export interface RunTrialsRequest {
     readonly again: string;
     /** The early-stopping check, which decides whether the trials so far are enough. */
     readonly look?: EarlyStopCheck | undefined;
+    /** Only simulated runs use it. */
+    readonly timeLimit?: TrialTimeLimit | undefined;
     /**
      * Extra work that the simulating thread can do on each finished trial, such as scoring. Only simulated
      * runs use it.
@@ -98,16 +106,17 @@ export async function runTrialsInRounds<P>(
   shouldStopEarly: EarlyStopCheck | undefined,
   isHalted: () => boolean,
   runRound: (round: readonly P[]) => Promise<unknown>,
+  timeLimit?: TrialTimeLimit,
 ): Promise<void> {
-  if (!shouldStopEarly) {
-    await runRound(trials);
-    return;
-  }
   let completed = 0;
   for (let round = 1; completed < trials.length; round++) {
-    const until = 2 ** (round - 1);
-    await runRound(trials.slice(completed, until));
-    completed = until;
-    if (completed >= trials.length || isHalted() || (await shouldStopEarly(completed, round))) return;
+    const until = Math.min(trials.length, shouldStopEarly ? 2 ** (round - 1) : Number.POSITIVE_INFINITY);
+    do {
+      const count = timeLimit?.admit(completed, until - completed) ?? until - completed;
+      if (count === 0) return;
+      await runRound(trials.slice(completed, completed + count));
+      completed += count;
+    } while (completed < until && !isHalted());
+    if (completed === trials.length || isHalted() || (await shouldStopEarly?.(completed, round))) return;
   }
 }

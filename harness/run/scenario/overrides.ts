@@ -23,6 +23,8 @@ export interface ScenarioOverrides extends UnreadInputOptions {
   readonly trials?: number | undefined;
   /** The time to score. The scenario gets as many trials as that takes. */
   readonly observe?: Ms | undefined;
+  /** The real time for which a search that draws its faults starts trials. */
+  readonly searchFor?: Ms | undefined;
   /** The maximum number of trials that run at the same time. */
   readonly jobs?: number | undefined;
   readonly detectors?: ParsedDetectors | undefined;

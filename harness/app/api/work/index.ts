@@ -11,4 +11,5 @@ const moduleUrl = (name: string): string =>
 export const jobModulesByKind: WorkerJobModules = {
   simulate: moduleUrl('simulate'),
   replay: moduleUrl('replay'),
+  program: moduleUrl('program'),
 };

@@ -31,5 +31,11 @@ export type MessageFromChild =
   | { readonly kind: 'ready' }
   /** The child is not stuck, and has simulated the trial up to `reached`. */
   | { readonly kind: 'progress'; readonly reached: Ms }
-  /** A child is spent if its memory has grown, or if a program has left something behind. */
-  | { readonly kind: 'ended'; readonly outcome: VirtualTrialOutcome; readonly isSpent: boolean };
+  | {
+      readonly kind: 'ended';
+      readonly outcome: VirtualTrialOutcome;
+      /** A child is spent if its memory has grown, or if a program has left something behind. */
+      readonly isSpent: boolean;
+      /** The files that programs loaded in this trial, and in no earlier one of this child. */
+      readonly loadedFiles: readonly string[];
+    };

@@ -18,8 +18,9 @@ const MAX_START_TIME_MS: Ms = 120_000;
 /** Silence is counted in checks, so that the time in which flatline itself was suspended does not count. */
 const CHECK_PERIOD_MS: Ms = 250;
 const MAX_ERROR_OUTPUT_CHARACTERS = 2000;
-/** The options of this process that decide how modules are found and loaded. */
-const INHERITED_OPTION = /^--(conditions=|(no-)?experimental-(strip|transform)-types|preserve-symlinks)/;
+/** The options of this process that decide how modules are found and loaded, and those of the profiler. */
+const INHERITED_OPTION =
+  /^--(conditions=|(no-)?experimental-(strip|transform)-types|preserve-symlinks|cpu-prof($|-dir=|-interval=))/;
 
 /** The child sent nothing for too long, and was killed. */
 export class ChildStuckError extends Error {}
@@ -32,6 +33,8 @@ export class SimulationChild {
   readonly ended: Promise<void>;
   /** Whether the child must not run another trial. */
   isSpent = false;
+  /** The files that programs have loaded. The caller may empty the list. */
+  readonly loadedFiles: string[] = [];
   readonly #child: ChildProcess;
   readonly #channel: Duplex;
   #onMessage: (message: MessageFromChild) => void = () => undefined;
@@ -89,7 +92,14 @@ export class SimulationChild {
     const answer = await this.#waitForAnswer(maxSilence, onProgress);
     if (answer.kind !== 'ended') throw new Error(`unexpected message from the simulation: ${answer.kind}`);
     this.isSpent ||= answer.isSpent;
+    this.loadedFiles.push(...answer.loadedFiles);
     return answer.outcome;
+  }
+
+  /** Ends a child that is between two trials. It exits by itself, and so can write a CPU profile. */
+  end(): Promise<void> {
+    this.#channel.end();
+    return this.ended;
   }
 
   kill(): Promise<void> {

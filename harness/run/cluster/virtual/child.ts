@@ -3,6 +3,7 @@
  * patches Node.js before anything else loads the modules that the patches affect.
  */
 import { readSync, writeSync } from 'node:fs';
+import { flushCompileCache } from 'node:module';
 import type { Ms } from '../../../base/model.ts';
 import { asFlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import {
@@ -16,11 +17,9 @@ const STDERR = 2;
 const NEWLINE = 0x0a;
 const READ_BYTES = 4096;
 const PROGRESS_PERIOD_MS: Ms = 100;
-/** Deep enough to reach the user's frame below those of a library. */
-const MAX_STACK_FRAMES = 50;
 
 // The patches replace these functions with those of the current program.
-const readRealNanoseconds = process.hrtime.bigint;
+const readRealClock = performance.now.bind(performance);
 const exit = process.exit.bind(process);
 
 let lastProgressAt: Ms = 0;
@@ -48,7 +47,7 @@ function readOrder(): TrialOrder | undefined {
 }
 
 function reportProgress(reached: Ms): void {
-  const now = Number(readRealNanoseconds()) / 1e6;
+  const now = readRealClock();
   if (now - lastProgressAt < PROGRESS_PERIOD_MS) return;
   lastProgressAt = now;
   tell({ kind: 'progress', reached });
@@ -57,20 +56,22 @@ function reportProgress(reached: Ms): void {
 async function serve(): Promise<void> {
   await import('./runtime/install.ts');
   const { shouldReplaceChild } = await import('./runtime/health.ts');
+  const { takeLoadedFiles } = await import('./runtime/loaded-files.ts');
   const { runSelfTest } = await import('./runtime/self-test.ts');
   const { runVirtualTrial } = await import('./trial.ts');
   await runSelfTest();
+  // Node.js would save the compiled code only at an exit, and this process may be killed.
+  flushCompileCache();
   tell({ kind: 'ready' });
   for (let order = readOrder(); order; order = readOrder()) {
     const { folder } = order;
-    Error.stackTraceLimit = MAX_STACK_FRAMES;
     const outcome = await runVirtualTrial(order, reportProgress).catch(
       (error: unknown): VirtualTrialOutcome => ({
         how: 'failed',
         error: asFlatlineError(error, folder).details,
       }),
     );
-    tell({ kind: 'ended', outcome, isSpent: shouldReplaceChild() });
+    tell({ kind: 'ended', outcome, isSpent: shouldReplaceChild(), loadedFiles: takeLoadedFiles() });
   }
 }
 

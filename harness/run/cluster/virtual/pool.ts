@@ -1,42 +1,35 @@
-/** The child processes that run programs in virtual time, one trial at a time each. */
+/** Runs trials of programs in virtual time side by side, on this machine or on workers. */
 import { mkdtempSync, rmSync } from 'node:fs';
-import { availableParallelism, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Ms, TrialPlan } from '../../../base/model.ts';
-import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
+import { FlatlineError } from '../../../base/util/errors.ts';
 import { ensureFolder } from '../../../base/util/files.ts';
-import { formatDuration } from '../../../base/util/format-time.ts';
+import type { RemoteWorkers } from '../../../base/workers/work.ts';
 import { readEventLog } from '../../../trace/event-log/file.ts';
 import { hasTrialEnded, readLiveTrial, writeTrialPlan } from '../../../trace/live-trial.ts';
 import type { LoggedTrial, RecordedTrial } from '../../../trace/trace.ts';
 import { type OrphanProcessReaper, startOrphanReaper } from '../live/reaper.ts';
 import { Semaphore } from '../semaphore.ts';
 import type { TrialOrder, VirtualTrialOutcome } from './channel.ts';
-import { ChildOutOfMemoryError, ChildStuckError, SimulationChild } from './child-handle.ts';
-
-/** Long enough to load a large library on a busy machine. A judgement call. */
-const MAX_TURN_TIME_MS: Ms = 60_000;
-const RUN_LIVE_FIX = 'run it live, without --simulate';
+import { LocalExecutor, type LocalExecutorOptions, type TrialExecutor } from './local-executor.ts';
 
 type PoolOutcome = VirtualTrialOutcome | { readonly how: 'interrupted' };
 
-interface VirtualPoolOptions {
-  /** The most children that run at once (default: the number of cores). */
-  readonly jobs?: number | undefined;
-  /** Aborting it kills the children. */
+interface VirtualPoolOptions extends LocalExecutorOptions {
+  /** Aborting it ends the running trials. */
   readonly stop?: AbortSignal | undefined;
-  /** The real time for which a program may compute without a break. */
-  readonly maxTurnTime?: Ms;
+  /** Run the trials instead of this machine. */
+  readonly workers?: RemoteWorkers | undefined;
 }
 
 export class VirtualTrialPool {
-  readonly #options: VirtualPoolOptions;
+  readonly #stop: AbortSignal | undefined;
   readonly #reaper: OrphanProcessReaper;
+  readonly #executor: TrialExecutor;
   readonly #slots: Semaphore;
-  readonly #children = new Set<SimulationChild>();
-  readonly #idle: SimulationChild[] = [];
   readonly #halt = (): void => void this.halt();
-  #isHalted: boolean;
+  #isHalted = false;
   #scratchFolder: string | undefined;
   #scratchTrials = 0;
 
@@ -45,9 +38,14 @@ export class VirtualTrialPool {
    * @throws if the self-test fails
    */
   static async open(options: VirtualPoolOptions = {}): Promise<VirtualTrialPool> {
-    const pool = new VirtualTrialPool(options, await startOrphanReaper());
+    const { workers, stop } = options;
+    const remote = workers && (await import('./remote/executor.ts'));
+    const reaper = await startOrphanReaper();
+    const local = new LocalExecutor(options, reaper);
+    const executor = workers && remote ? new remote.RemoteExecutor(workers, local) : local;
+    const pool = new VirtualTrialPool(executor, reaper, stop);
     try {
-      pool.#idle.push(await pool.#startChild());
+      await executor.start();
       return pool;
     } catch (error) {
       await pool.close();
@@ -55,17 +53,18 @@ export class VirtualTrialPool {
     }
   }
 
-  private constructor(options: VirtualPoolOptions, reaper: OrphanProcessReaper) {
-    this.#options = options;
+  private constructor(executor: TrialExecutor, reaper: OrphanProcessReaper, stop: AbortSignal | undefined) {
+    this.#executor = executor;
     this.#reaper = reaper;
-    this.#slots = new Semaphore(options.jobs ?? availableParallelism());
-    this.#isHalted = options.stop?.aborted ?? false;
-    options.stop?.addEventListener('abort', this.#halt);
+    this.#stop = stop;
+    this.#slots = new Semaphore(() => executor.size);
+    stop?.addEventListener('abort', this.#halt);
+    if (stop?.aborted) this.#halt();
   }
 
-  /** The most trials that run at once. */
+  /** The most trials that run at once. It changes when workers join or leave. */
   get size(): number {
-    return this.#slots.size;
+    return this.#executor.size;
   }
 
   /**
@@ -115,15 +114,16 @@ export class VirtualTrialPool {
     }
   }
 
-  /** Kills the children. Running and waiting trials end as interrupted. */
+  /** Running and waiting trials end as interrupted. */
   async halt(): Promise<void> {
     this.#isHalted = true;
-    await Promise.all([...this.#children].map((child) => child.kill()));
+    await this.#executor.halt();
   }
 
   async close(): Promise<void> {
-    this.#options.stop?.removeEventListener('abort', this.#halt);
-    await this.halt();
+    this.#stop?.removeEventListener('abort', this.#halt);
+    await this.#executor.close();
+    this.#isHalted = true;
     if (this.#scratchFolder) rmSync(this.#scratchFolder, { recursive: true, force: true });
     await this.#reaper.close();
   }
@@ -131,7 +131,7 @@ export class VirtualTrialPool {
   #runWhenFree(plan: TrialPlan, order: TrialOrder, onProgress: (reached: Ms) => void): Promise<PoolOutcome> {
     return this.#slots.use(1, async () => {
       try {
-        if (!this.#isHalted) return await this.#runInChild(plan, order, onProgress);
+        if (!this.#isHalted) return await this.#run(plan, order, onProgress);
       } catch (error) {
         if (!this.#isHalted) throw error;
       }
@@ -139,41 +139,11 @@ export class VirtualTrialPool {
     });
   }
 
-  async #runInChild(
-    plan: TrialPlan,
-    order: TrialOrder,
-    onProgress: (reached: Ms) => void,
-  ): Promise<VirtualTrialOutcome> {
-    const { maxTurnTime = MAX_TURN_TIME_MS } = this.#options;
-    const { folder } = order;
-    rmSync(folder, { recursive: true, force: true });
-    ensureFolder(folder);
-    writeTrialPlan(folder, plan);
-    const child = this.#idle.pop() ?? (await this.#startChild());
-    const outcome = await child.run(order, maxTurnTime, onProgress).catch((error: unknown) => {
-      if (this.#isHalted) throw error;
-      return { how: 'failed', error: explainLostChild(error, plan, maxTurnTime).details } as const;
-    });
-    // A trial that failed may have stopped in the middle of a program's turn.
-    if (outcome.how === 'failed' || child.isSpent) await child.kill();
-    else this.#idle.push(child);
-    return outcome;
-  }
-
-  async #startChild(): Promise<SimulationChild> {
-    const child = new SimulationChild(this.#reaper);
-    this.#children.add(child);
-    void child.ended.then(() => this.#children.delete(child));
-    if (this.#isHalted) void child.kill();
-    await child.waitUntilReady().catch((error: unknown) => {
-      if (this.#isHalted) throw new FlatlineError('interrupted', 'the simulation was stopped');
-      throw new FlatlineError(
-        'host-unsuitable',
-        `Node.js ${process.versions.node} cannot simulate programs: ${getErrorMessage(error)}`,
-        { fix: `${RUN_LIVE_FIX}, or use another version of Node.js` },
-      );
-    });
-    return child;
+  #run(plan: TrialPlan, order: TrialOrder, onProgress: (reached: Ms) => void): Promise<VirtualTrialOutcome> {
+    rmSync(order.folder, { recursive: true, force: true });
+    ensureFolder(order.folder);
+    writeTrialPlan(order.folder, plan);
+    return this.#executor.run(order, onProgress);
   }
 
   #createScratchPath(): string {
@@ -183,24 +153,4 @@ export class VirtualTrialPool {
     }
     return join(this.#scratchFolder, String(this.#scratchTrials++));
   }
-}
-
-function explainLostChild(error: unknown, { pattern }: TrialPlan, maxTurnTime: Ms): FlatlineError {
-  const where = pattern?.file;
-  if (error instanceof ChildStuckError) {
-    const problem = `it blocked the event loop for more than ${formatDuration(maxTurnTime)} of real time`;
-    return new FlatlineError('unsupported', `the program cannot run in virtual time: ${problem}`, {
-      where,
-      fix: `remove the endless loop, or ${RUN_LIVE_FIX}`,
-    });
-  }
-  if (error instanceof ChildOutOfMemoryError)
-    return new FlatlineError('out-of-memory', 'the simulated programs ran out of memory', {
-      where,
-      fix: 'simulate fewer nodes or a shorter time',
-    });
-  return new FlatlineError('internal', `the simulation crashed: ${getErrorMessage(error)}`, {
-    where,
-    fix: RUN_LIVE_FIX,
-  });
 }

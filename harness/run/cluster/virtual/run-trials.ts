@@ -3,6 +3,7 @@ import { rmSync } from 'node:fs';
 import { type Ms, selectClusterForPattern, type TrialPlan } from '../../../base/model.ts';
 import { asDiskFullError, asFlatlineError, FlatlineError } from '../../../base/util/errors.ts';
 import { hasTrialEnded, readLiveTrial } from '../../../trace/live-trial.ts';
+import type { RecordedTrial } from '../../../trace/trace.ts';
 import { Semaphore } from '../semaphore.ts';
 import { simulateTrial } from '../simulated/simulate.ts';
 import {
@@ -22,7 +23,11 @@ export async function runVirtualTrials(
   runFolder: string,
 ): Promise<DrivenTrialsOutcome> {
   const driver = new TrialDriver(request, runFolder);
-  const pool = await VirtualTrialPool.open({ jobs: request.jobs, stop: driver.stop });
+  const pool = await VirtualTrialPool.open({
+    jobs: request.jobs,
+    workers: request.workers,
+    stop: driver.stop,
+  });
   try {
     request.begin(VIRTUAL_ENGINE_INFO);
     await runAll(request, runFolder, driver, pool);
@@ -58,9 +63,14 @@ async function runAll(
     };
     let outcome = await pool.record(plan, folder, advanceTo);
     advanceTo(plan.end);
+    let trial: RecordedTrial | undefined;
     if (outcome.how === 'complete' && planned.findFailingVariant) {
-      const variant = await planned.findFailingVariant(readLiveTrial(folder), pool);
-      if (variant && !isHalted()) outcome = await pool.record(variant, folder);
+      trial = readLiveTrial(folder);
+      const variant = await planned.findFailingVariant(trial, pool);
+      if (variant && !isHalted()) {
+        trial = undefined;
+        outcome = await pool.record(variant, folder);
+      }
     }
     await driver.run(planned, plan, async () => {
       if (outcome.how === 'failed') throw FlatlineError.from(outcome.error);
@@ -71,11 +81,11 @@ async function runAll(
 
     // The journals of a child that was killed do not say how far the trial got.
     if (!hasTrialEnded(folder)) return rmSync(folder, { recursive: true, force: true });
-    planned.record(driver.collect(planned, plan)!);
+    planned.record(driver.collect(planned, plan, trial)!);
   };
 
   // A plan is built only when a child is free, because all plans of a long run would take too much memory.
-  const slots = new Semaphore(pool.size);
+  const slots = new Semaphore(() => pool.size);
   const runWhenFree = (planned: RequestedScenario, trialIndex: number): Promise<void> =>
     slots
       .use(1, async () => (isHalted() ? undefined : runOne(planned, planned.planOf(trialIndex))))
@@ -83,8 +93,12 @@ async function runAll(
 
   await Promise.all(
     scenarios.map((planned) =>
-      runTrialsInRounds(planned.trials, planned.look, isHalted, (round) =>
-        Promise.all(round.map((trialIndex) => runWhenFree(planned, trialIndex))),
+      runTrialsInRounds(
+        planned.trials,
+        planned.look,
+        isHalted,
+        (round) => Promise.all(round.map((trialIndex) => runWhenFree(planned, trialIndex))),
+        planned.timeLimit,
       ),
     ),
   );

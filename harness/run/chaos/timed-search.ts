@@ -1,0 +1,110 @@
+/**
+ * Runs a search for a time. It reports failures as they occur, and afterwards becomes the search that
+ * `--trials` would have run, with the same trace.
+ */
+import type { Ms, PlannedScenario, TimedSearchPlan } from '../../base/model.ts';
+import type { Progress } from '../../base/progress.ts';
+import { getTrialNumber } from '../../base/trial-number.ts';
+import { formatDuration } from '../../base/util/format-time.ts';
+import { pluralize } from '../../base/util/text.ts';
+import { replaceTracePlan } from '../../trace/replace-plan.ts';
+import type { RecordedTrial } from '../../trace/trace.ts';
+import { isKnownFailure } from '../known-failures.ts';
+import type { RunRequest } from '../request.ts';
+import { SearchTimeLimit } from './time-limit.ts';
+import {
+  createViolationFinder,
+  getViolationKind,
+  type KnownRuleTest,
+  type ViolationFinder,
+} from './violations.ts';
+
+/** Returns the searches of a run that have a time, by scenario ID. */
+export async function createTimedSearches(
+  { scenarios, knownFailures = [], progress }: RunRequest,
+  now: () => Ms,
+): Promise<Map<string, TimedSearch>> {
+  const searches = new Map<string, TimedSearch>();
+  for (const planned of scenarios.filter(({ timed }) => timed)) {
+    const isKnown: KnownRuleTest = (rule, end) => isKnownFailure(knownFailures, planned.id, rule, end);
+    searches.set(
+      planned.id,
+      new TimedSearch(planned, await createViolationFinder(planned, isKnown), progress, now),
+    );
+  }
+  return searches;
+}
+
+/** Returns the scenarios as they ran, and a line for each search that says how to repeat it. */
+export async function settleTimedSearches(
+  planned: readonly PlannedScenario[],
+  searches: ReadonlyMap<string, TimedSearch>,
+  folder: string,
+): Promise<{ scenarios: PlannedScenario[]; summaries: string[] }> {
+  const scenarios: PlannedScenario[] = [];
+  const summaries: string[] = [];
+  for (const scenario of planned) {
+    const search = searches.get(scenario.id);
+    const settled = (await search?.settle(folder)) ?? scenario;
+    scenarios.push(settled);
+    if (search) summaries.push(search.describeEnd(settled));
+  }
+  return { scenarios, summaries };
+}
+
+export class TimedSearch {
+  readonly limit: SearchTimeLimit;
+  readonly #planned: PlannedScenario;
+  readonly #timed: TimedSearchPlan;
+  readonly #findViolations: ViolationFinder;
+  readonly #progress: Progress;
+  readonly #reportedKinds = new Set<string>();
+  #trials = 0;
+  #failedTrials = 0;
+
+  constructor(planned: PlannedScenario, findViolations: ViolationFinder, progress: Progress, now: () => Ms) {
+    this.#planned = planned;
+    this.#timed = planned.timed!;
+    this.#findViolations = findViolations;
+    this.#progress = progress;
+    this.limit = new SearchTimeLimit(this.#timed, now);
+  }
+
+  /** Counts a finished trial, and reports the first violation of each rule by each configuration. */
+  add(trial: RecordedTrial): void {
+    const { title } = this.#planned;
+    const violations = this.#findViolations(trial);
+    this.#trials++;
+    if (violations.length > 0) this.#failedTrials++;
+    for (const violation of violations) {
+      const { candidate, rule, why } = violation;
+      const kind = JSON.stringify([candidate.label, getViolationKind(violation)]);
+      if (this.#reportedKinds.has(kind)) continue;
+      this.#reportedKinds.add(kind);
+      const found = { scenario: title, trial: getTrialNumber(trial.plan), row: candidate.label, rule, why };
+      this.#progress.found?.(found);
+    }
+    this.#progress.searching?.({
+      scenario: title,
+      elapsed: this.limit.elapsed,
+      time: this.#timed.time,
+      trials: this.#trials,
+      failedTrials: this.#failedTrials,
+    });
+  }
+
+  /** Replaces the complete trace with one that plans only the trials that ran, and returns that plan. */
+  async settle(folder: string): Promise<PlannedScenario> {
+    const repetitions = Math.max(1, Math.ceil(this.limit.admitted / this.#timed.trialsPerRepetition));
+    const settled = await this.#timed.withRepetitions(repetitions);
+    replaceTracePlan(folder, settled);
+    return settled;
+  }
+
+  describeEnd({ again, trials, title }: PlannedScenario): string {
+    const isCapped = trials.length === this.#planned.trials.length;
+    const count = `${pluralize(this.#trials, 'trial')}${isCapped ? ', the most that one search can have' : ''}`;
+    const searched = `searched for ${formatDuration(this.limit.elapsed)}: ${count}, ${this.#failedTrials} failed`;
+    return `${title}: ${searched}. Repeat it exactly:\n  ${again}`;
+  }
+}

@@ -1,0 +1,123 @@
+/** The child processes of this machine that run programs in virtual time, one trial at a time each. */
+import { availableParallelism } from 'node:os';
+import type { Ms } from '../../../base/model.ts';
+import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
+import { formatDuration } from '../../../base/util/format-time.ts';
+import { readTrialPlan } from '../../../trace/live-trial.ts';
+import type { OrphanProcessReaper } from '../live/reaper.ts';
+import type { TrialOrder, VirtualTrialOutcome } from './channel.ts';
+import { ChildOutOfMemoryError, ChildStuckError, SimulationChild } from './child-handle.ts';
+
+/** Long enough to load a large library on a busy machine. A judgement call. */
+const MAX_TURN_TIME_MS: Ms = 60_000;
+const RUN_LIVE_FIX = 'run it live, without --simulate';
+
+/** Runs the trial whose plan is in a directory, and records it there. */
+export interface TrialExecutor {
+  /** The most trials that the caller should run at once. */
+  readonly size: number;
+  /** Throws if trials cannot run. */
+  start(): Promise<void>;
+  run(order: TrialOrder, onProgress: (reached: Ms) => void): Promise<VirtualTrialOutcome>;
+  /** Makes the running trials reject. */
+  halt(): Promise<void>;
+  close(): Promise<void>;
+}
+
+export interface LocalExecutorOptions {
+  /** The most children that run at once (default: the number of cores). */
+  readonly jobs?: number | undefined;
+  /** The real time for which a program may compute without a break. */
+  readonly maxTurnTime?: Ms;
+}
+
+export class LocalExecutor implements TrialExecutor {
+  readonly size: number;
+  /** The files that programs have loaded. */
+  readonly loadedFiles = new Set<string>();
+  readonly #maxTurnTime: Ms;
+  readonly #reaper: OrphanProcessReaper;
+  readonly #children = new Set<SimulationChild>();
+  readonly #idle: SimulationChild[] = [];
+  #isHalted = false;
+
+  constructor(options: LocalExecutorOptions, reaper: OrphanProcessReaper) {
+    this.size = options.jobs ?? availableParallelism();
+    this.#maxTurnTime = options.maxTurnTime ?? MAX_TURN_TIME_MS;
+    this.#reaper = reaper;
+  }
+
+  async start(): Promise<void> {
+    this.#idle.push(await this.#startChild());
+  }
+
+  async run(order: TrialOrder, onProgress: (reached: Ms) => void): Promise<VirtualTrialOutcome> {
+    const child = this.#idle.pop() ?? (await this.#startChild());
+    const outcome = await child.run(order, this.#maxTurnTime, onProgress).catch((error: unknown) => {
+      if (this.#isHalted) throw error;
+      return {
+        how: 'failed',
+        error: explainLostChild(error, order.folder, this.#maxTurnTime).details,
+      } as const;
+    });
+    for (const file of child.loadedFiles.splice(0)) this.loadedFiles.add(file);
+    // A trial that failed may have stopped in the middle of a program's turn.
+    if (outcome.how === 'failed' || child.isSpent) await child.kill();
+    else this.#idle.push(child);
+    return outcome;
+  }
+
+  /** Runs a trial in a child that has loaded nothing yet, and returns the files that its programs load. */
+  async listLoadedFiles(order: TrialOrder): Promise<string[]> {
+    if (this.loadedFiles.size > 0) await Promise.all(this.#idle.splice(0).map((child) => child.end()));
+    this.loadedFiles.clear();
+    await this.run(order, () => undefined);
+    return [...this.loadedFiles];
+  }
+
+  async halt(): Promise<void> {
+    this.#isHalted = true;
+    await Promise.all([...this.#children].map((child) => child.kill()));
+  }
+
+  async close(): Promise<void> {
+    if (!this.#isHalted) await Promise.all(this.#idle.splice(0).map((child) => child.end()));
+    await this.halt();
+  }
+
+  async #startChild(): Promise<SimulationChild> {
+    const child = new SimulationChild(this.#reaper);
+    this.#children.add(child);
+    void child.ended.then(() => this.#children.delete(child));
+    if (this.#isHalted) void child.kill();
+    await child.waitUntilReady().catch((error: unknown) => {
+      if (this.#isHalted) throw new FlatlineError('interrupted', 'the simulation was stopped');
+      throw new FlatlineError(
+        'host-unsuitable',
+        `Node.js ${process.versions.node} cannot simulate programs: ${getErrorMessage(error)}`,
+        { fix: `${RUN_LIVE_FIX}, or use another version of Node.js` },
+      );
+    });
+    return child;
+  }
+}
+
+function explainLostChild(error: unknown, folder: string, maxTurnTime: Ms): FlatlineError {
+  const where = readTrialPlan(folder).pattern?.file;
+  if (error instanceof ChildStuckError) {
+    const problem = `it blocked the event loop for more than ${formatDuration(maxTurnTime)} of real time`;
+    return new FlatlineError('unsupported', `the program cannot run in virtual time: ${problem}`, {
+      where,
+      fix: `remove the endless loop, or ${RUN_LIVE_FIX}`,
+    });
+  }
+  if (error instanceof ChildOutOfMemoryError)
+    return new FlatlineError('out-of-memory', 'the simulated programs ran out of memory', {
+      where,
+      fix: 'simulate fewer nodes or a shorter time',
+    });
+  return new FlatlineError('internal', `the simulation crashed: ${getErrorMessage(error)}`, {
+    where,
+    fix: RUN_LIVE_FIX,
+  });
+}
