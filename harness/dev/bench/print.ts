@@ -9,6 +9,14 @@ export function printBenchmarkHeader(about = ''): void {
   printLine(`${cores} × ${cpu}, Node ${node}${about && `; ${about}`}\n`);
 }
 
+export function printRow(label: string, ...cells: string[]): void {
+  printLine([label.padEnd(32), ...cells].join('   '));
+}
+
+export function printGoal(goal: string, isMet: boolean): void {
+  printLine(`  goal ${isMet ? 'met' : 'MISSED'}: ${goal}`);
+}
+
 /** Formats the peak resident memory of this process, as in "at most 120 MB so far". */
 export const formatPeakMemory = (): string =>
   `at most ${Math.round(process.resourceUsage().maxRSS / 1024)} MB so far`;

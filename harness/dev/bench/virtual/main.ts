@@ -10,7 +10,7 @@ import { formatThreeDigits } from '../../../base/util/units.ts';
 import { installReleases, linkReleases } from '../../corpus/packages.ts';
 import { extractGuideExampleFiles } from '../../testing/guides.ts';
 import { writeTestFiles } from '../../testing/projects.ts';
-import { printBenchmarkHeader, printLine } from '../print.ts';
+import { printBenchmarkHeader, printGoal, printLine, printRow } from '../print.ts';
 import { measureProcessTree, type ProcessTreeUsage } from './process-tree.ts';
 
 const PACKAGES = { ws: '8.23.4' };
@@ -134,12 +134,4 @@ async function measureRun(args: readonly string[]): Promise<ProcessTreeUsage> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt++)
     usages.push(await measureProcessTree(['run', ...args, '--simulate', '--quiet'], folder));
   return usages.toSorted((a, b) => a.cpuSeconds - b.cpuSeconds)[0]!;
-}
-
-function printRow(label: string, ...cells: string[]): void {
-  printLine([label.padEnd(32), ...cells].join('   '));
-}
-
-function printGoal(goal: string, isMet: boolean): void {
-  printLine(`  goal ${isMet ? 'met' : 'MISSED'}: ${goal}`);
 }

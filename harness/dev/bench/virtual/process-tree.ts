@@ -1,14 +1,12 @@
-/**
- * Measures a command of flatline together with its child processes, which needs Linux. flatline kills the
- * children that simulate programs, so they cannot report their own usage.
- */
+/** Measures a command of flatline together with its child processes, which needs Linux. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { execaNode } from 'execa';
+import { execa } from 'execa';
 import type { Ms } from '../../../base/model.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 
 const BIN = fileURLToPath(new URL('../../../app/cli/bin.ts', import.meta.url));
+const SOURCE_COMMAND = [process.execPath, '--conditions=flatline-source', BIN];
 const SAMPLE_PERIOD_MS: Ms = 20;
 /** Linux counts CPU time in hundredths of a second (USER_HZ). */
 const TICKS_PER_SECOND = 100;
@@ -22,10 +20,17 @@ export interface ProcessTreeUsage {
   readonly peakMegabytes: number;
 }
 
-/** @throws if the command does not exit with code 0 */
-export async function measureProcessTree(args: readonly string[], cwd: string): Promise<ProcessTreeUsage> {
+/**
+ * @param launcher the command that stands for `flatline` (default: this source code)
+ * @throws if the command does not exit with code 0
+ */
+export async function measureProcessTree(
+  args: readonly string[],
+  cwd: string,
+  launcher: readonly string[] = SOURCE_COMMAND,
+): Promise<ProcessTreeUsage> {
   const cpuSecondsBefore = readCpuSecondsOfEndedChildren();
-  const command = execaNode(BIN, args, { cwd, nodeOptions: ['--conditions=flatline-source'] });
+  const command = execa(launcher[0]!, [...launcher.slice(1), ...args], { cwd });
   let peakKilobytes = 0;
   const sampling = setInterval(() => {
     peakKilobytes = Math.max(peakKilobytes, readResidentKilobytes(String(command.pid)));

@@ -1,0 +1,175 @@
+/**
+ * Measures the built package beside real sockets and beside earlier releases (`npm run bench`). Each figure is the
+ * median of three runs, and the packages take turns. Arguments select groups, such as `messages`.
+ */
+import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { median } from '../../../base/stats/arrays.ts';
+import { formatThreeDigits } from '../../../base/util/units.ts';
+import { installReleases, linkReleases } from '../../corpus/packages.ts';
+import { extractGuideExampleFiles } from '../../testing/guides.ts';
+import { writeTestFiles } from '../../testing/projects.ts';
+import { printBenchmarkHeader, printGoal, printLine, printRow } from '../print.ts';
+import { measureProcessTree } from '../virtual/process-tree.ts';
+import { measureTcpPingPong, measureWsPingPong } from './loopback.ts';
+import { buildCurrentPackage, buildEarlierPackage, type Launcher } from './packages.ts';
+
+/** A command, with its seconds on a two-core Intel Xeon at the commits that a repository may lack. */
+interface Workload {
+  readonly command: string;
+  readonly recorded: Readonly<Record<string, number>>;
+}
+
+type Measure = 'cpuSeconds' | 'elapsedSeconds';
+
+const ATTEMPTS = 3;
+const WS_PACKAGES = { ws: '8.23.4' };
+const TEMPLATE = new URL('../../../app/cli/templates/heartbeat.mjs', import.meta.url);
+const LAST_RELEASE = '22867707';
+/** The release that simulated detectors fastest. */
+const FASTEST_RELEASE = 'bb2cd8e0';
+
+const PROGRAM_FLAGS = '--simulate --jobs 1 --system ./heartbeat.mjs';
+const CHAOS: Workload = { command: `run chaos ${PROGRAM_FLAGS}`, recorded: { [LAST_RELEASE]: 0 } };
+const START_UP: Workload = { command: `run idle ${PROGRAM_FLAGS}`, recorded: { [LAST_RELEASE]: 0 } };
+const DETECTOR_RUNS: readonly Workload[] = [
+  { command: 'run crash -d phi --simulate 1m', recorded: { [FASTEST_RELEASE]: 0, [LAST_RELEASE]: 0 } },
+  { command: 'run lossy-link --simulate 10h', recorded: { [FASTEST_RELEASE]: 0, [LAST_RELEASE]: 0 } },
+  { command: 'run --suite standard --simulate 10m', recorded: { [FASTEST_RELEASE]: 0, [LAST_RELEASE]: 0 } },
+];
+
+/** With an interval of 1 s, each end sends a ping and a pong in each second. */
+const MESSAGES_PER_HOUR = 4 * 3600;
+const SHORT_TRIAL_HOURS = 2;
+const LONG_TRIAL_HOURS = 12;
+const PARALLEL_TRIALS = 400;
+
+const MAX_MESSAGE_COST_RATIO = 2;
+const MIN_CHAOS_SPEED_RATIO = 4;
+const MAX_START_UP_RATIO = 0.5;
+const MIN_TWO_CORE_SPEED_RATIO = 1.7;
+
+const GROUPS: Readonly<Record<string, () => Promise<void>>> = {
+  messages: measureMessages,
+  chaos: measureChaos,
+  cores: measureCores,
+  detectors: measureDetectors,
+};
+
+const { positionals } = parseArgs({ allowPositionals: true });
+const unknown = positionals.find((name) => !(name in GROUPS));
+if (unknown) throw new Error(`unknown group "${unknown}": choose from ${Object.keys(GROUPS).join(', ')}`);
+printBenchmarkHeader('built packages, with all processes of flatline run');
+const current = await buildCurrentPackage();
+const folder = mkdtempSync(join(tmpdir(), 'flatline-bench-'));
+try {
+  if (process.platform === 'linux') await measureAll();
+  else printLine('skipped: measuring child processes needs Linux');
+} finally {
+  rmSync(folder, { recursive: true });
+}
+
+async function measureAll(): Promise<void> {
+  linkReleases(await installReleases([WS_PACKAGES]), WS_PACKAGES, folder);
+  writeTestFiles(folder, extractGuideExampleFiles('docs/connections.md'));
+  writeTestFiles(folder, { 'package.json': { type: 'module' } });
+  copyFileSync(TEMPLATE, join(folder, 'heartbeat.mjs'));
+  for (const name of positionals.length > 0 ? positionals : Object.keys(GROUPS)) await GROUPS[name]!();
+}
+
+/** The difference between a long and a short trial leaves out the start-up. */
+async function measureMessages(): Promise<void> {
+  const subjects = [
+    { label: 'TCP', file: './heartbeat.mjs', measureReal: measureTcpPingPong },
+    { label: 'ws', file: './heartbeat.js', measureReal: () => measureWsPingPong(folder) },
+  ];
+  for (const { label, file, measureReal } of subjects) {
+    const runIdle = (hours: number): Promise<number> => {
+      writeTestFiles(folder, {
+        'long.yaml': JSON.stringify({ description: 'a bench', duration: `${hours}h` }),
+      });
+      const system = `${file}:interval=1s,timeout=1s`;
+      return run(current, `run ./long.yaml --simulate --jobs 1 --system ${system}`, 'cpuSeconds');
+    };
+    const [short, long, real] = await takeTurns([
+      () => runIdle(SHORT_TRIAL_HOURS),
+      () => runIdle(LONG_TRIAL_HOURS),
+      measureReal,
+    ]);
+    const simulated = (1e6 * (long! - short!)) / ((LONG_TRIAL_HOURS - SHORT_TRIAL_HOURS) * MESSAGES_PER_HOUR);
+    printRow(
+      `one message, ${label}`,
+      `${formatThreeDigits(simulated)} µs`,
+      `× ${formatThreeDigits(simulated / real!)} of real sockets (${formatThreeDigits(real!)} µs)`,
+    );
+    printGoal(`at most × ${MAX_MESSAGE_COST_RATIO}`, simulated <= MAX_MESSAGE_COST_RATIO * real!);
+  }
+}
+
+async function measureChaos(): Promise<void> {
+  const [chaosRatio] = await compare('100 chaos trials, CPU time', CHAOS, 'cpuSeconds');
+  printGoal(
+    `${MIN_CHAOS_SPEED_RATIO} times the trials per CPU second`,
+    1 / chaosRatio! >= MIN_CHAOS_SPEED_RATIO,
+  );
+  const [startUpRatio] = await compare('start-up, CPU time', START_UP, 'cpuSeconds');
+  printGoal(`at most × ${MAX_START_UP_RATIO}`, startUpRatio! <= MAX_START_UP_RATIO);
+}
+
+async function measureCores(): Promise<void> {
+  if (availableParallelism() < 2) return printLine('skipped: this machine has one core');
+  const search = `run chaos --simulate --system ./heartbeat.mjs --trials ${PARALLEL_TRIALS}`;
+  const [one, two] = await takeTurns(
+    ['0', '0,1'].map(
+      (cores) => () => run(['taskset', '--cpu-list', cores, ...current], search, 'elapsedSeconds'),
+    ),
+  );
+  printRow(
+    `${PARALLEL_TRIALS} chaos trials on two cores`,
+    `${formatThreeDigits(two!)} s`,
+    `${formatThreeDigits(one! / two!)} times as fast as on one (${formatThreeDigits(one!)} s)`,
+  );
+  printGoal(`at least ${MIN_TWO_CORE_SPEED_RATIO} times`, one! / two! >= MIN_TWO_CORE_SPEED_RATIO);
+}
+
+async function measureDetectors(): Promise<void> {
+  for (const workload of DETECTOR_RUNS) {
+    const ratios = await compare(workload.command, workload, 'elapsedSeconds');
+    printGoal('no slower than either release', Math.max(...ratios) <= 1);
+  }
+}
+
+/** Prints a row, and returns the time of this source code as a multiple of that of each release. */
+async function compare(label: string, { command, recorded }: Workload, measure: Measure): Promise<number[]> {
+  const releases: { commit: string; launcher: Launcher | undefined }[] = [];
+  for (const commit of Object.keys(recorded))
+    releases.push({ commit, launcher: await buildEarlierPackage(commit) });
+  const [own, ...earlier] = await takeTurns([
+    () => run(current, command, measure),
+    ...releases.map(
+      ({ commit, launcher }) =>
+        async () =>
+          launcher ? run(launcher, command, measure) : recorded[commit]!,
+    ),
+  ]);
+  const cells = releases.map(({ commit, launcher }, i) => {
+    const seconds = `${formatThreeDigits(earlier[i]!)} s${launcher ? '' : ', recorded on another machine'}`;
+    return `× ${formatThreeDigits(own! / earlier[i]!)} of ${commit} (${seconds})`;
+  });
+  printRow(label, `${formatThreeDigits(own!)} s`, ...cells);
+  return earlier.map((seconds) => own! / seconds);
+}
+
+/** Returns the median of each measurement. */
+async function takeTurns(measurements: readonly (() => Promise<number>)[]): Promise<number[]> {
+  const values = measurements.map((): number[] => []);
+  for (let attempt = 0; attempt < ATTEMPTS; attempt++)
+    for (const [i, measure] of measurements.entries()) values[i]!.push(await measure());
+  return values.map((attempts) => median(attempts)!);
+}
+
+async function run(launcher: Launcher, command: string, measure: Measure): Promise<number> {
+  return (await measureProcessTree(command.split(' '), folder, launcher))[measure];
+}
