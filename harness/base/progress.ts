@@ -57,6 +57,7 @@ export interface SearchProgress {
 interface FoundViolation {
   /** The scenario's title. */
   readonly scenario: string;
+  readonly seed: number;
   /** Counts from 1. */
   readonly trial: number;
   /** The label of the configuration. */

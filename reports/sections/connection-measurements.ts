@@ -61,10 +61,12 @@ export function buildDetectionTimeTable(result: Result): TableBlock[] {
 /** Shows the overhead in one scenario. One without faults is preferred, because faults change the traffic. */
 export function buildConnectionOverheadTable(result: Result): TableBlock[] {
   const valid = listValidScenarios(result);
-  const scenario = valid.find(({ links }) => links.every(({ faults }) => faults.length === 0)) ?? valid[0];
+  const healthy = valid.find(({ links }) => links.every(({ faults }) => faults.length === 0));
+  const scenario = healthy ?? valid[0];
   if (!scenario) return [];
   const configurations = groupScenarios([scenario]).flatMap((group) => group.configurations);
   const source = result.scenarios.length > 1 ? [`Measured in the scenario ${scenario.title}.`] : [];
+  if (!healthy) source.push('It includes the time under faults; run idle for the usual traffic.');
   return buildSystemOverheadTable(configurations).map((table) => ({
     ...table,
     notes: [[...source, ...(table.notes ?? [])].join(' ')],

@@ -324,9 +324,13 @@ function createSimulationProgress(
       timer ??= setInterval(update, interactive ? UPDATE_INTERVAL_MS.terminal : UPDATE_INTERVAL_MS.lines);
     },
     searching: (state) => searches.set(state.scenario, state),
-    found: ({ scenario, trial, row, rule, why }) => {
+    found: ({ scenario, seed, trial, row, rule, why }) => {
       if (interactive) stderr.write('\r\x1b[K');
-      log(escapeToSingleLine(`✗ ${scenario} (trial ${trial}), ${row}: ${rule}: ${why.split('\n', 1)[0]}`));
+      log(
+        escapeToSingleLine(
+          `✗ ${scenario} (seed ${seed}, trial ${trial}), ${row}: ${rule}: ${why.split('\n', 1)[0]}`,
+        ),
+      );
     },
     judging: () => logBelow('scoring'),
     close: async () => stop(),

@@ -63,6 +63,8 @@ export async function serveWorkerJobs(options: ServeOptions): Promise<number> {
     workerData: { modules, folder } satisfies WorkerThreadData,
     minThreads: threads,
     maxThreads: threads,
+    // A thread must run its timers between two jobs, to end the processes of a run that is over.
+    atomics: 'disabled',
   });
   const inputs = new InputCache(redis);
   let computed = 0;

@@ -47,10 +47,10 @@ function readWithImports(paths: readonly string[]): UserSourceFiles | undefined 
     length += text.length;
     if (length > MAX_TOTAL_CHARACTERS) return undefined;
     contentsByPath.set(path, text);
-    for (const [, module] of text.matchAll(IMPORT)) {
+    for (const module of listImportedNames(text)) {
       if (module === 'flatline') continue;
-      const file = resolve(dirname(path), module!);
-      if (!module!.startsWith('.') || !statSync(file, { throwIfNoEntry: false })?.isFile()) return undefined;
+      const file = resolve(dirname(path), module);
+      if (!module.startsWith('.') || !statSync(file, { throwIfNoEntry: false })?.isFile()) return undefined;
       unread.push(file);
     }
   }
@@ -59,6 +59,11 @@ function readWithImports(paths: readonly string[]): UserSourceFiles | undefined 
     folder,
     contents: Object.fromEntries([...contentsByPath].map(([path, text]) => [relative(folder, path), text])),
   };
+}
+
+/** Returns the literal names of the modules that source code imports or requires. */
+export function listImportedNames(source: string): string[] {
+  return [...source.matchAll(IMPORT)].map(([, name]) => name!);
 }
 
 function commonFolder(paths: readonly string[]): string {

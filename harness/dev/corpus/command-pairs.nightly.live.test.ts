@@ -1,10 +1,11 @@
 /** Runs the pairs of `command-pairs.ts` live. Their build steps need Python, Go, Maven with a JDK, and Cargo. */
 import { beforeAll, expect, test } from 'vitest';
+import type { Result } from '../../base/result.ts';
 import { COMMAND_PAIRS } from './command-pairs.ts';
 import { MAX_RELEASES_RUN_TIME_MS, runReleases } from './run-releases.ts';
 import { describeProjectChecks, getProjectVerdicts } from './verdicts.ts';
 
-let result;
+let result: Result;
 
 beforeAll(async () => {
   const projects = COMMAND_PAIRS.flatMap((pair, index) =>

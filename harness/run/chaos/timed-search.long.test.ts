@@ -39,7 +39,9 @@ test('a timed search reports a failure before it scores', async () => {
   const args = ['run', 'chaos', '--simulate', '-d', 'fixed:timeout=20ms', '--search-for', '200ms', ...OUTPUT];
   const { stderr, exitCode } = await flatline(args, { cwd });
   expect(exitCode).toBe(1);
-  expect(stderr).toMatch(/^✗ chaos \(trial 1\), fixed timeout=20ms: recovery: .*\n(.*\n)*scoring\n/m);
+  expect(stderr).toMatch(
+    /^✗ chaos \(seed 42, trial 1\), fixed timeout=20ms: recovery: .*\n(.*\n)*scoring\n/m,
+  );
   expect(stderr).toMatch(/chaos: searched for .*: (\d+) trials?, \1 failed/);
 });
 

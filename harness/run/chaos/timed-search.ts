@@ -47,7 +47,7 @@ export async function settleTimedSearches(
     const search = searches.get(scenario.id);
     const settled = (await search?.settle(folder)) ?? scenario;
     scenarios.push(settled);
-    if (search) summaries.push(search.describeEnd(settled));
+    if (search?.hasTrials) summaries.push(search.describeEnd(settled));
   }
   return { scenarios, summaries };
 }
@@ -70,9 +70,13 @@ export class TimedSearch {
     this.limit = new SearchTimeLimit(this.#timed, now);
   }
 
+  get hasTrials(): boolean {
+    return this.#trials > 0;
+  }
+
   /** Counts a finished trial, and reports the first violation of each rule by each configuration. */
   add(trial: RecordedTrial): void {
-    const { title } = this.#planned;
+    const { title, seed } = this.#planned;
     const violations = this.#findViolations(trial);
     this.#trials++;
     if (violations.length > 0) this.#failedTrials++;
@@ -81,7 +85,14 @@ export class TimedSearch {
       const kind = JSON.stringify([candidate.label, getViolationKind(violation)]);
       if (this.#reportedKinds.has(kind)) continue;
       this.#reportedKinds.add(kind);
-      const found = { scenario: title, trial: getTrialNumber(trial.plan), row: candidate.label, rule, why };
+      const found = {
+        scenario: title,
+        seed,
+        trial: getTrialNumber(trial.plan),
+        row: candidate.label,
+        rule,
+        why,
+      };
       this.#progress.found?.(found);
     }
     this.#progress.searching?.({
@@ -105,6 +116,10 @@ export class TimedSearch {
     const isCapped = trials.length === this.#planned.trials.length;
     const count = `${pluralize(this.#trials, 'trial')}${isCapped ? ', the most that one search can have' : ''}`;
     const searched = `searched for ${formatDuration(this.limit.elapsed)}: ${count}, ${this.#failedTrials} failed`;
-    return `${title}: ${searched}. Repeat it exactly:\n  ${again}`;
+    const advice =
+      this.#trials < trials.length
+        ? 'It ended early; this runs those trials and a few more'
+        : 'Repeat it exactly';
+    return `${title}: ${searched}. ${advice}:\n  ${again}`;
   }
 }

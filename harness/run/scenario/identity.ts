@@ -110,6 +110,7 @@ export function formatRerunCommand(
   {
     simulate,
     trials,
+    searchFor,
     observe,
     detectors,
     patterns,
@@ -129,7 +130,8 @@ export function formatRerunCommand(
     `${flatlineCommandPrefix()} run ${quoteShellArgument(name)}`,
     ...flags.map(quoteShellArgument),
     ...(simulate ? ['--simulate', ...time] : time.map((text) => `--observe ${text}`)),
-    ...(trials === undefined ? [] : [`--trials ${trials}`]),
+    ...(searchFor === undefined ? [] : [`--search-for ${formatDurationAsTyped(searchFor)}`]),
+    ...(trials === undefined || searchFor !== undefined ? [] : [`--trials ${trials}`]),
     ...(interval ? [`--interval ${quoteShellArgument(formatIntervals(interval))}`] : []),
     ...(budget === undefined ? [] : [`--budget ${formatRateExact(budget)}`]),
     ...(detectors?.written ?? []).map((text) => `-d ${quoteShellArgument(text)}`),

@@ -16,12 +16,13 @@ export function canSearchForTime({ chaos }: ScenarioBody, { cluster }: ClusterCa
 /** Plans as many trials as a run allows. The first trials are those of any shorter search. */
 export async function planTimedSearch(
   time: Ms,
+  planLongest: (count: number) => Promise<PlannedScenario>,
   withRepetitions: (count: number) => Promise<PlannedScenario>,
 ): Promise<PlannedScenario> {
   const { trials, planOf, virtualTime } = await withRepetitions(1);
   const byDuration = virtualTime ? VIRTUAL_CONNECTION_CAPABILITIES.maxDuration / planOf(0).end : Infinity;
   const most = Math.floor(Math.min(MAX_TIMED_TRIALS, byDuration) / trials.length);
-  const longest = await withRepetitions(most);
+  const longest = await planLongest(most);
   return { ...longest, timed: { time, trialsPerRepetition: trials.length, withRepetitions } };
 }
 
@@ -40,6 +41,6 @@ export function rejectUnusedSearchTime(
   if (!scenarios.some(({ timed }) => timed))
     throw new FlatlineError('conflicting-options', 'none of the selected scenarios is a simulated search', {
       where,
-      fix: 'run a scenario that draws its faults in virtual time, as in: run chaos --simulate --search-for 10m',
+      fix: 'add --simulate, and run a scenario that draws its faults, such as chaos',
     });
 }

@@ -2,13 +2,15 @@
 import { randomUUID } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { FlatlineError } from '../../../../base/util/errors.ts';
+import { ensureFolder } from '../../../../base/util/files.ts';
 import type { RemoteJobRunner, RemoteWorkers } from '../../../../base/workers/work.ts';
-import { readTrialPlan } from '../../../../trace/live-trial.ts';
+import { readTrialPlan, writeTrialPlan } from '../../../../trace/live-trial.ts';
+import { Semaphore } from '../../semaphore.ts';
 import type { TrialOrder, VirtualTrialOutcome } from '../channel.ts';
 import type { LocalExecutor, TrialExecutor } from '../local-executor.ts';
 import type { ProgramJob, ProgramJobInput, ProgramJobResult } from './messages.ts';
 import { createDifferentSourcesError, describeSources, listDifferencesFromWorker } from './sources.ts';
-import { readTrialFiles, writeTrialFiles } from './trial-files.ts';
+import { writeTrialFiles } from './trial-files.ts';
 
 /** A worker finds its next job waiting, while the run reads the result of the last one. */
 const JOBS_PER_THREAD = 3;
@@ -18,10 +20,11 @@ type ProgramJobRunner = RemoteJobRunner<ProgramJob, ProgramJobResult>;
 export class RemoteExecutor implements TrialExecutor {
   readonly #workers: RemoteWorkers;
   readonly #local: LocalExecutor;
+  readonly #localSlot = new Semaphore(1);
   readonly #runners = new Map<string | undefined, Promise<ProgramJobRunner>>();
   readonly #running = new Set<(reason: Error) => void>();
 
-  /** @param local runs the first trial of each system once more, to find out which files it loads */
+  /** @param local repeats the first trial of each system, to see which files it loads, and each trial that fails */
   constructor(workers: RemoteWorkers, local: LocalExecutor) {
     this.#workers = workers;
     this.#local = local;
@@ -40,11 +43,14 @@ export class RemoteExecutor implements TrialExecutor {
 
   async run(order: TrialOrder): Promise<VirtualTrialOutcome> {
     const { folder, eventLog } = order;
-    const job = { folder, files: readTrialFiles(folder), eventLog };
+    const job = { folder, plan: readTrialPlan(folder), eventLog };
     const runner = await this.#getRunner(job);
     const { outcome, files, loaded } = await this.#unlessHalted(runner.run(job));
     const differences = loaded ? listDifferencesFromWorker(loaded.sources) : [];
     if (differences.length > 0) throw createDifferentSourcesError(loaded!.worker, differences);
+    // The worker may be to blame for an error, as when its child was killed.
+    if (outcome.how === 'failed')
+      return this.#localSlot.use(1, () => this.#local.run(order, () => undefined));
     writeTrialFiles(folder, files);
     return outcome;
   }
@@ -60,18 +66,18 @@ export class RemoteExecutor implements TrialExecutor {
   }
 
   #getRunner(job: ProgramJob): Promise<ProgramJobRunner> {
-    const file = readTrialPlan(job.folder).pattern?.file;
-    const runner = this.#runners.get(file) ?? this.#begin(job, [...this.#runners.values()]);
+    const file = job.plan.pattern?.file;
+    const runner = this.#runners.get(file) ?? this.#begin(job);
     this.#runners.set(file, runner);
     return runner;
   }
 
-  /** @param earlier the samples of other systems, which must not run at the same time */
-  async #begin(sample: ProgramJob, earlier: readonly Promise<unknown>[]): Promise<ProgramJobRunner> {
-    await Promise.all(earlier);
-    const loaded = await this.#local.listLoadedFiles({ folder: sample.folder });
-    rmSync(sample.folder, { recursive: true });
-    writeTrialFiles(sample.folder, sample.files);
+  async #begin(sample: ProgramJob): Promise<ProgramJobRunner> {
+    const { folder, plan } = sample;
+    const loaded = await this.#localSlot.use(1, () => this.#local.listLoadedFiles({ folder }));
+    rmSync(folder, { recursive: true });
+    ensureFolder(folder);
+    writeTrialPlan(folder, plan);
     const input: ProgramJobInput = { id: randomUUID(), sample, sources: describeSources(loaded) };
     return this.#workers.begin('program', input);
   }

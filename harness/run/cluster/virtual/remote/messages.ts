@@ -1,4 +1,5 @@
 /** What a run and its workers exchange for trials of programs. */
+import type { TrialPlan } from '../../../../base/model.ts';
 import type { EventLogOrder, VirtualTrialOutcome } from '../channel.ts';
 import type { ProgramSources } from './sources.ts';
 import type { TrialFiles } from './trial-files.ts';
@@ -16,13 +17,14 @@ export interface ProgramJobInput {
 export interface ProgramJob {
   /** The trial's directory on the run's machine. */
   readonly folder: string;
-  readonly files: TrialFiles;
+  readonly plan: TrialPlan;
   readonly eventLog: EventLogOrder | undefined;
 }
 
 /** All paths are those of the run's machine. */
 export interface ProgramJobResult {
   readonly outcome: VirtualTrialOutcome;
+  /** What the trial recorded. */
   readonly files: TrialFiles;
   /** Set if the trial loaded code that the worker has not compared yet. */
   readonly loaded?: { readonly worker: string; readonly sources: ProgramSources };

@@ -1,10 +1,12 @@
 /** Describes the code that programs consist of, so that a run and its workers can compare theirs. */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { packageRoot } from '../../../../base/util/host.ts';
 import { formatTruncatedList } from '../../../../base/util/text.ts';
+import { listImportedNames } from '../../../../base/workers/user-files.ts';
 
 interface InstalledPackage {
   readonly name: string;
@@ -22,6 +24,7 @@ export interface ProgramSources {
   readonly packages: readonly InstalledPackage[];
 }
 
+const SOURCE_FILE = /\.[cm]?[jt]s$/;
 const PACKAGE_FOLDER = /^.*[\\/]node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+(?=[\\/])/;
 
 /** @param loaded the absolute paths of the files that programs loaded */
@@ -29,9 +32,7 @@ export function describeSources(loaded: Iterable<string>): ProgramSources {
   const directory = process.cwd();
   const files: Record<string, string> = {};
   const folders = new Set<string>();
-  for (const path of loaded) {
-    // The hash of flatline's build covers its own files.
-    if (isInside(packageRoot(), path) && !isInside(directory, path)) continue;
+  for (const path of withLazyImports(loaded)) {
     const [folder] = PACKAGE_FOLDER.exec(path) ?? [];
     if (folder !== undefined) folders.add(relative(directory, folder));
     else if (existsSync(path)) files[relative(directory, path)] = hashFile(path);
@@ -40,21 +41,52 @@ export function describeSources(loaded: Iterable<string>): ProgramSources {
   return { directory, node: process.version, files, packages };
 }
 
+/**
+ * Adds what the user's own files import by a literal name. A worker that lacks such a module could not report it
+ * as loaded.
+ */
+function withLazyImports(loaded: Iterable<string>): Set<string> {
+  // The hash of flatline's build covers its own files.
+  const isForeign = (path: string): boolean =>
+    !isInside(packageRoot(), path) || isInside(process.cwd(), path);
+  const paths = new Set([...loaded].filter(isForeign));
+  for (const path of paths) {
+    if (PACKAGE_FOLDER.test(path) || !SOURCE_FILE.test(path) || !existsSync(path)) continue;
+    for (const name of listImportedNames(readFileSync(path, 'utf8'))) {
+      const file = tryResolve(name, path);
+      if (file !== undefined && isAbsolute(file) && isForeign(file)) paths.add(file);
+    }
+  }
+  return paths;
+}
+
+function tryResolve(name: string, parent: string): string | undefined {
+  try {
+    return createRequire(parent).resolve(name);
+  } catch {
+    // The module is optional, or the name is in a comment.
+    return undefined;
+  }
+}
+
 /** Compares the sources of the same trial on the run's machine and on this worker. */
 export function listDifferencesFromRun(run: ProgramSources, own: ProgramSources): string[] {
-  const names = new Set(run.packages.map(({ name }) => name));
+  const names = new Set([...run.packages, ...own.packages].map(({ name }) => name));
   const listVersions = ({ packages }: ProgramSources, name: string): string[] =>
     packages.flatMap((installed) => (installed.name === name ? installed.version : [])).sort();
   const packages = [...names].flatMap((name) => {
-    const wanted = listVersions(run, name).join(' and ');
+    const wanted = listVersions(run, name).join(' and ') || 'missing';
     // A program that fails early has not loaded all of its packages.
-    const { folder } = run.packages.find((installed) => installed.name === name)!;
+    const { folder } = [...run.packages, ...own.packages].find((installed) => installed.name === name)!;
     const found = listVersions(own, name).join(' and ') || (readPackage(folder)?.version ?? 'missing');
     return found === wanted ? [] : `${name} is ${found} on the worker, and ${wanted} in the run`;
   });
   return [
     ...(own.node === run.node ? [] : [`Node.js is ${own.node} on the worker, and ${run.node} in the run`]),
     ...listChangedFiles(run, 'on the worker'),
+    ...Object.keys(own.files).flatMap((path) =>
+      path in run.files ? [] : `${path} is used only on the worker`,
+    ),
     ...packages,
   ];
 }
@@ -71,7 +103,7 @@ export function listDifferencesFromWorker(worker: ProgramSources): string[] {
 export function createDifferentSourcesError(worker: string, differences: readonly string[]): FlatlineError {
   const message = `worker ${worker} has other code than this run: ${formatTruncatedList(differences)}`;
   return new FlatlineError('workers-unavailable', message, {
-    fix: 'start each worker in a copy of the directory of the run, with the same files and installed packages',
+    fix: 'start each worker in its copy of the directory of the run, with the same files and installed packages',
   });
 }
 

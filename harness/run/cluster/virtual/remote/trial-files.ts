@@ -13,7 +13,7 @@ export type TrialFiles = Readonly<Record<string, Uint8Array>>;
 /** Replaces the paths of one machine in a text with those of another. */
 export type PathTranslator = (text: string) => string;
 
-/** The files that flatline writes as text. They name source files, in plans, stacks and call sites. */
+/** The files that flatline writes as text. They name source files, in stacks and call sites. */
 const TEXT_FILE = /\.(jsonl?|log)$/;
 
 export function readTrialFiles(folder: string): TrialFiles {
@@ -45,16 +45,26 @@ export function translateTrialFiles(files: TrialFiles, translate: PathTranslator
   );
 }
 
-/** @param folders the replacement of each directory. The longest one that matches applies. */
-export function createPathTranslator(folders: ReadonlyMap<string, string>): PathTranslator {
-  const spellings = new Map(
-    [...folders].flatMap(([from, to]): [string, string][] => [
-      [join(from, sep), join(to, sep)],
-      [pathToFileURL(join(from, sep)).href, pathToFileURL(join(to, sep)).href],
-    ]),
+/**
+ * @param folders the replacement of each directory. The longest one that matches applies.
+ * @param known the only files and directories to translate, because a program's own text may look like a path
+ */
+export function createPathTranslator(
+  folders: ReadonlyMap<string, string>,
+  known: readonly string[],
+): PathTranslator {
+  const spell = (path: string): [string, string] => [path, pathToFileURL(path).href];
+  const replacements = new Map(
+    [...folders].flatMap(([from, to]) =>
+      spell(join(from, sep)).map((prefix, i) => [prefix, spell(join(to, sep))[i]!]),
+    ),
   );
-  const alternatives = [...spellings.keys()].sort((a, b) => b.length - a.length).map(escapeRegExp);
-  // A match must begin a path, or `/app/` would also match in `/srv/app/`.
-  const pattern = new RegExp(`(?<![\\w./-])(?:${alternatives.join('|')})`, 'g');
-  return (text) => text.replaceAll(pattern, (prefix) => spellings.get(prefix)!);
+  const knownSpellings = known.flatMap(spell);
+  const alternatives = [...replacements.keys()].sort((a, b) => b.length - a.length).map(escapeRegExp);
+  // A match must begin a path, or `/app/` would also match in `/srv/app/`. JSON ends a line with a letter.
+  const pattern = new RegExp(`(?:(?<![\\w./-])|(?<=\\\\n))(?:${alternatives.join('|')})`, 'g');
+  return (text) =>
+    text.replaceAll(pattern, (prefix, offset: number) =>
+      knownSpellings.some((path) => text.startsWith(path, offset)) ? replacements.get(prefix)! : prefix,
+    );
 }

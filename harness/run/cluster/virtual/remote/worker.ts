@@ -1,9 +1,11 @@
 /** The worker's side of a trial of programs. It uses the worker's own copy of the user's project. */
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative, resolve } from 'node:path';
+import { ensureFolder } from '../../../../base/util/files.ts';
+import { PLAN_FILE, writeTrialPlan } from '../../../../trace/live-trial.ts';
 import { type OrphanProcessReaper, startOrphanReaper } from '../../live/reaper.ts';
-import type { TrialOrder, VirtualTrialOutcome } from '../channel.ts';
+import type { TrialOrder } from '../channel.ts';
 import { LocalExecutor } from '../local-executor.ts';
 import type { ProgramJob, ProgramJobInput, ProgramJobResult } from './messages.ts';
 import {
@@ -13,7 +15,7 @@ import {
   matchFolders,
   type ProgramSources,
 } from './sources.ts';
-import { createPathTranslator, readTrialFiles, translateTrialFiles, writeTrialFiles } from './trial-files.ts';
+import { createPathTranslator, readTrialFiles, translateTrialFiles } from './trial-files.ts';
 
 const WORKER_NAME = `${hostname()}:${process.pid}`;
 
@@ -52,11 +54,15 @@ export class ProgramWorker {
 
   async run(job: ProgramJob): Promise<ProgramJobResult> {
     const outcome = await this.#executor.run(this.#unpack(job), () => undefined);
-    const toRun = createPathTranslator(matchFolders(this.#own, this.#run).set(this.#folder, job.folder));
+    const toRun = createPathTranslator(matchFolders(this.#own, this.#run).set(this.#folder, job.folder), [
+      ...this.#executor.loadedFiles,
+      this.#folder,
+    ]);
+    const { [PLAN_FILE]: _, ...recorded } = readTrialFiles(this.#folder);
     const uncompared = [...this.#executor.loadedFiles].filter((file) => !this.#comparedFiles.has(file));
     return {
-      outcome: JSON.parse(toRun(JSON.stringify(outcome))) as VirtualTrialOutcome,
-      files: translateTrialFiles(readTrialFiles(this.#folder), toRun),
+      outcome,
+      files: translateTrialFiles(recorded, toRun),
       // Each result repeats them, because the run ignores a result that another worker delivered first.
       ...(uncompared.length > 0 && { loaded: { worker: WORKER_NAME, sources: describeSources(uncompared) } }),
     };
@@ -76,10 +82,13 @@ export class ProgramWorker {
     if (differences.length > 0) throw createDifferentSourcesError(WORKER_NAME, differences);
   }
 
-  #unpack({ folder, files, eventLog }: ProgramJob): TrialOrder {
-    const toWorker = createPathTranslator(matchFolders(this.#run, this.#own).set(folder, this.#folder));
+  #unpack({ folder, plan, eventLog }: ProgramJob): TrialOrder {
+    const pattern = plan.pattern!;
+    const file = pattern.file && resolve(relative(this.#run.directory, pattern.file));
     rmSync(this.#folder, { recursive: true, force: true });
-    writeTrialFiles(this.#folder, translateTrialFiles(files, toWorker));
-    return { folder: this.#folder, eventLog: eventLog && { ...eventLog, path: toWorker(eventLog.path) } };
+    ensureFolder(this.#folder);
+    writeTrialPlan(this.#folder, file ? { ...plan, pattern: { ...pattern, file } } : plan);
+    const path = eventLog && join(this.#folder, relative(folder, eventLog.path));
+    return { folder: this.#folder, eventLog: eventLog && { ...eventLog, path: path! } };
   }
 }

@@ -1,5 +1,5 @@
 /** Tests programs that `flatline worker` processes simulate, through a real Redis. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { readLatestResult, spawnFlatline } from '../../../../dev/testing/cli.ts';
@@ -21,12 +21,25 @@ const HEARTBEAT = readFileSync(
 );
 /** The package throws after a few reconnects, so that its path is part of the results. */
 const PROJECT = {
-  'heartbeat.mjs': `import count from 'counter';\n${HEARTBEAT.replace('isUp = true;', 'isUp = true; count();')}`,
+  'heartbeat.mjs': `import count from 'counter';\n${HEARTBEAT.replace('isUp = true;', 'isUp = true; count();')}\nexport const unused = () => import('./late.mjs');`,
+  'late.mjs': '',
   'node_modules/counter/package.json': { name: 'counter', version: '1.0.0' },
   'node_modules/counter/index.js':
     "let calls = 0;\nmodule.exports = () => { if (++calls > 2) throw new Error('too many'); };\n",
 };
-const RUN = ['run', 'chaos', '--simulate', '--trials', '8', '--system', './heartbeat.mjs', '--out', 'out'];
+const RUN = [
+  'run',
+  'chaos',
+  '--simulate',
+  '--trials',
+  '8',
+  '--system',
+  './heartbeat.mjs',
+  '--out',
+  'out',
+  '--reporter',
+  'json',
+];
 
 function createProject(changes = {}) {
   const folder = createTestFolder();
@@ -42,11 +55,11 @@ async function startWorker(address, cwd, flags = ['--trust']) {
   };
   onTestFinished(stop);
   await waitForStreamOutput(worker.stderr, 'is waiting for jobs');
-  return { stop };
+  return { stop, kill: () => worker.kill('SIGKILL') };
 }
 
 async function run(cwd, flags = []) {
-  const { exitCode, stderr } = await spawnFlatline([...RUN, '--reporter', 'json', ...flags], {
+  const { exitCode, stderr } = await spawnFlatline([...RUN, ...flags], {
     cwd,
     env,
     timeout,
@@ -60,15 +73,23 @@ function readRun(cwd) {
 }
 
 describe.skipIf(program === undefined)('programs on workers', { timeout }, () => {
-  test('give the same bytes as a local run, from another directory', async () => {
+  test('give the same bytes as a local run, from other directories, and if one is killed', async () => {
     await withRedisServer(program, async ({ address }) => {
       const cwd = createProject();
-      const [local, worker] = await Promise.all([run(cwd), startWorker(address, createProject())]);
+      const [local, worker, doomed] = await Promise.all([
+        run(cwd),
+        startWorker(address, createProject()),
+        startWorker(address, createProject()),
+      ]);
       expect(local.exitCode, local.stderr).toBe(1);
       const expected = readRun(cwd);
       expect(JSON.stringify(expected.scenarios)).toContain('too many');
 
-      const remote = await run(cwd, ['--workers', address]);
+      const running = spawnFlatline([...RUN, '--workers', address], { cwd, env, timeout });
+      // The worker has a job by the time that the run first reports its progress, or the run is over.
+      await waitForStreamOutput(running.stderr, 'simulated ');
+      doomed.kill();
+      const remote = await running;
       expect(remote.exitCode, remote.stderr).toBe(1);
       expect(readRun(cwd)).toEqual(expected);
       await worker.stop();
@@ -86,10 +107,11 @@ describe.skipIf(program === undefined)('programs on workers', { timeout }, () =>
         'heartbeat.mjs': `${PROJECT['heartbeat.mjs']}\n// edited`,
         'node_modules/counter/package.json': { name: 'counter', version: '1.1.0' },
       });
+      rmSync(join(other, 'late.mjs'));
       const worker = await startWorker(address, other);
       const { stderr, exitCode } = await run(cwd, ['--workers', address]);
       expect(stderr.replaceAll(/\s+/g, ' ')).toContain(
-        'has other code than this run: heartbeat.mjs differs, counter is 1.1.0 on the worker, and 1.0.0 in the run',
+        'has other code than this run: heartbeat.mjs differs, late.mjs is missing on the worker, counter is 1.1.0 on the worker, and 1.0.0 in the run',
       );
       expect(exitCode).not.toBe(0);
       await worker.stop();

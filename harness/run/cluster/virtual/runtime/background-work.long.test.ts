@@ -21,7 +21,14 @@ const WORK = {
   wasm: 'WebAssembly.compile(new Uint8Array([0, 97, 115, 109, 1, 0, 0, 0]))',
   module: "import('data:text/javascript,export default 1')",
   immediate: 'new Promise((resolve) => setImmediate(resolve))',
-  // A channel comes last, because every later turn waits for the real loop.
+};
+
+/** After one of these, every later turn waits for the real loop, so each needs a child of its own. */
+const PORTS = {
+  stream: `(() => {
+    const stream = new ReadableStream({ start: (controller) => controller.close() });
+    return structuredClone(stream, { transfer: [stream] }).getReader().read();
+  })()`,
   port: `new Promise((resolve) => {
     const { port1, port2 } = new MessageChannel();
     port1.once('message', () => resolve(port1.close()));
@@ -49,6 +56,10 @@ const results = await simulatePrograms({
     },
     nodes: { a: 'a.mjs', b: 'a.mjs' },
   },
+  typo: {
+    files: { 'a.mjs': 'try { undeclared = 1; } catch (error) { console.log(error.name); }' },
+    nodes: { a: 'a.mjs' },
+  },
   work: {
     files: {
       'a.mjs': `${IMPORTS}
@@ -69,4 +80,14 @@ test('work outside of JavaScript takes no virtual time', () => {
 test('a global that a timer creates belongs to its process', () => {
   expect(results.globals.log).toContain(`10 a: ${Object.keys(GLOBALS).join()}`);
   expect(results.globals.log).toContain('10 b: none');
+});
+
+test.each(Object.entries(PORTS))('a message on a %s arrives in its turn', async (_, code) => {
+  const source = `setTimeout(() => ${code}.then(() => console.log('done')), 1); setTimeout(() => {}, 100);`;
+  const { ports } = await simulatePrograms({ ports: { files: { 'a.mjs': source }, nodes: { a: 'a.mjs' } } });
+  expect(ports.log[0]).toBe('1 a: done');
+});
+
+test('strict code cannot assign to an undeclared variable', () => {
+  expect(results.typo.log[0]).toBe('0 a: ReferenceError');
 });

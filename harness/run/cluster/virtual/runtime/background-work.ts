@@ -87,4 +87,10 @@ export function installBackgroundWorkWatch(): void {
     },
   });
   for (const owner of [threads, globalThis]) replaceMember(owner, 'MessageChannel', () => watched);
+  // A stream that is transferred gets ports of its own.
+  const clone = structuredClone;
+  replaceMember(globalThis, 'structuredClone', () => (...args: Parameters<typeof clone>): unknown => {
+    isAlwaysPossible ||= args[1]?.transfer !== undefined;
+    return clone(...args);
+  });
 }

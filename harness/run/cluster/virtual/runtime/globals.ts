@@ -1,7 +1,6 @@
 /** Keeps the globals that a process creates from all other processes. */
 import { addContextSwitch, defineLocalProperty, ProcessLocal } from './current.ts';
 import { markChildSpent } from './health.ts';
-import { canDeclareGlobals, installNewGlobalWatch, takePossibleGlobal } from './new-globals.ts';
 import type { VirtualProcess } from './process.ts';
 import { switchProperty } from './settings.ts';
 
@@ -17,43 +16,66 @@ export const DISPATCHER_KEYS: readonly symbol[] = [1, 2].map((version) =>
 const { defineProperty } = Reflect;
 const createdGlobals = new ProcessLocal(() => new Map<PropertyKey, PropertyDescriptor>());
 let sharedKeys = new Set<PropertyKey>();
+/** The result of `countVisibleGlobals` if the present process has created nothing in this turn. */
+let expectedCount = 0;
+let sharedCount = 0;
+/** Set when a program defines a global, which need not be enumerable. */
+let hasDefinedGlobal = false;
 
 /** Takes the present globals for those of Node.js and the harness. */
 export function shareExistingGlobals(): void {
   sharedKeys = new Set(Reflect.ownKeys(globalThis));
-  takePossibleGlobal();
+  sharedCount = countVisibleGlobals();
 }
 
 /**
- * Removes the globals that no turn was seen to create, so that they cannot outlast the simulation. A native
- * addon or a future Node.js could make them.
- * @param witness the process that carries the warning
+ * Counts the globals that an assignment can create. That takes a seventh of the time to list them all. A proxy
+ * among the prototypes would be faster, but lets strict code assign to an undeclared variable.
  */
-export function removeUnseenGlobals(witness: VirtualProcess): void {
-  for (const key of listNewGlobals()) {
-    witness.warnings.add(
-      `a program declares the global ${String(key)}, which in virtual time affects all nodes`,
-    );
-    if (!Reflect.deleteProperty(globalThis, key)) markChildSpent();
-  }
+function countVisibleGlobals(): number {
+  let count = Object.getOwnPropertySymbols(globalThis).length;
+  for (const _ in globalThis) count++;
+  return count;
 }
 
-function listNewGlobals(): PropertyKey[] {
-  return Reflect.ownKeys(globalThis).filter((key) => !sharedKeys.has(key));
+function watchDefinitions(): void {
+  const definers = [
+    [Object, 'defineProperty'],
+    [Object, 'defineProperties'],
+    [Reflect, 'defineProperty'],
+  ] as const;
+  for (const [holder, name] of definers) {
+    const watched = new Proxy(Reflect.get(holder, name), {
+      apply(define, self, values): unknown {
+        hasDefinedGlobal ||= values[0] === globalThis;
+        return Reflect.apply(define, self, values);
+      },
+    });
+    Reflect.set(holder, name, watched);
+  }
 }
 
 function enter(owner: VirtualProcess): void {
   const created = createdGlobals.get(owner);
-  if (created.size > 0) for (const [key, descriptor] of created) defineProperty(globalThis, key, descriptor);
+  expectedCount = sharedCount;
+  if (created.size === 0) return;
+  for (const [key, descriptor] of created) {
+    defineProperty(globalThis, key, descriptor);
+    if (descriptor.enumerable || typeof key === 'symbol') expectedCount++;
+  }
 }
 
 function leave(owner: VirtualProcess): void {
   const created = createdGlobals.get(owner);
-  const mayHaveMore = takePossibleGlobal() || canDeclareGlobals(owner);
-  if (!mayHaveMore && created.size === 0) return;
-  const keys = mayHaveMore ? listNewGlobals() : [...created.keys()];
+  const hasSameCount = !hasDefinedGlobal && countVisibleGlobals() === expectedCount;
+  if (hasSameCount && created.size === 0) return;
+  const known = [...created.keys()];
+  const isUnchanged = hasSameCount && known.every((key) => Object.hasOwn(globalThis, key));
+  const keys = isUnchanged ? known : Reflect.ownKeys(globalThis).filter((key) => !sharedKeys.has(key));
   created.clear();
   for (const key of keys) removeGlobal(owner, key, created);
+  if (!isUnchanged) sharedCount = countVisibleGlobals();
+  hasDefinedGlobal = false;
 }
 
 function removeGlobal(
@@ -89,6 +111,6 @@ export function installGlobals(): void {
     const initial: unknown = Reflect.get(globalThis, key);
     defineLocalProperty(globalThis, key, () => initial);
   }
-  installNewGlobalWatch();
+  watchDefinitions();
   addContextSwitch({ enter, leave });
 }

@@ -8,7 +8,6 @@ import { defineLocalProperty, getCurrentProcess } from './current.ts';
 import { noteTurnProgress } from './event-loop.ts';
 import { commonJsLoader, esModuleLoader, InternalLoadCache } from './internals.ts';
 import { noteLoadedModule } from './loaded-files.ts';
-import { notePossibleGlobal } from './new-globals.ts';
 
 /** Matches flatline's public API, which a program imports only for functions such as `defineSystem`. */
 const API_URLS = new Set(
@@ -23,7 +22,6 @@ function noteModuleLoad(): void {
   if (!owner) return;
   noteTurnProgress();
   noteBackgroundWork();
-  notePossibleGlobal();
   excuseComputingTime();
   claimPatchesOfTurn(owner);
 }

@@ -11,7 +11,7 @@ import {
   takeOverEventLoop,
 } from './event-loop.ts';
 import { emitBeforeExit, exitIdleProcess } from './exit.ts';
-import { removeUnseenGlobals, shareExistingGlobals } from './globals.ts';
+import { shareExistingGlobals } from './globals.ts';
 import type { TurnScheduler, VirtualProcess } from './process.ts';
 import { keepHarnessSettings } from './settings.ts';
 import { findNextExpiry, hasDueTimer, hasReferencedTimer, runDueTimers } from './timers.ts';
@@ -85,7 +85,6 @@ export class ProcessScheduler implements TurnScheduler {
     } finally {
       releaseEventLoop();
       const [witness = this.#latest] = this.#alarms.keys();
-      if (witness) removeUnseenGlobals(witness);
       this.#sharedPatches = restoreBuiltins(witness);
     }
   }
