@@ -3,12 +3,12 @@
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Candidate, EarlyStop, PlannedScenario, PlannedTrials, TrialPlan } from '../base/model.ts';
-import { isRealSystem } from '../base/subject.ts';
+import { isInVirtualTime, isRealSystem } from '../base/subject.ts';
 import { getTrialNumber } from '../base/trial-number.ts';
 import { FlatlineError } from '../base/util/errors.ts';
 import { toPortableFileName } from '../base/util/files.ts';
 import { UNFINISHED_SUFFIX } from './format.ts';
-import { hasTrialEnded, isLiveTrialFolder, readLiveTrial, readTrialPlan } from './live-trial.ts';
+import { hasTrialEnded, isLiveTrialFolder, PLAN_FILE, readLiveTrial, readTrialPlan } from './live-trial.ts';
 import { unpackTrials } from './packed-trials.ts';
 import { TraceFileReader } from './read.ts';
 import type { RecordedTrial, Trace, TracedScenarioRun, TraceMetadata } from './trace.ts';
@@ -95,6 +95,8 @@ export class ScenarioTraceWriter {
   readonly #groupSize: number;
   /** The directories of failed trials, whose logs are kept because they may explain the failure. */
   readonly #failed = new Set<string>();
+  /** The directories of the simulated programs' trials in the present batch. */
+  readonly #batchFolders: string[] = [];
   #earlyStop: EarlyStop | undefined;
 
   constructor(
@@ -155,9 +157,23 @@ export class ScenarioTraceWriter {
   }
 
   #write(next: RecordedTrial | RecordedTrialGroup): void {
-    if (!('packed' in next)) this.#writer.addTrial(next);
+    if (!('packed' in next)) this.#writeTrial(next);
     else if (!this.#writer.append(next.packed))
       for (const trial of unpackTrials(next.packed)) this.#writer.addTrial(trial);
+  }
+
+  /** The directories of a long search would fill the disk, so each is removed once its trial is in the file. */
+  #writeTrial(trial: RecordedTrial): void {
+    this.#writer.addTrial(trial);
+    if (!isInVirtualTime(trial.plan.pattern)) return;
+    this.#batchFolders.push(trialFolderPath(this.#path, this.#candidates, trial.plan));
+    if (this.#writer.isFlushed) this.#removeFolders(this.#batchFolders.splice(0));
+  }
+
+  /** A directory without a plan is gone already, or has only the logs that were kept. */
+  #removeFolders(folders: readonly string[]): void {
+    for (const folder of folders.filter((path) => existsSync(join(path, PLAN_FILE))))
+      removeLiveTrial(folder, this.#failed.has(folder) || existsSync(join(folder, KEEP_LOGS_MARKER_FILE)));
   }
 
   /** Records why the scenario stopped before its last trial. */
@@ -176,9 +192,7 @@ export class ScenarioTraceWriter {
       this.#write(trial);
     }
     this.#writer.finish(this.#earlyStop);
-    const folders = this.#isLive ? listLiveTrialFolders(this.#path) : [];
-    for (const folder of folders)
-      removeLiveTrial(folder, this.#failed.has(folder) || existsSync(join(folder, KEEP_LOGS_MARKER_FILE)));
+    if (this.#isLive) this.#removeFolders(listLiveTrialFolders(this.#path));
     return rest;
   }
 

@@ -53,6 +53,8 @@ const ZSTD_OPTIONS = { params: { [constants.ZSTD_c_compressionLevel]: 1 } };
 const COPY_BUFFER_BYTES = 2 ** 20;
 /** The storage overhead of an observation, expressed as a number of heartbeats. */
 const ROWS_PER_PIECE = 8;
+/** The same for an event of a program, which stays in memory as an object until its batch is written. */
+const ROWS_PER_EVENT = 16;
 
 export class TraceWriter {
   readonly #path: string;
@@ -132,7 +134,13 @@ export class TraceWriter {
     this.#trials.push(toStoredTrialDescription(trial));
     for (const { heard, lost } of [...observations, ...others])
       this.#batchRows += heard.seq.length + lost.seq.length + ROWS_PER_PIECE;
+    if (isRecordedTrial(trial)) this.#batchRows += ROWS_PER_EVENT * (trial.product?.events?.length ?? 0);
     if (this.#batchRows >= FULL_BATCH_ROWS) this.#endBatch();
+  }
+
+  /** Whether all trials so far are in the file. */
+  get isFlushed(): boolean {
+    return this.#trials.length === 0;
   }
 
   /** Ends the current batch, so that later trials can be read independently of it. */
