@@ -16,7 +16,7 @@ import { measureProcessTree } from '../virtual/process-tree.ts';
 import { measureTcpPingPong, measureWsPingPong } from './loopback.ts';
 import { buildCurrentPackage, buildEarlierPackage, type Launcher } from './packages.ts';
 
-/** A command, with its seconds on a two-core Intel Xeon at the commits that a repository may lack. */
+/** A command, with its seconds on a two-core AMD EPYC at the commits that a repository may lack. */
 interface Workload {
   readonly command: string;
   readonly recorded: Readonly<Record<string, number>>;
@@ -32,15 +32,21 @@ const LAST_RELEASE = '22867707';
 const FASTEST_RELEASE = 'bb2cd8e0';
 
 const PROGRAM_FLAGS = '--simulate --jobs 1 --system ./heartbeat.mjs';
-const CHAOS: Workload = { command: `run chaos ${PROGRAM_FLAGS}`, recorded: { [LAST_RELEASE]: 0 } };
-const START_UP: Workload = { command: `run idle ${PROGRAM_FLAGS}`, recorded: { [LAST_RELEASE]: 0 } };
+const CHAOS: Workload = { command: `run chaos ${PROGRAM_FLAGS}`, recorded: { [LAST_RELEASE]: 11.6 } };
+const START_UP: Workload = { command: `run idle ${PROGRAM_FLAGS}`, recorded: { [LAST_RELEASE]: 1.61 } };
 const DETECTOR_RUNS: readonly Workload[] = [
-  { command: 'run crash -d phi --simulate 1m', recorded: { [FASTEST_RELEASE]: 0, [LAST_RELEASE]: 0 } },
-  { command: 'run lossy-link --simulate 10h', recorded: { [FASTEST_RELEASE]: 0, [LAST_RELEASE]: 0 } },
-  { command: 'run --suite standard --simulate 10m', recorded: { [FASTEST_RELEASE]: 0, [LAST_RELEASE]: 0 } },
+  { command: 'run crash -d phi --simulate 1m', recorded: { [FASTEST_RELEASE]: 1.17, [LAST_RELEASE]: 2.02 } },
+  {
+    command: 'run lossy-link -d fixed phi chen --simulate 10h',
+    recorded: { [FASTEST_RELEASE]: 4.49, [LAST_RELEASE]: 5.77 },
+  },
+  {
+    command: 'run --suite standard --simulate 10m',
+    recorded: { [FASTEST_RELEASE]: 10.2, [LAST_RELEASE]: 13.3 },
+  },
 ];
 
-/** With an interval of 1 s, each end sends a ping and a pong in each second. */
+/** Each subject has the interval at which both ends together send four messages a second. */
 const MESSAGES_PER_HOUR = 4 * 3600;
 const SHORT_TRIAL_HOURS = 2;
 const LONG_TRIAL_HOURS = 12;
@@ -82,15 +88,18 @@ async function measureAll(): Promise<void> {
 /** The difference between a long and a short trial leaves out the start-up. */
 async function measureMessages(): Promise<void> {
   const subjects = [
-    { label: 'TCP', file: './heartbeat.mjs', measureReal: measureTcpPingPong },
-    { label: 'ws', file: './heartbeat.js', measureReal: () => measureWsPingPong(folder) },
+    { label: 'TCP', system: './heartbeat.mjs:interval=500ms', measureReal: measureTcpPingPong },
+    {
+      label: 'ws',
+      system: './heartbeat.js:interval=1s,timeout=1s',
+      measureReal: () => measureWsPingPong(folder),
+    },
   ];
-  for (const { label, file, measureReal } of subjects) {
+  for (const { label, system, measureReal } of subjects) {
     const runIdle = (hours: number): Promise<number> => {
       writeTestFiles(folder, {
         'long.yaml': JSON.stringify({ description: 'a bench', duration: `${hours}h` }),
       });
-      const system = `${file}:interval=1s,timeout=1s`;
       return run(current, `run ./long.yaml --simulate --jobs 1 --system ${system}`, 'cpuSeconds');
     };
     const [short, long, real] = await takeTurns([
