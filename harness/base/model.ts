@@ -143,7 +143,7 @@ export type SystemHeartbeat = Pick<ScenarioBody['heartbeat'], 'interval' | 'tran
  * Whether the programs of a real system run as processes, or unchanged in virtual time on a simulated
  * network.
  */
-export type SystemMode = 'live' | 'virtual';
+type SystemMode = 'live' | 'virtual';
 
 interface RealSystemProperties extends PatternProperties {
   readonly counts: 'suspect';

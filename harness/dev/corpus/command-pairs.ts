@@ -18,7 +18,7 @@ interface CommandPair {
   readonly fixed: string;
 }
 
-export const WEBSOCKET_STUB_PACKAGES: PackageVersions = { ws: '8.23.4' };
+const WEBSOCKET_STUB_PACKAGES: PackageVersions = { ws: '8.23.4' };
 export const MQTT_STUB_PACKAGES: PackageVersions = { 'mqtt-packet': '9.0.2' };
 
 export const COMMAND_PAIRS: readonly CommandPair[] = [

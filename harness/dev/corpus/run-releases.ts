@@ -13,7 +13,7 @@ import { writeTestFiles } from '../testing/projects.ts';
 import { installPackages, installReleases, linkReleases, type PackageVersions } from './packages.ts';
 
 /** A release on PyPI, Maven Central, crates.io or the Go module proxy. */
-export interface CommandRelease {
+interface CommandRelease {
   readonly name: string;
   readonly version: string;
 }
