@@ -88,7 +88,8 @@ export class ProgramWorker {
     rmSync(this.#folder, { recursive: true, force: true });
     ensureFolder(this.#folder);
     writeTrialPlan(this.#folder, file ? { ...plan, pattern: { ...pattern, file } } : plan);
-    const path = eventLog && join(this.#folder, relative(folder, eventLog.path));
-    return { folder: this.#folder, eventLog: eventLog && { ...eventLog, path: path! } };
+    if (!eventLog) return { folder: this.#folder };
+    const path = join(this.#folder, relative(folder, eventLog.path));
+    return { folder: this.#folder, eventLog: { ...eventLog, path } };
   }
 }
