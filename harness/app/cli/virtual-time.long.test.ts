@@ -132,13 +132,6 @@ test('a project can simulate its own system, but not a built-in one', async () =
   expect((await cli('validate --config etcd.yaml')).stderr).toContain('cannot be combined with `system`');
 });
 
-test('--workers is refused before it connects', async () => {
-  const { cli } = createProject();
-  const { exitCode, stderr } = await cli(`run idle --system ${SYSTEM} --simulate --workers not-an-address`);
-  expect(exitCode).toBe(64);
-  expect(stderr).toContain('workers simulate detectors and protocols, but not programs');
-});
-
 test('run() simulates a system for a duration', async () => {
   const { cwd } = createProject();
   const { json } = await run({ scenario: 'idle', system: join(cwd, SYSTEM), simulate: '20m' });

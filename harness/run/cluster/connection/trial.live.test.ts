@@ -103,7 +103,7 @@ test.concurrent('a client that connects while a command is still starting again 
   expect(expectations('it')).toEqual(['pass']);
   const { traffic, processes } = scenario('it').rows[0]!.figures;
   expect(traffic!.wireBytes).toBeGreaterThan(0);
-  expect(processes).toBeUndefined();
+  expect(processes!.megabytes).toBeGreaterThan(20);
 });
 
 test.concurrent('only the watchers must detect silence', async () => {

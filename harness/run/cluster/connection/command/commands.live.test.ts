@@ -201,10 +201,10 @@ describe.skipIf(!python || !compiler)('through Toxiproxy', () => {
   });
 
   test('measures the program, and not the process of Node.js that starts it', () => {
-    const [{ metrics }] = run.listScenarios('healthy').find(({ name }) => name === 'idle').rows;
-    expect(metrics.sender_memory.value).toBeGreaterThan(5);
-    expect(metrics.sender_memory.value).toBeLessThan(50);
-    expect(metrics.sender_cpu_share.value).toBeGreaterThan(0);
+    const [{ figures }] = run.listScenarios('healthy').find(({ name }) => name === 'idle').rows;
+    expect(figures.processes.megabytes).toBeGreaterThan(5);
+    expect(figures.processes.megabytes).toBeLessThan(50);
+    expect(figures.processes.cpuShare).toBeGreaterThan(0);
   });
 
   test('says what is different for a command', () => {
