@@ -54,7 +54,7 @@ test('a live suite skips what takes long, unless it is named', async () => {
   writeTestFiles(cwd, { 'feed.mjs': FIXED });
   const args = ['run', 'nat', '--suite', 'connection', '--system', './feed.mjs', '--list', '--json'];
   const listed = JSON.parse((await flatline(args, { cwd })).stdout);
-  const findScenario = (wanted) => listed.find(({ name }) => name === wanted);
+  const findScenario = (wanted) => listed.find(({ scenario }) => scenario === wanted);
   expect(findScenario('day').skipped).toContain('it would take too long in real time');
   expect(findScenario('nat')).not.toHaveProperty('skipped');
 });
