@@ -24,6 +24,7 @@ export const isPartitionSweep = (): boolean => false;
 export const summarizePartitionDetection = (): undefined => undefined;
 export const addDropsToChecks = <Check>(checks: Check[]): Check[] => checks;
 export const addViolatingEnds = <Check>(checks: Check[]): Check[] => checks;
+export const lacksLoggedTrust = (): boolean => false;
 export const listCommandCaveats = (): never[] => [];
 export const listUncheckedRules = (): never[] => [];
 export const warnOfShortFaults = (): never[] => [];

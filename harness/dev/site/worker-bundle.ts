@@ -26,6 +26,7 @@ const omitted = inPackage(
   'harness/judge/scoring/real-systems/closed-sockets.ts',
   'harness/judge/scoring/real-systems/command-caveats.ts',
   'harness/judge/scoring/real-systems/failovers.ts',
+  'harness/judge/scoring/real-systems/logged-trust.ts',
   'harness/judge/scoring/real-systems/violating-ends.ts',
   'harness/judge/scoring/frontier-finding.ts',
   'harness/judge/scoring/leadership/gaps.ts',
