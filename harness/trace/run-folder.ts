@@ -3,7 +3,7 @@
  * the link `<out>/latest`.
  */
 
-import { createHash, randomBytes } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import {
   existsSync,
   lstatSync,
@@ -35,7 +35,7 @@ import { FlatlineError, getErrorMessage, writeFailedError } from '../base/util/e
 import { quoteShellArgument } from '../base/util/escape.ts';
 import { ensureFolder, writeFilesAtomically } from '../base/util/files.ts';
 import { formatDateIso } from '../base/util/format-time.ts';
-import { hashJson } from '../base/util/hash.ts';
+import { hashFile, hashJson } from '../base/util/hash.ts';
 import {
   flatlineCommandPrefix,
   flatlineVersion,
@@ -425,10 +425,6 @@ export function hashCandidates(candidates: readonly Candidate[]): string {
       .map(toStoredCandidate)
       .map(({ file, ...rest }) => [rest, file && (isAbsolute(file) ? hashFile(file) : file)]),
   );
-}
-
-function hashFile(file: string): string {
-  return createHash('sha256').update(readFileSync(file)).digest('hex');
 }
 
 export const MANIFEST_FILE = 'run.json';

@@ -174,7 +174,7 @@ export function buildRunTraceMetadata(
   const { seed } = planOf(trials[0]!);
   const description = `scenario ${scenario.name}, seed ${seed}`;
   const live = cluster !== 'simulated' && !candidates.some(({ pattern }) => isInVirtualTime(pattern));
-  // A program has no clock that a fault could shift, and planning the trials of a search takes time.
+  // No fault shifts the monotonic clock of a program, and planning the trials of a search takes time.
   const clocksOff =
     !candidates.every(({ pattern }) => isRealSystem(pattern)) &&
     trials

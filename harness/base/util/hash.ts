@@ -23,3 +23,7 @@ export function hashFlatlineSource(): string {
   }
   return hasher.digest('hex');
 }
+
+export function hashFile(path: string): string {
+  return createHash('sha256').update(readFileSync(path)).digest('hex');
+}

@@ -1,9 +1,9 @@
 /** Describes the code that programs consist of, so that a run and its workers can compare theirs. */
-import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { FlatlineError } from '../../../../base/util/errors.ts';
+import { hashFile } from '../../../../base/util/hash.ts';
 import { packageRoot } from '../../../../base/util/host.ts';
 import { formatTruncatedList } from '../../../../base/util/text.ts';
 import { listImportedNames } from '../../../../base/workers/user-files.ts';
@@ -19,7 +19,7 @@ export interface ProgramSources {
   /** The working directory. */
   readonly directory: string;
   readonly node: string;
-  /** The hash of each file that belongs to no package, by its path from the working directory. */
+  /** The hash of each file that belongs to no package with a version, by its path from the working directory. */
   readonly files: Readonly<Record<string, string>>;
   readonly packages: readonly InstalledPackage[];
 }
@@ -31,14 +31,14 @@ const PACKAGE_FOLDER = /^.*[\\/]node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+(?=[\\/]
 export function describeSources(loaded: Iterable<string>): ProgramSources {
   const directory = process.cwd();
   const files: Record<string, string> = {};
-  const folders = new Set<string>();
+  const packages = new Map<string, InstalledPackage | undefined>();
   for (const path of withLazyImports(loaded)) {
-    const [folder] = PACKAGE_FOLDER.exec(path) ?? [];
-    if (folder !== undefined) folders.add(relative(directory, folder));
-    else if (existsSync(path)) files[relative(directory, path)] = hashFile(path);
+    const [folder = ''] = PACKAGE_FOLDER.exec(path) ?? [];
+    if (folder && !packages.has(folder)) packages.set(folder, readPackage(relative(directory, folder)));
+    if (!packages.get(folder) && existsSync(path)) files[relative(directory, path)] = hashFile(path);
   }
-  const packages = [...folders].flatMap((folder) => readPackage(folder) ?? []);
-  return { directory, node: process.version, files, packages };
+  const versioned = [...packages.values()].filter((installed) => installed !== undefined);
+  return { directory, node: process.version, files, packages: versioned };
 }
 
 /**
@@ -128,17 +128,12 @@ function listChangedFiles({ files }: ProgramSources, here: string): string[] {
   });
 }
 
+/** Returns undefined unless the directory has a package with a version. */
 function readPackage(folder: string): InstalledPackage | undefined {
   const file = join(folder, 'package.json');
   if (!existsSync(file)) return undefined;
-  const { name = folder, version = '0' } = JSON.parse(
-    readFileSync(file, 'utf8'),
-  ) as Partial<InstalledPackage>;
-  return { name, version, folder };
-}
-
-function hashFile(path: string): string {
-  return createHash('sha256').update(readFileSync(path)).digest('hex');
+  const { name = folder, version } = JSON.parse(readFileSync(file, 'utf8')) as Partial<InstalledPackage>;
+  return version === undefined ? undefined : { name, version, folder };
 }
 
 export function isInside(folder: string, path: string): boolean {
