@@ -16,11 +16,11 @@ const SAMPLES_PER_MEDIAN = 9;
 /** A detector is not reported as slowing down until the check has used at least this much CPU time. */
 const MIN_CPU_TIME_MS = 500;
 /**
- * A detector is slowing down if its time per heartbeat has grown 4-fold since the start, and 1.5-fold since
- * it had received half as many heartbeats. The second condition excludes detectors that slow down only until
- * their window is full.
+ * A detector is slowing down if its time per heartbeat has grown 4-fold since an early sample, and 1.5-fold
+ * since it had received half as many heartbeats. The second condition excludes detectors that slow down only
+ * until their window is full.
  */
-const SLOWDOWN_FACTORS = { sinceStart: 4, sinceHalf: 1.5 };
+const SLOWDOWN_FACTORS = { sinceEarly: 4, sinceHalf: 1.5 };
 /**
  * How many consecutive comparisons must show a slowdown, because other programs can slow the machine for a
  * while.
@@ -64,15 +64,17 @@ export class DetectorSlowdownGuard {
     if (times.length < this.#nextComparison) return;
     this.#nextComparison = Math.ceil(1.25 * times.length);
     const medianBefore = (end: number): number => median(times.slice(end - SAMPLES_PER_MEDIAN, end))!;
-    const first = medianBefore(SAMPLES_PER_MEDIAN);
+    // The first samples can be slow, because V8 has not yet optimised the detector.
+    const eighth = medianBefore(Math.max(SAMPLES_PER_MEDIAN, times.length >> 3));
+    const early = Math.min(medianBefore(SAMPLES_PER_MEDIAN), eighth);
     const half = medianBefore(times.length >> 1);
     const last = medianBefore(times.length);
-    const isSlower = last > SLOWDOWN_FACTORS.sinceStart * first && last > SLOWDOWN_FACTORS.sinceHalf * half;
+    const isSlower = last > SLOWDOWN_FACTORS.sinceEarly * early && last > SLOWDOWN_FACTORS.sinceHalf * half;
     this.#consecutiveSlowdowns = isSlower ? this.#consecutiveSlowdowns + 1 : 0;
     if (now - this.#start < MIN_CPU_TIME_MS || this.#consecutiveSlowdowns < MIN_CONSECUTIVE_SLOWDOWNS) return;
     const micros = (ms: number): string => `${Number((1000 * ms).toPrecision(2))} µs`;
     throw new BrokenClause(
-      `the time per heartbeat keeps growing: ${micros(first)} at first, ${micros(last)} after ${this.#heartbeats} heartbeats`,
+      `the time per heartbeat keeps growing: ${micros(early)} early on, ${micros(last)} after ${this.#heartbeats} heartbeats`,
       'Do not iterate over all earlier heartbeats on each call. Use RunningWindow for the mean and deviation of recent samples. For a median, keep a sorted window and insert each new sample in order.',
     );
   }
