@@ -181,6 +181,10 @@ export interface ClusterSystemConfiguration extends RealSystemProperties {
   readonly roles: readonly MonitoringRole[];
   /** Whether a node that shuts down gracefully tells the others, so that they need not suspect it. */
   readonly announcesShutdown: boolean;
+  /** The nodes that hand out the system's lease or lock, and have no vote. Absent if there are none. */
+  readonly stores?: readonly NodeId[];
+  /** Set if the definition has `leads` but no `log`, so that no node has an opinion of another. */
+  readonly lacksLog?: true;
   /** The version to start, such as `7.2` (default: the installed version). */
   readonly version?: string;
   /** The settings that prevent or limit lost writes. Absent if none are known. */
@@ -536,7 +540,13 @@ export interface ScenarioBody {
      * The nodes of a real system. In a fault's target, `observer` means the first node, and `senders` all
      * other nodes. `watchers` is set for a connection system, whose nodes are `server` and its clients.
      */
-    | { readonly shape: 'members'; readonly nodes: number; readonly watchers?: readonly NodeId[] };
+    | {
+        readonly shape: 'members';
+        readonly nodes: number;
+        readonly watchers?: readonly NodeId[];
+        /** Set for a system with stores. They are then `observers`, and all other nodes are `senders`. */
+        readonly stores?: readonly NodeId[];
+      };
   readonly groups: Readonly<Record<string, string[]>>;
   readonly heartbeat: {
     readonly interval: Ms;

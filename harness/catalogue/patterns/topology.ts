@@ -24,6 +24,9 @@ export interface Topology {
  */
 export const LEADER_TARGET_NAME = 'leader';
 
+/** The target name for the stores of a real system. Without a real system, it means the first node. */
+export const STORE_TARGET_NAME = 'store';
+
 /**
  * The largest cluster whose links between all pairs of nodes are listed. A larger cluster has an empty link
  * list, so faults can target only its nodes.
@@ -50,12 +53,14 @@ export function buildTopology(scenario: ScenarioBody): { topology: Topology; pro
   const names = new Map<string, readonly NodeId[]>(nodes.map((node) => [node, [node]]));
   names.set('all', nodes);
   const areMembers = shape === 'members';
-  names.set('senders', areMembers ? numbered.slice(1) : numbered);
-  names.set('observers', hasStarShape ? ['observer'] : areMembers ? numbered.slice(0, 1) : numbered);
-  if (areMembers) names.set('observer', numbered.slice(0, 1));
+  const stores = ('stores' in scenario.topology && scenario.topology.stores) || nodes.slice(0, 1);
+  names.set('senders', areMembers ? numbered.filter((node) => !stores.includes(node)) : numbered);
+  names.set('observers', hasStarShape || areMembers ? stores : numbered);
+  if (areMembers) names.set('observer', stores.slice(0, 1));
   const problems = addGroups(scenario.groups, nodes, names);
   // If the scenario defines a group named `leader`, that group overrides the built-in name.
   if (!names.has(LEADER_TARGET_NAME)) names.set(LEADER_TARGET_NAME, names.get('senders')!.slice(0, 1));
+  if (!names.has(STORE_TARGET_NAME)) names.set(STORE_TARGET_NAME, stores);
   return { topology: { nodes, links, names, ...(areMembers && { inTurn: true }) }, problems };
 }
 

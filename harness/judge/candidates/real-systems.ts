@@ -18,6 +18,7 @@ import type {
   WrittenParams,
 } from '../../base/model.ts';
 import { createMeasuredNotice } from '../../base/setup-notices.ts';
+import { asClusterSystem } from '../../base/subject.ts';
 import type { UnreadInputOptions } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
@@ -30,6 +31,7 @@ import { getDefaultSettingValues, type System } from '../../catalogue/systems/mo
 import { hasModel } from '../../catalogue/systems/model/missing.ts';
 import { buildFirstNodeProcesses } from '../../catalogue/systems/run/shared/processes.ts';
 import { resolveStartableSystemSpec } from '../../catalogue/systems/run/shared/startable.ts';
+import { listStores } from '../../catalogue/systems/run/shared/stores.ts';
 import { expandSystemSweep } from '../../catalogue/systems/run/shared/sweep.ts';
 import { loadSystemWithCurrentValues } from '../../catalogue/systems/settings/current.ts';
 import {
@@ -174,6 +176,11 @@ export async function resolveRealSystems(
     resolved.map(({ realSystem }) => realSystem.pattern),
     wanted.where,
   );
+  if (new Set(resolved.map(({ realSystem }) => asClusterSystem(realSystem.pattern)?.stores?.join())).size > 1)
+    throw new FlatlineError('conflicting-options', 'systems with different `run.store` cannot share a run', {
+      where: wanted.where,
+      fix: 'run them one at a time',
+    });
   const candidates = resolved.flatMap(({ realSystem, model }): Candidate[] =>
     model ? [realSystem, model] : [realSystem],
   );
@@ -263,6 +270,8 @@ async function resolveRealSystem(
     hasClient: Boolean(run.client) && mode !== 'virtual',
     roles: listMonitoringRoles(run),
     announcesShutdown: Boolean(run.announcesShutdown),
+    ...(run.store !== undefined && { stores: listStores(run) }),
+    ...(!(run.log ?? system.log) && { lacksLog: true }),
     ...(hasAllowance && {
       allowance: { duration: computeSystemAllowance(slowest, interval), isEstimate: !hasModel(system) },
     }),

@@ -4,8 +4,7 @@
  */
 
 import { join } from 'node:path';
-import { getCrashedNode } from '../../base/effects.ts';
-import type { Clock, Ms, OpinionState, TrialPlan } from '../../base/model.ts';
+import type { Clock, Ms, OpinionState } from '../../base/model.ts';
 import { cleanProgramOutput } from '../../base/secrets/clean-text.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { escapeForTerminal } from '../../base/util/escape.ts';
@@ -60,7 +59,7 @@ export class SystemJournals {
     this.#members = members;
     this.#run = system.run!;
     this.#folder = folder;
-    this.#opinions = new LogOpinionTracker(system.log!, system.run!, members);
+    this.#opinions = new LogOpinionTracker(system.log, system.run!, members);
   }
 
   /** The journals of the nodes that are up, by node number. */
@@ -125,6 +124,7 @@ export class SystemJournals {
 
   /** Records that a node is the leader, as discovered by a client or reported in the log of `observer`. */
   leads(nodeNumber: number, observer: number = nodeNumber): void {
+    if (this.#opinions.isStore(nodeNumber)) return;
     // A node that is shutting down may still claim to be the leader.
     if (this.#clock && !this.#journals.has(observer)) return;
     this.#claimants.delete(observer);
@@ -161,11 +161,12 @@ export class SystemJournals {
 
   /**
    * The error to report if no log line has said that a peer is suspected or trusted. Undefined if at least
-   * one line has.
+   * one line has, and for a system with `leads`, whose nodes need not monitor each other.
    */
   get silence(): FlatlineError | undefined {
     if (this.#opinions.hasAny) return undefined;
     const { stranger } = this.#opinions;
+    if (this.#run.leads?.length && stranger === undefined) return undefined;
     const reason =
       stranger === undefined
         ? 'no log line matched a `suspect` pattern. Either the patterns are wrong, or the nodes never formed a cluster'
@@ -182,6 +183,8 @@ export class SystemJournals {
 
   /** Records the opinions and roles that a line of a node's log announces. */
   interpretLine(observer: number, line: string): void {
+    // A store such as etcd logs elections of its own.
+    if (this.#opinions.isStore(observer)) return;
     const isStepDown = this.#opinions.isStepDown(line);
     if (isStepDown) this.#stepDown(observer);
     // A line such as "no longer leader" can match `leads` too, whereas "following n2" does name a leader.
@@ -266,12 +269,4 @@ export class SystemJournals {
     this.#reported.set(member, new Set());
     this.#journalReported(member);
   }
-}
-
-/**
- * Whether a trial without any logged suspicion points to wrong log patterns. A chaos trial does not: most of
- * its crashes are too short to detect, and its rule on detection judges the others.
- */
-export function mustLogSuspicion({ scenario, faultEvents }: TrialPlan): boolean {
-  return !scenario.chaos && faultEvents.some(({ effect }) => getCrashedNode(effect) !== undefined);
 }

@@ -5,8 +5,9 @@
 
 import { getCrashedNode } from '../../base/effects.ts';
 import type { FaultSpec, Ms, Scenario, ScenarioBody, ScenarioTimes } from '../../base/model.ts';
+import { asClusterSystem } from '../../base/subject.ts';
 import { faults as builtIn } from '../../catalogue/faults/index.ts';
-import { LEADER_TARGET_NAME } from '../../catalogue/patterns/topology.ts';
+import { LEADER_TARGET_NAME, STORE_TARGET_NAME } from '../../catalogue/patterns/topology.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
 import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
 import { findLongestDetectionLimit } from '../../judge/scoring/checks/thresholds.ts';
@@ -64,6 +65,14 @@ export function fitScenarioToSystems(
       where: 'flag --system',
       fix: `choose another scenario, such as crash, or write one that uses only ${connection ? 'client and server' : `n1 to n${members}`}`,
     });
+  const stores = asClusterSystem(patterns.at(-1))?.stores;
+  if (!stores && strikesStore(body))
+    throw new InapplicableScenarioError({
+      code: 'unsupported',
+      message: `this scenario strikes the store, but ${title} has none`,
+      where: 'flag --system',
+      fix: "choose another scenario, or name the store in the definition, as in run: { store: 'n1' }",
+    });
   const interval = Math.max(...patterns.map((pattern) => pattern.heartbeat.interval));
   const found = body.stretch === false ? undefined : findShortestFault(body, customFaults);
   // A connection must survive short faults, so only crashes are a reason to stretch its scenarios.
@@ -83,7 +92,12 @@ export function fitScenarioToSystems(
     stretched,
     body: {
       ...body,
-      topology: { shape: 'members', nodes: members, ...(connection && { watchers: connection.watchers }) },
+      topology: {
+        shape: 'members',
+        nodes: members,
+        ...(connection && { watchers: connection.watchers }),
+        ...(stores && { stores }),
+      },
       heartbeat: { ...body.heartbeat, ...first.heartbeat, interval, pattern: [] },
       ...stretchTimes(body, stretched, interval),
       ...(stretched > modelFactor && { timesWithoutLimits: stretchTimes(body, modelFactor, interval) }),
@@ -103,6 +117,12 @@ function findElectionLimit({ phases, truth }: ScenarioBody, electing: ResolvedRe
     hasModel ? 0 : (truth.allowance ?? allowance ?? 0),
   );
   return strikesLeader ? Math.max(0, ...limits) : 0;
+}
+
+function strikesStore({ groups, background, phases }: ScenarioBody): boolean {
+  if (STORE_TARGET_NAME in groups) return false;
+  const specs = [...background, ...phases.flatMap(({ faults }) => faults)];
+  return specs.some((spec) => [spec['node'], spec['from'], spec['to']].flat().includes(STORE_TARGET_NAME));
 }
 
 function stretchTimes(body: ScenarioBody, factor: number, interval: Ms): ScenarioTimes {

@@ -9,8 +9,9 @@ import {
 } from '../../../catalogue/systems/model/define.ts';
 import type { Member, SystemClient } from '../../../catalogue/systems/run/shared/define.ts';
 import { buildNodeProcesses, listInstallSources } from '../../../catalogue/systems/run/shared/processes.ts';
+import { mustLogSuspicion } from '../../../trace/judged-pairs.ts';
 import { createRequesterWithTimeout } from '../real/ask.ts';
-import { mustLogSuspicion, SystemJournals } from '../system-journals.ts';
+import { SystemJournals } from '../system-journals.ts';
 import { DEFAULT_SETTLE_MS, FIND_LEADER_TIMEOUT_MS, FORM_CLUSTER_TIMEOUT_MS } from '../system-processes.ts';
 import type { VirtualTrialOutcome } from './channel.ts';
 import { VirtualCluster } from './cluster.ts';

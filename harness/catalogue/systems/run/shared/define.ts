@@ -141,6 +141,11 @@ export interface RealSystemDefinition<Setting extends string = string> {
    */
   readonly stepsDown?: readonly RegExp[];
   /**
+   * The node that hands out the lease or lock, such as `'n1'`, or the nodes of a replicated store. Faults can
+   * strike a store, but it has no vote, and its log is ignored. `members` counts it. Needs `leads`.
+   */
+  readonly store?: string | readonly string[];
+  /**
    * Patterns like `leads` for the node that monitors all others, if that role can move and is separate from
    * the leader.
    */

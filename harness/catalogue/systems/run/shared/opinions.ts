@@ -2,6 +2,7 @@
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import type { SystemLogParser } from '../../logs/events.ts';
 import type { Member, RealSystemDefinition } from './define.ts';
+import { listStores } from './stores.ts';
 
 /** Stands for the peer in a line that names none. */
 const UNNAMED_PEER = '';
@@ -19,7 +20,8 @@ export interface LoggedOpinionChange {
  * leader is elected.
  */
 export class LogOpinionTracker {
-  readonly #log: SystemLogParser;
+  readonly #log: SystemLogParser | undefined;
+  readonly #stores: ReadonlySet<number>;
   readonly #run: RealSystemDefinition;
   readonly #members: readonly Member[];
   readonly #ids = new Map<string, number>();
@@ -37,10 +39,12 @@ export class LogOpinionTracker {
   stranger: string | undefined;
 
   /** @param log the system's log parser, which is used unless `run` has its own parser */
-  constructor(log: SystemLogParser, run: RealSystemDefinition, members: readonly Member[]) {
+  constructor(log: SystemLogParser | undefined, run: RealSystemDefinition, members: readonly Member[]) {
     this.#log = run.log ?? log;
     this.#run = run;
     this.#members = members;
+    const stores = listStores(run);
+    this.#stores = new Set(members.filter(({ name }) => stores.includes(name)).map(({ number }) => number));
   }
 
   /**
@@ -52,9 +56,9 @@ export class LogOpinionTracker {
     if (id !== undefined) this.#ids.set(id, observer);
     const renewed = this.#run.renews?.exec(line)?.groups;
     if (renewed) return this.#renew(observer, renewed['peer']!, renewed['port']!);
-    return this.#log.read(line).flatMap((event) => {
+    return (this.#log?.read(line) ?? []).flatMap((event) => {
       if (event.state !== 'suspect' && event.state !== 'trust') return [];
-      if (event.peer === UNNAMED_PEER && this.#log.nameless)
+      if (event.peer === UNNAMED_PEER && this.#log?.nameless)
         return this.hearOfOnlyPeer(observer, event.state);
       const about = this.memberOf(event.peer);
       if (about === undefined) this.stranger ??= event.peer;
@@ -99,6 +103,7 @@ export class LogOpinionTracker {
 
   /** @param peer the process of the node `about`, as the log names it */
   #update(observer: number, about: number, peer: string, state: LoggedState): LoggedOpinionChange[] {
+    if (this.isStore(observer) || this.isStore(about)) return [];
     this.hasAny = true;
     const key = `${observer} ${about}`;
     const suspected = this.#suspected.get(key) ?? new Set();
@@ -129,6 +134,10 @@ export class LogOpinionTracker {
   /** Returns the number of the new leader, if the line announces a leader. */
   leader(observer: number, line: string): number | undefined {
     return this.#findRoleHolder(this.#run.leads, observer, line);
+  }
+
+  isStore(member: number): boolean {
+    return this.#stores.has(member);
   }
 
   /** Whether the line says that the node that wrote it no longer leads. */

@@ -1,0 +1,41 @@
+/** Decides which nodes of a cluster that declares `leads` owe an opinion of which others. */
+import { getCrashedNode } from '../base/effects.ts';
+import type { TrialPlan } from '../base/model.ts';
+import { asClusterSystem } from '../base/subject.ts';
+import type { RealSystemRecord } from './trace.ts';
+
+type PairFilter = (node: number, peer: number) => boolean;
+
+/**
+ * Returns `watches` without the pairs that include a store, and without any pair if the logs say nothing about
+ * peers.
+ */
+export function restrictToJudgedPairs(
+  watches: PairFilter,
+  plan: TrialPlan,
+  product: RealSystemRecord | undefined,
+): PairFilter {
+  const system = asClusterSystem(plan.pattern);
+  if (system?.lacksLog || isLogUnmatched(plan, product)) return () => false;
+  if (!system?.stores) return watches;
+  const isStore = plan.nodes.map(({ id }) => system.stores!.includes(id));
+  return (node, peer) => !isStore[node] && !isStore[peer] && watches(node, peer);
+}
+
+/**
+ * Whether a user's system has `log` and `leads`, and no line matched `log` although the faults gave a reason.
+ * Its nodes then either do not monitor each other, or its patterns are wrong.
+ */
+export function isLogUnmatched(plan: TrialPlan, product: RealSystemRecord | undefined): boolean {
+  const system = asClusterSystem(plan.pattern);
+  if (system?.file === undefined || system.lacksLog || !product?.leadership || product.reported) return false;
+  return system.stores ? plan.faultEvents.length > 0 : mustLogSuspicion(plan);
+}
+
+/**
+ * Whether a trial without any logged suspicion points to wrong log patterns. A chaos trial does not: most of
+ * its crashes are too short to detect, and its rule on detection judges the others.
+ */
+export function mustLogSuspicion({ scenario, faultEvents }: TrialPlan): boolean {
+  return !scenario.chaos && faultEvents.some(({ effect }) => getCrashedNode(effect) !== undefined);
+}
