@@ -790,12 +790,21 @@ export interface LeadershipRule {
   readonly within: Ms;
 }
 
+/** The rule that no suspicion in a cluster outlasts the faults for good. It holds in every scenario. */
+export interface TrustRule {
+  readonly name: 'suspicion-ends';
+  /** How long a node may go on suspecting a peer that is up and reachable. */
+  readonly allowance: Ms;
+  readonly lacksTrustPattern?: true;
+}
+
 /** A rule that holds in every scenario, and that is among the checks only if it was violated. */
-export type Invariant = ConnectionRule | LeadershipRule;
+export type Invariant = ConnectionRule | LeadershipRule | TrustRule;
 
 export const INVARIANT_NAMES: readonly Invariant['name'][] = [
   ...CONNECTION_RULE_NAMES,
   ...LEADERSHIP_RULE_NAMES,
+  'suspicion-ends',
 ];
 
 export type TrialRule = ChaosRule | Invariant;
@@ -807,7 +816,11 @@ export function isChaosRule<Rule extends TrialRule>(rule: Rule | undefined): rul
 export function isConnectionRule<Rule extends TrialRule>(
   rule: Rule | undefined,
 ): rule is Rule & ConnectionRule {
-  return isInvariant(rule) && !isLeadershipRule(rule);
+  return isInvariant(rule) && !isLeadershipRule(rule) && !isTrustRule(rule);
+}
+
+export function isTrustRule<Rule extends TrialRule>(rule: Rule | undefined): rule is Rule & TrustRule {
+  return rule?.name === 'suspicion-ends';
 }
 
 export function isLeadershipRule<Rule extends TrialRule>(

@@ -1,10 +1,12 @@
-/** Why a trial could not judge a rule for connection systems. */
+/** Why a trial could not judge a rule for connection systems, or `suspicion-ends`. */
 
 /**
  * In the order in which reports prefer them. What stands in the way in every scenario comes first, then what
  * spoiled a trial that exercised the rule, and last what a scenario did not exercise.
  */
 const NOT_JUDGED_REASONS = [
+  'no-trust-pattern',
+  'unknown-monitoring',
   'timers-unseen',
   'refused-attempts-unseen',
   'exit-means-down',
@@ -26,7 +28,10 @@ const NOT_JUDGED_REASONS = [
   'events-omitted',
   'still-closing',
   'application-traffic',
+  'fresh-suspicion',
   'ends-too-soon',
+  'endless-fault',
+  'no-trust-line',
   'no-baseline',
   'no-heartbeats-seen',
   'few-reconnects',

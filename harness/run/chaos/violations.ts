@@ -5,6 +5,7 @@ import {
   type ConnectionEndName,
   isChaosRule,
   isLeadershipRule,
+  isTrustRule,
   type PlannedScenario,
 } from '../../base/model.ts';
 import type { ShrunkFailure } from '../../base/result/shrunk.ts';
@@ -58,8 +59,11 @@ export async function createViolationFinder(
         const end = ends.length === 1 ? ends[0] : undefined;
         const why = judgeExpectation(expectation, trial, pairs, opinions, end)?.violation;
         if (why === undefined || ends.length === 0) return [];
-        // The limit of a rule for leadership follows from the bounds of its configuration.
-        const bounded = isLeadershipRule(rule) ? findChaosRule(checks.expectations, candidate.label) : rule;
+        // The limit of a rule for clusters follows from the bounds of its configuration.
+        const bounded =
+          isLeadershipRule(rule) || isTrustRule(rule)
+            ? findChaosRule(checks.expectations, candidate.label)
+            : rule;
         const bounds = isChaosRule(bounded) && { bounds: bounded.bounds };
         return [{ candidate, rule: rule.name, ...bounds, ...(end && { end }), why }];
       });

@@ -11,7 +11,7 @@ import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts
 import { findChaosRule } from '../../judge/scoring/checks/chaos-rules.ts';
 
 /** The limit if neither a model nor a setting suggests an allowance. A judgement call. */
-const FALLBACK_LIMIT_MS: Ms = 30_000;
+export const FALLBACK_LIMIT_MS: Ms = 30_000;
 
 /**
  * Returns the rules of each system that declares `leads`. Their limit is the allowance, and in a chaos search

@@ -133,7 +133,7 @@ export function findEndOfFaults({ plan, faultRecords }: RecordedTrial): Ms {
 /**
  * Whether both nodes of a pair run and reach each other. They do not if a fault lasts until the trial ends.
  */
-function isHealthyDuring({ truth }: JudgedPair, { until }: TimeSpan): boolean {
+export function isHealthyDuring({ truth }: JudgedPair, { until }: TimeSpan): boolean {
   const { observed, lives, senderStalls, observerStalls, blocked } = truth;
   const isUpAtEnd = (life: TimeSpan & { crashed: boolean }): boolean => !life.crashed && life.until >= until;
   if (!isUpAtEnd(observed) || !lives.some(isUpAtEnd)) return false;

@@ -1,5 +1,5 @@
-/** Says why a rule for connection systems was not judged, and what would judge it. */
-import type { ConnectionRule } from '../../../base/model.ts';
+/** Says why a rule for connection systems, or `suspicion-ends`, was not judged, and what would judge it. */
+import type { ConnectionRule, TrustRule } from '../../../base/model.ts';
 import type { UncheckedRule } from '../../../base/result/checks.ts';
 import type { NotJudgedReason } from '../../../base/result/not-judged.ts';
 
@@ -10,6 +10,17 @@ interface ReasonText {
 }
 
 const REASON_TEXTS: Readonly<Record<NotJudgedReason, ReasonText>> = {
+  'no-trust-pattern': {
+    why: 'the definition has no `trust` pattern',
+    remedy: 'add a `trust` pattern to `log`',
+  },
+  'unknown-monitoring': {
+    why: 'the logs do not show whether the suspected node is still monitored',
+    remedy: 'needs `leads` and `judges`, which say who monitors whom',
+  },
+  'fresh-suspicion': { why: 'a suspicion began shortly before the trial ended' },
+  'endless-fault': { why: 'a fault lasts until the trial ends' },
+  'no-trust-line': { why: 'no log line matched a `trust` pattern' },
   'timers-unseen': {
     why: 'the timers of an end are not visible',
     remedy: 'needs visible timers, which only Node.js functions have',
@@ -79,8 +90,10 @@ const REASON_TEXTS: Readonly<Record<NotJudgedReason, ReasonText>> = {
   'other-end': { why: 'the other end violated the rule first' },
 };
 
+type JudgedRule = ConnectionRule | TrustRule;
+
 /** The built-in scenario that exercises each rule. */
-const SCENARIOS_BY_RULE: Readonly<Record<ConnectionRule['name'], string>> = {
+const SCENARIOS_BY_RULE: Readonly<Record<JudgedRule['name'], string>> = {
   'no-crash': 'idle',
   'no-collateral-damage': 'many-clients',
   'no-dead-connection': 'fifty-reconnects',
@@ -93,10 +106,11 @@ const SCENARIOS_BY_RULE: Readonly<Record<ConnectionRule['name'], string>> = {
   'send-settles': 'reset-backlog',
   'idle-traffic': 'idle',
   'retry-jitter': 'many-clients',
+  'suspicion-ends': 'long-isolation',
 };
 
 export function describeUncheckedRule(
-  { name }: ConnectionRule,
+  { name }: JudgedRule,
   row: string,
   reason: NotJudgedReason,
 ): UncheckedRule {
@@ -110,6 +124,6 @@ export function describeWhatWouldJudge(
   scenarioNames: readonly string[],
 ): string | undefined {
   const needsScenario = reason !== undefined && REASON_TEXTS[reason].remedy === undefined;
-  const scenario = SCENARIOS_BY_RULE[name as ConnectionRule['name']];
+  const scenario = SCENARIOS_BY_RULE[name as JudgedRule['name']];
   return needsScenario && scenarioNames.includes(scenario) ? why : remedy;
 }

@@ -1,0 +1,111 @@
+/** States `suspicion-ends` for each cluster, and gives the built-in scenarios the time to judge it. */
+import type { Expectation, Ms, Scenario, TrustRule } from '../../base/model.ts';
+import { formatDurationSpaced } from '../../base/util/format-time.ts';
+import { faults as builtInFaults } from '../../catalogue/faults/index.ts';
+import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
+import { addTcpBackoff } from '../../judge/scoring/trust/calm.ts';
+import type { AdaptedScenario } from './adapt.ts';
+import { expandScenarioFaults, type FaultDefinitionsByName } from './fault-events.ts';
+import { computePossibleFaultPeriods } from './fault-times.ts';
+import { isBuiltInScenarioFile } from './find.ts';
+import { FALLBACK_LIMIT_MS } from './leadership.ts';
+import { planPhases } from './plan.ts';
+
+/** The built-in scenarios for detectors and protocols whose description says that a node comes back. */
+const SCENARIOS_WITH_REJOIN = new Set([
+  'flapping-node',
+  'islands',
+  'isolation-in-turn',
+  'long-isolation',
+  'restart-storm',
+  'rolling-restart',
+  'shutdown',
+  'split',
+]);
+
+/** The time for a fault to end late, and for a node to get ready. A judgement call. */
+const SETTLING_MARGIN_MS: Ms = 5000;
+
+/**
+ * Returns the rule of each cluster that logs suspicions. In a chaos search, `recovery` takes its place.
+ * @param others the scenario's other expectations
+ */
+export function listTrustExpectations(
+  scenario: Scenario,
+  systems: ResolvedRealSystems | undefined,
+  others: readonly Expectation[],
+): Expectation[] {
+  const hasRecoveryRule = (label: string): boolean =>
+    others.some(({ configuration, rule }) => configuration === label && rule?.name === 'recovery');
+  return listTrustRules(scenario, systems)
+    .filter(({ label }) => !hasRecoveryRule(label))
+    .map(({ label, rule }) => ({
+      phase: scenario.phases.at(-1)!.name,
+      opinion: 'trust',
+      nodes: [],
+      by: 'all',
+      from: scenario.warmup,
+      until: scenario.warmup,
+      text: `${rule.name}: after the last fault, the nodes trust each other within ${formatDurationSpaced(rule.allowance)}`,
+      level: 'fail',
+      configuration: label,
+      rule,
+      path: [],
+    }));
+}
+
+/**
+ * Appends a phase in which a cluster must have settled. The phase is not scored, and is no part of the
+ * scenario's identity, so the figures stay comparable with a baseline.
+ */
+export function addSettlingPhase(
+  adapted: AdaptedScenario,
+  systems: ResolvedRealSystems | undefined,
+): AdaptedScenario {
+  const { scenario, atOwnInterval } = adapted;
+  if (!SCENARIOS_WITH_REJOIN.has(scenario.name) || !isBuiltInScenarioFile(scenario.file)) return adapted;
+  const rules = listTrustRules(scenario, systems).filter(({ rule }) => !rule.lacksTrustPattern);
+  if (rules.length === 0) return adapted;
+  const allowance = Math.max(...rules.map(({ rule }) => rule.allowance));
+  const margin = SETTLING_MARGIN_MS + scenario.heartbeat.interval;
+  const missing = Math.ceil(allowance + margin - computeCalmTime(scenario));
+  if (missing <= 0) return adapted;
+  const settling = { name: 'settling', for: missing, score: false, faults: [], expect: [] };
+  const { background, phases } = scenario.timesWithoutLimits ?? atOwnInterval;
+  return {
+    ...adapted,
+    scenario: { ...scenario, phases: [...scenario.phases, settling] },
+    atOwnInterval: { ...atOwnInterval, background, phases },
+  };
+}
+
+/** Returns the time that a trial is sure to have left when its faults, and the backoff after them, are over. */
+function computeCalmTime(scenario: Scenario): Ms {
+  const phases = planPhases(scenario, []);
+  const withoutNetwork = { ...scenario, background: [] };
+  const { faults } = expandScenarioFaults(withoutNetwork, phases, builtInFaults as FaultDefinitionsByName);
+  const ends = faults.flatMap((fault) => {
+    const { phase, sample } = fault;
+    const { times } = computePossibleFaultPeriods([fault], phase.until - phase.from, 0);
+    return times.flatMap((span) => sample.map(({ effect }) => phase.from + addTcpBackoff(span, effect)));
+  });
+  return phases.at(-1)!.until - Math.max(scenario.warmup, ...ends);
+}
+
+function listTrustRules(
+  { truth }: Scenario,
+  systems: ResolvedRealSystems | undefined,
+): { label: string; rule: TrustRule }[] {
+  const clusters = (systems?.patterns ?? []).filter((pattern) => pattern.kind === 'cluster');
+  return clusters.flatMap(({ label, allowance }, i) => {
+    const { system } = systems!.configured[i]!;
+    const log = system.run?.log ?? system.log;
+    if (!log) return [];
+    const rule: TrustRule = {
+      name: 'suspicion-ends',
+      allowance: truth.allowance ?? allowance?.duration ?? FALLBACK_LIMIT_MS,
+      ...(log.lacksTrust && { lacksTrustPattern: true }),
+    };
+    return [{ label, rule }];
+  });
+}
