@@ -32,7 +32,11 @@ export type RecordingGap =
   /** This version of Node.js hides its timers. */
   | { readonly kind: 'timers'; readonly node: NodeId }
   /** The log has only the events that every simulated trial records. */
-  | { readonly kind: 'summary' };
+  | { readonly kind: 'summary' }
+  /** The packets between the nodes of a live cluster could not be counted. */
+  | { readonly kind: 'traffic' }
+  /** A cluster changed too often, so some of its changes and periods of traffic are missing. */
+  | { readonly kind: 'changes' };
 
 export interface StackFrame {
   readonly file: string;
@@ -140,7 +144,12 @@ export type KernelEvent = NetworkAction & {
 };
 
 export type NodeEvent = { readonly node: NodeId } & (
-  | { readonly kind: 'started' | 'exited' }
+  | { readonly kind: 'started' }
+  /** `reason` is set if no fault has stopped the process, as in `exit code 1`. */
+  | { readonly kind: 'exited'; readonly reason?: string }
+  /** A node of a cluster has logged that `leader` leads, which can be the node itself. */
+  | { readonly kind: 'leads'; readonly leader: NodeId }
+  | { readonly kind: 'steps-down' }
   /** A node of a cluster has logged a new opinion of a peer. */
   | { readonly kind: 'suspects' | 'trusts'; readonly peer: NodeId }
   /**
@@ -227,7 +236,21 @@ interface SilentDrop {
   readonly connection: number;
 }
 
+/**
+ * The messages that a node of a cluster sent to a peer, or received from it, from the first to the last. No
+ * fault begins or ends within a period, and neither node starts, exits, or changes its role or its opinion of
+ * the other. A live trial counts packets, and only those that are sent.
+ */
+export interface TrafficPeriod {
+  readonly kind: 'sending' | 'receiving';
+  readonly node: NodeId;
+  readonly peer: NodeId;
+  readonly until: Ms;
+  readonly messages: number;
+}
+
 export type TrialEvent = (
+  | TrafficPeriod
   | ProgramEvent
   | KernelEvent
   | NodeEvent

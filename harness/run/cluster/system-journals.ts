@@ -4,6 +4,7 @@
  */
 
 import { join } from 'node:path';
+import type { NodeEvent } from '../../base/event-log.ts';
 import type { Clock, Ms, OpinionState } from '../../base/model.ts';
 import { cleanProgramOutput } from '../../base/secrets/clean-text.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
@@ -19,14 +20,14 @@ import {
 } from '../../trace/journal.ts';
 import { appendLogPath } from './failure-text.ts';
 
-type OpinionListener = (observer: string, peer: string, state: OpinionState) => void;
+type NodeEventListener = (event: NodeEvent) => void;
 
 export class SystemJournals {
   readonly #members: readonly Member[];
   readonly #run: RealSystemDefinition;
   readonly #folder: string;
   readonly #opinions: LogOpinionTracker;
-  readonly #onOpinion: OpinionListener | undefined;
+  readonly #onEvent: NodeEventListener | undefined;
   readonly #journals = new Map<number, JournalWriter>();
   readonly #incarnations = new Map<number, number>();
   /**
@@ -54,8 +55,8 @@ export class SystemJournals {
   #clock: Pick<Clock, 'now'> | undefined;
 
   /** @param folder The trial's directory. */
-  constructor(system: System, members: readonly Member[], folder: string, onOpinion?: OpinionListener) {
-    this.#onOpinion = onOpinion;
+  constructor(system: System, members: readonly Member[], folder: string, onEvent?: NodeEventListener) {
+    this.#onEvent = onEvent;
     this.#members = members;
     this.#run = system.run!;
     this.#folder = folder;
@@ -127,6 +128,7 @@ export class SystemJournals {
     if (this.#opinions.isStore(nodeNumber)) return;
     // A node that is shutting down may still claim to be the leader.
     if (this.#clock && !this.#journals.has(observer)) return;
+    this.#onEvent?.({ kind: 'leads', node: this.#getName(observer), leader: this.#getName(nodeNumber) });
     this.#claimants.delete(observer);
     if (nodeNumber === observer) this.#claimants.add(observer);
     this.#recordLeadership(observer, { kind: RECORD_KIND.announced, peer: nodeNumber - 1 });
@@ -135,6 +137,7 @@ export class SystemJournals {
 
   /** If the latest leader steps down, an earlier one that never did is the leader again. */
   #stepDown(member: number): void {
+    if (this.#claimants.has(member)) this.#onEvent?.({ kind: 'steps-down', node: this.#getName(member) });
     this.#claimants.delete(member);
     this.#recordLeadership(member, { kind: RECORD_KIND.steppedDown });
     if (this.#leader !== member) return;
@@ -200,7 +203,8 @@ export class SystemJournals {
     for (const { about, state } of changes) {
       const distrusted = this.#distrusted.get(observer) ?? new Map<number, OpinionState>();
       this.#distrusted.set(observer, distrusted);
-      this.#onOpinion?.(this.#members[observer - 1]!.name, this.#members[about - 1]!.name, state);
+      const kind = state === 'trust' ? 'trusts' : 'suspects';
+      this.#onEvent?.({ kind, node: this.#getName(observer), peer: this.#getName(about) });
       if (state === 'trust') distrusted.delete(about);
       else distrusted.set(about, state);
       this.#recordOpinion(observer, about, state);
@@ -248,6 +252,10 @@ export class SystemJournals {
 
   #journal(member: number, record: JournalRecord): void {
     this.#journals.get(member)?.write(record);
+  }
+
+  #getName(member: number): string {
+    return this.#members[member - 1]!.name;
   }
 
   #now(): Ms {

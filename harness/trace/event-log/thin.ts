@@ -15,6 +15,8 @@ const LANDMARK_KINDS: ReadonlySet<TrialEvent['kind']> = new Set([
   'destroy-called',
   'suspects',
   'trusts',
+  'leads',
+  'steps-down',
   'uncaught-error',
 ]);
 /** How many events stay on each side of a landmark. The first margin with which the log fits is taken. */

@@ -60,7 +60,7 @@ export function buildSequenceTimeline(
     columns,
     rows: drafts.map((draft, i) => finishRow(draft, emphases[i]!, positions, index.log)),
     notes: [
-      ...gaps.filter((gap) => gap.kind === 'summary' || columns.includes(gap.node)).map(describeGap),
+      ...gaps.filter((gap) => !('node' in gap) || columns.includes(gap.node)).map(describeGap),
       ...(others.length > 0 ? [`Not shown: ${formatTruncatedList(others)}.`] : []),
     ],
   };
@@ -169,6 +169,10 @@ function describeGap(gap: RecordingGap): string {
       return `${nameNodeFirst(gap.node)} is a command, so its timers and source lines are missing.`;
     case 'timers':
       return `The timers of ${gap.node} are missing, because this version of Node.js hides them.`;
+    case 'traffic':
+      return 'The packets between the nodes are missing. Counting them needs `tc`, and at most 9 nodes.';
+    case 'changes':
+      return 'The traffic and some events are missing, because the nodes changed too often.';
     case 'summary':
       return 'Messages, timers and log lines are missing, because the whole event log of this trial is not available.';
   }

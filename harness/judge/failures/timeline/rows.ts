@@ -216,6 +216,10 @@ export class RowBuilder {
       case 'timer-cleared':
       case 'timer-fired':
         return this.#buildTimerRow(event);
+      case 'leads':
+      case 'steps-down':
+      case 'sending':
+      case 'receiving':
       case 'offered':
       case 'called':
       case 'close-called':

@@ -16,6 +16,7 @@ import {
   createNoSuchProcessError,
   createStartTimeoutError,
   createUnexpectedExitError,
+  formatCommandWithVariables,
   MAX_RELAUNCHES_BEFORE_TRIAL,
   OutputTail,
   RELAUNCH_DELAY_MS,
@@ -24,6 +25,7 @@ import {
 } from '../system-processes.ts';
 import type { NamespaceNetwork } from './network.ts';
 import { NodeMeter } from './node-meter.ts';
+import type { LiveClusterObserver } from './observer.ts';
 
 /** If a node is not ready after this time, the user is told what the run is waiting for. */
 const SLOW_START_NOTICE_MS: Ms = 30_000;
@@ -45,6 +47,7 @@ interface NodeManagerOptions {
   /** The directories to search for executables before the PATH. */
   readonly programs: readonly string[];
   readonly network: NamespaceNetwork;
+  readonly observer?: LiveClusterObserver;
   /** Aborting this signal ends any wait for nodes to become ready. */
   readonly stop: AbortSignal;
   /** Shows the user a message about what the run is waiting for. */
@@ -83,7 +86,9 @@ export class SystemNodeManager {
       address: network.address(i + 1),
       folder: join(folder, name),
     }));
-    this.#journals = new SystemJournals(system, this.all, folder);
+    this.#journals = new SystemJournals(system, this.all, folder, (event) =>
+      setup.observer?.recordNodeEvent(event),
+    );
     this.failure = new Promise((_, reject) => {
       this.#fail = reject;
     });
@@ -158,6 +163,7 @@ export class SystemNodeManager {
   kill(member: number): void {
     this.#markDown(member)?.journal.close();
     this.#setup.network.signal(member, 'SIGKILL');
+    this.#recordExit(member);
   }
 
   /**
@@ -191,6 +197,7 @@ export class SystemNodeManager {
     });
     await Promise.race([Promise.all(ended), sleep(grace)]);
     this.#setup.network.signal(member, 'SIGKILL');
+    this.#recordExit(member);
     left.journal.write({ kind: RECORD_KIND.ended, at: this.#now() });
     left.journal.close();
   }
@@ -222,6 +229,7 @@ export class SystemNodeManager {
     const { system, values } = this.#setup;
     mkdirSync(member.folder, { recursive: true });
     this.#processes.set(member.number, []);
+    this.#setup.observer?.recordNodeEvent({ kind: 'started', node: member.name });
     for (const process of buildNodeProcesses(system, member, this.all, values))
       await this.#launch(member, process);
   }
@@ -242,6 +250,7 @@ export class SystemNodeManager {
     });
     this.#processes.get(member.number)!.push({ child, process });
     const log = this.#journals.getLogPath(member);
+    this.#setup.observer?.recorder.hideSecretsOf(formatCommandWithVariables(process));
     const tail = new OutputTail();
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const giveUp = (): void => resolve();
@@ -261,6 +270,7 @@ export class SystemNodeManager {
         resolve(relaunched);
         return;
       }
+      this.#setup.observer?.recordNodeEvent({ kind: 'exited', node: member.name, reason: exitReason });
       const error = createUnexpectedExitError(member, process, { reason: exitReason, tail, log });
       reject(error);
       this.#fail(error);
@@ -269,6 +279,7 @@ export class SystemNodeManager {
     child.once('exit', (code, signal) => void ended(signal ? `signal ${signal}` : `exit code ${code}`));
     const handleLine = (line: string): void => {
       tail.add(line);
+      this.#setup.observer?.recordLine(member.name, line);
       try {
         appendFileSync(log, `${line}\n`);
         this.#journals.interpretLine(member.number, line);
@@ -309,6 +320,10 @@ export class SystemNodeManager {
     const others = this.#processes.get(number)!.filter((started) => started.child !== child);
     this.#processes.set(number, others);
     await this.#launch(member, process, relaunches);
+  }
+
+  #recordExit(member: number): void {
+    this.#setup.observer?.recordNodeEvent({ kind: 'exited', node: this.all[member - 1]!.name });
   }
 
   #startMeter(member: number): void {

@@ -22,6 +22,8 @@ import { RealSystemCluster } from './cluster.ts';
 import { findSoleServerNode } from './listening.ts';
 import { SystemNodeManager } from './members.ts';
 import { NamespaceNetwork } from './network.ts';
+import { LiveClusterObserver } from './observer.ts';
+import { PairCounters } from './pair-counters.ts';
 import { findQuietTimesBeforeFaults } from './quiet-moments.ts';
 import { startSystemClients } from './start-clients.ts';
 
@@ -50,6 +52,7 @@ export async function runTrialInSandbox({
 }: SandboxTrialOptions): Promise<'complete' | 'interrupted'> {
   let clock: LiveClock | undefined;
   let cluster: RealSystemCluster | undefined;
+  let observer: LiveClusterObserver | undefined;
   const finish = (how: TrialEnd['how'], failure?: unknown): void => {
     const arrivals = clock && cluster?.arrivals.summarise(plan, clock.origin);
     writeTrialEnd(folder, {
@@ -59,6 +62,7 @@ export async function runTrialInSandbox({
       ...(arrivals && { arrivals }),
       detectorFailures: [],
     });
+    observer?.finish(folder);
   };
   try {
     const { name, file, params } = requireClusterSystem(plan.pattern);
@@ -68,7 +72,18 @@ export async function runTrialInSandbox({
     for (const { effect } of plan.faultEvents)
       if (targetsLinks(effect)) network.requireFor(effect.impairment);
     const values = { ...getDefaultSettingValues(system), ...params } as SettingValues;
-    const members = new SystemNodeManager({ nodes, system, values, folder, programs, network, stop, say });
+    observer = new LiveClusterObserver(plan, await PairCounters.open(network));
+    const members = new SystemNodeManager({
+      nodes,
+      system,
+      values,
+      folder,
+      programs,
+      network,
+      observer,
+      stop,
+      say,
+    });
     const prepare = async (): Promise<void> => {
       await members.startAll();
       await system.run!.form?.(members.all, values, createRequesterWithTimeout(FORM_CLUSTER_TIMEOUT_MS));
@@ -95,13 +110,17 @@ export async function runTrialInSandbox({
     const server = system.run!.judges === 'all' ? undefined : findSoleServerNode(network);
     const origin = process.hrtime.bigint() + BigInt(START_DELAY_MS * 1e6);
     clock = new LiveClock(origin);
+    observer.begin(origin);
     members.go(clock, server);
     members.measureUntil(plan.end);
     clients.go(origin);
     clock.at(0, started);
     await clients.findLeader();
     cluster = new RealSystemCluster(members, network);
-    const faults = injectFaults(plan, cluster, clock, stop, (change) => appendFaultChange(folder, change));
+    const faults = injectFaults(plan, cluster, clock, stop, (change) => {
+      appendFaultChange(folder, change);
+      observer?.recordFaultChange(change);
+    });
     await Promise.race([faults, members.failure, clients.failure]);
     const how = stop.aborted ? 'interrupted' : 'complete';
     members.end();

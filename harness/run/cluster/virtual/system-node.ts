@@ -161,6 +161,7 @@ export class VirtualSystemNode implements VirtualNode {
           );
         } else {
           const reason = signal ? `signal ${signal}` : `exit code ${code}`;
+          simulation.observer.recordNodeEvent({ kind: 'exited', node: member.name, reason });
           simulation.fail(createUnexpectedExitError(member, spec, { reason, tail, log: this.#logPath }));
         }
       },

@@ -31,8 +31,8 @@ export async function runVirtualSystemTrial(simulation: ProgramSimulation): Prom
   const run = system.run!;
   for (const notice of listOmissions(system)) driver.warn(notice);
   const values = { ...getDefaultSettingValues(system), ...configuration.params } as SettingValues;
-  const journals = new SystemJournals(system, members, folder, (node, peer, state) =>
-    simulation.observer.recordNodeEvent({ kind: state === 'trust' ? 'trusts' : 'suspects', node, peer }),
+  const journals = new SystemJournals(system, members, folder, (event) =>
+    simulation.observer.recordNodeEvent(event),
   );
   const nodes = members.map((member, i) => {
     const listProcesses = () => driver.call(() => buildNodeProcesses(system, member, members, values));

@@ -1,0 +1,69 @@
+/**
+ * Keeps what the diagnoses of a cluster rest on: the changes of its nodes and faults, and its traffic as
+ * periods. These stay complete when the rest of the log is thinned, so that they can prove an absence.
+ */
+import type { TrafficPeriod, TrialEvent } from '../../../base/event-log.ts';
+import type { Ms, NodeId } from '../../../base/model.ts';
+
+/** About 2 MB in a file. A judgement call. */
+const MAX_CLUSTER_EVENTS = 20_000;
+
+const CHANGE_KINDS: ReadonlySet<TrialEvent['kind']> = new Set([
+  'fault-began',
+  'fault-ended',
+  'started',
+  'exited',
+  'suspects',
+  'trusts',
+  'leads',
+  'steps-down',
+]);
+
+type TimedPeriod = TrafficPeriod & { readonly at: Ms };
+
+export function isClusterChange({ kind }: TrialEvent): boolean {
+  return CHANGE_KINDS.has(kind);
+}
+
+export class ClusterRecord {
+  readonly #events: TrialEvent[] = [];
+  /** By kind, node and peer. */
+  readonly #openPeriods = new Map<string, TimedPeriod>();
+
+  /** False once there were too many events. The record then takes no more. */
+  get isComplete(): boolean {
+    return this.#events.length + this.#openPeriods.size < MAX_CLUSTER_EVENTS;
+  }
+
+  /** A fault ends all periods. A change of a node ends those of the node, or those with the peer that it names. */
+  add(event: TrialEvent): void {
+    if (!this.isComplete) return;
+    if (event.kind === 'sent' || event.kind === 'connect')
+      this.addTraffic('sending', event.node, event.peer, event.at, 1);
+    else if (event.kind === 'delivered') this.addTraffic('receiving', event.node, event.peer, event.at, 1);
+    else if (isClusterChange(event)) {
+      const nodes = [...('node' in event ? [event.node] : []), ...('peer' in event ? [event.peer] : [])];
+      this.#closePeriods(({ node, peer }) => nodes.every((changed) => changed === node || changed === peer));
+      this.#events.push(event);
+    }
+  }
+
+  addTraffic(kind: TrafficPeriod['kind'], node: NodeId, peer: NodeId, at: Ms, messages: number): void {
+    if (node === peer || !this.isComplete) return;
+    const key = `${kind} ${node} ${peer}`;
+    const open = this.#openPeriods.get(key) ?? { at, kind, node, peer, messages: 0 };
+    this.#openPeriods.set(key, { ...open, until: at, messages: open.messages + messages });
+  }
+
+  list(): TrialEvent[] {
+    return [...this.#events, ...this.#openPeriods.values()];
+  }
+
+  #closePeriods(isAffected: (period: TrafficPeriod) => boolean): void {
+    for (const [key, period] of this.#openPeriods) {
+      if (!isAffected(period)) continue;
+      this.#events.push(period);
+      this.#openPeriods.delete(key);
+    }
+  }
+}
