@@ -433,6 +433,8 @@ export type FaultEffect =
       readonly silent?: true;
       readonly grace?: Ms;
       readonly callsClose?: true;
+      /** Set if the node's directory is emptied before the restart. */
+      readonly losesState?: true;
     }
   /** With `asleep`, the node's monotonic clock and its network stop too. */
   | { readonly kind: 'paused'; readonly node: NodeId; readonly asleep?: true }
@@ -492,6 +494,18 @@ export interface FaultEvent {
    * this node as a placeholder, and the effect moves to the current leader if there is a leader.
    */
   readonly leaderInsteadOf?: NodeId;
+  /** Set if the fault targets a follower of a real system, which is unknown during planning too. */
+  readonly follower?: FollowerTarget;
+}
+
+/** How a follower is chosen when a fault starts. */
+export interface FollowerTarget {
+  /** The placeholder that the plan names. */
+  readonly insteadOf: NodeId;
+  /** The nodes that are no stores. The last counts as the leader while none is known. */
+  readonly among: readonly NodeId[];
+  /** The position of the fault's entry among those that target a follower. */
+  readonly turn: number;
 }
 
 /**
@@ -1039,6 +1053,8 @@ export interface PlannedScenario extends ScenarioIdentity, PlannedTrials {
    * (default: 1).
    */
   readonly stretched?: number;
+  /** Set if the scenario has durations in allowances, as those of the suite `cluster` do. */
+  readonly isTimedForCluster?: true;
   /** The maximum number of trials that run at the same time (default: depends on the number of CPU cores). */
   readonly jobs?: number;
   readonly checks: ScenarioChecks;

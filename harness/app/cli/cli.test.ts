@@ -190,7 +190,7 @@ describe('without heartbeats', () => {
 
   test('validates every built-in scenario', async () => {
     const { exitCode, stdout, stderr } = await flatline(['validate']);
-    expect(stderr).toMatch(/^without a connection system, .* are not checked; .*$/);
+    expect(stderr).toMatch(/^without a connection system or a cluster, .* are not checked; .*$/);
     expect(exitCode).toBe(0);
     expect(stdout).not.toContain(' at: ');
     for (const name of [

@@ -47,6 +47,7 @@ const kinds: Readonly<Record<FaultEffect['kind'], z.ZodRawShape>> = {
     silent: z.literal(true).optional(),
     grace: time.optional(),
     callsClose: z.literal(true).optional(),
+    losesState: z.literal(true).optional(),
   },
   paused: { node, asleep: z.literal(true).optional() },
   process: { node, process: z.string() },

@@ -27,6 +27,15 @@ export const LEADER_TARGET_NAME = 'leader';
 /** The target name for the stores of a real system. Without a real system, it means the first node. */
 export const STORE_TARGET_NAME = 'store';
 
+/** The target name for a running node that is neither the leader nor a store when a fault starts. */
+export const FOLLOWER_TARGET_NAME = 'follower';
+
+/** The target name for half of the nodes, rounded down. It has the leader, and no store. */
+export const HALF_TARGET_NAME = 'half';
+
+/** The target name for the nodes that are not in `half`. */
+export const REST_TARGET_NAME = 'rest';
+
 /**
  * The largest cluster whose links between all pairs of nodes are listed. A larger cluster has an empty link
  * list, so faults can target only its nodes.
@@ -61,7 +70,26 @@ export function buildTopology(scenario: ScenarioBody): { topology: Topology; pro
   // If the scenario defines a group named `leader`, that group overrides the built-in name.
   if (!names.has(LEADER_TARGET_NAME)) names.set(LEADER_TARGET_NAME, names.get('senders')!.slice(0, 1));
   if (!names.has(STORE_TARGET_NAME)) names.set(STORE_TARGET_NAME, stores);
+  addRoleNames(names, nodes, areMembers && !('stores' in scenario.topology) ? [] : stores);
   return { topology: { nodes, links, names, ...(areMembers && { inTurn: true }) }, problems };
+}
+
+/** Adds the names whose nodes depend on the leader, unless groups have these names. */
+function addRoleNames(
+  names: Map<string, readonly NodeId[]>,
+  nodes: readonly NodeId[],
+  stores: readonly NodeId[],
+): void {
+  const leader = names.get(LEADER_TARGET_NAME)![0]!;
+  const followers = nodes.filter((node) => node !== leader && !stores.includes(node));
+  const halfSize = Math.max(1, Math.min(Math.floor(nodes.length / 2), followers.length));
+  const half = new Set([leader, ...followers.slice(0, halfSize - 1)]);
+  const roles = {
+    [FOLLOWER_TARGET_NAME]: [followers.at(-1) ?? leader],
+    [HALF_TARGET_NAME]: [...half],
+    [REST_TARGET_NAME]: nodes.filter((node) => !half.has(node)),
+  };
+  for (const [name, members] of Object.entries(roles)) if (!names.has(name)) names.set(name, members);
 }
 
 /**

@@ -49,6 +49,9 @@ import { resolveCandidates } from './resolve.ts';
 import { type ConfiguredSystem, formatModelAdvice, suggestModelSimulation } from './simulation-advice.ts';
 import { estimateSystemTiming } from './system-timing.ts';
 
+/** The allowance if neither a model nor a setting suggests one. A judgement call. */
+export const FALLBACK_ALLOWANCE_MS: Ms = 30_000;
+
 export const NOT_SIMULATED_MESSAGE = 'a real system cannot be simulated';
 
 /** The real systems that the user requested with a flag, the config file or the API. */
@@ -147,6 +150,8 @@ export interface ResolvedRealSystems {
   readonly title: string;
   /** The longest worst-case failover time among the systems, as their models or settings suggest. */
   readonly slowest: Ms;
+  /** The longest allowance among the systems, which is the length of the unit `allowance`. */
+  readonly allowance: Ms;
   /** Warnings about the settings file. */
   readonly warnings: readonly string[];
   /** How to run the models in place of the systems. Undefined unless every system has a model. */
@@ -202,6 +207,11 @@ export async function resolveRealSystems(
     members,
     title: resolved.find((system) => system.members === members)!.title,
     slowest: Math.max(...resolved.map(({ slowest }) => slowest)),
+    allowance: Math.max(
+      ...resolved.map(({ slowest, realSystem: { pattern } }) =>
+        slowest > 0 ? computeSystemAllowance(slowest, pattern.heartbeat.interval) : FALLBACK_ALLOWANCE_MS,
+      ),
+    ),
     warnings: resolved.flatMap(({ warnings }) => warnings),
     modelAdvice: models.length === resolved.length ? formatModelAdvice(configured) : undefined,
   };

@@ -19,8 +19,9 @@ export interface Cluster {
    * @param silent Whether to hide the closing of the node's sockets from its peers, as in a host failure.
    * @param grace Time for a graceful shutdown before the node is killed. By default, the node is killed at
    * once.
+   * @param losesState Whether to empty the node's directory before the restart, if it has one.
    */
-  kill(node: NodeId, silent: boolean, grace?: Ms): Promise<UndoFault>;
+  kill(node: NodeId, silent: boolean, grace?: Ms, losesState?: boolean): Promise<UndoFault>;
   /**
    * Calls the function that shuts a node's role down, and kills the node if it still runs after `grace`. Only
    * connection systems support this.

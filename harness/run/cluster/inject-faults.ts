@@ -1,8 +1,10 @@
-import { blocksEventLoop, getSendingNode, moveEffectToNode, targetsLinks } from '../../base/effects.ts';
-import type { Clock, FaultEffect, FaultEvent, Ms, NodeId, TrialPlan } from '../../base/model.ts';
+import { blocksEventLoop, getSendingNode, targetsLinks } from '../../base/effects.ts';
+import type { Clock, FaultEffect, FaultEvent, Ms, TrialPlan } from '../../base/model.ts';
+import { moveToStruckNodes, type StruckNodes } from '../../trace/struck-nodes.ts';
 import type { FaultStartOrEnd } from '../../trace/trace.ts';
 import type { Cluster, UndoFault } from './cluster.ts';
 import { FaultChangeScheduler } from './fault-changes.ts';
+import { chooseStruckNodes } from './fault-targets.ts';
 import { LinkFaultStarts } from './link-fault-starts.ts';
 
 /**
@@ -20,6 +22,7 @@ export function injectFaults(
   return new Promise((resolve, reject) => {
     const changes = new FaultChangeScheduler(clock);
     const pendingChanges = new Set<Promise<void>>();
+    const activeEffects = new Map<number, FaultEffect>();
     let isOver = false;
     const end = (settle: () => void): void => {
       isOver = true;
@@ -38,11 +41,11 @@ export function injectFaults(
       faultEvent: number,
       change: FaultStartOrEnd['change'],
       act: () => Promise<void>,
-      struck?: NodeId,
+      struck: StruckNodes = {},
     ): Promise<void> => {
       const before = clock.now();
       await act();
-      if (!isOver) onChange({ faultEvent, change, before, after: clock.now(), ...(struck && { struck }) });
+      if (!isOver) onChange({ faultEvent, change, before, after: clock.now(), ...struck });
     };
     const track = ({ effect }: FaultEvent, work: Promise<void>): void => {
       work.then(() => pendingChanges.delete(work), finish);
@@ -56,16 +59,15 @@ export function injectFaults(
       let beginning: Promise<void> | undefined;
       const begin = (): Promise<void> => {
         if (beginning) return beginning;
-        const { leaderInsteadOf: plannedNode } = faultEvent;
-        const leader = plannedNode === undefined ? undefined : cluster.leader?.();
-        const actual = leader
-          ? { ...faultEvent, effect: moveEffectToNode(leader, faultEvent.effect, plannedNode!) }
-          : faultEvent;
+        const struck =
+          cluster.leader && chooseStruckNodes(faultEvent, cluster.leader(), activeEffects.values());
+        const actual = struck ? moveToStruckNodes(faultEvent, struck) : faultEvent;
+        if (struck) activeEffects.set(index, actual.effect);
         const act = async (): Promise<void> => {
           if (getSendingNode(actual.effect) !== undefined) await linkFaults.waitFor(actual.from);
           undo = await (startFault(cluster, actual, plan.end) ?? rejectUnsupportedEffect(actual.effect));
         };
-        beginning = apply(index, 'began', act, leader);
+        beginning = apply(index, 'began', act, struck);
         linkFaults.add(faultEvent, beginning);
         track(faultEvent, beginning);
         return beginning;
@@ -73,7 +75,11 @@ export function injectFaults(
       // Injecting a fault can take longer than the fault lasts, so the revert waits for the injection.
       // And of two real timers that are a millisecond apart, the later one can fire first.
       const end = (): void => {
-        const revert = (): Promise<void> => apply(index, 'ended', async () => undo?.());
+        const revert = (): Promise<void> =>
+          apply(index, 'ended', async () => {
+            activeEffects.delete(index);
+            return undo?.();
+          });
         const isLinkImpaired = undo !== undefined && targetsLinks(faultEvent.effect);
         track(faultEvent, isLinkImpaired ? revert() : begin().then(revert));
       };
@@ -95,7 +101,7 @@ function startFault(
   switch (effect.kind) {
     case 'down':
       if (effect.callsClose) return cluster.callClose?.(effect.node, effect.grace ?? 0);
-      return cluster.kill(effect.node, effect.silent ?? false, effect.grace);
+      return cluster.kill(effect.node, effect.silent ?? false, effect.grace, effect.losesState);
     case 'paused':
       if (!effect.asleep) return cluster.pause(effect.node);
       return cluster.sleep?.(effect.node);

@@ -1,6 +1,6 @@
 /** The rules for starting the processes of a system's nodes, which live and simulated trials share. */
 
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { Ms } from '../../base/model.ts';
@@ -41,6 +41,12 @@ export function writeMissingFiles({ folder }: Member, { files = {} }: NodeProces
     mkdirSync(dirname(path), { recursive: true });
     if (!existsSync(path)) writeFileSync(path, text);
   }
+}
+
+/** Empties a node's directory. The removal is retried, because a killed process may be finishing a write. */
+export function emptyNodeFolder({ folder }: Member): void {
+  rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+  mkdirSync(folder, { recursive: true });
 }
 
 /** Returns whether `name` is the base name of a command's program, or of any of its words. */

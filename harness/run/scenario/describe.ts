@@ -5,7 +5,7 @@ import type { ClusterCapabilities } from '../cluster/capabilities.ts';
 import { referToBuiltInScenario } from './find.ts';
 import { parseScenario } from './parse.ts';
 import { planTrials } from './plan.ts';
-import { listTimeoutDurations } from './relative-durations.ts';
+import { isTimedForCluster, listTimeoutDurations } from './relative-durations.ts';
 import { hasConnectionKeys } from './requirements.ts';
 import type { ScenarioInput } from './schema.ts';
 import { countScenarioNodes } from './subjects.ts';
@@ -18,15 +18,17 @@ export async function readScenarioInterval(given: string | ScenarioInput): Promi
 
 /**
  * Returns the description of a built-in scenario, and the given clusters that are able to run it. The list is
- * empty if the scenario needs a connection system.
+ * empty if the scenario needs a connection system or a real cluster.
  */
 export async function describeScenario(
   name: string,
   clusters: readonly ClusterCapabilities[],
-): Promise<{ name: string; description: string; clusters: ClusterCapabilities[] }> {
+): Promise<{ name: string; description: string; clusters: ClusterCapabilities[]; needsCluster?: true }> {
   const { body, relative } = await parseScenario(await referToBuiltInScenario(name));
   if (listTimeoutDurations(relative).length > 0 || hasConnectionKeys(body))
     return { name, description: body.description, clusters: [] };
+  if (isTimedForCluster(relative))
+    return { name, description: body.description, clusters: [], needsCluster: true };
   const scenario = { ...body, name, file: name };
   const { transport } = scenario.heartbeat;
   const canRun = ({ refuses, maxNodes }: ClusterCapabilities): boolean =>

@@ -103,7 +103,7 @@ test('suggests the nearest parameter of the same fault', async () => {
 
 test('suggests the nearest node, and lists all', async () => {
   expect(await collectScenarioErrors(buildScenarioYamlWithFault('{ fault: crash, node: n4 }'))).toEqual([
-    '9 «n4» phases[0].faults[0].node: unknown node or group "n4"; did you mean "n1"? (known: observer, n1, n2, n3, all, senders, observers, leader, store)',
+    '9 «n4» phases[0].faults[0].node: unknown node or group "n4"; did you mean "n1"? (known: observer, n1, n2, n3, all, senders, observers, leader, store, follower, half, rest)',
   ]);
 });
 

@@ -1,4 +1,4 @@
-/** Replaces durations such as `1.25 interval` or `5 promise` in a scenario with plain durations. */
+/** Replaces durations such as `5 promise` or `2 allowance + 30s` in a scenario with plain durations. */
 import type { Ms } from '../../base/model.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import type { ValidationProblem } from '../../base/util/problems.ts';
@@ -10,9 +10,11 @@ export interface SubjectTiming {
   readonly interval: Ms;
   /** How late a heartbeat may be. Only connection systems have this setting. */
   readonly timeout?: Ms | undefined;
+  /** How long a cluster may take to settle after a fault. Only clusters have this estimate. */
+  readonly allowance?: Ms | undefined;
 }
 
-type RelativeUnit = 'interval' | 'timeout' | 'promise';
+type RelativeUnit = 'interval' | 'timeout' | 'promise' | 'allowance';
 
 /** One place at which a scenario has a relative duration. */
 export interface RelativeDuration {
@@ -20,9 +22,11 @@ export interface RelativeDuration {
   readonly unit: RelativeUnit;
 }
 
-const WHOLE_VALUE = /^\s*(\d+(?:\.\d+)?) ?(interval|timeout|promise)s?\s*$/;
+const WHOLE_VALUE =
+  /^\s*(\d+(?:\.\d+)?) ?(interval|timeout|promise|allowance)s?(?: ?\+ ?(\d+(?:\.\d+)?(?:ms|s|m|h)))?\s*$/;
 /** Matches the value of a threshold's limit, as in `p(99) < 2 promise`. */
-const LIMIT_VALUE = /(?<=[<>=]\s*)(\d+(?:\.\d+)?) ?(interval|timeout|promise)s?\b/;
+const LIMIT_VALUE =
+  /(?<=[<>=]\s*)(\d+(?:\.\d+)?) ?(interval|timeout|promise|allowance)s?\b(?: ?\+ ?(\d+(?:\.\d+)?(?:ms|s|m|h))\b)?/;
 
 /** The top-level keys of a scenario that can contain relative durations. */
 const DURATION_KEYS = [
@@ -43,15 +47,15 @@ const DURATION_KEYS = [
 /**
  * Replaces each relative duration with its length in whole milliseconds, which is the resolution of
  * Toxiproxy. A scenario that has one gets the subject's interval, and is never stretched.
- * @param timing defaults to the scenario's own heartbeat interval. A missing timeout counts as one interval,
- * so that the scenario can be validated and listed without a subject.
+ * @param timing defaults to the scenario's own heartbeat interval. A missing timeout or allowance counts as
+ * one interval, so that the scenario can be validated and listed without a subject.
  */
 export function inlineRelativeDurations(
   scenario: unknown,
   timing: SubjectTiming = { interval: readOwnInterval(scenario) },
 ): { value: unknown; relative: RelativeDuration[] } {
-  const { interval, timeout = interval } = timing;
-  const lengths = { interval, timeout, promise: interval + timeout };
+  const { interval, timeout = interval, allowance = interval } = timing;
+  const lengths = { interval, timeout, promise: interval + timeout, allowance };
   const relative: RelativeDuration[] = [];
   const replace = (value: unknown, path: (string | number)[]): unknown => {
     if (Array.isArray(value)) return value.map((item, i) => replace(item, [...path, i]));
@@ -62,9 +66,9 @@ export function inlineRelativeDurations(
     }
     if (typeof value !== 'string') return value;
     const pattern = path[0] === 'thresholds' ? LIMIT_VALUE : WHOLE_VALUE;
-    return value.replace(pattern, (_, amount: string, unit: RelativeUnit) => {
+    return value.replace(pattern, (_, amount: string, unit: RelativeUnit, added = '0s') => {
       relative.push({ path, unit });
-      return formatDurationExact(Math.round(Number(amount) * lengths[unit]));
+      return formatDurationExact(Math.round(Number(amount) * lengths[unit] + parseDuration(added)!));
     });
   };
 
@@ -86,5 +90,10 @@ function readOwnInterval(scenario: unknown): Ms {
 
 /** Returns the relative durations that only a connection system can give a length. */
 export function listTimeoutDurations(relative: readonly RelativeDuration[]): RelativeDuration[] {
-  return relative.filter(({ unit }) => unit !== 'interval');
+  return relative.filter(({ unit }) => unit === 'timeout' || unit === 'promise');
+}
+
+/** Whether a scenario has a relative duration that only a cluster can give a length. */
+export function isTimedForCluster(relative: readonly RelativeDuration[]): boolean {
+  return relative.some(({ unit }) => unit === 'allowance');
 }

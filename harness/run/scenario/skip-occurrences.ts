@@ -82,7 +82,7 @@ class OccupiedTime {
   }
 }
 
-function getOccupiedNode({ effect, leaderInsteadOf }: FaultEvent): OccupiedNode {
-  if (leaderInsteadOf !== undefined) return ANY_NODE;
+function getOccupiedNode({ effect, leaderInsteadOf, follower }: FaultEvent): OccupiedNode {
+  if (leaderInsteadOf !== undefined || follower) return ANY_NODE;
   return getCrashedNode(effect) ?? getStalledNode(effect)!;
 }

@@ -3,6 +3,7 @@ import { TrialArrivalChecks } from '../arrival-checks.ts';
 import type { Cluster, UndoFault } from '../cluster.ts';
 import { startCpuBurner } from '../live/burners.ts';
 import { ProcessFaultInjector } from '../process-faults.ts';
+import { emptyNodeFolder } from '../system-processes.ts';
 import type { SystemNodeManager } from './members.ts';
 import type { NamespaceNetwork } from './network.ts';
 
@@ -27,7 +28,7 @@ export class RealSystemCluster implements Cluster {
     });
   }
 
-  kill(node: NodeId, silent: boolean, grace?: Ms): Promise<UndoFault> {
+  kill(node: NodeId, silent: boolean, grace?: Ms, losesState = false): Promise<UndoFault> {
     const member = this.#getNodeNumber(node);
     return this.#faults.kill(member, async () => {
       const heal = silent ? await this.#network.isolate(member) : undefined;
@@ -36,6 +37,7 @@ export class RealSystemCluster implements Cluster {
       return async () => {
         await heal?.();
         await ended;
+        if (losesState) emptyNodeFolder(this.#members.all[member - 1]!);
       };
     });
   }

@@ -1,9 +1,10 @@
 /** Runs each trial of a real system in its own sandbox, and simulates the trials of the systems' models. */
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
+import { availableMemory } from 'node:process';
 import { type Ms, selectClusterForPattern, type TrialPlan } from '../../../base/model.ts';
 import { describeTrialForProgress } from '../../../base/progress.ts';
-import { findMax, sum } from '../../../base/stats/arrays.ts';
+import { findMax, sumBy } from '../../../base/stats/arrays.ts';
 import { isRealSystem, requireClusterSystem } from '../../../base/subject.ts';
 import { asFlatlineError, FlatlineError } from '../../../base/util/errors.ts';
 import { ensureFolder } from '../../../base/util/files.ts';
@@ -13,7 +14,6 @@ import { writeTrialPlan } from '../../../trace/live-trial.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { openChildLogFile } from '../live/processes.ts';
 import { startOrphanReaper } from '../live/reaper.ts';
-import { Semaphore } from '../semaphore.ts';
 import { simulateTrial } from '../simulated/simulate.ts';
 import { isTerminalSignal, waitForPossibleInterrupt } from '../terminal-signals.ts';
 import { type DrivenTrialsOutcome, type DrivenTrialsRequest, TrialDriver } from '../trial-driver.ts';
@@ -21,6 +21,7 @@ import { type RunTrialsRequest, runTrialsInRounds } from '../trials.ts';
 import type { MessageFromSandbox, MessageToSandbox } from './messages.ts';
 import type { ProvisionedPrograms } from './provision.ts';
 import { startInSandbox } from './sandbox.ts';
+import { ClusterTrialSlots } from './trial-slots.ts';
 
 /**
  * Runs the trials of all scenarios against real systems. A trial that throws an error with the code
@@ -31,19 +32,21 @@ export async function runRealSystemTrials(
   runFolder: string,
 ): Promise<DrivenTrialsOutcome> {
   const { scenarios, jobs, progress, begin, programs } = request;
-  const concurrency = jobs ?? availableParallelism();
-  logTimeEstimate(request, concurrency);
+  const slots = new ClusterTrialSlots(jobs, {
+    cores: availableParallelism(),
+    availableBytes: availableMemory(),
+  });
+  logTimeEstimate(request, slots);
   const allCandidates = scenarios.flatMap(({ candidates }) => candidates);
   begin(programs.engineOf(allCandidates.flatMap(({ pattern }) => pattern ?? [])));
   const driver = new TrialDriver(request, runFolder);
   const { stop } = driver;
-  const slots = new Semaphore(concurrency);
   const reaper = await startOrphanReaper();
   await Promise.all(
-    scenarios.map(async (planned) => {
+    orderLongestFirst(scenarios).map(async (planned) => {
       const { trials, planOf, look, record, skip } = planned;
       let isSkipped = false;
-      const runOne = (plan: TrialPlan): Promise<void> =>
+      const runOne = (plan: TrialPlan, onStarted: () => void): Promise<void> =>
         driver.run(planned, plan, async ({ folder, started }) => {
           // A system's data directories can be large, and are not needed after the trial.
           for (const { id: node } of plan.nodes) reaper.remove(join(folder, node));
@@ -54,7 +57,10 @@ export async function runRealSystemTrials(
               programs.foldersOf(requireClusterSystem(plan.pattern)),
               stop,
               {
-                started,
+                started: () => {
+                  started();
+                  onStarted();
+                },
                 say: (line) => progress.log(line),
               },
             );
@@ -76,11 +82,11 @@ export async function runRealSystemTrials(
           const firstTrialStarted = Promise.withResolvers<void>();
           const plans = round.map(planOf);
           const running = plans.filter(usesRealSystem).map(async (plan) => {
-            await slots.use(1, async () => {
+            await slots.use(planned, plan, async (onStarted) => {
               if (stop.aborted || isSkipped) return;
               hasBegun = true;
               firstTrialStarted.resolve();
-              await runOne(plan);
+              await runOne(plan, onStarted);
             });
             const trial = driver.collect(planned, plan);
             if (trial) record(trial);
@@ -101,6 +107,12 @@ export async function runRealSystemTrials(
   return driver.outcome;
 }
 
+/** Among scenarios that are timed in allowances, a long one that started last would prolong the run. */
+function orderLongestFirst(scenarios: DrivenTrialsRequest['scenarios']): DrivenTrialsRequest['scenarios'] {
+  if (!scenarios.every(({ isTimedForCluster }) => isTimedForCluster)) return scenarios;
+  return scenarios.toSorted((a, b) => b.planOf(0).end - a.planOf(0).end);
+}
+
 /** The estimated time for a system's nodes to start and discover each other. */
 const ESTIMATED_STARTUP_MS: Ms = 20_000;
 
@@ -108,13 +120,21 @@ const ESTIMATED_STARTUP_MS: Ms = 20_000;
  * Logs the estimated duration of the run, and names the scenarios that were lengthened to suit the system's
  * timeouts.
  */
-function logTimeEstimate({ scenarios, progress }: RunTrialsRequest, concurrency: number): void {
-  const lengths = scenarios.flatMap(({ trials, planOf }) =>
-    trials
-      .map(planOf)
-      .flatMap(({ pattern, end }) => (isRealSystem(pattern) ? end + ESTIMATED_STARTUP_MS : [])),
+function logTimeEstimate({ scenarios, progress }: RunTrialsRequest, slots: ClusterTrialSlots): void {
+  const trials = scenarios.flatMap((planned) =>
+    planned.trials
+      .map(planned.planOf)
+      .filter(({ pattern }) => isRealSystem(pattern))
+      .map((plan) => ({
+        time: plan.end + ESTIMATED_STARTUP_MS,
+        sharing: slots.countConcurrent(planned, plan),
+      })),
   );
-  const length = Math.max(findMax(lengths), sum(lengths) / concurrency);
+  const longest = findMax(trials.map(({ time }) => time));
+  const length = Math.max(
+    longest,
+    sumBy(trials, ({ time, sharing }) => time / sharing),
+  );
   progress.log(`estimated time: ${formatDuration(length)} (real systems run in real time)`);
   for (const { title, stretched = 1 } of scenarios)
     if (stretched > 1)

@@ -36,6 +36,8 @@ export interface VirtualNode {
    * Ends the node's processes, after a graceful shutdown if `grace` is set. Resolves when they have exited.
    */
   crash(grace?: Ms): Promise<void>;
+  /** Empties the directory of a node that is down. */
+  loseState?(): void;
   /** Starts a new incarnation. */
   restart(): void | Promise<void>;
   /** Kills the processes with this name, and returns a function that starts them again. */
@@ -63,7 +65,7 @@ export class VirtualCluster implements Cluster {
     this.#findLeader = findLeader;
   }
 
-  kill(id: NodeId, silent: boolean, grace?: Ms): Promise<UndoFault> {
+  kill(id: NodeId, silent: boolean, grace?: Ms, losesState = false): Promise<UndoFault> {
     const node = this.#nodes.get(id)!;
     const { machine } = node;
     return this.#faults.kill(node, async () => {
@@ -73,6 +75,7 @@ export class VirtualCluster implements Cluster {
       const ended = node.crash(grace);
       return async () => {
         await ended;
+        if (losesState) node.loseState?.();
         if (!silent) return;
         machine.host.forgetConnections();
         machine.restorePower();

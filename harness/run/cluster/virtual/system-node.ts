@@ -16,6 +16,7 @@ import {
   createNoSuchProcessError,
   createStartTimeoutError,
   createUnexpectedExitError,
+  emptyNodeFolder,
   formatCommandWithVariables,
   isCommandCalled,
   MAX_RELAUNCHES_BEFORE_TRIAL,
@@ -97,6 +98,10 @@ export class VirtualSystemNode implements VirtualNode {
     simulation.observer.recordNodeEvent({ kind: 'exited', node: member.name });
     if (grace !== undefined) this.#closing?.write({ kind: RECORD_KIND.ended, at: simulation.now() });
     this.#closeJournal();
+  }
+
+  loseState(): void {
+    emptyNodeFolder(this.#options.member);
   }
 
   restart(): Promise<void> {

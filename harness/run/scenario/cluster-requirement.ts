@@ -1,0 +1,44 @@
+/** Keeps the scenarios that are timed for a cluster from other subjects, and from clusters that lack a role. */
+import type { FaultSpec } from '../../base/model.ts';
+import { asClusterSystem } from '../../base/subject.ts';
+import { LEADER_TARGET_NAME, STORE_TARGET_NAME } from '../../catalogue/patterns/topology.ts';
+import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
+import { InapplicableScenarioError } from './inapplicable.ts';
+import type { ParsedScenario } from './parse.ts';
+import { isTimedForCluster } from './relative-durations.ts';
+
+/** Says that a scenario has durations in allowances, and that the subject is no cluster. */
+export class NeedsClusterError extends InapplicableScenarioError {}
+
+/** Says that a scenario is about a leader or a store, and that the cluster has none. */
+export class NeedsRoleError extends InapplicableScenarioError {}
+
+export function rejectUnsuitableCluster(
+  { body, source, relative }: ParsedScenario,
+  systems: ResolvedRealSystems | undefined,
+): void {
+  if (!isTimedForCluster(relative)) return;
+  const describe = (reason: string, fix: string) =>
+    ({ code: 'unsupported', message: `${source.name} ${reason}`, where: source.file, fix }) as const;
+  const cluster = asClusterSystem(systems?.patterns.at(-1));
+  if (!systems || !cluster) {
+    const reason = 'needs a cluster that flatline can start';
+    const fix = 'pass --system with a product such as etcd, or with a file whose `defineSystem` has `run`';
+    throw new NeedsClusterError(describe(reason, fix), reason);
+  }
+
+  const specs = [...body.background, ...body.phases.flatMap(({ faults }) => faults)];
+  const strikes = (name: string) => (spec: FaultSpec) =>
+    !(name in body.groups) && [spec.node, spec.from, spec.to].flat().includes(name);
+  if (!cluster.stores && specs.some(strikes(STORE_TARGET_NAME))) {
+    const reason = 'needs a system with a store';
+    const fix = "name the store in the definition, as in run: { store: 'n1' }";
+    throw new NeedsRoleError(describe(reason, fix), `${reason}: \`run.store\``);
+  }
+  // If a scenario strikes other nodes too, a fixed node stands in for the leader.
+  if (systems.electing.length === 0 && specs.length > 0 && specs.every(strikes(LEADER_TARGET_NAME))) {
+    const reason = 'needs a system with a leader';
+    const fix = 'add the lines that announce one to the definition, as in run: { leads: [/became leader/] }';
+    throw new NeedsRoleError(describe(reason, fix), `${reason}: \`run.leads\``);
+  }
+}

@@ -1,0 +1,18 @@
+/** Moves a fault from the placeholders of its plan to the nodes that it struck. */
+import { moveEffectToNode, targetsNode } from '../base/effects.ts';
+import type { FaultEvent } from '../base/model.ts';
+import type { FaultStartOrEnd } from './trace.ts';
+
+export type StruckNodes = Pick<FaultStartOrEnd, 'struck' | 'struckFollower'>;
+
+export function moveToStruckNodes(event: FaultEvent, { struck, struckFollower }: StruckNodes): FaultEvent {
+  const { leaderInsteadOf = '', follower } = event;
+  let { effect } = event;
+  if (struck !== undefined) effect = moveEffectToNode(struck, effect, leaderInsteadOf);
+  if (follower && struckFollower !== undefined) {
+    // On links, the leader has just swapped places with its placeholder.
+    const isSwapped = !targetsNode(effect) && struck === follower.insteadOf;
+    effect = moveEffectToNode(struckFollower, effect, isSwapped ? leaderInsteadOf : follower.insteadOf);
+  }
+  return effect === event.effect ? event : { ...event, effect };
+}

@@ -1,0 +1,11 @@
+description: The leader is cut off from all nodes, and then returns.
+hint: Does a leader step down when it hears from nobody, or at the latest when it meets its successor?
+truth: { partitioned: suspect }
+warmup: 0.6 allowance
+phases:
+  - name: isolated
+    for: 1.2 allowance
+    faults:
+      - { fault: partition, from: leader, to: all }
+  # TCP can back off for as long as the partition lasted, and the allowance starts after that.
+  - { name: recovery, for: 2.4 allowance + 1s }

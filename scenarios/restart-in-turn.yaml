@@ -1,0 +1,17 @@
+description: Two followers and then the leader shut down gracefully and restart, as in a rolling upgrade.
+hint: Does a node find the cluster again if the peers that it knew have all restarted?
+warmup: 0.6 allowance
+phases:
+  - name: first
+    for: 1 allowance + 3s
+    faults:
+      - { fault: shutdown, node: follower, grace: 0.25 allowance, exact: true, for: 0.3 allowance }
+  - name: second
+    for: 1 allowance + 3s
+    faults:
+      - { fault: shutdown, node: follower, grace: 0.25 allowance, exact: true, for: 0.3 allowance }
+  - name: third
+    for: 1 allowance + 3s
+    faults:
+      - { fault: shutdown, node: leader, grace: 0.25 allowance, exact: true, for: 0.3 allowance }
+  - { name: recovery, for: 0.6 allowance + 2s }

@@ -1,0 +1,9 @@
+description: The store crashes, and restarts much later with its files.
+hint: Does an owner stop when it cannot renew its lease? Do the candidates try again once the store is back?
+warmup: 0.6 allowance
+phases:
+  - name: down
+    for: 1.2 allowance
+    faults:
+      - { fault: crash, node: store, exact: true }
+  - { name: recovery, for: 1.2 allowance + 5s }
