@@ -36,6 +36,8 @@ export interface InstalledProgram {
    * another directory.
    */
   readonly others?: string;
+  /** Set if flatline installed the program, or found it by `beside`. `folder` then precedes the user's PATH. */
+  readonly isPreferred?: true;
 }
 
 /** The content of the marker file that shows that an installation is complete. */
@@ -157,7 +159,8 @@ async function install(
 
 async function fromPath(needed: ProgramDependency): Promise<InstalledProgram | undefined> {
   const { program } = needed;
-  const path = isAbsolute(program) ? program : ((await which(program)) ?? (await fromOtherFolders(needed)));
+  const given = isAbsolute(program) ? program : await which(program);
+  const path = given ?? (await fromOtherFolders(needed));
   const isExecutable =
     path !== undefined &&
     (await access(path, constants.X_OK).then(
@@ -168,7 +171,15 @@ async function fromPath(needed: ProgramDependency): Promise<InstalledProgram | u
   const version = needed.version === undefined ? undefined : await readVersion(path, needed);
   const folder = dirname(path);
   const others = dirname(await realpath(path));
-  return { program, version, origin: path, folder, ...(others !== folder && { others }) };
+  const isPreferred = given === undefined && !SBIN_FOLDERS.includes(folder);
+  return {
+    program,
+    version,
+    origin: path,
+    folder,
+    ...(others !== folder && { others }),
+    ...(isPreferred && { isPreferred }),
+  };
 }
 
 /** Debian installs servers in `sbin` directories, which are not on the PATH of ordinary users. */
@@ -203,7 +214,7 @@ async function fromCache(needed: ProgramDependency): Promise<InstalledProgram | 
   const origin = join(folder, programs, program);
   // A requested version such as `7.2` may have installed 7.2.11, so ask the program for its exact version.
   const exact = needed.isPinned ? await readVersion(origin, needed) : undefined;
-  return { program, version: exact ?? version, origin, folder: join(folder, programs) };
+  return { program, version: exact ?? version, origin, folder: join(folder, programs), isPreferred: true };
 }
 
 /**

@@ -44,7 +44,7 @@ interface NodeManagerOptions {
   readonly values: SettingValues;
   /** The trial's directory. */
   readonly folder: string;
-  /** The directories to search for executables before the PATH. */
+  /** The directories of the nodes' PATH. */
   readonly programs: readonly string[];
   readonly network: NamespaceNetwork;
   readonly observer?: LiveClusterObserver;
@@ -242,7 +242,7 @@ export class SystemNodeManager {
     const { command, environment, ready } = process;
     writeMissingFiles(member, process);
     const { programs, network, stop, say } = this.#setup;
-    const path = [...programs, env['PATH']].join(delimiter);
+    const path = programs.join(delimiter);
     const child = network.spawn(member.number, command, {
       cwd: member.folder,
       env: { ...env, PATH: path, ...environment },

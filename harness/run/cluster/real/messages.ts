@@ -8,7 +8,7 @@ export type MessageToSandbox =
       readonly plan: TrialPlan;
       /** The trial's directory, where the sandbox process writes journals and logs. */
       readonly folder: string;
-      /** The directories with the system's executables, which are searched before the PATH. */
+      /** The directories of the nodes' PATH. */
       readonly programs: readonly string[];
     }
   /** Tells the sandbox process to end the trial now and keep what has been recorded. */

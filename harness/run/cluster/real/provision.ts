@@ -10,12 +10,13 @@ import { loadSystem } from '../../../catalogue/systems/model/load.ts';
 import type { TracedScenarioRun } from '../../../trace/trace.ts';
 import type { InstallLogger } from '../installing.ts';
 import { findOrInstallPrograms, type InstalledProgram, listRequiredPrograms } from './install.ts';
+import { listNodePathFolders } from './node-path.ts';
 import { requireSandboxSupport } from './sandbox-problem.ts';
 
 export interface ProvisionedPrograms {
   /** Returns the names, versions and paths of the programs that these systems use. */
   engineOf(patterns: readonly PatternConfiguration[]): TracedScenarioRun['engine'];
-  /** Returns the directories that contain a system's executables. */
+  /** Returns the directories of the PATH of a system's nodes. */
   foldersOf(pattern: ClusterSystemConfiguration): readonly string[];
 }
 
@@ -36,13 +37,7 @@ export async function provisionRealSystems(
     stop.throwIfAborted();
   }
   return {
-    foldersOf: (pattern) => [
-      ...new Set(
-        programsBySystem
-          .get(formatSystemKey(pattern))!
-          .flatMap(({ folder, others = folder }) => [folder, others]),
-      ),
-    ],
+    foldersOf: (pattern) => listNodePathFolders(programsBySystem.get(formatSystemKey(pattern))!),
     engineOf(patterns) {
       const keys = new Set(patterns.filter((pattern) => pattern.kind === 'cluster').map(formatSystemKey));
       const usedPrograms = [...keys].flatMap((key) => programsBySystem.get(key)!);

@@ -75,13 +75,25 @@ export interface ProgramDependency extends Partial<ProgramInstallSource> {
 /** Lists the programs that the system's nodes need, with the main program first. */
 export function listProgramDependencies(system: System): readonly ProgramDependency[] {
   const sources = listInstallSources(system);
-  const called = buildFirstNodeProcesses(system, getDefaultSettingValues(system)).map(
-    ({ command }) => command[0]!,
+  const nodes = listPlaceholderNodes(system);
+  const called = nodes.flatMap((node) =>
+    buildNodeProcesses(system, node, nodes, getDefaultSettingValues(system))
+      .filter((process) => node.number === 1 || !isFoundOnlyByNode(process, node))
+      .map(({ command }) => command[0]!),
   );
   const others = [...new Set(called)].filter(
     (program) => !sources.some((source) => source.program === program),
   );
   return [...sources, ...others.map((program) => ({ program }))];
+}
+
+/** Whether a program lies in its node's directory, or on a PATH of its own. */
+function isFoundOnlyByNode(
+  { command: [program], environment }: NodeProcessSpec,
+  { folder }: Member,
+): boolean {
+  if (program!.startsWith('/')) return program!.slice(0, program!.lastIndexOf('/')) === folder;
+  return program!.includes('/') || environment?.['PATH'] !== undefined;
 }
 
 export function listInstallSources({ run }: System): readonly ProgramInstallSource[] {

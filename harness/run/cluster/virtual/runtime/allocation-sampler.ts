@@ -3,7 +3,7 @@ import type { HeapProfiler, Runtime, Session } from 'node:inspector';
 import { getHeapStatistics } from 'node:v8';
 import { sum } from '../../../../base/stats/arrays.ts';
 import { parseProgramCallSite } from '../../event-log/call-stack.ts';
-import { addContextSwitch, getCurrentProcess } from './current.ts';
+import { addContextSwitch, getCurrentProcess, runAsHarness } from './current.ts';
 import { markChildSpent } from './health.ts';
 import { requireInternal } from './internals.ts';
 import type { VirtualProcess } from './process.ts';
@@ -17,7 +17,7 @@ const MIN_BLAMED_SHARE = 0.5;
 export type MemoryKind = keyof typeof SAMPLING_INTERVAL_BYTES;
 
 export function measureMemory(): Record<MemoryKind, number> {
-  const { used_heap_size: heap, external_memory: buffers } = getHeapStatistics();
+  const { used_heap_size: heap, external_memory: buffers } = runAsHarness(getHeapStatistics);
   return { heap, buffers };
 }
 

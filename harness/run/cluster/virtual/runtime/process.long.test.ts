@@ -50,6 +50,17 @@ const results = await simulatePrograms({
     setTimeout(() => console.log(uptime(), read() - Date.UTC(2030, 0)), 10_000);`,
     { at: 1000, action: 'step', by: 500 },
   ),
+  resources: alone(
+    `import os, { freemem } from 'node:os';
+    import { getHeapStatistics } from 'node:v8';
+    setTimeout(() => {
+      console.log(os.cpus().length, os.availableParallelism(), os.cpus()[0].times.idle, os.loadavg()[0]);
+      console.log(freemem() / os.totalmem, process.memoryUsage.rss() / process.memoryUsage().heapUsed);
+      console.log(process.cpuUsage().user, process.resourceUsage().maxRSS, getHeapStatistics().used_heap_size);
+      const start = process.cpuUsage();
+      while (process.cpuUsage(start).user < 1000);
+    }, 10_000);`,
+  ),
   random: pair(RANDOM),
   randomAgain: pair(RANDOM),
   otherSeed: { ...pair(RANDOM), seed: 2 },
@@ -163,9 +174,11 @@ const results = await simulatePrograms({
     pbkdf2('a', 'b', 50_000, 8, 'sha256', () => console.log('slow'));
     pbkdf2('a', 'b', 1, 8, 'sha256', () => console.log('fast'));`),
   computing: alone(`setTimeout(() => {
-    const start = process.cpuUsage();
-    const used = ({ user, system }) => user + system;
-    while (used(process.cpuUsage(start)) < 600_000);
+    process.report.excludeNetwork = true;
+    const used = ({ resourceUsage } = process.report.getReport()) =>
+      resourceUsage.userCpuSeconds + resourceUsage.kernelCpuSeconds;
+    const start = used();
+    while (used() - start < 0.6);
   }, 1);`),
   busyWait: alone('const end = Date.now() + 5;\ntry { while (Date.now() < end); } catch {}'),
   spin: alone('(function spin() { setImmediate(spin); })()'),
@@ -197,6 +210,15 @@ describe('time', () => {
 
   test('os.uptime() is virtual, and so is Temporal.Now if Node.js has it', () => {
     expect(results.otherClocks.log[0]).toBe('10000 a: 10 10500');
+  });
+
+  test('processors and memory are constant or follow the virtual clock, and a wait for CPU time ends', () => {
+    expect(results.resources.log.slice(0, 3)).toEqual([
+      '10000 a: 4 4 9900 0.04',
+      '10000 a: 0.5 4',
+      '10000 a: 100010 65536 16777216',
+    ]);
+    expect(results.resources.log[3]).toBe(results.otherClocks.log[1]);
   });
 
   test('a step moves only the wall clock', () => {
