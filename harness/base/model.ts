@@ -795,12 +795,12 @@ export interface ConnectionRule {
   readonly name: (typeof CONNECTION_RULE_NAMES)[number];
 }
 
-export const LEADERSHIP_RULE_NAMES = ['leader-elected', 'single-leader'] as const;
+export const LEADERSHIP_RULE_NAMES = ['leader-elected', 'single-leader', 'single-owner'] as const;
 
 /** A rule on the leaders of a cluster that declares `leads`. It holds in every scenario. */
 export interface LeadershipRule {
   readonly name: (typeof LEADERSHIP_RULE_NAMES)[number];
-  /** How long the cluster may have no leader, or several. */
+  /** How long the cluster may have no leader, or several. `single-owner` permits no such time. */
   readonly within: Ms;
 }
 

@@ -1,8 +1,8 @@
 /** Decides which nodes of a cluster that declares `leads` owe an opinion of which others. */
 import { getCrashedNode } from '../base/effects.ts';
-import type { TrialPlan } from '../base/model.ts';
+import type { NodeId, TrialPlan } from '../base/model.ts';
 import { asClusterSystem } from '../base/subject.ts';
-import type { RealSystemRecord } from './trace.ts';
+import type { RealSystemRecord, RecordedTrial } from './trace.ts';
 
 type PairFilter = (node: number, peer: number) => boolean;
 
@@ -15,11 +15,18 @@ export function restrictToJudgedPairs(
   plan: TrialPlan,
   product: RealSystemRecord | undefined,
 ): PairFilter {
+  if (!product?.leadership) return watches;
+  const isJudged = plan.nodes.map(({ id }) => isJudgedByPeers(id, { plan, product }));
+  return (node, peer) => isJudged[node]! && isJudged[peer]! && watches(node, peer);
+}
+
+/** Whether other nodes owe an opinion of a node. */
+export function isJudgedByPeers(
+  node: NodeId,
+  { plan, product }: Pick<RecordedTrial, 'plan' | 'product'>,
+): boolean {
   const system = asClusterSystem(plan.pattern);
-  if (system?.lacksLog || isLogUnmatched(plan, product)) return () => false;
-  if (!system?.stores) return watches;
-  const isStore = plan.nodes.map(({ id }) => system.stores!.includes(id));
-  return (node, peer) => !isStore[node] && !isStore[peer] && watches(node, peer);
+  return !(system?.lacksLog || system?.stores?.includes(node) || isLogUnmatched(plan, product));
 }
 
 /**

@@ -125,6 +125,7 @@ export type MetricComparisonKind =
   | 'undetected crashes'
   | 'false positives'
   | 'time in suspicion'
+  | 'elections'
   | 'sizes';
 
 /** The fields of a threshold that affect how its metric is measured. */

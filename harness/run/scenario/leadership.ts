@@ -1,17 +1,9 @@
 /** States the rules for leadership as expectations of a scenario. */
-import {
-  type Expectation,
-  LEADERSHIP_RULE_NAMES,
-  type LeadershipRule,
-  type Ms,
-  type Scenario,
-} from '../../base/model.ts';
+import type { Expectation, LeadershipRule, Scenario } from '../../base/model.ts';
 import { formatDurationSpaced } from '../../base/util/format-time.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
 import { findChaosRule } from '../../judge/scoring/checks/chaos-rules.ts';
-
-/** The limit if neither a model nor a setting suggests an allowance. A judgement call. */
-export const FALLBACK_LIMIT_MS: Ms = 30_000;
+import { FALLBACK_LIMIT_MS } from '../../judge/scoring/leadership/limit.ts';
 
 /**
  * Returns the rules of each system that declares `leads`. Their limit is the allowance, and in a chaos search
@@ -19,7 +11,7 @@ export const FALLBACK_LIMIT_MS: Ms = 30_000;
  * @param others the scenario's other expectations
  */
 export function listLeadershipExpectations(
-  { phases, warmup, truth }: Scenario,
+  { phases, warmup, truth, topology }: Scenario,
   systems: ResolvedRealSystems | undefined,
   others: readonly Expectation[],
 ): Expectation[] {
@@ -30,19 +22,25 @@ export function listLeadershipExpectations(
       ? Math.max(allowance, chaosRule.bounds.detection)
       : (truth.allowance ?? allowance);
     const limit = formatDurationSpaced(within);
-    const demands: Record<LeadershipRule['name'], string> = {
-      'leader-elected': `a connected majority has a leader within ${limit}`,
-      'single-leader': `of the leaders of a connected majority, one remains within ${limit}`,
-    };
-    return LEADERSHIP_RULE_NAMES.map(
-      (name): Expectation => ({
+    const demands: [LeadershipRule['name'], string][] =
+      'stores' in topology
+        ? [
+            ['leader-elected', `a candidate that can reach the store owns the lease within ${limit}`],
+            ['single-owner', 'no two running nodes own the lease at once'],
+          ]
+        : [
+            ['leader-elected', `a connected majority has a leader within ${limit}`],
+            ['single-leader', `of the leaders of a connected majority, one remains within ${limit}`],
+          ];
+    return demands.map(
+      ([name, demand]): Expectation => ({
         phase: phases.at(-1)!.name,
         opinion: 'trust',
         nodes: [],
         by: 'all',
         from: warmup,
         until: warmup,
-        text: `${name}: ${demands[name]}`,
+        text: `${name}: ${demand}`,
         level: 'fail',
         configuration: label,
         rule: { name, within },

@@ -3,12 +3,12 @@ import type { Expectation, Ms, Scenario, TrustRule } from '../../base/model.ts';
 import { formatDurationSpaced } from '../../base/util/format-time.ts';
 import { faults as builtInFaults } from '../../catalogue/faults/index.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
+import { FALLBACK_LIMIT_MS } from '../../judge/scoring/leadership/limit.ts';
 import { addTcpBackoff } from '../../judge/scoring/trust/calm.ts';
 import type { AdaptedScenario } from './adapt.ts';
 import { expandScenarioFaults, type FaultDefinitionsByName } from './fault-events.ts';
 import { computePossibleFaultPeriods } from './fault-times.ts';
 import { isBuiltInScenarioFile } from './find.ts';
-import { FALLBACK_LIMIT_MS } from './leadership.ts';
 import { planPhases } from './plan.ts';
 
 /** The built-in scenarios for detectors and protocols whose description says that a node comes back. */

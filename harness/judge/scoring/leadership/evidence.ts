@@ -1,10 +1,14 @@
 /** Measures the leadership of a cluster that declares `leads`. */
 import type { Ms } from '../../../base/model.ts';
-import { intersectSpans, type TimeSpan } from '../../../trace/timeline.ts';
-import type { RecordedTrial } from '../../../trace/trace.ts';
+import { asClusterSystem } from '../../../base/subject.ts';
+import { isLogUnmatched } from '../../../trace/judged-pairs.ts';
+import { intersectSpans, mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
+import type { LeadershipLog, RecordedTrial } from '../../../trace/trace.ts';
 import { getActualScoredSpans } from '../truth.ts';
-import { findMajoritySpans } from './majority.ts';
-import { findLeaderlessSpans } from './rules.ts';
+import { listLeaderChanges } from './elections.ts';
+import { findOwnerOverlap, findRunningTerms } from './owners.ts';
+import { findElectorateSpans, findLeaderlessSpans } from './rules.ts';
+import { getStores } from './store-access.ts';
 import { findOverlaps, findOwnTerms, findPossibleTerms } from './terms.ts';
 
 export interface LeadershipEvidence {
@@ -12,20 +16,43 @@ export interface LeadershipEvidence {
   readonly longestOverlap: Ms | undefined;
   /** The longest time for which a majority waited for a leader and got none, until the faults changed. */
   readonly longestFailedElection: Ms;
+  /** The longest scored time in which no running node led. Undefined unless step-downs are logged. */
+  readonly longestVacancy: Ms | undefined;
+  /** The longest overlap of two owners that a stall of the host could explain, or 0. */
+  readonly longestDoubtfulOverlap: Ms;
+  /** The scored changes of leader. */
+  readonly elections: number;
+  readonly needlessElections: number;
+  /** Whether any line matched a `leads` pattern. */
+  readonly hasAnnouncement: boolean;
+  readonly hasStore: boolean;
+  /** Whether the definition's `log` is `absent`, matched no line in spite of faults, or is `used`. */
+  readonly peerLog: 'absent' | 'unmatched' | 'used';
 }
 
 /** Returns undefined unless the trial ran a cluster that declares `leads`. */
 export function collectLeadershipEvidence(trial: RecordedTrial): LeadershipEvidence | undefined {
   const log = trial.product?.leadership;
   if (!log) return undefined;
-  const overlaps = intersectSpans(findOverlaps(findOwnTerms(trial, log)), getActualScoredSpans(trial));
-  const terms = findPossibleTerms(trial, log, Number.POSITIVE_INFINITY);
-  const failedElections = findMajoritySpans(trial).flatMap((majority) =>
-    findLeaderlessSpans(majority, terms).filter(({ until }) => until === majority.until),
+  const scored = getActualScoredSpans(trial);
+  const hasStore = getStores(trial).length > 0;
+  const isExact = log.stepDowns === 'logged';
+  const running = findRunningTerms(trial, log);
+  const overlaps = intersectSpans(findOverlaps(hasStore ? running : findOwnTerms(trial, log)), scored);
+  const ownerOverlap = hasStore && isExact ? findOwnerOverlap(trial, log) : undefined;
+  const changes = listLeaderChanges(trial, log).filter(
+    ({ at }) => at > 0 && scored.some(({ from, until }) => from <= at && at < until),
   );
   return {
-    longestOverlap: log.stepDowns === 'logged' ? findLongestDuration(overlaps) : undefined,
-    longestFailedElection: findLongestDuration(failedElections),
+    longestOverlap: isExact ? findLongestDuration(overlaps) : undefined,
+    longestFailedElection: findLongestDuration(findFailedElections(trial, log)),
+    longestVacancy: isExact ? findLongestDuration(subtractSpans(scored, mergeSpans(running))) : undefined,
+    longestDoubtfulOverlap: ownerOverlap?.kind === 'doubtful' ? ownerOverlap.length : 0,
+    elections: changes.length,
+    needlessElections: changes.filter(({ isNeedless }) => isNeedless).length,
+    hasAnnouncement: log.events.some(({ kind }) => kind === 'announced'),
+    hasStore,
+    peerLog: classifyPeerLog(trial),
   };
 }
 
@@ -35,10 +62,32 @@ export function mergeLeadershipEvidence(
 ): LeadershipEvidence | undefined {
   if (!a || !b) return a ?? b;
   return {
-    longestOverlap:
-      b.longestOverlap === undefined ? a.longestOverlap : Math.max(a.longestOverlap ?? 0, b.longestOverlap),
+    longestOverlap: selectLonger(a.longestOverlap, b.longestOverlap),
     longestFailedElection: Math.max(a.longestFailedElection, b.longestFailedElection),
+    longestVacancy: selectLonger(a.longestVacancy, b.longestVacancy),
+    longestDoubtfulOverlap: Math.max(a.longestDoubtfulOverlap, b.longestDoubtfulOverlap),
+    elections: a.elections + b.elections,
+    needlessElections: a.needlessElections + b.needlessElections,
+    hasAnnouncement: a.hasAnnouncement || b.hasAnnouncement,
+    hasStore: a.hasStore,
+    peerLog: a.peerLog === b.peerLog ? a.peerLog : 'used',
   };
+}
+
+function findFailedElections(trial: RecordedTrial, log: LeadershipLog): TimeSpan[] {
+  const terms = findPossibleTerms(trial, log, Number.POSITIVE_INFINITY);
+  return findElectorateSpans(trial).flatMap((electorate) =>
+    findLeaderlessSpans(electorate, terms).filter(({ until }) => until === electorate.until),
+  );
+}
+
+function classifyPeerLog({ plan, product }: RecordedTrial): LeadershipEvidence['peerLog'] {
+  if (asClusterSystem(plan.pattern)?.lacksLog) return 'absent';
+  return isLogUnmatched(plan, product) ? 'unmatched' : 'used';
+}
+
+function selectLonger(a: Ms | undefined, b: Ms | undefined): Ms | undefined {
+  return a === undefined || b === undefined ? (a ?? b) : Math.max(a, b);
 }
 
 function findLongestDuration(spans: readonly TimeSpan[]): Ms {

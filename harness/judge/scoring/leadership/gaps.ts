@@ -12,6 +12,8 @@ import type { LeadershipEvidence } from './evidence.ts';
  */
 const MIN_ELECTION_SHARE = 0.25;
 
+const NO_ANNOUNCEMENT = 'no log line matched a `leads` pattern';
+
 type EvidenceByRow = ReadonlyMap<string, Evidence>;
 
 /** @param checks all checks, including the rules that held */
@@ -23,25 +25,66 @@ export function listUncheckedRules(checks: readonly CheckResult[], evidence: Evi
   });
 }
 
-function explainUnchecked({ name, within }: LeadershipRule, { longestOverlap }: LeadershipEvidence): string {
+function explainUnchecked({ name, within }: LeadershipRule, leadership: LeadershipEvidence): string {
   const limit = formatDurationSpaced(within);
-  if (name === 'leader-elected') return `no majority was free of faults for more than ${limit}`;
-  return longestOverlap === undefined
-    ? 'the definition has no `stepsDown` pattern'
-    : `the cluster was never free of faults for more than ${limit}`;
+  if (name === 'leader-elected')
+    return leadership.hasStore
+      ? `no candidate had the store free of faults for more than ${limit}`
+      : `no majority was free of faults for more than ${limit}`;
+  if (leadership.longestOverlap === undefined) return 'the definition has no `stepsDown` pattern';
+  if (name === 'single-leader') return `the cluster was never free of faults for more than ${limit}`;
+  if (!leadership.hasAnnouncement) return NO_ANNOUNCEMENT;
+  return leadership.longestDoubtfulOverlap > 0
+    ? 'a stall of this machine could explain the overlap of two owners'
+    : 'the trial ended before a former owner had to know that its lease was gone';
+}
+
+/** Warns of what the logs of a cluster with `leads` leave open. */
+export function warnOfUnclearLogs(evidence: EvidenceByRow): ResultWarning[] {
+  return [...evidence].flatMap(([candidate, { cluster }]): ResultWarning[] => {
+    if (!cluster?.leadership) return [];
+    const { hasAnnouncement, peerLog, longestDoubtfulOverlap } = cluster.leadership;
+    const warnings: ResultWarning[] = [];
+    if (!hasAnnouncement && peerLog !== 'used')
+      warnings.push({
+        id: 'unmatched-leads',
+        message: `in ${candidate}, ${NO_ANNOUNCEMENT}`,
+        advice: 'either no node ever led, or the pattern is wrong (inspect the logs with --keep-logs)',
+        candidate,
+      });
+    if (peerLog === 'unmatched')
+      warnings.push({
+        id: 'unmatched-log',
+        message: `in ${candidate}, no line matched the patterns of \`log\`, so only its leadership was judged`,
+        advice: 'remove `log` if the nodes do not monitor each other, or else correct it (see --keep-logs)',
+        candidate,
+      });
+    if (longestDoubtfulOverlap > 0)
+      warnings.push({
+        id: 'doubtful-overlap',
+        message: `two nodes of ${candidate} owned the lease at once for ${formatDurationSpaced(longestDoubtfulOverlap)}, which a stall of this machine could explain`,
+        advice: 'run it again; if the overlap recurs, it is real, and a threshold on leader_overlap fails it',
+        candidate,
+      });
+    return warnings;
+  });
 }
 
 /** Warns if a majority elected nobody during a long fault, which still ended too early to fail the rule. */
 export function warnOfShortFaults(checks: readonly CheckResult[], evidence: EvidenceByRow): ResultWarning[] {
   return checks.flatMap(({ rule, row, verdict }): ResultWarning[] => {
     if (!isLeadershipRule(rule) || rule.name !== 'leader-elected' || verdict === 'fail') return [];
-    const waited = evidence.get(row)?.cluster?.leadership?.longestFailedElection ?? 0;
+    const leadership = evidence.get(row)?.cluster?.leadership;
+    const waited = leadership?.longestFailedElection ?? 0;
     if (waited < MIN_ELECTION_SHARE * rule.within) return [];
     const limit = formatDurationSpaced(rule.within);
+    const what = leadership?.hasStore
+      ? `no node of ${row} got the lease`
+      : `a majority of ${row} elected no leader`;
     return [
       {
         id: 'unjudged-election',
-        message: `a majority of ${row} elected no leader for ${formatDurationSpaced(waited)}, but the fault ended before the limit of ${limit}`,
+        message: `${what} for ${formatDurationSpaced(waited)}, but the fault ended before the limit of ${limit}`,
         advice: 'lengthen the fault, or set a shorter `truth.allowance`',
         candidate: row,
       },

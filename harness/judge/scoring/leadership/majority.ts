@@ -27,9 +27,18 @@ interface Disturbance extends TimeSpan {
 
 /** Returns the spans in order. Under any other fault, such as loss or a one-way partition, there is none. */
 export function findMajoritySpans(trial: RecordedTrial): MajoritySpan[] {
-  const { end } = trial.end;
   const all = trial.plan.nodes.map(({ id }) => id);
-  const disturbances = listDisturbances(trial);
+  return findUndisturbedSpans(listDisturbances(trial), trial.end.end, (effects) =>
+    findMajority(all, effects),
+  );
+}
+
+/** @param findGroup returns the nodes that some effects leave free to elect a leader, if there are any */
+export function findUndisturbedSpans(
+  disturbances: readonly Disturbance[],
+  end: Ms,
+  findGroup: (effects: readonly FaultEffect[]) => NodeId[] | undefined,
+): MajoritySpan[] {
   const edges = disturbances.flatMap(({ from, until }) => [from, until]).filter((at) => at < end);
   const changes = [...new Set([0, ...edges, end])].sort((a, b) => a - b);
 
@@ -37,10 +46,7 @@ export function findMajoritySpans(trial: RecordedTrial): MajoritySpan[] {
   for (const [i, until] of changes.slice(1).entries()) {
     const from = changes[i]!;
     const active = disturbances.filter((span) => span.from <= from && from < span.until);
-    const nodes = findMajority(
-      all,
-      active.map(({ effect }) => effect),
-    );
+    const nodes = findGroup(active.map(({ effect }) => effect));
     if (!nodes) continue;
     const last = spans.at(-1);
     const continues = last?.until === from && last.nodes.join() === nodes.join();

@@ -6,6 +6,8 @@ import { intersectSpans, mergeSpans, subtractSpans, type TimeSpan } from '../../
 import type { LeadershipLog, RecordedTrial } from '../../../trace/trace.ts';
 import { type ChaosOutcome, formatChaosTime } from '../checks/chaos-pairs.ts';
 import { findMajoritySpans, type MajoritySpan } from './majority.ts';
+import { findOwnerOverlap } from './owners.ts';
+import { findStoreAccessSpans, getStores } from './store-access.ts';
 import {
   findOverlaps,
   findOwnTerms,
@@ -21,9 +23,19 @@ export function judgeLeadershipRule(
 ): ChaosOutcome | undefined {
   const log = trial.product?.leadership;
   if (!log || trial.end.how !== 'complete') return undefined;
-  return name === 'leader-elected'
-    ? judgeElection(trial, log, within)
-    : judgeSingleLeader(trial, log, within);
+  switch (name) {
+    case 'leader-elected':
+      return judgeElection(trial, log, within);
+    case 'single-leader':
+      return judgeSingleLeader(trial, log, within);
+    case 'single-owner':
+      return judgeSingleOwner(trial, log);
+  }
+}
+
+/** Returns the periods in which some nodes owe a leader: a connected majority, or candidates with their store. */
+export function findElectorateSpans(trial: RecordedTrial): MajoritySpan[] {
+  return getStores(trial).length > 0 ? findStoreAccessSpans(trial) : findMajoritySpans(trial);
 }
 
 /** Returns the parts of a majority's span in which none of its nodes can have led. */
@@ -34,7 +46,7 @@ export function findLeaderlessSpans(majority: MajoritySpan, terms: readonly Lead
 function judgeElection(trial: RecordedTrial, log: LeadershipLog, within: Ms): ChaosOutcome | undefined {
   const terms = findPossibleTerms(trial, log, within);
   let isExercised = false;
-  for (const majority of findMajoritySpans(trial)) {
+  for (const majority of findElectorateSpans(trial)) {
     const gaps = findLeaderlessSpans(majority, terms);
     const gap = gaps.find(({ from, until }) => until - from > within);
     if (gap) return describeMissingLeader(trial, log, { ...gap, nodes: majority.nodes }, within);
@@ -57,6 +69,8 @@ function describeMissingLeader(
   const isLost = latest !== undefined && !nodes.includes(latest);
   const period = `for ${length} ${isLost ? `after losing the leader ${latest}` : 'while connected'}`;
   let description = `${formatList(nodes)} elected no leader ${period}, from ${formatTime(trial, from)}`;
+  if (getStores(trial).length > 0)
+    description = `nobody owned the lease for ${length} while ${formatList(nodes)} could reach the store, from ${formatTime(trial, from)}`;
   if (log.events.every(({ kind }) => kind !== 'announced'))
     description += ': no log line matched a `leads` pattern';
   else if (log.stepDowns === 'unknown' && rivals.length > 0)
@@ -97,6 +111,22 @@ function judgeSingleLeader(trial: RecordedTrial, log: LeadershipLog, within: Ms)
   return {
     violation: description,
     symptom: { kind: 'defect', defect: 'several-leaders', description, node, peer, since: overlap.from, at },
+  };
+}
+
+function judgeSingleOwner(trial: RecordedTrial, log: LeadershipLog): ChaosOutcome | undefined {
+  if (log.stepDowns === 'unknown' || log.events.every(({ kind }) => kind !== 'announced')) return undefined;
+  const overlap = findOwnerOverlap(trial, log);
+  if (overlap.kind === 'none') return { violation: undefined };
+  if (overlap.kind !== 'proven') return undefined;
+
+  const { span, at, owners } = overlap;
+  const length = formatDurationSpaced(span.until - span.from);
+  const description = `${formatList(owners)} owned the lease at once for ${length} while running, from ${formatTime(trial, span.from)}`;
+  const [node, peer] = owners as [NodeId, NodeId];
+  return {
+    violation: description,
+    symptom: { kind: 'defect', defect: 'several-leaders', description, node, peer, since: span.from, at },
   };
 }
 

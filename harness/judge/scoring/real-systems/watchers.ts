@@ -8,6 +8,7 @@ import { type Link, linkName, type Ms, type NodeId, type TrialPlan } from '../..
 import { sum } from '../../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { asClusterSystem, getSubjectTraits, getWatchers } from '../../../base/subject.ts';
+import { isJudgedByPeers } from '../../../trace/judged-pairs.ts';
 import { getTrialLookups } from '../../../trace/lookups.ts';
 import { mergeSpans, type TimeSpan, totalSpanDuration } from '../../../trace/timeline.ts';
 import type { NodeIncarnation, Observation, RecordedTrial, RoleChange } from '../../../trace/trace.ts';
@@ -122,6 +123,7 @@ export function countMonitoringPairs({
 }
 
 function isMonitoredCrash(trial: RecordedTrial, node: NodeId, life: NodeIncarnation): boolean {
+  if (!isJudgedByPeers(node, trial)) return false;
   const roles = findRoles(trial);
   if (roles?.controllers.length === 0)
     return wasLeaderAt(trial, roles, node, life.until) && !wasHandedOver(trial, node, life);

@@ -1,0 +1,112 @@
+/** Checks that no two running nodes own the lease of a system with a store. */
+import {
+  getCrashedNode,
+  getNodeWithKilledProcess,
+  getStalledNode,
+  getWallClockStep,
+} from '../../../base/effects.ts';
+import type { Ms, NodeId } from '../../../base/model.ts';
+import { isInVirtualTime } from '../../../base/subject.ts';
+import { mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
+import type { LeadershipLog, RecordedTrial } from '../../../trace/trace.ts';
+import { getSystemAllowance } from './limit.ts';
+import { listDisturbances } from './majority.ts';
+import { getStores } from './store-access.ts';
+import { findOverlaps, findOwnTerms, type LeaderTerm } from './terms.ts';
+
+/**
+ * An owner has this share of its system's allowance to learn that its lease is gone. Without a model, that is
+ * more than the sum of the duration settings, so it covers a renewal and the lease itself. A judgement call.
+ */
+const GRACE_SHARE_OF_ALLOWANCE = 0.25;
+
+/** In a handover, the new owner's line can precede the old owner's by this much. Judgement calls. */
+const MAX_HANDOVER_MS = { virtual: 10, live: 100 } as const;
+
+/** A busy host can delay a live node, or the reading of its log, by this much. A judgement call. */
+const MAX_HOST_STALL_MS: Ms = 1500;
+
+export type OwnerOverlap =
+  | { readonly kind: 'none' }
+  /** The trial ended while an owner still had time to learn that its lease is gone. */
+  | { readonly kind: 'cut-short' }
+  /** A stall of the host could explain the overlap. */
+  | { readonly kind: 'doubtful'; readonly length: Ms }
+  | {
+      readonly kind: 'proven';
+      readonly span: TimeSpan;
+      /** The time from which nothing can explain the overlap. */
+      readonly at: Ms;
+      /** In the order in which they got the lease. */
+      readonly owners: readonly NodeId[];
+    };
+
+/** Returns the strongest evidence of two owners in a trial whose step-downs are logged. */
+export function findOwnerOverlap(trial: RecordedTrial, log: LeadershipLog): OwnerOverlap {
+  const running = findRunningTerms(trial, log);
+  const accountable = running.flatMap((term) => removeFromTerm(term, findGraceSpans(trial, term.node)));
+  const overlaps = findOverlaps(accountable);
+  const isVirtual = isInVirtualTime(trial.plan.pattern);
+  const handover = MAX_HANDOVER_MS[isVirtual ? 'virtual' : 'live'];
+  const tolerance = isVirtual ? handover : MAX_HOST_STALL_MS;
+
+  const span = overlaps.find(({ from, until }) => until - from > tolerance);
+  if (span) {
+    const at = span.from + tolerance;
+    const terms = findOwnTerms(trial, log).filter(({ node, from, until }) => {
+      const isAccountable = accountable.some(
+        (term) => term.node === node && term.from <= at && at < term.until,
+      );
+      return isAccountable && from <= at && at < until;
+    });
+    const owners = terms.toSorted((a, b) => a.from - b.from).map(({ node }) => node);
+    return { kind: 'proven', span, at, owners };
+  }
+  const length = Math.max(0, ...overlaps.map(({ from, until }) => until - from));
+  if (length > handover) return { kind: 'doubtful', length };
+  const isOpen = findOverlaps(running).some(({ until }) => until >= trial.end.end);
+  return { kind: isOpen ? 'cut-short' : 'none' };
+}
+
+/**
+ * Returns the terms without the time in which their node was frozen. A term ends when its node is asked to shut
+ * down, because its log is not followed from then on, and when one of its processes is killed.
+ */
+export function findRunningTerms(trial: RecordedTrial, log: LeadershipLog): LeaderTerm[] {
+  const disturbances = listDisturbances(trial);
+  return findOwnTerms(trial, log).flatMap((term) => {
+    const frozen = disturbances.filter(({ effect }) => getStalledNode(effect) === term.node);
+    const stops = disturbances
+      .filter(({ effect }) => (getCrashedNode(effect) ?? getNodeWithKilledProcess(effect)) === term.node)
+      .filter(({ from }) => from >= term.from)
+      .map(({ from }) => ({ from, until: term.until }));
+    return removeFromTerm(term, [...frozen, ...stops.filter(({ from, until }) => from < until)]);
+  });
+}
+
+/**
+ * Returns the periods in which a node cannot yet know that its lease is gone: after it wakes, and after a store
+ * may have lost the lease in a crash or expired it early by a step of its clock.
+ */
+function findGraceSpans(trial: RecordedTrial, node: NodeId): TimeSpan[] {
+  const grace = GRACE_SHARE_OF_ALLOWANCE * getSystemAllowance(trial);
+  const stores = getStores(trial);
+  const isStore = (struck: NodeId | undefined): boolean => struck !== undefined && stores.includes(struck);
+  const after = ([from, until]: readonly [Ms, Ms]): TimeSpan => ({ from, until: until + grace });
+  return trial.faultRecords.flatMap(({ faultEvent, began, ended }): TimeSpan[] => {
+    const { effect } = trial.plan.faultEvents[faultEvent]!;
+    if (getStalledNode(effect) === node) return [after(ended)];
+    if (isStore(getWallClockStep(effect)?.node)) return [after(began), after(ended)];
+    // A store serves requests before it counts as restarted, and a replica can take over at any time.
+    const isStoreLost = isStore(getCrashedNode(effect) ?? getNodeWithKilledProcess(effect));
+    return isStoreLost ? [after([began[0], ended[1]])] : [];
+  });
+}
+
+function removeFromTerm(term: LeaderTerm, holes: readonly TimeSpan[]): LeaderTerm[] {
+  return subtractSpans([term], mergeSpans(holes)).map(({ from, until }) => ({
+    node: term.node,
+    from,
+    until,
+  }));
+}
