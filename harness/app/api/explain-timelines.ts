@@ -32,8 +32,8 @@ interface TimelineSource {
 }
 
 /**
- * Returns undefined unless the traces belong to a scored run of a connection system or of a cluster in
- * virtual time, and `--detector` selects no model or detector.
+ * Returns undefined unless the traces belong to a scored run of a real system, and `--detector` selects
+ * no model or detector.
  * @param incident the event that `--at` or `--peer` selects, or else the last one
  */
 export async function explainTimelines(
@@ -67,7 +67,8 @@ export async function explainTimelines(
   // A cluster that passed may still have a false positive or a slow detection, which is the better answer.
   const isCluster = asClusterSystem(source.candidate.pattern) !== undefined;
   if (isCluster && trial === undefined && incident.trialNumber !== undefined) return undefined;
-  return { result, folder, shown: await loadTrial(source, folder, trial, stop) };
+  const shown = await loadTrial(source, folder, trial, stop);
+  return shown && { result, folder, shown };
 }
 
 function listSources(
@@ -106,13 +107,16 @@ function hasFailedCheck({ scenario, candidate }: TimelineSource): boolean {
   return scenario.checks.some(({ row, verdict }) => row === candidate.label && verdict === 'fail');
 }
 
-/** @param wanted the number of the trial, or undefined for the first that the run has, as in a shard */
+/**
+ * Returns undefined for a live cluster whose event log was not kept, because its trace has no events.
+ * @param wanted the number of the trial, or undefined for the first that the run has, as in a shard
+ */
 async function loadTrial(
   { scenario, part, candidate }: TimelineSource,
   folder: string,
   wanted: number | undefined,
   stop: AbortSignal,
-): Promise<TimelineExplanation> {
+): Promise<TimelineExplanation | undefined> {
   const { id, title } = scenario;
   const numbers: number[] = [];
   for (const trial of new ScenarioTraceReader(part.path).trials()) {
@@ -121,7 +125,7 @@ async function loadTrial(
     numbers.push(number);
     if (wanted !== undefined && number !== wanted) continue;
     const timeline = await loadTrialTimeline({ folder, id, candidates: part.run!.candidates, trial }, stop);
-    return { kind: 'trial', scenario: id, row: candidate.label, trial: number, timeline };
+    return timeline && { kind: 'trial', scenario: id, row: candidate.label, trial: number, timeline };
   }
   throw new FlatlineError('invalid-value', `${title} has no trial ${wanted ?? 1} of ${candidate.label}`, {
     where: 'flag --trial',

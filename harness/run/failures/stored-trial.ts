@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { TrialEvent } from '../../base/event-log.ts';
 import type { Candidate } from '../../base/model.ts';
 import type { SequenceTimeline } from '../../base/result/failure.ts';
-import { isInVirtualTime } from '../../base/subject.ts';
+import { asClusterSystem, isInVirtualTime } from '../../base/subject.ts';
 import { buildTrialTimeline } from '../../judge/failures/analyse.ts';
 import { buildSummaryLog } from '../../judge/failures/summary-log.ts';
 import { getEventLogPath, readEventLog } from '../../trace/event-log/file.ts';
@@ -28,13 +28,17 @@ interface StoredTrial {
   readonly trial: RecordedTrial;
 }
 
-/** Falls back on the events in the trace, with a note that says why. */
+/**
+ * Falls back on the events in the trace, with a note that says why. Returns undefined for a live cluster, whose
+ * trace has none.
+ */
 export async function loadTrialTimeline(
   { folder, id, candidates, trial }: StoredTrial,
   stop: AbortSignal,
-): Promise<SequenceTimeline> {
+): Promise<SequenceTimeline | undefined> {
   const kept = readEventLog(getEventLogPath(liveTrialFolder(folder, { id, candidates }, trial.plan)));
   if (kept) return buildTrialTimeline({ trial, log: kept });
+  if (asClusterSystem(trial.plan.pattern)?.mode === 'live') return undefined;
   if (!isInVirtualTime(trial.plan.pattern)) return buildSummaryTimeline(trial, NOT_KEPT_NOTE);
   const { file } = trial.plan.pattern!;
   if (file !== undefined && !existsSync(file))

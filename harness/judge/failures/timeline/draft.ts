@@ -6,11 +6,21 @@ import type { TrialEvent } from '../../../base/event-log.ts';
 import type { FaultEffect, Ms, NodeId } from '../../../base/model.ts';
 import type { Symptom, TimelineRow } from '../../../base/result/failure.ts';
 
+/** A fact that a diagnosis rests on and that has no event of its own, such as the start of a silence. */
+export interface TimelineMark {
+  readonly at: Ms;
+  readonly node: NodeId;
+  readonly text: string;
+}
+
 /** The failure that a timeline shows. */
 export interface TimelineFocus {
   readonly symptom: Symptom;
   readonly evidence: ReadonlySet<TrialEvent>;
   readonly reportsConnections: boolean;
+  /** Further nodes that the failure involves. */
+  readonly nodes?: readonly NodeId[];
+  readonly marks?: readonly TimelineMark[];
 }
 
 export type EventCategory = Extract<TimelineRow, { kind: 'event' }>['category'];

@@ -7,6 +7,7 @@ import { roundToMicroseconds } from '../../../base/util/units.ts';
 import { formatLength, nameNodeFirst } from '../../scoring/trial-wording.ts';
 import type { SourceLocator } from '../locate.ts';
 import type { EventLogIndex } from '../log-index.ts';
+import { ClusterRows, type ShownCluster } from './cluster-rows.ts';
 import { collapseRepeats, describeCollapsed, limitRows, markSilences } from './collapse.ts';
 import { type EventDraft, isEvidence, type RowDraft, type TimelineFocus } from './draft.ts';
 import { chooseEmphases } from './emphasis.ts';
@@ -15,6 +16,8 @@ import { RowBuilder } from './rows.ts';
 
 /** More columns would not fit a terminal or a phone. */
 const MAX_COLUMNS = 3;
+/** A cluster's rows are short, and two owners, their store and a witness need this many. */
+const MAX_CLUSTER_COLUMNS = 4;
 /** A time without rows is labelled from this many heartbeat intervals on. */
 const MIN_SILENCE_INTERVALS = 1.5;
 
@@ -41,15 +44,21 @@ export function buildSequenceTimeline(
   locator: SourceLocator,
   interval: Ms,
   focus: TimelineFocus | undefined,
+  cluster?: ShownCluster,
 ): SequenceTimeline {
   const { mode, nodes, gaps } = index.log;
-  const columns = chooseColumns(index, focus);
-  const all = new RowBuilder(index, locator, columns, focus?.evidence ?? new Set()).build();
-  const collapsed = collapseRepeats(focus ? withFailureRow(all, focus) : all);
-  const drafts = markSilences(
-    limitRows(collapsed, focus?.symptom.at ?? Infinity),
-    MIN_SILENCE_INTERVALS * interval,
-  );
+  const columns = cluster ? chooseClusterColumns(index, focus, cluster) : chooseColumns(index, focus);
+  const all = new RowBuilder(
+    index,
+    locator,
+    columns,
+    focus?.evidence ?? new Set(),
+    cluster && new ClusterRows(cluster),
+  ).build();
+  const collapsed = collapseRepeats(focus ? withFailureRow(withMarks(all, focus, columns), focus) : all);
+  const limited = limitRows(collapsed, focus?.symptom.at ?? Infinity);
+  // One row of a cluster stands for a long period of traffic, so a time without rows is no silence.
+  const drafts = cluster ? limited : markSilences(limited, MIN_SILENCE_INTERVALS * interval);
   const emphases = focus
     ? chooseEmphases(drafts, focus.symptom.at)
     : drafts.map((): RowEmphasis => 'context');
@@ -61,6 +70,9 @@ export function buildSequenceTimeline(
     rows: drafts.map((draft, i) => finishRow(draft, emphases[i]!, positions, index.log)),
     notes: [
       ...gaps.filter((gap) => !('node' in gap) || columns.includes(gap.node)).map(describeGap),
+      ...(cluster?.stores ?? [])
+        .filter((store) => columns.includes(store))
+        .map((store) => `${store} is ${cluster!.stores.length > 1 ? 'a' : 'the'} store.`),
       ...(others.length > 0 ? [`Not shown: ${formatTruncatedList(others)}.`] : []),
     ],
   };
@@ -93,6 +105,41 @@ function chooseColumns(index: EventLogIndex, focus: TimelineFocus | undefined): 
   // The server stands between its clients, so that no arrow crosses a column.
   const ordered = nodes.filter((node) => chosen.includes(node) && node !== 'server');
   return chosen.includes('server') ? ordered.toSpliced(1, 0, 'server') : ordered;
+}
+
+/** A small cluster is shown whole. Of a large one, the nodes of the failure and a store come first. */
+function chooseClusterColumns(
+  index: EventLogIndex,
+  focus: TimelineFocus | undefined,
+  { stores }: ShownCluster,
+): NodeId[] {
+  const { nodes } = index.log;
+  const ofSymptom = focus ? [focus.symptom.node, focus.symptom.peer] : [];
+  const ofEvidence = [...(focus?.evidence ?? [])].flatMap((event) => ('node' in event ? event.node : []));
+  const wanted = [
+    ...ofSymptom,
+    ...stores.slice(0, 1),
+    ...ofEvidence,
+    ...(focus?.nodes ?? []),
+    ...chooseColumns(index, focus),
+    ...(nodes.length <= MAX_CLUSTER_COLUMNS ? nodes : []),
+  ];
+  const chosen = [...new Set(wanted)].slice(0, MAX_CLUSTER_COLUMNS);
+  const ordered = nodes.filter((node) => chosen.includes(node) && node !== stores[0]);
+  // The store stands between its first two clients, so that few arrows cross a column.
+  return ordered.toSpliced(1, 0, ...stores.slice(0, 1));
+}
+
+function withMarks(
+  rows: readonly RowDraft[],
+  { marks = [] }: TimelineFocus,
+  columns: readonly NodeId[],
+): readonly RowDraft[] {
+  if (marks.length === 0) return rows;
+  const marked = marks
+    .filter(({ node }) => columns.includes(node))
+    .map((mark): EventDraft => ({ ...mark, kind: 'event', category: 'message', isEvidence: true }));
+  return [...rows, ...marked].sort((a, b) => a.at - b.at);
 }
 
 /** A failure that consists of something not happening has no event of its own. */

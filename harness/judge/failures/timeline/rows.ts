@@ -7,6 +7,7 @@ import type { Ms, NodeId } from '../../../base/model.ts';
 import { formatLength } from '../../scoring/trial-wording.ts';
 import type { SourceLocator } from '../locate.ts';
 import { type EventLogIndex, getConnection, type TimerHistory } from '../log-index.ts';
+import { CLUSTER_ROW_KINDS, type ClusterRows, describePartition } from './cluster-rows.ts';
 import type { EventCategory, EventDraft, FaultDraft, RowDraft } from './draft.ts';
 import { describeFault, listFaultNodes } from './fault-text.ts';
 
@@ -34,6 +35,8 @@ export class RowBuilder {
   readonly #locator: SourceLocator;
   readonly #columns: readonly NodeId[];
   readonly #evidence: ReadonlySet<TrialEvent>;
+  /** Undefined unless the trial is that of a cluster. */
+  readonly #clusterRows: ClusterRows | undefined;
   /** The timers that led to a decision or are evidence. All others are routine, and get no rows. */
   readonly #shownTimers = new Set<TimerHistory>();
   readonly #shownFirings = new Set<TrialEvent>();
@@ -53,7 +56,9 @@ export class RowBuilder {
     locator: SourceLocator,
     columns: readonly NodeId[],
     evidence: ReadonlySet<TrialEvent>,
+    clusterRows?: ClusterRows,
   ) {
+    this.#clusterRows = clusterRows;
     this.#index = index;
     this.#locator = locator;
     this.#columns = columns;
@@ -72,6 +77,17 @@ export class RowBuilder {
   }
 
   #buildRow(event: TrialEvent): RowDraft | undefined {
+    // The periods of a cluster's traffic already count its omitted messages.
+    if (event.kind === 'omitted' && this.#clusterRows)
+      return {
+        kind: 'collapsed',
+        at: event.at,
+        until: event.until,
+        messages: new Map(),
+        lostMessages: 0,
+        attempts: 0,
+        events: event.events,
+      };
     if (event.kind === 'omitted') {
       // What was under way may have arrived among the omitted events.
       for (const { row } of [...this.#underWay.values()].flat()) row.arrow!.arrival = 'not-shown';
@@ -116,7 +132,8 @@ export class RowBuilder {
     if (getCalledNode(fault.effect) !== undefined) return undefined;
     const all = listFaultNodes(fault.effect);
     const nodes = this.#columns.filter((node) => all.includes(node));
-    const { start, end } = describeFault(fault, this.#index.log);
+    const { start, end } =
+      (this.#clusterRows && describePartition(fault)) ?? describeFault(fault, this.#index.log);
     const text = event.kind === 'fault-began' ? start : end;
     if (text === undefined || nodes.length < Math.min(2, all.length)) return undefined;
     const row: FaultDraft = {
@@ -144,6 +161,10 @@ export class RowBuilder {
   }
 
   #buildEventRow(event: NodeScopedEvent): EventDraft | undefined {
+    if (this.#clusterRows && CLUSTER_ROW_KINDS.has(event.kind)) {
+      const content = this.#clusterRows.describe(event);
+      return content && { ...this.#createRow(event, content.category, content.text), ...content };
+    }
     const row = (category: EventCategory, text: string): EventDraft => this.#createRow(event, category, text);
     const number = getConnection(event) === undefined ? '' : ` #${getConnection(event)}`;
     const ofPeer =

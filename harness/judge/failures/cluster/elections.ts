@@ -1,0 +1,141 @@
+/** Diagnoses a cluster without a store that had two leaders, or none. */
+import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Symptom } from '../../../base/result/failure.ts';
+import { formatTruncatedList } from '../../../base/util/text.ts';
+import { formatLength } from '../../scoring/trial-wording.ts';
+import { stopsNode } from './history.ts';
+import type { Rivals } from './rivals.ts';
+import {
+  type ClusterContext,
+  type ClusterFinding,
+  describeBarrier,
+  formatClusterTime,
+  formatTraffic,
+  MIN_CONTACT_MESSAGES,
+} from './rule.ts';
+import { findSilence, markSilence } from './silence.ts';
+
+/** The votes that were sent before a fault have been counted after this time. A judgement call. */
+const MAX_VOTE_DELAY_MS: Ms = 250;
+
+export function diagnoseTwoLeaders(context: ClusterContext, rivals: Rivals): ClusterFinding | undefined {
+  return (
+    explainMinorityElection(context, rivals) ??
+    explainStaleLeader(context, rivals) ??
+    explainIgnoredRival(context, rivals)
+  );
+}
+
+/** Lists the nodes with which a node can have a dialogue, including itself unless it is stopped. */
+function listReachable({ history }: ClusterContext, node: NodeId, at: Ms): NodeId[] {
+  return history.index.log.nodes.filter((other) => !history.findBarrier(node, other, at));
+}
+
+function hasMajority(context: ClusterContext, node: NodeId, at: Ms): boolean {
+  return 2 * listReachable(context, node, at).length > context.history.index.log.nodes.length;
+}
+
+function explainMinorityElection(
+  context: ClusterContext,
+  { first, second }: Rivals,
+): ClusterFinding | undefined {
+  const { history } = context;
+  const { node, from } = second;
+  const times = [from - MAX_VOTE_DELAY_MS, from];
+  if (times.some((at) => hasMajority(context, node, at) || listReachable(context, node, at).length === 0))
+    return undefined;
+  const side = listReachable(context, node, from);
+  return {
+    diagnosis: {
+      rule: 'elected-without-majority',
+      cause: 'A node becomes the leader without a majority.',
+      evidence: `${node} announced itself at ${formatClusterTime(context, from)}, when its side had ${side.length} of ${history.index.log.nodes.length} nodes and ${first.node} still led.`,
+      fix: 'Lead only with the votes of more than half of all members, including those that are down. Of two leaders that meet, one must yield.',
+    },
+    events: [first.began, history.findBarrier(node, first.node, from)?.began, second.began],
+  };
+}
+
+function explainStaleLeader(context: ClusterContext, rivals: Rivals): ClusterFinding | undefined {
+  const { history } = context;
+  const { first, second, overlap } = rivals;
+  const barrier = history.findBarrier(first.node, second.node, second.from);
+  if (!barrier || stopsNode(barrier, second.node) || hasMajority(context, first.node, second.from))
+    return undefined;
+  const hasOutlasted = overlap.until > barrier.until;
+  const heard = history.findArrived([second.node], [first.node], {
+    from: barrier.until,
+    until: overlap.until,
+  });
+  const isDeaf = hasOutlasted && heard !== undefined && heard.messages >= MIN_CONTACT_MESSAGES;
+  const isFrozen = stopsNode(barrier, first.node);
+  // A frozen leader can do nothing, so only what it does afterwards can be a mistake.
+  if (isFrozen && !isDeaf) return undefined;
+  const end = first.ended ? `until ${formatClusterTime(context, first.until)}` : 'until the end';
+  const ignored = isDeaf
+    ? ` After the fault, it got ${formatTraffic(context, heard)} from ${second.node}.`
+    : '';
+  const fix = 'Step down when no majority has answered for an election timeout, as Raft’s CheckQuorum does';
+  return {
+    diagnosis: {
+      rule: 'no-step-down',
+      cause: 'A leader does not step down without a majority.',
+      evidence: `${describeBarrier(context, barrier, first.node, 'the majority')}. ${second.node} was elected at ${formatClusterTime(context, second.from)}, and ${first.node} led ${end}.${ignored}`,
+      fix: isDeaf
+        ? `${fix}, and on any message from a newer term.`
+        : `${fix}. To rule out any overlap, step down before the others can start an election.`,
+    },
+    events: [first.began, barrier.began, second.began, first.ended],
+  };
+}
+
+function explainIgnoredRival(
+  context: ClusterContext,
+  { first, second, overlap }: Rivals,
+): ClusterFinding | undefined {
+  const { history } = context;
+  const toFirst = history.findArrived([second.node], [first.node], overlap);
+  const toSecond = history.findArrived([first.node], [second.node], overlap);
+  if (!toFirst || !toSecond || Math.min(toFirst.messages, toSecond.messages) < MIN_CONTACT_MESSAGES)
+    return undefined;
+  const calm = history.findCalm([first.node, second.node], overlap.until);
+  if (!calm || calm.from > (overlap.from + overlap.until) / 2) return undefined;
+  return {
+    diagnosis: {
+      rule: 'rival-ignored',
+      cause: 'Two leaders hear each other, and neither steps down.',
+      evidence: `While both led, ${first.node} got ${formatTraffic(context, toFirst)} from ${second.node}, and ${second.node} got ${formatTraffic(context, toSecond)} from ${first.node}.`,
+      fix: 'Send the term with each message, step down on a newer one, and give each node one vote in a term. If a leader does yield, check that a `stepsDown` pattern matches its line.',
+    },
+    events: [first.began, second.began],
+  };
+}
+
+export function diagnoseMissingLeader(
+  context: ClusterContext,
+  { node, since, at }: Symptom,
+): ClusterFinding | undefined {
+  const { history } = context;
+  const side = listReachable(context, node, (since + at) / 2);
+  const calm = history.findCalm(side, at);
+  if (!calm || side.length < 2) return undefined;
+  const nextTerm = history.terms.find(({ from }) => from > at);
+  const span = { from: since, until: Math.min(calm.until, nextTerm?.from ?? Infinity) };
+  const fault = history.index.faults.findLast(({ from }) => from <= since + history.index.sameMoment);
+  const silences = side.flatMap((member) => {
+    const others = side.filter((other) => other !== member);
+    return findSilence(context, member, others, span, fault?.from ?? since) ?? [];
+  });
+  if (silences.length < side.length) return undefined;
+  return {
+    diagnosis: {
+      rule: 'no-election',
+      cause: 'No node starts another election.',
+      evidence: `${formatTruncatedList(side)} had no leader from ${formatClusterTime(context, since)}, and sent each other nothing in the last ${formatLength(span.until - Math.max(since, ...silences.map((silence) => silence.since ?? since)))} of that time.`,
+      fix: 'Start an election whenever the leader has been silent for a timeout, and another one whenever an election has no winner.',
+    },
+    events: [fault?.began],
+    nodes: side,
+    marks: silences.filter((silence) => (silence.since ?? since) > since).flatMap(markSilence),
+  };
+}

@@ -1,0 +1,49 @@
+/** What the rules that diagnose a cluster get and return, and the words that they share. */
+import { getCrashedNode, getStalledNode, targetsNode } from '../../../base/effects.ts';
+import type { Ms, NodeId } from '../../../base/model.ts';
+import { pluralize } from '../../../base/util/text.ts';
+import { formatTrialTime } from '../../scoring/trial-wording.ts';
+import type { FaultSpan } from '../log-index.ts';
+import type { RuleContext, RuleFinding } from '../rules/rule.ts';
+import type { TimelineMark } from '../timeline/draft.ts';
+import type { ClusterHistory, Traffic } from './history.ts';
+
+/** Fewer messages can be a coincidence, or the rest of an old connection. A judgement call. */
+export const MIN_CONTACT_MESSAGES = 3;
+
+export interface ClusterContext {
+  readonly history: ClusterHistory;
+  /** Empty for a cluster that elects its leader by majority, or has none. */
+  readonly stores: readonly NodeId[];
+  readonly needs: RuleContext['needs'];
+}
+
+export interface ClusterFinding extends Pick<RuleFinding, 'headline' | 'diagnosis' | 'events'> {
+  readonly call?: RuleFinding['call'];
+  /** The nodes that the timeline must show, besides those of the symptom and the events. */
+  readonly nodes?: readonly NodeId[];
+  readonly marks?: readonly TimelineMark[];
+}
+
+export function formatClusterTime({ history }: ClusterContext, at: Ms): string {
+  return formatTrialTime(at, history.index.log);
+}
+
+/** A live trial sees packets, and a simulated one the messages of the programs. */
+export function formatTraffic({ history }: ClusterContext, { messages }: Traffic): string {
+  return pluralize(messages, history.index.log.mode === 'live' ? 'packet' : 'message');
+}
+
+/** Says how a fault kept a node from others, as in `n2 was cut off from the store at 1.000 s`. */
+export function describeBarrier(
+  context: ClusterContext,
+  fault: FaultSpan,
+  node: NodeId,
+  others: string,
+): string {
+  const { effect, from, until } = fault;
+  const start = formatClusterTime(context, from);
+  const time = fault.ended ? `from ${start} to ${formatClusterTime(context, until)}` : `from ${start} on`;
+  if (!targetsNode(effect)) return `${node} was cut off from ${others} ${time}`;
+  return `${getCrashedNode(effect) ?? getStalledNode(effect)} was ${getCrashedNode(effect) ? 'down' : 'frozen'} ${time}`;
+}

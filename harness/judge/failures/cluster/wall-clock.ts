@@ -1,0 +1,34 @@
+/** Blames a step of a wall clock for a failure of a cluster that a replay without the step does not have. */
+import { getWallClockStep } from '../../../base/effects.ts';
+import type { Symptom } from '../../../base/result/failure.ts';
+import { formatLength } from '../../scoring/trial-wording.ts';
+import { type ClusterContext, type ClusterFinding, formatClusterTime } from './rule.ts';
+
+export function diagnoseClockStep(context: ClusterContext, symptom: Symptom): ClusterFinding | undefined {
+  const { history, needs } = context;
+  const { index } = history;
+  const steps = index.faults.flatMap((fault) => {
+    const step = getWallClockStep(fault.effect);
+    return step && fault.from <= symptom.at ? [{ ...fault, node: step.node, by: step.by }] : [];
+  });
+  const step = steps.at(-1);
+  if (needs.clockSteps !== true || !step) return undefined;
+  const reads = index.list('wall-clock-read', step.node, {
+    after: step.from - index.sameMoment,
+    until: symptom.at,
+  });
+  // With several lines, such as that of a logger, the one that decided is not known.
+  const read = new Set(reads.map(({ site }) => site)).size === 1 ? reads[0] : undefined;
+  const direction = step.by < 0 ? 'back' : 'forward';
+  return {
+    diagnosis: {
+      rule: 'wall-clock',
+      cause: 'A timeout or a lease is measured with the wall clock.',
+      evidence: `The wall clock of ${step.node} stepped ${direction} by ${formatLength(Math.abs(step.by))} at ${formatClusterTime(context, step.from)}. A replay without steps of the clock does not fail in this way.`,
+      fix: 'Measure durations with a monotonic clock, such as performance.now(), and never compare the times of two nodes.',
+    },
+    events: [step.began, read],
+    nodes: [step.node],
+    call: { site: read?.site },
+  };
+}

@@ -1,0 +1,103 @@
+/** The rows that only the timeline of a cluster has: roles, periods of traffic, and the sides of a partition. */
+import { getPartitionedLinks } from '../../../base/effects.ts';
+import type { EventOfKind, LoggedFault, TrafficPeriod, TrialEvent } from '../../../base/event-log.ts';
+import type { Link, Ms, NodeId } from '../../../base/model.ts';
+import { formatTruncatedList, pluralize } from '../../../base/util/text.ts';
+import { formatLength } from '../../scoring/trial-wording.ts';
+import type { ClusterHistory } from '../cluster/history.ts';
+import type { EventDraft } from './draft.ts';
+import type { FaultText } from './fault-text.ts';
+
+/** What the timeline needs to know of a cluster. */
+export interface ShownCluster {
+  readonly history: ClusterHistory;
+  readonly stores: readonly NodeId[];
+}
+
+type RowContent = Pick<EventDraft, 'category' | 'text' | 'arrow'>;
+type Sending = TrafficPeriod & { readonly at: Ms };
+
+/** The kinds of event that `ClusterRows` describes. Single messages get no rows, because periods stand for them. */
+export const CLUSTER_ROW_KINDS: ReadonlySet<TrialEvent['kind']> = new Set([
+  'leads',
+  'steps-down',
+  'exited',
+  'sending',
+  'sent',
+  'delivered',
+  'read',
+]);
+
+export class ClusterRows {
+  readonly #cluster: ShownCluster;
+  /** By its first period: all that a node sends to a peer until the next fault begins or ends. */
+  readonly #stretches = new Map<TrialEvent, Sending>();
+  /** The leader that each node has named last, so that a repeated line gets no row. */
+  readonly #namedLeaders = new Map<NodeId, NodeId>();
+
+  constructor(cluster: ShownCluster) {
+    this.#cluster = cluster;
+    const firstPeriods = new Map<string, TrialEvent>();
+    for (const event of cluster.history.index.log.events) {
+      if ('fault' in event) firstPeriods.clear();
+      if (event.kind !== 'sending') continue;
+      const key = `${event.node} ${event.peer}`;
+      const first = firstPeriods.get(key) ?? event;
+      firstPeriods.set(key, first);
+      const messages = (this.#stretches.get(first)?.messages ?? 0) + event.messages;
+      this.#stretches.set(first, { ...event, at: first.at, messages });
+    }
+  }
+
+  /** Must be called in the order of the log. */
+  describe(event: TrialEvent): RowContent | undefined {
+    const hasStore = this.#cluster.stores.length > 0;
+    if (event.kind === 'exited' || event.kind === 'steps-down') this.#namedLeaders.delete(event.node);
+    if (event.kind === 'steps-down')
+      return { category: 'down', text: hasStore ? 'GIVES UP the lease' : 'STEPS DOWN' };
+    if (event.kind === 'exited')
+      return event.reason === undefined ? undefined : { category: 'error', text: `EXITS: ${event.reason}` };
+    if (event.kind === 'leads') return this.#describeLeader(event, hasStore);
+    const stretch = this.#stretches.get(event);
+    return stretch && this.#describeStretch(stretch);
+  }
+
+  #describeLeader({ node, leader }: EventOfKind<'leads'>, hasStore: boolean): RowContent | undefined {
+    if (this.#namedLeaders.get(node) === leader) return undefined;
+    this.#namedLeaders.set(node, leader);
+    if (leader !== node) return { category: 'log', text: `follows ${leader}` };
+    return { category: 'up', text: hasStore ? 'OWNS the lease' : 'LEADS' };
+  }
+
+  #describeStretch({ node, peer, at, until, messages }: Sending): RowContent {
+    const { history } = this.#cluster;
+    const amount = pluralize(messages, history.index.log.mode === 'live' ? 'packet' : 'message');
+    const length = until - at < 1 ? '' : ` in ${formatLength(until - at)}`;
+    return {
+      category: 'message',
+      text: `sends ${peer} ${amount}${length}`,
+      arrow: { peer, arrival: history.isLost(node, peer, at) ? 'lost' : 'not-shown' },
+    };
+  }
+}
+
+/** Names the sides of a partition. Returns undefined for any other fault. */
+export function describePartition({ name, effect }: LoggedFault): FaultText | undefined {
+  const links = getPartitionedLinks(effect);
+  const isReset = effect.kind === 'impairment' && (effect.impairment.reset || effect.impairment.middlebox);
+  if (links.length === 0 || isReset) return undefined;
+  const [first] = links as [Link];
+  const receivers = links.filter(({ from }) => from === first.from).map(({ to }) => to);
+  const senders = links.filter(({ to }) => to === first.to).map(({ from }) => from);
+  const isAcross = (from: NodeId, to: NodeId): boolean => senders.includes(from) && receivers.includes(to);
+  const pairs = senders.length * receivers.length;
+  if (links.length === pairs && links.every(({ from, to }) => isAcross(from, to))) {
+    const way = `from ${formatTruncatedList(senders)} to ${formatTruncatedList(receivers)}`;
+    return { start: `nothing gets ${way}`, end: `the way ${way} heals` };
+  }
+  if (links.length !== 2 * pairs || !links.every(({ from, to }) => isAcross(from, to) || isAcross(to, from)))
+    return { start: `${name} begins`, end: `${name} ends` };
+  const [smaller, larger] = senders.length <= receivers.length ? [senders, receivers] : [receivers, senders];
+  const side = `${formatTruncatedList(smaller)} ${smaller.length === 1 ? 'is' : 'are'}`;
+  return { start: `${side} cut off from ${formatTruncatedList(larger)}`, end: `${side} connected again` };
+}
