@@ -1,12 +1,23 @@
-description: The wall clock of a follower steps forward by an hour and back again, and then that of the leader.
+description: The wall clocks of a follower and of the leader step forward by an hour and return. Then all step back as a follower crashes.
 hint: Are timeouts and leases measured with the wall clock? Use a monotonic clock or a timer.
 warmup: 0.6 allowance
+background:
+  - { fault: clock-jump, node: all, clock: wall, by: 1h, direction: back, at: 3.6 allowance }
 phases:
   - name: follower
-    for: 2.4 allowance
+    for: 1.5 allowance
     faults:
-      - { fault: clock-jump, node: follower, clock: wall, by: 1h, for: 1.2 allowance }
+      - { fault: clock-jump, node: follower, clock: wall, by: 1h, for: 0.75 allowance }
   - name: leader
-    for: 2.4 allowance
+    for: 1.5 allowance
     faults:
-      - { fault: clock-jump, node: leader, clock: wall, by: 1h, for: 1.2 allowance }
+      - { fault: clock-jump, node: leader, clock: wall, by: 1h, for: 0.75 allowance }
+  - name: down
+    for: 1.2 allowance
+    faults:
+      - { fault: crash, node: follower, exact: true }
+    expect:
+      - suspected: { nodes: follower }
+  - { name: recovery, for: 1.2 allowance + 5s }
+thresholds:
+  false_positives: <= 0

@@ -2,3 +2,6 @@ description: A cluster runs without faults. No node may be suspected, and the le
 hint: Is the timeout several times the heartbeat interval? Is a lease renewed well before it ends?
 warmup: 0.6 allowance
 duration: 3 allowance
+thresholds:
+  false_positives: <= 0
+  needless_elections: <= 0

@@ -6,4 +6,6 @@ phases:
     for: 1.2 allowance
     faults:
       - { fault: crash, node: follower, exact: true }
+    expect:
+      - suspected: { nodes: follower }
   - { name: recovery, for: 1.2 allowance + 5s }

@@ -7,4 +7,6 @@ phases:
     for: 1.2 allowance
     faults:
       - { fault: pause, node: follower }
+    expect:
+      - suspected: { nodes: follower }
   - { name: recovery, for: 1.2 allowance + 5s }

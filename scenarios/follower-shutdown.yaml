@@ -6,4 +6,6 @@ phases:
     for: 1.5 allowance
     faults:
       - { fault: shutdown, node: follower, exact: true, grace: 0.25 allowance }
+    expect:
+      - suspected: { nodes: follower }
   - { name: recovery, for: 1.2 allowance + 5s }

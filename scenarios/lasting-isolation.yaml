@@ -8,5 +8,7 @@ phases:
     for: 2.5 allowance + 30s
     faults:
       - { fault: partition, from: follower, to: all }
+    expect:
+      - suspected: { nodes: follower }
   # TCP can back off for as long as the partition lasted, and the allowance starts after that.
   - { name: recovery, for: 3.7 allowance + 31s }

@@ -7,5 +7,7 @@ phases:
     for: 1.2 allowance
     faults:
       - { fault: partition, from: leader, to: all }
+    expect:
+      - suspected: { nodes: leader }
   # TCP can back off for as long as the partition lasted, and the allowance starts after that.
   - { name: recovery, for: 2.4 allowance + 1s }

@@ -3,15 +3,15 @@ hint: Does a node find the cluster again if the peers that it knew have all rest
 warmup: 0.6 allowance
 phases:
   - name: first
-    for: 1 allowance + 3s
+    for: 1.2 allowance + 3s
     faults:
-      - { fault: shutdown, node: follower, grace: 0.25 allowance, exact: true, for: 0.3 allowance }
+      - { fault: shutdown, node: follower, grace: 0.25 allowance, exact: true, for: 0.8 allowance }
   - name: second
-    for: 1 allowance + 3s
+    for: 1.2 allowance + 3s
     faults:
-      - { fault: shutdown, node: follower, grace: 0.25 allowance, exact: true, for: 0.3 allowance }
+      - { fault: shutdown, node: follower, grace: 0.25 allowance, exact: true, for: 0.8 allowance }
   - name: third
-    for: 1 allowance + 3s
+    for: 1.2 allowance + 3s
     faults:
-      - { fault: shutdown, node: leader, grace: 0.25 allowance, exact: true, for: 0.3 allowance }
-  - { name: recovery, for: 0.6 allowance + 2s }
+      - { fault: shutdown, node: leader, grace: 0.25 allowance, exact: true, for: 0.8 allowance }
+  - { name: recovery, for: 0.8 allowance + 2s }

@@ -500,7 +500,7 @@ export interface FaultEvent {
 
 /** How a follower is chosen when a fault starts. */
 export interface FollowerTarget {
-  /** The placeholder that the plan names. */
+  /** The placeholder that the plan names. In a recorded trial, it is the node that was struck. */
   readonly insteadOf: NodeId;
   /** The nodes that are no stores. The last counts as the leader while none is known. */
   readonly among: readonly NodeId[];
@@ -757,6 +757,8 @@ export interface Expectation {
   readonly level: 'fail' | 'warn';
   /** Set if the times are those of one configuration of a sweep: the label of that configuration. */
   readonly configuration?: string;
+  /** Set if `nodes` holds a placeholder for the node that a fault on this target strikes in each trial. */
+  readonly movingTarget?: 'leader' | 'follower';
   /** Set for a rule, which takes its nodes and times from the faults of each trial. */
   readonly rule?: TrialRule;
   /** The key path of the expectation in the scenario file. */

@@ -5,6 +5,7 @@ import type { FaultStartOrEnd } from './trace.ts';
 
 export type StruckNodes = Pick<FaultStartOrEnd, 'struck' | 'struckFollower'>;
 
+/** The struck nodes become the placeholders, so that the event can be moved again when it is replayed. */
 export function moveToStruckNodes(event: FaultEvent, { struck, struckFollower }: StruckNodes): FaultEvent {
   const { leaderInsteadOf = '', follower } = event;
   let { effect } = event;
@@ -14,5 +15,10 @@ export function moveToStruckNodes(event: FaultEvent, { struck, struckFollower }:
     const isSwapped = !targetsNode(effect) && struck === follower.insteadOf;
     effect = moveEffectToNode(struckFollower, effect, isSwapped ? leaderInsteadOf : follower.insteadOf);
   }
-  return effect === event.effect ? event : { ...event, effect };
+  return {
+    ...event,
+    effect,
+    ...(struck !== undefined && { leaderInsteadOf: struck }),
+    ...(follower && struckFollower !== undefined && { follower: { ...follower, insteadOf: struckFollower } }),
+  };
 }

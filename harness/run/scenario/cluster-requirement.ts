@@ -1,5 +1,5 @@
-/** Keeps the scenarios that are timed for a cluster from other subjects, and from clusters that lack a role. */
-import type { FaultSpec } from '../../base/model.ts';
+/** Decides what a scenario that is timed in allowances can ask of the subject, and leaves out the rest. */
+import type { FaultSpec, ScenarioBody } from '../../base/model.ts';
 import { asClusterSystem } from '../../base/subject.ts';
 import { LEADER_TARGET_NAME, STORE_TARGET_NAME } from '../../catalogue/patterns/topology.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
@@ -41,4 +41,23 @@ export function rejectUnsuitableCluster(
     const fix = 'add the lines that announce one to the definition, as in run: { leads: [/became leader/] }';
     throw new NeedsRoleError(describe(reason, fix), `${reason}: \`run.leads\``);
   }
+}
+
+/**
+ * Returns the parts of a scenario in allowances that replace those of its fitted form. Its warm-up gives the
+ * cluster time to elect a leader, so it is never shortened. It is meant for any cluster, so a threshold on
+ * elections or suspicions is left out unless the systems log them.
+ */
+export function fitToCluster(
+  { body: { warmup, thresholds }, relative }: ParsedScenario,
+  { electing, patterns }: ResolvedRealSystems,
+): Partial<Pick<ScenarioBody, 'warmup' | 'thresholds'>> {
+  if (!isTimedForCluster(relative)) return {};
+  const clusters = patterns.flatMap((pattern) => asClusterSystem(pattern) ?? []);
+  const unlogged = [
+    ...(electing.length < clusters.length ? ['needless_elections'] : []),
+    ...(clusters.every(({ lacksLog }) => lacksLog) ? ['false_positives'] : []),
+  ];
+  const kept = Object.entries(thresholds).filter(([metric]) => !unlogged.includes(metric));
+  return { warmup, thresholds: Object.fromEntries(kept) };
 }
