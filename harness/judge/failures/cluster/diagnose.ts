@@ -1,6 +1,6 @@
 /** Finds the cause of a cluster's symptom in the event log. As for connections, each rule needs proof. */
 import type { Symptom } from '../../../base/result/failure.ts';
-import { diagnoseMissingLeader, diagnoseTwoLeaders } from './elections.ts';
+import { diagnoseMissingLeader, diagnoseNeedlessElection, diagnoseTwoLeaders } from './elections.ts';
 import { diagnoseExit } from './exit.ts';
 import { diagnoseMissingOwner, diagnoseTwoOwners } from './leases.ts';
 import { diagnoseFalseSuspicion, diagnoseLastingSuspicion, diagnoseMissingSuspicion } from './membership.ts';
@@ -26,6 +26,7 @@ function diagnoseBehaviour(context: ClusterContext, symptom: Symptom): ClusterFi
   if (symptom.kind === 'missed-detection') return diagnoseMissingSuspicion(context, symptom);
   if (symptom.kind !== 'defect') return diagnoseFalseSuspicion(context, symptom);
   const hasStore = context.stores.length > 0;
+  if (symptom.defect === 'needless-election') return diagnoseNeedlessElection(context, symptom);
   if (symptom.defect === 'no-leader')
     return hasStore ? diagnoseMissingOwner(context, symptom) : diagnoseMissingLeader(context, symptom);
   const rivals = symptom.defect === 'several-leaders' ? findRivals(context.history, symptom) : undefined;

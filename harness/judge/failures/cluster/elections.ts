@@ -1,9 +1,9 @@
-/** Diagnoses a cluster without a store that had two leaders, or none. */
+/** Diagnoses a cluster without a store that had two leaders, none, or a needless election. */
 import type { Ms, NodeId } from '../../../base/model.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import { formatTruncatedList } from '../../../base/util/text.ts';
 import { formatLength } from '../../scoring/trial-wording.ts';
-import { stopsNode } from './history.ts';
+import { cutsLink, stopsNode } from './history.ts';
 import type { Rivals } from './rivals.ts';
 import {
   type ClusterContext,
@@ -17,6 +17,8 @@ import { findSilence, markSilence } from './silence.ts';
 
 /** The votes that were sent before a fault have been counted after this time. A judgement call. */
 const MAX_VOTE_DELAY_MS: Ms = 250;
+/** A leader that steps down this soon after a node's first message has reacted to it. A judgement call. */
+const MAX_REACTION_MS: Ms = 500;
 
 export function diagnoseTwoLeaders(context: ClusterContext, rivals: Rivals): ClusterFinding | undefined {
   return (
@@ -138,4 +140,36 @@ export function diagnoseMissingLeader(
     nodes: side,
     marks: silences.filter((silence) => (silence.since ?? since) > since).flatMap(markSilence),
   };
+}
+
+export function diagnoseNeedlessElection(
+  context: ClusterContext,
+  { node, peer, at }: Symptom,
+): ClusterFinding {
+  const { history, stores } = context;
+  const { index } = history;
+  const lost = history.terms.findLast((term) => term.node === peer && term.from < at - index.sameMoment);
+  const events = [lost?.ended, history.findTerm(node, { from: at, until: at })?.began];
+  if (!lost?.ended || lost.until > at + index.sameMoment || stores.length > 0) return { events };
+  const fault = index.faults.findLast(({ from, until }) => lost.from < from && until <= lost.until);
+  if (!fault) return { events };
+  for (const returned of index.log.nodes) {
+    if (!cutsLink(fault, peer, returned) && !stopsNode(fault, returned)) continue;
+    const heard = history.findArrived([returned], [peer], {
+      from: fault.until,
+      until: lost.until + index.sameMoment,
+    });
+    if (!heard || lost.until - heard.first > MAX_REACTION_MS) continue;
+    return {
+      diagnosis: {
+        rule: 'disruptive-return',
+        cause: 'A node that returns unseats a healthy leader.',
+        evidence: `${describeBarrier(context, fault, returned, peer)}. ${peer} heard it again at ${formatClusterTime(context, heard.first)}, and stepped down at ${formatClusterTime(context, lost.until)}.`,
+        fix: 'Let a node ask whether it could win before it raises its term, as Raft’s PreVote does, and let a returning node follow the present leader.',
+      },
+      events: [fault.ended, ...events],
+      nodes: [returned],
+    };
+  }
+  return { events };
 }

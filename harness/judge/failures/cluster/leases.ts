@@ -19,6 +19,7 @@ import { describeSilence, findSilence, markSilence } from './silence.ts';
 
 /** An answer of the store that was sent before a fault has been handled after this time. A judgement call. */
 const MAX_ANSWER_DELAY_MS: Ms = 1000;
+const MAX_NAMED_CANDIDATES = 3;
 
 const EXPIRY_UNNOTICED = {
   rule: 'expiry-unnoticed',
@@ -223,8 +224,6 @@ function explainSilentCandidates(
     marks: silences.flatMap(markSilence),
   };
 }
-
-const MAX_NAMED_CANDIDATES = 3;
 
 function explainLastingLease(
   context: ClusterContext,

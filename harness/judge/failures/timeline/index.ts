@@ -23,6 +23,7 @@ const MIN_SILENCE_INTERVALS = 1.5;
 
 const DEFECT_TEXTS: Readonly<Record<Defect, string>> = {
   'no-leader': 'no leader',
+  'needless-election': 'needless election',
   'several-leaders': 'several leaders',
   'duplicate-connection': 'has one connection too many',
   'open-socket': 'leaves the socket open',

@@ -30,22 +30,20 @@ export class ClusterRecord {
   /** By kind, node and peer. */
   readonly #openPeriods = new Map<string, TimedPeriod>();
 
+  /** The leader that each node has named last. Some systems repeat that line with every heartbeat. */
+  readonly #namedLeaders = new Map<NodeId, NodeId>();
+
   /** False once there were too many events. The record then takes no more. */
   get isComplete(): boolean {
     return this.#events.length + this.#openPeriods.size < MAX_CLUSTER_EVENTS;
   }
 
-  /** A fault ends all periods. A change of a node ends those of the node, or those with the peer that it names. */
   add(event: TrialEvent): void {
     if (!this.isComplete) return;
     if (event.kind === 'sent' || event.kind === 'connect')
       this.addTraffic('sending', event.node, event.peer, event.at, 1);
     else if (event.kind === 'delivered') this.addTraffic('receiving', event.node, event.peer, event.at, 1);
-    else if (isClusterChange(event)) {
-      const nodes = [...('node' in event ? [event.node] : []), ...('peer' in event ? [event.peer] : [])];
-      this.#closePeriods(({ node, peer }) => nodes.every((changed) => changed === node || changed === peer));
-      this.#events.push(event);
-    }
+    else if (isClusterChange(event)) this.#addChange(event);
   }
 
   addTraffic(kind: TrafficPeriod['kind'], node: NodeId, peer: NodeId, at: Ms, messages: number): void {
@@ -59,6 +57,15 @@ export class ClusterRecord {
     return [...this.#events, ...this.#openPeriods.values()];
   }
 
+  #addChange(event: TrialEvent): void {
+    if (event.kind === 'leads' && this.#namedLeaders.get(event.node) === event.leader) return;
+    if (event.kind === 'leads') this.#namedLeaders.set(event.node, event.leader);
+    if (event.kind === 'steps-down' || event.kind === 'exited') this.#namedLeaders.delete(event.node);
+    const nodes = listAffectedNodes(event);
+    this.#closePeriods(({ node, peer }) => nodes.every((changed) => changed === node || changed === peer));
+    this.#events.push(event);
+  }
+
   #closePeriods(isAffected: (period: TrafficPeriod) => boolean): void {
     for (const [key, period] of this.#openPeriods) {
       if (!isAffected(period)) continue;
@@ -66,4 +73,12 @@ export class ClusterRecord {
       this.#openPeriods.delete(key);
     }
   }
+}
+
+/** A change ends the periods that have all these nodes. Without any, as for a fault or a new leader, it ends all. */
+function listAffectedNodes(change: TrialEvent): NodeId[] {
+  const isNewRole =
+    change.kind === 'steps-down' || (change.kind === 'leads' && change.leader === change.node);
+  if (isNewRole || !('node' in change)) return [];
+  return change.kind === 'suspects' || change.kind === 'trusts' ? [change.node, change.peer] : [change.node];
 }

@@ -1,0 +1,46 @@
+/** Finds where in a trial a threshold on `leader_overlap` or `needless_elections` was exceeded. */
+import type { Ms } from '../../../base/model.ts';
+import type { Symptom } from '../../../base/result/failure.ts';
+import { formatList } from '../../../base/util/text.ts';
+import { intersectSpans } from '../../../trace/timeline.ts';
+import type { RecordedTrial } from '../../../trace/trace.ts';
+import { listLeaderChanges } from '../../scoring/leadership/elections.ts';
+import { findRunningTerms } from '../../scoring/leadership/owners.ts';
+import { getStores } from '../../scoring/leadership/store-access.ts';
+import { findOverlaps, findOwnTerms, listAnnouncedLeaders } from '../../scoring/leadership/terms.ts';
+import { formatLength, formatTrialTime } from '../../scoring/trial-wording.ts';
+import { getActualScoredSpans } from '../../scoring/truth.ts';
+
+/** Returns the first overlap that reaches a limit. */
+export function findLongOverlap(trial: RecordedTrial, limit: Ms): Symptom | undefined {
+  const log = trial.product?.leadership;
+  if (log?.stepDowns !== 'logged') return undefined;
+  const terms = getStores(trial).length > 0 ? findRunningTerms(trial, log) : findOwnTerms(trial, log);
+  const overlap = intersectSpans(findOverlaps(terms), getActualScoredSpans(trial)).find(
+    ({ from, until }) => until - from >= limit,
+  );
+  if (!overlap) return undefined;
+  const { from: since, until } = overlap;
+  const leaders = terms.filter((term) => term.from <= since && since < term.until).map(({ node }) => node);
+  const [node, peer] = leaders;
+  if (node === undefined || peer === undefined) return undefined;
+  const description = `${formatList(leaders)} led at once for ${formatLength(until - since)}, from ${formatTrialTime(since, trial.plan.scenario)}`;
+  return { kind: 'defect', defect: 'several-leaders', description, node, peer, since, at: since + limit };
+}
+
+/** Returns the first needless election. Its `peer` is the previous leader, which can be the same node. */
+export function findNeedlessElection(trial: RecordedTrial): Symptom | undefined {
+  const log = trial.product?.leadership;
+  if (!log) return undefined;
+  const scored = getActualScoredSpans(trial);
+  const election = listLeaderChanges(trial, log).find(
+    ({ at, isNeedless }) =>
+      isNeedless && at > 0 && scored.some(({ from, until }) => from <= at && at < until),
+  );
+  if (!election) return undefined;
+  const { leader: node, at } = election;
+  const earlier = log.events.filter((event) => event.at < at);
+  const peer = listAnnouncedLeaders(earlier, at).at(-1) ?? node;
+  const description = `${node} was elected at ${formatTrialTime(at, trial.plan.scenario)}, although no fault had struck the leader ${peer}`;
+  return { kind: 'defect', defect: 'needless-election', description, node, peer, since: at, at };
+}
