@@ -12,7 +12,8 @@ export function isChaosRun({ scenarios }: Pick<Result, 'scenarios'>): boolean {
   return (
     scenarios.length > 0 &&
     scenarios.every(
-      ({ invalid, checks }) => invalid.length === 0 && checks.some(({ rule }) => isChaosRule(rule)),
+      ({ invalid, checks, searchesLeadership }) =>
+        invalid.length === 0 && (searchesLeadership || checks.some(({ rule }) => isChaosRule(rule))),
     )
   );
 }

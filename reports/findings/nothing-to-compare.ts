@@ -3,7 +3,9 @@
 import type { Finding } from '../../harness/base/result/findings.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
+import { showsOnlyLeadership } from '../../harness/judge/scoring/leadership/leads-only.ts';
 import type { FindingGroup } from '../best.ts';
+import { describeLeadership } from '../leadership.ts';
 import { formatObservedLinkTime } from '../quantities.ts';
 import { isSingleConnectionRun } from '../run-kind.ts';
 import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../text.ts';
@@ -28,6 +30,7 @@ export function describeNothingToCompare(
     unwatched = [],
   } = finding;
   const where = group === undefined ? '' : ` in ${group}`;
+  if (showsOnlyLeadership(compared.scenarios)) return { text: describeLeadership(compared, where, nameOf) };
   const more =
     clean === 0
       ? 'Every configuration had false positives.'

@@ -7,6 +7,7 @@ import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { exceedsBudget } from '../../harness/judge/scoring/choice.ts';
 import { chooseDetectionStatistic } from '../../harness/judge/scoring/detection-statistic.ts';
+import { showsOnlyLeadership } from '../../harness/judge/scoring/leadership/leads-only.ts';
 import {
   isPartitionSweep,
   summarizePartitionDetection,
@@ -21,6 +22,7 @@ import {
 import { toDisplayedVerdict } from '../checks.ts';
 import { measuresFalsePositives } from '../findings/partition-sweep.ts';
 import { describeHeartbeatSetup } from '../heartbeat-setup.ts';
+import { buildLeadershipTable } from '../leadership.ts';
 import {
   buildTable,
   type ColumnDefinition,
@@ -54,6 +56,8 @@ const KNOWN_TO_ALL_NOTE = '“Known to all nodes” is the p50 time until every 
  */
 export function buildConfigurationTables(group: ScenarioGroup, place = 'in the HTML report'): TableBlock[] {
   const { title, scenarios } = group;
+  const hasWrites = group.configurations.some(({ writes }) => writes);
+  if (showsOnlyLeadership(scenarios) && !hasWrites) return [buildLeadershipTable(group)];
   const winners = findBestConfigurations(group);
   const shown = selectConfigurationsForTable(group);
   // An interrupted run may have ended before a configuration could detect any crash.

@@ -6,6 +6,7 @@
 import { pluralize } from '../../../harness/base/util/text.ts';
 import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
 import { findIntervalSweeps, type HeartbeatIntervalSweep } from '../../../harness/judge/scoring/frontier.ts';
+import { showsOnlyLeadership } from '../../../harness/judge/scoring/leadership/leads-only.ts';
 import { isPartitionSweep } from '../../../harness/judge/scoring/real-systems/partition-sweep.ts';
 import {
   buildTradeoffData,
@@ -63,7 +64,7 @@ ${parts}${omitted > 0 && html`<p class="aside">Charts are omitted for ${omitted}
 /** Whether a group has more to show than the numbers that its headline states. */
 export function needsChart(group: DisplayedScenarioGroup): boolean {
   if (isPartitionSweep(group)) return measuresFalsePositives(group);
-  if (isUndetectedSystemRun(group)) return false;
+  if (isUndetectedSystemRun(group) || showsOnlyLeadership(group.scenarios)) return false;
   return hasDetectionTimes(group) || group.configurations.length > 1;
 }
 

@@ -2,6 +2,7 @@
  * The "Configurations" section of the run page: a table with the values behind the charts, for the most
  * important configurations.
  */
+import { showsOnlyLeadership } from '../../../harness/judge/scoring/leadership/leads-only.ts';
 import { buildConfigurationTables } from '../../sections/configuration-table.ts';
 import { type Html, html } from '../markup.ts';
 import { renderCurrentConfigurationForm } from './advice.ts';
@@ -18,8 +19,10 @@ export function renderConfigurationsSection(page: RunPageContext): Html {
   const hasTimesToCompare = groups.some(
     ({ configurations }) => configurations.filter(({ slowest }) => slowest !== null).length > 1,
   );
-  if (groups.every(({ configurations }) => configurations.length < 2)) return html``;
-  return html`<section aria-labelledby="trades:"><h2 id="trades:">${isSingleSystemRun(page) ? 'System and model' : 'Configurations'}</h2>
+  const isLeadsOnly = showsOnlyLeadership(page.result.scenarios);
+  if (!isLeadsOnly && groups.every(({ configurations }) => configurations.length < 2)) return html``;
+  const heading = isSingleSystemRun(page) ? 'System and model' : 'Configurations';
+  return html`<section aria-labelledby="trades:"><h2 id="trades:">${isLeadsOnly ? 'Leadership' : heading}</h2>
 <div class="trades"><div>${renderForEachGroup(page, renderGroupTables)}</div>${hasTimesToCompare && renderCurrentConfigurationForm(page)}</div></section>`;
 }
 

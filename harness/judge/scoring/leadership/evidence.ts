@@ -26,8 +26,18 @@ export interface LeadershipEvidence {
   /** Whether any line matched a `leads` pattern. */
   readonly hasAnnouncement: boolean;
   readonly hasStore: boolean;
-  /** Whether the definition's `log` is `absent`, matched no line in spite of faults, or is `used`. */
-  readonly peerLog: 'absent' | 'unmatched' | 'used';
+  readonly peerLog: (typeof PEER_LOG_STATES)[number];
+}
+
+/**
+ * What the definition's `log` showed, from the weakest evidence to the strongest: there is none, no line matched
+ * and none had to, no line matched in spite of faults, or a line matched.
+ */
+const PEER_LOG_STATES = ['absent', 'quiet', 'unmatched', 'matched'] as const;
+
+/** Whether the logs say nothing about peers, so that only leadership can be judged. */
+export function isLeadsOnly(leadership: LeadershipEvidence | undefined): boolean {
+  return leadership?.peerLog === 'absent' || leadership?.peerLog === 'unmatched';
 }
 
 /** Returns undefined unless the trial ran a cluster that declares `leads`. */
@@ -70,7 +80,7 @@ export function mergeLeadershipEvidence(
     needlessElections: a.needlessElections + b.needlessElections,
     hasAnnouncement: a.hasAnnouncement || b.hasAnnouncement,
     hasStore: a.hasStore,
-    peerLog: a.peerLog === b.peerLog ? a.peerLog : 'used',
+    peerLog: PEER_LOG_STATES.findLast((state) => state === a.peerLog || state === b.peerLog)!,
   };
 }
 
@@ -83,7 +93,8 @@ function findFailedElections(trial: RecordedTrial, log: LeadershipLog): TimeSpan
 
 function classifyPeerLog({ plan, product }: RecordedTrial): LeadershipEvidence['peerLog'] {
   if (asClusterSystem(plan.pattern)?.lacksLog) return 'absent';
-  return isLogUnmatched(plan, product) ? 'unmatched' : 'used';
+  if (product?.reported) return 'matched';
+  return isLogUnmatched(plan, product) ? 'unmatched' : 'quiet';
 }
 
 function selectLonger(a: Ms | undefined, b: Ms | undefined): Ms | undefined {

@@ -45,7 +45,7 @@ export function warnOfUnclearLogs(evidence: EvidenceByRow): ResultWarning[] {
     if (!cluster?.leadership) return [];
     const { hasAnnouncement, peerLog, longestDoubtfulOverlap } = cluster.leadership;
     const warnings: ResultWarning[] = [];
-    if (!hasAnnouncement && peerLog !== 'used')
+    if (!hasAnnouncement && peerLog !== 'quiet' && peerLog !== 'matched')
       warnings.push({
         id: 'unmatched-leads',
         message: `in ${candidate}, ${NO_ANNOUNCEMENT}`,

@@ -1,0 +1,29 @@
+/** Tells the results of a cluster whose logs show its leaders, but no suspicions. */
+import { isChaosRule, isTrustRule } from '../../../base/model.ts';
+import type { CheckResult } from '../../../base/result/checks.ts';
+import type { Row } from '../../../base/result/row.ts';
+
+type Rows = readonly Pick<Row, 'label' | 'leadership' | 'figures' | 'modelOf'>[];
+
+/** Whether some scenarios have only leadership to show. One without faults cannot tell that on its own. */
+export function showsOnlyLeadership(scenarios: readonly { readonly rows: Rows }[]): boolean {
+  const rows = scenarios.flatMap((scenario) => scenario.rows).filter(({ modelOf }) => modelOf === undefined);
+  return (
+    rows.length > 0 &&
+    rows.every(
+      ({ label, figures }) =>
+        lacksSuspicions(label, rows) && figures.slowest === null && figures.falsePositives === 0,
+    )
+  );
+}
+
+/** Leaves out the rules on suspicions for the rows that have none. */
+export function omitSuspicionRules(checks: readonly CheckResult[], rows: Rows): CheckResult[] {
+  return checks.filter(
+    ({ rule, row }) => !((isChaosRule(rule) || isTrustRule(rule)) && lacksSuspicions(row, rows)),
+  );
+}
+
+export function lacksSuspicions(label: string, rows: Rows): boolean {
+  return rows.some((row) => row.label === label && row.leadership?.lacksSuspicions);
+}
