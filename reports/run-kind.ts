@@ -13,7 +13,20 @@ export function isSingleConnectionRun({ scenarios }: Pick<Result, 'scenarios'>):
   );
 }
 
+/**
+ * Whether a run tests one configuration of a cluster with scenarios that are made for clusters, such as those of
+ * the suite `cluster`. The system's model may run too.
+ */
+export function isSingleClusterRun({ scenarios }: Pick<Result, 'scenarios'>): boolean {
+  const rows = scenarios.flatMap((scenario) => scenario.rows).filter(({ modelOf }) => modelOf === undefined);
+  return (
+    scenarios.some(({ isTimedForCluster }) => isTimedForCluster) &&
+    scenarios.every(({ cluster }) => cluster === 'real') &&
+    new Set(rows.map(({ label }) => label)).size <= 1
+  );
+}
+
 /** Whether a run's reports show verdicts and failures, and no comparison of configurations. */
 export function isVerdictRun(result: Pick<Result, 'scenarios'>): boolean {
-  return isChaosRun(result) || isSingleConnectionRun(result);
+  return isChaosRun(result) || isSingleConnectionRun(result) || isSingleClusterRun(result);
 }

@@ -957,6 +957,8 @@ export interface ScenarioIdentity {
   readonly retimed?: { readonly minCrashLength?: Ms };
   /** The false-positive budget per link-hour, if the run set one. */
   readonly budget?: number;
+  /** Set if the scenario has durations in allowances, as those of the suite `cluster` do. */
+  readonly isTimedForCluster?: true;
 }
 
 /**
@@ -987,6 +989,7 @@ export function pickScenarioIdentity<C extends HeartbeatOrigin>({
   sweep,
   retimed,
   budget,
+  isTimedForCluster,
 }: ScenarioIdentity & { readonly cluster: C }): ScenarioIdentity & { readonly cluster: C } {
   return {
     id,
@@ -995,6 +998,7 @@ export function pickScenarioIdentity<C extends HeartbeatOrigin>({
     name,
     cluster,
     ...(virtualTime && { virtualTime }),
+    ...(isTimedForCluster && { isTimedForCluster }),
     seed,
     again,
     ...(repeats !== undefined && { repeats }),
@@ -1055,8 +1059,6 @@ export interface PlannedScenario extends ScenarioIdentity, PlannedTrials {
    * (default: 1).
    */
   readonly stretched?: number;
-  /** Set if the scenario has durations in allowances, as those of the suite `cluster` do. */
-  readonly isTimedForCluster?: true;
   /** The maximum number of trials that run at the same time (default: depends on the number of CPU cores). */
   readonly jobs?: number;
   readonly checks: ScenarioChecks;

@@ -49,6 +49,8 @@ export const keepFirstOfEachKind = (): never[] => [];
 export const separateHeldRules = <Check>(checks: Check[]): object => ({ checks, held: [] });
 export const listCommandCaveats = (): never[] => [];
 export const omitRepeatedTrustViolations = <Check>(checks: Check[]): Check[] => checks;
+export const selectClusterChecks = (): never[] => [];
+export const addOpenSuspicions = <Warning>(warnings: Warning[]): Warning[] => warnings;
 export const listTrustExpectations = (): never[] => [];
 export const addSettlingPhase = <Adapted>(adapted: Adapted): Adapted => adapted;
 export const listUncheckedRules = (): never[] => [];

@@ -23,6 +23,7 @@ const omitted = inPackage(
   'harness/judge/compare/connection-rows.ts',
   'harness/judge/scoring/allowance-warning.ts',
   'harness/judge/scoring/checks/chaos-rules.ts',
+  'harness/judge/scoring/checks/cluster-verdicts.ts',
   'harness/judge/scoring/checks/held-rules.ts',
   'harness/judge/scoring/checks/message-limit.ts',
   'harness/judge/scoring/cluster.ts',

@@ -1,15 +1,17 @@
 /**
- * Assembles the HTML page of a connection run or a chaos run: the verdict, the failures, the scenarios, and
+ * Assembles the HTML page of a connection run, a cluster's suite or a chaos run: the verdict, the failures, the scenarios, and
  * then what was measured.
  */
 import type { Result } from '../../../harness/base/result.ts';
 import { pluralize } from '../../../harness/base/util/text.ts';
 import { getAnchorLookup } from '../../anchors.ts';
 import { isChaosRun } from '../../chaos.ts';
+import { buildFailoverTables } from '../../failovers.ts';
 import { formatRunHeadline } from '../../findings.ts';
 import type { Report, ReportBlock, TableBlock } from '../../model.ts';
-import { isSingleConnectionRun } from '../../run-kind.ts';
+import { isSingleClusterRun, isSingleConnectionRun } from '../../run-kind.ts';
 import { buildChaosRemarks, buildRuleTable, buildUnexplainedRuleBlocks } from '../../sections/chaos.ts';
+import { buildClusterOverheadTable, buildLostWriteBlocks } from '../../sections/cluster-measurements.ts';
 import {
   buildConnectionOverheadTable,
   buildDetectionTimeTable,
@@ -40,12 +42,20 @@ ${renderFailures(result)}${await renderRemarks([...unexplained, ...acceptance])}
 ${await Promise.all(buildShrunkFailureSections(result).map(renderSection))}
 <section><h2>Scenarios</h2>${renderScenarioGrid(result)}</section>${await renderRemarks(remarks)}
 ${renderTableSection('Rules', isChaos ? [buildRuleTable(result)] : [])}
-${renderTableSection('Detection time', isChaos ? [] : buildDetectionTimeTable(result))}
-${renderTableSection('Overhead', isSingleConnectionRun(result) ? buildConnectionOverheadTable(result) : [])}
+${await renderMeasurements(result)}
 <section><h2>All metrics</h2>${await renderScenarioDetails(result)}
 <p class="fine">Every metric with its 95% CI is in <a href="${files.csv}">${files.csv}</a> and <a href="${files.json}">${files.json}</a>.</p></section>
 <footer><h2>This run</h2>${renderFactList(facts)}</footer>
 </main>`;
+}
+
+async function renderMeasurements(result: Result): Promise<Html> {
+  if (isSingleClusterRun(result))
+    return html`${await renderRemarks(buildLostWriteBlocks(result))}
+${renderTableSection('Results by kind of fault', buildFailoverTables(result))}
+${renderTableSection('Overhead', buildClusterOverheadTable(result))}`;
+  return html`${renderTableSection('Detection time', isChaosRun(result) ? [] : buildDetectionTimeTable(result))}
+${renderTableSection('Overhead', isSingleConnectionRun(result) ? buildConnectionOverheadTable(result) : [])}`;
 }
 
 function describeSubject({ scenarios }: Result): string {

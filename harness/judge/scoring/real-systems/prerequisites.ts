@@ -1,4 +1,4 @@
-/** Finds the results in the suite `connection` that follow from the failure of a more basic scenario. */
+/** Finds the results in the suites `connection` and `cluster` that follow from the failure of a more basic scenario. */
 import { isInvariant } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ScenarioResult } from '../../../base/result.ts';
@@ -43,18 +43,29 @@ const BASED_ON_IDLE = [
   'day',
 ];
 
-/** Returns the run of `idle` in which all configurations of a scenario failed, if there is one. */
+/** The scenario of the suite `cluster` that has no fault. */
+const CLUSTER_IDLE = 'cluster-idle';
+
+/** Returns the name of the scenario without faults on which a scenario builds, if there is one. */
+function findIdleName({ name, isTimedForCluster }: ScenarioResult): string | undefined {
+  if (isTimedForCluster) return name === CLUSTER_IDLE ? undefined : CLUSTER_IDLE;
+  return BASED_ON_IDLE.includes(name) ? 'idle' : undefined;
+}
+
+/** Returns the run without faults in which all configurations of a scenario failed, if there is one. */
 function findFailedIdle(
   scenario: ScenarioResult,
   scenarios: readonly ScenarioResult[],
 ): ScenarioResult | undefined {
-  if (!BASED_ON_IDLE.includes(scenario.name)) return undefined;
-  return listSiblingsNamed('idle', scenario, scenarios).find((idle) =>
-    scenario.rows.every(({ label }) => listViolations(idle).some(({ row }) => row === label)),
+  const name = findIdleName(scenario);
+  if (name === undefined) return undefined;
+  const rows = scenario.rows.filter(({ modelOf }) => modelOf === undefined);
+  return listSiblingsNamed(name, scenario, scenarios).find((idle) =>
+    rows.every(({ label }) => listViolations(idle).some(({ row }) => row === label)),
   );
 }
 
-/** Makes the checks of each scenario inconclusive that passed although `idle` failed. */
+/** Makes the checks of each scenario inconclusive that passed although the one without faults failed. */
 export function voidDependentPasses(scenarios: readonly ScenarioResult[]): ScenarioResult[] {
   return scenarios.map((scenario) => {
     const idle = findFailedIdle(scenario, scenarios);
@@ -67,14 +78,15 @@ export function voidDependentPasses(scenarios: readonly ScenarioResult[]): Scena
   });
 }
 
-/** Whether a scenario has passed, but a run of `idle` that has not ended can still void the pass. */
+/** Whether a scenario has passed, but a run without faults that has not ended can still void the pass. */
 export function awaitsPrerequisite(
-  { name, project, checks, invalid }: ScenarioResult,
+  scenario: ScenarioResult,
   unfinished: readonly Pick<ScenarioResult, 'name' | 'project'>[],
 ): boolean {
+  const { project, checks, invalid } = scenario;
   const hasPassed = invalid.length === 0 && checks.every(({ verdict }) => verdict === 'pass');
-  if (!BASED_ON_IDLE.includes(name) || !hasPassed) return false;
-  return unfinished.some((other) => other.name === 'idle' && other.project === project);
+  const idleName = findIdleName(scenario);
+  return hasPassed && unfinished.some((other) => other.name === idleName && other.project === project);
 }
 
 /** Returns the more basic scenario whose failure explains that of a scenario, if there is one. */
@@ -136,10 +148,11 @@ function listSiblingsNamed(
 
 /**
  * Lists the violated checks of the scenario file. A threshold of the config file says nothing about a cause,
- * and neither does a rule that holds in every scenario.
+ * and neither does a rule that holds in every scenario, except in one for clusters, whose checks are rules.
  */
-function listViolations({ checks, file }: ScenarioResult): CheckResult[] {
+function listViolations({ checks, file, isTimedForCluster }: ScenarioResult): CheckResult[] {
   return checks.filter(
-    ({ verdict, where, rule }) => verdict === 'fail' && !isInvariant(rule) && where.startsWith(file),
+    ({ verdict, where, rule }) =>
+      verdict === 'fail' && (isTimedForCluster || !isInvariant(rule)) && where.startsWith(file),
   );
 }

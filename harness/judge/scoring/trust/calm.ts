@@ -13,14 +13,18 @@ export interface CalmPeriod {
   readonly connectedFrom: Ms;
 }
 
-/** Returns undefined if a fault lasts until the trial ends. A step of the wall clock is over at once. */
+/** Returns undefined if a fault lasts until the trial ends. A step of the wall clock that stays is over at once. */
 export function findCalmPeriod(trial: RecordedTrial): CalmPeriod | undefined {
   const { warmup } = trial.plan.scenario;
-  const faults = listDisturbances(trial).map((fault) =>
-    getWallClockStep(fault.effect) ? { ...fault, until: fault.from } : fault,
-  );
+  const end = Math.min(trial.end.end, trial.plan.end);
+  const faults = listDisturbances(trial).map((fault) => {
+    const step = getWallClockStep(fault.effect);
+    if (!step) return fault;
+    const undoneAt = fault.until - Math.abs(step.by);
+    return { ...fault, until: undoneAt < end ? undoneAt : fault.from };
+  });
   const from = Math.max(warmup, ...faults.map(({ until }) => until));
-  if (from >= Math.min(trial.end.end, trial.plan.end)) return undefined;
+  if (from >= end) return undefined;
   return {
     from,
     connectedFrom: Math.max(from, ...faults.map((fault) => addTcpBackoff(fault, fault.effect))),

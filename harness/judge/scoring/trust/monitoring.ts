@@ -24,7 +24,7 @@ function monitorsFollowers({ product }: RecordedTrial, pairs: readonly JudgedPai
   return (
     (product?.reported ?? []).some(({ from }) => !Number.isFinite(findFirstTerm(from))) ||
     pairs.some(({ observation, opinion }) =>
-      opinion.flips.some((at) => at < findFirstTerm(observation.link.from)),
+      opinion.flips.some((at) => opinion.at(at) === 'suspect' && at < findFirstTerm(observation.link.from)),
     )
   );
 }

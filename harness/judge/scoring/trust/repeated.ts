@@ -1,6 +1,17 @@
-/** Keeps one endless suspicion from failing two checks. */
+/** Keeps one endless suspicion from being reported twice. */
 import { isTrustRule } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
+import type { ResultWarning } from '../../../base/result.ts';
+
+/** A warning that names an open suspicion replaces the one that only says that no peer was trusted again. */
+export function addOpenSuspicions(
+  warnings: readonly ResultWarning[],
+  open: readonly ResultWarning[],
+): ResultWarning[] {
+  const isReplaced = ({ id, candidate }: ResultWarning): boolean =>
+    id === 'untested-readmission' && open.some((warning) => warning.candidate === candidate);
+  return [...warnings.filter((warning) => !isReplaced(warning)), ...open];
+}
 
 /**
  * Omits a violation of `suspicion-ends` if a check that the scenario states has failed for a lasting suspicion

@@ -88,9 +88,10 @@ function hasAbdicated({ plan, product }: RecordedTrial, peer: NodeId): boolean {
   return product?.leaders?.at(-1)?.node === peer && latest?.kind === 'stepped-down';
 }
 
+/** The trust with which a node starts is not regained. */
 function hasRegainedTrust(pairs: readonly JudgedPair[], calm: CalmPeriod): boolean {
-  return pairs.some(({ opinion }) =>
-    opinion.flips.some((at) => at >= calm.from && opinion.at(at) === 'trust'),
+  return pairs.some(({ observation, opinion }) =>
+    opinion.flips.some((at) => at > observation.from && at >= calm.from && opinion.at(at) === 'trust'),
   );
 }
 
