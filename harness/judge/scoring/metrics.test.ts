@@ -38,7 +38,18 @@ const cluster: ClusterEvidence = {
   writes: { confirmed: 900, lost: 13 },
   blind: { times: 4, length: 1800 },
   bystanders: 14,
-  leadership: { longestOverlap: 2300, longestFailedElection: 0 },
+  leadership: {
+    longestOverlap: 2300,
+    longestFailedElection: 0,
+    longestVacancy: 0,
+    longestDoubtfulOverlap: 0,
+    elections: 9,
+    needlessElections: 7,
+    hasAnnouncement: true,
+    hasStore: false,
+    isBuiltIn: false,
+    peerLog: 'matched',
+  },
   failovers: [],
 };
 
@@ -121,6 +132,7 @@ describe('each metric has its value, unit and direction', () => {
     ['blind_time', 1800 / 4, 'ms', 'lower'],
     ['bystanders', 14, 'count', 'lower'],
     ['leader_overlap', 2300, 'ms', 'lower'],
+    ['needless_elections', 7, 'count', 'lower'],
     ['disagreement', 1000 / 8000, 'share', 'lower'],
     ['refuted', 17, 'count', 'lower'],
     ['messages_sent', 600 / 20, '1/s', 'lower'],
@@ -220,6 +232,7 @@ describe('the table', () => {
   test('says how figures are compared; all others are not', () => {
     const compared = perCandidateMetrics.filter(({ compare }) => compare !== false);
     expect(Object.fromEntries(compared.map(({ id, compare }) => [id, compare ?? 'intervals']))).toEqual({
+      needless_elections: 'elections',
       detection_time_p50: 'detection times',
       detection_time_p99: 'detection times',
       detection_time_mean: 'detection times',
@@ -256,6 +269,7 @@ describe('the table', () => {
       'blind_time',
       'bystanders',
       'leader_overlap',
+      'needless_elections',
       'disagreement',
       'refuted',
       'peak_messages',

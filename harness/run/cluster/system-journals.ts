@@ -112,8 +112,15 @@ export class SystemJournals {
     this.#openJournal(member);
   }
 
-  /** Records that a node suspects its only peer, as the exit of a process with `exitsOnSuspicion` shows. */
+  /**
+   * Records that a node suspects its only peer, as the exit of a process with `exitsOnSuspicion` shows. In a
+   * system with a store or without a log, the exit is a step-down instead.
+   */
   suspectOnlyPeer(observer: number): void {
+    if (this.#run.store !== undefined || !this.#opinions.hasLog) {
+      if (this.#claimants.has(observer)) this.#stepDown(observer);
+      return;
+    }
     this.#applyOpinions(observer, this.#opinions.hearOfOnlyPeer(observer, 'suspect'));
   }
 

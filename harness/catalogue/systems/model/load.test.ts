@@ -57,6 +57,14 @@ describe('rejects a file', () => {
       `${MODEL}, run: { members: 3, start: () => [{ command: 'go', ready: /on/ }] }, log: { suspicion: '' }`,
       /must return a list/,
     ],
+    [
+      'whose store is no name',
+      `${MODEL}, run: { members: 3, store: 1 }`,
+      /run.store must be the name of a node/,
+    ],
+    ['whose store is unknown', `${MODEL}, run: { members: 3, store: 'n4' }`, /unknown node "n4".*n1 to n3/],
+    ['with nothing but stores', `${MODEL}, run: { members: 2, store: ['n1', 'n2'] }`, /names every node/],
+    ['with a store but no leads', `${MODEL}, run: { members: 3, store: 'n1' }`, /run.store needs run.leads/],
     ['that rejects its defaults', `${MODEL}, problem: () => 'too short'`, /too short/],
   ])('%s', async (_, fields, message) => {
     await expect(load(fields)).rejects.toMatchObject({

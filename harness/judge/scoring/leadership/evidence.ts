@@ -26,6 +26,8 @@ export interface LeadershipEvidence {
   /** Whether any line matched a `leads` pattern. */
   readonly hasAnnouncement: boolean;
   readonly hasStore: boolean;
+  /** Whether the patterns are flatline's own, which are known to match. */
+  readonly isBuiltIn: boolean;
   readonly peerLog: (typeof PEER_LOG_STATES)[number];
 }
 
@@ -62,6 +64,7 @@ export function collectLeadershipEvidence(trial: RecordedTrial): LeadershipEvide
     needlessElections: changes.filter(({ isNeedless }) => isNeedless).length,
     hasAnnouncement: log.events.some(({ kind }) => kind === 'announced'),
     hasStore,
+    isBuiltIn: trial.plan.pattern?.file === undefined,
     peerLog: classifyPeerLog(trial),
   };
 }
@@ -80,6 +83,7 @@ export function mergeLeadershipEvidence(
     needlessElections: a.needlessElections + b.needlessElections,
     hasAnnouncement: a.hasAnnouncement || b.hasAnnouncement,
     hasStore: a.hasStore,
+    isBuiltIn: a.isBuiltIn,
     peerLog: PEER_LOG_STATES.findLast((state) => state === a.peerLog || state === b.peerLog)!,
   };
 }

@@ -43,19 +43,19 @@ function explainUnchecked({ name, within }: LeadershipRule, leadership: Leadersh
 export function warnOfUnclearLogs(evidence: EvidenceByRow): ResultWarning[] {
   return [...evidence].flatMap(([candidate, { cluster }]): ResultWarning[] => {
     if (!cluster?.leadership) return [];
-    const { hasAnnouncement, peerLog, longestDoubtfulOverlap } = cluster.leadership;
+    const { hasAnnouncement, isBuiltIn, peerLog, longestDoubtfulOverlap } = cluster.leadership;
     const warnings: ResultWarning[] = [];
-    if (!hasAnnouncement && peerLog !== 'quiet' && peerLog !== 'matched')
+    if (!hasAnnouncement && !isBuiltIn)
       warnings.push({
         id: 'unmatched-leads',
-        message: `in ${candidate}, ${NO_ANNOUNCEMENT}`,
+        message: `no log line of ${candidate} matched a \`leads\` pattern`,
         advice: 'either no node ever led, or the pattern is wrong (inspect the logs with --keep-logs)',
         candidate,
       });
     if (peerLog === 'unmatched')
       warnings.push({
         id: 'unmatched-log',
-        message: `in ${candidate}, no line matched the patterns of \`log\`, so only its leadership was judged`,
+        message: `no log line of ${candidate} matched the patterns of \`log\`, so only its leadership was judged`,
         advice: 'remove `log` if the nodes do not monitor each other, or else correct it (see --keep-logs)',
         candidate,
       });

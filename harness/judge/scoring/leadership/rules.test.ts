@@ -1,15 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import { getCrashedNode } from '../../../base/effects.ts';
-import type { FaultEvent, LeadershipRule, LinkImpairment, Ms, NodeId } from '../../../base/model.ts';
+import type { FaultEvent, LeadershipRule, Ms } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
-import { buildTestClusterSystem } from '../../../dev/testing/literal-patterns.ts';
 import {
-  buildLiteralTrial,
-  buildTestFaultEvent,
-  buildTestNodeHistory,
-  buildTestNodeLife,
-} from '../../../dev/testing/literal-trials.ts';
-import type { LeadershipEvent, LeadershipLog, NodeHistory, RecordedTrial } from '../../../trace/trace.ts';
+  announceLeader as announce,
+  buildLeadershipTrial as buildTrial,
+  crashMember as crash,
+  impairMember as impair,
+  logStepDown as stepDown,
+} from '../../../dev/testing/literal-leadership.ts';
+import type { LeadershipEvent, RecordedTrial } from '../../../trace/trace.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
 import { shouldObserverDetectCrash } from '../real-systems/watchers.ts';
 import { collectLeadershipEvidence } from './evidence.ts';
@@ -18,51 +17,6 @@ import { judgeLeadershipRule } from './rules.ts';
 
 // The warm-up ends at 1000 ms, and the trial at 3000 ms.
 const WITHIN_MS = 400;
-const NODES = ['n1', 'n2', 'n3'];
-
-function announce(node: NodeId, at: Ms, leader: NodeId = node): LeadershipEvent {
-  return { kind: 'announced', node, at, leader };
-}
-
-function stepDown(node: NodeId, at: Ms): LeadershipEvent {
-  return { kind: 'stepped-down', node, at };
-}
-
-function crash(node: NodeId, from: Ms, until: Ms): FaultEvent {
-  return buildTestFaultEvent({ kind: 'down', node }, from, until);
-}
-
-/** Impairs all links of a node, in both directions. */
-function impair(node: NodeId, from: Ms, until: Ms, impairment: LinkImpairment = { cut: 'drop' }): FaultEvent {
-  const links = NODES.filter((other) => other !== node).flatMap((other) => [
-    { from: node, to: other },
-    { from: other, to: node },
-  ]);
-  return buildTestFaultEvent({ kind: 'impairment', links, impairment }, from, until);
-}
-
-function buildHistory(node: NodeId, faults: readonly FaultEvent[]): NodeHistory {
-  const crashes = faults.filter(({ effect }) => getCrashedNode(effect) === node);
-  const lives = [0, ...crashes.map(({ until }) => until)].map((from, i) =>
-    buildTestNodeLife(from, crashes[i]?.from ?? 3000, { crashed: i < crashes.length, incarnation: i }),
-  );
-  return buildTestNodeHistory(node, { lives });
-}
-
-function buildTrial(
-  stepDowns: LeadershipLog['stepDowns'],
-  faultEvents: readonly FaultEvent[],
-  events: readonly LeadershipEvent[],
-): RecordedTrial {
-  const pattern = buildTestClusterSystem({ roles: ['leader'] });
-  return buildLiteralTrial(
-    { faultEvents, pattern, links: [], nodes: NODES.map((id) => ({ id, offset: 0 })) },
-    {
-      nodes: NODES.map((node) => buildHistory(node, faultEvents)),
-      product: { blind: [], leaders: [{ node: 'n1', at: 0 }], leadership: { stepDowns, events } },
-    },
-  );
-}
 
 function judge(name: LeadershipRule['name'], trial: RecordedTrial): string {
   const outcome = judgeLeadershipRule({ name, within: WITHIN_MS }, trial);

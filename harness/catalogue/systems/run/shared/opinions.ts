@@ -136,6 +136,10 @@ export class LogOpinionTracker {
     return this.#findRoleHolder(this.#run.leads, observer, line);
   }
 
+  get hasLog(): boolean {
+    return this.#log !== undefined;
+  }
+
   isStore(member: number): boolean {
     return this.#stores.has(member);
   }

@@ -1,0 +1,54 @@
+/**
+ * A node of a lease over UDP. n1 is the store, and the others ask it for the lease. With BUG=waits-for-refusal,
+ * an owner goes on until the store refuses it. With BUG=never-retries, a node asks only once. With EXITS=1, an
+ * owner exits in place of stepping down.
+ */
+import { createSocket } from 'node:dgram';
+
+const PORT = 7000;
+const STORE = 'n1';
+/** An owner stops after this share of its lease. */
+const SAFE_SHARE = 0.7;
+const RENEWALS_PER_LEASE = 10;
+const name = process.argv[2];
+const lease = Number(process.env.LEASE_MS);
+const bug = process.env.BUG;
+const socket = createSocket('udp4').on('error', () => undefined);
+
+function runStore() {
+  let owner;
+  let expiresAt = 0;
+  socket.on('message', (sentAt, { address }) => {
+    const isGranted = owner === address || performance.now() > expiresAt;
+    if (isGranted) {
+      owner = address;
+      expiresAt = performance.now() + lease;
+    }
+    // This line matches `leads`, as the lines of etcd about its own elections do.
+    if (isGranted) console.log(`acquired by ${address}`);
+    socket.send(isGranted ? sentAt : 'refused', PORT, address);
+  });
+}
+
+function runCandidate() {
+  let isOwner = false;
+  let expiry;
+  const setOwner = (owns) => {
+    if (isOwner && !owns && process.env.EXITS) process.exit(1);
+    if (owns !== isOwner) console.log(owns ? 'acquired' : 'lost');
+    isOwner = owns;
+  };
+  const ask = () => socket.send(String(performance.now()), PORT, STORE);
+  const renewals = setInterval(ask, lease / RENEWALS_PER_LEASE);
+  socket.on('message', (answer) => {
+    const remaining = Number(answer) + SAFE_SHARE * lease - performance.now();
+    setOwner(remaining > 0);
+    clearTimeout(expiry);
+    if (isOwner && bug !== 'waits-for-refusal') expiry = setTimeout(setOwner, remaining, false);
+    if (!isOwner && bug === 'never-retries') clearInterval(renewals);
+  });
+}
+
+if (name === STORE) runStore();
+else runCandidate();
+socket.bind(PORT, () => console.log('ready'));

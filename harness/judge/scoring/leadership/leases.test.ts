@@ -1,0 +1,197 @@
+import { describe, expect, test } from 'vitest';
+import type {
+  ClusterSystemConfiguration,
+  FaultEvent,
+  LeadershipRule,
+  Ms,
+  NodeId,
+} from '../../../base/model.ts';
+import {
+  announceLeader as announce,
+  buildLeadershipTrial,
+  crashMember as crash,
+  impairMember as impair,
+  logStepDown as stepDown,
+} from '../../../dev/testing/literal-leadership.ts';
+import { buildTestFaultEvent } from '../../../dev/testing/literal-trials.ts';
+import type { LeadershipEvent, RecordedTrial } from '../../../trace/trace.ts';
+import type { Evidence } from '../aggregation/evidence.ts';
+import { collectLeadershipEvidence } from './evidence.ts';
+import { warnOfUnclearLogs } from './gaps.ts';
+import { judgeLeadershipRule } from './rules.ts';
+
+// An owner has 100 ms to learn that its lease is gone.
+const ALLOWANCE_MS = 400;
+const RAFT = { mode: 'virtual', allowance: { duration: ALLOWANCE_MS, isEstimate: true } } as const;
+const LEASE = { ...RAFT, stores: ['n1'], lacksLog: true, file: 'lease.mjs' } as const;
+
+/** n2 leads from the start. */
+function buildTrial(
+  faults: readonly FaultEvent[],
+  events: readonly LeadershipEvent[],
+  system: Partial<ClusterSystemConfiguration> = LEASE,
+): RecordedTrial {
+  return buildLeadershipTrial('logged', faults, [announce('n2', 0), ...events], system);
+}
+
+function pause(node: NodeId, from: Ms, until: Ms): FaultEvent {
+  return buildTestFaultEvent({ kind: 'paused', node }, from, until);
+}
+
+function cutOneWay(from: NodeId, to: NodeId, since: Ms, until: Ms): FaultEvent {
+  return buildTestFaultEvent(
+    { kind: 'impairment', links: [{ from, to }], impairment: { cut: 'drop' } },
+    since,
+    until,
+  );
+}
+
+function judge(name: LeadershipRule['name'], trial: RecordedTrial): string {
+  const outcome = judgeLeadershipRule({ name, within: ALLOWANCE_MS }, trial);
+  if (!outcome) return 'not judged';
+  return outcome.violation === undefined ? 'held' : 'violated';
+}
+
+function listWarnings(trial: RecordedTrial): string[] {
+  const evidence = { cluster: { leadership: collectLeadershipEvidence(trial) } } as Evidence;
+  return warnOfUnclearLogs(new Map([['mine', evidence]])).map(({ id }) => id);
+}
+
+describe('single-owner', () => {
+  /** n3 gets the lease at 1200 ms. */
+  function buildTakeover(
+    faults: readonly FaultEvent[],
+    stopsAt: Ms,
+    system: Partial<ClusterSystemConfiguration> = LEASE,
+  ): RecordedTrial {
+    return buildTrial(faults, [announce('n3', 1200), stepDown('n2', stopsAt)], system);
+  }
+
+  test('an owner that is cut off may overlap only by the order of two lines', () => {
+    const faults = [impair('n2', 1000, 2000)];
+    expect(judge('single-owner', buildTakeover(faults, 1210))).toBe('held');
+    expect(judge('single-owner', buildTakeover(faults, 1211))).toBe('violated');
+  });
+
+  test('the symptom names the stale owner first', () => {
+    const outcome = judgeLeadershipRule({ name: 'single-owner', within: 1 }, buildTakeover([], 2000));
+    expect(outcome?.symptom).toMatchObject({
+      defect: 'several-leaders',
+      node: 'n2',
+      peer: 'n3',
+      since: 1200,
+      at: 1210,
+    });
+  });
+
+  test('live, an overlap that a stall of the host could explain is a warning', () => {
+    const trials = [1300, 1301, 2700, 2701].map((at) => buildTakeover([], at, { ...LEASE, mode: 'live' }));
+    expect(trials.map((trial) => judge('single-owner', trial))).toEqual([
+      'held',
+      'not judged',
+      'not judged',
+      'violated',
+    ]);
+    expect(trials.map(listWarnings)).toEqual([[], ['doubtful-overlap'], ['doubtful-overlap'], []]);
+  });
+
+  test('a frozen owner must stop promptly when it wakes, and its overlap counts from then', () => {
+    const faults = [pause('n2', 1000, 2000)];
+    expect(judge('single-owner', buildTakeover(faults, 2110))).toBe('held');
+    expect(judge('single-owner', buildTakeover(faults, 2111))).toBe('violated');
+    expect(collectLeadershipEvidence(buildTakeover(faults, 2050))!.longestOverlap).toBe(50);
+  });
+
+  test('a trial that ends just after the owner wakes is not judged', () => {
+    expect(judge('single-owner', buildTrial([pause('n2', 1000, 2950)], [announce('n3', 1200)]))).toBe(
+      'not judged',
+    );
+  });
+
+  test('a crashed owner owns nothing, nor does one that is shutting down', () => {
+    const takeover = [announce('n3', 1200)];
+    expect(judge('single-owner', buildTrial([crash('n2', 1000, 1500)], takeover))).toBe('held');
+    const trial = buildTrial([crash('n2', 1000, 2500)], takeover);
+    const nodes = trial.nodes.map((node) =>
+      node.id === 'n2'
+        ? { ...node, lives: node.lives.with(0, { ...node.lives[0]!, until: 2000, leaving: 1000 }) }
+        : node,
+    );
+    expect(judge('single-owner', { ...trial, nodes })).toBe('held');
+  });
+
+  test.for([
+    ['crashes', crash('n1', 1000, 1150)],
+    ['steps its clock', buildTestFaultEvent({ kind: 'wall-clock', node: 'n1', by: 5000 }, 1150, 2900)],
+  ] as const)('after the store %s, the earlier owner must stop promptly', ([, fault]) => {
+    expect(judge('single-owner', buildTakeover([fault], 1260))).toBe('held');
+    expect(judge('single-owner', buildTakeover([fault], 1261))).toBe('violated');
+  });
+
+  test('without logged step-downs or any owner, nothing is proved', () => {
+    const events = [announce('n2', 0), announce('n3', 1200)];
+    expect(judge('single-owner', buildLeadershipTrial('unknown', [], events, LEASE))).toBe('not judged');
+    const silent = buildLeadershipTrial('logged', [], [], LEASE);
+    expect([judge('single-owner', silent), listWarnings(silent)]).toEqual([
+      'not judged',
+      ['unmatched-leads'],
+    ]);
+  });
+});
+
+describe('leader-elected with a store', () => {
+  test('nobody owes an owner while the store is down, and somebody does afterwards', () => {
+    const judgeOwnerAt = (at: Ms): string =>
+      judge(
+        'leader-elected',
+        buildTrial([crash('n1', 1000, 2000)], [stepDown('n2', 1100), announce('n3', at)]),
+      );
+    expect([judgeOwnerAt(2400), judgeOwnerAt(2401)]).toEqual(['held', 'violated']);
+  });
+
+  test('one candidate is enough, whatever happens between candidates', () => {
+    const faults = [crash('n2', 1000, 3000), cutOneWay('n3', 'n2', 0, 3000)];
+    expect(judge('leader-elected', buildTrial(faults, []))).toBe('violated');
+  });
+
+  test('a candidate that gets no replies can block the lease, and one whose requests are lost cannot', () => {
+    const lost = [stepDown('n2', 1100)];
+    expect(judge('leader-elected', buildTrial([cutOneWay('n1', 'n2', 1000, 3000)], lost))).toBe('held');
+    expect(judge('leader-elected', buildTrial([cutOneWay('n2', 'n1', 1000, 3000)], lost))).toBe('violated');
+  });
+});
+
+test('a log that matches nothing in spite of a crash is a warning', () => {
+  const system = { ...RAFT, file: 'raft.mjs' };
+  expect(listWarnings(buildTrial([crash('n2', 1000, 2000)], [], system))).toEqual(['unmatched-log']);
+  expect(listWarnings(buildTrial([], [], system))).toEqual([]);
+});
+
+describe('needless elections', () => {
+  const TAKEOVER = [stepDown('n2', 1900), announce('n3', 2000)];
+  const RE_ELECTION = [stepDown('n2', 1900), announce('n2', 2000)];
+  const REPEATS = [announce('n2', 1500), announce('n3', 1600, 'n2'), announce('n1', 1700, 'n3')];
+
+  test.for([
+    ['the first election and repeated announcements', RAFT, [], REPEATS, 0],
+    ['a change without a fault', RAFT, [], TAKEOVER, 1],
+    ['a re-election after a step-down', RAFT, [], RE_ELECTION, 1],
+    ['a crash of the leader', RAFT, [crash('n2', 1800, 2500)], [announce('n3', 2000)], 0],
+    ['an isolated leader', RAFT, [impair('n2', 1500, 2500)], TAKEOVER, 0],
+    ['an isolated follower', RAFT, [impair('n1', 1000, 1850)], TAKEOVER, 1],
+    ['a lost majority', RAFT, [crash('n1', 1500, 1950), pause('n3', 1600, 1950)], RE_ELECTION, 0],
+    ['a fault of the leader one allowance earlier', RAFT, [pause('n2', 1400, 1500)], TAKEOVER, 0],
+    ['a fault of the leader before that', RAFT, [pause('n2', 1400, 1499)], TAKEOVER, 1],
+    ['a crash of the store', LEASE, [crash('n1', 1500, 1950)], TAKEOVER, 0],
+    ['a cut between the owner and the store', LEASE, [cutOneWay('n1', 'n2', 1500, 2500)], TAKEOVER, 0],
+    ['a cut between another node and the store', LEASE, [impair('n3', 1500, 1850)], TAKEOVER, 1],
+  ] as const)('%s', ([, system, faults, events, count]) => {
+    expect(collectLeadershipEvidence(buildTrial(faults, events, system))!.needlessElections).toBe(count);
+  });
+
+  test('if only followers name the leader, each new name counts once', () => {
+    const events = [announce('n1', 0, 'n2'), announce('n1', 2000, 'n3'), announce('n2', 2100, 'n3')];
+    const trial = buildLeadershipTrial('unknown', [], events, RAFT);
+    expect(collectLeadershipEvidence(trial)!.needlessElections).toBe(1);
+  });
+});
