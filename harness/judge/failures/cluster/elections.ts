@@ -17,8 +17,11 @@ import { findSilence, markSilence } from './silence.ts';
 
 /** The votes that were sent before a fault have been counted after this time. A judgement call. */
 const MAX_VOTE_DELAY_MS: Ms = 250;
-/** A leader that steps down this soon after a node's first message has reacted to it. A judgement call. */
-const MAX_REACTION_MS: Ms = 500;
+/**
+ * A leader that steps down this soon after a node's first message has reacted to it. A judgement call:
+ * hashicorp/raft took 1 s, because its leader reconnects first.
+ */
+const MAX_REACTION_MS: Ms = 2000;
 
 export function diagnoseTwoLeaders(context: ClusterContext, rivals: Rivals): ClusterFinding | undefined {
   return (

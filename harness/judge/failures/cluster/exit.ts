@@ -32,8 +32,8 @@ export function diagnoseExit(context: ClusterContext): ClusterFinding | undefine
     diagnosis: {
       rule: 'process-exited',
       cause: error ? 'A node threw an error that nothing handled.' : 'A node’s process exited on its own.',
-      evidence: `${node} ended with ${reason}, ${formatLength(at - change.at)} after the ${change === fault.began ? 'start' : 'end'} of the fault ${name}.`,
-      fix: 'Handle the errors of sockets and requests, and try again: a peer or a store that is unreachable is normal in a cluster. The node’s last lines say what it met.',
+      evidence: `${node} ended with ${reason}, ${formatLength(at - change.at)} after the ${change === fault.began ? 'start' : 'end'} of a fault (${name}).`,
+      fix: 'Handle the error that the node’s last lines name, and carry on: in a cluster, peers and stores become unreachable and return.',
     },
     events: [change, error, exit],
     call,

@@ -1,11 +1,11 @@
 /** Diagnoses a system with a store that had two owners, or none. */
-import { getCrashedNode, getCrashKind } from '../../../base/effects.ts';
+import { getCrashedNode } from '../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import { formatLength } from '../../scoring/trial-wording.ts';
 import type { FaultSpan } from '../log-index.ts';
-import { spanUntil } from './history.ts';
+import { spanUntil, stopsNode } from './history.ts';
 import type { Rivals } from './rivals.ts';
 import {
   type ClusterContext,
@@ -156,19 +156,19 @@ function explainSecondGrant(context: ClusterContext, rivals: Rivals): ClusterFin
   const hadFault = calm.from > first.from;
   if (hadFault && !wasInTouch(context, first.node, { from: calm.from, until: second.from })) return undefined;
   const answers = history.findArrived(stores, [first.node], {
-    from: Math.max(first.from, calm.from),
-    until: Math.min(first.until, calm.until),
+    from: overlap.from,
+    until: Math.min(overlap.until, calm.until),
   });
-  if (!answers || answers.last < overlap.from) return undefined;
+  if (!answers) return undefined;
   return {
     diagnosis: {
       rule: 'second-owner',
       cause: 'A second owner took over while the first was still in touch with the store.',
-      evidence: `${describeTakeover(context, rivals)} No fault was between ${first.node} and the store, which sent it ${formatTraffic(context, answers)} from ${formatClusterTime(context, answers.first)} to ${formatClusterTime(context, answers.last)}.`,
+      evidence: `${describeTakeover(context, rivals)} No fault was between ${first.node} and the store, which still sent it ${formatTraffic(context, answers)} from ${formatClusterTime(context, answers.first)} to ${formatClusterTime(context, answers.last)}.`,
       fix: 'Acquire, renew and release in one atomic step that checks the owner, and renew well within the lease. A candidate that was waiting must check again that nobody is ahead of it.',
     },
     events: [first.began, second.began],
-    marks: [{ at: Math.min(answers.last, overlap.until), node: first.node, text: 'still hears the store' }],
+    marks: [{ at: answers.first, node: first.node, text: 'still hears the store' }],
   };
 }
 
@@ -232,23 +232,24 @@ function explainLastingLease(
 ): ClusterFinding | undefined {
   const { history, stores } = context;
   const term = history.terms.findLast(({ from }) => from < span.from);
-  if (term?.ended?.kind !== 'exited') return undefined;
-  const crash = history.index.faults.findLast(
-    ({ effect, from }) => getCrashedNode(effect) === term.node && from <= term.until,
-  );
+  if (!term) return undefined;
+  const fault = history
+    .listFaultsAmong([term.node, ...stores])
+    .find(({ from, until }) => term.from < from && from <= term.until && until >= span.from);
+  const isOwnFault = fault && !stores.some((store) => stopsNode(fault, store));
+  if (!isOwnFault || !findBarrierToStores(context, term.node, fault.from)) return undefined;
   const answers = history.findArrived(stores, candidates, span);
   const isAsked =
     answers && answers.messages >= MIN_CONTACT_MESSAGES && answers.last > (span.from + span.until) / 2;
-  if (!crash || !isAsked) return undefined;
-  const how = getCrashKind(crash.effect) === 'stopped' ? 'was shut down' : 'crashed';
+  if (!isAsked) return undefined;
   return {
     diagnosis: {
       rule: 'lease-outlives-owner',
       cause: 'The lease does not pass on after its owner is gone.',
-      evidence: `${term.node} ${how} at ${formatClusterTime(context, crash.from)} as the owner. The store sent the candidates ${formatTraffic(context, answers)} up to ${formatClusterTime(context, answers.last)}, and none of them became the owner.`,
+      evidence: `The owner ${describeBarrier(context, fault, term.node, 'the store')}. The store sent the candidates ${formatTraffic(context, answers)} up to ${formatClusterTime(context, answers.last)}, and none of them became the owner.`,
       fix: 'Set the expiry in the same step that takes the lease, and let only the owner extend it. If a candidate waits for a notification, expiry must cause one too.',
     },
-    events: [term.began, crash.began],
+    events: [term.began, fault.began],
     nodes: candidates,
   };
 }

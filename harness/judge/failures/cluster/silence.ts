@@ -34,7 +34,9 @@ export function findSilence(
   if (!sent) return { node, peers, since: undefined };
   const length = span.until - sent.last;
   const meanGap = (sent.last - sent.first) / sent.messages;
-  const backoff = Math.min(sent.last - onset, MAX_TCP_BACKOFF_MS);
+  const heard = history.findArrived(peers, [node], spanUntil(span.until));
+  const wasAnswered = heard !== undefined && heard.last >= sent.last;
+  const backoff = wasAnswered ? 0 : Math.min(sent.last - onset, MAX_TCP_BACKOFF_MS);
   const minLength = Math.max(
     (span.until - span.from) / 2,
     MIN_SILENT_GAPS * meanGap,

@@ -18,7 +18,7 @@ type RowContent = Pick<EventDraft, 'category' | 'text' | 'arrow'>;
 type Sending = TrafficPeriod & { readonly at: Ms };
 
 /** The kinds of event that `ClusterRows` describes. Single messages get no rows, because periods stand for them. */
-export const CLUSTER_ROW_KINDS: ReadonlySet<TrialEvent['kind']> = new Set([
+const CLUSTER_ROW_KINDS: ReadonlySet<TrialEvent['kind']> = new Set([
   'leads',
   'steps-down',
   'exited',
@@ -27,6 +27,13 @@ export const CLUSTER_ROW_KINDS: ReadonlySet<TrialEvent['kind']> = new Set([
   'delivered',
   'read',
 ]);
+
+const STACK_FRAME = /^at .*:\d+\)?$/;
+
+/** Whether only `ClusterRows` may give an event a row. The frames of a stack get none. */
+export function isClusterRowEvent(event: TrialEvent): boolean {
+  return CLUSTER_ROW_KINDS.has(event.kind) || (event.kind === 'log' && STACK_FRAME.test(event.text));
+}
 
 export class ClusterRows {
   readonly #cluster: ShownCluster;

@@ -7,7 +7,7 @@ import type { Ms, NodeId } from '../../../base/model.ts';
 import { formatLength } from '../../scoring/trial-wording.ts';
 import type { SourceLocator } from '../locate.ts';
 import { type EventLogIndex, getConnection, type TimerHistory } from '../log-index.ts';
-import { CLUSTER_ROW_KINDS, type ClusterRows, describePartition } from './cluster-rows.ts';
+import { type ClusterRows, describePartition, isClusterRowEvent } from './cluster-rows.ts';
 import type { EventCategory, EventDraft, FaultDraft, RowDraft } from './draft.ts';
 import { describeFault, listFaultNodes } from './fault-text.ts';
 
@@ -161,7 +161,7 @@ export class RowBuilder {
   }
 
   #buildEventRow(event: NodeScopedEvent): EventDraft | undefined {
-    if (this.#clusterRows && CLUSTER_ROW_KINDS.has(event.kind)) {
+    if (this.#clusterRows && isClusterRowEvent(event)) {
       const content = this.#clusterRows.describe(event);
       return content && { ...this.#createRow(event, content.category, content.text), ...content };
     }

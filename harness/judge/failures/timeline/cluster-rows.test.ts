@@ -1,0 +1,69 @@
+import { expect, test } from 'vitest';
+import type { SequenceTimeline, Symptom } from '../../../base/result/failure.ts';
+import {
+  buildClusterContext,
+  cutDuring,
+  type LiteralCluster,
+  leadDuring,
+  sendDuring,
+} from '../../../dev/testing/literal-cluster-logs.ts';
+import { SourceLocator } from '../locate.ts';
+import { describePartition } from './cluster-rows.ts';
+import { buildSequenceTimeline } from './index.ts';
+
+const SYMPTOM: Symptom = {
+  kind: 'defect',
+  defect: 'several-leaders',
+  description: '',
+  node: 'n7',
+  peer: 'n4',
+  since: 14_000,
+  at: 15_000,
+};
+
+function buildTimeline(cluster: LiteralCluster): SequenceTimeline {
+  const context = buildClusterContext(cluster);
+  const { index } = context.history;
+  const focus = { symptom: SYMPTOM, evidence: new Set<never>(), reportsConnections: false };
+  return buildSequenceTimeline(index, new SourceLocator(index.log), 1000, focus, context);
+}
+
+test('a large cluster shows two owners around their store, and one row for the traffic between faults', () => {
+  const { columns, rows, notes } = buildTimeline({
+    size: 20,
+    stores: ['n1'],
+    faults: [cutDuring(['n7'], ['n1'], 10_000, 40_000)],
+    events: [
+      leadDuring('n7', 1000, 41_000),
+      leadDuring('n4', 14_000),
+      sendDuring('n7', 'n1', 0),
+      sendDuring('n9', 'n1', 0),
+    ],
+  });
+  expect(columns).toEqual(['n4', 'n1', 'n7']);
+  expect(notes[0]).toBe('n1 is the store.');
+  expect(rows.map(({ text }) => text)).toEqual([
+    'sends n1 10 messages in 9 s',
+    'OWNS the lease',
+    'n7 is cut off from n1',
+    'sends n1 30 messages in 29 s',
+    'OWNS the lease',
+    'FAILS: several leaders',
+    'n7 is connected again',
+    'sends n1 60 messages in 59 s',
+    'GIVES UP the lease',
+  ]);
+  const arrivals = rows.flatMap((row) => (row.kind === 'event' && row.arrow ? row.arrow.arrival : []));
+  expect(arrivals).toEqual(['not-shown', 'lost', 'not-shown']);
+});
+
+test.for([
+  ['n1>n2 n2>n1 n1>n3 n3>n1', 'n1 is cut off from n2, n3'],
+  ['n1>n3 n3>n1 n2>n3 n3>n2', 'n3 is cut off from n1, n2'],
+  ['n1>n2 n1>n3', 'nothing gets from n1 to n2, n3'],
+  ['n1>n2 n2>n3', 'partition begins'],
+] as const)('the links %s are named by their sides', ([written, start]) => {
+  const links = written.split(' ').map((link) => ({ from: link.slice(0, 2), to: link.slice(3) }));
+  const effect = { kind: 'impairment', links, impairment: { cut: 'drop' } } as const;
+  expect(describePartition({ name: 'partition', effect })?.start).toBe(start);
+});
