@@ -38,9 +38,12 @@ test('the standard suite states its size, and all of its scenarios can run live'
     expect((await describeScenario(name, [LIVE_CAPABILITIES])).clusters, name).toEqual([LIVE_CAPABILITIES]);
 });
 
-test('marks the scenarios of the connection suite, and no others, as needing a connection system', async () => {
+test.for([
+  { suite: 'connection', mark: '(connection systems only)' },
+  { suite: 'cluster', mark: '(real clusters only)' },
+])('marks the scenarios of the suite $suite, and no others, with $mark', async ({ suite, mark }) => {
   const { items } = (await buildCatalogue()).find(({ name }) => name === 'scenarios')!;
-  const marked = items.filter(({ description }) => description.endsWith('(connection systems only)'));
-  const { scenarios } = (await loadBuiltInSuites())['connection']!;
+  const marked = items.filter(({ description }) => description.endsWith(mark));
+  const { scenarios } = (await loadBuiltInSuites())[suite]!;
   expect(marked.map(({ name }) => name)).toEqual(scenarios.toSorted());
 });

@@ -23,6 +23,7 @@ const texts = new Map();
 for (const name of await listBuiltInScenarios())
   texts.set(name, { ...(await readScenario(name)).value, name });
 const connectionNames = (await findSuite('connection')).scenarios;
+const clusterNames = (await findSuite('cluster')).scenarios;
 
 function listFaults({ background = [], faults = [], phases = [] }) {
   return [...background, ...faults, ...phases.flatMap((phase) => phase.faults ?? [])];
@@ -32,7 +33,7 @@ describe.each([
   { transport: 'oneshot', refused: STREAM_ONLY },
   { transport: 'stream', refused: ONESHOT_ONLY },
 ])('on $transport', ({ transport, refused }) => {
-  const leftOut = [...connectionNames, ...TOO_LARGE, ...refused, 'chaos'];
+  const leftOut = [...connectionNames, ...clusterNames, ...TOO_LARGE, ...refused, 'chaos'];
 
   test.each([...texts.keys()].filter((name) => !leftOut.includes(name)))('%s', async (name) => {
     const written = texts.get(name);

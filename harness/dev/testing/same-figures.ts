@@ -77,11 +77,12 @@ const hasManyNodes = (selection: string): boolean => /scale|crash-of/.test(selec
 
 /** Lists the built-in scenarios and suites whose figures can be compared, as arguments of `flatline run`. */
 export async function listSelectionsWithFigures(): Promise<string[]> {
-  // The scenarios for connection systems need a system, and the summary of `chaos` shows no figures.
-  const { connection, ...simulatedSuites } = await loadBuiltInSuites();
+  // The scenarios for connections and clusters need a system, and the summary of `chaos` shows no figures.
+  const { connection, cluster, ...simulatedSuites } = await loadBuiltInSuites();
+  const leftOut = ['chaos', ...connection!.scenarios, ...cluster!.scenarios];
   const scenarios = await listBuiltInScenarios();
   return [
-    ...scenarios.filter((name) => name !== 'chaos' && !connection!.scenarios.includes(name)),
+    ...scenarios.filter((name) => !leftOut.includes(name)),
     ...Object.keys(simulatedSuites).map((name) => `--suite ${name}`),
   ];
 }

@@ -104,16 +104,34 @@ export function createStartTimeoutError(
   );
 }
 
+interface UnexpectedExit {
+  readonly reason: string;
+  readonly tail: OutputTail;
+  readonly log: string;
+  /** Whether a fault emptied the node's directory before this start. */
+  readonly hasLostState?: boolean;
+}
+
+/**
+ * A node may refuse to run without its state, as a member of etcd does until an operator adds it again. The
+ * error then has the code `unsupported`, which skips the scenario.
+ */
 export function createUnexpectedExitError(
   { name }: Member,
   spec: NodeProcessSpec,
-  { reason, tail, log }: { readonly reason: string; readonly tail: OutputTail; readonly log: string },
+  { reason, tail, log, hasLostState }: UnexpectedExit,
 ): FlatlineError {
   const { command } = spec;
   if (tail.hasReportedFullDisk) {
     const cause = new Error(`${command[0]} on ${name} logged "no space left on device" and exited`);
     return asDiskFullError(Object.assign(cause, { code: 'ENOSPC' }), log)!;
   }
-  const message = `${command[0]} on ${name} exited unexpectedly ${formatExitWithOutput(reason, tail.quoteLines(spec))}`;
+  const exit = formatExitWithOutput(reason, tail.quoteLines(spec));
+  if (hasLostState)
+    return new FlatlineError(
+      'unsupported',
+      `${name} does not restart without its state: ${command[0]} exited ${exit}`,
+    );
+  const message = `${command[0]} on ${name} exited unexpectedly ${exit}`;
   return new FlatlineError('invalid-run', appendLogPath(message, log));
 }

@@ -45,6 +45,8 @@ export interface RunTrialsRequest {
      * Defaults to 1.
      */
     readonly stretched?: number;
+    /** Set if the scenario has durations in allowances. */
+    readonly isTimedForCluster?: true;
     /** The command line that reruns the scenario. */
     readonly again: string;
     /** The early-stopping check, which decides whether the trials so far are enough. */

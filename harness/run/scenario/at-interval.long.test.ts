@@ -13,9 +13,9 @@ const REFUSED = 'equal-traffic';
 /** This scenario draws its faults from the interval. */
 const DRAWN = 'chaos';
 /** These scenarios need a real system, which sets its own interval too. */
-const { scenarios: forConnections } = await findSuite('connection');
+const forSystems = [...(await findSuite('connection')).scenarios, ...(await findSuite('cluster')).scenarios];
 const names = (await listBuiltInScenarios()).filter(
-  (name) => name !== REFUSED && name !== DRAWN && !forConnections.includes(name),
+  (name) => name !== REFUSED && name !== DRAWN && !forSystems.includes(name),
 );
 
 function sweep(name: string, interval: readonly Ms[], seed?: number): Promise<PlannedScenario[]> {

@@ -91,6 +91,10 @@ function isMonitoring(
   }
   // The definition has roles, but nothing shows who held them.
   if (system?.roles.length) return false;
-  // Without `judges`, only the logs tell whether the nodes of an election monitor this one.
-  return !product?.leadership || (product.reported ?? []).some(({ from }) => from === node);
+  if (!product?.leadership) return true;
+  // Without `judges`, only the logs tell whether the nodes monitor their leader, and whether followers too.
+  const { leaders = [], reported = [] } = product;
+  const wasLeader = leaders.findLast((change) => change.at <= at)?.node === node;
+  const hasLed = (peer: NodeId): boolean => leaders.some((change) => change.node === peer);
+  return reported.some(({ from }) => (wasLeader && from === node) || !hasLed(from));
 }

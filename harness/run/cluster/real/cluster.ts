@@ -3,13 +3,12 @@ import { TrialArrivalChecks } from '../arrival-checks.ts';
 import type { Cluster, UndoFault } from '../cluster.ts';
 import { startCpuBurner } from '../live/burners.ts';
 import { ProcessFaultInjector } from '../process-faults.ts';
-import { emptyNodeFolder } from '../system-processes.ts';
 import type { SystemNodeManager } from './members.ts';
 import type { NamespaceNetwork } from './network.ts';
 
 /** The members of `SystemNodeManager` that fault injection needs. */
 type NodeControls = Pick<SystemNodeManager, 'all' | 'kill' | 'killProcess' | 'restart' | 'signal' | 'stop'> &
-  Partial<Pick<SystemNodeManager, 'leader'>>;
+  Partial<Pick<SystemNodeManager, 'leader' | 'loseState'>>;
 
 /** Injects faults into the processes of a real system and the network between them. */
 export class RealSystemCluster implements Cluster {
@@ -37,7 +36,7 @@ export class RealSystemCluster implements Cluster {
       return async () => {
         await heal?.();
         await ended;
-        if (losesState) emptyNodeFolder(this.#members.all[member - 1]!);
+        if (losesState) this.#members.loseState?.(member);
       };
     });
   }

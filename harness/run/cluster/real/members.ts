@@ -16,6 +16,7 @@ import {
   createNoSuchProcessError,
   createStartTimeoutError,
   createUnexpectedExitError,
+  emptyNodeFolder,
   formatCommandWithVariables,
   MAX_RELAUNCHES_BEFORE_TRIAL,
   OutputTail,
@@ -67,6 +68,8 @@ export class SystemNodeManager {
   readonly #stopping = new WeakSet<ChildProcess>();
   readonly #processes = new Map<number, StartedProcess[]>();
   readonly #paused = new Set<number>();
+  /** The nodes whose directory was emptied since they last went down. */
+  readonly #emptied = new Set<number>();
   readonly #meters = new Map<number, NodeMeter>();
   #clock: Clock | undefined;
   /** Undefined unless the nodes are being measured. */
@@ -211,9 +214,16 @@ export class SystemNodeManager {
   ): { readonly children: readonly ChildProcess[]; readonly journal: JournalWriter } | undefined {
     const children = (this.#processes.get(member) ?? []).map(({ child }) => child);
     for (const child of children) this.#stopping.add(child);
+    this.#emptied.delete(member);
     const journal = this.#journals.detach(member);
     if (this.#cancelNextSample) journal?.write(this.#meters.get(member)!.sampleTraffic(this.#now()));
     return journal && { children, journal };
+  }
+
+  /** Empties the directory of a node that is down. */
+  loseState(member: number): void {
+    this.#emptied.add(member);
+    emptyNodeFolder(this.all[member - 1]!);
   }
 
   async restart(member: number): Promise<void> {
@@ -271,7 +281,13 @@ export class SystemNodeManager {
         return;
       }
       this.#setup.observer?.recordNodeEvent({ kind: 'exited', node: member.name, reason: exitReason });
-      const error = createUnexpectedExitError(member, process, { reason: exitReason, tail, log });
+      const hasLostState = this.#emptied.has(member.number);
+      const error = createUnexpectedExitError(member, process, {
+        reason: exitReason,
+        tail,
+        log,
+        hasLostState,
+      });
       reject(error);
       this.#fail(error);
     };

@@ -131,7 +131,7 @@ export class ProgramSimulation {
     this.#earlyEnd ??= reason;
   }
 
-  /** Ends a trial that has not begun, because its scenario cannot apply to the programs. */
+  /** Ends a trial without a result, because its scenario cannot apply to the programs. */
   skip(reason: string): void {
     this.#skipReason ??= reason;
   }

@@ -59,6 +59,8 @@ export class VirtualSystemNode implements VirtualNode {
   /** The journal of an incarnation that is shutting down. */
   #closing: JournalWriter | undefined;
   #crashes = 0;
+  /** Whether the directory was emptied since the node last went down. */
+  #hasLostState = false;
   #hasTrialBegun = false;
 
   constructor(options: SystemNodeOptions) {
@@ -92,6 +94,7 @@ export class VirtualSystemNode implements VirtualNode {
   async crash(grace?: Ms): Promise<void> {
     const { member, journals, simulation } = this.#options;
     this.#crashes++;
+    this.#hasLostState = false;
     this.#processes.clear();
     this.#closing ??= journals.detach(member.number);
     await this.machine.stop(grace);
@@ -101,6 +104,7 @@ export class VirtualSystemNode implements VirtualNode {
   }
 
   loseState(): void {
+    this.#hasLostState = true;
     emptyNodeFolder(this.#options.member);
   }
 
@@ -167,7 +171,10 @@ export class VirtualSystemNode implements VirtualNode {
         } else {
           const reason = signal ? `signal ${signal}` : `exit code ${code}`;
           simulation.observer.recordNodeEvent({ kind: 'exited', node: member.name, reason });
-          simulation.fail(createUnexpectedExitError(member, spec, { reason, tail, log: this.#logPath }));
+          const exit = { reason, tail, log: this.#logPath, hasLostState: this.#hasLostState };
+          const error = createUnexpectedExitError(member, spec, exit);
+          if (error.code === 'unsupported') simulation.skip(error.message);
+          else simulation.fail(error);
         }
       },
     });
