@@ -146,7 +146,7 @@ export const runOptionDefinitions = {
   keepLogs: {
     flag: [
       '--keep-logs',
-      'with --system: keep the node logs of every trial and the event log of every live connection trial (default: node logs only for trials that ended with an error or missed a failover, and event logs only for failed trials)',
+      'with --system: keep the node logs of every trial and the event log of every live trial (default: node logs only for trials that ended with an error or missed a failover, and event logs only for failed trials)',
     ],
     code: z.boolean(),
   },

@@ -15,10 +15,14 @@ export function diagnoseClockStep(context: ClusterContext, symptom: Symptom): Cl
   if (needs.clockSteps !== true || !step) return undefined;
   const reads = index.list('wall-clock-read', step.node, {
     after: step.from - index.sameMoment,
-    until: symptom.at,
+    until: symptom.at + index.sameMoment,
   });
-  // With several lines, such as that of a logger, the one that decided is not known.
-  const read = new Set(reads.map(({ site }) => site)).size === 1 ? reads[0] : undefined;
+  // Of several lines, such as that of a logger, only the first in the callback of a suspicion has decided.
+  const onlyLine = new Set(reads.map(({ site }) => site)).size === 1 ? reads[0] : undefined;
+  const inSuspicion = reads.find(
+    ({ at }) => symptom.kind === 'false-positive' && symptom.at - at <= index.sameMoment,
+  );
+  const read = inSuspicion ?? onlyLine;
   const direction = step.by < 0 ? 'back' : 'forward';
   return {
     diagnosis: {
