@@ -35,7 +35,7 @@ export function describeLeadership(
   return sentences.join(' ');
 }
 
-export function buildLeadershipTable(group: Scenarios & Pick<ScenarioGroup, 'title'>): TableBlock {
+export function buildLeadershipTable(group: Scenarios & Partial<Pick<ScenarioGroup, 'title'>>): TableBlock {
   const summaries = summarizeLeadership(group);
   const formatTime = (time: Ms | undefined): string =>
     time === undefined ? '–' : formatMeasuredSeconds(time);

@@ -25,7 +25,8 @@ export function listLeaderChanges(trial: RecordedTrial, log: LeadershipLog): Lea
     const previous = elections[i]!;
     const term = terms.findLast(({ node, from }) => node === previous.leader && from <= previous.at);
     const lostAt = Math.min(election.at, term?.until ?? election.at);
-    const from = Math.max(previous.at, lostAt - getSystemAllowance(trial));
+    // A fault can outlast its end, in messages that it delayed and in retransmissions.
+    const from = lostAt - getSystemAllowance(trial);
     return { ...election, isNeedless: !wasLeaderStruck(trial, previous.leader, from, election.at) };
   });
 }
