@@ -43,14 +43,14 @@ test('a large cluster shows two owners around their store, and one row for the t
   expect(columns).toEqual(['n4', 'n1', 'n7']);
   expect(notes[0]).toBe('n1 is the store.');
   expect(rows.map(({ text }) => text)).toEqual([
-    'sends n1 10 messages in 9 s',
+    'sends 10 messages to n1 in 9 s',
     'OWNS the lease',
     'n7 is cut off from n1',
-    'sends n1 30 messages in 29 s',
+    'sends 30 messages to n1 in 29 s',
     'OWNS the lease',
-    'FAILS: several leaders',
+    'FAILS: several owners',
     'n7 is connected again',
-    'sends n1 60 messages in 59 s',
+    'sends 60 messages to n1 in 59 s',
     'GIVES UP the lease',
   ]);
   const arrivals = rows.flatMap((row) => (row.kind === 'event' && row.arrow ? row.arrow.arrival : []));

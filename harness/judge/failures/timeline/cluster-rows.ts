@@ -82,7 +82,7 @@ export class ClusterRows {
     const length = until - at < 1 ? '' : ` in ${formatLength(until - at)}`;
     return {
       category: 'message',
-      text: `sends ${peer} ${amount}${length}`,
+      text: `sends ${amount} to ${peer}${length}`,
       arrow: { peer, arrival: history.isLost(node, peer, at) ? 'lost' : 'not-shown' },
     };
   }

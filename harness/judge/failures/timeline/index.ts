@@ -39,6 +39,12 @@ const DEFECT_TEXTS: Readonly<Record<Defect, string>> = {
   'unsettled-send': 'send() is still pending',
 };
 
+const LEASE_DEFECT_TEXTS: Readonly<Record<Defect, string>> = {
+  ...DEFECT_TEXTS,
+  'no-leader': 'no owner',
+  'several-leaders': 'several owners',
+};
+
 /** @param focus undefined for a trial that did not fail */
 export function buildSequenceTimeline(
   index: EventLogIndex,
@@ -56,7 +62,9 @@ export function buildSequenceTimeline(
     focus?.evidence ?? new Set(),
     cluster && new ClusterRows(cluster),
   ).build();
-  const collapsed = collapseRepeats(focus ? withFailureRow(withMarks(all, focus, columns), focus) : all);
+  const collapsed = collapseRepeats(
+    focus ? withFailureRow(withMarks(all, focus, columns), focus, cluster) : all,
+  );
   const limited = limitRows(collapsed, focus?.symptom.at ?? Infinity);
   // One row of a cluster stands for a long period of traffic, so a time without rows is no silence.
   const drafts = cluster ? limited : markSilences(limited, MIN_SILENCE_INTERVALS * interval);
@@ -147,7 +155,9 @@ function withMarks(
 function withFailureRow(
   rows: readonly RowDraft[],
   { symptom, reportsConnections }: TimelineFocus,
+  cluster: ShownCluster | undefined,
 ): readonly RowDraft[] {
+  const defectTexts = cluster?.stores.length ? LEASE_DEFECT_TEXTS : DEFECT_TEXTS;
   const { kind, node, peer, at } = symptom;
   const texts = {
     'missed-detection': reportsConnections
@@ -156,7 +166,7 @@ function withFailureRow(
     'no-recovery': reportsConnections ? 'FAILS: has no connection' : `FAILS: still suspects ${peer}`,
     'false-positive': `FAILS: suspects ${peer}`,
     error: 'FAILS: the trial ends with an error',
-    defect: symptom.kind === 'defect' ? `FAILS: ${DEFECT_TEXTS[symptom.defect]}` : '',
+    defect: symptom.kind === 'defect' ? `FAILS: ${defectTexts[symptom.defect]}` : '',
   };
   const hasOwnRow =
     (kind === 'false-positive' || kind === 'error') &&
