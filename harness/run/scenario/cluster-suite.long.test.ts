@@ -1,0 +1,63 @@
+/** Runs the suite `cluster` in virtual time, on correct and broken clusters. */
+import { expect, test } from 'vitest';
+import type { Result } from '../../base/result.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+import {
+  writeClusterDefinition,
+  writeElectingClusterDefinition,
+} from '../../dev/testing/virtual-cluster/define.ts';
+import { type RunOptions, run } from '../../index.ts';
+
+async function simulate(options: RunOptions): Promise<Result> {
+  const { json } = await run({ simulate: true, out: createTestFolder(), reporters: [], jobs: 1, ...options });
+  expect(json.scenarios.flatMap(({ invalid }) => invalid)).toEqual([]);
+  return json;
+}
+
+function listChecks({ scenarios }: Result): string[] {
+  return scenarios.flatMap(({ name: scenario, checks }) =>
+    checks.map(({ row, name, verdict }) => `${row}: ${scenario}/${name}: ${verdict}`),
+  );
+}
+
+test('the suite passes a correct cluster, and fails one whose leader never yields', async () => {
+  const system = ['', 'never-yields'].map((bug) => writeElectingClusterDefinition(bug, 'logged'));
+  const result = await simulate({ suite: 'cluster', system });
+  const checks = listChecks(result);
+  expect(checks.filter((check) => check.startsWith('healthy') && !check.endsWith('pass'))).toEqual([]);
+  expect(checks).toEqual(
+    expect.arrayContaining([
+      'healthy: cluster-idle/false_positives: pass',
+      'healthy: cluster-idle/needless_elections: pass',
+      'healthy: leader-freeze/detection@frozen: pass',
+      'healthy: lasting-isolation/detection@isolated: pass',
+      'never-yields: leader-crash/single-leader: fail',
+      'never-yields: cluster-split/single-leader: fail',
+    ]),
+  );
+  // The two scenarios about a store are left out.
+  expect([result.scenarios.length, result.skipped]).toEqual([18, undefined]);
+  for (const { name, heldRules = [] } of result.scenarios.filter(({ name }) => name !== 'clock-steps')) {
+    const held = heldRules.filter(({ row }) => row === 'healthy').map((rule) => rule.name);
+    expect(held, name).toEqual(expect.arrayContaining(['leader-elected', 'single-leader']));
+  }
+});
+
+test('the struck node must be suspected, but only if it is monitored', async () => {
+  const watchesLeader = "judges: 'leader', leads: [/^ready/]";
+  const blind = `${watchesLeader}, log: logLines({ suspicion: 'never', suspect: [/^never (?<peer>.+)/] })`;
+  const result = await simulate({
+    scenario: ['follower-freeze', 'leader-freeze'],
+    system: [
+      writeClusterDefinition({ transport: 'udp', bug: 'any-sender' }),
+      writeClusterDefinition({ transport: 'udp', bug: 'blind', run: blind }),
+      writeClusterDefinition({ transport: 'udp', run: watchesLeader }),
+    ],
+  });
+  expect(listChecks(result).filter((check) => check.includes('/detection'))).toEqual([
+    'any-sender: follower-freeze/detection@frozen: fail',
+    'any-sender: leader-freeze/detection@frozen: fail',
+    'blind: leader-freeze/detection@frozen: fail',
+    'healthy: leader-freeze/detection@frozen: pass',
+  ]);
+});
