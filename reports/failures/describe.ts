@@ -1,5 +1,6 @@
 /** Words a failure's title, evidence and commands, the same way in every format. */
 
+import { isInvariant } from '../../harness/base/model.ts';
 import type { CheckResult } from '../../harness/base/result/checks.ts';
 import type { Failure } from '../../harness/base/result/failure.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
@@ -105,7 +106,8 @@ function describeViolation(check: CheckResult): string {
 const SINGLE_TRIAL_PREFIX = 'held in 0 of 1 trials; in trial 1, ';
 
 /** States why a check did not pass. The reason of an expectation says in plain words what was expected. */
-export function describeCheckReason({ kind, condition, rule, why }: CheckResult): string {
+export function describeCheckReason({ kind, condition, rule, verdict, why }: CheckResult): string {
+  if (isInvariant(rule) && verdict === 'inconclusive') return `${rule.name}: ${why}`;
   return kind === 'threshold' || rule ? `${condition}: ${why}` : why.replace(SINGLE_TRIAL_PREFIX, '');
 }
 

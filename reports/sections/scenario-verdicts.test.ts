@@ -49,6 +49,28 @@ function buildRun(...scenarios: readonly ScenarioResult[]): Result {
 
 const IDLE = buildScenario('idle', { verdict: 'pass' });
 
+test('in the suite for clusters, a rule that fails without faults voids the passes, and a model is no rival', () => {
+  const rule = { name: 'leader-elected', within: 1000, exercised: 1, held: 0 } as const;
+  const buildClusterScenario = (title: string, verdict: CheckResult['verdict']): ScenarioResult => {
+    const scenario = buildScenario(title, { rule, verdict });
+    const [row] = scenario.rows;
+    return {
+      ...scenario,
+      isTimedForCluster: true,
+      rows: [row!, { ...row!, label: 'model', modelOf: row!.label }],
+    };
+  };
+  const crash = buildClusterScenario('leader-crash', 'pass');
+  const judgeCrashAfter = (verdict: CheckResult['verdict']): CheckResult =>
+    voidDependentPasses([buildClusterScenario('cluster-idle', verdict), crash])[1]!.checks[0]!;
+  expect(judgeCrashAfter('pass').verdict).toBe('pass');
+  expect(judgeCrashAfter('fail')).toMatchObject({
+    verdict: 'inconclusive',
+    why: 'a pass proves nothing while cluster-idle fails',
+  });
+  expect(buildRunReport(buildRun(crash)).title).toBe('1 scenario: 1 passed.');
+});
+
 test('failures come first with their reason and hint, and passes share a line', async () => {
   const run = buildRun(
     IDLE,

@@ -1,7 +1,8 @@
 /**
  * A node that sends UDP heartbeats to its peers, which it reads from `peers.json` in its working directory.
  * With BUG=any-sender, every heartbeat counts for all peers. With BUG=wrong-port, the node sends to a port
- * that no peer binds, and suspects nobody, as if no peer had joined.
+ * that no peer binds, and suspects nobody, as if no peer had joined. With BUG=gives-up, it sends nothing to a
+ * peer that it suspects.
  */
 import { createSocket } from 'node:dgram';
 import { readFileSync } from 'node:fs';
@@ -28,5 +29,6 @@ socket.on('message', (message) => {
 });
 socket.bind(PORT, () => console.log('ready'));
 setInterval(() => {
-  for (const peer of peers) socket.send(self, BUG === 'wrong-port' ? PORT + 1 : PORT, peer);
+  const targets = peers.filter((peer) => BUG !== 'gives-up' || !suspected.has(peer));
+  for (const peer of targets) socket.send(self, BUG === 'wrong-port' ? PORT + 1 : PORT, peer);
 }, INTERVAL_MS);
