@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createTestFolder } from '../projects.ts';
 
-/** Returns the path of a definition without `log`. Its lease lasts 1 s, which gives an allowance of 9 s. */
+/** Returns the path of a definition without `log`. Its lease lasts 2 s, so that it survives a stall of the host. */
 export function writeLeaseDefinition(
   variant: 'healthy' | 'exits' | 'waits-for-refusal' | 'never-retries',
 ): string {
@@ -13,7 +13,7 @@ export function writeLeaseDefinition(
     path,
     `import { defineSystem, setting } from 'flatline';
 export default defineSystem({
-  settings: { lease: setting.duration('1s', 'Length of the lease.') },
+  settings: { lease: setting.duration('2s', 'Length of the lease.') },
   run: {
     members: 3,
     store: 'n1',

@@ -11,7 +11,7 @@ import type { ScenarioInput } from '../../../run/scenario/schema.ts';
 
 const problem = await checkSandboxSupport();
 
-/** The overlap of a careless owner lasts 4 s, which is more than a stall of the host can explain. */
+/** The overlap of a careless owner lasts 3 s, which is more than a stall of the host can explain. */
 const OWNER_CUT_OFF: ScenarioInput = {
   warmup: '1500ms',
   stretch: false,
@@ -50,6 +50,7 @@ test('a lease survives a frozen owner and a crashed store, and its report is abo
     scenario: {
       warmup: '1s',
       stretch: false,
+      truth: { allowance: '8s' },
       duration: '40s',
       faults: [
         { fault: 'pause', node: 'leader', at: '1s', for: '10s' },
