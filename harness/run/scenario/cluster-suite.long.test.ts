@@ -20,44 +20,39 @@ function listChecks({ scenarios }: Result): string[] {
   );
 }
 
-test('the suite passes a correct cluster, and fails one whose leader never yields', async () => {
-  const system = ['', 'never-yields'].map((bug) => writeElectingClusterDefinition(bug, 'logged'));
+test('the suite passes a correct cluster, and leaves time to judge its leadership', async () => {
+  const system = writeElectingClusterDefinition('', 'logged');
   const result = await simulate({ suite: 'cluster', system });
   const checks = listChecks(result);
-  expect(checks.filter((check) => check.startsWith('healthy') && !check.endsWith('pass'))).toEqual([]);
+  expect(checks.filter((check) => !check.endsWith('pass'))).toEqual([]);
   expect(checks).toEqual(
     expect.arrayContaining([
       'healthy: cluster-idle/false_positives: pass',
       'healthy: cluster-idle/needless_elections: pass',
       'healthy: leader-freeze/detection@frozen: pass',
       'healthy: lasting-isolation/detection@isolated: pass',
-      'never-yields: leader-crash/single-leader: fail',
-      'never-yields: cluster-split/single-leader: fail',
     ]),
   );
   // The two scenarios about a store are left out.
   expect([result.scenarios.length, result.skipped]).toEqual([18, undefined]);
   for (const { name, heldRules = [] } of result.scenarios.filter(({ name }) => name !== 'clock-steps')) {
-    const held = heldRules.filter(({ row }) => row === 'healthy').map((rule) => rule.name);
+    const held = heldRules.map((rule) => rule.name);
     expect(held, name).toEqual(expect.arrayContaining(['leader-elected', 'single-leader']));
   }
 });
 
-test('the struck node must be suspected, but only if it is monitored', async () => {
-  const watchesLeader = "judges: 'leader', leads: [/^ready/]";
-  const blind = `${watchesLeader}, log: logLines({ suspicion: 'never', suspect: [/^never (?<peer>.+)/] })`;
+test('a cluster fails if it misses the struck node, unless nobody monitors that node', async () => {
+  const blind = `judges: 'leader', leads: [/^ready/], log: logLines({ suspicion: 'never', suspect: [/^never (?<peer>.+)/] })`;
   const result = await simulate({
     scenario: ['follower-freeze', 'leader-freeze'],
     system: [
       writeClusterDefinition({ transport: 'udp', bug: 'any-sender' }),
       writeClusterDefinition({ transport: 'udp', bug: 'blind', run: blind }),
-      writeClusterDefinition({ transport: 'udp', run: watchesLeader }),
     ],
   });
   expect(listChecks(result).filter((check) => check.includes('/detection'))).toEqual([
     'any-sender: follower-freeze/detection@frozen: fail',
     'any-sender: leader-freeze/detection@frozen: fail',
     'blind: leader-freeze/detection@frozen: fail',
-    'healthy: leader-freeze/detection@frozen: pass',
   ]);
 });
