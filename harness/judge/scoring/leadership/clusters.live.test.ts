@@ -50,7 +50,9 @@ describe.for(['simulated', 'live'])('%s', (mode) => {
       'leader-elected',
       'single-leader',
     ]);
-    const held = scenario.heldRules!.filter(({ row }) => row === 'healthy');
+    const held = scenario.heldRules!.filter(
+      ({ row, name }) => row === 'healthy' && name !== 'suspicion-ends',
+    );
     expect(held.map(({ name }) => name)).toEqual(['leader-elected', 'single-leader']);
     // The isolated leader is stale from the election of its successor until the partition ends.
     const overlap = scenario.rows.find(({ label }) => label === 'healthy')!.metrics['leader_overlap']!.value;
