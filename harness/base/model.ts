@@ -797,7 +797,7 @@ export interface ConnectionRule {
   readonly name: (typeof CONNECTION_RULE_NAMES)[number];
 }
 
-export const LEADERSHIP_RULE_NAMES = ['leader-elected', 'single-leader', 'single-owner'] as const;
+const LEADERSHIP_RULE_NAMES = ['leader-elected', 'single-leader', 'single-owner'] as const;
 
 /** A rule on the leaders of a cluster that declares `leads`. It holds in every scenario. */
 export interface LeadershipRule {
