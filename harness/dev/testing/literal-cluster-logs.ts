@@ -29,7 +29,7 @@ export interface LiteralCluster {
 }
 
 /** One message a second, from half a second after `from`. */
-export function sendDuring(node: NodeId, peer: NodeId, from: Ms, until: Ms = TRIAL_END_MS): TrialEvent[] {
+export function sendEachSecond(node: NodeId, peer: NodeId, from: Ms, until: Ms = TRIAL_END_MS): TrialEvent[] {
   const length = Math.round((until - from) / MESSAGE_PERIOD_MS);
   return Array.from({ length }, (_, message) => {
     return { kind: 'sent', at: from + (message + 0.5) * MESSAGE_PERIOD_MS, node, peer, message, bytes: 1 };
@@ -37,7 +37,7 @@ export function sendDuring(node: NodeId, peer: NodeId, from: Ms, until: Ms = TRI
 }
 
 export function talkDuring(a: NodeId, b: NodeId, from: Ms, until: Ms = TRIAL_END_MS): TrialEvent[] {
-  return [...sendDuring(a, b, from, until), ...sendDuring(b, a, from, until)];
+  return [...sendEachSecond(a, b, from, until), ...sendEachSecond(b, a, from, until)];
 }
 
 export function logOpinion(at: Ms, node: NodeId, kind: 'suspects' | 'trusts', peer: NodeId): TrialEvent {
@@ -66,7 +66,7 @@ export function cutDuring(
 }
 
 export function crashDuring(node: NodeId, from: Ms, until: Ms): ClusterFault {
-  return { effect: { kind: 'down', node, silent: false }, from, until };
+  return { effect: { kind: 'down', node }, from, until };
 }
 
 export function freezeDuring(node: NodeId, from: Ms, until: Ms): ClusterFault {

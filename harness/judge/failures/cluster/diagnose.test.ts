@@ -11,7 +11,7 @@ import {
   type LiteralCluster,
   leadDuring,
   logOpinion,
-  sendDuring,
+  sendEachSecond,
   talkDuring,
 } from '../../../dev/testing/literal-cluster-logs.ts';
 import { diagnoseCluster } from './diagnose.ts';
@@ -43,7 +43,7 @@ describe.for(['simulated', 'live'] as const)('%s', (mode) => {
     });
 
     test('a node that still sends is not named as silent', () => {
-      const { evidence } = find([sendDuring('n1', 'n3', 0), sendDuring('n3', 'n1', 0, 20_000)])!;
+      const { evidence } = find([sendEachSecond('n1', 'n3', 0), sendEachSecond('n3', 'n1', 0, 20_000)])!;
       expect(evidence).toMatch(/^n3 sent nothing to n1 after 19.500 s, although/);
     });
 
@@ -210,7 +210,7 @@ describe.for(['simulated', 'live'] as const)('%s', (mode) => {
 
     test('a node that had given the lease up, and a store that does not answer, prove nothing', () => {
       expect(find(crash, leadDuring('n3', 1000, 9000), talkDuring('n2', 'n1', 0))).toBeUndefined();
-      expect(find(crash, leadDuring('n3', 1000), sendDuring('n2', 'n1', 0))).toBeUndefined();
+      expect(find(crash, leadDuring('n3', 1000), sendEachSecond('n2', 'n1', 0))).toBeUndefined();
     });
   });
 
@@ -228,7 +228,7 @@ describe.for(['simulated', 'live'] as const)('%s', (mode) => {
 
     test('a frozen leader is at fault only if it goes on after it has woken', () => {
       const faults = [freezeDuring('n3', 10_000, 40_000)];
-      const heartbeats = sendDuring('n2', 'n3', 0);
+      const heartbeats = sendEachSecond('n2', 'n3', 0);
       expect(find(faults, leadDuring('n3', 1000, 40_600), heartbeats)).toBeUndefined();
       expect(find(faults, leadDuring('n3', 1000), heartbeats)).toBe('no-step-down');
     });

@@ -21,7 +21,7 @@ export interface LoggedTerm extends TimeSpan {
   readonly ended: TrialEvent | undefined;
 }
 
-export interface Traffic {
+export interface PairTraffic {
   readonly messages: number;
   readonly first: Ms;
   readonly last: Ms;
@@ -49,12 +49,12 @@ export class ClusterHistory {
   }
 
   /** Sums the periods of sending that begin in a span. Returns undefined if there is none. */
-  findSent(from: readonly NodeId[], to: readonly NodeId[], span: TimeSpan): Traffic | undefined {
+  findSent(from: readonly NodeId[], to: readonly NodeId[], span: TimeSpan): PairTraffic | undefined {
     return sumPeriods(this.#listPeriods('sending', from, to), span);
   }
 
   /** Like `findSent`. A live packet counts as arrived if no fault was on its link, and its receiver was up. */
-  findArrived(from: readonly NodeId[], to: readonly NodeId[], span: TimeSpan): Traffic | undefined {
+  findArrived(from: readonly NodeId[], to: readonly NodeId[], span: TimeSpan): PairTraffic | undefined {
     if (this.index.log.mode === 'simulated')
       return sumPeriods(this.#listPeriods('receiving', to, from), span);
     const hasArrived = ({ node, peer, at }: TimedPeriod): boolean => !this.isLost(node, peer, at);
@@ -172,7 +172,7 @@ export function spanUntil(until: Ms): TimeSpan {
   return { from: -Infinity, until };
 }
 
-function sumPeriods(all: readonly TimedPeriod[], { from, until }: TimeSpan): Traffic | undefined {
+function sumPeriods(all: readonly TimedPeriod[], { from, until }: TimeSpan): PairTraffic | undefined {
   const periods = all.filter(({ at }) => from <= at && at < until);
   if (periods.length === 0) return undefined;
   return {

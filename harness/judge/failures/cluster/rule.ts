@@ -5,8 +5,8 @@ import { pluralize } from '../../../base/util/text.ts';
 import { formatTrialTime } from '../../scoring/trial-wording.ts';
 import type { FaultSpan } from '../log-index.ts';
 import type { RuleContext, RuleFinding } from '../rules/rule.ts';
-import type { TimelineMark } from '../timeline/draft.ts';
-import type { ClusterHistory, Traffic } from './history.ts';
+import type { EvidenceMark } from '../timeline/draft.ts';
+import type { ClusterHistory, PairTraffic } from './history.ts';
 
 /** Fewer messages can be a coincidence, or the rest of an old connection. A judgement call. */
 export const MIN_CONTACT_MESSAGES = 3;
@@ -22,7 +22,7 @@ export interface ClusterFinding extends Pick<RuleFinding, 'headline' | 'diagnosi
   readonly call?: RuleFinding['call'];
   /** The nodes that the timeline must show, besides those of the symptom and the events. */
   readonly nodes?: readonly NodeId[];
-  readonly marks?: readonly TimelineMark[];
+  readonly marks?: readonly EvidenceMark[];
 }
 
 export function formatClusterTime({ history }: ClusterContext, at: Ms): string {
@@ -30,7 +30,7 @@ export function formatClusterTime({ history }: ClusterContext, at: Ms): string {
 }
 
 /** A live trial sees packets, and a simulated one the messages of the programs. */
-export function formatTraffic({ history }: ClusterContext, { messages }: Traffic): string {
+export function formatTraffic({ history }: ClusterContext, { messages }: PairTraffic): string {
   return pluralize(messages, history.index.log.mode === 'live' ? 'packet' : 'message');
 }
 

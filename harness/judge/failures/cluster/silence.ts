@@ -3,7 +3,7 @@ import type { Ms, NodeId } from '../../../base/model.ts';
 import { formatTruncatedList } from '../../../base/util/text.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import { MAX_TCP_BACKOFF_MS } from '../../scoring/truth.ts';
-import type { TimelineMark } from '../timeline/draft.ts';
+import type { EvidenceMark } from '../timeline/draft.ts';
 import { spanUntil } from './history.ts';
 import { type ClusterContext, formatClusterTime } from './rule.ts';
 
@@ -12,7 +12,7 @@ const MIN_SILENT_GAPS = 5;
 /** A backoff that doubles waits a little longer than all its earlier waits together. */
 const BACKOFF_MARGIN = 1.25;
 
-export interface Silence {
+export interface NodeSilence {
   readonly node: NodeId;
   readonly peers: readonly NodeId[];
   /** The time of the last message. Undefined if there never was one. */
@@ -29,7 +29,7 @@ export function findSilence(
   peers: readonly NodeId[],
   span: TimeSpan,
   onset: Ms,
-): Silence | undefined {
+): NodeSilence | undefined {
   const sent = history.findSent([node], peers, spanUntil(span.until));
   if (!sent) return { node, peers, since: undefined };
   const length = span.until - sent.last;
@@ -46,13 +46,13 @@ export function findSilence(
 }
 
 /** As in `n3 sent nothing to n1 after 31.000 s`. */
-export function describeSilence(context: ClusterContext, { node, peers, since }: Silence): string {
+export function describeSilence(context: ClusterContext, { node, peers, since }: NodeSilence): string {
   const names = formatTruncatedList(peers);
   if (since === undefined) return `${node} never sent anything to ${names}`;
   return `${node} sent nothing to ${names} after ${formatClusterTime(context, since)}`;
 }
 
-export function markSilence({ node, peers, since }: Silence): TimelineMark[] {
+export function markSilence({ node, peers, since }: NodeSilence): EvidenceMark[] {
   return since === undefined
     ? []
     : [{ at: since, node, text: `stops sending to ${formatTruncatedList(peers)}` }];

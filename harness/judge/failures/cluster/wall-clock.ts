@@ -29,7 +29,7 @@ export function diagnoseClockStep(context: ClusterContext, symptom: Symptom): Cl
       rule: 'wall-clock',
       cause: 'A timeout or a lease is measured with the wall clock.',
       evidence: `The wall clock of ${step.node} stepped ${direction} by ${formatLength(Math.abs(step.by))} at ${formatClusterTime(context, step.from)}. A replay without steps of the clock does not fail in this way.`,
-      fix: 'Measure durations with a monotonic clock, such as performance.now(), and never compare the times of two nodes.',
+      fix: 'Measure durations with a monotonic clock or a timer, and never compare the times of two nodes.',
     },
     events: [step.began, read],
     nodes: [step.node],

@@ -5,7 +5,7 @@ import {
   cutDuring,
   type LiteralCluster,
   leadDuring,
-  sendDuring,
+  sendEachSecond,
 } from '../../../dev/testing/literal-cluster-logs.ts';
 import { SourceLocator } from '../locate.ts';
 import { describePartition } from './cluster-rows.ts';
@@ -36,8 +36,8 @@ test('a large cluster shows two owners around their store, and one row for the t
     events: [
       leadDuring('n7', 1000, 41_000),
       leadDuring('n4', 14_000),
-      sendDuring('n7', 'n1', 0),
-      sendDuring('n9', 'n1', 0),
+      sendEachSecond('n7', 'n1', 0),
+      sendEachSecond('n9', 'n1', 0),
     ],
   });
   expect(columns).toEqual(['n4', 'n1', 'n7']);

@@ -1,5 +1,5 @@
 /** The rows that only the timeline of a cluster has: roles, periods of traffic, and the sides of a partition. */
-import { getPartitionedLinks } from '../../../base/effects.ts';
+import { getPartitionedLinks, targetsLinks } from '../../../base/effects.ts';
 import type { EventOfKind, LoggedFault, TrafficPeriod, TrialEvent } from '../../../base/event-log.ts';
 import type { Link, Ms, NodeId } from '../../../base/model.ts';
 import { formatTruncatedList, pluralize } from '../../../base/util/text.ts';
@@ -91,7 +91,7 @@ export class ClusterRows {
 /** Names the sides of a partition. Returns undefined for any other fault. */
 export function describePartition({ name, effect }: LoggedFault): FaultText | undefined {
   const links = getPartitionedLinks(effect);
-  const isReset = effect.kind === 'impairment' && (effect.impairment.reset || effect.impairment.middlebox);
+  const isReset = targetsLinks(effect) && (effect.impairment.reset || effect.impairment.middlebox);
   if (links.length === 0 || isReset) return undefined;
   const [first] = links as [Link];
   const receivers = links.filter(({ from }) => from === first.from).map(({ to }) => to);

@@ -7,7 +7,7 @@ import type { FaultEffect, Ms, NodeId } from '../../../base/model.ts';
 import type { Symptom, TimelineRow } from '../../../base/result/failure.ts';
 
 /** A fact that a diagnosis rests on and that has no event of its own, such as the start of a silence. */
-export interface TimelineMark {
+export interface EvidenceMark {
   readonly at: Ms;
   readonly node: NodeId;
   readonly text: string;
@@ -20,7 +20,7 @@ export interface TimelineFocus {
   readonly reportsConnections: boolean;
   /** Further nodes that the failure involves. */
   readonly nodes?: readonly NodeId[];
-  readonly marks?: readonly TimelineMark[];
+  readonly marks?: readonly EvidenceMark[];
 }
 
 export type EventCategory = Extract<TimelineRow, { kind: 'event' }>['category'];
