@@ -1,5 +1,5 @@
 description: The leader is cut off from all nodes, and then returns.
-hint: Does a leader step down when it hears from nobody, or at the latest when it meets its successor?
+hint: Does a leader step down when it hears from nobody, or else when it meets its successor?
 truth: { partitioned: suspect }
 warmup: 0.6 allowance
 phases:
