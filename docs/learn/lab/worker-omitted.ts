@@ -24,6 +24,7 @@ export const buildLongerRunCommand = (): undefined => undefined;
 export const estimateSimulationTime = (): undefined => undefined;
 export const shouldObserverDetectCrash = (): boolean => true;
 export const findMonitoredSpans = (): undefined => undefined;
+export const listUnconcernedSystems = (): never[] => [];
 export const countMonitoringPairs = (): undefined => undefined;
 export const listNoticeWarnings = (): never[] => [];
 export const mergeNoticeWarnings = (): never[] => [];

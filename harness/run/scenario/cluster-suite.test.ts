@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { getPartitionedLinks } from '../../base/effects.ts';
 import type { PlannedScenario } from '../../base/model.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
+import { listUnconcernedSystems } from '../../judge/scoring/real-systems/watchers.ts';
 import { addTcpBackoff } from '../../judge/scoring/trust/calm.ts';
 import { SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { NeedsClusterError, NeedsRoleError } from './cluster-requirement.ts';
@@ -90,6 +91,14 @@ test('scenarios and thresholds about a role need a system that has it', async ()
     (await plan('cluster-idle', file)).checks.thresholds.map(({ metric }) => metric);
   expect(await listMetrics(system)).toEqual(['false_positives']);
   expect(await listMetrics(writeSystem(LEASE))).toEqual(['needless_elections']);
+});
+
+test('faults on followers do not concern a system whose nodes monitor only their leader', async () => {
+  const raft = writeSystem("members: 3, leads: [/elected/], judges: 'leader'");
+  expect(listUnconcernedSystems(await plan('follower-crash', raft))).toHaveLength(1);
+  expect(listUnconcernedSystems(await plan('clock-steps', raft))).toHaveLength(1);
+  expect(listUnconcernedSystems(await plan('leader-crash', raft))).toEqual([]);
+  expect(listUnconcernedSystems(await plan('follower-crash', writeSystem(MEMBERSHIP)))).toEqual([]);
 });
 
 test('a scenario in allowances needs a cluster', async () => {

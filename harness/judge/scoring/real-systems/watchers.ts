@@ -4,7 +4,15 @@
  * A system has up to two roles: all other nodes monitor the *leader*, and the *controller* monitors all other
  * nodes. A server with clients has one role or both. Without roles, every node monitors every other node.
  */
-import { type Link, linkName, type Ms, type NodeId, type TrialPlan } from '../../../base/model.ts';
+import { getWallClockStep } from '../../../base/effects.ts';
+import {
+  type Link,
+  linkName,
+  type Ms,
+  type NodeId,
+  type PlannedScenario,
+  type TrialPlan,
+} from '../../../base/model.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { asClusterSystem, getSubjectTraits, getWatchers } from '../../../base/subject.ts';
@@ -120,6 +128,17 @@ export function countMonitoringPairs({
   if (watchers) return watchers.length * (nodes.length - 1);
   const roles = asClusterSystem(pattern)?.roles.length ?? 0;
   return roles === 0 ? undefined : roles * (nodes.length - 1);
+}
+
+/** Lists the systems whose nodes monitor only their leader, if only clock steps strike a node that leads. */
+export function listUnconcernedSystems({ candidates, trials, planOf }: PlannedScenario): string[] {
+  const strikesOnlyFollowers = (): boolean =>
+    planOf(trials[0]!).faultEvents.every(
+      ({ effect, follower, leaderInsteadOf }) => getWallClockStep(effect) ?? (follower && !leaderInsteadOf),
+    );
+  return candidates
+    .filter(({ pattern }) => asClusterSystem(pattern)?.roles.join() === 'leader' && strikesOnlyFollowers())
+    .map(({ label }) => label);
 }
 
 function isMonitoredCrash(trial: RecordedTrial, node: NodeId, life: NodeIncarnation): boolean {
