@@ -38,6 +38,7 @@ import {
   formatUsingDefaultsNotice,
   listSettingsFileNotices,
 } from '../../catalogue/systems/settings/notices.ts';
+import { FALLBACK_LIMIT_MS } from '../scoring/leadership/limit.ts';
 import {
   buildConnectionPattern,
   rejectIncompatibleSystems,
@@ -48,9 +49,6 @@ import { SYSTEM_MODEL_PREFIX } from './lineups.ts';
 import { resolveCandidates } from './resolve.ts';
 import { type ConfiguredSystem, formatModelAdvice, suggestModelSimulation } from './simulation-advice.ts';
 import { estimateSystemTiming } from './system-timing.ts';
-
-/** The allowance if neither a model nor a setting suggests one. A judgement call. */
-export const FALLBACK_ALLOWANCE_MS: Ms = 30_000;
 
 export const NOT_SIMULATED_MESSAGE = 'a real system cannot be simulated';
 
@@ -209,7 +207,7 @@ export async function resolveRealSystems(
     slowest: Math.max(...resolved.map(({ slowest }) => slowest)),
     allowance: Math.max(
       ...resolved.map(({ slowest, realSystem: { pattern } }) =>
-        slowest > 0 ? computeSystemAllowance(slowest, pattern.heartbeat.interval) : FALLBACK_ALLOWANCE_MS,
+        slowest > 0 ? computeSystemAllowance(slowest, pattern.heartbeat.interval) : FALLBACK_LIMIT_MS,
       ),
     ),
     warnings: resolved.flatMap(({ warnings }) => warnings),
