@@ -38,7 +38,6 @@ import {
   formatUsingDefaultsNotice,
   listSettingsFileNotices,
 } from '../../catalogue/systems/settings/notices.ts';
-import { FALLBACK_LIMIT_MS } from '../scoring/leadership/limit.ts';
 import {
   buildConnectionPattern,
   rejectIncompatibleSystems,
@@ -148,8 +147,8 @@ export interface ResolvedRealSystems {
   readonly title: string;
   /** The longest worst-case failover time among the systems, as their models or settings suggest. */
   readonly slowest: Ms;
-  /** The longest allowance among the systems, which is the length of the unit `allowance`. */
-  readonly allowance: Ms;
+  /** The allowance of each system, or undefined if nothing is known about its timing. */
+  readonly allowances: readonly (Ms | undefined)[];
   /** Warnings about the settings file. */
   readonly warnings: readonly string[];
   /** How to run the models in place of the systems. Undefined unless every system has a model. */
@@ -205,10 +204,8 @@ export async function resolveRealSystems(
     members,
     title: resolved.find((system) => system.members === members)!.title,
     slowest: Math.max(...resolved.map(({ slowest }) => slowest)),
-    allowance: Math.max(
-      ...resolved.map(({ slowest, realSystem: { pattern } }) =>
-        slowest > 0 ? computeSystemAllowance(slowest, pattern.heartbeat.interval) : FALLBACK_LIMIT_MS,
-      ),
+    allowances: resolved.map(({ slowest, realSystem: { pattern } }) =>
+      slowest > 0 ? computeSystemAllowance(slowest, pattern.heartbeat.interval) : undefined,
     ),
     warnings: resolved.flatMap(({ warnings }) => warnings),
     modelAdvice: models.length === resolved.length ? formatModelAdvice(configured) : undefined,
