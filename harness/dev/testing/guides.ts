@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { packageRoot } from '../../base/util/host.ts';
 import { createTestFolder, writeTestFiles } from './projects.ts';
@@ -56,6 +56,7 @@ function extractBorrowedExampleFiles(guide: string): Record<string, string> {
 /** The packages that the reader of a guide is assumed to have. */
 const EXAMPLE_PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'docs/applications.md': ['react', 'react-dom', 'ws'],
+  'docs/clusters.md': ['ioredis'],
   'docs/connections.md': ['ioredis'],
 };
 
@@ -68,6 +69,15 @@ export function createGuideProject(guide: string): string {
     symlinkSync(join(packageRoot(), 'node_modules', name), join(cwd, 'node_modules', name));
   writeTestFiles(cwd, { ...extractBorrowedExampleFiles(guide), ...extractGuideExampleFiles(guide) });
   return cwd;
+}
+
+/** Makes the change to an example file that a guide describes. Throws if the file lacks the text. */
+export function editGuideExample(folder: string, file: string, from: string | RegExp, to: string): void {
+  const path = join(folder, file);
+  const text = readFileSync(path, 'utf8');
+  const edited = text.replace(from, to);
+  if (edited === text) throw new Error(`${file} does not contain ${String(from)}`);
+  writeFileSync(path, edited);
 }
 
 /**
