@@ -33,6 +33,7 @@ const omitted = inPackage(
   'harness/judge/scoring/in-flight-faults.ts',
   'harness/judge/scoring/checks/expectations.ts',
   'harness/judge/scoring/checks/pattern-gaps.ts',
+  'harness/judge/scoring/real-systems/call-warnings.ts',
   'harness/judge/scoring/real-systems/closed-sockets.ts',
   'harness/judge/scoring/real-systems/command-caveats.ts',
   'harness/judge/scoring/real-systems/connection-warnings.ts',
@@ -65,6 +66,7 @@ const omitted = inPackage(
   'harness/run/scenario/trust.ts',
   'harness/trace/struck-nodes.ts',
   'reports/chaos.ts',
+  'reports/findings/invalid.ts',
   'reports/findings/longer-simulation.ts',
   'reports/findings/partition-sweep.ts',
   'reports/findings/undecided.ts',
@@ -73,6 +75,8 @@ const omitted = inPackage(
   'reports/leadership.ts',
   'reports/next-run.ts',
   'reports/repeated.ts',
+  'reports/run-kind.ts',
+  'reports/skipped.ts',
   'reports/system-findings.ts',
 );
 

@@ -14,7 +14,7 @@ import {
 } from './aggregation/events.ts';
 import type { Evidence } from './aggregation/evidence.ts';
 import type { ClusterEvidence } from './cluster.ts';
-import { isLeadsOnly, type LeadershipEvidence } from './leadership/evidence.ts';
+import { summarizeElections } from './leadership/evidence.ts';
 import type { TraceReplayMeasurements } from './metric.ts';
 import { perCandidateMetrics } from './metrics.ts';
 import { selectAnyClient, summarizeWriteDowntimes } from './real-systems/failovers.ts';
@@ -53,16 +53,6 @@ export function buildRowWithoutFigures(
     ...(cluster?.leadership && { leadership: summarizeElections(cluster.leadership) }),
     ...(modelOf !== undefined && { modelOf }),
     ...(interval !== undefined && { interval }),
-  };
-}
-
-function summarizeElections(leadership: LeadershipEvidence): NonNullable<Row['leadership']> {
-  const { elections, longestVacancy, hasStore } = leadership;
-  return {
-    elections,
-    ...(longestVacancy !== undefined && { longestVacancy: roundToMicroseconds(longestVacancy) }),
-    hasStore,
-    lacksSuspicions: isLeadsOnly(leadership),
   };
 }
 

@@ -1,6 +1,8 @@
 /** Measures the leadership of a cluster that declares `leads`. */
 import type { Ms } from '../../../base/model.ts';
+import type { Row } from '../../../base/result/row.ts';
 import { asClusterSystem } from '../../../base/subject.ts';
+import { roundToMicroseconds } from '../../../base/util/units.ts';
 import { isLogUnmatched } from '../../../trace/judged-pairs.ts';
 import { intersectSpans, mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { LeadershipLog, RecordedTrial } from '../../../trace/trace.ts';
@@ -85,6 +87,16 @@ export function mergeLeadershipEvidence(
     hasStore: a.hasStore,
     isBuiltIn: a.isBuiltIn,
     peerLog: PEER_LOG_STATES.findLast((state) => state === a.peerLog || state === b.peerLog)!,
+  };
+}
+
+export function summarizeElections(leadership: LeadershipEvidence): NonNullable<Row['leadership']> {
+  const { elections, longestVacancy, hasStore } = leadership;
+  return {
+    elections,
+    ...(longestVacancy !== undefined && { longestVacancy: roundToMicroseconds(longestVacancy) }),
+    hasStore,
+    lacksSuspicions: isLeadsOnly(leadership),
   };
 }
 
