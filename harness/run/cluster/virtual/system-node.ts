@@ -154,6 +154,7 @@ export class VirtualSystemNode implements VirtualNode {
       argv: [file, ...command.args],
       env: { ...env, ...command.environment },
       cwd: member.folder,
+      ownFolder: member.folder,
       onLine: (line) => {
         tail.add(line);
         writeSync(this.#log, `${line}\n`);

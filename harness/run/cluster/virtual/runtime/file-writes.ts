@@ -1,5 +1,6 @@
 /** Warns of programs that write files, because the file system is the real one. */
 import { constants } from 'node:fs';
+import { resolve, sep } from 'node:path';
 import { captureCallSite, locateProgram } from './call-site.ts';
 import { getCurrentProcess } from './current.ts';
 import { fsBinding } from './internals.ts';
@@ -9,32 +10,39 @@ import { refuse } from './refuse.ts';
 const WRITE_FLAGS = constants.O_WRONLY | constants.O_RDWR | constants.O_CREAT;
 const OUTPUT_DEVICE = /^\/(dev\/(stdout|stderr|fd\/[12])|proc\/self\/fd\/[12])$/;
 
-type IsWrite = (args: unknown[]) => boolean;
+/** Returns the paths that a call with these arguments changes. */
+type ChangedPaths = (args: unknown[]) => unknown[];
 
-const opensForWriting: IsWrite = ([, flags]) => ((flags as number) & WRITE_FLAGS) !== 0;
-const always: IsWrite = () => true;
+const ifOpenedForWriting: ChangedPaths = ([path, flags]) =>
+  ((flags as number) & WRITE_FLAGS) === 0 ? [] : [path];
+const firstArgument: ChangedPaths = ([path]) => [path];
+const secondArgument: ChangedPaths = ([, path]) => [path];
 
 /** The functions below `node:fs` that can change a file by its path. */
-const WRITES: Record<string, IsWrite> = {
-  open: opensForWriting,
-  openFileHandle: opensForWriting,
-  writeFileUtf8: ([file]) => typeof file !== 'number',
-  copyFile: always,
-  link: always,
-  mkdir: always,
-  mkdtemp: always,
-  rename: always,
-  rmdir: always,
-  rmSync: always,
-  symlink: always,
-  unlink: always,
+const WRITES: Record<string, ChangedPaths> = {
+  open: ifOpenedForWriting,
+  openFileHandle: ifOpenedForWriting,
+  writeFileUtf8: ([file]) => (typeof file === 'number' ? [] : [file]),
+  copyFile: secondArgument,
+  link: secondArgument,
+  mkdir: firstArgument,
+  mkdtemp: firstArgument,
+  rename: ([from, to]) => [from, to],
+  rmdir: firstArgument,
+  rmSync: firstArgument,
+  symlink: secondArgument,
+  unlink: firstArgument,
 };
+
+function isInOwnFolder({ ownFolder, cwd = '' }: VirtualProcess, path: string): boolean {
+  return ownFolder !== undefined && `${resolve(cwd, path)}${sep}`.startsWith(`${ownFolder}${sep}`);
+}
 
 const warned = new WeakSet<VirtualProcess>();
 
 function noteWrite(owner: VirtualProcess, path: string): void {
   if (OUTPUT_DEVICE.test(path)) refuse(`${path} as a file`);
-  if (warned.has(owner) || path === '/dev/null') return;
+  if (warned.has(owner) || path === '/dev/null' || isInOwnFolder(owner, path)) return;
   warned.add(owner);
   const where = locateProgram(captureCallSite());
   owner.warnings.add(
@@ -44,12 +52,12 @@ function noteWrite(owner: VirtualProcess, path: string): void {
 }
 
 export function installFileWriteWarnings(): void {
-  for (const [name, isWrite] of Object.entries(WRITES)) {
+  for (const [name, listChangedPaths] of Object.entries(WRITES)) {
     const original = fsBinding[name];
     if (!original) continue;
     fsBinding[name] = (...args) => {
       const owner = getCurrentProcess();
-      if (owner && isWrite(args)) noteWrite(owner, String(args[0]));
+      if (owner) for (const path of listChangedPaths(args)) noteWrite(owner, String(path));
       return original.apply(fsBinding, args);
     };
   }
