@@ -12,7 +12,7 @@ import {
   installInNewFolder,
   isInstallComplete,
 } from '../../../base/util/install-folder.ts';
-import type { System } from '../../../catalogue/systems/model/define.ts';
+import type { SettingValues, System } from '../../../catalogue/systems/model/define.ts';
 import type { ProgramInstallSource } from '../../../catalogue/systems/run/shared/define.ts';
 import {
   listProgramDependencies,
@@ -59,9 +59,13 @@ export interface RequiredProgram {
  * @param version The version of the main program, such as `7.2`. By default, any installed version is
  * accepted.
  */
-export function listRequiredPrograms(system: System, version?: string): readonly RequiredProgram[] {
+export function listRequiredPrograms(
+  system: System,
+  version?: string,
+  settings?: SettingValues,
+): readonly RequiredProgram[] {
   const { title } = system;
-  return listProgramDependencies(system).map((needed, i) => {
+  return listProgramDependencies(system, settings).map((needed, i) => {
     if (i > 0 || version === undefined) return { title, needed };
     const isPinned = needed.conda !== undefined || needed.go !== undefined;
     if (!isPinned)

@@ -1,6 +1,6 @@
 import { delimiter } from 'node:path';
 import { expect, test } from 'vitest';
-import { defineSystem } from '../../../catalogue/systems/model/define.ts';
+import { defineSystem, setting } from '../../../catalogue/systems/model/define.ts';
 import { type InstalledProgram, listRequiredPrograms } from './install.ts';
 import { listNodePathFolders } from './node-path.ts';
 
@@ -40,4 +40,17 @@ test('the programs of all nodes are required, except those that only a node can 
     },
   });
   expect(listRequiredPrograms(system).map(({ needed }) => needed.program)).toEqual(['store', 'worker']);
+});
+
+test('a setting can select another program', () => {
+  const system = defineSystem({
+    settings: { major: setting.number(1, 'The version to start.') },
+    run: {
+      members: 3,
+      leads: [/leads/],
+      start: (_me, _all, { major }) => [{ command: [`raft-${major}`], ready: /ready/ }],
+    },
+  });
+  const programs = listRequiredPrograms(system, undefined, { major: 2 });
+  expect(programs.map(({ needed }) => needed.program)).toEqual(['raft-2']);
 });

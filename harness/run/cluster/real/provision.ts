@@ -6,6 +6,7 @@ import type {
   PatternConfiguration,
   PlannedScenario,
 } from '../../../base/model.ts';
+import type { SettingValues } from '../../../catalogue/systems/model/define.ts';
 import { loadSystem } from '../../../catalogue/systems/model/load.ts';
 import type { TracedScenarioRun } from '../../../trace/trace.ts';
 import type { InstallLogger } from '../installing.ts';
@@ -32,7 +33,11 @@ export async function provisionRealSystems(
     const { system } = await loadSystem(pattern.file ?? pattern.name, '.');
     programsBySystem.set(
       formatSystemKey(pattern),
-      await findOrInstallPrograms(listRequiredPrograms(system, pattern.version), log, stop),
+      await findOrInstallPrograms(
+        listRequiredPrograms(system, pattern.version, pattern.params as SettingValues),
+        log,
+        stop,
+      ),
     );
     stop.throwIfAborted();
   }
@@ -52,10 +57,7 @@ export async function provisionRealSystems(
   };
 }
 
-/**
- * Returns a key that identifies a system and its version. Built-in systems are identified by name, and others
- * by file.
- */
-function formatSystemKey({ name, file, version = '' }: ClusterSystemConfiguration): string {
-  return `${file ?? name}@${version}`;
+/** Returns a key that identifies a system, by name or by file, with its version and settings. */
+function formatSystemKey({ name, file, version, params }: ClusterSystemConfiguration): string {
+  return JSON.stringify([file ?? name, version, params]);
 }

@@ -72,12 +72,19 @@ export interface ProgramDependency extends Partial<ProgramInstallSource> {
   readonly isPinned?: true;
 }
 
-/** Lists the programs that the system's nodes need, with the main program first. */
-export function listProgramDependencies(system: System): readonly ProgramDependency[] {
+/**
+ * Lists the programs that the system's nodes need, with the main program first.
+ * @param settings the values that differ from the defaults, because they can select another program
+ */
+export function listProgramDependencies(
+  system: System,
+  settings: SettingValues = {},
+): readonly ProgramDependency[] {
+  const values = { ...getDefaultSettingValues(system), ...settings };
   const sources = listInstallSources(system);
   const nodes = listPlaceholderNodes(system);
   const called = nodes.flatMap((node) =>
-    buildNodeProcesses(system, node, nodes, getDefaultSettingValues(system))
+    buildNodeProcesses(system, node, nodes, values)
       .filter((process) => node.number === 1 || !isFoundOnlyByNode(process, node))
       .map(({ command }) => command[0]!),
   );
