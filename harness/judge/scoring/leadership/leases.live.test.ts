@@ -67,7 +67,7 @@ test('a lease survives a frozen owner and a crashed store, and its report is abo
   expect(listFailures(scenario)).toEqual(['never-retries: leader-elected']);
   expect(scenario.warnings).toEqual([]);
   expect(scenario.rows[0]!.leadership).toMatchObject({ elections: 2, hasStore: true, lacksSuspicions: true });
-  const summary = readFileSync(join(out, 'latest', 'summary.md'), 'utf8').split('<details>')[0];
+  const summary = readFileSync(join(out, 'latest', 'summary.md'), 'utf8');
   expect(summary).toContain('longest without an owner');
   expect(summary).not.toMatch(/suspicion|false positive|detect/i);
 });
