@@ -66,7 +66,7 @@ async function timeSilence(settings: readonly { interval: number; timeout: numbe
   const untimed = { given: SILENCE, parsed, flags: {}, overrides: {}, context: { flags: [] } };
   const { request, warnings } = await applySubjectTiming(
     { ...untimed, capabilities: SIMULATED_CAPABILITIES },
-    { patterns },
+    { patterns, allowances: patterns.map(() => undefined) },
   );
   return { body: request.parsed.body, warnings };
 }
