@@ -247,6 +247,11 @@ export interface TrafficPeriod {
   readonly peer: NodeId;
   readonly until: Ms;
   readonly messages: number;
+  /**
+   * How many of the sent messages were attempts to connect, or went over connections that the node had opened.
+   * Absent if none did, and in a live trial.
+   */
+  readonly initiated?: number;
 }
 
 export type TrialEvent = (

@@ -14,6 +14,8 @@ export interface ClusterFault {
   readonly effect: FaultEffect;
   readonly from: Ms;
   readonly until: Ms;
+  /** When a node that shuts down exits. By default, at once. */
+  readonly exitAt?: Ms;
 }
 
 /** A trial of 100 s without a warm-up. Its nodes are n1 to n3, unless `size` says otherwise. */
@@ -88,14 +90,14 @@ export function buildClusterContext(cluster: LiteralCluster): ClusterContext {
   return { history: buildHistory(cluster, [...changes, ...arrivals]), stores, needs };
 }
 
-function listChanges({ effect, from, until }: ClusterFault, fault: number): TrialEvent[] {
+function listChanges({ effect, from, until, exitAt = from }: ClusterFault, fault: number): TrialEvent[] {
   const changes: TrialEvent[] = [
     { kind: 'fault-began', fault, at: from },
     { kind: 'fault-ended', fault, at: until },
   ];
   if (effect.kind !== 'down') return changes;
   const { node } = effect;
-  return [...changes, { kind: 'exited', node, at: from }, { kind: 'started', node, at: until }];
+  return [...changes, { kind: 'exited', node, at: exitAt }, { kind: 'started', node, at: until }];
 }
 
 function buildHistory(cluster: LiteralCluster, events: readonly TrialEvent[]): ClusterHistory {

@@ -42,6 +42,20 @@ test.each<[string, Partial<Identity>, boolean]>([
   expect(hasSameCause(crash, { ...crash, scenario: 'other', ...change })).toBe(isSame);
 });
 
+test.each([
+  ['Error: cannot reach port 2', true],
+  ['TypeError: x is not a function', false],
+])('an exit without a line, and another one with %s', (crashReason, isSame) => {
+  const exit: Identity = {
+    row: 'it',
+    scenario: 'leader-crash',
+    symptom: { kind: 'error', ...place },
+    diagnosis: { ...diagnosis, rule: 'process-exited' },
+    crashReason: 'Error: cannot reach port 1',
+  };
+  expect(hasSameCause(exit, { ...exit, scenario: 'other', crashReason })).toBe(isSame);
+});
+
 test('the most serious failure comes first, and one on a slow link after all others', () => {
   const failure = (scenario, kind, more = {}) => ({ scenario, level: 'fail', symptom: { kind }, ...more });
   const failures = [

@@ -26,6 +26,9 @@ export function hasSameCause(a: FailureIdentity, b: FailureIdentity): boolean {
     (key) => a.symptom[key] === b.symptom[key],
   );
   if (a.scenario === b.scenario && isSameEvent && !(a.diagnosis && b.diagnosis)) return true;
+  // Without a line, only the error tells two exits apart.
+  if (a.diagnosis?.rule === 'process-exited' && !a.location && nameSymptom(a) !== nameSymptom(b))
+    return false;
   if (a.diagnosis && b.diagnosis) return a.diagnosis.rule === b.diagnosis.rule && isSameLine;
   if (b.diagnosis || !isSameLine || a.end !== b.end || nameSymptom(a) !== nameSymptom(b)) return false;
   // The line of a diagnosed failure most likely acts for the same reason in one that lacks the proof.

@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import type { Result } from '../../../base/result.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { run } from '../../../index.ts';
 import { checkSandboxSupport } from '../../../run/cluster/real/sandbox-problem.ts';
@@ -43,33 +44,45 @@ export default defineSystem({
 });
 `;
 
+async function runForgetfulCluster(
+  mode: string,
+  knownFailures: string[],
+): Promise<{ json: Result; folder: string }> {
+  const folder = createTestFolder();
+  writeFileSync(join(folder, 'node.mjs'), FORGETFUL_NODE);
+  writeFileSync(join(folder, 'forgetful.mjs'), DEFINITION);
+  const { json } = await run({
+    system: join(folder, 'forgetful.mjs'),
+    scenario: {
+      topology: { shape: 'all-to-all', nodes: 2 },
+      warmup: '500ms',
+      stretch: false,
+      truth: { partitioned: 'suspect' },
+      phases: [
+        { name: 'cut', for: '4s', faults: [{ fault: 'partition', from: 'n1', to: 'all' }] },
+        { name: 'healed', for: '6s', expect: [{ trusted: { nodes: 'all', within: '4s' } }] },
+      ],
+    },
+    simulate: mode === 'simulated',
+    knownFailures,
+    keepLogs: true,
+    out: folder,
+    reporters: [],
+    jobs: 1,
+  });
+  return { json, folder };
+}
+
 test.for(['simulated', 'live'])(
   'nodes that forget each other have lost contact: %s',
   async (mode, { skip }) => {
     skip(mode === 'live' && Boolean(problem));
-    const folder = createTestFolder();
-    writeFileSync(join(folder, 'node.mjs'), FORGETFUL_NODE);
-    writeFileSync(join(folder, 'forgetful.mjs'), DEFINITION);
-    const { json } = await run({
-      system: join(folder, 'forgetful.mjs'),
-      scenario: {
-        topology: { shape: 'all-to-all', nodes: 2 },
-        warmup: '500ms',
-        stretch: false,
-        truth: { partitioned: 'suspect' },
-        phases: [
-          { name: 'cut', for: '4s', faults: [{ fault: 'partition', from: 'n1', to: 'all' }] },
-          { name: 'healed', for: '6s', expect: [{ trusted: { nodes: 'all', within: '4s' } }] },
-        ],
-      },
-      simulate: mode === 'simulated',
-      keepLogs: true,
-      out: folder,
-      reporters: [],
-      jobs: 1,
-    });
-    const { diagnosis, timeline } = json.failures!.find(({ symptom }) => symptom.kind === 'no-recovery')!;
+    const { json, folder } = await runForgetfulCluster(mode, ['cluster:peer-ignored']);
+    const { diagnosis, timeline, checks, level } = json.failures!.find(
+      ({ symptom }) => symptom.kind === 'no-recovery',
+    )!;
     expect(diagnosis?.rule).toBe('no-further-contact');
+    expect([level, checks[0]!.causes]).toEqual(['fail', ['cluster:no-further-contact']]);
     expect([timeline.mode, timeline.columns]).toEqual([mode, ['n1', 'n2']]);
     expect(timeline.rows.map(({ text }) => text)).toEqual(
       expect.arrayContaining(['n1 is cut off from n2', 'log: 10.0.0.2 is down', 'stops sending to n1']),
@@ -81,3 +94,11 @@ test.for(['simulated', 'live'])(
     expect(merged).not.toContain('hunter2');
   },
 );
+
+test('the entry of their cause accepts every check that it fails', async () => {
+  const { json } = await runForgetfulCluster('simulated', ['cluster:no-further-contact']);
+  const failed = json.scenarios[0]!.checks.filter(({ verdict }) => verdict === 'fail');
+  expect(failed).not.toEqual([]);
+  for (const check of failed)
+    expect(check).toMatchObject({ level: 'warn', knownCauses: ['cluster:no-further-contact'] });
+});

@@ -24,6 +24,63 @@ function buildDefect(defect: Defect, node: NodeId, peer: NodeId, since: Ms, at: 
   return { kind: 'defect', defect, description: '', node, peer, since, at };
 }
 
+/** One connection a second, with a request and an answer. */
+function pollDuring(node: NodeId, peer: NodeId, from: Ms, until: Ms): TrialEvent[] {
+  return sendEachSecond(node, peer, from, until).flatMap(({ at }): TrialEvent[] => {
+    const connection = at + Number(node < peer);
+    return [
+      { kind: 'connect', at, node, peer, connection },
+      { kind: 'sent', at, node, peer, connection, message: 1, bytes: 1 },
+      { kind: 'sent', at, node: peer, peer: node, connection, message: 1, bytes: 1 },
+      { kind: 'closed', at, node, peer, connection },
+    ];
+  });
+}
+
+describe('a node that suspects a restarted peer, and answers its polls', () => {
+  const find = (...events: Events): Diagnosis | undefined =>
+    diagnoseCluster(
+      buildClusterContext({
+        faults: [crashDuring('n3', 10_000, 40_000)],
+        events: [
+          logOpinion(13_000, 'n1', 'suspects', 'n3'),
+          pollDuring('n3', 'n1', 40_000, 100_000),
+          ...events,
+        ],
+      }),
+      { kind: 'no-recovery', node: 'n1', peer: 'n3', since: 40_000, at: 70_000 },
+    )?.diagnosis;
+  const ofPeer = pollDuring('n3', 'n1', 0, 10_000);
+  const ofNode = pollDuring('n1', 'n3', 0, 10_000);
+
+  test('has stopped its own requests', () => {
+    const attempt = { node: 'n1', peer: 'n3', connection: 1, at: 10_500 };
+    const refusal: TrialEvent[] = [
+      { kind: 'connect', ...attempt },
+      { kind: 'socket-error', code: 'ECONNREFUSED', ...attempt },
+    ];
+    expect(find(ofPeer, ofNode, refusal)).toMatchObject({
+      rule: 'requests-stopped',
+      evidence: expect.stringContaining('ended with ECONNREFUSED at 10.500 s'),
+    });
+  });
+
+  test('ignores the peer if it still polls', () => {
+    expect(find(ofPeer, ofNode, pollDuring('n1', 'n3', 40_000, 100_000))).toMatchObject({
+      rule: 'peer-ignored',
+      fix: expect.stringMatching(/^Accept a restarted peer/),
+    });
+  });
+
+  test('may do either if only one of the two used to connect', () => {
+    for (const earlier of [ofPeer, ofNode])
+      expect(find(earlier)).toMatchObject({
+        rule: 'peer-ignored',
+        fix: expect.stringMatching(/^The traffic does not show whether/),
+      });
+  });
+});
+
 describe.for(['simulated', 'live'] as const)('%s', (mode) => {
   const diagnose = (symptom: Symptom, cluster: LiteralCluster): Diagnosis | undefined =>
     diagnoseCluster(buildClusterContext({ mode, ...cluster }), symptom)?.diagnosis;
@@ -253,6 +310,112 @@ describe.for(['simulated', 'live'] as const)('%s', (mode) => {
       })?.rule;
     expect(find(14_000)).toBe('no-election');
     expect(find(100_000)).toBeUndefined();
+  });
+
+  describe('no leader while a node is away', () => {
+    const find = (fault: ClusterFault, ...events: Events): string | undefined =>
+      diagnose(buildDefect('no-leader', 'n1', 'n3', 10_000, 30_000), {
+        faults: [fault],
+        events: [leadDuring('n3', 1000, 10_000), talkDuring('n1', 'n3', 40_000), ...events],
+      })?.rule;
+    const freeze = freezeDuring('n3', 10_000, 40_000);
+    const round = [talkDuring('n1', 'n2', 11_000, 12_000), sendEachSecond('n1', 'n3', 11_000, 12_000)];
+    const election = leadDuring('n1', 41_000);
+
+    test('a round that stands still until the node returns waits for it', () => {
+      expect(find(freeze, ...round, election)).toBe('waits-for-silent-node');
+      expect(find(ISOLATION, ...round, election)).toBe('waits-for-silent-node');
+    });
+
+    test('nobody waits without a round, without a later leader, or for a node that refuses', () => {
+      expect(find(freeze, election)).toBe('no-election');
+      expect(find(freeze, ...round)).toBe('no-election');
+      expect(find(crashDuring('n3', 10_000, 40_000), ...round, election)).toBe('no-election');
+    });
+
+    test('a majority that keeps talking needs the node only if its return brings a leader', () => {
+      const talk = talkDuring('n1', 'n2', 11_000);
+      expect(find(freeze, talk, election)).toBe('needs-absent-node');
+      expect(find(freeze, talk, leadDuring('n1', 50_000))).toBeUndefined();
+      expect(find(freeze, talk, leadDuring('n1', 35_000))).toBeUndefined();
+    });
+  });
+
+  describe('no leader after one has stepped down', () => {
+    const heartbeats = (from: Ms, until?: Ms): TrialEvent[] =>
+      ['n1', 'n2'].flatMap((peer) => talkDuring('n3', peer, from, until));
+    const find = (...events: Events): string | undefined =>
+      diagnose(buildDefect('no-leader', 'n1', 'n3', 40_000, 60_000), {
+        events: [leadDuring('n3', 1000, 40_000), heartbeats(1000, 40_000), ...events],
+      })?.rule;
+
+    test('the former leader can go on sending', () => {
+      expect(find(heartbeats(40_000))).toBe('former-leader-sends');
+    });
+
+    test('another pace, or traffic to only one node, is not that of a leader', () => {
+      expect(find(heartbeats(40_000), heartbeats(40_300))).toBeUndefined();
+      expect(find(talkDuring('n3', 'n1', 40_000))).toBeUndefined();
+    });
+
+    test('traffic that the followers have too proves nothing', () => {
+      expect(find(heartbeats(40_000), talkDuring('n1', 'n2', 1000, 40_000))).toBeUndefined();
+      expect(find(heartbeats(40_000), talkDuring('n1', 'n2', 40_000))).toBeUndefined();
+    });
+  });
+
+  test.for([[['n1']], [[]]])(
+    'with the stores %j, only a shutdown of the first leader is blamed',
+    ([stores]) => {
+      const find = (node: NodeId, from: Ms): string | undefined =>
+        diagnose(buildDefect('several-leaders', 'n3', 'n2', 14_000, 14_500), {
+          size: 4,
+          stores,
+          faults: [{ effect: { kind: 'down', node, grace: 5000 }, from, until: 40_000, exitAt: 15_000 }],
+          events: [leadDuring('n3', 1000), leadDuring('n2', 14_000), talkDuring('n2', 'n1', 0)],
+        })?.rule;
+      expect(find('n3', 13_900)).toBe('leads-during-shutdown');
+      expect(find('n3', 14_600)).toBeUndefined();
+      expect(find('n4', 13_900)).toBeUndefined();
+    },
+  );
+
+  test('the clock of the store is blamed only if a replay needs its step', () => {
+    const find = (storeClockSteps: boolean): Diagnosis | undefined =>
+      diagnose(buildDefect('several-leaders', 'n3', 'n2', 14_000, 14_500), {
+        stores: ['n1'],
+        faults: ['n1', 'n3'].map((node) => ({
+          effect: { kind: 'wall-clock', node, by: 60_000 },
+          from: 13_900,
+          until: 50_000,
+        })),
+        events: [leadDuring('n3', 1000), leadDuring('n2', 14_000)],
+        needs: { clockSteps: true, storeClockSteps },
+      });
+    expect(find(true)).toMatchObject({
+      rule: 'store-wall-clock',
+      evidence: expect.stringContaining('the store n1'),
+    });
+    expect(find(false)?.rule).toBe('wall-clock');
+  });
+
+  test.for([
+    [
+      ['TypeError: x is null', 'at f (a.js:1:2)', "Emitted 'error' event", 'Node.js v24.1.0'],
+      ': TypeError: x is null',
+    ],
+    [['level=fatal no quorum', 'bye'], ': level=fatal no quorum'],
+    [['ready', 'giving up'], ': giving up'],
+    [[], ''],
+  ] as const)('an exit after %j is known by its error', ([lines, error]) => {
+    const events: TrialEvent[] = [
+      { kind: 'log', node: 'n3', at: 1000, text: 'Error: long ago' },
+      ...lines.map((text): TrialEvent => ({ kind: 'log', node: 'n3', at: 11_990, text })),
+      { kind: 'exited', node: 'n3', at: 12_000, reason: 'exit code 1' },
+    ];
+    const context = buildClusterContext({ mode, faults: [ISOLATION], events });
+    const symptom: Symptom = { kind: 'error', node: 'n3', peer: 'n3', since: 0, at: 12_000 };
+    expect(diagnoseCluster(context, symptom)?.crashReason).toBe(`exit code 1${error}`);
   });
 
   test('a node that returns is blamed for an election only if the leader steps down soon', () => {

@@ -1,11 +1,13 @@
 /** Finds the cause of a cluster's symptom in the event log. As for connections, each rule needs proof. */
 import type { Symptom } from '../../../base/result/failure.ts';
-import { diagnoseMissingLeader, diagnoseNeedlessElection, diagnoseTwoLeaders } from './elections.ts';
+import { diagnoseNeedlessElection, diagnoseTwoLeaders } from './elections.ts';
 import { diagnoseExit } from './exit.ts';
 import { diagnoseMissingOwner, diagnoseTwoOwners } from './leases.ts';
 import { diagnoseFalseSuspicion, diagnoseLastingSuspicion, diagnoseMissingSuspicion } from './membership.ts';
+import { diagnoseMissingLeader } from './missing-leader.ts';
 import { findRivals } from './rivals.ts';
 import type { ClusterContext, ClusterFinding } from './rule.ts';
+import { diagnoseShutdown } from './shutdown.ts';
 import { diagnoseClockStep } from './wall-clock.ts';
 
 /** Returns a finding without a diagnosis if the log shows only the events that make up the symptom. */
@@ -31,6 +33,8 @@ function diagnoseBehaviour(context: ClusterContext, symptom: Symptom): ClusterFi
     return hasStore ? diagnoseMissingOwner(context, symptom) : diagnoseMissingLeader(context, symptom);
   const rivals = symptom.defect === 'several-leaders' ? findRivals(context.history, symptom) : undefined;
   if (!rivals) return undefined;
-  const finding = hasStore ? diagnoseTwoOwners(context, rivals) : diagnoseTwoLeaders(context, rivals);
+  const finding =
+    diagnoseShutdown(context, rivals) ??
+    (hasStore ? diagnoseTwoOwners(context, rivals) : diagnoseTwoLeaders(context, rivals));
   return finding ?? { events: [rivals.first.began, rivals.second.began] };
 }

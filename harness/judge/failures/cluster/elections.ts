@@ -1,8 +1,6 @@
-/** Diagnoses a cluster without a store that had two leaders, none, or a needless election. */
+/** Diagnoses a cluster without a store that had two leaders, or a needless election. */
 import type { Ms, NodeId } from '../../../base/model.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
-import { formatTruncatedList } from '../../../base/util/text.ts';
-import { formatLength } from '../../scoring/trial-wording.ts';
 import { cutsLink, stopsNode } from './history.ts';
 import type { Rivals } from './rivals.ts';
 import {
@@ -11,17 +9,13 @@ import {
   describeBarrier,
   formatClusterTime,
   formatTraffic,
+  listReachable,
+  MAX_REACTION_MS,
   MIN_CONTACT_MESSAGES,
 } from './rule.ts';
-import { findSilence, markSilence } from './silence.ts';
 
 /** The votes that were sent before a fault have been counted after this time. A judgement call. */
 const MAX_VOTE_DELAY_MS: Ms = 250;
-/**
- * A leader that steps down this soon after a node's first message has reacted to it. A judgement call:
- * hashicorp/raft took 1 s, because its leader reconnects first.
- */
-const MAX_REACTION_MS: Ms = 2000;
 
 export function diagnoseTwoLeaders(context: ClusterContext, rivals: Rivals): ClusterFinding | undefined {
   return (
@@ -29,11 +23,6 @@ export function diagnoseTwoLeaders(context: ClusterContext, rivals: Rivals): Clu
     explainStaleLeader(context, rivals) ??
     explainIgnoredRival(context, rivals)
   );
-}
-
-/** Lists the nodes with which a node can have a dialogue, including itself unless it is stopped. */
-function listReachable({ history }: ClusterContext, node: NodeId, at: Ms): NodeId[] {
-  return history.index.log.nodes.filter((other) => !history.findBarrier(node, other, at));
 }
 
 function hasMajority(context: ClusterContext, node: NodeId, at: Ms): boolean {
@@ -113,35 +102,6 @@ function explainIgnoredRival(
       fix: 'Send the term with each message, step down on a newer one, and give each node one vote in a term. If a leader does yield, check that a `stepsDown` pattern matches its line.',
     },
     events: [first.began, second.began],
-  };
-}
-
-export function diagnoseMissingLeader(
-  context: ClusterContext,
-  { node, since, at }: Symptom,
-): ClusterFinding | undefined {
-  const { history } = context;
-  const side = listReachable(context, node, (since + at) / 2);
-  const calm = history.findCalm(side, at);
-  if (!calm || side.length < 2) return undefined;
-  const nextTerm = history.terms.find(({ from }) => from > at);
-  const span = { from: since, until: Math.min(calm.until, nextTerm?.from ?? Infinity) };
-  const fault = history.index.faults.findLast(({ from }) => from <= since + history.index.sameMoment);
-  const silences = side.flatMap((member) => {
-    const others = side.filter((other) => other !== member);
-    return findSilence(context, member, others, span, fault?.from ?? since) ?? [];
-  });
-  if (silences.length < side.length) return undefined;
-  return {
-    diagnosis: {
-      rule: 'no-election',
-      cause: 'No node starts another election.',
-      evidence: `${formatTruncatedList(side)} had no leader from ${formatClusterTime(context, since)}, and sent each other nothing in the last ${formatLength(span.until - Math.max(since, ...silences.map((silence) => silence.since ?? since)))} of that time.`,
-      fix: 'Start an election whenever the leader has been silent for a timeout, and another one whenever an election has no winner.',
-    },
-    events: [fault?.began],
-    nodes: side,
-    marks: silences.filter((silence) => (silence.since ?? since) > since).flatMap(markSilence),
   };
 }
 

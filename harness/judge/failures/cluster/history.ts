@@ -53,6 +53,23 @@ export class ClusterHistory {
     return sumPeriods(this.#listPeriods('sending', from, to), span);
   }
 
+  /** Like `findSent`, for attempts to connect and messages on the node's own connections. Only in virtual time. */
+  findInitiated(node: NodeId, peer: NodeId, span: TimeSpan): PairTraffic | undefined {
+    const periods = this.#listPeriods('sending', [node], [peer]).flatMap((period) =>
+      period.initiated === undefined ? [] : [{ ...period, messages: period.initiated }],
+    );
+    return sumPeriods(periods, span);
+  }
+
+  /** Returns the longest of the periods of sending that begin in a span. */
+  findLongestSending(node: NodeId, peer: NodeId, { from, until }: TimeSpan): PairTraffic | undefined {
+    const longest = this.#listPeriods('sending', [node], [peer])
+      .filter(({ at }) => from <= at && at < until)
+      .sort((a, b) => a.until - a.at - (b.until - b.at))
+      .at(-1);
+    return longest && { messages: longest.messages, first: longest.at, last: longest.until };
+  }
+
   /** Like `findSent`. A live packet counts as arrived if no fault was on its link, and its receiver was up. */
   findArrived(from: readonly NodeId[], to: readonly NodeId[], span: TimeSpan): PairTraffic | undefined {
     if (this.index.log.mode === 'simulated')

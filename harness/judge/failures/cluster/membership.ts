@@ -15,7 +15,7 @@ import {
   formatTraffic,
   MIN_CONTACT_MESSAGES,
 } from './rule.ts';
-import { describeSilence, findSilence, markSilence } from './silence.ts';
+import { describeSilence, findSilence, getLongestBackoff, MIN_SILENT_GAPS, markSilence } from './silence.ts';
 
 /** A suspicion this soon after a freeze comes from an overdue timer. A judgement call. */
 const MAX_WAKE_UP_MS: Ms = 250;
@@ -45,7 +45,9 @@ export function diagnoseLastingSuspicion(
   const fault = history.listFaultsAmong([node, peer]).findLast(({ from }) => from < at);
   const lasting = { suspicion, calm, fault };
   return (
-    explainLostContact(context, lasting) ?? explainIgnoredPeer(context, lasting) ?? { events: [suspicion] }
+    explainLostContact(context, lasting) ??
+    explainStoppedRequests(context, lasting) ??
+    explainIgnoredPeer(context, lasting) ?? { events: [suspicion] }
   );
 }
 
@@ -77,6 +79,53 @@ function explainLostContact(
   };
 }
 
+/** Both nodes must have had connections of their own before, because a pair can also share one. */
+function explainStoppedRequests(
+  context: ClusterContext,
+  { suspicion, calm, fault }: LastingSuspicion,
+): ClusterFinding | undefined {
+  const { history } = context;
+  const { node, peer } = suspicion;
+  const onset = Math.min(fault?.from ?? Infinity, suspicion.at);
+  const usual = history.findInitiated(node, peer, spanUntil(onset));
+  const ofPeer = history.findInitiated(peer, node, spanUntil(onset));
+  if (!usual || !ofPeer || Math.min(usual.messages, ofPeer.messages) < MIN_CONTACT_MESSAGES) return undefined;
+  const heard = history.findArrived([peer], [node], calm);
+  const resumes = history.findNextOpinion(node, peer, calm.from)?.at === calm.until;
+  const { last } = history.findInitiated(node, peer, spanUntil(calm.until))!;
+  const meanGap = (usual.last - usual.first) / usual.messages;
+  const longestWait = Math.max(MIN_SILENT_GAPS * meanGap, getLongestBackoff(onset, last));
+  if (!heard || resumes || last > calm.from || calm.until - last <= longestWait) return undefined;
+  const error = findErrorOfLastAttempt(context, node, peer, calm.from);
+  const attempt = error
+    ? ` Its last connection ended with ${error.code} at ${formatClusterTime(context, error.at)}.`
+    : '';
+  return {
+    diagnosis: {
+      rule: 'requests-stopped',
+      cause: 'A node no longer contacts a peer of its own accord.',
+      evidence: `${node} used to open connections to ${peer}, but neither opened nor used one of its own for ${formatLength(calm.until - calm.from)} from ${formatClusterTime(context, calm.from)}, although ${formatTraffic(context, heard)} of ${peer} reached it.${attempt}`,
+      fix: 'Go on polling or reconnecting however a request ends: with an answer, an error or a timeout. Look for a flag or a timer that one of these paths does not reset.',
+    },
+    events: [error, suspicion, fault?.ended],
+  };
+}
+
+/** Returns undefined if a later attempt may have been omitted from the log. */
+function findErrorOfLastAttempt(
+  { history: { index } }: ClusterContext,
+  node: NodeId,
+  peer: NodeId,
+  until: Ms,
+): EventOfKind<'socket-error'> | undefined {
+  const attempt = index
+    .list('connect', node, { after: -Infinity, until })
+    .findLast((event) => event.peer === peer);
+  if (!attempt || index.list('omitted').some((gap) => gap.at <= until && gap.until >= attempt.at))
+    return undefined;
+  return index.list('socket-error', node).find(({ connection }) => connection === attempt.connection);
+}
+
 function explainIgnoredPeer(
   context: ClusterContext,
   { suspicion, calm, fault }: LastingSuspicion,
@@ -89,16 +138,23 @@ function explainIgnoredPeer(
     return undefined;
   const start = history.findStart(peer, calm.until);
   const isRestarted = start !== undefined && fault !== undefined && start.at > fault.from;
-  const fix = isRestarted
+  const remedy = isRestarted
     ? 'Accept a restarted peer, whose sequence numbers, counters or ID begin anew: give each start an incarnation number.'
     : 'Trust a peer again when it is heard, or let it refute the suspicion.';
+  // Datagrams and packets do not show which side has asked.
+  const stillAsks = (history.findInitiated(node, peer, calm)?.messages ?? 0) >= MIN_CONTACT_MESSAGES;
+  const fix = stillAsks
+    ? remedy
+    : `The traffic does not show whether ${node} has stopped probing ${peer} or ignores what it hears. If it has stopped, go on after an error too. Otherwise: ${remedy}`;
   const hasLoggedTrust = history.index.list('trusts').length > 0;
   return {
     diagnosis: {
       rule: 'peer-ignored',
-      cause: 'A node hears its peer again, but keeps suspecting it.',
+      cause: 'A node keeps suspecting a peer whose traffic reaches it.',
       evidence: `${isRestarted ? `${peer} restarted at ${formatClusterTime(context, start.at)}. ` : ''}${formatTraffic(context, heard)} of ${peer} reached ${node} from ${formatClusterTime(context, heard.first)} to ${formatClusterTime(context, heard.last)}, and ${node} logged no trust in that time.`,
-      fix: hasLoggedTrust ? fix : `${fix} If it does, check that a \`trust\` pattern matches its line.`,
+      fix: hasLoggedTrust
+        ? fix
+        : `${fix} If the node does trust it again, check that a \`trust\` pattern matches its line.`,
     },
     events: [suspicion, fault?.ended],
     marks: [{ at: heard.first, node, text: `hears ${peer} again` }],

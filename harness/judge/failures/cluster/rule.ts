@@ -10,6 +10,11 @@ import type { ClusterHistory, PairTraffic } from './history.ts';
 
 /** Fewer messages can be a coincidence, or the rest of an old connection. A judgement call. */
 export const MIN_CONTACT_MESSAGES = 3;
+/**
+ * A change of the leader this soon after a node's first message is a reaction to it. A judgement call:
+ * hashicorp/raft took 1 s, because its leader reconnects first.
+ */
+export const MAX_REACTION_MS: Ms = 2000;
 
 export interface ClusterContext {
   readonly history: ClusterHistory;
@@ -20,9 +25,16 @@ export interface ClusterContext {
 
 export interface ClusterFinding extends Pick<RuleFinding, 'headline' | 'diagnosis' | 'events'> {
   readonly call?: RuleFinding['call'];
+  /** What tells one exit from another. */
+  readonly crashReason?: string;
   /** The nodes that the timeline must show, besides those of the symptom and the events. */
   readonly nodes?: readonly NodeId[];
   readonly marks?: readonly EvidenceMark[];
+}
+
+/** Lists the nodes with which a node can have a dialogue, including itself unless it is stopped. */
+export function listReachable({ history }: ClusterContext, node: NodeId, at: Ms): NodeId[] {
+  return history.index.log.nodes.filter((other) => !history.findBarrier(node, other, at));
 }
 
 export function formatClusterTime({ history }: ClusterContext, at: Ms): string {

@@ -8,7 +8,7 @@ import { spanUntil } from './history.ts';
 import { type ClusterContext, formatClusterTime } from './rule.ts';
 
 /** A silence counts from this many of the sender's mean gaps between messages. A judgement call. */
-const MIN_SILENT_GAPS = 5;
+export const MIN_SILENT_GAPS = 5;
 /** A backoff that doubles waits a little longer than all its earlier waits together. */
 const BACKOFF_MARGIN = 1.25;
 
@@ -36,13 +36,17 @@ export function findSilence(
   const meanGap = (sent.last - sent.first) / sent.messages;
   const heard = history.findArrived(peers, [node], spanUntil(span.until));
   const wasAnswered = heard !== undefined && heard.last >= sent.last;
-  const backoff = wasAnswered ? 0 : Math.min(sent.last - onset, MAX_TCP_BACKOFF_MS);
   const minLength = Math.max(
     (span.until - span.from) / 2,
     MIN_SILENT_GAPS * meanGap,
-    BACKOFF_MARGIN * backoff,
+    wasAnswered ? 0 : getLongestBackoff(onset, sent.last),
   );
   return length > minLength ? { node, peers, since: sent.last } : undefined;
+}
+
+/** Returns how long a backoff that began at `onset` can wait after an attempt. */
+export function getLongestBackoff(onset: Ms, attemptAt: Ms): Ms {
+  return BACKOFF_MARGIN * Math.min(attemptAt - onset, MAX_TCP_BACKOFF_MS);
 }
 
 /** As in `n3 sent nothing to n1 after 31.000 s`. */

@@ -5,13 +5,14 @@ import { formatLength } from '../../scoring/trial-wording.ts';
 import { type ClusterContext, type ClusterFinding, formatClusterTime } from './rule.ts';
 
 export function diagnoseClockStep(context: ClusterContext, symptom: Symptom): ClusterFinding | undefined {
-  const { history, needs } = context;
+  const { history, needs, stores } = context;
   const { index } = history;
   const steps = index.faults.flatMap((fault) => {
     const step = getWallClockStep(fault.effect);
     return step && fault.from <= symptom.at ? [{ ...fault, node: step.node, by: step.by }] : [];
   });
-  const step = steps.at(-1);
+  const ofStore = needs.storeClockSteps ? steps.findLast(({ node }) => stores.includes(node)) : undefined;
+  const step = ofStore ?? steps.at(-1);
   if (needs.clockSteps !== true || !step) return undefined;
   const reads = index.list('wall-clock-read', step.node, {
     after: step.from - index.sameMoment,
@@ -24,13 +25,21 @@ export function diagnoseClockStep(context: ClusterContext, symptom: Symptom): Cl
   );
   const read = inSuspicion ?? onlyLine;
   const direction = step.by < 0 ? 'back' : 'forward';
+  const change = `stepped ${direction} by ${formatLength(Math.abs(step.by))} at ${formatClusterTime(context, step.from)}`;
   return {
-    diagnosis: {
-      rule: 'wall-clock',
-      cause: 'A timeout or a lease is measured with the wall clock.',
-      evidence: `The wall clock of ${step.node} stepped ${direction} by ${formatLength(Math.abs(step.by))} at ${formatClusterTime(context, step.from)}. A replay without steps of the clock does not fail in this way.`,
-      fix: 'Measure durations with a monotonic clock or a timer, and never compare the times of two nodes.',
-    },
+    diagnosis: ofStore
+      ? {
+          rule: 'store-wall-clock',
+          cause: 'The lease depends on the wall clock of the store.',
+          evidence: `The wall clock of the store ${step.node} ${change}. A replay without the steps of the store’s clock does not fail in this way.`,
+          fix: 'Let the store expire leases by a monotonic clock, and wait out a whole lease after it starts. If the store is not yours, keep its clock from stepping, or let the candidates time the lease themselves.',
+        }
+      : {
+          rule: 'wall-clock',
+          cause: 'A timeout or a lease is measured with the wall clock.',
+          evidence: `The wall clock of ${step.node} ${change}. A replay without steps of the clock does not fail in this way.`,
+          fix: 'Measure durations with a monotonic clock or a timer, and never compare the times of two nodes.',
+        },
     events: [step.began, read],
     nodes: [step.node],
     call: { site: read?.site },

@@ -33,6 +33,9 @@ export class ClusterRecord {
   /** The leader that each node has named last. Some systems repeat that line with every heartbeat. */
   readonly #namedLeaders = new Map<NodeId, NodeId>();
 
+  /** The node that has opened each connection, until it closes its end. */
+  readonly #openers = new Map<number | undefined, NodeId>();
+
   /** False once there were too many events. The record then takes no more. */
   get isComplete(): boolean {
     return this.#events.length + this.#openPeriods.size < MAX_CLUSTER_EVENTS;
@@ -40,21 +43,31 @@ export class ClusterRecord {
 
   add(event: TrialEvent): void {
     if (!this.isComplete) return;
+    if (event.kind === 'connect') this.#openers.set(event.connection, event.node);
+    if (event.kind === 'closed' && this.#openers.get(event.connection) === event.node)
+      this.#openers.delete(event.connection);
     if (event.kind === 'sent' || event.kind === 'connect')
-      this.addTraffic('sending', event.node, event.peer, event.at, 1);
+      this.#addSent(event.node, event.peer, event.at, this.#openers.get(event.connection) === event.node);
     else if (event.kind === 'delivered') this.addTraffic('receiving', event.node, event.peer, event.at, 1);
     else if (isClusterChange(event)) this.#addChange(event);
   }
 
   addTraffic(kind: TrafficPeriod['kind'], node: NodeId, peer: NodeId, at: Ms, messages: number): void {
     if (node === peer || !this.isComplete) return;
-    const key = `${kind} ${node} ${peer}`;
+    const key = toPeriodKey(kind, node, peer);
     const open = this.#openPeriods.get(key) ?? { at, kind, node, peer, messages: 0 };
     this.#openPeriods.set(key, { ...open, until: at, messages: open.messages + messages });
   }
 
   list(): TrialEvent[] {
     return [...this.#events, ...this.#openPeriods.values()];
+  }
+
+  #addSent(node: NodeId, peer: NodeId, at: Ms, isInitiated: boolean): void {
+    this.addTraffic('sending', node, peer, at, 1);
+    const key = toPeriodKey('sending', node, peer);
+    const open = this.#openPeriods.get(key);
+    if (open && isInitiated) this.#openPeriods.set(key, { ...open, initiated: (open.initiated ?? 0) + 1 });
   }
 
   #addChange(event: TrialEvent): void {
@@ -73,6 +86,10 @@ export class ClusterRecord {
       this.#openPeriods.delete(key);
     }
   }
+}
+
+function toPeriodKey(kind: TrafficPeriod['kind'], node: NodeId, peer: NodeId): string {
+  return `${kind} ${node} ${peer}`;
 }
 
 /** A change ends the periods that have all these nodes. Without any, as for a fault or a new leader, it ends all. */
