@@ -353,6 +353,13 @@ describe.for(['simulated', 'live'] as const)('%s', (mode) => {
       expect(find(heartbeats(40_000))).toBe('former-leader-sends');
     });
 
+    test('its traffic counts from before the time that is judged', () => {
+      const events = [leadDuring('n3', 1000, 20_000), heartbeats(1000, 20_000), heartbeats(40_000)];
+      const symptom = buildDefect('no-leader', 'n1', 'n3', 50_000, 60_000);
+      const faults = [cutDuring(['n3'], ['n1', 'n2'], 18_000, 40_000)];
+      expect(diagnose(symptom, { faults, events })?.rule).toBe('former-leader-sends');
+    });
+
     test('another pace, or traffic to only one node, is not that of a leader', () => {
       expect(find(heartbeats(40_000), heartbeats(40_300))).toBeUndefined();
       expect(find(talkDuring('n3', 'n1', 40_000))).toBeUndefined();

@@ -2,6 +2,7 @@
 import { getCrashKind } from '../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
+import { findMax } from '../../../base/stats/arrays.ts';
 import { formatTruncatedList } from '../../../base/util/text.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import { formatLength } from '../../scoring/trial-wording.ts';
@@ -158,8 +159,18 @@ function explainNeededNode(context: ClusterContext, vacancy: Vacancy): ClusterFi
   };
 }
 
-function explainFormerLeader(context: ClusterContext, { side, span }: Vacancy): ClusterFinding | undefined {
+/** Adds the time that the cluster was given to reconnect after a fault, in which its traffic can have begun. */
+function findWholeSpan({ history }: ClusterContext, { side, span }: Vacancy): TimeSpan {
+  const calmFrom = history.findCalm(side, span.until)?.from ?? span.from;
+  const terms = history.terms.filter(({ node, from }) => side.includes(node) && from < span.from);
+  const from = findMax([calmFrom, ...terms.map(({ until }) => until)]);
+  return { from: Math.min(from, span.from), until: span.until };
+}
+
+function explainFormerLeader(context: ClusterContext, vacancy: Vacancy): ClusterFinding | undefined {
   const { history } = context;
+  const { side } = vacancy;
+  const span = findWholeSpan(context, vacancy);
   const resigned = side.flatMap((node) => {
     const term = history.findTerm(node, { from: -Infinity, until: span.from });
     const isSameProcess = term && (history.findStart(node, span.until)?.at ?? -Infinity) <= term.from;
