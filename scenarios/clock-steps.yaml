@@ -1,8 +1,10 @@
-description: The wall clocks of a follower and of the leader step forward by an hour and return. Then all step back as a follower crashes.
+description: The wall clocks of a follower and of the leader step forward by an hour and return. Then all step back as a follower crashes, and again as the leader does.
 hint: Are timeouts and leases measured with the wall clock? Use a monotonic clock or a timer.
 warmup: 0.6 allowance
 background:
   - { fault: clock-jump, node: all, clock: wall, by: 1h, direction: back, at: 3.6 allowance }
+  # The leader's last message arrives before this step.
+  - { fault: clock-jump, node: all, clock: wall, by: 1h, direction: back, at: 6 allowance + 10ms }
 phases:
   - name: follower
     for: 1.5 allowance
@@ -18,6 +20,11 @@ phases:
       - { fault: crash, node: follower, exact: true }
     expect:
       - suspected: { nodes: follower }
+  - { name: rejoin, for: 1.2 allowance }
+  - name: leader-down
+    for: 1.2 allowance
+    faults:
+      - { fault: crash, node: leader, exact: true }
   - { name: recovery, for: 1.2 allowance + 5s }
 thresholds:
   false_positives: <= 0

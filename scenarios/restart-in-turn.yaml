@@ -1,16 +1,13 @@
-description: Two followers and then the leader shut down gracefully and restart, as in a rolling upgrade.
+description: Each follower and then the leader shut down gracefully and restart, as in a rolling upgrade.
 hint: Does a node find the cluster again if the peers that it knew have all restarted?
 warmup: 0.6 allowance
 phases:
-  - name: first
+  # flatline repeats this phase for each follower.
+  - name: follower
     for: 1.2 allowance + 3s
     faults:
       - { fault: shutdown, node: follower, grace: 0.25 allowance, exact: true, for: 0.8 allowance }
-  - name: second
-    for: 1.2 allowance + 3s
-    faults:
-      - { fault: shutdown, node: follower, grace: 0.25 allowance, exact: true, for: 0.8 allowance }
-  - name: third
+  - name: leader
     for: 1.2 allowance + 3s
     faults:
       - { fault: shutdown, node: leader, grace: 0.25 allowance, exact: true, for: 0.8 allowance }

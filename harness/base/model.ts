@@ -804,6 +804,8 @@ export interface LeadershipRule {
   readonly name: (typeof LEADERSHIP_RULE_NAMES)[number];
   /** How long the cluster may have no leader, or several. `single-owner` permits no such time. */
   readonly within: Ms;
+  /** Set if a step of a wall clock is no excuse. Otherwise it counts as a fault for as long as it is large. */
+  readonly holdsDuringClockSteps?: true;
 }
 
 /** The rule that no suspicion in a cluster outlasts the faults for good. It holds in every scenario. */

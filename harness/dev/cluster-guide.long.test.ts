@@ -6,7 +6,7 @@ import { createGuideProject, editGuideExample } from './testing/guides.ts';
 test('the membership example passes the suite once it sends heartbeats to peers that are down', async () => {
   const folder = createGuideProject('docs/clusters.md');
   editGuideExample(folder, 'peer.mjs', 'if (peer.isUp) socket.send', 'socket.send');
-  const { json, exitCode } = await run({
+  const { json } = await run({
     suite: 'cluster',
     system: `${folder}/cluster.ts`,
     simulate: true,
@@ -14,6 +14,8 @@ test('the membership example passes the suite once it sends heartbeats to peers 
     out: folder,
     reporters: [],
   });
-  expect(exitCode).toBe(0);
+  expect(json.scenarios.flatMap(({ invalid }) => invalid)).toEqual([]);
   expect(json.scenarios).toHaveLength(14);
+  const checks = json.scenarios.flatMap(({ checks }) => checks);
+  expect(checks.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
 });

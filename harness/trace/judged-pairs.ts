@@ -1,8 +1,14 @@
 /** Decides which nodes of a cluster that declares `leads` owe an opinion of which others. */
 import { getCrashedNode } from '../base/effects.ts';
-import type { NodeId, TrialPlan } from '../base/model.ts';
+import type { FaultEvent, NodeId, TrialPlan } from '../base/model.ts';
 import { asClusterSystem } from '../base/subject.ts';
 import type { RealSystemRecord, RecordedTrial } from './trace.ts';
+
+/**
+ * A crash of less than this share of the allowance can end before any timeout does. A judgement call: without a
+ * model, the share is a little less than the sum of the duration settings.
+ */
+const MIN_DETECTABLE_SHARE = 0.1;
 
 type PairFilter = (node: number, peer: number) => boolean;
 
@@ -41,8 +47,17 @@ export function isLogUnmatched(plan: TrialPlan, product: RealSystemRecord | unde
 
 /**
  * Whether a trial without any logged suspicion points to wrong log patterns. A chaos trial does not: most of
- * its crashes are too short to detect, and its rule on detection judges the others.
+ * its crashes are too short to detect, and its rule on detection judges the others. Nor does a quick restart.
  */
-export function mustLogSuspicion({ scenario, faultEvents }: TrialPlan): boolean {
-  return !scenario.chaos && faultEvents.some(({ effect }) => getCrashedNode(effect) !== undefined);
+export function mustLogSuspicion(plan: TrialPlan): boolean {
+  if (plan.scenario.chaos) return false;
+  return plan.faultEvents.some(
+    (event) => getCrashedNode(event.effect) !== undefined && !isQuickRestart(event, plan),
+  );
+}
+
+/** Whether a fault is a crash that is too short to detect. */
+export function isQuickRestart({ effect, from, until }: FaultEvent, { pattern }: TrialPlan): boolean {
+  const shortest = MIN_DETECTABLE_SHARE * (pattern?.allowance?.duration ?? 0);
+  return getCrashedNode(effect) !== undefined && until - from < shortest;
 }

@@ -3,6 +3,9 @@ import type { NodeId } from '../base/model.ts';
 import { type JournalReader, RECORD_KIND } from './journal.ts';
 import type { LeadershipEvent, LeadershipLog } from './trace.ts';
 
+/** The bits in the flag of an `elects` record. */
+export const LEADERSHIP_FLAGS = { logsStepDowns: 1, coversShutdowns: 2 } as const;
+
 /**
  * Returns undefined if the cluster's definition has no `leads`.
  * @param journals each with the index of its node in `nodes`
@@ -27,7 +30,8 @@ export function readLeadershipLog(
       numbered.push({ seq: journal.seq(i), event: { kind: 'stepped-down', at: journal.at(i), node } });
   }
   return {
-    stepDowns: flag === 1 ? 'logged' : 'unknown',
+    stepDowns: flag & LEADERSHIP_FLAGS.logsStepDowns ? 'logged' : 'unknown',
+    ...((flag & LEADERSHIP_FLAGS.coversShutdowns) !== 0 && { coversShutdowns: true }),
     events: numbered.sort((a, b) => a.seq - b.seq).map(({ event }) => event),
   };
 }

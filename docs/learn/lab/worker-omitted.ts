@@ -31,6 +31,7 @@ export const mergeNoticeWarnings = (): never[] => [];
 export const rejectIfNoPage = (): undefined => undefined;
 export const rejectUnsuitableCluster = (): undefined => undefined;
 export const fitToCluster = (): object => ({});
+export const repeatForEachFollower = <Body>({ body }: { body: Body }): Body => body;
 export const findMovingTargets = (): object => ({});
 export const selectMovingTargets = (): object => ({});
 export const chooseStruckNodes = (): object => ({});

@@ -63,6 +63,7 @@ const omitted = inPackage(
   'harness/run/scenario/leadership.ts',
   'harness/run/scenario/moving-targets.ts',
   'harness/run/scenario/page-requirement.ts',
+  'harness/run/scenario/rolling-restart.ts',
   'harness/run/scenario/trust.ts',
   'harness/trace/struck-nodes.ts',
   'reports/chaos.ts',

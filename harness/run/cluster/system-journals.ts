@@ -18,6 +18,7 @@ import {
   JournalWriter,
   RECORD_KIND,
 } from '../../trace/journal.ts';
+import { LEADERSHIP_FLAGS } from '../../trace/leadership-log.ts';
 import { appendLogPath } from './failure-text.ts';
 
 type NodeEventListener = (event: NodeEvent) => void;
@@ -29,6 +30,8 @@ export class SystemJournals {
   readonly #opinions: LogOpinionTracker;
   readonly #onEvent: NodeEventListener | undefined;
   readonly #journals = new Map<number, JournalWriter>();
+  /** The journals of the nodes that are shutting down, and can still own a lease. */
+  readonly #leaving = new Map<number, JournalWriter>();
   readonly #incarnations = new Map<number, number>();
   /**
    * For each observer, the peers that its log says it does not trust. This is kept in memory, because log
@@ -78,7 +81,9 @@ export class SystemJournals {
     this.#clock = clock;
     for (const { number } of this.#members) this.#openJournal(number);
     if (this.#run.leads?.length) {
-      const flag = this.#run.stepsDown?.length ? 1 : 0;
+      const flag =
+        (this.#run.stepsDown?.length ? LEADERSHIP_FLAGS.logsStepDowns : 0) |
+        (this.#run.store === undefined ? 0 : LEADERSHIP_FLAGS.coversShutdowns);
       this.#journal(this.#members[0]!.number, { kind: RECORD_KIND.elects, flag, at: this.#now() });
     }
     for (const { member, record } of this.#earlyLeadership) this.#journal(member, record);
@@ -94,14 +99,22 @@ export class SystemJournals {
 
   /**
    * Stops recording the opinions of a node that goes down.
+   * @param isGraceful In a system with a store, the node's leadership is then recorded until `recordExit`.
    * @returns The node's journal, which the caller must close, or undefined if the node is already down.
    */
-  detach(member: number): JournalWriter | undefined {
+  detach(member: number, isGraceful = false): JournalWriter | undefined {
     this.#endBlindPeriod(member);
     const journal = this.#journals.get(member);
     this.#journals.delete(member);
-    this.#claimants.delete(member);
+    if (journal && isGraceful && this.#run.store !== undefined) this.#leaving.set(member, journal);
+    else this.recordExit(member);
     return journal;
+  }
+
+  /** Stops recording the leadership of a node. Must be called before its journal is closed. */
+  recordExit(member: number): void {
+    this.#leaving.delete(member);
+    this.#claimants.delete(member);
   }
 
   /** Opens the journal of a node's next incarnation, which remembers no opinions. */
@@ -133,13 +146,14 @@ export class SystemJournals {
   /** Records that a node is the leader, as discovered by a client or reported in the log of `observer`. */
   leads(nodeNumber: number, observer: number = nodeNumber): void {
     if (this.#opinions.isStore(nodeNumber)) return;
-    // A node that is shutting down may still claim to be the leader.
-    if (this.#clock && !this.#journals.has(observer)) return;
+    // A node that is shutting down may still claim to be the leader, which matters only for a lease.
+    const isLeaving = this.#leaving.has(observer);
+    if (this.#clock && !this.#journals.has(observer) && !isLeaving) return;
     this.#onEvent?.({ kind: 'leads', node: this.#getName(observer), leader: this.#getName(nodeNumber) });
     this.#claimants.delete(observer);
     if (nodeNumber === observer) this.#claimants.add(observer);
     this.#recordLeadership(observer, { kind: RECORD_KIND.announced, peer: nodeNumber - 1 });
-    this.#recordLeader(nodeNumber, observer);
+    if (!isLeaving) this.#recordLeader(nodeNumber, observer);
   }
 
   /** If the latest leader steps down, an earlier one that never did is the leader again. */
@@ -149,13 +163,13 @@ export class SystemJournals {
     this.#recordLeadership(member, { kind: RECORD_KIND.steppedDown });
     if (this.#leader !== member) return;
     this.#leader = undefined;
-    const remaining = [...this.#claimants].at(-1);
+    const remaining = [...this.#claimants].findLast((claimant) => !this.#leaving.has(claimant));
     if (remaining !== undefined) this.#recordLeader(remaining);
   }
 
   #recordLeadership(member: number, fields: Pick<JournalRecord, 'kind' | 'peer'>): void {
     const record: JournalRecord = { ...fields, seq: this.#leadershipRecords++, at: this.#now() };
-    if (this.#clock) this.#journal(member, record);
+    if (this.#clock) (this.#journals.get(member) ?? this.#leaving.get(member))?.write(record);
     else this.#earlyLeadership.push({ member, record });
   }
 

@@ -33,12 +33,18 @@ test('the suite passes a correct cluster, and leaves time to judge its leadershi
       'healthy: lasting-isolation/detection@isolated: pass',
     ]),
   );
-  // The two scenarios about a store are left out.
+  // The four scenarios about a store are left out.
   expect([result.scenarios.length, result.skipped]).toEqual([18, undefined]);
-  for (const { name, heldRules = [] } of result.scenarios.filter(({ name }) => name !== 'clock-steps')) {
+  for (const { name, heldRules = [] } of result.scenarios) {
     const held = heldRules.map((rule) => rule.name);
     expect(held, name).toEqual(expect.arrayContaining(['leader-elected', 'single-leader']));
   }
+});
+
+test('an election that waits by the wall clock fails when the clocks step back', async () => {
+  const system = writeElectingClusterDefinition('wall-clock', 'logged');
+  const checks = listChecks(await simulate({ scenario: 'clock-steps', system }));
+  expect(checks).toContain('wall-clock: clock-steps/leader-elected: fail');
 });
 
 test('a cluster fails if it misses the struck node, unless nobody monitors that node', async () => {

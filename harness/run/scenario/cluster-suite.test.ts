@@ -73,6 +73,18 @@ test('followers take turns, and are never stores', async () => {
 });
 
 test.for([
+  { fields: 'members: 5, leads: [/elected/]', turns: [0, 1, 2, 3] },
+  { fields: LEASE, turns: [0, 1] },
+])(
+  'a rolling restart of { $fields } covers each follower, and then the leader',
+  async ({ fields, turns }) => {
+    const { faultEvents } = (await plan('restart-in-turn', writeSystem(fields))).planOf(0);
+    expect(faultEvents.map(({ follower }) => follower?.turn)).toEqual([...turns, undefined]);
+    expect(faultEvents.at(-1)!.leaderInsteadOf).toBeDefined();
+  },
+);
+
+test.for([
   { fields: MEMBERSHIP, half: ['n2'] },
   { fields: 'members: 5, leads: [/elected/]', half: ['n1', 'n2'] },
   { fields: LEASE, half: ['n2', 'n3'] },
@@ -85,7 +97,7 @@ test.for([
 
 test('scenarios and thresholds about a role need a system that has it', async () => {
   const system = writeSystem(MEMBERSHIP);
-  for (const name of ['leader-crash', 'store-outage', 'owner-cut-off'])
+  for (const name of ['leader-crash', 'store-outage', 'store-restart', 'store-clock-steps', 'owner-cut-off'])
     await expect(plan(name, system), name).rejects.toBeInstanceOf(NeedsRoleError);
   const listMetrics = async (file: string): Promise<string[]> =>
     (await plan('cluster-idle', file)).checks.thresholds.map(({ metric }) => metric);
@@ -96,7 +108,7 @@ test('scenarios and thresholds about a role need a system that has it', async ()
 test('faults on followers do not concern a system whose nodes monitor only their leader', async () => {
   const raft = writeSystem("members: 3, leads: [/elected/], judges: 'leader'");
   expect(listUnconcernedSystems(await plan('follower-crash', raft))).toHaveLength(1);
-  expect(listUnconcernedSystems(await plan('clock-steps', raft))).toHaveLength(1);
+  expect(listUnconcernedSystems(await plan('clock-steps', raft))).toEqual([]);
   expect(listUnconcernedSystems(await plan('leader-crash', raft))).toEqual([]);
   expect(listUnconcernedSystems(await plan('follower-crash', writeSystem(MEMBERSHIP)))).toEqual([]);
 });

@@ -9,11 +9,13 @@ import { FALLBACK_LIMIT_MS } from '../../judge/scoring/leadership/limit.ts';
  * Returns the rules of each system that declares `leads`. Their limit is the allowance, and in a chaos search
  * at least the detection bound.
  * @param others the scenario's other expectations
+ * @param isTimedForCluster whether the scenario has durations in allowances
  */
 export function listLeadershipExpectations(
   { phases, warmup, truth, topology }: Scenario,
   systems: ResolvedRealSystems | undefined,
   others: readonly Expectation[],
+  isTimedForCluster: boolean,
 ): Expectation[] {
   return (systems?.electing ?? []).flatMap(({ label, allowance = FALLBACK_LIMIT_MS }) => {
     const chaosRule = findChaosRule(others, label);
@@ -43,7 +45,7 @@ export function listLeadershipExpectations(
         text: `${name}: ${demand}`,
         level: 'fail',
         configuration: label,
-        rule: { name, within },
+        rule: { name, within, ...(isTimedForCluster && !chaosRule && { holdsDuringClockSteps: true }) },
         path: [],
       }),
     );

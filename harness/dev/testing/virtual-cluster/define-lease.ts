@@ -5,7 +5,14 @@ import { createTestFolder } from '../projects.ts';
 
 /** Returns the path of a definition without `log`. Its lease lasts 2 s, so that it survives a stall of the host. */
 export function writeLeaseDefinition(
-  variant: 'healthy' | 'exits' | 'waits-for-refusal' | 'never-retries',
+  variant:
+    | 'healthy'
+    | 'exits'
+    | 'waits-for-refusal'
+    | 'never-retries'
+    | 'forgets'
+    | 'wall-clock'
+    | 'works-on',
 ): string {
   const path = join(createTestFolder(), `${variant}.mjs`);
   const exits = variant === 'exits';
@@ -17,7 +24,7 @@ export default defineSystem({
   run: {
     members: 3,
     store: 'n1',
-    settle: 1000,
+    settle: 3000,
     leads: [/^acquired/],
     stepsDown: [/^lost/],
     start: (me, _, { lease }) => [{

@@ -1,7 +1,7 @@
 /**
  * A node that sends UDP heartbeats, and leads while it has the lowest name among the nodes that it trusts.
  * With BUG=no-reelection, only n1 ever leads. With BUG=all-lead, every node leads. With BUG=never-yields, a
- * leader never steps down.
+ * leader never steps down. With BUG=wall-clock, a node takes over only if `Date` shows that it has waited.
  */
 import { createSocket } from 'node:dgram';
 import { readFileSync } from 'node:fs';
@@ -15,6 +15,7 @@ const suspected = new Set();
 const timers = new Map(peers.map((peer) => [peer, setTimeout(suspect, Number(TIMEOUT_MS), peer)]));
 const socket = createSocket('udp4');
 let isLeader = false;
+let ledAt = 0;
 
 function suspect(peer) {
   suspected.add(peer);
@@ -23,6 +24,7 @@ function suspect(peer) {
 
 function shouldLead() {
   if (BUG === 'all-lead' || (BUG === 'never-yields' && isLeader)) return true;
+  if (BUG === 'wall-clock' && !isLeader && Date.now() - ledAt < Number(TIMEOUT_MS)) return false;
   if (BUG === 'no-reelection') return self === 'n1';
   return peers.every((peer) => peer > self || suspected.has(peer));
 }
@@ -30,6 +32,7 @@ function shouldLead() {
 socket.on('message', (message) => {
   const sender = String(message);
   timers.get(sender).refresh();
+  if (sender < self) ledAt = Date.now();
   if (suspected.delete(sender)) console.log(`trusts ${sender}`);
 });
 socket.bind(PORT, () => console.log('ready'));

@@ -1,7 +1,9 @@
 /**
  * A node of a lease over UDP. n1 is the store, and the others ask it for the lease. With BUG=waits-for-refusal,
  * an owner goes on until the store refuses it. With BUG=never-retries, a node asks only once. With EXITS=1, an
- * owner exits in place of stepping down.
+ * owner exits in place of stepping down. With BUG=forgets, a restarted store grants the lease at once. With
+ * BUG=wall-clock, the store expires it by `Date`. On SIGTERM, an owner releases the lease and exits without a word,
+ * but with BUG=works-on only after 4 s.
  */
 import { createSocket } from 'node:dgram';
 
@@ -10,6 +12,7 @@ const STORE = 'n1';
 /** An owner stops after this share of its lease. */
 const SAFE_SHARE = 0.7;
 const RENEWALS_PER_LEASE = 10;
+const LAST_BATCH_MS = 4000;
 const name = process.argv[2];
 const lease = Number(process.env.LEASE_MS);
 const bug = process.env.BUG;
@@ -17,12 +20,18 @@ const socket = createSocket('udp4').on('error', () => undefined);
 
 function runStore() {
   let owner;
-  let expiresAt = 0;
+  const now = () => (bug === 'wall-clock' ? Date.now() : performance.now());
+  // A node that asks only once needs a store that grants at once.
+  let expiresAt = bug === 'forgets' || bug === 'never-retries' ? 0 : now() + lease;
   socket.on('message', (sentAt, { address }) => {
-    const isGranted = owner === address || performance.now() > expiresAt;
+    if (String(sentAt) === 'release') {
+      if (owner === address) expiresAt = 0;
+      return;
+    }
+    const isGranted = owner === address || now() > expiresAt;
     if (isGranted) {
       owner = address;
-      expiresAt = performance.now() + lease;
+      expiresAt = now() + lease;
     }
     // This line matches `leads`, as the lines of etcd about its own elections do.
     if (isGranted) console.log(`acquired by ${address}`);
@@ -46,6 +55,15 @@ function runCandidate() {
     clearTimeout(expiry);
     if (isOwner && bug !== 'waits-for-refusal') expiry = setTimeout(setOwner, remaining, false);
     if (!isOwner && bug === 'never-retries') clearInterval(renewals);
+  });
+  process.on('SIGTERM', () => {
+    clearInterval(renewals);
+    clearTimeout(expiry);
+    socket.removeAllListeners('message');
+    socket.send('release', PORT, STORE, () => {
+      if (bug === 'works-on') setTimeout(() => process.exit(0), LAST_BATCH_MS);
+      else process.exit(0);
+    });
   });
 }
 

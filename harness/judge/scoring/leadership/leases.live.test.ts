@@ -43,6 +43,34 @@ test.for(['simulated', 'live'])(
   },
 );
 
+test.for(['simulated', 'live'])(
+  '%s: an owner owns the lease until it has shut down',
+  async (mode, { skip }) => {
+    if (mode === 'live' && problem) skip();
+    const { json } = await run({
+      system: [writeLeaseDefinition('healthy'), writeLeaseDefinition('works-on')],
+      scenario: { ...OWNER_CUT_OFF, faults: [{ fault: 'shutdown', node: 'leader', exact: true, for: '5s' }] },
+      simulate: mode === 'simulated',
+      jobs: mode === 'live' ? 2 : 1,
+      out: createTestFolder(),
+      reporters: [],
+    });
+    expect(listFailures(json.scenarios[0]!)).toEqual(['works-on: single-owner']);
+  },
+);
+
+test('a store must keep a lease through a restart and through a step of its clock', async () => {
+  const { json } = await run({
+    system: (['healthy', 'forgets', 'wall-clock'] as const).map(writeLeaseDefinition),
+    scenario: ['store-restart', 'store-clock-steps'],
+    simulate: true,
+    jobs: 1,
+    out: createTestFolder(),
+    reporters: [],
+  });
+  expect(json.scenarios.map(listFailures)).toEqual([['forgets: single-owner'], ['wall-clock: single-owner']]);
+});
+
 test('a lease survives a frozen owner and a crashed store, and its report is about owners', async () => {
   const out = createTestFolder();
   const { json } = await run({

@@ -108,24 +108,46 @@ describe('single-owner', () => {
     );
   });
 
-  test('a crashed owner owns nothing, nor does one that is shutting down', () => {
-    const takeover = [announce('n3', 1200)];
-    expect(judge('single-owner', buildTrial([crash('n2', 1000, 1500)], takeover))).toBe('held');
-    const trial = buildTrial([crash('n2', 1000, 2500)], takeover);
+  test('a crashed owner owns nothing', () => {
+    expect(judge('single-owner', buildTrial([crash('n2', 1000, 1500)], [announce('n3', 1200)]))).toBe('held');
+  });
+
+  /** n2 gets SIGTERM at 1000 ms, and n3 gets the lease at 1200 ms. */
+  function buildShutdown(exitsAt: Ms, others: readonly FaultEvent[] = [], isCovered = true): RecordedTrial {
+    const shutdown = buildTestFaultEvent({ kind: 'down', node: 'n2', grace: 1200 }, 1000, 2500);
+    const trial = buildTrial([shutdown, ...others], [announce('n3', 1200)]);
     const nodes = trial.nodes.map((node) =>
       node.id === 'n2'
-        ? { ...node, lives: node.lives.with(0, { ...node.lives[0]!, until: 2000, leaving: 1000 }) }
+        ? {
+            ...node,
+            lives: node.lives.with(0, { ...node.lives[0]!, until: exitsAt, leaving: exitsAt - 1000 }),
+          }
         : node,
     );
-    expect(judge('single-owner', { ...trial, nodes })).toBe('held');
+    const leadership = {
+      ...trial.product!.leadership!,
+      ...(isCovered && { coversShutdowns: true as const }),
+    };
+    return { ...trial, nodes, product: { ...trial.product!, leadership } };
+  }
+
+  test('an owner that is shutting down owns the lease until it exits', () => {
+    expect(judge('single-owner', buildShutdown(1210))).toBe('held');
+    expect(judge('single-owner', buildShutdown(1211))).toBe('violated');
+  });
+
+  test('a shutdown proves nothing if the answer of the store is held up, or the log was not followed', () => {
+    expect(judge('single-owner', buildShutdown(2000, [cutOneWay('n1', 'n2', 900, 1900)]))).toBe('held');
+    expect(judge('single-owner', buildShutdown(2000, [], false))).toBe('held');
   });
 
   test.for([
     ['crashes', crash('n1', 1000, 1150)],
+    ['freezes', pause('n1', 1000, 1150)],
     ['steps its clock', buildTestFaultEvent({ kind: 'wall-clock', node: 'n1', by: 5000 }, 1150, 2900)],
-  ] as const)('after the store %s, the earlier owner must stop promptly', ([, fault]) => {
-    expect(judge('single-owner', buildTakeover([fault], 1260))).toBe('held');
-    expect(judge('single-owner', buildTakeover([fault], 1261))).toBe('violated');
+  ] as const)('a store that %s may keep its owner, but not add one', ([, fault]) => {
+    expect(judge('single-owner', buildTrial([fault], []))).toBe('held');
+    expect(judge('single-owner', buildTakeover([fault], 1211))).toBe('violated');
   });
 
   test('without logged step-downs or any owner, nothing is proved', () => {
@@ -161,10 +183,19 @@ describe('leader-elected with a store', () => {
   });
 });
 
+test('a step of a wall clock excuses a missing leader, unless the rule says otherwise', () => {
+  const step = buildTestFaultEvent({ kind: 'wall-clock', node: 'n3', by: -60_000 }, 0, 3000);
+  const trial = buildTrial([step, crash('n2', 1000, 2000)], [], RAFT);
+  const rule = { name: 'leader-elected', within: ALLOWANCE_MS } as const;
+  expect(judgeLeadershipRule(rule, trial)).toBeUndefined();
+  expect(judgeLeadershipRule({ ...rule, holdsDuringClockSteps: true }, trial)?.violation).toBeDefined();
+});
+
 test('a log that matches nothing in spite of a crash is a warning', () => {
   const system = { ...RAFT, file: 'raft.mjs' };
   expect(listWarnings(buildTrial([crash('n2', 1000, 2000)], [], system))).toEqual(['unmatched-log']);
   expect(listWarnings(buildTrial([], [], system))).toEqual([]);
+  expect(listWarnings(buildTrial([crash('n2', 1000, 1020)], [], system))).toEqual([]);
 });
 
 describe('needless elections', () => {

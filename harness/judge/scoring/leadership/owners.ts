@@ -1,17 +1,17 @@
 /** Checks that no two running nodes own the lease of a system with a store. */
 import {
   getCrashedNode,
+  getCrashKind,
   getNodeWithKilledProcess,
   getStalledNode,
-  getWallClockStep,
 } from '../../../base/effects.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { FaultEffect, Ms, NodeId } from '../../../base/model.ts';
 import { isInVirtualTime } from '../../../base/subject.ts';
 import { mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { LeadershipLog, RecordedTrial } from '../../../trace/trace.ts';
 import { getSystemAllowance } from './limit.ts';
 import { listDisturbances } from './majority.ts';
-import { getStores } from './store-access.ts';
+import { disturbsStoreAccess, getStores } from './store-access.ts';
 import { findOverlaps, findOwnTerms, type LeaderTerm } from './terms.ts';
 
 /**
@@ -69,8 +69,8 @@ export function findOwnerOverlap(trial: RecordedTrial, log: LeadershipLog): Owne
 }
 
 /**
- * Returns the terms without the time in which their node was frozen. A term ends when its node is asked to shut
- * down, because its log is not followed from then on, and when one of its processes is killed.
+ * Returns the terms without the time in which their node was frozen. A term ends when one of its node's
+ * processes is killed. A node that is shutting down still runs.
  */
 export function findRunningTerms(trial: RecordedTrial, log: LeadershipLog): LeaderTerm[] {
   const disturbances = listDisturbances(trial);
@@ -78,29 +78,35 @@ export function findRunningTerms(trial: RecordedTrial, log: LeadershipLog): Lead
     const frozen = disturbances.filter(({ effect }) => getStalledNode(effect) === term.node);
     const stops = disturbances
       .filter(({ effect }) => (getCrashedNode(effect) ?? getNodeWithKilledProcess(effect)) === term.node)
-      .filter(({ from }) => from >= term.from)
+      .filter(({ from }) => term.from <= from && from < term.until)
+      .filter(
+        ({ effect, from }) => !(log.coversShutdowns && isCleanShutdown(trial, effect, { ...term, from })),
+      )
       .map(({ from }) => ({ from, until: term.until }));
-    return removeFromTerm(term, [...frozen, ...stops.filter(({ from, until }) => from < until)]);
+    return removeFromTerm(term, [...frozen, ...stops]);
   });
 }
 
 /**
- * Returns the periods in which a node cannot yet know that its lease is gone: after it wakes, and after a store
- * may have lost the lease in a crash or expired it early by a step of its clock.
+ * Whether an effect is a shutdown during which no other fault, not even a delay, is between an owner and its
+ * store. Otherwise an owner that has released the lease may only be waiting for the answer.
+ * @param rest the part of the owner's term that follows the start of the effect
  */
+function isCleanShutdown(trial: RecordedTrial, stop: FaultEffect, rest: LeaderTerm): boolean {
+  if (getCrashKind(stop) !== 'stopped') return false;
+  return !trial.faultRecords.some(({ faultEvent, began, ended }) => {
+    const { effect } = trial.plan.faultEvents[faultEvent]!;
+    if (effect === stop || began[0] >= rest.until || ended[1] <= rest.from) return false;
+    return disturbsStoreAccess(effect, rest.node, getStores(trial));
+  });
+}
+
+/** Returns the periods in which a node has just woken, and cannot yet know that its lease is gone. */
 function findGraceSpans(trial: RecordedTrial, node: NodeId): TimeSpan[] {
   const grace = GRACE_SHARE_OF_ALLOWANCE * getSystemAllowance(trial);
-  const stores = getStores(trial);
-  const isStore = (struck: NodeId | undefined): boolean => struck !== undefined && stores.includes(struck);
-  const after = ([from, until]: readonly [Ms, Ms]): TimeSpan => ({ from, until: until + grace });
-  return trial.faultRecords.flatMap(({ faultEvent, began, ended }): TimeSpan[] => {
-    const { effect } = trial.plan.faultEvents[faultEvent]!;
-    if (getStalledNode(effect) === node) return [after(ended)];
-    if (isStore(getWallClockStep(effect)?.node)) return [after(began), after(ended)];
-    // A store serves requests before it counts as restarted, and a replica can take over at any time.
-    const isStoreLost = isStore(getCrashedNode(effect) ?? getNodeWithKilledProcess(effect));
-    return isStoreLost ? [after([began[0], ended[1]])] : [];
-  });
+  return trial.faultRecords
+    .filter(({ faultEvent }) => getStalledNode(trial.plan.faultEvents[faultEvent]!.effect) === node)
+    .map(({ ended: [from, until] }) => ({ from, until: until + grace }));
 }
 
 function removeFromTerm(term: LeaderTerm, holes: readonly TimeSpan[]): LeaderTerm[] {

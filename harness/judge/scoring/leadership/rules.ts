@@ -1,4 +1,5 @@
 /** The rules that hold in every scenario for a cluster that declares `leads`. */
+import { getWallClockStep } from '../../../base/effects.ts';
 import type { LeadershipRule, Ms, NodeId } from '../../../base/model.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { formatList } from '../../../base/util/text.ts';
@@ -18,9 +19,10 @@ import {
 
 /** Returns undefined if the trial did not exercise the rule. */
 export function judgeLeadershipRule(
-  { name, within }: LeadershipRule,
-  trial: RecordedTrial,
+  { name, within, holdsDuringClockSteps }: LeadershipRule,
+  recorded: RecordedTrial,
 ): ChaosOutcome | undefined {
+  const trial = holdsDuringClockSteps ? omitClockSteps(recorded) : recorded;
   const log = trial.product?.leadership;
   if (!log || trial.end.how !== 'complete') return undefined;
   switch (name) {
@@ -31,6 +33,13 @@ export function judgeLeadershipRule(
     case 'single-owner':
       return judgeSingleOwner(trial, log);
   }
+}
+
+function omitClockSteps(trial: RecordedTrial): RecordedTrial {
+  const faultRecords = trial.faultRecords.filter(
+    ({ faultEvent }) => !getWallClockStep(trial.plan.faultEvents[faultEvent]!.effect),
+  );
+  return { ...trial, faultRecords };
 }
 
 /** Returns the periods in which some nodes owe a leader: a connected majority, or candidates with their store. */

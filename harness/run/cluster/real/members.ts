@@ -192,7 +192,7 @@ export class SystemNodeManager {
    * after `grace`.
    */
   async stop(member: number, grace: Ms): Promise<void> {
-    const left = this.#markDown(member);
+    const left = this.#markDown(member, true);
     if (!left) return;
     const ended = left.children.flatMap((child) => {
       const end = new Promise((resolve) => child.once('exit', resolve));
@@ -211,11 +211,12 @@ export class SystemNodeManager {
    */
   #markDown(
     member: number,
+    isGraceful = false,
   ): { readonly children: readonly ChildProcess[]; readonly journal: JournalWriter } | undefined {
     const children = (this.#processes.get(member) ?? []).map(({ child }) => child);
     for (const child of children) this.#stopping.add(child);
     this.#emptied.delete(member);
-    const journal = this.#journals.detach(member);
+    const journal = this.#journals.detach(member, isGraceful);
     if (this.#cancelNextSample) journal?.write(this.#meters.get(member)!.sampleTraffic(this.#now()));
     return journal && { children, journal };
   }
@@ -339,6 +340,7 @@ export class SystemNodeManager {
   }
 
   #recordExit(member: number): void {
+    this.#journals.recordExit(member);
     this.#setup.observer?.recordNodeEvent({ kind: 'exited', node: this.all[member - 1]!.name });
   }
 

@@ -96,7 +96,7 @@ export class VirtualSystemNode implements VirtualNode {
     this.#crashes++;
     this.#hasLostState = false;
     this.#processes.clear();
-    this.#closing ??= journals.detach(member.number);
+    this.#closing ??= journals.detach(member.number, grace !== undefined);
     await this.machine.stop(grace);
     simulation.observer.recordNodeEvent({ kind: 'exited', node: member.name });
     if (grace !== undefined) this.#closing?.write({ kind: RECORD_KIND.ended, at: simulation.now() });
@@ -210,6 +210,7 @@ export class VirtualSystemNode implements VirtualNode {
     const journal = this.#closing;
     this.#closing = undefined;
     if (!journal) return;
+    this.#options.journals.recordExit(this.#options.member.number);
     const records = buildTrafficRecords(this.machine.takeTraffic(), this.#options.simulation.now());
     for (const record of records) journal.write(record);
     journal.close();
