@@ -351,6 +351,8 @@ describe.for(['simulated', 'live'] as const)('%s', (mode) => {
 
     test('the former leader can go on sending', () => {
       expect(find(heartbeats(40_000))).toBe('former-leader-sends');
+      const campaigns = ['n1', 'n2'].map((peer) => sendEachSecond('n3', peer, 40_300));
+      expect(find(heartbeats(40_000), ...campaigns)).toBe('former-leader-sends');
     });
 
     test('its traffic counts from before the time that is judged', () => {

@@ -183,16 +183,12 @@ function explainFormerLeader(context: ClusterContext, vacancy: Vacancy): Cluster
     const { node } = term;
     const peers = listOthers(side, node);
     const gap = findLeaderGap(context, term);
-    if (gap === undefined) continue;
-    const ratios = peers.map((peer) => gap / measureLastingGap(context, node, peer, span));
-    // Another former leader gets answers on top.
-    const slowest = Math.min(...ratios);
-    if (Math.abs(slowest - 1) > MAX_PACE_DIFFERENCE) continue;
+    if (gap === undefined || !keepsPace(context, node, peers, span, gap)) continue;
     return {
       diagnosis: {
         rule: 'former-leader-sends',
         cause: 'A node that has stepped down goes on sending like a leader.',
-        evidence: `${node} stepped down at ${formatClusterTime(context, term.until)}, but kept sending to ${formatTruncatedList(peers)} at the pace at which it had led, while nobody led for ${formatLength(span.until - span.from)}. Followers had not sent to each other like that.`,
+        evidence: `${node} stepped down at ${formatClusterTime(context, term.until)}, but kept sending to ${formatTruncatedList(peers)} at least at the pace at which it had led, while nobody led for ${formatLength(span.until - span.from)}. Followers had not sent to each other like that.`,
         fix: 'Stop the heartbeats on every path that steps down, and send them only in the role of the leader. As long as they arrive, they keep the others from starting an election.',
       },
       events: [term.began, term.ended],
@@ -200,6 +196,22 @@ function explainFormerLeader(context: ClusterContext, vacancy: Vacancy): Cluster
     };
   }
   return undefined;
+}
+
+/** The node can answer and campaign on top of its heartbeats, and then only the replies show their pace. */
+function keepsPace(
+  context: ClusterContext,
+  node: NodeId,
+  peers: readonly NodeId[],
+  span: TimeSpan,
+  gap: Ms,
+): boolean {
+  const sent = peers.map((peer) => gap / measureLastingGap(context, node, peer, span));
+  const replied = peers.map((peer) => gap / measureLastingGap(context, peer, node, span));
+  return (
+    sent.every((ratio) => ratio >= 1 - MAX_PACE_DIFFERENCE) &&
+    [...sent, ...replied].some((ratio) => Math.abs(ratio - 1) <= MAX_PACE_DIFFERENCE)
+  );
 }
 
 /** Returns the mean gap between a leader's messages to a follower, unless the followers also sent to each other. */
