@@ -1,8 +1,11 @@
 import { expect, test } from 'vitest';
+import type { TrialEvent } from '../../../base/event-log.ts';
 import type { SequenceTimeline, Symptom } from '../../../base/result/failure.ts';
 import {
   buildClusterContext,
+  crashDuring,
   cutDuring,
+  freezeDuring,
   type LiteralCluster,
   leadDuring,
   sendEachSecond,
@@ -21,10 +24,10 @@ const SYMPTOM: Symptom = {
   at: 15_000,
 };
 
-function buildTimeline(cluster: LiteralCluster): SequenceTimeline {
+function buildTimeline(cluster: LiteralCluster, evidence: readonly TrialEvent[] = []): SequenceTimeline {
   const context = buildClusterContext(cluster);
   const { index } = context.history;
-  const focus = { symptom: SYMPTOM, evidence: new Set<never>(), reportsConnections: false };
+  const focus = { symptom: SYMPTOM, evidence: new Set(evidence), reportsConnections: false };
   return buildSequenceTimeline(index, new SourceLocator(index.log), 1000, focus, context);
 }
 
@@ -55,6 +58,33 @@ test('a large cluster shows two owners around their store, and one row for the t
   ]);
   const arrivals = rows.flatMap((row) => (row.kind === 'event' && row.arrow ? row.arrow.arrival : []));
   expect(arrivals).toEqual(['not-shown', 'lost', 'not-shown']);
+});
+
+test('faults and changes of role are key rows, however much else happens near the evidence', () => {
+  const evidence = leadDuring('n4', 1000);
+  // Words differ, because lines that differ only in their numbers are collapsed.
+  const chatter = Array.from({ length: 600 }, (_, i): TrialEvent => {
+    const at = 1010 + 20 * i;
+    return i % 5 === 0
+      ? { kind: 'trusts', at, node: 'n4', peer: 'n7' }
+      : { kind: 'log', at, node: 'n4', text: 'abcde'[i % 5]! };
+  });
+  const faults = [crashDuring('n7', 4000, 5000), freezeDuring('n4', 7000, 8000)];
+  const { rows } = buildTimeline(
+    { size: 7, faults, events: [evidence, chatter, leadDuring('n7', 6000)] },
+    evidence,
+  );
+  expect(rows.filter(({ emphasis }) => emphasis === 'key').map(({ text }) => text)).toEqual(
+    expect.arrayContaining(['crashes', 'restarts', 'LEADS', 'is frozen', 'resumes']),
+  );
+});
+
+test('omitted events that outlast the failure end at its row, without their count', () => {
+  const { rows } = buildTimeline({
+    size: 7,
+    events: [{ kind: 'omitted', at: 5000, until: 90_000, events: 35_909, messages: 0, attempts: 0 }],
+  });
+  expect(rows.map(({ text }) => text)).toEqual(['more events in 10 s', 'FAILS: several leaders']);
 });
 
 test.for([

@@ -14,7 +14,7 @@ export interface ShownCluster {
   readonly stores: readonly NodeId[];
 }
 
-type RowContent = Pick<EventDraft, 'category' | 'text' | 'arrow'>;
+type RowContent = Pick<EventDraft, 'category' | 'text' | 'arrow' | 'changesRole'>;
 type Sending = TrafficPeriod & { readonly at: Ms };
 
 /** The kinds of event that `ClusterRows` describes. Single messages get no rows, because periods stand for them. */
@@ -61,9 +61,11 @@ export class ClusterRows {
     const hasStore = this.#cluster.stores.length > 0;
     if (event.kind === 'exited' || event.kind === 'steps-down') this.#namedLeaders.delete(event.node);
     if (event.kind === 'steps-down')
-      return { category: 'down', text: hasStore ? 'GIVES UP the lease' : 'STEPS DOWN' };
+      return { category: 'down', text: hasStore ? 'GIVES UP the lease' : 'STEPS DOWN', changesRole: true };
     if (event.kind === 'exited')
-      return event.reason === undefined ? undefined : { category: 'error', text: `EXITS: ${event.reason}` };
+      return event.reason === undefined
+        ? undefined
+        : { category: 'error', text: `EXITS: ${event.reason}`, changesRole: true };
     if (event.kind === 'leads') return this.#describeLeader(event, hasStore);
     const stretch = this.#stretches.get(event);
     return stretch && this.#describeStretch(stretch);
@@ -73,7 +75,7 @@ export class ClusterRows {
     if (this.#namedLeaders.get(node) === leader) return undefined;
     this.#namedLeaders.set(node, leader);
     if (leader !== node) return { category: 'log', text: `follows ${leader}` };
-    return { category: 'up', text: hasStore ? 'OWNS the lease' : 'LEADS' };
+    return { category: 'up', text: hasStore ? 'OWNS the lease' : 'LEADS', changesRole: true };
   }
 
   #describeStretch({ node, peer, at, until, messages }: Sending): RowContent {

@@ -3,7 +3,13 @@ import type { Ms } from '../../../base/model.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { formatLength } from '../../scoring/trial-wording.ts';
-import { type CollapsedDraft, isActiveFault, isEvidence, type RowDraft } from './draft.ts';
+import {
+  type CollapsedDraft,
+  isActiveFault,
+  isClusterMilestone,
+  isEvidence,
+  type RowDraft,
+} from './draft.ts';
 
 /** Fewer rows are not worth collapsing. */
 const MIN_COLLAPSED_ROWS = 4;
@@ -48,14 +54,20 @@ export function collapseRepeats(rows: readonly RowDraft[]): RowDraft[] {
   return result;
 }
 
-/** Keeps the start of the trial, the evidence, and the rows nearest to the failure. */
-export function limitRows(rows: readonly RowDraft[], failureAt: Ms): RowDraft[] {
+/** Keeps the start of the trial, the evidence, and the rows and a cluster's milestones nearest to the failure. */
+export function limitRows(rows: readonly RowDraft[], failureAt: Ms, isOfCluster: boolean): RowDraft[] {
   if (rows.length <= MAX_ROWS) return [...rows];
   const focus = Math.max(
     0,
     rows.findLastIndex(({ at }) => at <= failureAt),
   );
+  const milestones = new Set(
+    (isOfCluster ? rows.filter(isClusterMilestone) : [])
+      .sort((a, b) => Math.abs(a.at - rows[focus]!.at) - Math.abs(b.at - rows[focus]!.at))
+      .slice(0, MAX_ROWS / 4),
+  );
   const isKept = (row: RowDraft, i: number): boolean =>
+    milestones.has(row) ||
     isEvidence(row) ||
     isActiveFault(row, failureAt) ||
     i < MAX_ROWS / 4 ||
@@ -68,6 +80,14 @@ export function limitRows(rows: readonly RowDraft[], failureAt: Ms): RowDraft[] 
     else hidden.push(row);
   }
   return hidden.length > 0 ? [...result, mergeRows(hidden)] : result;
+}
+
+/** Ends each collapsed row at the next row, because a log keeps some events amid those that it omits. */
+export function cutCollapsedRows(rows: readonly RowDraft[]): RowDraft[] {
+  return rows.map((row, i) => {
+    const nextAt = rows[i + 1]?.at ?? Infinity;
+    return row.kind === 'collapsed' && row.until > nextAt ? { ...row, until: nextAt, isCutShort: true } : row;
+  });
 }
 
 export function markSilences(rows: readonly RowDraft[], minLength: Ms): RowDraft[] {
@@ -107,7 +127,10 @@ export function describeCollapsed({
   lostMessages,
   attempts,
   events,
+  isCutShort,
 }: CollapsedDraft): string {
+  const length = until - at < 1 ? '' : ` in ${formatLength(until - at)}`;
+  if (isCutShort) return `more events${length}`;
   const total = sum([...messages.values()]);
   const parts = [
     ...(attempts > 0 ? [`${pluralize(attempts, 'more attempt')} to connect`] : []),
@@ -119,5 +142,5 @@ export function describeCollapsed({
     : '';
   const lost =
     lostMessages === 0 ? '' : `; ${lostMessages === total ? 'none arrives' : `${lostMessages} lost`}`;
-  return `${parts.join(' and ') || pluralize(events, 'more event')}${until - at < 1 ? '' : ` in ${formatLength(until - at)}`}${names}${lost}`;
+  return `${parts.join(' and ') || pluralize(events, 'more event')}${length}${names}${lost}`;
 }

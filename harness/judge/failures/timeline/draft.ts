@@ -32,6 +32,8 @@ export interface EventDraft {
   readonly category: EventCategory;
   readonly text: string;
   readonly isEvidence: boolean;
+  /** Set if a node of a cluster exits, or takes or gives up the lead. */
+  readonly changesRole?: true;
   /** What a collapsed row counts this row as. */
   readonly tally?: { readonly kind: 'message'; readonly name: string } | { readonly kind: 'attempt' };
   arrow?: { readonly peer: NodeId; arrival: EventDraft | 'lost' | 'not-shown' };
@@ -56,6 +58,8 @@ export interface CollapsedDraft {
   readonly lostMessages: number;
   readonly attempts: number;
   readonly events: number;
+  /** Set if the events go on beyond `until`, so that the counts are not those of this period. */
+  readonly isCutShort?: true;
 }
 
 interface SilenceDraft {
@@ -68,6 +72,11 @@ export type RowDraft = EventDraft | FaultDraft | CollapsedDraft | SilenceDraft;
 
 export function isEvidence(row: RowDraft): boolean {
   return 'isEvidence' in row && row.isEvidence;
+}
+
+/** Whether a row says which nodes of a cluster run, are connected or lead. Without it, other rows mislead. */
+export function isClusterMilestone(row: RowDraft): boolean {
+  return row.kind === 'fault' || (row.kind === 'event' && row.changesRole === true);
 }
 
 /** Whether a row is the start of a fault that still applies at a time. */

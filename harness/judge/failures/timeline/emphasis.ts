@@ -1,7 +1,7 @@
 /** Chooses the dozen rows that matter for a failure, and the rows that the diagram shows around them. */
 import type { Ms } from '../../../base/model.ts';
 import type { RowEmphasis } from '../../../base/result/failure.ts';
-import { isActiveFault, isEvidence, type RowDraft } from './draft.ts';
+import { isActiveFault, isClusterMilestone, isEvidence, type RowDraft } from './draft.ts';
 
 const KEY_ROWS = 12;
 const MAX_CONTEXT_ROWS = 45;
@@ -11,6 +11,8 @@ const TRAILING_ROWS = 3;
 const LEADING_FAULTS = 2;
 const MAX_PREFERRED_FAULTS = 4;
 const DISTANT_FAULT_RANK = 5;
+/** The milestones of a cluster can add this many rows to the key rows. */
+const MAX_EXTRA_MILESTONES = 8;
 
 /** A lower rank is chosen first. */
 function rankRow(row: RowDraft): number {
@@ -20,7 +22,11 @@ function rankRow(row: RowDraft): number {
 }
 
 /** Returns the emphasis of each row. The evidence must include a row at the failure. */
-export function chooseEmphases(rows: readonly RowDraft[], failureAt: Ms): RowEmphasis[] {
+export function chooseEmphases(
+  rows: readonly RowDraft[],
+  failureAt: Ms,
+  isOfCluster: boolean,
+): RowEmphasis[] {
   const indexes = [...rows.keys()];
   const evidence = indexes.filter((i) => isEvidence(rows[i]!));
   const last = Math.max(
@@ -52,8 +58,16 @@ export function chooseEmphases(rows: readonly RowDraft[], failureAt: Ms): RowEmp
   };
   const activeFaults = indexes.filter((i) => isActiveFault(rows[i]!, failureAt) && !evidence.includes(i));
   const room = Math.max(0, KEY_ROWS - evidence.length - activeFaults.length);
-  const ranked = candidates.filter((i) => !activeFaults.includes(i)).sort((a, b) => score(a) - score(b));
-  const keys = new Set([...activeFaults, ...ranked.slice(0, room)]);
+  const others = candidates.filter((i) => !activeFaults.includes(i));
+  const milestones = others
+    .filter((i) => isOfCluster && isClusterMilestone(rows[i]!))
+    .slice(0, room + MAX_EXTRA_MILESTONES);
+  const ranked = others.filter((i) => !milestones.includes(i)).sort((a, b) => score(a) - score(b));
+  const keys = new Set([
+    ...activeFaults,
+    ...milestones,
+    ...ranked.slice(0, Math.max(0, room - milestones.length)),
+  ]);
   const context = new Set(candidates.slice(0, MAX_CONTEXT_ROWS - KEY_ROWS));
   return indexes.map((i) => {
     if (evidence.includes(i)) return 'evidence';

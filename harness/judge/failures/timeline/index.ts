@@ -8,7 +8,7 @@ import { formatLength, nameNodeFirst } from '../../scoring/trial-wording.ts';
 import type { SourceLocator } from '../locate.ts';
 import type { EventLogIndex } from '../log-index.ts';
 import { ClusterRows, type ShownCluster } from './cluster-rows.ts';
-import { collapseRepeats, describeCollapsed, limitRows, markSilences } from './collapse.ts';
+import { collapseRepeats, cutCollapsedRows, describeCollapsed, limitRows, markSilences } from './collapse.ts';
 import { type EventDraft, isEvidence, type RowDraft, type TimelineFocus } from './draft.ts';
 import { chooseEmphases } from './emphasis.ts';
 import { listFaultNodes } from './fault-text.ts';
@@ -65,11 +65,13 @@ export function buildSequenceTimeline(
   const collapsed = collapseRepeats(
     focus ? withFailureRow(withMarks(all, focus, columns), focus, cluster) : all,
   );
-  const limited = limitRows(collapsed, focus?.symptom.at ?? Infinity);
+  const limited = limitRows(collapsed, focus?.symptom.at ?? Infinity, cluster !== undefined);
   // One row of a cluster stands for a long period of traffic, so a time without rows is no silence.
-  const drafts = cluster ? limited : markSilences(limited, MIN_SILENCE_INTERVALS * interval);
+  const drafts = cluster
+    ? cutCollapsedRows(limited)
+    : markSilences(limited, MIN_SILENCE_INTERVALS * interval);
   const emphases = focus
-    ? chooseEmphases(drafts, focus.symptom.at)
+    ? chooseEmphases(drafts, focus.symptom.at, cluster !== undefined)
     : drafts.map((): RowEmphasis => 'context');
   const positions = new Map(drafts.map((draft, i) => [draft, i]));
   const others = nodes.filter((node) => !columns.includes(node));
