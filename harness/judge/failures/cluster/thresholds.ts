@@ -24,7 +24,8 @@ export function findLongOverlap(trial: RecordedTrial, limit: Ms): Symptom | unde
   const leaders = terms.filter((term) => term.from <= since && since < term.until).map(({ node }) => node);
   const [node, peer] = leaders;
   if (node === undefined || peer === undefined) return undefined;
-  const description = `${formatList(leaders)} led at once for ${formatLength(until - since)}, from ${formatTrialTime(since, trial.plan.scenario)}`;
+  const verb = getStores(trial).length > 0 ? 'owned the lease' : 'led';
+  const description = `${formatList(leaders)} ${verb} at once for ${formatLength(until - since)}, from ${formatTrialTime(since, trial.plan.scenario)}`;
   return { kind: 'defect', defect: 'several-leaders', description, node, peer, since, at: since + limit };
 }
 
