@@ -26,11 +26,12 @@ interface Disturbance extends TimeSpan {
 }
 
 /** Returns the spans in order. Under any other fault, such as loss or a one-way partition, there is none. */
-export function findMajoritySpans(trial: RecordedTrial): MajoritySpan[] {
+export function findMajoritySpans(
+  trial: RecordedTrial,
+  disturbances: readonly Disturbance[] = listDisturbances(trial),
+): MajoritySpan[] {
   const all = trial.plan.nodes.map(({ id }) => id);
-  return findUndisturbedSpans(listDisturbances(trial), trial.end.end, (effects) =>
-    findMajority(all, effects),
-  );
+  return findUndisturbedSpans(disturbances, trial.end.end, (effects) => findMajority(all, effects));
 }
 
 /** @param findGroup returns the nodes that some effects leave free to elect a leader, if there are any */
@@ -71,6 +72,19 @@ export function listDisturbances({ plan, faultRecords, product }: RecordedTrial)
     ({ node, from, until }): Disturbance => ({ from, until, effect: { kind: 'process', node, process: '' } }),
   );
   return [...faults, ...blind];
+}
+
+/** Keeps of a wrong wall clock only the time after its step and after its correction, in which timers are late. */
+export function omitSteadyClockOffsets(disturbances: readonly Disturbance[]): Disturbance[] {
+  return disturbances.flatMap((disturbance) => {
+    const step = getWallClockStep(disturbance.effect);
+    if (!step) return [disturbance];
+    const lateness = Math.abs(step.by);
+    return [
+      { ...disturbance, until: disturbance.from + lateness },
+      { ...disturbance, from: disturbance.until - lateness },
+    ];
+  });
 }
 
 /** Application traffic is no fault, and a delay of up to one heartbeat interval keeps nodes connected. */

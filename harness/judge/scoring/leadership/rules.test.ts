@@ -8,6 +8,7 @@ import {
   impairMember as impair,
   logStepDown as stepDown,
 } from '../../../dev/testing/literal-leadership.ts';
+import { buildTestFaultEvent } from '../../../dev/testing/literal-trials.ts';
 import type { LeadershipEvent, RecordedTrial } from '../../../trace/trace.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
 import { shouldObserverDetectCrash } from '../real-systems/watchers.ts';
@@ -97,6 +98,19 @@ describe('single-leader', () => {
     expect(judge('single-leader', buildSplit(stepDown('n1', 2600)))).toBe('held');
     expect(judge('single-leader', buildSplit(stepDown('n1', 2601)))).toBe('violated');
     expect(collectLeadershipEvidence(buildSplit(stepDown('n1', 2600)))!.longestOverlap).toBe(1400);
+  });
+
+  test('a wall clock that stays wrong excuses two leaders only for the size of its step', () => {
+    const buildStepped = (...later: LeadershipEvent[]): RecordedTrial =>
+      buildTrial(
+        'logged',
+        [buildTestFaultEvent({ kind: 'wall-clock', node: 'n1', by: -500 }, 1000, 3000)],
+        [announce('n1', 0), announce('n2', 1200), ...later],
+      );
+    expect(judge('single-leader', buildStepped(stepDown('n1', 1900)))).toBe('held');
+    expect(judgeLeadershipRule({ name: 'single-leader', within: WITHIN_MS }, buildStepped())?.violation).toBe(
+      'n1 and n2 led at once for 1.5 s while connected, from 0.500 s',
+    );
   });
 
   test('naming another leader is a step-down', () => {

@@ -5,8 +5,14 @@ import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { formatList } from '../../../base/util/text.ts';
 import { intersectSpans, mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { LeadershipLog, RecordedTrial } from '../../../trace/trace.ts';
-import { type ChaosOutcome, formatChaosTime } from '../checks/chaos-pairs.ts';
-import { findMajoritySpans, type MajoritySpan } from './majority.ts';
+import type { ChaosOutcome } from '../checks/chaos-pairs.ts';
+import { formatTrialTime } from '../trial-wording.ts';
+import {
+  findMajoritySpans,
+  listDisturbances,
+  type MajoritySpan,
+  omitSteadyClockOffsets,
+} from './majority.ts';
 import { findOwnerOverlap } from './owners.ts';
 import { findStoreAccessSpans, getStores } from './store-access.ts';
 import {
@@ -99,7 +105,9 @@ function describeMissingLeader(
 function judgeSingleLeader(trial: RecordedTrial, log: LeadershipLog, within: Ms): ChaosOutcome | undefined {
   if (log.stepDowns === 'unknown') return undefined;
   const isLong = ({ from, until }: TimeSpan): boolean => until - from > within;
-  const majorities = findMajoritySpans(trial).filter(isLong);
+  // A clock that stays wrong can delay an election, but does not keep two leaders from hearing each other.
+  const disturbances = omitSteadyClockOffsets(listDisturbances(trial));
+  const majorities = findMajoritySpans(trial, disturbances).filter(isLong);
   const allTerms = findOwnTerms(trial, log);
   const [found] = majorities.flatMap((majority) => {
     const terms = allTerms.filter(({ node }) => majority.nodes.includes(node));
@@ -140,5 +148,5 @@ function judgeSingleOwner(trial: RecordedTrial, log: LeadershipLog): ChaosOutcom
 }
 
 function formatTime(trial: RecordedTrial, time: Ms): string {
-  return time < trial.plan.scenario.warmup ? 'the warm-up' : formatChaosTime(trial, time);
+  return time < trial.plan.scenario.warmup ? 'the warm-up' : formatTrialTime(time, trial.plan.scenario);
 }
