@@ -1,4 +1,5 @@
 /** Lays out a check that did not pass like a failed test: a title line, followed by labelled evidence. */
+import { isChaosRule, isLeadershipRule } from '../harness/base/model.ts';
 import type { CheckResult } from '../harness/base/result/checks.ts';
 import type { Finding } from '../harness/base/result/findings.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
@@ -51,7 +52,12 @@ export function buildFailedCheck(
   const evidence: [string, string | undefined][] = [
     [undecidable ? 'undecidable' : 'measured', sample === '' ? reason : `${sample}: ${reason}`],
     ['likely cause', cause],
-    ...(kind === 'failed check' ? listHints(titles, scenarios) : []),
+    ...(kind === 'failed check'
+      ? listHints(
+          titles,
+          scenarios.filter((scenario) => isHintAbout(scenario, example.condition)),
+        )
+      : []),
     ['to decide', toDecide],
     ['note', isUneven ? 'not every configuration is affected in every scenario' : undefined],
   ];
@@ -71,6 +77,12 @@ export function buildFailedCheck(
 /** Returns a scenario's hint on one line, however its author wrapped it. */
 export function formatHint({ hint }: Pick<ScenarioResult, 'hint'>): string | undefined {
   return hint?.trim().replace(/\s+/g, ' ');
+}
+
+/** Whether a scenario's hint can concern a check. That of a chaos search is about its bounds, and not about leaders. */
+export function isHintAbout({ checks, searchesLeadership }: ScenarioResult, condition: string): boolean {
+  const isSearch = searchesLeadership || checks.some(({ rule }) => isChaosRule(rule));
+  return !(isSearch && checks.some((check) => check.condition === condition && isLeadershipRule(check.rule)));
 }
 
 /** Lists the distinct hints of the scenarios with these titles. A hint that not all share names its own. */

@@ -78,3 +78,11 @@ test('a client with a longer request timeout is named only if its downtime was c
     });
   expect([after(1600).length, after(5100).length]).toEqual([0, 1]);
 });
+
+test('a lease has a new owner, and other faults without any figure get no row', () => {
+  const failovers = [{ kind: 'killed', leader: { node: 'n2', after: 3200 } }, { kind: 'other' }];
+  const rows = [{ label: 'lease', failovers, leadership: { hasStore: true } }];
+  const [table] = buildFailoverTables({ scenarios: [{ invalid: [], truth: {}, rows }] } as never);
+  expect(table!.columns.map(({ head }) => head)).toEqual(['after', 'faults', 'new owner p50']);
+  expect(table!.rows.map(({ cells }) => cells[0]!.text)).toEqual(['a crash']);
+});

@@ -14,6 +14,7 @@ import {
   summarizeWriteDowntimes,
 } from '../harness/judge/scoring/real-systems/failovers.ts';
 import { groupScenarios } from '../harness/judge/scoring/summary.ts';
+import { nameHolder } from './leadership.ts';
 import {
   buildTable,
   defineNumberColumn,
@@ -117,10 +118,11 @@ export function buildFailoverTables({ scenarios }: Pick<Result, 'scenarios'>): T
     groupScenarios(scenarios)
       .flatMap(({ configurations }) => configurations)
       .find((configuration) => configuration.label === label)?.name ?? label;
+  const holder = nameHolder(valid);
   const patiences = [...new Set(rows.flatMap(({ patient }) => patient.map(({ patience }) => patience)))];
   return [
     buildTable<FailoverRow>(
-      rows,
+      rows.filter((row) => row.kind !== 'other' || hasFigures(row)),
       [
         defineTextColumn('after', (row) => describeFaultKind(row)),
         ...(new Set(rows.map(({ label }) => label)).size > 1
@@ -139,9 +141,9 @@ export function buildFailoverTables({ scenarios }: Pick<Result, 'scenarios'>): T
           'Median time from the fault until another node first suspected the targeted node.',
         ),
         defineNumberColumn(
-          'new leader p50',
+          `new ${holder} p50`,
           ({ led }) => (led === null ? '–' : formatMeasuredSeconds(led)),
-          'Median time until a new leader was elected, for faults that targeted the leader.',
+          `Median time until a new ${holder} was elected, for faults that targeted the ${holder}.`,
         ),
         defineNumberColumn(
           'write downtime p50',
@@ -171,6 +173,10 @@ export function buildFailoverTables({ scenarios }: Pick<Result, 'scenarios'>): T
   ];
 }
 
+function hasFigures(row: FailoverRow): boolean {
+  return row.noticed !== null || row.led !== null || row.failovers.some(getShownInterruption);
+}
+
 /** Returns whether the scenario's `truth` key makes a suspicion after this kind of fault a false positive. */
 function mustTolerate({ truth }: ScenarioResult, kind: Failover['kind']): boolean {
   if (kind === 'paused') return truth.paused === 'trust';
@@ -193,12 +199,12 @@ function buildClientCell({ failovers }: FailoverRow, select: DowntimeSelector): 
 }
 
 /** Describes one failover step by step, with the time of each step since the fault. */
-export function describeFailoverTimeline(failover: Failover): string {
+export function describeFailoverTimeline(failover: Failover, holder: string): string {
   const { noticed, leader } = failover;
   const interruption = getShownInterruption(failover);
   const steps = [
     ...(noticed === undefined ? [] : [`first suspected after ${formatMeasuredSeconds(noticed)}`]),
-    ...(leader ? [`${leader.node} became leader after ${formatMeasuredSeconds(leader.after)}`] : []),
+    ...(leader ? [`${leader.node} became ${holder} after ${formatMeasuredSeconds(leader.after)}`] : []),
     ...(interruption ? [describeInterruption(interruption)] : []),
   ];
   return `${describeInjectedFault(failover)}${steps.length > 0 ? `: ${steps.join(', ')}` : ''}.`;

@@ -33,3 +33,13 @@ test('a setting that failed only in some of them is not said to have failed in a
     more: 'Measured: a in x: 2 s in x. Note: not every configuration is affected in every scenario.',
   });
 });
+
+test('a verdict that was only simulated ends with a label, and not with a sentence', () => {
+  const scenarios = SAMPLE_RESULT_WITH_CHECKS.scenarios.map((scenario) => ({
+    ...scenario,
+    virtualTime: true as const,
+  }));
+  expect(describeFindings({ scenarios, findings: [failed('x', ['a'])] })[0]!.text).toMatch(
+    /^FAIL .* {2}\(simulated\)$/,
+  );
+});

@@ -20,6 +20,12 @@ interface LeadershipSummary {
 
 type Scenarios = Pick<ScenarioGroup, 'scenarios'>;
 
+/** Returns `owner` if all systems that have leaders have a store. */
+export function nameHolder(scenarios: readonly { readonly rows: readonly Row[] }[]): 'owner' | 'leader' {
+  const all = scenarios.flatMap(({ rows }) => rows.flatMap(({ leadership }) => leadership ?? []));
+  return all.length > 0 && all.every(({ hasStore }) => hasStore) ? 'owner' : 'leader';
+}
+
 /** @param where the name of the group, with its preposition, or an empty string */
 export function describeLeadership(
   group: Scenarios,
@@ -37,6 +43,8 @@ export function describeLeadership(
 
 export function buildLeadershipTable(group: Scenarios & Partial<Pick<ScenarioGroup, 'title'>>): TableBlock {
   const summaries = summarizeLeadership(group);
+  const holder = nameHolder(group.scenarios);
+  const verb = holder === 'owner' ? 'owned the lease' : 'led';
   const formatTime = (time: Ms | undefined): string =>
     time === undefined ? '–' : formatMeasuredSeconds(time);
   return buildTable<LeadershipSummary>(
@@ -46,22 +54,22 @@ export function buildLeadershipTable(group: Scenarios & Partial<Pick<ScenarioGro
       defineNumberColumn(
         `longest without ${summaries[0]!.holder}`,
         ({ vacancy }) => formatTime(vacancy),
-        'Longest time in which no running node led, including the faults that allow none.',
+        `Longest time in which no running node ${verb}, including the faults that allow none.`,
       ),
       defineNumberColumn(
         'longest overlap',
         ({ overlap }) => formatTime(overlap),
-        'Longest time for which several nodes led at once.',
+        `Longest time for which several nodes ${verb} at once.`,
       ),
       defineNumberColumn(
         'elections',
         ({ elections }) => String(elections),
-        'Changes of leader after the warm-up.',
+        `Changes of ${holder} after the warm-up.`,
       ),
       defineNumberColumn(
         'needless elections',
         ({ needless }) => String(needless),
-        'Changes of leader that no fault of the leader explains.',
+        `Changes of ${holder} that no fault of the ${holder} explains.`,
       ),
     ],
     { ...(group.title !== undefined && { title: group.title }) },

@@ -9,7 +9,7 @@ import type {
   TableCell,
   TextBlock,
 } from '../model.ts';
-import { Html, html } from './markup.ts';
+import { Html, html, renderInlineCode } from './markup.ts';
 
 /** Renders the body of a generic report page: the title, navigation links, the sections and a footer. */
 export async function renderSectionsPage({ title, subject, facts, sections }: Report): Promise<Html> {
@@ -59,9 +59,9 @@ export async function renderHtmlBlocks(blocks: readonly ReportBlock[], level: 3 
 async function renderBlock(block: ReportBlock, level: 3 | 4): Promise<Html> {
   switch (block.kind) {
     case 'text':
-      return html`<p${toneAttribute(block.tone)}>${block.text}</p>`;
+      return html`<p${toneAttribute(block.tone)}>${renderInlineCode(block.text)}</p>`;
     case 'list':
-      return html`<ul>${block.items.map(({ text, tone }) => html`<li${tone && html` class="${tone}"`}>${text}</li>`)}</ul>`;
+      return html`<ul>${block.items.map(({ text, tone }) => html`<li${tone && html` class="${tone}"`}>${renderInlineCode(text)}</li>`)}</ul>`;
     case 'facts':
       return renderFactList(block.facts);
     case 'table':
@@ -94,7 +94,7 @@ async function renderChart(spec: object, title: string): Promise<Html> {
 export function renderFactList(facts: readonly LabelledValue[]): Html {
   const entries = facts.map(
     ([name, value]) =>
-      html`<div><dt>${name}</dt><dd>${typeof value === 'string' ? value : renderCell(value)}</dd></div>`,
+      html`<div><dt>${name}</dt><dd>${typeof value === 'string' ? renderInlineCode(value) : renderCell(value)}</dd></div>`,
   );
   return html`<dl class="facts">${entries}</dl>`;
 }

@@ -24,6 +24,11 @@ export function html(parts: TemplateStringsArray, ...values: readonly TemplateVa
   return new Html(String.raw({ raw: parts }, ...values.map(serializeValue)));
 }
 
+/** Renders text in backticks as `<code>`. A backtick without a partner, as in a quoted log line, stays. */
+export function renderInlineCode(text: string): Html {
+  return html`${text.split(/`([^`]+)`/).map((part, i) => (i % 2 === 1 ? html`<code>${part}</code>` : part))}`;
+}
+
 function serializeValue(value: TemplateValue): string {
   if (value === undefined || value === false) return '';
   if (value instanceof Html) return value.text;

@@ -5,6 +5,7 @@ import type { Result } from '../../harness/base/result.ts';
 import { renderReportFiles } from '../../harness/dev/testing/reports.ts';
 import { SAMPLE_RESULT_WITH_CHECKS } from '../../harness/dev/testing/results.ts';
 import { deriveFindings } from '../../harness/judge/scoring/findings.ts';
+import { listCheckEvidence, listReportedChecks } from '../checks.ts';
 import { buildRunReport } from './run.ts';
 
 const FAILING = 'patient timeout=3s';
@@ -103,4 +104,14 @@ test('a hint is not printed for a check that passed or is inconclusive', async (
   const result = withHint(runWith({ ...rate, verdict: 'inconclusive' }), 'Look at the timer.');
   const files = await renderReportFiles(buildRunReport(result), ['terminal', 'markdown', 'junit']);
   expect(Object.values(files).join()).not.toContain('Look at the timer.');
+});
+
+test('the hint of a chaos search is not given for a rule on leaders', () => {
+  const rule = { name: 'single-leader', within: 1000, exercised: 1, held: 0 } as const;
+  const run = runWith(rate, { ...rate, condition: 'one leader', rule });
+  const scenarios = [{ ...run.scenarios[0]!, hint: 'Wait.', searchesLeadership: true as const }];
+  const hinted = listReportedChecks({ ...run, scenarios }).filter((reported) =>
+    listCheckEvidence(reported).some(([label]) => label === 'hint'),
+  );
+  expect(hinted.map(({ check }) => check.condition)).toEqual([rate.condition]);
 });

@@ -80,3 +80,17 @@ test('a rule for leadership has its own line, as in results without reason codes
     ['Not checked for raft: single-leader, because the definition has no `stepsDown` pattern.'],
   );
 });
+
+test('an overlap says why it is no violation, unless it is one, and a lease has owners', () => {
+  const withOverlap = (hasStore: boolean, checks: object[] = []) => {
+    const row = { label: 'mine', metrics: { leader_overlap: { value: 5000 } }, leadership: { hasStore } };
+    return [buildScenario('mine', {}, { rows: [row], checks })];
+  };
+  const length = 'at once for up to 5 s after the warm-up (leader_overlap).';
+  expectLines(withOverlap(false), [
+    `Several nodes of mine led ${length} That does not violate single-leader, which permits a stale leader while a fault affects it, and for the allowance afterwards.`,
+  ]);
+  expectLines(withOverlap(true, [{ rule: { name: 'single-owner' }, row: 'mine', verdict: 'fail' }]), [
+    `Several nodes of mine owned the lease ${length}`,
+  ]);
+});

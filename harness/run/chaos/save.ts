@@ -32,7 +32,7 @@ export async function saveVerifiedScenario(
 ): Promise<SavedReplay | undefined> {
   const { candidate, rule, bounds = plan.chaos!.bounds } = violation;
   const subject = await buildSubjectOverrides(candidate, plan.scenario.heartbeat.interval);
-  const failure = rule === 'error' ? 'fails with an error' : `violates the rule on ${rule}`;
+  const failure = rule === 'error' ? 'fails with an error' : `violates the rule “${rule}”`;
   const description = `${candidate.label} ${failure}.`;
   for (const duration of listDurations(plan, bounds, rule)) {
     const yaml = formatReplayScenario(plan, { description, bounds, subject, duration });

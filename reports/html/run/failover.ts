@@ -8,6 +8,7 @@ import type { Failover } from '../../../harness/base/result/failovers.ts';
 import { findMax } from '../../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { collectValidFailovers, describeFailoverTimeline, describeInjectedFault } from '../../failovers.ts';
+import { nameHolder } from '../../leadership.ts';
 import { collectRunLosses } from '../../system-losses.ts';
 import { getShownInterruption } from '../../write-downtime.ts';
 import { type Html, html } from '../markup.ts';
@@ -29,10 +30,11 @@ export function renderFailoverSection({ result }: RunPageContext): Html | undefi
   const recoveryTime = getWriteRecoveryTime(shown);
   const recoverySentence =
     recoveryTime === undefined ? '' : ` Writes recovered after ${formatMeasuredSeconds(recoveryTime)}.`;
+  const holder = nameHolder(result.scenarios);
   const prefix = losing.length > 0 ? 'Another fault: ' : '';
   return html`<section aria-labelledby="failover:"><h2 id="failover:">${prefix}${describeInjectedFault(shown)}.${recoverySentence}</h2>
-${renderTimeline(shown)}
-${others.length > 0 && html`<details><summary>${others.length} more</summary><ul class="also">${others.map((failover) => html`<li>${describeFailoverTimeline(failover)}</li>`)}</ul></details>`}</section>`;
+${renderTimeline(shown, holder)}
+${others.length > 0 && html`<details><summary>${others.length} more</summary><ul class="also">${others.map((failover) => html`<li>${describeFailoverTimeline(failover, holder)}</li>`)}</ul></details>`}</section>`;
 }
 
 /**
@@ -54,7 +56,7 @@ function getWriteRecoveryTime(failover: Failover): Ms | undefined {
   return outage && outage.end !== 'open' ? outage.time : undefined;
 }
 
-function renderTimeline(failover: Failover): Html {
+function renderTimeline(failover: Failover, holder: string): Html {
   const { node = 'the cluster', noticed, leader } = failover;
   const outage = getShownInterruption(failover);
   const recoveryTime = getWriteRecoveryTime(failover);
@@ -80,7 +82,7 @@ function renderTimeline(failover: Failover): Html {
     });
   if (leader)
     lanes.push({
-      name: 'leader',
+      name: holder,
       bars: [
         ['up', from, 0, node],
         ['failing', 0, leader.after, 'none'],
@@ -98,5 +100,5 @@ function renderTimeline(failover: Failover): Html {
       ],
       at: recoveryTime,
     });
-  return renderFaultTimeline(lanes, { from, until }, describeFailoverTimeline(failover));
+  return renderFaultTimeline(lanes, { from, until }, describeFailoverTimeline(failover, holder));
 }

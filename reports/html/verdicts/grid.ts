@@ -6,7 +6,7 @@ import { describeCheckReason } from '../../failures/describe.ts';
 import { listFailuresOfScenario } from '../../failures/explained.ts';
 import { listScenarioVerdicts, type ScenarioVerdict, VERDICT_TONES } from '../../scenario-verdicts.ts';
 import { listSkips } from '../../skipped.ts';
-import { type Html, html } from '../markup.ts';
+import { type Html, html, renderInlineCode } from '../markup.ts';
 
 export function renderScenarioGrid(result: Result): Html {
   const tiles = listScenarioVerdicts(result).map((judged) => renderTile(judged, result));
@@ -26,7 +26,7 @@ function renderTile(judged: ScenarioVerdict, result: Result): Html {
   const isUnjudged = verdict === 'PASS' && (scenario.checks.length === 0 || scenario.state !== 'complete');
   const label = isUnjudged ? (scenario.state === 'complete' ? 'no checks' : scenario.state) : verdict;
   const tone = isUnjudged ? 'unjudged' : VERDICT_TONES[verdict];
-  return html`<li class="tile-${tone}"><a href="#${target}">${scenario.title}</a> <span class="badge ${tone}">${label}</span><p>${scenario.description}</p>${reason !== undefined && html`<p class="reason">${reason}</p>`}</li>`;
+  return html`<li class="tile-${tone}"><a href="#${target}">${scenario.title}</a> <span class="badge ${tone}">${label}</span><p>${scenario.description}</p>${reason !== undefined && html`<p class="reason">${renderInlineCode(reason)}</p>`}</li>`;
 }
 
 /** The headline has the times of the scenario whose trial is shown, which may be another one. */
