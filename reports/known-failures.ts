@@ -45,5 +45,13 @@ export function listFixedKnownFailures(scenario: ScenarioResult): string[] {
       ({ name, verdict, known: isKnown, staleEntries }) =>
         !isKnown || verdict === 'pass' || name !== entry.split('/')[0] || staleEntries?.includes(entry),
     );
-  return [...entries].filter(isStaleEverywhere).map((entry) => `${title}/${entry}`);
+  const stale = [...[...entries].filter(isStaleEverywhere), ...listKnownRulesThatHeld(scenario)];
+  return stale.map((entry) => `${title}/${entry}`);
+}
+
+/** Returns the rules that are known failures of the scenario, and held for every configuration. */
+function listKnownRulesThatHeld({ heldRules = [], uncheckedRules = [], checks }: ScenarioResult): string[] {
+  const names = new Set(heldRules.filter(({ known }) => known).map(({ name }) => name));
+  const open = [...uncheckedRules, ...checks.filter(({ verdict }) => verdict !== 'pass')];
+  return [...names].filter((name) => !open.some((other) => other.name === name));
 }

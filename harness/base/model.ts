@@ -183,6 +183,8 @@ export interface ClusterSystemConfiguration extends RealSystemProperties {
   readonly announcesShutdown: boolean;
   /** The nodes that hand out the system's lease or lock, and have no vote. Absent if there are none. */
   readonly stores?: readonly NodeId[];
+  /** The only node that runs another program than the rest, if a user's definition names no store. */
+  readonly likelyStore?: NodeId;
   /** Set if the definition has `leads` but no `log`, so that no node has an opinion of another. */
   readonly lacksLog?: true;
   /** The version to start, such as `7.2` (default: the installed version). */

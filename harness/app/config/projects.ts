@@ -36,6 +36,8 @@ import { findShrunkOverrides } from './shrunk-overrides.ts';
 export interface ScenarioRef {
   readonly context: ProjectContext;
   readonly cluster: HeartbeatOrigin;
+  /** The place of `cluster: 'simulated'` in the config file, if the scenario's project has that setting. */
+  readonly simulatedAt?: string;
   /** The name or path that the user wrote, or a scenario object passed from code. */
   readonly written: string | ScenarioInput;
   /** The path of the scenario or trace file. Empty for a scenario object. */
@@ -357,6 +359,7 @@ async function resolveProjectRefs(config: LoadedConfig, project: ProjectConfig):
     [...new Set(paths)].map(async (path) => ({
       context: { ...context, isNamed: lists.flat().includes(path) },
       cluster,
+      ...(cluster === 'simulated' && { simulatedAt: place('cluster') }),
       written: path,
       path,
       name: cluster === 'recorded' ? traceName(path) : await readScenarioName(path),

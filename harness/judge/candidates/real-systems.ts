@@ -29,10 +29,12 @@ import { formatConnectionFileWarnings } from '../../catalogue/systems/connection
 import { systems } from '../../catalogue/systems/index.ts';
 import { getDefaultSettingValues, type System } from '../../catalogue/systems/model/define.ts';
 import { hasModel } from '../../catalogue/systems/model/missing.ts';
-import { buildFirstNodeProcesses } from '../../catalogue/systems/run/shared/processes.ts';
+import { findLikelyStore } from '../../catalogue/systems/run/shared/likely-store.ts';
+import { buildAllNodeProcesses } from '../../catalogue/systems/run/shared/processes.ts';
 import { resolveStartableSystemSpec } from '../../catalogue/systems/run/shared/startable.ts';
 import { listStores } from '../../catalogue/systems/run/shared/stores.ts';
 import { expandSystemSweep } from '../../catalogue/systems/run/shared/sweep.ts';
+import { describeUnknownKeys } from '../../catalogue/systems/run/shared/unknown-keys.ts';
 import { loadSystemWithCurrentValues } from '../../catalogue/systems/settings/current.ts';
 import {
   formatUsingDefaultsNotice,
@@ -257,7 +259,10 @@ async function resolveRealSystem(
       where: written,
       fix: 'add the patterns for the lines that announce a leader, such as leads: [/became leader/]',
     });
-  buildFirstNodeProcesses(system, currentValues);
+  const processes = buildAllNodeProcesses(system, currentValues);
+  const slips = isBuiltIn ? [] : describeUnknownKeys(run, processes.flat());
+  const mayLackStore = !isBuiltIn && run.stepsDown !== undefined && run.store === undefined;
+  const likelyStore = mayLackStore ? findLikelyStore(processes) : undefined;
   const { interval, slowest } = estimateSystemTiming(system, currentValues);
   const hasAllowance = slowest > 0 && !(run.log ?? system.log)?.lacksTrust;
   const heartbeat = { interval, transport: system.transport ?? 'oneshot' } as const;
@@ -276,6 +281,7 @@ async function resolveRealSystem(
     roles: listMonitoringRoles(run),
     announcesShutdown: Boolean(run.announcesShutdown),
     ...(run.store !== undefined && { stores: listStores(run) }),
+    ...(likelyStore !== undefined && { likelyStore }),
     ...(!(run.log ?? system.log) && { lacksLog: true }),
     ...(hasAllowance && {
       allowance: { duration: computeSystemAllowance(slowest, interval), isEstimate: !hasModel(system) },
@@ -287,6 +293,7 @@ async function resolveRealSystem(
   const realSystem = { label, detector: name, params: values, pattern } satisfies Candidate;
   return {
     ...common,
+    warnings: [...common.warnings, ...slips.map((slip) => `warning: ${basename(file!)}: ${slip}`)],
     realSystem,
     model: hasModel(system) ? await buildModelCandidate(pattern, writtenParams, folder) : undefined,
     members: run.members,

@@ -17,11 +17,19 @@ import { parseDuration } from '../../base/util/units.ts';
 export function describeScenarioPatterns(
   { heartbeat, topology }: Scenario,
   candidates: readonly Candidate[],
-): Pick<ScenarioResult, 'patterns' | 'writtenTopology' | 'defaultsNotice'> {
+): Pick<ScenarioResult, 'patterns' | 'writtenTopology' | 'defaultsNotice' | 'likelyStores'> {
   const defaultsNotice = candidates
     .map(({ pattern }) => asClusterSystem(pattern)?.defaultsNotice)
     .find(Boolean);
-  if (heartbeat.pattern.length === 0) return defaultsNotice === undefined ? {} : { defaultsNotice };
+  const stores = candidates.flatMap(({ label, pattern }) => {
+    const node = asClusterSystem(pattern)?.likelyStore;
+    return node === undefined ? [] : [[label, node] as const];
+  });
+  if (heartbeat.pattern.length === 0)
+    return {
+      ...(defaultsNotice !== undefined && { defaultsNotice }),
+      ...(stores.length > 0 && { likelyStores: Object.fromEntries(stores) }),
+    };
   const rows = candidates.flatMap(({ label, pattern }) => (pattern ? { label, pattern } : []));
   const patterns = [...Map.groupBy(rows, ({ pattern }) => pattern.label).values()].map((patternRows) => {
     const { pattern } = patternRows[0]!;

@@ -1,11 +1,15 @@
 /** Decides what a scenario that is timed in allowances can ask of the subject, and leaves out the rest. */
 import type { FaultSpec, ScenarioBody } from '../../base/model.ts';
 import { asClusterSystem } from '../../base/subject.ts';
+import { FlatlineError } from '../../base/util/errors.ts';
 import { LEADER_TARGET_NAME, STORE_TARGET_NAME } from '../../catalogue/patterns/topology.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
+import { isBuiltInScenarioFile } from './find.ts';
 import { InapplicableScenarioError } from './inapplicable.ts';
 import type { ParsedScenario } from './parse.ts';
 import { isTimedForCluster } from './relative-durations.ts';
+
+const MIN_NODES = 3;
 
 /** Says that a scenario has durations in allowances, and that the subject is no cluster. */
 export class NeedsClusterError extends InapplicableScenarioError {}
@@ -26,6 +30,17 @@ export function rejectUnsuitableCluster(
     const fix = 'pass --system with a product such as etcd, or with a file whose `defineSystem` has `run`';
     throw new NeedsClusterError(describe(reason, fix), reason);
   }
+
+  const tooSmall = systems.configured.find(({ system }) => system.run && system.run.members < MIN_NODES);
+  if (tooSmall && isBuiltInScenarioFile(source.file))
+    throw new FlatlineError(
+      'unsupported',
+      `${source.name} needs ${MIN_NODES} or more nodes, so that a majority is left when one fails, but ${tooSmall.system.title} has ${tooSmall.system.run!.members}`,
+      {
+        where: tooSmall.written,
+        fix: `set run.members to ${MIN_NODES} or more, or write a scenario of your own`,
+      },
+    );
 
   const specs = [...body.background, ...body.phases.flatMap(({ faults }) => faults)];
   const strikes = (name: string) => (spec: FaultSpec) =>

@@ -11,6 +11,9 @@ import { findWriteClientOption, type ScenarioOverrides } from './overrides.ts';
 
 const RUN_LIVE = 'run it live, without --simulate';
 
+/** Says that a part of a cluster's definition works only in a live run. */
+export class NeedsLiveRunError extends FlatlineError {}
+
 /** Throws unless every command of every node has the form `node FILE`, for the running version of Node.js. */
 export function rejectUnsimulatedCommands({ configured, patterns, modelAdvice }: ResolvedRealSystems): void {
   const fix = modelAdvice === undefined ? RUN_LIVE : `${RUN_LIVE}, or ${modelAdvice}`;
@@ -50,5 +53,5 @@ export function rejectUnsimulatedWrites(
 }
 
 function createRefusal(message: string, fix: string): FlatlineError {
-  return new FlatlineError('conflicting-options', message, { where: 'flag --simulate', fix });
+  return new NeedsLiveRunError('conflicting-options', message, { where: 'flag --simulate', fix });
 }

@@ -2,6 +2,7 @@
 import type { Ms } from '../../../base/model.ts';
 import { parseDuration } from '../../../base/util/units.ts';
 import type { LoggedPeer, SystemLogEvent, SystemLogParser } from './events.ts';
+import { assertPatternList } from './pattern-lists.ts';
 
 type Patterns = readonly RegExp[];
 
@@ -45,8 +46,23 @@ interface LogLines
 
 type Groups = Readonly<Record<string, string | undefined>>;
 
+const PATTERN_LISTS = [
+  'named',
+  'suspect',
+  'belated',
+  'trust',
+  'late',
+  'heartbeat',
+  'failover',
+  'started',
+  'routine',
+] as const;
+
 /** Builds a log parser for `defineSystem()` from regular expressions. */
 export function logLines(lines: LogLines): SystemLogParser {
+  if (!lines.suspect)
+    throw new TypeError('logLines() needs suspect, as in suspect: [/(?<peer>\\S+) is down/]');
+  for (const name of PATTERN_LISTS) assertPatternList(`${name} in logLines()`, lines[name]);
   const { suspicion, means, heartbeats, cures, elections, promotions, each, routine } = lines;
   const listPeers = ({ peer = '', port, peers }: Groups): string[] => {
     if (peers !== undefined && each) return Array.from(peers.matchAll(each), ([, name]) => name!);
@@ -98,9 +114,11 @@ export function logLines(lines: LogLines): SystemLogParser {
     ...(cures && { cures }),
     ...(elections && { elections }),
     ...(promotions && { promotions }),
-    ...(routine && { isRoutine: (line: string) => routine.some((pattern) => pattern.test(line)) }),
+    ...(routine && { isRoutine: (line: string) => routine.some((pattern) => line.search(pattern) !== -1) }),
     read: (line) =>
       rules.flatMap(([pattern, event]) => {
+        // With the flag g or y, a pattern would go on where it matched in an earlier line.
+        pattern.lastIndex = 0;
         const match = pattern.exec(line);
         return match ? event(match.groups ?? {}) : [];
       }),

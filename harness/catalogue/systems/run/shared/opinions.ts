@@ -170,6 +170,8 @@ export class LogOpinionTracker {
     line: string,
   ): number | undefined {
     for (const pattern of patterns ?? []) {
+      // With the flag g or y, a pattern would go on where it matched in an earlier line.
+      pattern.lastIndex = 0;
       const match = pattern.exec(line);
       if (match) return match.groups?.['peer'] ? this.memberOf(match.groups['peer']) : observer;
     }

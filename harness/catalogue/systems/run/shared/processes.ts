@@ -17,9 +17,13 @@ export function buildNodeProcesses(
 ): readonly NodeProcessSpec[] {
   rejectChangedFixedSettings(system, values);
   const processes = callStart(system, node, nodes, values);
-  if (!Array.isArray(processes) || processes.length === 0 || !processes.every(isComplete))
+  if (!Array.isArray(processes) || processes.length === 0 || !processes.every(hasCommand))
     throw new TypeError(
       'run.start() must return a list like [{ command: ["program", "--flag"], ready: /ready/ }]',
+    );
+  if (!processes.every(({ ready }: NodeProcessSpec) => ready instanceof RegExp))
+    throw new TypeError(
+      `each process that run.start() returns for ${node.name} needs one regular expression as ready: write ready: /listening/, without quotes or brackets`,
     );
   return processes.map((process: NodeProcessSpec) => ({
     ...process,
@@ -45,9 +49,9 @@ function callStart(
   }
 }
 
-function isComplete({ command, ready }: Partial<NodeProcessSpec>): boolean {
+function hasCommand({ command }: Partial<NodeProcessSpec>): boolean {
   const isCommand = Array.isArray(command) && command.length > 0;
-  return isCommand && command.every((word) => typeof word === 'string') && ready instanceof RegExp;
+  return isCommand && command.every((word) => typeof word === 'string');
 }
 
 /**
@@ -57,6 +61,12 @@ function isComplete({ command, ready }: Partial<NodeProcessSpec>): boolean {
 export function buildFirstNodeProcesses(system: System, values: SettingValues): readonly NodeProcessSpec[] {
   const nodes = listPlaceholderNodes(system);
   return buildNodeProcesses(system, nodes[0]!, nodes, values);
+}
+
+/** Builds the processes of every node with placeholder addresses, in the order of the nodes. */
+export function buildAllNodeProcesses(system: System, values: SettingValues): (readonly NodeProcessSpec[])[] {
+  const nodes = listPlaceholderNodes(system);
+  return nodes.map((node) => buildNodeProcesses(system, node, nodes, values));
 }
 
 export function listPlaceholderNodes({ run }: System): Member[] {
