@@ -46,6 +46,16 @@ export function isLogUnmatched(plan: TrialPlan, product: RealSystemRecord | unde
 }
 
 /**
+ * Whether wrong patterns could be why no node seems to monitor another: no line matched `log`, and the
+ * definition has neither a store nor roles that would explain it.
+ */
+export function isMonitoringUnknown({ plan, product }: Pick<RecordedTrial, 'plan' | 'product'>): boolean {
+  const system = asClusterSystem(plan.pattern);
+  if (!system || system.lacksLog || system.stores || system.roles.length > 0) return false;
+  return product?.leadership !== undefined && !product.reported;
+}
+
+/**
  * Whether a trial without any logged suspicion points to wrong log patterns. A chaos trial does not: most of
  * its crashes are too short to detect, and its rule on detection judges the others. Nor does a quick restart.
  */

@@ -1,6 +1,7 @@
 /** Makes text from the user's programs fit to be stored and shown. */
 import { stripVTControlCharacters } from 'node:util';
 import { createSecretRedactor } from './hide.ts';
+import { PrivateKeyMask } from './private-keys.ts';
 
 /** More text is searched for secrets than is kept, so that the cut cannot leave half a password. */
 const MAX_SEARCHED_CHARACTERS = 10_000;
@@ -31,11 +32,10 @@ export function createLineCleaner(env: Environment, commands: readonly string[] 
  */
 export function cleanProgramOutput(printed: string, commands: readonly string[] = []): string {
   const lines = printed.split('\n').map((line) => line.slice(0, MAX_SEARCHED_CHARACTERS));
-  return createSecretRedactor(
-    commands,
-    process.env,
-    'output',
-  )(stripVTControlCharacters(lines.join('\n')).trim());
+  const redact = createSecretRedactor(commands, process.env, 'output');
+  const text = stripVTControlCharacters(lines.join('\n')).trim();
+  const keyMask = new PrivateKeyMask();
+  return redact(text.replace(/.+/g, (line) => keyMask.apply(line)));
 }
 
 /** Returns the last `maxLength` characters of a log, without colour codes and secrets. */

@@ -53,6 +53,7 @@ export class SystemJournals {
   /** The nodes that have announced their own leadership and not given it up, from the first to the latest. */
   readonly #claimants = new Set<number>();
   #leadershipRecords = 0;
+  #hasLostMonitoredNode = false;
   #leader: number | undefined;
   #controller: number | undefined;
   #clock: Pick<Clock, 'now'> | undefined;
@@ -106,9 +107,20 @@ export class SystemJournals {
     this.#endBlindPeriod(member);
     const journal = this.#journals.get(member);
     this.#journals.delete(member);
+    if (journal && this.#owesSuspicionOf(member, isGraceful)) this.#hasLostMonitoredNode = true;
     if (journal && isGraceful && this.#run.store !== undefined) this.#leaving.set(member, journal);
     else this.recordExit(member);
     return journal;
+  }
+
+  /** Whether the definition's `judges` says that another node must notice that a node goes down. */
+  #owesSuspicionOf(member: number, isGraceful: boolean): boolean {
+    const { judges, store, announcesShutdown } = this.#run;
+    if (judges === undefined || store !== undefined || !this.#opinions.hasLog) return false;
+    // A leader that shuts down can hand over.
+    if (isGraceful && (announcesShutdown || (judges !== 'all' && member === this.#leader))) return false;
+    if (judges === 'leader') return member === this.#leader;
+    return judges !== 'one' || member !== (this.#controller ?? this.#leader);
   }
 
   /** Stops recording the leadership of a node. Must be called before its journal is closed. */
@@ -185,12 +197,12 @@ export class SystemJournals {
 
   /**
    * The error to report if no log line has said that a peer is suspected or trusted. Undefined if at least
-   * one line has, and for a system with `leads`, whose nodes need not monitor each other.
+   * one line has, and for a system with `leads`, unless its `judges` says that a lost node was monitored.
    */
   get silence(): FlatlineError | undefined {
     if (this.#opinions.hasAny) return undefined;
     const { stranger } = this.#opinions;
-    if (this.#run.leads?.length && stranger === undefined) return undefined;
+    if (this.#run.leads?.length && stranger === undefined && !this.#hasLostMonitoredNode) return undefined;
     const reason =
       stranger === undefined
         ? 'no log line matched a `suspect` pattern. Either the patterns are wrong, or the nodes never formed a cluster'

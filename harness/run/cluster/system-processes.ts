@@ -5,6 +5,8 @@ import { basename, dirname, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { Ms } from '../../base/model.ts';
 import { cleanProgramOutput } from '../../base/secrets/clean-text.ts';
+import { findSecretsInProgramText } from '../../base/secrets/find-in-program-text.ts';
+import { PrivateKeyMask } from '../../base/secrets/private-keys.ts';
 import { asDiskFullError, FlatlineError } from '../../base/util/errors.ts';
 import { escapeForTerminal, quoteShellArgument } from '../../base/util/escape.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
@@ -55,10 +57,20 @@ export function isCommandCalled(command: readonly string[], name: string): boole
   return words.some((word) => basename(word).replace(/:$/, '') === name);
 }
 
-/** Returns the shell command for a process, in which its secrets can be found. Never show it. */
-export function formatCommandWithVariables({ command, environment = {} }: NodeProcessSpec): string {
+/**
+ * Returns the shell command for a process, in which its secrets can be found. Those in its files become
+ * variables. Never show it.
+ */
+export function formatCommandWithVariables({
+  command,
+  environment = {},
+  files = {},
+}: NodeProcessSpec): string {
   const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
-  return [...variables, ...command].map(quoteShellArgument).join(' ');
+  const fileSecrets = Object.values(files).flatMap((text) =>
+    findSecretsInProgramText(text, 'output').map(({ start, end }) => `SECRET=${text.slice(start, end)}`),
+  );
+  return [...fileSecrets, ...variables, ...command].map(quoteShellArgument).join(' ');
 }
 
 const STACK_FRAME = /^\s+at \S/;
@@ -67,11 +79,12 @@ const DISK_FULL = /no space left on device/i;
 /** Keeps the last lines of a process's output for an error message, without the frames of stack traces. */
 export class OutputTail {
   readonly #lines: string[] = [];
+  readonly #keyMask = new PrivateKeyMask();
   /** Whether any line reported a full disk. A long stack trace can follow that line. */
   hasReportedFullDisk = false;
 
   add(line: string): void {
-    const text = stripVTControlCharacters(line).trim();
+    const text = this.#keyMask.apply(stripVTControlCharacters(line).trim());
     this.hasReportedFullDisk ||= DISK_FULL.test(line);
     if (text !== '' && !STACK_FRAME.test(line)) this.#lines.push(text);
     if (this.#lines.length > MAX_QUOTED_LINES) this.#lines.shift();

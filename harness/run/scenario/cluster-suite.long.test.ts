@@ -62,3 +62,24 @@ test('a cluster fails if it misses the struck node, unless nobody monitors that 
     'blind: leader-freeze/detection@frozen: fail',
   ]);
 });
+
+test('a log that never matches is inconclusive, and invalid if `judges` promised a suspicion', async () => {
+  const blind = `leads: [/^ready/], log: logLines({ suspicion: 'never', suspect: [/^never (?<peer>.+)/] })`;
+  const buildOptions = (fields: string): RunOptions => ({
+    scenario: 'follower-crash',
+    system: writeClusterDefinition({ transport: 'udp', bug: 'blind', run: fields }),
+  });
+  const result = await simulate(buildOptions(blind));
+  expect(listChecks(result)).toContainEqual(expect.stringMatching(/detection.*: inconclusive/));
+  expect(result.scenarios[0]!.uncheckedRules?.map(({ name }) => name)).toContain('suspicion-ends');
+
+  const promised = buildOptions(`judges: 'all', ${blind}`);
+  const { json } = await run({
+    ...promised,
+    simulate: true,
+    out: createTestFolder(),
+    reporters: [],
+    jobs: 1,
+  });
+  expect(JSON.stringify(json.scenarios[0]!.invalid)).toContain('no log line matched a `suspect` pattern');
+});

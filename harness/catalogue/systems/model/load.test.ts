@@ -63,7 +63,12 @@ describe('rejects a file', () => {
       /run.store must be the name of a node/,
     ],
     ['whose store is unknown', `${MODEL}, run: { members: 3, store: 'n4' }`, /unknown node "n4".*n1 to n3/],
-    ['with nothing but stores', `${MODEL}, run: { members: 2, store: ['n1', 'n2'] }`, /names every node/],
+    [
+      'with nothing but stores',
+      `${MODEL}, run: { members: 2, store: ['n1', 'n2'] }`,
+      /fewer than two.*at least 4/,
+    ],
+    ['with one candidate', `${MODEL}, run: { members: 2, store: 'n1' }`, /counts the store, to at least 3/],
     ['with a store but no leads', `${MODEL}, run: { members: 3, store: 'n1' }`, /run.store needs run.leads/],
     ['that rejects its defaults', `${MODEL}, problem: () => 'too short'`, /too short/],
   ])('%s', async (_, fields, message) => {

@@ -13,6 +13,7 @@ import type { LeadershipEvidence } from './evidence.ts';
 const MIN_ELECTION_SHARE = 0.25;
 
 const NO_ANNOUNCEMENT = 'no log line matched a `leads` pattern';
+const DOUBTFUL_OVERLAP = 'a stall of this machine could explain the overlap of two owners';
 
 type EvidenceByRow = ReadonlyMap<string, Evidence>;
 
@@ -35,8 +36,32 @@ function explainUnchecked({ name, within }: LeadershipRule, leadership: Leadersh
   if (name === 'single-leader') return `the cluster was never free of faults for more than ${limit}`;
   if (!leadership.hasAnnouncement) return NO_ANNOUNCEMENT;
   return leadership.longestDoubtfulOverlap > 0
-    ? 'a stall of this machine could explain the overlap of two owners'
+    ? DOUBTFUL_OVERLAP
     : 'the trial ended before a former owner had to know that its lease was gone';
+}
+
+/** Takes out the checks of `single-owner` that a doubtful overlap in any trial makes inconclusive. */
+export function separateDoubtfulOwnerChecks(
+  checks: readonly CheckResult[],
+  evidence: EvidenceByRow,
+): { doubtful: CheckResult[]; others: CheckResult[] } {
+  const isDoubtful = ({ rule, row, verdict }: CheckResult): boolean =>
+    rule?.name === 'single-owner' &&
+    verdict !== 'fail' &&
+    (evidence.get(row)?.cluster?.leadership?.longestDoubtfulOverlap ?? 0) > 0;
+  const why = `not judged, because ${DOUBTFUL_OVERLAP}`;
+  return {
+    doubtful: checks
+      .filter(isDoubtful)
+      .map((check) => ({ ...check, verdict: 'inconclusive', why, moreObservedTime: null })),
+    others: checks.filter((check) => !isDoubtful(check)),
+  };
+}
+
+/** Whether a cluster owes suspicions that its log did not show. The nodes of a lease owe none. */
+export function hasUnexplainedSilence(row: string, evidence: EvidenceByRow): boolean {
+  const leadership = evidence.get(row)?.cluster?.leadership;
+  return leadership?.peerLog === 'unmatched' && !leadership.hasStore;
 }
 
 /** Warns of what the logs of a cluster with `leads` leave open. */
@@ -63,7 +88,8 @@ export function warnOfUnclearLogs(evidence: EvidenceByRow): ResultWarning[] {
       warnings.push({
         id: 'doubtful-overlap',
         message: `two nodes of ${candidate} owned the lease at once for ${formatDurationSpaced(longestDoubtfulOverlap)}, which a stall of this machine could explain`,
-        advice: 'run it again; if the overlap recurs, it is real, and a threshold on leader_overlap fails it',
+        advice:
+          'run it again on an idle machine; an overlap that recurs is real, and a threshold on leader_overlap fails it',
         candidate,
       });
     return warnings;

@@ -99,3 +99,15 @@ test('a lease survives a frozen owner and a crashed store, and its report is abo
   expect(summary).toContain('longest without an owner');
   expect(summary).not.toMatch(/suspicion|false positive|detect/i);
 });
+
+test('chaos misses no `trust` line in a definition without `log`', async () => {
+  const { json } = await run({
+    system: writeLeaseDefinition('healthy'),
+    scenario: { chaos: { kinds: ['partition'] }, trials: 1 },
+    simulate: true,
+    jobs: 1,
+    out: createTestFolder(),
+    reporters: [],
+  });
+  expect(json.scenarios[0]!.warnings.map(({ id }) => id)).not.toContain('no-logged-trust');
+});

@@ -6,6 +6,7 @@ import type {
   Ms,
   NodeId,
 } from '../../../base/model.ts';
+import type { CheckResult } from '../../../base/result/checks.ts';
 import {
   announceLeader as announce,
   buildLeadershipTrial,
@@ -17,7 +18,7 @@ import { buildTestFaultEvent } from '../../../dev/testing/literal-trials.ts';
 import type { LeadershipEvent, RecordedTrial } from '../../../trace/trace.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
 import { collectLeadershipEvidence } from './evidence.ts';
-import { warnOfUnclearLogs } from './gaps.ts';
+import { separateDoubtfulOwnerChecks, warnOfUnclearLogs } from './gaps.ts';
 import { judgeLeadershipRule } from './rules.ts';
 
 // An owner has 100 ms to learn that its lease is gone.
@@ -84,16 +85,57 @@ describe('single-owner', () => {
     });
   });
 
-  test('live, an overlap that a stall of the host could explain is a warning', () => {
-    const trials = [1300, 1301, 2700, 2701].map((at) => buildTakeover([], at, { ...LEASE, mode: 'live' }));
-    expect(trials.map((trial) => judge('single-owner', trial))).toEqual([
-      'held',
+  test.for([
+    [1300, [], 'held'],
+    [1301, [], 'not judged'],
+    [1450, [], 'not judged'],
+    [1451, [], 'violated'],
+    [2200, [{ at: 2290, late: 900 }], 'not judged'],
+    [
+      2200,
+      [
+        { at: 1500, late: 400 },
+        { at: 2000, late: 400 },
+      ],
       'not judged',
-      'not judged',
+    ],
+    [2200, [{ at: 2000, late: 700 }], 'violated'],
+    [
+      1700,
+      [
+        { at: 1100, late: 900 },
+        { at: 2900, late: 900 },
+      ],
       'violated',
-    ]);
-    expect(trials.map(listWarnings)).toEqual([[], ['doubtful-overlap'], ['doubtful-overlap'], []]);
+    ],
+  ] as const)('live, an owner that stops at %i ms with the stalls %j is %s', ([at, harnessLags, outcome]) => {
+    const trial = { ...buildTakeover([], at, { ...LEASE, mode: 'live' }), harnessLags };
+    expect(judge('single-owner', trial)).toBe(outcome);
+    expect(listWarnings(trial)).toEqual(outcome === 'not judged' ? ['doubtful-overlap'] : []);
+
+    const evidence = { cluster: { leadership: collectLeadershipEvidence(trial) } } as Evidence;
+    const heldElsewhere = { row: 'mine', verdict: 'pass', rule: { name: 'single-owner' } } as CheckResult;
+    const { doubtful } = separateDoubtfulOwnerChecks([heldElsewhere], new Map([['mine', evidence]]));
+    expect(doubtful.map(({ verdict }) => verdict)).toEqual(outcome === 'not judged' ? ['inconclusive'] : []);
   });
+
+  test.for([
+    [4000, 18_000, [], 'held'],
+    [4000, 18_100, [], 'violated'],
+    [1200, 17_000, [], 'held'],
+    [1200, 17_100, [], 'violated'],
+    [4000, 30_000, [impair('n2', 11_000, 29_000)], 'held'],
+  ] as const)(
+    'with a long allowance, a takeover at %i ms bounds the grace of an owner that stops at %i ms',
+    ([takeoverAt, stopsAt, others, outcome]) => {
+      const trial = buildTrial(
+        [pause('n2', 1000, 12_000), ...others],
+        [announce('n3', takeoverAt), stepDown('n2', stopsAt)],
+        { ...LEASE, allowance: { duration: 600_000, isEstimate: true } },
+      );
+      expect(judge('single-owner', { ...trial, end: { ...trial.end, end: 60_000 } })).toBe(outcome);
+    },
+  );
 
   test('a frozen owner must stop promptly when it wakes, and its overlap counts from then', () => {
     const faults = [pause('n2', 1000, 2000)];

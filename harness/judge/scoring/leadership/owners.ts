@@ -6,9 +6,10 @@ import {
   getStalledNode,
 } from '../../../base/effects.ts';
 import type { FaultEffect, Ms, NodeId } from '../../../base/model.ts';
+import { sumBy } from '../../../base/stats/arrays.ts';
 import { isInVirtualTime } from '../../../base/subject.ts';
 import { mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
-import type { LeadershipLog, RecordedTrial } from '../../../trace/trace.ts';
+import type { ActualFaultTiming, LeadershipLog, RecordedTrial } from '../../../trace/trace.ts';
 import { getSystemAllowance } from './limit.ts';
 import { listDisturbances } from './majority.ts';
 import { disturbsStoreAccess, getStores } from './store-access.ts';
@@ -20,11 +21,23 @@ import { findOverlaps, findOwnTerms, type LeaderTerm } from './terms.ts';
  */
 const GRACE_SHARE_OF_ALLOWANCE = 0.25;
 
+/**
+ * A setting that has nothing to do with the lease can inflate the allowance. A takeover lasts at least a lease
+ * less one renewal, so this many of them cover the next renewal.
+ */
+const GRACE_IN_TAKEOVERS = 2;
+
+/** However quick the takeover, an owner may have to reconnect to its store. A judgement call. */
+const MIN_TAKEOVER_GRACE_MS: Ms = 5000;
+
 /** In a handover, the new owner's line can precede the old owner's by this much. Judgement calls. */
 const MAX_HANDOVER_MS = { virtual: 10, live: 100 } as const;
 
-/** A busy host can delay a live node, or the reading of its log, by this much. A judgement call. */
-const MAX_HOST_STALL_MS: Ms = 1500;
+/** A live node can be late by this much without a stall that was measured. A judgement call. */
+const MAX_UNMEASURED_STALL_MS: Ms = 250;
+
+/** A stall is recorded at the next sample, which is up to this much after its end. */
+const MAX_STALL_RECORDING_DELAY_MS: Ms = 200;
 
 export type OwnerOverlap =
   | { readonly kind: 'none' }
@@ -44,15 +57,16 @@ export type OwnerOverlap =
 /** Returns the strongest evidence of two owners in a trial whose step-downs are logged. */
 export function findOwnerOverlap(trial: RecordedTrial, log: LeadershipLog): OwnerOverlap {
   const running = findRunningTerms(trial, log);
-  const accountable = running.flatMap((term) => removeFromTerm(term, findGraceSpans(trial, term.node)));
+  const accountable = running.flatMap((term) => removeFromTerm(term, findGraceSpans(trial, log, term.node)));
   const overlaps = findOverlaps(accountable);
   const isVirtual = isInVirtualTime(trial.plan.pattern);
   const handover = MAX_HANDOVER_MS[isVirtual ? 'virtual' : 'live'];
-  const tolerance = isVirtual ? handover : MAX_HOST_STALL_MS;
+  const findTolerance = (overlap: TimeSpan): Ms =>
+    isVirtual ? handover : MAX_UNMEASURED_STALL_MS + sumHostStalls(trial, overlap);
 
-  const span = overlaps.find(({ from, until }) => until - from > tolerance);
+  const span = overlaps.find((overlap) => overlap.until - overlap.from > findTolerance(overlap));
   if (span) {
-    const at = span.from + tolerance;
+    const at = span.from + findTolerance(span);
     const terms = findOwnTerms(trial, log).filter(({ node, from, until }) => {
       const isAccountable = accountable.some(
         (term) => term.node === node && term.from <= at && at < term.until,
@@ -102,11 +116,42 @@ function isCleanShutdown(trial: RecordedTrial, stop: FaultEffect, rest: LeaderTe
 }
 
 /** Returns the periods in which a node has just woken, and cannot yet know that its lease is gone. */
-function findGraceSpans(trial: RecordedTrial, node: NodeId): TimeSpan[] {
-  const grace = GRACE_SHARE_OF_ALLOWANCE * getSystemAllowance(trial);
+function findGraceSpans(trial: RecordedTrial, log: LeadershipLog, node: NodeId): TimeSpan[] {
+  const longest = GRACE_SHARE_OF_ALLOWANCE * getSystemAllowance(trial);
   return trial.faultRecords
     .filter(({ faultEvent }) => getStalledNode(trial.plan.faultEvents[faultEvent]!.effect) === node)
-    .map(({ ended: [from, until] }) => ({ from, until: until + grace }));
+    .map((freeze) => {
+      const grace = Math.min(longest, deriveGraceFromTakeover(trial, log, freeze, node));
+      return { from: freeze.ended[0], until: freeze.ended[1] + grace };
+    });
+}
+
+/** Returns Infinity if nobody took over, or if another fault may have hastened that or held the owner up. */
+function deriveGraceFromTakeover(
+  { faultRecords }: RecordedTrial,
+  { events }: LeadershipLog,
+  freeze: ActualFaultTiming,
+  owner: NodeId,
+): Ms {
+  const [frozenAt] = freeze.began;
+  const takeover = events.find(
+    ({ kind, node, at }) => kind === 'announced' && node !== owner && at > frozenAt,
+  );
+  if (!takeover) return Number.POSITIVE_INFINITY;
+  const grace = Math.max(MIN_TAKEOVER_GRACE_MS, GRACE_IN_TAKEOVERS * (takeover.at - frozenAt));
+  const isDisturbed = faultRecords.some(
+    (other) =>
+      other !== freeze && other.began[0] < freeze.ended[1] + grace && other.ended[1] > frozenAt - grace,
+  );
+  return isDisturbed ? Number.POSITIVE_INFINITY : grace;
+}
+
+/** Returns the total length of the measured stalls of the host that may have touched a period. */
+function sumHostStalls({ harnessLags }: RecordedTrial, { from, until }: TimeSpan): Ms {
+  const touching = harnessLags.filter(
+    ({ at, late }) => at >= from && at - late - MAX_STALL_RECORDING_DELAY_MS <= until,
+  );
+  return sumBy(touching, ({ late }) => late);
 }
 
 function removeFromTerm(term: LeaderTerm, holes: readonly TimeSpan[]): LeaderTerm[] {

@@ -25,6 +25,7 @@ import { NamespaceNetwork } from './network.ts';
 import { LiveClusterObserver } from './observer.ts';
 import { PairCounters } from './pair-counters.ts';
 import { findQuietTimesBeforeFaults } from './quiet-moments.ts';
+import { HostStallMeter } from './stall-meter.ts';
 import { startSystemClients } from './start-clients.ts';
 
 /** The delay between the cluster becoming ready and the start of the trial. */
@@ -53,7 +54,9 @@ export async function runTrialInSandbox({
   let clock: LiveClock | undefined;
   let cluster: RealSystemCluster | undefined;
   let observer: LiveClusterObserver | undefined;
+  let stallMeter: HostStallMeter | undefined;
   const finish = (how: TrialEnd['how'], failure?: unknown): void => {
+    stallMeter?.stop();
     const arrivals = clock && cluster?.arrivals.summarise(plan, clock.origin);
     writeTrialEnd(folder, {
       end: Math.min(plan.end, Math.max(0, clock?.now() ?? 0)),
@@ -65,7 +68,7 @@ export async function runTrialInSandbox({
     observer?.finish(folder);
   };
   try {
-    const { name, file, params } = requireClusterSystem(plan.pattern);
+    const { name, file, params, stores } = requireClusterSystem(plan.pattern);
     const { system } = await loadSystem(file ?? name, folder);
     const nodes = plan.nodes.map(({ id }) => id);
     const network = await NamespaceNetwork.create(nodes.length, new Rng(plan.seed, 'network'));
@@ -113,6 +116,11 @@ export async function runTrialInSandbox({
     observer.begin(origin);
     members.go(clock, server);
     members.measureUntil(plan.end);
+    if (stores) {
+      const candidates = members.all.filter((member) => !stores.includes(member.name));
+      const listProcesses = (): number[] => candidates.flatMap(({ number }) => network.pids(number));
+      stallMeter = new HostStallMeter(folder, clock, listProcesses);
+    }
     clients.go(origin);
     clock.at(0, started);
     await clients.findLeader();

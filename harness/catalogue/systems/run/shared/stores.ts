@@ -2,6 +2,9 @@
 import type { NodeId } from '../../../../base/model.ts';
 import type { RealSystemDefinition } from './define.ts';
 
+/** With fewer, `single-owner` cannot fail. */
+const MIN_CANDIDATES = 2;
+
 /** Returns the names of the stores, in the order of the nodes. Empty if the definition names none. */
 export function listStores({ store, members }: RealSystemDefinition): NodeId[] {
   const named = [store ?? []].flat();
@@ -20,9 +23,10 @@ export function assertValidStores(run: RealSystemDefinition): void {
     throw new TypeError(
       `run.store names the unknown node "${unknown}": the nodes are n1 to n${run.members}, and run.members counts the store`,
     );
-  if (listStores(run).length === nodes.length)
+  const minMembers = listStores(run).length + MIN_CANDIDATES;
+  if (nodes.length < minMembers)
     throw new TypeError(
-      'run.store names every node, so none can own the lease: raise run.members, which counts the store and the candidates',
+      `run.store leaves fewer than two nodes to compete for the lease: raise run.members, which counts the store, to at least ${minMembers}`,
     );
   if (!run.leads?.length)
     throw new TypeError(

@@ -76,7 +76,7 @@ export function boundLongestWait(previous: ThreadTimes, current: ThreadTimes, el
   return Math.max(waiting - elapsed, waiting / Math.max(1, current.turns - previous.turns));
 }
 
-function readThreadTimes(pid: number): [thread: number, times: ThreadTimes][] {
+export function readThreadTimes(pid: number): [thread: number, times: ThreadTimes][] {
   return listThreads(pid).flatMap((thread) => {
     const [running, waiting, turns] = readProcFile(`${pid}/task/${thread}/schedstat`).split(' ').map(Number);
     if (running === undefined || waiting === undefined || turns === undefined) return [];
