@@ -157,7 +157,7 @@ function idAttribute(id: string | undefined): Html | undefined {
 }
 
 function tooltipAttribute(text: string | undefined): Html | undefined {
-  return text === undefined ? undefined : html` title="${text}"`;
+  return text === undefined ? undefined : html` title="${text.replaceAll('`', '')}"`;
 }
 
 function alignmentAttribute(isText: boolean | undefined): Html | undefined {

@@ -123,7 +123,7 @@ function explainWaiting(
   return {
     diagnosis: {
       rule: 'waits-for-silent-node',
-      cause: 'An election stands still while one node is silent.',
+      cause: 'An election stalls while one node is silent.',
       evidence: `${describeBarrier(context, barrier, node, 'the majority')}. ${describeSilentSide(context, vacancy, silences)} Before that, ${candidate} had sent to the others and to ${node}. ${term.node} was elected at ${formatClusterTime(context, term.from)}, after the fault.`,
       fix: 'Decide as soon as a majority has answered, and give each request a deadline that ends it. In Node.js, the `timeout` option of a request only emits an event.',
     },
