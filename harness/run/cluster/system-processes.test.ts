@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createUnexpectedExitError, OutputTail } from './system-processes.ts';
+import { createStartTimeoutError, createUnexpectedExitError, OutputTail } from './system-processes.ts';
 
 test.each([
   ['C | etcdserver: create wal error: no space left on device', 'disk-full'],
@@ -20,4 +20,14 @@ test('the quoted output of a node has no secrets, not even those that it was sta
     ready: /ready/,
   };
   expect(tail.quoteLines(spec)).toEqual(['got ••• and •••, password: •••']);
+});
+
+test('the error for a node that never gets ready quotes what it printed, without secrets', () => {
+  const tail = new OutputTail();
+  const spec = { command: ['db', '--token', 'Zq7one'], ready: /Ready/ };
+  const getMessage = (): string =>
+    createStartTimeoutError('invalid-run', { name: 'n1' }, spec, { tail, log: 'n1.log' }).message;
+  expect(getMessage()).toContain('no log line matched /Ready/; it has printed nothing');
+  tail.add('listening with Zq7one');
+  expect(getMessage()).toContain('no log line matched /Ready/; it last printed "listening with •••"');
 });

@@ -103,16 +103,23 @@ export function createNoSuchProcessError(member: Member, name: string): Flatline
   return new FlatlineError('invalid-run', `no process named ${name} is running on ${member.name}`);
 }
 
+/** Says which line a process has yet to print, and quotes its last lines. */
+export function describeMissingReadyLine(spec: NodeProcessSpec, tail: OutputTail): string {
+  const lines = tail.quoteLines(spec).map((line) => `"${line}"`);
+  const output = lines.length === 0 ? 'it has printed nothing' : `it last printed ${lines.join(', ')}`;
+  return `no log line matched ${spec.ready}; ${output}`;
+}
+
 /** @param code Only in a live run can a slow machine be the cause. */
 export function createStartTimeoutError(
   code: 'host-unsuitable' | 'invalid-run',
   { name }: Member,
-  { ready }: NodeProcessSpec,
-  log: string,
+  spec: NodeProcessSpec,
+  { tail, log }: Pick<UnexpectedExit, 'tail' | 'log'>,
 ): FlatlineError {
   return new FlatlineError(
     code,
-    `${name} did not start within ${formatDuration(START_TIMEOUT_MS)}: no log line matched ${ready}`,
+    `${name} did not start within ${formatDuration(START_TIMEOUT_MS)}: ${describeMissingReadyLine(spec, tail)}`,
     { where: log, fix: 'check the `ready` pattern against this log' },
   );
 }

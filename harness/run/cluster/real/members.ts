@@ -16,6 +16,7 @@ import {
   createNoSuchProcessError,
   createStartTimeoutError,
   createUnexpectedExitError,
+  describeMissingReadyLine,
   emptyNodeFolder,
   formatCommandWithVariables,
   MAX_RELAUNCHES_BEFORE_TRIAL,
@@ -29,7 +30,7 @@ import { NodeMeter } from './node-meter.ts';
 import type { LiveClusterObserver } from './observer.ts';
 
 /** If a node is not ready after this time, the user is told what the run is waiting for. */
-const SLOW_START_NOTICE_MS: Ms = 30_000;
+const SLOW_START_NOTICE_MS: Ms = 15_000;
 /**
  * How long to wait for remaining output after a process exits. The wait is bounded, because child processes
  * can keep the pipes open forever.
@@ -303,16 +304,16 @@ export class SystemNodeManager {
       } catch (error) {
         this.#fail(error);
       }
-      if (ready.test(line)) resolve();
+      if (line.search(ready) !== -1) resolve();
     };
     for (const stream of [child.stdout!, child.stderr!]) createInterface(stream).on('line', handleLine);
     const timer = setTimeout(
-      () => reject(createStartTimeoutError('host-unsuitable', member, process, log)),
+      () => reject(createStartTimeoutError('host-unsuitable', member, process, { tail, log })),
       START_TIMEOUT_MS,
     );
     const notice = setTimeout(() => {
       const state = this.#clock ? 'is still restarting after a fault' : 'is not ready yet';
-      say(`${member.name} ${state}: no log line matches ${ready}; see ${log}`);
+      say(`${member.name} ${state}: ${describeMissingReadyLine(process, tail)}; see ${log}`);
     }, SLOW_START_NOTICE_MS);
     await promise.finally(() => {
       clearTimeout(timer);

@@ -159,7 +159,7 @@ export class VirtualSystemNode implements VirtualNode {
         tail.add(line);
         writeSync(this.#log, `${line}\n`);
         journals.interpretLine(member.number, line);
-        if (spec.ready.test(line)) ready.resolve();
+        if (line.search(spec.ready) !== -1) ready.resolve();
       },
       onExit: ({ code, signal }) => {
         const mayRelaunch = this.#hasTrialBegun || relaunches < MAX_RELAUNCHES_BEFORE_TRIAL;
@@ -182,7 +182,7 @@ export class VirtualSystemNode implements VirtualNode {
     this.#processes.set(launched, spec);
     this.#after(this.#random.float() * MAX_START_DELAY_MS, () => launched.importFile(file));
     const cancelTimeout = this.#after(START_TIMEOUT_MS, () =>
-      simulation.fail(createStartTimeoutError('invalid-run', member, spec, this.#logPath)),
+      simulation.fail(createStartTimeoutError('invalid-run', member, spec, { tail, log: this.#logPath })),
     );
     await ready.promise;
     cancelTimeout();
