@@ -1,8 +1,8 @@
 /** Builds the parser for a system's log from regular expressions with named groups. */
 import type { Ms } from '../../../base/model.ts';
 import { parseDuration } from '../../../base/util/units.ts';
+import { assertPatternList } from '../model/pattern-lists.ts';
 import type { LoggedPeer, SystemLogEvent, SystemLogParser } from './events.ts';
-import { assertPatternList } from './pattern-lists.ts';
 
 type Patterns = readonly RegExp[];
 
