@@ -69,9 +69,10 @@ test('a log that never matches is inconclusive, and invalid if `judges` promised
     scenario: 'follower-crash',
     system: writeClusterDefinition({ transport: 'udp', bug: 'blind', run: fields }),
   });
-  const result = await simulate(buildOptions(blind));
+  const result = await simulate({ ...buildOptions(blind), scenario: ['follower-crash', 'quick-restart'] });
   expect(listChecks(result)).toContainEqual(expect.stringMatching(/detection.*: inconclusive/));
-  expect(result.scenarios[0]!.uncheckedRules?.map(({ name }) => name)).toContain('suspicion-ends');
+  for (const { uncheckedRules = [] } of result.scenarios)
+    expect(uncheckedRules.map(({ name }) => name)).toContain('suspicion-ends');
 
   const promised = buildOptions(`judges: 'all', ${blind}`);
   const { json } = await run({

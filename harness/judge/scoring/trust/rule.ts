@@ -5,7 +5,7 @@ import type { NotJudgedReason } from '../../../base/result/not-judged.ts';
 import { asClusterSystem } from '../../../base/subject.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { formatList } from '../../../base/util/text.ts';
-import { isQuickRestart } from '../../../trace/judged-pairs.ts';
+import { isMonitoringUnknown, isQuickRestart } from '../../../trace/judged-pairs.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { formatChaosTime, type JudgedPair } from '../checks/chaos-pairs.ts';
 import { isHealthyDuring } from '../checks/chaos-recovery.ts';
@@ -66,7 +66,8 @@ export function judgeTrustRule(
   const isLongEnough = calm.connectedFrom + allowance < trial.end.end;
   if (certain.length > 0) return leaveOpen(isLongEnough ? 'fresh-suspicion' : 'ends-too-soon');
   if (open.length > 0) return leaveOpen('unknown-monitoring');
-  if (lacksLoggedTrust(trial) && !hasOnlyQuickRestarts(trial)) return leaveOpen('no-trust-line');
+  const needsTrustLine = !hasOnlyQuickRestarts(trial) || isMonitoringUnknown(trial);
+  if (needsTrustLine && lacksLoggedTrust(trial)) return leaveOpen('no-trust-line');
   // A node that has restarted suspects nobody, and its peers may not have missed it yet.
   return isLongEnough || hasRegainedTrust(pairs, calm) ? { kind: 'held' } : leaveOpen('ends-too-soon');
 }
