@@ -28,6 +28,7 @@ export const listUnconcernedSystems = (): never[] => [];
 export const countMonitoringPairs = (): undefined => undefined;
 export const listNoticeWarnings = (): never[] => [];
 export const mergeNoticeWarnings = (): never[] => [];
+export const collectSystemNotes = (): object => ({});
 export const rejectIfNoPage = (): undefined => undefined;
 export const rejectUnsuitableCluster = (): undefined => undefined;
 export const fitToCluster = (): object => ({});
@@ -95,6 +96,15 @@ export const findLateTimerProblems = (): never[] => [];
 export const warnOfEstimatedAllowances = (): never[] => [];
 export const buildScaledModelWarnings = (): never[] => [];
 export const buildLiveRepeatFindings = (): never[] => [];
+
+const explainUnmeasured = (): string => 'a page does not measure this metric';
+export const explainIfNotRealSystem = (): string => explainUnmeasured();
+export const explainIfNotCluster = (): string => explainUnmeasured();
+export const explainIfNoClientWrites = (): string => explainUnmeasured();
+export const explainIfNotPattern = (): string => explainUnmeasured();
+export const explainIfNoSuspicionStage = (): string => explainUnmeasured();
+export const explainIfNotSimulatedPattern = (): string => explainUnmeasured();
+export const explainIfStateSizeUnmeasured = (): undefined => undefined;
 
 /** A stand-in that tracks nothing, because only the HTML report describes the longest false positive. */
 export const updateLongestFalsePositive = (): undefined => undefined;

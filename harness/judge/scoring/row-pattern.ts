@@ -7,8 +7,8 @@ import type { Candidate, Ms, Scenario } from '../../base/model.ts';
 import { getPatternIntervalOverride } from '../../base/pattern-interval.ts';
 import type { Row } from '../../base/result/row.ts';
 import type { ScenarioResult } from '../../base/result.ts';
-import { asClusterSystem } from '../../base/subject.ts';
 import { parseDuration } from '../../base/util/units.ts';
+import { collectSystemNotes } from './real-systems/system-notes.ts';
 
 /**
  * Builds the fields that a result stores about a scenario's patterns. A scenario of real systems has no
@@ -18,18 +18,7 @@ export function describeScenarioPatterns(
   { heartbeat, topology }: Scenario,
   candidates: readonly Candidate[],
 ): Pick<ScenarioResult, 'patterns' | 'writtenTopology' | 'defaultsNotice' | 'likelyStores'> {
-  const defaultsNotice = candidates
-    .map(({ pattern }) => asClusterSystem(pattern)?.defaultsNotice)
-    .find(Boolean);
-  const stores = candidates.flatMap(({ label, pattern }) => {
-    const node = asClusterSystem(pattern)?.likelyStore;
-    return node === undefined ? [] : [[label, node] as const];
-  });
-  if (heartbeat.pattern.length === 0)
-    return {
-      ...(defaultsNotice !== undefined && { defaultsNotice }),
-      ...(stores.length > 0 && { likelyStores: Object.fromEntries(stores) }),
-    };
+  if (heartbeat.pattern.length === 0) return collectSystemNotes(candidates);
   const rows = candidates.flatMap(({ label, pattern }) => (pattern ? { label, pattern } : []));
   const patterns = [...Map.groupBy(rows, ({ pattern }) => pattern.label).values()].map((patternRows) => {
     const { pattern } = patternRows[0]!;
