@@ -83,4 +83,6 @@ test('a log that never matches is inconclusive, and invalid if `judges` promised
     jobs: 1,
   });
   expect(JSON.stringify(json.scenarios[0]!.invalid)).toContain('no log line matched a `suspect` pattern');
+  // The directory of the replay is gone by now.
+  expect(JSON.stringify(json.failures)).not.toContain('flatline-virtual-');
 });
