@@ -1,4 +1,5 @@
 # Builds and installs the flatline package. The image does not include Toxiproxy: set TOXIPROXY_URL for live runs.
+# It is not made for real systems or --kernel-network, which need namespaces and other programs.
 FROM node:24-bookworm-slim AS build
 WORKDIR /source
 # install dependencies first, so that this layer stays cached when the sources change
@@ -11,9 +12,14 @@ RUN npm pack
 FROM node:24-bookworm-slim
 COPY --from=build /source/flatline-*.tgz /tmp/
 RUN npm install --global /tmp/flatline-*.tgz && npm cache clean --force && rm /tmp/flatline-*.tgz
+# mount your project here; runs are saved in its .flatline
 WORKDIR /flatline
-# runs are saved here; mount a directory to keep them on the host
-RUN mkdir .flatline && chown node:node .flatline
+# /node_modules lets any file import flatline, even if the project has not installed it.
+# The home directory holds caches, and must be writable for any uid that --user names.
+RUN mkdir .flatline /node_modules && chown node:node . .flatline \
+  && ln -s "$(npm root --global)/flatline" /node_modules/flatline \
+  && chmod 1777 /home/node
+ENV HOME=/home/node FLATLINE_IN_IMAGE=1
 USER node
 ENTRYPOINT ["flatline"]
 CMD ["run", "--suite", "demo"]

@@ -10,10 +10,13 @@ services:
     build:
       context: ..
       dockerfile: docker/Dockerfile
+    # the owner of the project directory
+    user: ${FLATLINE_USER:-node}
     network_mode: "service:toxiproxy"
     depends_on:
       - toxiproxy
     environment:
       TOXIPROXY_URL: http://127.0.0.1:8474
     volumes:
-      - ../.flatline:/flatline/.flatline
+      # your project, as an absolute path; by default, this repository
+      - ${FLATLINE_PROJECT:-..}:/flatline

@@ -20,6 +20,7 @@ import {
 } from '../../../catalogue/systems/run/shared/processes.ts';
 import type { InstallLogger } from '../installing.ts';
 import { which } from '../programs.ts';
+import { IMAGE_FIX, isInFlatlineImage } from './image.ts';
 import { type ProgramInstaller, selectInstaller } from './installers.ts';
 import { isOlderVersion, matchesVersionPrefix } from './versions.ts';
 
@@ -251,7 +252,8 @@ function formatAptCommand(debian: string): string {
   return `sudo apt-get install ${debian}`;
 }
 
-function missingProgramError(title: string, program: string, fix: string): FlatlineError {
+function missingProgramError(title: string, program: string, advice: string): FlatlineError {
+  const fix = isInFlatlineImage() ? IMAGE_FIX : advice;
   return new FlatlineError('program-unavailable', `cannot start ${title}: ${program} is missing`, {
     where: 'PATH',
     fix,

@@ -4,6 +4,7 @@ import { execa } from 'execa';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { which } from '../programs.ts';
 import { waitForPossibleInterrupt } from '../terminal-signals.ts';
+import { IMAGE_FIX, IMAGE_REASON, isInFlatlineImage } from './image.ts';
 import { buildSandboxCommand } from './sandbox.ts';
 
 /** The programs that a sandbox needs, each with the Debian package that provides it. */
@@ -41,6 +42,7 @@ export async function checkSandboxSupport(): Promise<FlatlineError | undefined> 
   );
   const missing = programPaths.filter(([, path]) => path === undefined).map(([name]) => name);
   if (missing.length > 0) {
+    if (isInFlatlineImage()) return sandboxError(IMAGE_REASON, 'this container', IMAGE_FIX);
     const packages = [...new Set(missing.map((name) => PACKAGE_BY_PROGRAM[name]!))];
     const verb = missing.length > 1 ? 'are' : 'is';
     return sandboxError(
