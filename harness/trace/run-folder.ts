@@ -11,13 +11,11 @@ import {
   readdirSync,
   readFileSync,
   realpathSync,
-  renameSync,
   rmSync,
   statSync,
-  symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { basename, isAbsolute, join, relative, resolve } from 'node:path';
+import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import * as z from 'zod';
 import {
   type Candidate,
@@ -30,6 +28,7 @@ import {
   type Shard,
   type SkippedRow,
 } from '../base/model.ts';
+import { isLink, replaceOrRemoveLink } from '../base/platform/links.ts';
 import type { InconclusivePolicy } from '../base/result/checks.ts';
 import type { SkippedScenario } from '../base/result.ts';
 import { FlatlineError, getErrorMessage, writeFailedError } from '../base/util/errors.ts';
@@ -127,11 +126,11 @@ export function findNewestRunId(out: string): string | undefined {
 /** The subdirectory that holds the scores of finished scenarios until the run has a result. */
 export const SCORES_FOLDER = 'scores';
 
-/** Marks a run as complete: removes its temporary files and points `latest` to it. */
+/** Marks a run as complete: removes its temporary files, and points `latest` to it if links can be made. */
 export function markRunFinished(run: RunFolder): void {
   rmSync(join(run.folder, SCORES_FOLDER), { recursive: true, force: true });
   rmSync(join(run.folder, RUNNING_MARKER_FILE), { force: true });
-  markLatest(run);
+  replaceOrRemoveLink(resolve(run.folder), resolve(run.folder, '..', '..', 'latest'));
 }
 
 /** The number of old runs to keep on disk. */
@@ -174,7 +173,7 @@ function isLiveRun(folder: string): boolean {
 
 function readLatestRunId(out: string): string | undefined {
   try {
-    return basename(realpathSync(join(out, 'latest')));
+    return basename(realpathSync(findLatestRunFolder(out)));
   } catch {
     return undefined;
   }
@@ -235,19 +234,27 @@ export function formatReportCommand(folder: string): string {
   return `${flatlineCommandPrefix()} report ${quoteShellArgument(relative('.', folder))}`;
 }
 
-/** Atomically points the `latest` link to a run. */
-function markLatest({ id, folder }: RunFolder): void {
-  const link = resolve(folder, '..', '..', 'latest');
-  const temporaryLink = `${link}.${process.pid}`;
-  // A junction needs no privileges on Windows. Other systems ignore the link type.
-  symlinkSync(process.platform === 'win32' ? folder : join('runs', id), temporaryLink, 'junction');
+/**
+ * Returns the directory that `latest` stands for: the link, or without one, the finished run that started last.
+ * A directory named `latest` is a copy that no run updates, so it counts only if there is no finished run.
+ */
+function findLatestRunFolder(out: string): string {
+  const link = join(out, 'latest');
+  const runs = join(out, 'runs');
+  if (isLink(link) || !existsSync(runs) || !statSync(runs).isDirectory()) return link;
+  const finished = readdirSync(runs)
+    .map((id) => join(runs, id))
+    .filter((folder) => existsSync(join(folder, 'result.json')))
+    .map((folder) => ({ folder, at: readRunStartTime(folder) }));
+  return finished.sort((a, b) => b.at - a.at)[0]?.folder ?? link;
+}
+
+/** Prefers the manifest to the times of files, which a copy or a new report changes. */
+function readRunStartTime(folder: string): number {
   try {
-    if (!lstatSync(link, { throwIfNoEntry: false })?.isSymbolicLink())
-      rmSync(link, { force: true, recursive: false });
-    renameSync(temporaryLink, link);
+    return Date.parse(readManifest(folder).startedAt);
   } catch {
-    // A directory named `latest` is in the way. The run is complete even without the link.
-    rmSync(temporaryLink, { force: true });
+    return readModifiedTime(join(folder, 'result.json'));
   }
 }
 
@@ -273,19 +280,22 @@ export const DEFAULT_OUTPUT_FOLDER = '.flatline';
  * `.flatline` in the working directory, where runs without a config file are saved.
  */
 export function listRunSearchPaths(runName: string, out: string): string[] {
+  // The docs name paths such as `.flatline/latest`, which must work without the link too.
+  const path = resolve(runName);
+  const named =
+    runName !== 'latest' && basename(path) === 'latest' ? findLatestRunFolder(dirname(path)) : path;
   const outs = [
     ...new Set([
       resolve(out),
       ...(basename(out) === DEFAULT_OUTPUT_FOLDER ? [resolve(DEFAULT_OUTPUT_FOLDER)] : []),
     ]),
   ];
-  // If both directories have a `latest` link, prefer the more recent link.
+  const findNamed = (folder: string): string =>
+    runName === 'latest' ? findLatestRunFolder(folder) : join(folder, runName);
+  // If both directories have a latest run, prefer the more recent one.
   if (runName === 'latest')
-    outs.sort((a, b) => readModifiedTime(join(b, runName)) - readModifiedTime(join(a, runName)));
-  return [
-    resolve(runName),
-    ...outs.flatMap((folder) => [join(folder, 'runs', runName), join(folder, runName)]),
-  ];
+    outs.sort((a, b) => readModifiedTime(findNamed(b)) - readModifiedTime(findNamed(a)));
+  return [named, ...outs.flatMap((folder) => [join(folder, 'runs', runName), findNamed(folder)])];
 }
 
 function readModifiedTime(path: string): number {

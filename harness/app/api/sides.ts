@@ -2,11 +2,12 @@
  * Resolves an argument of `flatline compare` to a saved result, a commit or the working tree. Runs the
  * scenarios for a commit or the working tree.
  */
-import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, statSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, extname, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa, execaSync } from 'execa';
+import { linkFolder } from '../../base/platform/links.ts';
 import type { Result } from '../../base/result.ts';
 import { EXIT_CODES, FlatlineError } from '../../base/util/errors.ts';
 import { quoteShellArgument } from '../../base/util/escape.ts';
@@ -118,7 +119,7 @@ async function checkOut({ commit, root }: CodeVersion, checkout: string, stop: A
     const link = join(target, 'node_modules');
     if (existsSync(installed) && !existsSync(link)) {
       ensureFolder(target);
-      symlinkSync(installed, link, 'junction');
+      linkFolder(installed, link);
     }
     if (folder === root) return;
   }

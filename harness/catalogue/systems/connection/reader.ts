@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { usesPeerExports } from '../../../base/connection-setup.ts';
+import { getKillOwnGroupSource, signalProcessGroup } from '../../../base/platform/signals.ts';
 import { removeCachedBundles } from '../../../base/util/loading/bundle-cache.ts';
 import { watchConnectingImports } from './addresses/connecting-imports.ts';
 import { isolateIfEndIsMissing, mayExport } from './addresses/reading.ts';
@@ -30,7 +31,7 @@ export type ConnectionReaderAnswer =
 const WATCHDOG_SOURCE = `
   const sleeper = new Int32Array(new SharedArrayBuffer(4));
   while (process.ppid === ${process.ppid}) Atomics.wait(sleeper, 0, 0, 100);
-  process.kill(-process.pid, 'SIGKILL');
+  ${getKillOwnGroupSource()}
 `;
 
 const LISTEN_LATER_FIX =
@@ -85,8 +86,8 @@ async function describeFile(file: string): Promise<void> {
 }
 
 new Worker(WATCHDOG_SOURCE, { eval: true, execArgv: [] });
-process.on('disconnect', () => process.kill(-process.pid, 'SIGKILL'));
+process.on('disconnect', () => signalProcessGroup(process.pid, 'SIGKILL'));
 process.on('uncaughtException', reportFailure);
 process.once('message', (file: string) => void describeFile(file).catch(reportFailure));
 // The harness may have died before the listener was added.
-if (!process.connected) process.kill(-process.pid, 'SIGKILL');
+if (!process.connected) signalProcessGroup(process.pid, 'SIGKILL');

@@ -2,11 +2,11 @@
 
 import { dirname } from 'node:path';
 import { execa } from 'execa';
+import { GROUP_LEADER_OPTIONS, signalProcessGroup } from '../../../../base/platform/signals.ts';
 import { cleanProgramOutput } from '../../../../base/secrets/clean-text.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { formatDuration } from '../../../../base/util/format-time.ts';
 import { INSTALL_TIMEOUT_MS } from '../../../../base/util/install-folder.ts';
-import { signalProcessGroup } from '../../../../base/util/process-group.ts';
 import type { ConnectionCommand } from '../../../../catalogue/systems/connection/define.ts';
 import { loadConnectionSystem } from '../../../../catalogue/systems/connection/load.ts';
 import type { InstallLogger } from '../../installing.ts';
@@ -58,7 +58,7 @@ async function runBuildStep(step: BuildStep, reaper: OrphanProcessReaper, stop: 
     all: true,
     maxBuffer: MAX_OUTPUT_BYTES,
     reject: false,
-    detached: true,
+    ...GROUP_LEADER_OPTIONS,
   });
   const { pid } = child;
   const ended = AbortSignal.any([stop, AbortSignal.timeout(INSTALL_TIMEOUT_MS)]);

@@ -5,8 +5,8 @@ import { writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../../../base/model.ts';
+import { signalProcessGroup } from '../../../../base/platform/signals.ts';
 import { Rng } from '../../../../base/stats/random.ts';
-import { signalProcessGroup } from '../../../../base/util/process-group.ts';
 import type { AddressRouting } from '../../../../catalogue/systems/connection/addresses/rules.ts';
 import {
   listDescendants,

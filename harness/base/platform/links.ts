@@ -1,0 +1,45 @@
+/** Links directories. Windows has junctions for that, and some file systems have no links at all. */
+import { lstatSync, renameSync, symlinkSync, unlinkSync } from 'node:fs';
+import { dirname, relative } from 'node:path';
+import { isWindows } from './operating-system.ts';
+
+/** Creates a link to a directory. Throws if the file system has no links. */
+export function linkFolder(target: string, link: string): void {
+  // A junction needs no privileges on Windows. Other systems ignore the link type.
+  symlinkSync(target, link, 'junction');
+}
+
+export function isLink(path: string): boolean {
+  try {
+    return lstatSync(path).isSymbolicLink();
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Points a link at a directory, atomically except on Windows. If that fails, it removes the old link, which
+ * would be out of date. A directory with the link's name is left alone.
+ * @param target an absolute path
+ */
+export function replaceOrRemoveLink(target: string, link: string): void {
+  const temporaryLink = `${link}.${process.pid}`;
+  try {
+    // A relative link survives a move of the parent directory, but a junction cannot be relative.
+    linkFolder(isWindows() ? target : relative(dirname(link), target), temporaryLink);
+    // Windows cannot rename onto a junction.
+    if (isWindows()) removeLink(link);
+    renameSync(temporaryLink, link);
+  } catch {
+    removeLink(link);
+    removeLink(temporaryLink);
+  }
+}
+
+function removeLink(link: string): void {
+  try {
+    if (isLink(link)) unlinkSync(link);
+  } catch {
+    // Another process has just removed the link, or the directory is read-only.
+  }
+}
