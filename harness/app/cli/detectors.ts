@@ -8,6 +8,7 @@ import { EXIT_CODES, FlatlineError } from '../../base/util/errors.ts';
 import { escapeForTerminal } from '../../base/util/escape.ts';
 import { createNewFiles } from '../../base/util/files.ts';
 import { flatlineCommandPrefix, packageRoot } from '../../base/util/host.ts';
+import { findPackageRunner } from '../../base/util/package-manager.ts';
 import { buildContractChecks } from '../../judge/candidates/contract/index.ts';
 import {
   type ClauseVerdict,
@@ -124,7 +125,7 @@ function newCommand(terminal: Terminal) {
         'next:',
         `  ${flatlineCommandPrefix()} detectors check ${path}`,
         `  ${flatlineCommandPrefix()} run crash -d ${path}`,
-        `  npx vitest run ${name}`,
+        `  ${findPackageRunner()} vitest run ${name}`,
       ];
       terminal.print(escapeForTerminal(lines.join('\n')));
     });

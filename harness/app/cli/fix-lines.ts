@@ -9,8 +9,8 @@ const MIN_WIDTH = 30;
  * Matches the start of a command that follows a colon and ends the line, as in "run it again: flatline run
  * crash".
  */
-const TRAILING_COMMAND = /(?<=: )(?=npx |npm |flatline |NODE_OPTIONS=)/;
-const COMMAND_WITH_FLAGS = /\b(?:flatline|npm) .* -/;
+const TRAILING_COMMAND = /(?<=: )(?=npx |npm |pnpm |yarn |flatline |NODE_OPTIONS=)/;
+const COMMAND_WITH_FLAGS = /\b(?:flatline|p?npm|yarn) .* -/;
 
 /**
  * Formats the `fix:` part of an error as aligned lines. Lines that are already indented keep their

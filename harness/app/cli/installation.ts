@@ -15,34 +15,8 @@ import {
   writeFilesAtomically,
 } from '../../base/util/files.ts';
 import { flatlineVersion, packageRoot } from '../../base/util/host.ts';
-
-interface PackageManager {
-  readonly lock: string;
-  /** The command that installs exactly the versions in the lock file. */
-  readonly ci: string;
-  readonly add: readonly string[];
-}
-
-const npm: PackageManager = {
-  lock: 'package-lock.json',
-  ci: 'npm ci',
-  add: ['npm', 'install', '--save-dev'],
-};
-
-/** The supported package managers. A project uses the first manager whose lock file it has. */
-const PACKAGE_MANAGERS: readonly PackageManager[] = [
-  npm,
-  {
-    lock: 'pnpm-lock.yaml',
-    ci: 'npx --yes pnpm@10 install --frozen-lockfile',
-    add: ['npx', '--yes', 'pnpm@10', 'add', '--save-dev'],
-  },
-  {
-    lock: 'yarn.lock',
-    ci: 'npx --yes yarn@1 install --frozen-lockfile',
-    add: ['npx', '--yes', 'yarn@1', 'add', '--dev'],
-  },
-];
+import { findPackageManager } from '../../base/util/package-manager.ts';
+import { getManagerCommands, type ManagerCommands } from './manager-commands.ts';
 
 type Manifest = Partial<Record<'dependencies' | 'devDependencies', Record<string, string>>>;
 
@@ -50,19 +24,14 @@ type Manifest = Partial<Record<'dependencies' | 'devDependencies', Record<string
 export class ProjectInstaller {
   /** The directory of the nearest package.json, or the project directory if there is no package.json yet. */
   readonly #folder: string;
-  readonly #manager: PackageManager;
+  readonly #isNpm: boolean;
+  readonly commands: ManagerCommands;
 
   constructor(project: string, repository: string) {
     this.#folder = findUpward(project, repository, 'package.json') ?? project;
-    const managerWithLock = PACKAGE_MANAGERS.find(
-      ({ lock }) => findUpward(this.#folder, repository, lock) !== undefined,
-    );
-    this.#manager = managerWithLock ?? npm;
-  }
-
-  /** The command that installs the dependencies in a fresh clone, such as `npm ci`. */
-  get command(): string {
-    return this.#manager.ci;
+    const manager = findPackageManager(this.#folder, repository);
+    this.#isNpm = manager.kind === 'npm';
+    this.commands = getManagerCommands(manager);
   }
 
   /**
@@ -84,19 +53,15 @@ export class ProjectInstaller {
       writtenPaths.push(manifest);
     }
     const source = this.#readSpecifier();
-    const hasLockFile = existsSync(join(this.#folder, this.#manager.lock));
+    const hasLockFile = existsSync(join(this.#folder, this.commands.lock));
     if (source !== undefined && !this.#isMachineLocal(source)) {
-      if (this.#manager === npm && !hasLockFile)
-        await this.#run(['npm', 'install', '--package-lock-only'], stop);
+      if (this.#isNpm && !hasLockFile) await this.#run(['npm', 'install', '--package-lock-only'], stop);
       return writtenPaths;
     }
     const archive = await this.#vendorTarball(source, stop);
     writtenPaths.push(archive);
-    await this.#run(
-      [...this.#manager.add, `./${relative(this.#folder, archive).replaceAll('\\', '/')}`],
-      stop,
-    );
-    if (!hasLockFile) writtenPaths.push(join(this.#folder, this.#manager.lock));
+    await this.#run(this.commands.add(`./${relative(this.#folder, archive).replaceAll('\\', '/')}`), stop);
+    if (!hasLockFile) writtenPaths.push(join(this.#folder, this.commands.lock));
     return writtenPaths;
   }
 

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { cpus, devNull, homedir, totalmem } from 'node:os';
 import { dirname, extname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { findPackageRunner } from './package-manager.ts';
 
 export interface MachineInfo {
   readonly platform: string;
@@ -51,7 +52,7 @@ export function docsPagePath(page: string): string {
 
 /** Returns the command that starts flatline, both in a user's project and in flatline's own repository. */
 export function flatlineCommandPrefix(): string {
-  return 'npx flatline';
+  return `${findPackageRunner()} flatline`;
 }
 
 export function flatlineVersion(): string {
