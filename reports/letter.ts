@@ -4,8 +4,9 @@
  * code, so that a chat cannot turn them into mentions or links.
  */
 import type { Ms } from '../harness/base/model.ts';
+import { quoteShellArgument } from '../harness/base/platform/quoting.ts';
 import { sumBy } from '../harness/base/stats/arrays.ts';
-import { escapeControlCharacters, quoteShellArgument } from '../harness/base/util/escape.ts';
+import { escapeControlCharacters } from '../harness/base/util/escape.ts';
 import { formatDurationCoarse } from '../harness/base/util/format-time.ts';
 import { flatlineCommandPrefix } from '../harness/base/util/host.ts';
 import { formatList, pluralize } from '../harness/base/util/text.ts';

@@ -30,10 +30,10 @@ test.each([
   ],
   [
     'nothing to leave out',
-    "npm run flatline -- run './my run.yaml' --seed 42 --simulate 60s -d 'fixed:timeout=1s|2s'",
+    'npm run flatline -- run "./my run.yaml" --seed 42 --simulate 60s -d "fixed:timeout=1s|2s"',
     two,
     two,
-    "npm run flatline -- run './my run.yaml' -d 'fixed:timeout=1s|2s' --simulate 2h",
+    'npm run flatline -- run "./my run.yaml" -d "fixed:timeout=1s|2s" --simulate 2h',
   ],
   [
     'a seed',

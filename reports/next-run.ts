@@ -4,11 +4,11 @@
  */
 import { detectors } from '../detectors/index.ts';
 import { DEFAULT_SEED, getReportedOrigin, type Ms } from '../harness/base/model.ts';
+import { quoteShellArgument } from '../harness/base/platform/quoting.ts';
 import type { Row } from '../harness/base/result/row.ts';
 import { sumScoredTime } from '../harness/base/result/values.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import { sum } from '../harness/base/stats/arrays.ts';
-import { quoteShellArgument } from '../harness/base/util/escape.ts';
 import { formatDuration } from '../harness/base/util/format-time.ts';
 import { roundUpDuration } from '../harness/base/util/units.ts';
 import { patterns } from '../harness/catalogue/patterns/index.ts';
@@ -19,7 +19,7 @@ import { splitLabelIntoNameAndParams } from '../harness/judge/candidates/label.t
  */
 const RERUN_COMMAND = /^(.*?flatline(?: --)? run) (.+?) --seed (\d+)(.*)$/;
 /** Matches one shell word, including quoted and escaped parts. */
-const SHELL_WORD = /(?:'[^']*'|\\.|[^\s'\\])+/g;
+const SHELL_WORD = /(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+/g;
 const LENGTH_FLAG = /^--(simulate|observe|trials)$/;
 const SUBJECT_FLAG = /^-[dp]$/;
 /** Matches the flag with which a scenario's rerun command selects its interval from a sweep. */

@@ -3,8 +3,8 @@
  * crash.
  */
 
+import { quoteShellArgument } from '../harness/base/platform/quoting.ts';
 import type { Finding } from '../harness/base/result/findings.ts';
-import { quoteShellArgument } from '../harness/base/util/escape.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { flatlineCommandPrefix } from '../harness/base/util/host.ts';
 import { pluralize } from '../harness/base/util/text.ts';
@@ -77,7 +77,7 @@ export function describeClusterWideDetection(
 }
 
 /** Matches `--system` and its value in a command. The value of a sweep is quoted. */
-const SYSTEM_FLAG = /--system (?:'([^']*)'|(\S+))/g;
+const SYSTEM_FLAG = /--system (?:(["'])(.*?)\1|(\S+))/g;
 
 /**
  * Builds the `flatline tune` command that recommends values for the user's settings file. That command needs
@@ -88,7 +88,7 @@ export function buildTuneSettingsCommand(configurations: readonly ConfigurationS
   // Take the `--system` values as the user typed them, because a system can be given as a file path.
   const typed = configurations.flatMap(({ rows }) =>
     rows.flatMap(({ scenario }) =>
-      [...scenario.again.matchAll(SYSTEM_FLAG)].map(([, quoted, bare]) => quoted ?? bare!),
+      [...scenario.again.matchAll(SYSTEM_FLAG)].map(([, , quoted, bare]) => quoted ?? bare!),
     ),
   );
   const systems = [...new Set(typed.map((spec) => spec.replace(/(?:@\d[\w.|]*)?(?::[^:=]+=.*)?$/, '')))];

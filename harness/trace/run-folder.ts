@@ -29,10 +29,10 @@ import {
   type SkippedRow,
 } from '../base/model.ts';
 import { isLink, replaceOrRemoveLink } from '../base/platform/links.ts';
+import { quoteShellArgument } from '../base/platform/quoting.ts';
 import type { InconclusivePolicy } from '../base/result/checks.ts';
 import type { SkippedScenario } from '../base/result.ts';
 import { FlatlineError, getErrorMessage, writeFailedError } from '../base/util/errors.ts';
-import { quoteShellArgument } from '../base/util/escape.ts';
 import { ensureFolder, writeFilesAtomically } from '../base/util/files.ts';
 import { formatDateIso } from '../base/util/format-time.ts';
 import { hashFile, hashJson } from '../base/util/hash.ts';

@@ -1,8 +1,9 @@
 /** Lists the entries of the known failures that accept a failure, or all failures of a run. */
+
+import { quoteShellArgument } from '../../harness/base/platform/quoting.ts';
 import type { CheckResult } from '../../harness/base/result/checks.ts';
 import type { Failure } from '../../harness/base/result/failure.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
-import { quoteShellArgument } from '../../harness/base/util/escape.ts';
 import type { LabelledValue } from '../model.ts';
 import { listFailuresOfCheck } from './explained.ts';
 

@@ -3,7 +3,7 @@
  * real system.
  */
 
-import { quoteShellArgument } from '../../harness/base/util/escape.ts';
+import { quoteShellArgument } from '../../harness/base/platform/quoting.ts';
 import {
   formatDurationCoarse,
   formatDurationSpaced,

@@ -51,7 +51,7 @@ test('the terminal aligns the evidence below the title', async () => {
     '  likely cause  they followed a lost heartbeat. At a 100 ms interval, losing it',
     '                takes 0.20 s, which is too long',
     '  reproduce     flatline run crash --seed 42',
-    "  explain       flatline explain runs/a -d 'patient timeout=3s'",
+    '  explain       flatline explain runs/a -d "patient timeout=3s"',
     '',
     'fixed 300ms passed all checks.',
   ]);
@@ -65,10 +65,10 @@ test.each([
   ['junit', 'junit.xml'],
 ] as const)('%s explains the configuration that failed, never the one that passed', async (name, file) => {
   const text = (await renderReportFiles(buildRunReport(runWith(rate)), [name]))[file]!.replaceAll(
-    '&#39;',
-    "'",
+    '&#34;',
+    '"',
   );
-  const explained = [...text.matchAll(/flatline explain \S+ -d '(.*?)'/g)].map(([, label]) => label);
+  const explained = [...text.matchAll(/flatline explain \S+ -d "(.*?)"/g)].map(([, label]) => label);
   expect(new Set(explained)).toEqual(new Set([FAILING]));
 });
 

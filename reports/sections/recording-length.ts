@@ -3,8 +3,8 @@
  * record it.
  */
 import type { Ms } from '../../harness/base/model.ts';
+import { quoteShellArgument } from '../../harness/base/platform/quoting.ts';
 import { EXIT_CODES } from '../../harness/base/util/errors.ts';
-import { quoteShellArgument } from '../../harness/base/util/escape.ts';
 import { formatDurationCoarse, formatDurationExact } from '../../harness/base/util/format-time.ts';
 import { flatlineCommandPrefix, OPEN_PORT_WARNING } from '../../harness/base/util/host.ts';
 import { pluralize } from '../../harness/base/util/text.ts';

@@ -123,7 +123,7 @@ const placeholders: Readonly<Record<string, () => string>> = {
   example: () => escapeStandingsHtml(EXAMPLE_DETECTOR_SOURCE),
   exampleCommands: () =>
     escapeStandingsHtml(
-      `npx flatline trace generate ${buildTraceGenerateFlags(getCandidateTraceSpec(publishedStandings, 'wifi', 'fixed')).join(' ')} -o wifi.fltrace\nnpx flatline tune wifi.fltrace -d ./patient.ts 'fixed:timeout=2.5s|4.5s'`,
+      `npx flatline trace generate ${buildTraceGenerateFlags(getCandidateTraceSpec(publishedStandings, 'wifi', 'fixed')).join(' ')} -o wifi.fltrace\nnpx flatline tune wifi.fltrace -d ./patient.ts "fixed:timeout=2.5s|4.5s"`,
     ),
   // By the statistical rule of three, zero false positives in n days give a 95% upper bound of one in n / 3
   // days.

@@ -156,7 +156,7 @@ async function followHint(...args: string[]) {
   const { stdout: summary, exitCode } = await flatline(['run', ...args, '--simulate'], { cwd });
   expect(exitCode).toBe(1);
   const [, command] = /^ {2}explain {2,}.*? explain (.*)$/m.exec(summary)!;
-  const words = command!.match(/'[^']*'|\S+/g)!.map((word) => word.replaceAll("'", ''));
+  const words = command!.match(/"[^"]*"|\S+/g)!.map((word) => word.replaceAll('"', ''));
   const { stdout } = await flatline(['explain', ...words], { cwd });
   const oneLine = (text: string): string => text.replace(/\s+/g, ' ');
   return { summary: oneLine(summary), command, explanation: oneLine(stdout) };
@@ -166,7 +166,7 @@ describe('the command after a failed check', () => {
   test('names the detector that failed and its scenario, not one that passed with false positives', async () => {
     const detectors = ['-d', 'fixed:timeout=550ms', 'fixed:timeout=150ms'];
     const { command, explanation } = await followHint('./lossy.yaml', './cut.yaml', ...detectors);
-    expect(command).toContain("-d 'fixed timeout=150ms' --scenario lossy ");
+    expect(command).toContain('-d "fixed timeout=150ms" --scenario lossy ');
     expect(explanation).toMatch(
       /^False positive: .* suspected n\d .* Scenario: lossy Cause: .* lost, which left/,
     );

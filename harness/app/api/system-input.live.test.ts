@@ -25,6 +25,6 @@ test.skipIf(problem)(
     expect(result.candidate(star).label).toBe('star');
     expect(result.candidate(`${path}:timeout=600`).label).toBe('star timeout=600ms');
     expect(() => result.candidate(sweep)).toThrow(expect.objectContaining({ code: 'unknown-name' }));
-    expect(result.json.scenarios[0]!.again).toContain(`star.ts --system '${sweep}'`);
+    expect(result.json.scenarios[0]!.again).toContain(`star.ts --system "${sweep}"`);
   },
 );

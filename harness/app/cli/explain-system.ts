@@ -1,6 +1,6 @@
 /** `flatline explain <system>`: describes a system's failure detection and its settings. */
 import { detectors } from '../../../detectors/index.ts';
-import { quoteShellArgument } from '../../base/util/escape.ts';
+import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { formatDuration, formatDurationExact } from '../../base/util/format-time.ts';
 import { OPEN_PORT_WARNING } from '../../base/util/host.ts';
 import { wrapText } from '../../base/util/text.ts';

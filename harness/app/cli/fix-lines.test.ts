@@ -39,7 +39,7 @@ test('further lines are aligned, unless they are already indented', () => {
 
 test('a second reporter after a space is not taken for a scenario', async () => {
   const { stderr, exitCode } = await flatline(['run', 'crash', '--reporter', 'html', 'csv']);
-  expect(stderr).toContain('--reporter html,csv');
+  expect(stderr).toContain('--reporter "html,csv"');
   expect(exitCode).toBe(64);
 });
 

@@ -125,7 +125,7 @@ describe('the frontier', () => {
       ]);
       expect(short.prose).toMatch(/^This run is too short/);
       const [, command] = /^ +.*flatline (run .*)$/m.exec(short.stdout)!;
-      const args = command.split(' ').map((word) => word.replaceAll("'", ''));
+      const args = command.split(' ').map((word) => word.replaceAll('"', ''));
       await flatline([...args, '-o', 'out'], { cwd: short.cwd });
       const [{ steps }] = readLatestResult(short.cwd).findings;
       expect(steps.map(({ verdict }) => verdict)).toEqual([

@@ -66,8 +66,8 @@ function bytesOf(cwd: string) {
 }
 
 function argumentsOf(command: string): string[] {
-  const words = command.slice(command.indexOf(' run ')).match(/'[^']*'|\S+/g)!;
-  return words.map((word) => word.replaceAll("'", ''));
+  const words = command.slice(command.indexOf(' run ')).match(/"[^"]*"|\S+/g)!;
+  return words.map((word) => word.replaceAll('"', ''));
 }
 
 function withoutAgain({ scenarios, pooled }: Result) {
@@ -341,7 +341,7 @@ describe('is refused', () => {
     const errorOf = async (file: string) =>
       (await flatline(['run', file, '--interval', '50ms|2s', '--list'], { cwd })).stderr;
     expect(await errorOf('exact.yaml')).toMatch(
-      /with --interval '50ms\|2s': .*too soon.*one interval \(2s\)/,
+      /with --interval "50ms\|2s": .*too soon.*one interval \(2s\)/,
     );
     expect(await errorOf('typo.yaml')).toMatch(/^error: (?!.*--interval).*n9/);
   });

@@ -17,7 +17,7 @@ import {
 const guide = readFileSync(join(packageRoot(), 'docs/outage.md'), 'utf8');
 const example = /^- run: npx --no -- flatline outage .*$/m.exec(guide)![0];
 const CI_LIMITS = [
-  ...example.matchAll(/(--(?:max|max-lost|threshold|inconclusive)) (?:'([^']*)'|(\S+))/g),
+  ...example.matchAll(/(--(?:max|max-lost|threshold|inconclusive)) (?:"([^"]*)"|(\S+))/g),
 ].flatMap(([, flag, quoted, plain]) => [flag!, quoted ?? plain!]);
 
 const root = mkdtempSync(join(tmpdir(), 'flatline-test-'));

@@ -42,17 +42,17 @@ number once the write is stored. If the write fails, it prints the number and an
 
 Examples
   Delete a pod ten times, and fail if writes ever stop for more than 10 s:
-    flatline outage --write 'redis-cli -h my-redis incr n' \\
-      --break 'kubectl delete pod redis-0' --times 10 --max 10s
+    flatline outage --write "redis-cli -h my-redis incr n" \\
+      --break "kubectl delete pod redis-0" --times 10 --max 10s
 
   Split the downtime into detection and failover:
     flatline outage --write … --break … --system redis-sentinel \\
-      --log 'kubectl logs -f sentinel-1 --since=1s'
+      --log "kubectl logs -f sentinel-1 --since=1s"
 
   Revert the fault after each trial, and compare two configurations:
-    flatline outage --write … --break 'docker pause db1' \\
-      --heal 'docker unpause db1' \\
-      --before './set-timeout 5s' --before './set-timeout 2s'
+    flatline outage --write … --break "docker pause db1" \\
+      --heal "docker unpause db1" \\
+      --before "./set-timeout 5s" --before "./set-timeout 2s"
 
 With --max or --threshold, the measurement also fails if the cluster does not recover. It fails too if the cluster loses a write that
 was acknowledged more than 1 s before the fault. To allow a fixed number of lost writes instead, set --max-lost.
@@ -174,7 +174,7 @@ export function outageCommand(terminal: Terminal) {
         if (write === undefined && client === undefined)
           throw new FlatlineError('missing-value', 'outage needs --write or --client', {
             where: 'flags --write, --client',
-            fix: "add a command or address that performs one write, such as --write 'redis-cli -h my-redis incr n'",
+            fix: 'add a command or address that performs one write, such as --write "redis-cli -h my-redis incr n"',
           });
         if (settings !== undefined && system === undefined)
           throw new FlatlineError('missing-value', '--settings needs --system', {
@@ -323,7 +323,7 @@ async function parseDowntimeThreshold(text: string) {
     const fix =
       metric === 'writes_lost'
         ? 'limit lost writes with --max-lost, such as --max-lost 0'
-        : "omit the name, as in --threshold 'p(50) < 10s'";
+        : 'omit the name, as in --threshold "p(50) < 10s"';
     const message = `--threshold limits only ${DOWNTIME_METRIC}, not ${metric}`;
     throw new FlatlineError('invalid-value', message, { where, fix });
   }

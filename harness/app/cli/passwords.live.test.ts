@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { test as property } from '@fast-check/vitest';
 import { expect, onTestFinished, test } from 'vitest';
-import { quoteShellArgument } from '../../base/util/escape.ts';
+import { quotePosixArgument } from '../../base/platform/quoting.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { findLeakedPasswordParts, passwordArbitrary } from '../../dev/testing/passwords.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
@@ -60,9 +60,9 @@ property.prop([passwordArbitrary, passwordArbitrary], { seed: 1, numRuns: 6, end
       '--write',
       `POST http://me:${encodeDelimiters(password)}@${host}/{n}`,
       '--break',
-      `PGPASSWORD=${quoteShellArgument(other)} true`,
+      `PGPASSWORD=${quotePosixArgument(other)} true`,
       '--read',
-      `PGPASSWORD=${quoteShellArgument(other)} sh -c 'printf "%s refused" "$PGPASSWORD"; exit 1'`,
+      `PGPASSWORD=${quotePosixArgument(other)} sh -c 'printf "%s refused" "$PGPASSWORD"; exit 1'`,
       ...ONCE,
     ]);
     expect(exitCode, output).toBe(0);

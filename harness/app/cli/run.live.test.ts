@@ -63,6 +63,6 @@ test('accepts any file name for a scenario, and prints only the result with --js
   expect(printed.scenarios[0]).toMatchObject({
     name: 'half the #1 ünk?',
     seed: 7,
-    again: "npx flatline run './half the #1 ünk?.yaml' --seed 7",
+    again: 'npx flatline run "./half the #1 ünk?.yaml" --seed 7',
   });
 });

@@ -92,7 +92,7 @@ export async function resolveScenarioRefs(
   );
   const adapted = await Promise.all(marked.map((ref) => adaptShrunkRef(ref, wanted)));
   const refs = (await Promise.all(adapted.map((ref) => expandIntervals(ref, wanted.interval)))).flat();
-  // Also match each title without its heartbeat interval, so that `--grep 'crash$'` selects the scenario at
+  // Also match each title without its heartbeat interval, so that `--grep "crash$"` selects the scenario at
   // every interval.
   const titlesOf = (ref: ScenarioRef): string[] => [
     formatScenarioRefTitle(ref),

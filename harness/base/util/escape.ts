@@ -1,5 +1,5 @@
 /**
- * Escapes text for terminals, shells and file formats. Text from scenarios and detectors is untrusted, so
+ * Escapes text for terminals and file formats. Text from scenarios and detectors is untrusted, so
  * always escape it for the place where it appears.
  */
 
@@ -35,14 +35,6 @@ export function escapeToSingleLine(name: string): string {
 
 export function escapeHtml(text: string): string {
   return text.replace(/[&<>"']/g, (c) => `&#${c.charCodeAt(0)};`);
-}
-
-/** Quotes text as a single shell argument. */
-export function quoteShellArgument(text: string): string {
-  // Write control characters as $'…' escapes, which Bash and Zsh understand. The command then stays on one
-  // line and can be pasted.
-  if (escapeToSingleLine(text) !== text) return `$'${escapeToSingleLine(text.replace(/['\\]/g, '\\$&'))}'`;
-  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
 
 /** Escapes XML text and attribute values, including the characters that XML forbids. */

@@ -6,8 +6,8 @@
 import { totalmem } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { quoteShellArgument } from '../platform/quoting.ts';
 import { FlatlineError, REDUCE_WORKLOAD_HINT } from './errors.ts';
-import { quoteShellArgument } from './escape.ts';
 import { flatlineCommandPrefix } from './host.ts';
 
 /**

@@ -38,7 +38,7 @@ export function renderDetectorsPage(): string {
   const detectors = getCatalogueItems('detectors');
   return renderReferencePage('Detectors', [
     'The built-in failure detectors, with their formulas, parameters and sources.',
-    'Select a detector with `-d phi`, and set its parameters with `-d phi:threshold=10,minStd=5ms`. To add your own, see the [detector guide](../detectors.md).',
+    'Select a detector with `-d phi`, and set its parameters with `-d "phi:threshold=10,minStd=5ms"`. To add your own, see the [detector guide](../detectors.md).',
     'In the formulas, τ is the time at which the peer is suspected, and T_last is the arrival time of the last heartbeat. η is the heartbeat interval, ℓ is the highest sequence number received, and EA(j) is the expected arrival time of heartbeat j. The *margin parameter* of a detector is the one that you tune to trade detection time against false positives.',
     renderTableOfContents(detectors.map(({ name }) => name)),
     ...detectors.flatMap(renderDetectorSection),

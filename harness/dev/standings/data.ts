@@ -133,7 +133,7 @@ export function extractDetectorName(candidate: string): string {
 
 /** Returns the command that reproduces one configuration's results in the standard suite. */
 export function formatSuiteRunCommand(spec: string): string {
-  return `npx flatline run --suite ${STANDINGS_SUITE_OPTIONS.name} --simulate ${STANDINGS_SUITE_OPTIONS.simulate} -d '${spec}'`;
+  return `npx flatline run --suite ${STANDINGS_SUITE_OPTIONS.name} --simulate ${STANDINGS_SUITE_OPTIONS.simulate} -d "${spec}"`;
 }
 
 /** Returns the flags of `flatline trace generate` for a trace, except the output file. */
@@ -176,7 +176,7 @@ export function formatReproductionCommands(
   [settings]: StandingsCurvePoint,
 ): string[] {
   const flags = buildTraceGenerateFlags(getCandidateTraceSpec(data, network, candidate));
-  const spec = settings === '' ? candidate : `'${extractDetectorName(candidate)}:${settings}'`;
+  const spec = settings === '' ? candidate : `"${extractDetectorName(candidate)}:${settings}"`;
   const file = `${network}.fltrace`;
   return [
     `npx flatline trace generate ${flags.join(' ')} -o ${file}`,

@@ -1,6 +1,6 @@
 /** Generates passwords, and URLs and commands that contain them, for tests of redaction. */
 import { fc } from '@fast-check/vitest';
-import { quoteShellArgument } from '../../base/util/escape.ts';
+import { quotePosixArgument } from '../../base/platform/quoting.ts';
 
 const PUNCTUATION = [...'!"#$%&\'()*+,-./:;<=>?@[\\]^_`{|}~ €é😀', '%40', '%zz', '://', '@@', '$$'];
 const PART = /Zq[a-f]\d{3}Jx/g;
@@ -39,7 +39,7 @@ function backslashed(text: string): string {
  * nested inside `ssh`.
  */
 export function buildCommandsWithPassword(password: string): string[] {
-  const commands = [quoteShellArgument, doubleQuoted, backslashed].flatMap((quote) => [
+  const commands = [quotePosixArgument, doubleQuoted, backslashed].flatMap((quote) => [
     `PGPASSWORD=${quote(password)} psql -h db`,
     `psql ${quote(`postgres://me:${password}@db1,db2/shop`)}`,
     `psql ${quote(`postgres://db/shop?password=${encodeURIComponent(password)}&user=me`)}`,

@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { quoteShellArgument } from '../../base/util/escape.ts';
+import { quotePosixArgument } from '../../base/platform/quoting.ts';
 import { requireToxiproxyBinary } from './live-runs.ts';
 import { createTestFolder } from './projects.ts';
 
@@ -38,8 +38,8 @@ if (isMainThread) appendFileSync(${JSON.stringify(log)}, JSON.stringify(own) + '
   writeFileSync(
     wrapper,
     `#!/bin/sh
-[ "$1" = -version ] || printf '{"pid": %d, "command": "toxiproxy-server"}\\n' $$ >> ${quoteShellArgument(log)}
-exec ${quoteShellArgument(await requireToxiproxyBinary())} "$@"
+[ "$1" = -version ] || printf '{"pid": %d, "command": "toxiproxy-server"}\\n' $$ >> ${quotePosixArgument(log)}
+exec ${quotePosixArgument(await requireToxiproxyBinary())} "$@"
 `,
     { mode: 0o755 },
   );

@@ -1,7 +1,8 @@
 /** Parses detector specifications such as `phi:threshold=8`. */
+
+import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { parseAssignments } from '../../base/util/assignments.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { quoteShellArgument } from '../../base/util/escape.ts';
 import { type CandidateSpec, SYSTEM_MODEL_PREFIX } from './lineups.ts';
 
 /** How error messages refer to the `--detector` flag. */

@@ -1,7 +1,7 @@
 /** Tells the user how to simulate the model of a real system, with the system's real timeouts. */
 import type { Ms } from '../../base/model.ts';
+import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import type { UnreadInputOptions } from '../../base/unread.ts';
-import { quoteShellArgument } from '../../base/util/escape.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { MINUTE } from '../../base/util/units.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';

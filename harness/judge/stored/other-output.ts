@@ -4,8 +4,8 @@
  */
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { quoteShellArgument } from '../../base/util/escape.ts';
 import { TRACE_FILE_SIGNATURE } from '../../trace/format.ts';
 import { TRIES_FILE } from '../../trace/outage/format.ts';
 

@@ -1,7 +1,7 @@
 /** Tells shrunk failures apart, names their files, and carries them into a merged run. */
 import { relative } from 'node:path';
+import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import type { ShrunkFailure } from '../../base/result/shrunk.ts';
-import { quoteShellArgument } from '../../base/util/escape.ts';
 import { writeFilesAtomically } from '../../base/util/files.ts';
 
 /** A judgement call: further failures often have the same cause, and show once the first ones are fixed. */

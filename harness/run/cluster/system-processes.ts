@@ -4,11 +4,12 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { Ms } from '../../base/model.ts';
+import { quotePosixArgument } from '../../base/platform/quoting.ts';
 import { cleanProgramOutput } from '../../base/secrets/clean-text.ts';
 import { findSecretsInProgramText } from '../../base/secrets/find-in-program-text.ts';
 import { PrivateKeyMask } from '../../base/secrets/private-keys.ts';
 import { asDiskFullError, FlatlineError } from '../../base/util/errors.ts';
-import { escapeForTerminal, quoteShellArgument } from '../../base/util/escape.ts';
+import { escapeForTerminal } from '../../base/util/escape.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import type { Member, NodeProcessSpec } from '../../catalogue/systems/run/shared/define.ts';
 import { appendLogPath, formatExitWithOutput } from './failure-text.ts';
@@ -70,7 +71,7 @@ export function formatCommandWithVariables({
   const fileSecrets = Object.values(files).flatMap((text) =>
     findSecretsInProgramText(text, 'output').map(({ start, end }) => `SECRET=${text.slice(start, end)}`),
   );
-  return [...fileSecrets, ...variables, ...command].map(quoteShellArgument).join(' ');
+  return [...fileSecrets, ...variables, ...command].map(quotePosixArgument).join(' ');
 }
 
 const STACK_FRAME = /^\s+at \S/;

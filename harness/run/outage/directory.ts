@@ -1,8 +1,8 @@
 /** Creates and reserves the output directory of an outage measurement. */
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { FlatlineError, writeFailedError } from '../../base/util/errors.ts';
-import { quoteShellArgument } from '../../base/util/escape.ts';
 import { ensureFolder } from '../../base/util/files.ts';
 import { type RecordedOutageTries, TRIES_FILE, WRITES_JOURNAL_FILE } from '../../trace/outage/format.ts';
 import { lockDirectory } from './directory-lock.ts';

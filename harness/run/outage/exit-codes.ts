@@ -40,6 +40,6 @@ export function getFailureOutputPattern(command: string): RegExp | undefined {
   if (program && program.fix === undefined) return program.failed;
   throw new FlatlineError('invalid-value', 'flatline cannot tell whether this write command succeeded', {
     where: 'flag --write',
-    fix: `${program ? `${program.fix}; or ` : ''}match the output of a successful write, such as --ok '^OK'. To rely on the exit code alone, use --ok '.*'`,
+    fix: `${program ? `${program.fix}; or ` : ''}match the output of a successful write, such as --ok "^OK". To rely on the exit code alone, use --ok ".*"`,
   });
 }

@@ -30,7 +30,7 @@ export function createHttpWriter(
   if (!url)
     throw new FlatlineError('invalid-value', 'this is not a valid HTTP address', {
       where: 'flag --write',
-      fix: "name one host, as in --write 'POST https://shop.example/orders/{n}'",
+      fix: 'name one host, as in --write "POST https://shop.example/orders/{n}"',
     });
   const headers = login && { authorization: formatBasicAuthHeader(login) };
   // URL parsing percent-encodes braces, so the `{n}` placeholder has to be restored.

@@ -463,7 +463,7 @@ class OutageTryRunner {
       )
         throw new FlatlineError('invalid-run', `writes are redirected, so no fault was injected: ${why}`, {
           where: 'flag --write',
-          fix: "write to the redirect target. If this status means that the write is stored, accept it with --ok, such as --ok '^302'",
+          fix: 'write to the redirect target. If this status means that the write is stored, accept it with --ok, such as --ok "^302"',
         });
       if (!hasNotified && waited > (isFirst ? FIRST_WRITE_NOTICE_DELAY_MS : WAIT_NOTICE_DELAY_MS)) {
         say(

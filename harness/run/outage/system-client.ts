@@ -71,7 +71,7 @@ async function loadClient(scheme: string): Promise<SystemClient> {
   if (run?.client) return run.client;
   throw new FlatlineError('unsupported', `flatline has no client for ${scheme}`, {
     where: 'flag --write',
-    fix: "write with a command instead, such as --write 'mycli put key {n}'",
+    fix: 'write with a command instead, such as --write "mycli put key {n}"',
   });
 }
 

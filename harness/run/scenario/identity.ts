@@ -4,8 +4,8 @@
  */
 
 import type { Ms, PlannedScenario, Scenario, ScenarioIdentity } from '../../base/model.ts';
+import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { formatUnreadInputFlags } from '../../base/unread.ts';
-import { quoteShellArgument } from '../../base/util/escape.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { hashJson } from '../../base/util/hash.ts';
 import { flatlineCommandPrefix } from '../../base/util/host.ts';

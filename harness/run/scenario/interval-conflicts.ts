@@ -11,7 +11,7 @@ export function rejectIntervalWithSystems({ written }: RequestedRealSystems): ne
     'a real system takes its heartbeat interval from its own settings',
     {
       where: 'flag --interval',
-      fix: `change that setting with --system '${name}:<setting>=<value>|<value>' (see: flatline explain ${SYSTEM_MODEL_PREFIX}${name}), or sweep its model with -d ${SYSTEM_MODEL_PREFIX}${name} --interval`,
+      fix: `change that setting with --system "${name}:<setting>=<value>|<value>" (see: flatline explain ${SYSTEM_MODEL_PREFIX}${name}), or sweep its model with -d ${SYSTEM_MODEL_PREFIX}${name} --interval`,
     },
   );
 }

@@ -329,7 +329,7 @@ function checkLayout(layout: readonly string[], width: number): void {
       `expected a role for each of the ${width} columns, including one "time", "sent" or "arrived"`,
       {
         where,
-        fix: 'use - for columns to ignore, such as --columns time,peer,status,-',
+        fix: 'use - for columns to ignore, such as --columns "time,peer,status,-"',
       },
     );
 }

@@ -194,7 +194,7 @@ export class ArrivalTableReader {
     const table = this.#table;
     const hasDates = table.unit === undefined;
     const roles = listColumnRoles(table, statuses, chosen).with(table.time, 'sent');
-    const example = table.width <= MAX_LISTED_COLUMNS ? `, as in --columns ${roles.join(',')}` : '';
+    const example = table.width <= MAX_LISTED_COLUMNS ? `, as in --columns "${roles.join(',')}"` : '';
     const samples = chosen.flatMap((column) =>
       column === undefined ? [] : [...this.#profiles.get(column)!.values],
     );

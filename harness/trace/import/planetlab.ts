@@ -83,7 +83,7 @@ function checkLayout(layout: readonly string[], { peer }: ImportJob): void {
     if (!layout.includes(name))
       throw new FlatlineError('missing-value', `missing column "${name}"`, {
         where,
-        fix: 'for example --columns seq,sent,arrived',
+        fix: 'for example --columns "seq,sent,arrived"',
       });
   if (peer !== undefined && layout.includes('peer'))
     throw new FlatlineError('unsupported', 'the log already names its senders', {

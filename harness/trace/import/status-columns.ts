@@ -54,7 +54,7 @@ export function findStatusColumns(
   if ((up || down) && chosen.length === 0)
     throw new FlatlineError('missing-value', 'no status column was recognized in the table', {
       where: `flag --${up ? 'up' : 'down'}`,
-      fix: 'name it with --columns, such as --columns time,peer,status',
+      fix: 'name it with --columns, such as --columns "time,peer,status"',
     });
   const hasStatus = chosen.some(({ kind }) => kind !== 'latency' && kind !== 'loss');
   const isListed = ({ kind }: ProfiledColumn): boolean =>

@@ -1,7 +1,7 @@
 /** Builds PromQL queries, and parses and applies label matchers. */
 import type { Ms } from '../../../base/model.ts';
+import { quoteShellArgument } from '../../../base/platform/quoting.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { quoteShellArgument } from '../../../base/util/escape.ts';
 import type { SystemPrometheusMetrics } from '../../../catalogue/systems/model/define.ts';
 import type { PrometheusSeries } from '../../../judge/tuning/prometheus/counters.ts';
 
@@ -33,7 +33,7 @@ export function parseLabelMatchers(written: string): LabelMatcher[] {
 function invalidLabelsError(what: string): FlatlineError {
   return new FlatlineError('invalid-value', what, {
     where: 'flag --labels',
-    fix: "write them like this: --labels 'namespace=shop,pod=~api-.*'",
+    fix: 'write them like this: --labels "namespace=shop,pod=~api-.*"',
   });
 }
 

@@ -76,5 +76,5 @@ test.each([
   const trace = readTrace(join(cwd, 'a.fltrace'));
   const { at, sentAt } = trace.trials[0]!.observations[0]!.heard;
   expect(at[5]! - sentAt[5]!).toBeCloseTo(delay, 2);
-  expect(trace.about.origin).toMatch(/--network 'azure:East US,westeurope' .*CC BY 4\.0/);
+  expect(trace.about.origin).toMatch(/--network "azure:East US,westeurope" .*CC BY 4\.0/);
 });

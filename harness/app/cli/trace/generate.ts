@@ -1,8 +1,9 @@
 import { basename, extname } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
+import { quoteShellArgument } from '../../../base/platform/quoting.ts';
 import { type DistributionFamily, distributionFamilies } from '../../../base/stats/distributions.ts';
 import { Rng } from '../../../base/stats/random.ts';
-import { escapeForTerminal, escapeToSingleLine, quoteShellArgument } from '../../../base/util/escape.ts';
+import { escapeForTerminal, escapeToSingleLine } from '../../../base/util/escape.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { flatlineVersion } from '../../../base/util/host.ts';
 import { formatPercent } from '../../../base/util/units.ts';

@@ -5,7 +5,7 @@
 import { setPriority } from 'node:os';
 import { execa } from 'execa';
 import type { NodeId } from '../../../base/model.ts';
-import { quoteShellArgument } from '../../../base/util/escape.ts';
+import { quoteShellArgument } from '../../../base/platform/quoting.ts';
 
 /** The nice value of the child process: the lowest scheduling priority. */
 const LOWEST_PRIORITY = 19;

@@ -3,8 +3,8 @@
  * output is held back until the view closes.
  */
 import type { PeerSnapshot } from '../../../../reports/watch/snapshot.ts';
+import { quoteShellArgument } from '../../../base/platform/quoting.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { quoteShellArgument } from '../../../base/util/escape.ts';
 import type { SelectedRunPlan } from '../../config/select.ts';
 import { createProgressDisplay, type ProgressDisplay } from '../progress.ts';
 import { Terminal } from '../terminal.ts';

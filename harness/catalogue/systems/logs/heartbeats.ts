@@ -2,8 +2,8 @@
  * Imports the logs of systems that write a line for each heartbeat, so that such a log can serve as a trace.
  */
 import type { Ms } from '../../../base/model.ts';
+import { quoteShellArgument } from '../../../base/platform/quoting.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { quoteShellArgument } from '../../../base/util/escape.ts';
 import { HOUR, MINUTE } from '../../../base/util/units.ts';
 import type { ImportFormat } from '../../../trace/import/define.ts';
 import type { HeartbeatRowCollector, LogConversionMetadata } from '../../../trace/import/rows.ts';

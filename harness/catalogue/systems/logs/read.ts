@@ -2,10 +2,10 @@
  * Reads a system's log, and extracts its suspicions of peers, the node's own slow periods and any heartbeats.
  */
 import type { Ms } from '../../../base/model.ts';
+import { quoteShellArgument } from '../../../base/platform/quoting.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { rejectOrWarnUnparsedLines } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { quoteShellArgument } from '../../../base/util/escape.ts';
 import { flattenJsonLogExport } from '../../../trace/import/json-records.ts';
 import { forEachLogLine, type LineFieldParser, type TextLogSource } from '../../../trace/import/lines.ts';
 import { LogTimestampParser, MAX_LOG_TIME_REGRESSION_MS } from '../../../trace/import/log-clock.ts';

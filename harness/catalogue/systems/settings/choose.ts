@@ -2,8 +2,9 @@
  * Selects which values apply when a file sets a setting more than once, for example for several containers,
  * services, profiles or Sentinel masters.
  */
+
+import { quoteShellArgument } from '../../../base/platform/quoting.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { quoteShellArgument } from '../../../base/util/escape.ts';
 import { didYouMean } from '../../../base/util/suggest.ts';
 import type { System } from '../model/define.ts';
 import type { LocatedEntry } from './entries.ts';

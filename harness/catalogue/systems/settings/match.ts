@@ -1,6 +1,6 @@
 /** Matches the entries of a file to a system's settings, regardless of how the keys are spelled. */
 
-import { quoteShellArgument } from '../../../base/util/escape.ts';
+import { quoteShellArgument } from '../../../base/platform/quoting.ts';
 import { systems } from '../index.ts';
 import type { System, SystemSettingDefinition } from '../model/define.ts';
 import type { LocatedEntry } from './entries.ts';

@@ -3,7 +3,7 @@
  * instead of a result for the defaults.
  */
 import { basename } from 'node:path';
-import { quoteShellArgument } from '../../../base/util/escape.ts';
+import { quoteShellArgument } from '../../../base/platform/quoting.ts';
 import type { System } from '../model/define.ts';
 import type { LocatedEntry } from './entries.ts';
 import { formatSystemArgument, splitKeyIntoWords } from './match.ts';

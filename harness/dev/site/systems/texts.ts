@@ -5,7 +5,8 @@
 import { renderMarkdownReport } from '../../../../reports/markdown.ts';
 import { buildSettingsToleranceReport } from '../../../../reports/sections/first-answer.ts';
 import { formatSystemSettingValue } from '../../../../reports/sections/options.ts';
-import { escapeMarkdown, quoteShellArgument } from '../../../base/util/escape.ts';
+import { quoteShellArgument } from '../../../base/platform/quoting.ts';
+import { escapeMarkdown } from '../../../base/util/escape.ts';
 import { formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { listTunableSettings } from '../../../catalogue/systems/model/suggested-values.ts';
 import { readFailoverResults } from '../../failovers/data.ts';
