@@ -1,5 +1,4 @@
 /** Quotes the arguments of the commands that flatline prints for the user to paste into a shell. */
-import { escapeToSingleLine } from '../util/escape.ts';
 
 /**
  * Matches a word that no shell changes. PowerShell reads a comma as an array, a leading `@` as splatting, and
@@ -19,6 +18,9 @@ const CMD_VARIABLE = /%[a-z_][\w()]*(?::[^%]*)?%/i;
 /** Matches what has no spelling that suits both shells of Windows. PowerShell knows typographic quotes. */
 const DIFFERENT_ON_WINDOWS = /[“”„]|\\"/;
 
+/** Matches the characters that could move the cursor, start a line or hide text. */
+const CONTROL_CHARACTERS = /[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
+
 /**
  * Quotes text as a single argument that bash, PowerShell and cmd read alike. If there is no such spelling,
  * the argument suits the shells of `platform`.
@@ -29,9 +31,9 @@ export function quoteShellArgument(
   platform: string | undefined = globalThis.process?.platform,
 ): string {
   if (PLAIN_WORD.test(text) && !CMD_VARIABLE.test(text)) return text;
-  const needsEscapes =
-    escapeToSingleLine(text) !== text ||
-    [EXPANSION, CMD_VARIABLE, DIFFERENT_ON_WINDOWS].some((pattern) => pattern.test(text));
+  const needsEscapes = [CONTROL_CHARACTERS, EXPANSION, CMD_VARIABLE, DIFFERENT_ON_WINDOWS].some(
+    (pattern) => text.search(pattern) >= 0,
+  );
   if (platform === 'win32') return needsEscapes ? quoteForPowerShell(text) : quoteForWindows(text);
   return needsEscapes || SPECIAL_IN_BASH.test(text) ? quotePosixArgument(text) : `"${text}"`;
 }
@@ -40,7 +42,15 @@ export function quoteShellArgument(
 export function quotePosixArgument(text: string): string {
   // Write control characters as $'…' escapes, which Bash and Zsh understand. The command then stays on one
   // line and can be pasted.
-  if (escapeToSingleLine(text) !== text) return `$'${escapeToSingleLine(text.replace(/['\\]/g, '\\$&'))}'`;
+  if (text.search(CONTROL_CHARACTERS) >= 0) {
+    const escaped = text
+      .replace(/['\\]/g, '\\$&')
+      .replace(
+        CONTROL_CHARACTERS,
+        (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+      );
+    return `$'${escaped}'`;
+  }
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
 
@@ -54,9 +64,9 @@ function quoteForWindows(text: string): string {
 
 /** Quotes text for PowerShell alone, which is the default shell of Windows. */
 function quoteForPowerShell(text: string): string {
-  if (escapeToSingleLine(text) === text) return `'${text.replace(/['‘’‚‛]/g, '$&$&')}'`;
+  if (text.search(CONTROL_CHARACTERS) < 0) return `'${text.replace(/['‘’‚‛]/g, '$&$&')}'`;
   const escaped = text
     .replace(/[`$"“”„]/g, '`$&')
-    .replace(/[\p{Cc}\p{Bidi_Control}]/gu, (character) => `$([char]${character.charCodeAt(0)})`);
+    .replace(CONTROL_CHARACTERS, (character) => `$([char]${character.charCodeAt(0)})`);
   return `"${escaped}"`;
 }
