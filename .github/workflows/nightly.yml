@@ -18,5 +18,7 @@ jobs:
           node-version: 24
       # real systems need namespaces, which AppArmor refuses to ordinary users of this image
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      # the test of the image is skipped unless its base image is present
+      - run: docker pull node:24-bookworm-slim
       - run: npm ci
       - run: npm run test:nightly

@@ -73,7 +73,7 @@ test('a log line, a reason and a source line stay text, without their password',
 });
 
 test('the page has the entry that accepts all failures', () => {
-  expect(readReport('report.html')).toMatch(/to accept all.{0,40}--known-failures client:/);
+  expect(readReport('report.html')).toMatch(/to accept all.{0,40}--known-failures (?:&#34;)?client:/);
 });
 
 test('the overhead of simulated programs has traffic, but no CPU time or memory', () => {

@@ -21,7 +21,7 @@ async function simulate(source, args, cwd = createTestFolder()) {
   writeTestFiles(cwd, { 'it.mjs': source });
   const command = ['run', ...args, '--system', './it.mjs', ...FLAGS];
   const { exitCode, stdout } = await flatline(command, { cwd });
-  const entries = /\nto accept all {2}--known-failures (\S+)$/.exec(stdout)?.[1];
+  const entries = /\nto accept all {2}--known-failures "?([^\s"]+)"?$/.exec(stdout)?.[1];
   return { exitCode, stdout, entries, result: readLatestResult(cwd) };
 }
 

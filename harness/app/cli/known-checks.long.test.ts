@@ -12,7 +12,7 @@ const neverGivesUp = (condition) =>
 async function simulate(source, args, cwd = createTestFolder()) {
   writeTestFiles(cwd, { 'it.mjs': source });
   const printed = await flatline(['run', ...args, '--system', './it.mjs', ...FLAGS], { cwd });
-  return { ...printed, cwd, entries: /to accept +--known-failures (\S+)/.exec(printed.stdout)?.[1] };
+  return { ...printed, cwd, entries: /to accept +--known-failures "?([^\s"]+)/.exec(printed.stdout)?.[1] };
 }
 
 test('the entry of a check accepts one end, and the other end still fails', async () => {

@@ -30,7 +30,7 @@ test('explains the longest false positives of each setting, with the command for
   const section = sectionIn(await pageWith(2, 1));
   expect(section.match(/<summary>/g)).toHaveLength(2);
   expect(section).toContain('four heartbeats in a row were lost');
-  expect(section).toContain('npx flatline explain x -d &#39;fixed timeout=100ms&#39; --peer n1 --at 14.3s');
+  expect(section).toContain('npx flatline explain x -d &#34;fixed timeout=100ms&#34; --peer n1 --at 14.3s');
 });
 
 test('stays within 12 events and 45 kB', async () => {
