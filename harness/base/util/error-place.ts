@@ -11,11 +11,11 @@ const FLATLINE_ROOT = getNodeBuiltinModule?.('node:url').fileURLToPath(new URL('
  */
 export function messageWithSourceLocation(thrown: unknown): string {
   const path = getNodeBuiltinModule?.('node:path');
-  if (!path || !FLATLINE_ROOT) return getErrorMessage(thrown);
+  const url = getNodeBuiltinModule?.('node:url');
+  if (!path || !url || !FLATLINE_ROOT) return getErrorMessage(thrown);
   const stack = thrown instanceof Error ? (thrown.stack ?? '') : '';
-  const [, url = ''] = /^ {4}at (?:.*\()?(?:file:\/\/)?(\S*?:\d+:\d+)\)?$/m.exec(stack) ?? [];
-  // File URLs percent-encode spaces and accented letters.
-  const place = /%[0-9A-F]{2}/.test(url) ? decodeURIComponent(url) : url;
+  const [, script = '', position = ''] = /^ {4}at (?:.*? \(|async )?(.+?)(:\d+:\d+)\)?$/m.exec(stack) ?? [];
+  const place = `${script.startsWith('file:///') ? url.fileURLToPath(script) : script}${position}`;
   const isUserCode =
     path.isAbsolute(place) && !place.startsWith(FLATLINE_ROOT) && !place.includes('node_modules');
   return isUserCode ? `${getErrorMessage(thrown)} (${path.relative('.', place)})` : getErrorMessage(thrown);

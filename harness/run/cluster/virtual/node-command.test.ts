@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { parseNodeCommand, resolveMainFile } from './node-command.ts';
 
 test.each([
@@ -40,4 +40,13 @@ test('the main file is found as Node.js finds it', () => {
   const resolveFile = (file: string): string => resolveMainFile({ file, args: [], environment: {} }, top);
   expect(resolveFile('package')).toBe(join(top, 'package.json'));
   expect(resolveFile('missing.js')).toBe(join(top, 'missing.js'));
+});
+
+test('a backslash is part of a path only on Windows', () => {
+  const file = String.raw`C:\Users\RUNNER~1\a.js`;
+  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('linux');
+  onTestFinished(() => platform.mockRestore());
+  expect(() => parseNodeCommand(`node ${file}`, 'n1')).toThrow('shell');
+  platform.mockReturnValue('win32');
+  expect(parseNodeCommand(`node ${file} "${file}"`, 'n1')).toEqual({ file, args: [file], environment: {} });
 });

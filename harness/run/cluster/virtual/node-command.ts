@@ -2,6 +2,7 @@
 
 import { createRequire } from 'node:module';
 import { basename, join, resolve } from 'node:path';
+import { isWindows } from '../../../base/platform/operating-system.ts';
 import { createSecretRedactor } from '../../../base/secrets/hide.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 
@@ -12,6 +13,8 @@ const HARMLESS_FLAG =
 const ASSIGNMENT = /^([A-Za-z_]\w*)=(.*)$/s;
 /** A word of a shell command that needs no expansion, followed by a space or the end of the command. */
 const LITERAL_WORD = /((?:[^\s'"\\$`|&;<>()*?[~#]|'[^']*'|"[^"\\$`]*")+)(?:[ \t]+|$)/gy;
+/** On Windows, a backslash and a tilde are parts of paths, as in `C:\Users\RUNNER~1`. */
+const LITERAL_WINDOWS_WORD = /((?:[^\s'"$`|&;<>()*?[#]|'[^']*'|"[^"$`]*")+)(?:[ \t]+|$)/gy;
 const QUOTED_TEXT = /'([^']*)'|"([^"]*)"/g;
 
 export interface NodeCommand {
@@ -78,7 +81,7 @@ function parseShellCommand(
   command: string,
 ): { readonly words: readonly string[]; readonly variables: Readonly<Record<string, string>> } | undefined {
   const text = command.trim();
-  const matches = [...text.matchAll(LITERAL_WORD)];
+  const matches = [...text.matchAll(isWindows() ? LITERAL_WINDOWS_WORD : LITERAL_WORD)];
   if (matches.map(([match]) => match).join('') !== text) return undefined;
   const words = matches.map(([, word]) => word!.replace(QUOTED_TEXT, '$1$2'));
   const variables: Record<string, string> = {};

@@ -8,6 +8,8 @@ import type { VirtualProcess } from './process.ts';
 import { refuse } from './refuse.ts';
 
 const WRITE_FLAGS = constants.O_WRONLY | constants.O_RDWR | constants.O_CREAT;
+/** The values of `os.devNull`. */
+const NULL_DEVICE = /^(\/dev\/null|\\\\\.\\nul)$/;
 const OUTPUT_DEVICE = /^\/(dev\/(stdout|stderr|fd\/[12])|proc\/self\/fd\/[12])$/;
 
 /** Returns the paths that a call with these arguments changes. */
@@ -42,7 +44,7 @@ const warned = new WeakSet<VirtualProcess>();
 
 function noteWrite(owner: VirtualProcess, path: string): void {
   if (OUTPUT_DEVICE.test(path)) refuse(`${path} as a file`);
-  if (warned.has(owner) || path === '/dev/null' || isInOwnFolder(owner, path)) return;
+  if (warned.has(owner) || NULL_DEVICE.test(path) || isInOwnFolder(owner, path)) return;
   warned.add(owner);
   const where = locateProgram(captureCallSite());
   owner.warnings.add(
