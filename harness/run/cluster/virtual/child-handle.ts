@@ -14,6 +14,7 @@ import {
   type TrialOrder,
   type VirtualTrialOutcome,
 } from './channel.ts';
+import { getPreloadVariables, type PreloadMode } from './preloads.ts';
 
 /** Long enough for the children of all cores to load at once on a busy machine. A judgement call. */
 const MAX_START_TIME_MS: Ms = 120_000;
@@ -56,14 +57,18 @@ export class SimulationChild {
   #exitReason = '';
   #errorOutput = '';
 
-  constructor(reaper: OrphanProcessReaper, nodeOptions: readonly string[] = []) {
+  constructor(reaper: OrphanProcessReaper, preloads: PreloadMode, nodeOptions: readonly string[] = []) {
     const inherited = process.execArgv.filter((option) => INHERITED_OPTION.test(option));
     const options = [...inherited, ...SHORT_LIVED_CODE_OPTIONS, SERIAL_GC_OPTION, ...nodeOptions];
     const script = childProcessScriptPath('child', import.meta.url);
     this.#child = spawn(process.execPath, [...options, '--expose-internals', '--no-warnings', script], {
       stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
       // With one thread, the jobs of zlib, crypto and the file system end in the order in which they began.
-      env: { ...process.env, UV_THREADPOOL_SIZE: '1' },
+      env: {
+        ...process.env,
+        ...getPreloadVariables(preloads, process.env['NODE_OPTIONS']),
+        UV_THREADPOOL_SIZE: '1',
+      },
       // Ctrl-C must reach only flatline, which then ends its children.
       detached: true,
       windowsHide: true,

@@ -12,6 +12,7 @@ import {
   type TrialOrder,
   type VirtualTrialOutcome,
 } from './channel.ts';
+import { findPnpRuntime, restoreNodeOptions } from './preloads.ts';
 
 const STDERR = 2;
 const NEWLINE = 0x0a;
@@ -54,6 +55,9 @@ function reportProgress(reached: Ms): void {
 }
 
 async function serve(): Promise<void> {
+  restoreNodeOptions();
+  const pnpRuntime = findPnpRuntime(process.env['NODE_OPTIONS']);
+  if (pnpRuntime !== undefined) (await import('./plug-n-play.ts')).installPlugAndPlay(pnpRuntime);
   await import('./runtime/install.ts');
   const { shouldReplaceChild } = await import('./runtime/health.ts');
   const { takeLoadedFiles } = await import('./runtime/loaded-files.ts');

@@ -10,6 +10,7 @@ import { testsConnectionSystem } from '../connection/tested-system.ts';
 import type { OrphanProcessReaper } from '../live/reaper.ts';
 import type { TrialOrder, VirtualTrialOutcome } from './channel.ts';
 import { ChildOutOfMemoryError, ChildStuckError, SimulationChild } from './child-handle.ts';
+import { hasUserPreloads, type PreloadMode } from './preloads.ts';
 
 /** Long enough to load a large library on a busy machine. A judgement call. */
 const MAX_TURN_TIME_MS: Ms = 60_000;
@@ -45,6 +46,7 @@ export class LocalExecutor implements TrialExecutor {
   readonly #children = new Set<SimulationChild>();
   readonly #idle: SimulationChild[] = [];
   #isHalted = false;
+  #skipsPreloads = false;
 
   constructor(options: LocalExecutorOptions, reaper: OrphanProcessReaper) {
     this.size = options.jobs ?? availableParallelism();
@@ -118,13 +120,35 @@ export class LocalExecutor implements TrialExecutor {
     for (const file of child.loadedFiles.splice(0)) this.loadedFiles.add(file);
   }
 
+  /** A preload that loads `node:net`, as monitoring agents do, fails the self-test. The children then go without. */
   async #startChild(nodeOptions?: readonly string[]): Promise<SimulationChild> {
-    const child = new SimulationChild(this.#reaper, nodeOptions);
+    if (!this.#skipsPreloads && hasUserPreloads(process.env['NODE_OPTIONS'])) {
+      try {
+        return await this.#startChildWith('kept', nodeOptions);
+      } catch (error) {
+        if (this.#isHalted) throw error;
+        this.#skipsPreloads = true;
+      }
+    }
+    return this.#startChildWith('skipped', nodeOptions);
+  }
+
+  async #startChildWith(preloads: PreloadMode, nodeOptions?: readonly string[]): Promise<SimulationChild> {
+    const child = new SimulationChild(this.#reaper, preloads, nodeOptions);
     this.#children.add(child);
     void child.ended.then(() => this.#children.delete(child));
     if (this.#isHalted) void child.kill();
     await child.waitUntilReady().catch((error: unknown) => {
       if (this.#isHalted) throw new FlatlineError('interrupted', 'the simulation was stopped');
+      // A child starts without Yarn's runtime, and so cannot read an archive.
+      if (import.meta.url.includes('.zip/node_modules/'))
+        throw new FlatlineError(
+          'host-unsuitable',
+          'flatline cannot simulate programs from an archive of Yarn',
+          {
+            fix: 'run yarn unplug flatline, which sets dependenciesMeta in package.json',
+          },
+        );
       throw new FlatlineError(
         'host-unsuitable',
         `Node.js ${process.versions.node} cannot simulate programs: ${getErrorMessage(error)}`,

@@ -4,7 +4,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { planRun } from '../../../app/config/select.ts';
 import type { TrialPlan } from '../../../base/model.ts';
 import { isProcessRunning } from '../../../base/util/host.ts';
-import { spawnFlatline } from '../../../dev/testing/cli.ts';
+import { flatline, spawnFlatline } from '../../../dev/testing/cli.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { normalizeRequestedSystems } from '../../../judge/candidates/real-systems.ts';
 import { SimulationChild } from './child-handle.ts';
@@ -84,14 +84,26 @@ test('a child whose memory has grown is replaced, and any other child is kept', 
 test('a failing self-test blames the version of Node.js', async () => {
   const cwd = createTestFolder();
   writeFileSync(join(cwd, 'heartbeat.mjs'), HEARTBEAT);
-  writeFileSync(join(cwd, 'early.cjs'), "require('node:dgram');");
-  const env = { NODE_OPTIONS: `--require=${join(cwd, 'early.cjs')}` };
-  const { exitCode, stderr } = await spawnFlatline(
-    ['run', 'idle', '--system', './heartbeat.mjs', '--simulate'],
-    { cwd, env },
-  );
+  const failure = new Error('the self-test of TCP failed');
+  const ready = vi.spyOn(SimulationChild.prototype, 'waitUntilReady').mockRejectedValue(failure);
+  onTestFinished(() => ready.mockRestore());
+  const args = ['run', 'idle', '--system', './heartbeat.mjs', '--simulate'];
+  const { exitCode, stderr } = await flatline(args, { cwd });
   expect(stderr).toContain(`Node.js ${process.versions.node} cannot simulate programs`);
   expect(exitCode).toBe(69);
+});
+
+test('a preload that loads sockets is left out, with a warning', async () => {
+  const cwd = createTestFolder();
+  writeFileSync(join(cwd, 'heartbeat.mjs'), HEARTBEAT);
+  writeFileSync(join(cwd, 'early.cjs'), "require('node:dgram');");
+  const env = { NODE_OPTIONS: `--require=${join(cwd, 'early.cjs')}` };
+  const { exitCode, stdout, stderr } = await spawnFlatline(
+    ['run', 'idle', '--system', './heartbeat.mjs', '--simulate', '--jobs', '1'],
+    { cwd, env },
+  );
+  expect(stdout).toContain('NODE_OPTIONS');
+  expect(exitCode, stderr).toBe(0);
 });
 
 test.skipIf(process.platform !== 'linux').each(['SIGINT', 'SIGKILL'] as const)(

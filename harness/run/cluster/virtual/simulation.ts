@@ -14,6 +14,7 @@ import type { EventLogOrder, VirtualTrialOutcome } from './channel.ts';
 import { VirtualMachine } from './machine.ts';
 import { VirtualNetwork } from './network/network.ts';
 import { SimulationObserver } from './observer.ts';
+import { listPreloadWarnings } from './preloads.ts';
 import { ProcessScheduler } from './runtime/scheduler.ts';
 import { VirtualTrialClock } from './trial-clock.ts';
 
@@ -200,7 +201,8 @@ export class ProgramSimulation {
   #recordEnd(outcome: VirtualTrialOutcome | undefined, pendingTimers: readonly PendingTimer[]): void {
     const failure = this.#failure;
     const how = outcome?.how === 'complete' ? 'complete' : 'interrupted';
-    const simulationWarnings = [...new Set(this.#machines.flatMap(({ warnings }) => warnings))];
+    const programWarnings = this.#machines.flatMap(({ warnings }) => warnings);
+    const simulationWarnings = [...new Set([...listPreloadWarnings(), ...programWarnings])];
     const early = failure ? undefined : this.#earlyEnd;
     const strayDatagrams = this.#machines.flatMap((machine) => machine.strayDatagrams);
     writeTrialEnd(this.folder, {
