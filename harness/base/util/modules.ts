@@ -16,8 +16,8 @@ type UserModule = { readonly default?: unknown };
  * statements.
  */
 export async function importUserModule(path: string): Promise<UserModule> {
-  if (!areHooksRegistered) nodeModule.registerHooks({ resolve: typescriptAsModule });
-  areHooksRegistered = true;
+  hasHooks ??= tryRegisteringHooks();
+  if (!hasHooks && existsSync(path)) return importBundle({ file: path, target: 'node' }, 'own');
   if (existsSync(path) && (await needsCompilerLater(path))) {
     try {
       return await importBundle({ file: path, target: 'node' }, 'own');
@@ -34,7 +34,20 @@ export async function importUserModule(path: string): Promise<UserModule> {
   }
 }
 
-let areHooksRegistered = false;
+let hasHooks: boolean | undefined;
+
+/**
+ * Returns false in Jest, which forbids hooks. Its own loader reads only what the project has configured it for,
+ * so every file then goes through the compiler.
+ */
+function tryRegisteringHooks(): boolean {
+  try {
+    nodeModule.registerHooks({ resolve: typescriptAsModule });
+    return true;
+  } catch {
+    return false;
+  }
+}
 
 const TYPESCRIPT_URL = /^[^?#]*\.ts(?:[?#]|$)/i;
 
