@@ -6,7 +6,7 @@ import { readdirSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { Font } from 'fontkit';
-import { homeFolder } from '../../harness/base/util/host.ts';
+import { homeFolder } from '../../harness/base/platform/user-folders.ts';
 
 export const FONT_WEIGHTS = ['regular', 'bold'] as const;
 

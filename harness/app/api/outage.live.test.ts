@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { isProcessRunning } from '../../base/util/host.ts';
+import { isProcessRunning } from '../../base/platform/signals.ts';
 import { spawnFlatline } from '../../dev/testing/cli.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { readOutageMeasurement } from '../../judge/outage/read.ts';

@@ -1,7 +1,8 @@
-import { mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { isProcessRunning } from '../../base/util/host.ts';
+import { readProcLink } from '../../base/platform/proc.ts';
+import { isProcessRunning } from '../../base/platform/signals.ts';
 
 const folders = new Set<string>();
 
@@ -32,12 +33,8 @@ function removeAll(): void {
  * containers can share a temp directory while their process IDs overlap.
  */
 function folderPrefix(): string {
-  let pidNamespace = hostname();
-  try {
-    pidNamespace = readlinkSync('/proc/self/ns/pid');
-  } catch {
-    // Only Linux has PID namespaces, so other platforms use the host name.
-  }
+  // Only Linux has PID namespaces, so other platforms use the host name.
+  const pidNamespace = readProcLink('self/ns/pid') ?? hostname();
   return `flatline-run-${pidNamespace.replaceAll(/\W/g, '')}-`;
 }
 

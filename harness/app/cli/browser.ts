@@ -1,4 +1,6 @@
 import { spawn } from 'node:child_process';
+import { getOperatingSystem } from '../../base/platform/operating-system.ts';
+import { INDEPENDENT_CHILD_OPTIONS } from '../../base/platform/signals.ts';
 import type { Terminal } from './terminal.ts';
 
 /**
@@ -13,8 +15,8 @@ const OPENERS: Partial<Record<NodeJS.Platform, string>> = { darwin: 'open', win3
  */
 export function openInBrowser(target: string, { env }: Pick<Terminal, 'env'>): void {
   if (env['CI']) return;
-  const opener = spawn(OPENERS[process.platform] ?? 'xdg-open', [target], {
-    detached: true,
+  const opener = spawn(OPENERS[getOperatingSystem()] ?? 'xdg-open', [target], {
+    ...INDEPENDENT_CHILD_OPTIONS,
     stdio: 'ignore',
     env,
   });

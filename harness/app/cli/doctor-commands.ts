@@ -1,4 +1,7 @@
 /** Formats the "commands" check of `flatline doctor`: which faults this machine can give to any program. */
+
+import { hasProcFiles } from '../../base/platform/proc.ts';
+import { hasSignals } from '../../base/platform/signals.ts';
 import type { WallClockSupport } from '../../run/cluster/connection/command/wall-clock-library.ts';
 import type { ChecklistItem } from './checklist.ts';
 
@@ -20,12 +23,11 @@ const FEATURE_NAMES: Readonly<Record<keyof CommandSupport, string>> = {
 };
 
 export function describeCommandSupport(wallClock: WallClockSupport, hasSandbox: boolean): CommandSupport {
-  const hasSignals = process.platform !== 'win32';
   return {
-    traffic: hasSignals,
-    stall: hasSignals,
+    traffic: true,
+    stall: hasSignals(),
     wallClock: wallClock.kind === 'library',
-    overhead: process.platform === 'linux',
+    overhead: hasProcFiles(),
     kernelNetwork: hasSandbox,
   };
 }

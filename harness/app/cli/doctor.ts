@@ -1,4 +1,5 @@
 import { Command } from '@commander-js/extra-typings';
+import { hasSignals, PAUSE_SIGNAL, RESUME_SIGNAL } from '../../base/platform/signals.ts';
 import { EXIT_CODES, FlatlineError } from '../../base/util/errors.ts';
 import { escapeForTerminal } from '../../base/util/escape.ts';
 import { formatDurationSpaced } from '../../base/util/format-time.ts';
@@ -139,13 +140,13 @@ function formatDoctorReport(
         ports.free <= ports.asked / 2 &&
         'few trials can run in parallel: stop the programs that use these ports',
     },
-    process.platform === 'win32'
-      ? {
+    hasSignals()
+      ? { name: 'pause', text: `processes can be paused with ${PAUSE_SIGNAL} and ${RESUME_SIGNAL}` }
+      : {
           name: 'pause',
           text: 'Windows has no signal that pauses a process',
           problem: 'use --simulate for the pause fault',
-        }
-      : { name: 'pause', text: 'processes can be paused with SIGSTOP and SIGCONT' },
+        },
     ...features,
   ];
   const { errorMs, shortestInterval } = estimateTimingAccuracy(examination);

@@ -11,3 +11,8 @@ export function isWindows(): boolean {
 export function isLinux(): boolean {
   return process.platform === 'linux';
 }
+
+/** Returns whether the usual file system treats names that differ only in case as the same. */
+export function foldsFileNameCase(): boolean {
+  return process.platform === 'win32' || process.platform === 'darwin';
+}

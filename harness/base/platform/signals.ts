@@ -1,10 +1,13 @@
 /** Signals processes and process groups. Windows has neither: it can only kill a process, or a tree of them. */
-import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { isWindows } from './operating-system.ts';
 
 /** Far longer than `taskkill` needs on a busy machine. A judgement call. */
 const MAX_TASKKILL_TIME_MS = 10_000;
+
+export const PAUSE_SIGNAL = 'SIGSTOP';
+export const RESUME_SIGNAL = 'SIGCONT';
+export type PauseOrResumeSignal = typeof PAUSE_SIGNAL | typeof RESUME_SIGNAL;
 
 /**
  * The spawn options of a child that `signalProcessGroup` ends, and that may be a shell. On Windows, a detached
@@ -55,10 +58,30 @@ export function signalProcessGroup(leader: number, signal: NodeJS.Signals): void
   }
 }
 
+/**
+ * Signals the group of a Node.js process. On Windows, its children end with it, so it is killed without the
+ * delay of `taskkill`. What a shell among those children has started survives.
+ */
+export function signalNodeProcessGroup(leader: number, signal: NodeJS.Signals): void {
+  if (isWindows() && signal === 'SIGKILL') signalProcess(leader, signal);
+  else signalProcessGroup(leader, signal);
+}
+
+/**
+ * Sends a signal to this process, or to its whole group as a terminal would. Windows would kill the process
+ * instead, so there the listeners are called directly.
+ */
+export function raiseSignal(signal: NodeJS.Signals, target: 'process' | 'group' = 'process'): void {
+  if (!isWindows()) process.kill(target === 'group' ? 0 : process.pid, signal);
+  else if (signal !== 'SIGTSTP' && !process.emit(signal, signal)) process.kill(process.pid, 'SIGKILL');
+}
+
 function killWindowsProcessTree(root: number): void {
   if (!isProcessRunning(root)) return;
   // A bare name would be looked up in the working directory first.
   const taskkill = join(process.env['SystemRoot'] ?? 'C:\\Windows', 'System32', 'taskkill.exe');
+  // Loaded only here, because every command loads this file when it starts, as do simulated programs.
+  const { spawnSync } = process.getBuiltinModule('node:child_process');
   spawnSync(taskkill, ['/pid', String(root), '/t', '/f'], {
     stdio: 'ignore',
     windowsHide: true,

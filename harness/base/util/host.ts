@@ -1,8 +1,9 @@
 /** Information about this machine and this installation of flatline. */
 import { readFileSync } from 'node:fs';
-import { cpus, devNull, homedir, totalmem } from 'node:os';
+import { cpus, totalmem } from 'node:os';
 import { dirname, extname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { getOperatingSystem } from '../platform/operating-system.ts';
 import { findPackageRunner } from './package-manager.ts';
 
 export interface MachineInfo {
@@ -16,7 +17,7 @@ export interface MachineInfo {
 export function getMachineInfo(): MachineInfo {
   const processors = cpus();
   return {
-    platform: `${process.platform} ${process.arch}`,
+    platform: `${getOperatingSystem()} ${process.arch}`,
     cpu: processors[0]?.model.trim() ?? 'unknown CPU',
     cores: processors.length,
     memoryGb: Math.round(totalmem() / 2 ** 30),
@@ -70,33 +71,6 @@ export function flatlineSourceFolders(): string[] {
 }
 
 /**
- * Returns the user's home directory. `homedir()` throws for users without a passwd entry (systemd's
- * DynamicUser, `docker run --user`). The fallback is /dev/null, where writes fail, because a shared directory
- * such as /tmp would let other users plant files.
- */
-export function homeFolder(): string {
-  try {
-    return homedir();
-  } catch {
-    return devNull;
-  }
-}
-
-/** Returns the path of a per-user cache directory that persists between runs. */
-export function userCacheFolder(name: string): string {
-  const home = homeFolder();
-  const base =
-    // An empty variable counts as unset, because it would otherwise resolve to the working directory.
-    process.env['XDG_CACHE_HOME'] ||
-    {
-      darwin: join(home, 'Library', 'Caches'),
-      win32: process.env['LOCALAPPDATA'] || join(home, 'AppData', 'Local'),
-    }[process.platform as string] ||
-    join(home, '.cache');
-  return join(base, 'flatline', name);
-}
-
-/**
  * Returns the path of a script to run as a child process or a thread, in the same directory as the module URL
  * `beside`. The script is TypeScript in the repository and JavaScript in the published package.
  */
@@ -119,16 +93,6 @@ export function childProcessScriptPath(
   return fileURLToPath(new URL(`./${name}${extname(beside)}`, beside));
 }
 
-/** Returns whether a process with this ID exists on this machine. */
-export function isProcessRunning(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM';
-  }
-}
-
 /**
  * Returns whether an address or a Host header names the loopback interface. Any port is accepted, because a
  * port-forwarding tunnel may use a different port than the server.
@@ -147,3 +111,5 @@ export function localTimeZone(): string {
   // Fall back to UTC if the TZ variable is not a valid time zone.
   return timeZone === undefined || timeZone === 'Etc/Unknown' ? 'UTC' : timeZone;
 }
+
+export { isProcessRunning } from '../platform/signals.ts';

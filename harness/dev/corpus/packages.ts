@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
-import { userCacheFolder } from '../../base/util/host.ts';
+import { userCacheFolder } from '../../base/platform/user-folders.ts';
 
 /** Exact versions by package name. */
 export type PackageVersions = Readonly<Record<string, string>>;

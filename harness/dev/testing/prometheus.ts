@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } f
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { onTestFinished } from 'vitest';
-import { userCacheFolder } from '../../base/util/host.ts';
+import { userCacheFolder } from '../../base/platform/user-folders.ts';
 import { waitForPrintedPort } from './printed-ports.ts';
 
 /**

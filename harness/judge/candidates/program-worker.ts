@@ -5,6 +5,8 @@
 import { spawn } from 'node:child_process';
 import type { Writable } from 'node:stream';
 import { parentPort, workerData } from 'node:worker_threads';
+import { isWindows } from '../../base/platform/operating-system.ts';
+import { GROUP_LEADER_OPTIONS } from '../../base/platform/signals.ts';
 import { MAX_PROGRAM_RESPONSE_BYTES, PIPE_REQUEST_STATES, SHARED_HEADER_INDEXES } from './program-pipe.ts';
 
 const { program, shared } = workerData as { program: string; shared: SharedArrayBuffer };
@@ -26,10 +28,9 @@ let incompleteLine = '';
 const WATCHDOG_SCRIPT = '(read _ <&3; kill -9 0) >/dev/null 2>&1 & exec "$0" 3<&-';
 
 const stdio: ['pipe', 'pipe', 'pipe', 'pipe'] = ['pipe', 'pipe', 'pipe', 'pipe'];
-const child =
-  process.platform === 'win32'
-    ? spawn(program, [], { stdio })
-    : spawn('sh', ['-c', WATCHDOG_SCRIPT, program], { stdio, detached: true });
+const child = isWindows()
+  ? spawn(program, [], { stdio })
+  : spawn('sh', ['-c', WATCHDOG_SCRIPT, program], { stdio, ...GROUP_LEADER_OPTIONS });
 child.on('exit', () => (child.stdio[3] as Writable).destroy());
 Atomics.store(slots, SHARED_HEADER_INDEXES.pid, child.pid ?? 0);
 child.stderr.on('data', (chunk: Buffer) => {

@@ -3,9 +3,9 @@ import { existsSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync }
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Ms } from '../../base/model.ts';
+import { isProcessRunning } from '../../base/platform/signals.ts';
 import { asDiskFullError, FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { ensureFolder, fileSizeBytes } from '../../base/util/files.ts';
-import { isProcessRunning } from '../../base/util/host.ts';
 
 export const WATCH_LOCK_FILE = 'watch.lock';
 /** A running watch touches its lock file at least this often. */

@@ -1,8 +1,10 @@
 /** Kills, pauses and restarts operating-system processes, for both flatline's own nodes and real systems. */
+
+import { PAUSE_SIGNAL, type PauseOrResumeSignal, RESUME_SIGNAL } from '../../base/platform/signals.ts';
 import type { UndoFault } from './cluster.ts';
 
 interface Processes<Id> {
-  signal(node: Id, name: 'SIGSTOP' | 'SIGCONT'): void;
+  signal(node: Id, name: PauseOrResumeSignal): void;
   /** Restarts a killed node. */
   restart(node: Id): Promise<void>;
 }
@@ -45,8 +47,8 @@ export class ProcessFaultInjector<Id> {
     const adjustPauseCount = (change: 1 | -1) => async (): Promise<void> => {
       const pauseCount = this.#pauses.get(node) ?? 0;
       this.#pauses.set(node, pauseCount + change);
-      if (pauseCount === 0) this.#processes.signal(node, 'SIGSTOP');
-      if (pauseCount + change === 0) this.#processes.signal(node, 'SIGCONT');
+      if (pauseCount === 0) this.#processes.signal(node, PAUSE_SIGNAL);
+      if (pauseCount + change === 0) this.#processes.signal(node, RESUME_SIGNAL);
     };
     return this.inTurn(node, async () => {
       await adjustPauseCount(1)();

@@ -1,9 +1,10 @@
 /** Finds executables on this machine. */
 import { access, constants } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
+import { isWindows } from '../../base/platform/operating-system.ts';
 
 /** The file extension of executables on this platform. */
-export const EXECUTABLE_EXTENSION = process.platform === 'win32' ? '.exe' : '';
+export const EXECUTABLE_EXTENSION = isWindows() ? '.exe' : '';
 
 /**
  * Returns the path of an executable, or undefined if it is not found.

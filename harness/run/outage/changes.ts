@@ -3,6 +3,7 @@
  * flatline.
  */
 import { fork } from 'node:child_process';
+import { INDEPENDENT_CHILD_OPTIONS } from '../../base/platform/signals.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { childProcessScriptPath } from '../../base/util/host.ts';
 import type { ChangeCommandResult, ChangeProcessRequest } from './changes-process.ts';
@@ -35,7 +36,7 @@ export function changeFailedError(flag: 'before' | 'break' | 'heal', end: ShellC
 export async function startClusterChangeRunner(): Promise<ClusterChangeRunner> {
   const options = process.execArgv.filter((option) => !option.startsWith('--inspect'));
   const child = fork(childProcessScriptPath('changes-process', import.meta.url), {
-    detached: true,
+    ...INDEPENDENT_CHILD_OPTIONS,
     execArgv: options,
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
   });

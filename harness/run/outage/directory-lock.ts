@@ -8,9 +8,10 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../base/model.ts';
+import { readProcFile } from '../../base/platform/proc.ts';
+import { isProcessRunning } from '../../base/platform/signals.ts';
 import { FlatlineError, writeFailedError } from '../../base/util/errors.ts';
 import { writeFilesAtomically } from '../../base/util/files.ts';
-import { isProcessRunning } from '../../base/util/host.ts';
 import { WRITES_JOURNAL_FILE } from '../../trace/outage/format.ts';
 
 interface LockOwner {
@@ -119,13 +120,9 @@ function readOwner(path: string): LockOwner | undefined {
  * has exited or is a zombie.
  */
 function readStartTime(pid: number): string | undefined {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The state and the start time are fields 3 and 22 in proc(5). The command name before them can contain
-    // spaces.
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return fields[0] === 'Z' ? undefined : fields[19];
-  } catch {
-    return undefined;
-  }
+  const stat = readProcFile(`${pid}/stat`);
+  // The state and the start time are fields 3 and 22 in proc(5). The command name before them can contain
+  // spaces.
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return fields[0] === 'Z' ? undefined : fields[19];
 }

@@ -1,5 +1,6 @@
 /** Starts the user's commands in a shell, collects their output and kills their process groups. */
 import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process';
+import { GROUP_LEADER_OPTIONS, signalProcessGroup } from '../../base/platform/signals.ts';
 
 export interface ShellCommandResult {
   /** The exit code, or null if a signal ended the command. */
@@ -9,30 +10,19 @@ export interface ShellCommandResult {
 }
 
 const MAX_OUTPUT_BYTES = 64_000_000;
-const isWindows = process.platform === 'win32';
 
 export function startInShell(command: string, stdio: StdioOptions): ChildProcess {
-  return spawn(command, { shell: true, detached: !isWindows, windowsHide: true, stdio });
+  return spawn(command, { shell: true, ...GROUP_LEADER_OPTIONS, stdio });
 }
 
-/**
- * Returns the id to kill so that the child's own children end too: the negated pid (its process group), or
- * the pid on Windows.
- */
+/** Returns the negated pid, by which the reaper knows the child's process group. */
 export function getProcessGroupId({ pid }: ChildProcess): number | undefined {
-  return pid !== undefined && !isWindows ? -pid : pid;
+  return pid === undefined ? undefined : -pid;
 }
 
 /** Kills a command, including any processes that it left running in the background. */
-export function killProcessGroup(child: ChildProcess): void {
-  const group = getProcessGroupId(child);
-  if (group === undefined) return;
-  try {
-    if (isWindows) spawn('taskkill', ['/pid', String(group), '/t', '/f'], { stdio: 'ignore' });
-    else process.kill(group, 'SIGKILL');
-  } catch {
-    // The process group has already exited.
-  }
+export function killProcessGroup({ pid }: ChildProcess): void {
+  if (pid !== undefined) signalProcessGroup(pid, 'SIGKILL');
 }
 
 /**

@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { readdir, readFile, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { userCacheFolder } from '../../../base/util/host.ts';
+import { userCacheFolder } from '../../../base/platform/user-folders.ts';
 import { INSTALL_TIMEOUT_MS, installInNewFolder } from '../../../base/util/install-folder.ts';
 
 /** An npm package that contains a Node.js binary at `bin/node`. */

@@ -2,6 +2,8 @@
  * Helpers for a flatline process that was started by `launcher.ts`. If the user's Node.js is too old, that
  * launcher reruns flatline as a child process on a newer Node.js.
  */
+
+import { raiseSignal } from '../../../base/platform/signals.ts';
 import { onceOrphaned } from '../orphaned.ts';
 
 /** The environment variable in which the launcher passes its process id to the child. */
@@ -19,7 +21,7 @@ export function exitWithLauncher(): void {
   // The variable is removed so that a flatline process started by this process does not inherit it.
   delete process.env[LAUNCHER_PID_ENV_VAR];
   isLaunched = true;
-  onceOrphaned(() => process.kill(process.pid, 'SIGKILL'), Number(launcher));
+  onceOrphaned(() => raiseSignal('SIGKILL'), Number(launcher));
 }
 
 /**

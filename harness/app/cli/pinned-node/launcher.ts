@@ -6,6 +6,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import { dirname } from 'node:path';
+import { getOperatingSystem } from '../../../base/platform/operating-system.ts';
 import { EXIT_CODES, getErrorMessage } from '../../../base/util/errors.ts';
 import { UPGRADE_NODE_HINT } from '../../../base/util/node-version.ts';
 import { onceOrphaned } from '../orphaned.ts';
@@ -27,7 +28,7 @@ function log(line: string): void {
  */
 export async function launchOnPinnedNode(tooOld: string): Promise<number> {
   const isOff = !['', '0', 'false'].includes(process.env[OPT_OUT_ENV_VAR] ?? '');
-  const release = isOff ? undefined : PINNED_NODE_RELEASES[`${process.platform}-${process.arch}`];
+  const release = isOff ? undefined : PINNED_NODE_RELEASES[`${getOperatingSystem()}-${process.arch}`];
   if (!release) {
     log(`${tooOld}\n${UPGRADE_NODE_HINT}`);
     return EXIT_CODES.environment;

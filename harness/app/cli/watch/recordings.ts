@@ -12,6 +12,7 @@ import {
   type WatchSnapshot,
 } from '../../../../reports/watch/snapshot.ts';
 import { formatEventLine, formatEventTime } from '../../../../reports/watch/words.ts';
+import { raiseSignal } from '../../../base/platform/signals.ts';
 import { escapeToSingleLine } from '../../../base/util/escape.ts';
 import { formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { pluralize } from '../../../base/util/text.ts';
@@ -100,7 +101,7 @@ export async function followWatchFolders(
   };
   const explain = ({ where, name }: PeerSnapshot): Promise<string> =>
     explainPeerInSubprocess(recordings.find((entry) => entry.where === where)!.recording.folder, name);
-  const leave = (): void => void process.kill(process.pid, 'SIGINT');
+  const leave = (): void => raiseSignal('SIGINT');
   const view = new InteractiveWatchView({ snapshot, explain, leave }, terminal);
   await runInterruptibly({ env: terminal.env, log: () => undefined }, '', waitForAbort);
   view.close();

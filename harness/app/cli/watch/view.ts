@@ -9,6 +9,7 @@ import { filterAndSortPeers, getPeerKey, INITIAL_VIEW_STATE } from '../../../../
 import type { ScreenLine } from '../../../../reports/watch/line.ts';
 import { type RenderedScreen, renderWatchScreen } from '../../../../reports/watch/screen.ts';
 import type { PeerSnapshot, WatchSnapshot } from '../../../../reports/watch/snapshot.ts';
+import { RESUME_SIGNAL, raiseSignal } from '../../../base/platform/signals.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import type { Terminal } from '../terminal.ts';
 import { applyKeyPress, type KeyPress } from './keys.ts';
@@ -63,7 +64,7 @@ export class InteractiveWatchView {
       this.#keyboard.on('keypress', this.#onKeyPress);
     }
     this.#timer = setInterval(() => this.draw(), FRAME_INTERVAL_MS);
-    process.on('SIGCONT', this.#resume);
+    process.on(RESUME_SIGNAL, this.#resume);
     process.on('exit', this.#leave);
     process.stdout.on('resize', this.#onResize);
     this.#resume();
@@ -98,7 +99,7 @@ export class InteractiveWatchView {
     this.#leave();
     this.#isOpen = false;
     clearInterval(this.#timer);
-    process.off('SIGCONT', this.#resume);
+    process.off(RESUME_SIGNAL, this.#resume);
     process.off('exit', this.#leave);
     process.stdout.off('resize', this.#onResize);
     this.#keyboard?.off('keypress', this.#onKeyPress);
@@ -138,7 +139,7 @@ export class InteractiveWatchView {
       else this.close();
       // The signal goes to the whole process group, as the terminal would send it, so it reaches all programs
       // of a pipeline.
-      process.kill(0, next);
+      raiseSignal(next, 'group');
       if (next === 'SIGTSTP') setTimeout(this.#resume, RESUME_AFTER_SUSPEND_MS);
     } else {
       const isNewPage = next.page === 'peer' && this.#choices.page !== 'peer';

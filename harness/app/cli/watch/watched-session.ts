@@ -2,6 +2,7 @@
 import { WatchEventHistory } from '../../../../reports/watch/history.ts';
 import { type PeerSnapshot, takeWatchSnapshot } from '../../../../reports/watch/snapshot.ts';
 import type { Ms } from '../../../base/model.ts';
+import { raiseSignal } from '../../../base/platform/signals.ts';
 import { WEEK } from '../../../base/util/units.ts';
 import { readWatchEvents } from '../../../judge/watch/events.ts';
 import type { WatchEvent } from '../../../judge/watch/peer.ts';
@@ -54,7 +55,7 @@ export class WatchSessionView implements WatchListener {
       });
     };
     // Pressing `q` acts like Ctrl-C, which finishes the trace properly.
-    const leave = (): void => void process.kill(process.pid, 'SIGINT');
+    const leave = (): void => raiseSignal('SIGINT');
     const explain = ({ name }: PeerSnapshot): Promise<string> => {
       session.save();
       return explainPeerInSubprocess(this.#folder, name);

@@ -1,7 +1,7 @@
 /** Keeps bundles on disk, so that the processes of a run share one compilation. */
 import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { userCacheFolder } from '../host.ts';
+import { userCacheFolder } from '../../platform/user-folders.ts';
 import type { Bundle, BundleRequest } from './bundle.ts';
 
 /** A run that lasts longer only compiles its files again. */

@@ -6,7 +6,7 @@ import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ExecaError, execa } from 'execa';
-import { userCacheFolder } from '../../../base/util/host.ts';
+import { userCacheFolder } from '../../../base/platform/user-folders.ts';
 
 export interface BenchmarkProgram {
   readonly name: string;

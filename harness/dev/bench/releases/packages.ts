@@ -2,7 +2,8 @@
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { packageRoot, userCacheFolder } from '../../../base/util/host.ts';
+import { userCacheFolder } from '../../../base/platform/user-folders.ts';
+import { packageRoot } from '../../../base/util/host.ts';
 
 /** The command that stands for `flatline`. */
 export type Launcher = readonly string[];

@@ -2,9 +2,10 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import { userCacheFolder } from '../../../base/platform/user-folders.ts';
 import { ensureFolder, writeFilesAtomically } from '../../../base/util/files.ts';
 import { hashJson } from '../../../base/util/hash.ts';
-import { flatlineVersion, getMachineInfo, packageRoot, userCacheFolder } from '../../../base/util/host.ts';
+import { flatlineVersion, getMachineInfo, packageRoot } from '../../../base/util/host.ts';
 import type { DetectorCpuAndMemoryCost } from './overhead-thread.ts';
 
 const IS_BUILT_PACKAGE = import.meta.url.endsWith('.js');

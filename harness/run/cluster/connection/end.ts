@@ -1,6 +1,8 @@
 /** One end of a connection in a live trial: its process, which crashes replace, and its overhead. */
 
 import type { Ms, NodeId } from '../../../base/model.ts';
+import { hasProcFiles } from '../../../base/platform/proc.ts';
+import { hasSignals, PAUSE_SIGNAL } from '../../../base/platform/signals.ts';
 import { RECORD_KIND } from '../../../trace/journal.ts';
 import type { LiveClock } from '../../../trace/record/clock.ts';
 import type { EarlyEnd } from '../../../trace/trace.ts';
@@ -65,6 +67,7 @@ export class ConnectionEnd {
       setup: getTestedSystem(plan).setup,
       logPath: recorder.logPath,
       launcher: network.getHost(this.node).launcher,
+      isCommand: this.isCommand,
       wallClockLibrary,
       carriesUdp: network.carriesPackets,
       reaper,
@@ -134,7 +137,7 @@ export class ConnectionEnd {
     if (usage && timers === undefined && !this.isCommand)
       log.recorder.addGap({ kind: 'timers', node: this.node });
     // Only Linux shows the CPU time and memory of a command, and the other end alone would understate them.
-    const areAllMeasured = process.platform === 'linux' || getTestedSystem(plan).commands.length === 0;
+    const areAllMeasured = hasProcFiles() || getTestedSystem(plan).commands.length === 0;
     if (usage && areAllMeasured) journal.write(buildUsageRecord(usage, now));
     // Of two samples that overlap, the one that read the relays first can be the last to get here.
     if (this.#lastTraffic && traffic.wireBytes < this.#lastTraffic.wireBytes) return;
@@ -190,8 +193,9 @@ export class ConnectionEnd {
     await this.pageFaults.resend();
   }
 
+  /** Does nothing on Windows. */
   freeze(): void {
-    this.#process?.signal('SIGSTOP');
+    if (hasSignals()) this.#process?.signal(PAUSE_SIGNAL);
   }
 
   async close(): Promise<void> {

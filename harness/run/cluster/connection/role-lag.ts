@@ -1,6 +1,7 @@
 /** Measures how late the timers of a role's process are, which shows whether the machine was too busy. */
 import { setInterval, setTimeout } from 'node:timers';
 import type { Ms } from '../../../base/model.ts';
+import { RESUME_SIGNAL } from '../../../base/platform/signals.ts';
 
 const SAMPLE_INTERVAL_MS: Ms = 50;
 
@@ -15,7 +16,7 @@ export class EventLoopLagMeter {
     if (this.#lastSample !== undefined) return;
     this.#lastSample = performance.now();
     setInterval(() => this.#sample(), SAMPLE_INTERVAL_MS).unref();
-    process.on('SIGCONT', () => {
+    process.on(RESUME_SIGNAL, () => {
       this.#unconfirmed = 0;
       this.#lastSample = performance.now();
     });

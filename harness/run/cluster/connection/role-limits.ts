@@ -1,7 +1,7 @@
 /** Notices that the process of a live role loops forever or fills the memory. Only Linux shows that. */
 import type { Ms } from '../../../base/model.ts';
+import { CLOCK_TICK_MS, readProcessStatus, readProcFile } from '../../../base/platform/proc.ts';
 import { type ExceededLimit, MAX_START_GROWTH_BYTES, MAX_TURN_CPU_TIME_MS } from '../runaway-limits.ts';
-import { CLOCK_TICK_MS, readProcessStatus, readProcFile } from './process-tree.ts';
 
 /** Higher than in virtual time, because resident memory includes garbage. A judgement call. */
 const MAX_RESIDENT_GROWTH_BYTES = 2 * 2 ** 30;

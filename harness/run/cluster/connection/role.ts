@@ -3,7 +3,20 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import type { Callee, Ms } from '../../../base/model.ts';
 import type { RoleNotice } from '../../../base/notice.ts';
-import { signalProcessGroup } from '../../../base/platform/signals.ts';
+import {
+  listDescendantsOutsideGroup,
+  type ProcessIdentity,
+  signalProcesses,
+} from '../../../base/platform/process-tree.ts';
+import {
+  hasSignals,
+  INDEPENDENT_CHILD_OPTIONS,
+  PAUSE_SIGNAL,
+  type PauseOrResumeSignal,
+  RESUME_SIGNAL,
+  signalNodeProcessGroup,
+  signalProcessGroup,
+} from '../../../base/platform/signals.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { childProcessScriptPath } from '../../../base/util/host.ts';
@@ -15,7 +28,6 @@ import type { ProcessWatcher } from '../live/reaper.ts';
 import { describeExceededLimit } from '../runaway-limits.ts';
 import { explainWrongListener } from './command/startup-problems.ts';
 import { describeExit } from './command/supervisor.ts';
-import { listDescendantsOutsideGroup, type ProcessStatus, signalProcesses } from './process-tree.ts';
 import type { RoleSelection } from './role-definition.ts';
 import {
   MAX_ROLE_START_TIME_MS,
@@ -47,6 +59,8 @@ export interface RoleOptions extends RoleSelection {
   readonly reaper: ProcessWatcher;
   /** The words before a command that run it on the role's host (default: none). */
   readonly launcher?: readonly string[];
+  /** Whether the role runs a command, which may be a shell with children of its own. */
+  readonly isCommand?: boolean;
   /** Whether a server may listen on UDP instead of TCP. */
   readonly carriesUdp?: boolean;
   /** The library to preload if the role is a command, so that its wall clock can be stepped. */
@@ -102,7 +116,7 @@ export class RoleProcess {
   #isClosing = false;
   #hasEnded = false;
   /** The descendants that have been seen outside the process group. */
-  #outsiders: readonly ProcessStatus[] = [];
+  #outsiders: readonly ProcessIdentity[] = [];
   #counters: RoleCounters = {
     usage: undefined,
     longestLag: 0,
@@ -127,7 +141,7 @@ export class RoleProcess {
       ...(execArgv.length > 0 && { execPath: execPath!, execArgv: [...execArgv, ...process.execArgv] }),
       stdio: ['ignore', log, log, 'ipc'],
       serialization: 'advanced',
-      detached: true,
+      ...INDEPENDENT_CHILD_OPTIONS,
     });
     closeSync(log);
     this.#child.on('error', (error) => this.#reject(error));
@@ -172,8 +186,8 @@ export class RoleProcess {
   }
 
   /** Freezes or resumes the role. */
-  signal(name: 'SIGSTOP' | 'SIGCONT'): void {
-    this.#isFrozen = name === 'SIGSTOP';
+  signal(name: PauseOrResumeSignal): void {
+    this.#isFrozen = name === PAUSE_SIGNAL;
     this.#signalGroup(name);
     // A freeze can last until the trial ends, so nothing may wait for a confirmation.
     if (this.#isFrozen) for (const [id, { kind }] of this.#pending) if (isQuickOrder(kind)) this.#settle(id);
@@ -189,7 +203,7 @@ export class RoleProcess {
   async stop(grace: Ms = 0): Promise<void> {
     this.#isStopping = true;
     this.#signalGroup('SIGTERM');
-    this.signal('SIGCONT');
+    this.signal(RESUME_SIGNAL);
     const timer = setTimeout(() => this.kill(), grace);
     await this.ended;
     clearTimeout(timer);
@@ -334,8 +348,8 @@ export class RoleProcess {
   }
 
   #onExit(exitReason: string): void {
-    // Programs that the role started can outlive it.
-    this.#signalGroup('SIGKILL');
+    // Programs that the role started can outlive it. Windows finds them only through a running process.
+    if (hasSignals()) this.#signalGroup('SIGKILL');
     this.#hasEnded = true;
     this.#watchdog.stop();
     this.#options.reaper.forget(-this.pid);
@@ -345,17 +359,18 @@ export class RoleProcess {
 
   #signalGroup(signal: NodeJS.Signals): void {
     if (this.#hasEnded) return;
-    const { reaper } = this.#options;
+    const { reaper, isCommand } = this.#options;
     const known = this.#outsiders;
     // Once the role has exited, its descendants can no longer be found.
     const found = listDescendantsOutsideGroup(this.pid).filter(
       ({ pid }) => !known.some((other) => other.pid === pid),
     );
     this.#outsiders = [...known, ...found];
-    if (signal === 'SIGSTOP') for (const { pid } of this.#outsiders) reaper.watch(pid);
-    signalProcessGroup(this.pid, signal);
+    if (signal === PAUSE_SIGNAL) for (const { pid } of this.#outsiders) reaper.watch(pid);
+    if (isCommand) signalProcessGroup(this.pid, signal);
+    else signalNodeProcessGroup(this.pid, signal);
     signalProcesses(this.#outsiders, signal);
-    if (signal !== 'SIGSTOP') for (const { pid } of known) reaper.forget(pid);
+    if (signal !== PAUSE_SIGNAL) for (const { pid } of known) reaper.forget(pid);
   }
 }
 

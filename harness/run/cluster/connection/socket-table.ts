@@ -1,6 +1,5 @@
 /** Reads what only the kernel knows about a program's sockets. Only Linux has these lists of sockets. */
-import { readFileSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { readProcFile, readProcFileAsync } from '../../../base/platform/proc.ts';
 
 /** Matches the local address and port, the remote port, the state, the running timer and the inode. */
 const SOCKET_ROW = /^ *\d+: (\w+):(\w{4}) \w+:(\w{4}) (\w\w) \w+:\w+ (\w\w):\w+ \w+ +\d+ +\d+ (\d+)/gm;
@@ -44,7 +43,7 @@ function parseRows(table: string, protocol: SocketProtocol): SocketRow[] {
 }
 
 function listTablePaths(protocol: SocketProtocol, pid: number | 'self'): string[] {
-  return [`/proc/${pid}/net/${protocol}`, `/proc/${pid}/net/${protocol}6`];
+  return [`${pid}/net/${protocol}`, `${pid}/net/${protocol}6`];
 }
 
 /**
@@ -55,13 +54,9 @@ export function readSocketTable(
   protocol: SocketProtocol,
   pid: number | 'self' = 'self',
 ): SocketRow[] | undefined {
-  const tables = listTablePaths(protocol, pid).flatMap((path) => {
-    try {
-      return readFileSync(path, 'latin1');
-    } catch {
-      return [];
-    }
-  });
+  const tables = listTablePaths(protocol, pid)
+    .map(readProcFile)
+    .filter((table) => table !== '');
   return tables.length > 0 ? parseRows(tables.join('\n'), protocol) : undefined;
 }
 
@@ -78,9 +73,7 @@ function isSameSocket(a: SocketAddresses, b: SocketAddresses): boolean {
 export async function filterKeepaliveSockets<Socket extends SocketAddresses>(
   sockets: readonly Socket[],
 ): Promise<Socket[]> {
-  const tables = await Promise.all(
-    listTablePaths('tcp', 'self').map((path) => readFile(path, 'latin1').catch(() => '')),
-  );
+  const tables = await Promise.all(listTablePaths('tcp', 'self').map(readProcFileAsync));
   const rows = parseRows(tables.join('\n'), 'tcp').filter(({ hasKeepalive }) => hasKeepalive);
   return sockets.filter((socket) => rows.some((row) => isSameSocket(row, socket)));
 }

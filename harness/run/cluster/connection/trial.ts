@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+import { hasProcFiles } from '../../../base/platform/proc.ts';
 import { isPageSystem } from '../../../base/subject.ts';
 import { asDiskFullError, getErrorMessage } from '../../../base/util/errors.ts';
 import { ensureFolder } from '../../../base/util/files.ts';
@@ -113,7 +114,7 @@ export async function runConnectionTrial(
       how,
       ...(reason !== undefined && { failure: getErrorMessage(reason) }),
       ...(early && { early }),
-      ...(keepaliveNodes.size > 0 && { keepaliveNodes: [...keepaliveNodes].sort() }),
+      ...((keepaliveNodes.size > 0 || !hasProcFiles()) && { keepaliveNodes: [...keepaliveNodes].sort() }),
       ...(arrivals && { arrivals }),
       detectorFailures: [],
     });

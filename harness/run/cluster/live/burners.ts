@@ -1,5 +1,6 @@
 /** Starts child processes that put CPU load on the host. */
 import { execaNode } from 'execa';
+import { INDEPENDENT_CHILD_OPTIONS } from '../../../base/platform/signals.ts';
 import { childProcessScriptPath } from '../../../base/util/host.ts';
 
 interface Burner {
@@ -15,7 +16,7 @@ export function startCpuBurner(): Burner {
     reject: false,
     killSignal: 'SIGKILL',
     // Detaching keeps Ctrl-C in a terminal from killing the process before the run has ended.
-    detached: true,
+    ...INDEPENDENT_CHILD_OPTIONS,
   });
   return {
     pid: child.pid,

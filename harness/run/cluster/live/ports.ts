@@ -1,6 +1,6 @@
 /** Finds free TCP ports outside the operating system's ephemeral port range. */
-import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
+import { readProcFileAsync } from '../../../base/platform/proc.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 
 const FIRST_PORT = 20_000;
@@ -15,7 +15,7 @@ let poolCount = 0;
  * 49152–65535 elsewhere.
  */
 async function findUsableRange(): Promise<{ first: number; last: number }> {
-  const text = await readFile('/proc/sys/net/ipv4/ip_local_port_range', 'utf8').catch(() => '');
+  const text = await readProcFileAsync('sys/net/ipv4/ip_local_port_range');
   const [low, high] = text.trim().split(/\s+/).map(Number);
   if (!low || !high || low > LAST_PORT || high < FIRST_PORT) return { first: FIRST_PORT, last: LAST_PORT };
   // The ephemeral range overlaps the default range, so pick a range next to it.

@@ -5,6 +5,11 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { execaNode } from 'execa';
 import type { Ms, NodeId } from '../../../base/model.ts';
+import {
+  INDEPENDENT_CHILD_OPTIONS,
+  type PauseOrResumeSignal,
+  signalProcess,
+} from '../../../base/platform/signals.ts';
 import { cleanLogTail } from '../../../base/secrets/clean-text.ts';
 import { asDiskFullError, FlatlineError } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
@@ -120,7 +125,7 @@ export class NodeProcessManager {
     child.signal('SIGKILL');
   }
 
-  signal(node: NodeId, name: 'SIGSTOP' | 'SIGCONT'): void {
+  signal(node: NodeId, name: PauseOrResumeSignal): void {
     this.#child(node).signal(name);
   }
 
@@ -240,7 +245,7 @@ class NodeProcess {
       // A paused process does not react to SIGTERM.
       killSignal: 'SIGKILL',
       // A terminal signals its whole process group, but only the harness decides when nodes exit.
-      detached: true,
+      ...INDEPENDENT_CHILD_OPTIONS,
     });
     this.pid = child.pid ?? -1;
     if (child.pid !== undefined) reaper.watch(child.pid);
@@ -269,12 +274,8 @@ class NodeProcess {
   }
 
   /** Sends a signal to the process. Does nothing if the process has exited. */
-  signal(name: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): void {
-    try {
-      process.kill(this.pid, name);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
-    }
+  signal(name: 'SIGKILL' | PauseOrResumeSignal): void {
+    signalProcess(this.pid, name);
   }
 
   async #listen(

@@ -3,6 +3,7 @@
  * processes and removes the registered directories.
  */
 import { rmSync } from 'node:fs';
+import { signalProcess, signalProcessGroup } from '../../../base/platform/signals.ts';
 
 export type ReaperCommand =
   | { readonly watch: number }
@@ -24,9 +25,11 @@ process.on('message', (command: ReaperCommand) => {
 process.on('disconnect', () => {
   for (const pid of pids) {
     try {
-      process.kill(pid, 'SIGKILL');
+      // A negative ID names a process group.
+      if (pid < 0) signalProcessGroup(-pid, 'SIGKILL');
+      else signalProcess(pid, 'SIGKILL');
     } catch {
-      // The process has already exited.
+      // The ID now belongs to a process of another user.
     }
   }
   for (const folder of folders) rmSync(folder, REMOVE_OPTIONS);

@@ -1,4 +1,5 @@
 import { execaNode } from 'execa';
+import { INDEPENDENT_CHILD_OPTIONS } from '../../../base/platform/signals.ts';
 import { childProcessScriptPath } from '../../../base/util/host.ts';
 import { isTerminalSignal } from '../terminal-signals.ts';
 import type { ReaperCommand } from './reaper-process.ts';
@@ -21,7 +22,7 @@ export type ProcessWatcher = Pick<OrphanProcessReaper, 'watch' | 'forget'>;
 export async function startOrphanReaper(): Promise<OrphanProcessReaper> {
   const child = execaNode(childProcessScriptPath('reaper-process', import.meta.url), {
     ipc: true,
-    detached: true,
+    ...INDEPENDENT_CHILD_OPTIONS,
     stdin: 'ignore',
     stdout: 'ignore',
     stderr: 'ignore',

@@ -5,8 +5,8 @@
 import { access, constants, readdir, readFile, realpath, writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join } from 'node:path';
 import { execa } from 'execa';
+import { userCacheFolder } from '../../../base/platform/user-folders.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
-import { userCacheFolder } from '../../../base/util/host.ts';
 import {
   INSTALL_MARKER_FILE,
   installInNewFolder,

@@ -9,6 +9,7 @@ import type {
   NodeId,
   PageFault,
 } from '../../../base/model.ts';
+import { PAUSE_SIGNAL } from '../../../base/platform/signals.ts';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
 import type { Cluster, UndoFault } from '../cluster.ts';
 import type { EndRecorder } from '../connection/end-recorder.ts';
@@ -51,7 +52,7 @@ export class VirtualCluster implements Cluster {
   readonly #nodes: ReadonlyMap<NodeId, VirtualNode>;
   readonly #findLeader: (() => NodeId | undefined) | undefined;
   readonly #faults = new ProcessFaultInjector<VirtualNode>({
-    signal: ({ machine }, name) => (name === 'SIGSTOP' ? machine.block() : machine.unblock()),
+    signal: ({ machine }, name) => (name === PAUSE_SIGNAL ? machine.block() : machine.unblock()),
     restart: (node) => this.#restart(node),
   });
 

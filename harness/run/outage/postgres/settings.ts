@@ -2,8 +2,9 @@
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import type { Ms } from '../../../base/model.ts';
+import { isWindows } from '../../../base/platform/operating-system.ts';
+import { homeFolder } from '../../../base/platform/user-folders.ts';
 import type { ParsedAddress } from '../../../base/secrets/address.ts';
-import { homeFolder } from '../../../base/util/host.ts';
 import { LibpqParameters } from './parameters.ts';
 import { type PostgresTls, readPostgresTls } from './tls.ts';
 
@@ -74,7 +75,7 @@ export function readPostgresSettings(
 }
 
 function findLibpqFolder(env: NodeJS.ProcessEnv): string {
-  if (process.platform === 'win32' && env['APPDATA']) return join(env['APPDATA'], 'postgresql');
+  if (isWindows() && env['APPDATA']) return join(env['APPDATA'], 'postgresql');
   return join(env['HOME'] || homeFolder(), '.postgresql');
 }
 

@@ -10,9 +10,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { compileFunction } from 'node:vm';
 import type * as HappyDom from 'happy-dom';
+import { userCacheFolder } from '../../../../base/platform/user-folders.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { writeFilesAtomically } from '../../../../base/util/files.ts';
-import { childProcessScriptPath, userCacheFolder } from '../../../../base/util/host.ts';
+import { childProcessScriptPath } from '../../../../base/util/host.ts';
 import { readFileStamp } from '../../../../base/util/loading/bundle-cache.ts';
 
 export type DomLibrary = Pick<typeof HappyDom, 'GlobalWindow' | 'PropertySymbol'>;

@@ -6,7 +6,7 @@ import {
   type ProcessStatus,
   readProcessStatus,
   readProcFile,
-} from '../process-tree.ts';
+} from '../../../../base/platform/proc.ts';
 import { listNetworkSockets } from '../socket-table.ts';
 
 const TAG_VARIABLE = 'FLATLINE_COMMAND_ID';

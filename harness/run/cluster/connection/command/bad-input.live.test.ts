@@ -2,11 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { readProcFile } from '../../../../base/platform/proc.ts';
 import { spawnFlatline } from '../../../../dev/testing/cli.ts';
 import { findSurvivingProcesses, listDescendantProcesses } from '../../../../dev/testing/processes.ts';
 import { createTestFolder, writeTestFiles } from '../../../../dev/testing/projects.ts';
 import { checkSandboxSupport } from '../../real/sandbox-problem.ts';
-import { readProcFile } from '../process-tree.ts';
 
 const isLinux = process.platform === 'linux';
 const hasNamespaces = (await checkSandboxSupport()) === undefined;

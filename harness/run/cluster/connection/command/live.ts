@@ -5,16 +5,11 @@ import { writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../../../base/model.ts';
+import { listDescendants, listSocketInodes, type ProcessStatus } from '../../../../base/platform/proc.ts';
+import { listDescendantsOutsideGroup, signalProcesses } from '../../../../base/platform/process-tree.ts';
 import { signalProcessGroup } from '../../../../base/platform/signals.ts';
 import { Rng } from '../../../../base/stats/random.ts';
 import type { AddressRouting } from '../../../../catalogue/systems/connection/addresses/rules.ts';
-import {
-  listDescendants,
-  listDescendantsOutsideGroup,
-  listSocketInodes,
-  type ProcessStatus,
-  signalProcesses,
-} from '../process-tree.ts';
 import { listNetworkSockets } from '../socket-table.ts';
 import { buildAddressEnvironment, parseAddressReport } from './address-channel.ts';
 import { BackgroundProcessFinder } from './background.ts';
@@ -77,6 +72,7 @@ export class LiveCommand implements CommandLauncher {
       shell: typeof command === 'string',
       env: { ...process.env, ...this.#environment, ...this.#background.environment },
       stdio: [readsInput ? 'pipe' : 'ignore', 'pipe', 'pipe'],
+      windowsHide: true,
     });
     this.#child = child;
     // The check that traffic crosses the link reports a program that has closed its input.

@@ -1,7 +1,12 @@
 /** Measures the CPU time and the memory of a command's processes, and how long they wait for a core. */
 import type { Ms } from '../../../../base/model.ts';
+import {
+  CLOCK_TICK_MS,
+  listThreads,
+  readProcessStatus,
+  readProcFile,
+} from '../../../../base/platform/proc.ts';
 import { sum, sumBy } from '../../../../base/stats/arrays.ts';
-import { CLOCK_TICK_MS, listThreads, readProcessStatus, readProcFile } from '../process-tree.ts';
 import type { RoleUsage } from '../role-messages.ts';
 
 const NANOSECONDS_PER_MS = 1e6;

@@ -5,11 +5,12 @@ import { rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import type { Ms } from '../../../../base/model.ts';
+import { isLinux } from '../../../../base/platform/operating-system.ts';
+import { readProcFile } from '../../../../base/platform/proc.ts';
+import { userCacheFolder } from '../../../../base/platform/user-folders.ts';
 import { getErrorMessage } from '../../../../base/util/errors.ts';
 import { ensureFolder } from '../../../../base/util/files.ts';
-import { userCacheFolder } from '../../../../base/util/host.ts';
 import { which } from '../../programs.ts';
-import { readProcFile } from '../process-tree.ts';
 import { WALL_CLOCK_SOURCE } from './wall-clock-source.ts';
 
 const COMPILERS = ['cc', 'gcc', 'clang'];
@@ -23,8 +24,7 @@ export type WallClockSupport =
   | { readonly kind: 'unavailable'; readonly reason: string; readonly fix: string };
 
 export async function provisionWallClockLibrary(stop?: AbortSignal): Promise<WallClockSupport> {
-  if (process.platform !== 'linux')
-    return { kind: 'unavailable', reason: 'that needs Linux', fix: 'run it on Linux' };
+  if (!isLinux()) return { kind: 'unavailable', reason: 'that needs Linux', fix: 'run it on Linux' };
   const path = join(userCacheFolder('wall-clock'), nameWallClockLibrary(readCLibrary()));
   // LD_PRELOAD separates its entries with these characters.
   if (/[\s:]/.test(path)) {

@@ -4,7 +4,7 @@ import { closeSync, openSync, readFileSync, readSync, unlinkSync, writeSync } fr
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import type { Ms } from '../../../../base/model.ts';
-import { listSocketInodes, readProcFile, readProcLink } from '../process-tree.ts';
+import { listSocketInodes, readProcFile, readProcLink, toProcPath } from '../../../../base/platform/proc.ts';
 import { listNetworkSockets } from '../socket-table.ts';
 import { WALL_CLOCK_FILE_VARIABLE } from './wall-clock-source.ts';
 
@@ -25,7 +25,7 @@ export class CommandWallClock {
     const name = join(tmpdir(), `flatline-clock-${randomUUID()}`);
     this.#file = openSync(name, 'wx+', 0o600);
     unlinkSync(name);
-    this.#path = `/proc/${process.pid}/fd/${this.#file}`;
+    this.#path = toProcPath(`${process.pid}/fd/${this.#file}`);
     this.#library = library;
     this.setOffset(0);
     this.environment = {
@@ -63,7 +63,7 @@ export class CommandWallClock {
 function isGoProgram(pid: number): boolean {
   const head = Buffer.alloc(MAX_NOTE_OFFSET_BYTES);
   try {
-    const file = openSync(`/proc/${pid}/exe`, 'r');
+    const file = openSync(toProcPath(`${pid}/exe`), 'r');
     readSync(file, head);
     closeSync(file);
   } catch {

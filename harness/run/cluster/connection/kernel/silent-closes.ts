@@ -3,7 +3,7 @@
  * connection whose FIN waits behind data that cannot be sent.
  */
 import type { Ms } from '../../../../base/model.ts';
-import { listSocketInodes } from '../process-tree.ts';
+import { listSocketInodes } from '../../../../base/platform/proc.ts';
 import { hasProgramClosed, readSocketTable } from '../socket-table.ts';
 import type { FlowEnd } from './flow.ts';
 

@@ -6,9 +6,10 @@ import { buffer } from 'node:stream/consumers';
 import { execa } from 'execa';
 import { openDownload } from '../../../../base/http/download.ts';
 import type { Ms } from '../../../../base/model.ts';
+import { getOperatingSystem } from '../../../../base/platform/operating-system.ts';
+import { userCacheFolder } from '../../../../base/platform/user-folders.ts';
 import { createSecretRedactor } from '../../../../base/secrets/hide.ts';
 import { FlatlineError, getErrorMessage } from '../../../../base/util/errors.ts';
-import { userCacheFolder } from '../../../../base/util/host.ts';
 import { INSTALL_MARKER_FILE, installInNewFolder } from '../../../../base/util/install-folder.ts';
 import { runGoInstall as build, type InstallLogger } from '../../installing.ts';
 import { EXECUTABLE_EXTENSION, which } from '../../programs.ts';
@@ -232,7 +233,7 @@ export async function downloadToxiproxyRelease(
   from: string = RELEASE_URL,
   responseTimeout: Ms = RESPONSE_TIMEOUT_MS,
 ): Promise<InstalledBinary> {
-  const asset = getPinnedReleaseAsset(process.platform, process.arch);
+  const asset = getPinnedReleaseAsset(getOperatingSystem(), process.arch);
   const url = `${from}/${asset.file}`;
   const hasGo = (await which('go')) !== undefined;
   const announce: InstallLogger = (line, work) =>

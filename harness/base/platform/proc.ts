@@ -1,9 +1,10 @@
-/** Finds the processes of a role in /proc, and what they have open. Elsewhere than on Linux, it finds none. */
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import type { Ms } from '../../../base/model.ts';
+/** Reads /proc, which only Linux has. Elsewhere, every file is empty and every list too. */
+import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { isLinux } from './operating-system.ts';
 
 /** Linux fixes USER_HZ at 100. */
-export const CLOCK_TICK_MS: Ms = 10;
+export const CLOCK_TICK_MS = 10;
 const SOCKET_LINK = /^socket:\[(\d+)\]$/;
 
 export interface ProcessStatus {
@@ -16,26 +17,43 @@ export interface ProcessStatus {
   readonly childTicks: number;
 }
 
+/** Returns whether this host has /proc. Without it, what is read there must be reported as not measured. */
+export function hasProcFiles(): boolean {
+  return isLinux() && existsSync(toProcPath('self'));
+}
+
+export function toProcPath(path: string): string {
+  return `/proc/${path}`;
+}
+
+/** Like `readProcFile`, for the files that take the kernel some milliseconds. */
+export async function readProcFileAsync(path: string): Promise<string> {
+  return isLinux() ? readFile(toProcPath(path), 'latin1').catch(() => '') : '';
+}
+
 /** Returns an empty string if the process has exited. */
 export function readProcFile(path: string): string {
+  if (!isLinux()) return '';
   try {
-    return readFileSync(`/proc/${path}`, 'latin1');
+    return readFileSync(toProcPath(path), 'latin1');
   } catch {
     return '';
   }
 }
 
 export function readProcLink(path: string): string | undefined {
+  if (!isLinux()) return undefined;
   try {
-    return readlinkSync(`/proc/${path}`);
+    return readlinkSync(toProcPath(path));
   } catch {
     return undefined;
   }
 }
 
 function listNumberedEntries(path: string): number[] {
+  if (!isLinux()) return [];
   try {
-    return readdirSync(`/proc/${path}`).map(Number).filter(Number.isInteger);
+    return readdirSync(toProcPath(path)).map(Number).filter(Number.isInteger);
   } catch {
     return [];
   }
@@ -75,22 +93,4 @@ export function listSocketInodes(pid: number): number[] {
     const match = SOCKET_LINK.exec(readProcLink(`${pid}/fd/${descriptor}`) ?? '');
     return match ? Number(match[1]) : [];
   });
-}
-
-/** Returns the descendants that a signal to the leader's group would miss, as it misses those of PostgreSQL. */
-export function listDescendantsOutsideGroup(leader: number): ProcessStatus[] {
-  return listDescendants(leader)
-    .flatMap((pid) => readProcessStatus(pid) ?? [])
-    .filter(({ group }) => group !== leader);
-}
-
-/** Does nothing to a process that has exited, even if another one has its ID now. */
-export function signalProcesses(processes: readonly ProcessStatus[], signal: NodeJS.Signals): void {
-  for (const { pid, startedAt } of processes) {
-    try {
-      if (readProcessStatus(pid)?.startedAt === startedAt) process.kill(pid, signal);
-    } catch {
-      // The process has just exited, or belongs to another user.
-    }
-  }
 }

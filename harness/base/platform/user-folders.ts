@@ -1,0 +1,30 @@
+/** The user's home directory, and the cache directory that each operating system keeps there. */
+import { devNull, homedir } from 'node:os';
+import { join } from 'node:path';
+
+/**
+ * Returns the user's home directory. `homedir()` throws for users without a passwd entry (systemd's
+ * DynamicUser, `docker run --user`). The fallback is /dev/null, where writes fail, because a shared directory
+ * such as /tmp would let other users plant files.
+ */
+export function homeFolder(): string {
+  try {
+    return homedir();
+  } catch {
+    return devNull;
+  }
+}
+
+/** Returns the path of a per-user cache directory that persists between runs. */
+export function userCacheFolder(name: string): string {
+  const home = homeFolder();
+  const base =
+    // An empty variable counts as unset, because it would otherwise resolve to the working directory.
+    process.env['XDG_CACHE_HOME'] ||
+    {
+      darwin: join(home, 'Library', 'Caches'),
+      win32: process.env['LOCALAPPDATA'] || join(home, 'AppData', 'Local'),
+    }[process.platform as string] ||
+    join(home, '.cache');
+  return join(base, 'flatline', name);
+}
