@@ -52,6 +52,10 @@ jobs:
         os: [macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
+    defaults:
+      run:
+        # PowerShell can drop the -- that npm needs
+        shell: bash
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
@@ -59,6 +63,10 @@ jobs:
           node-version: 24
       - run: npm ci
       - run: npm run flatline -- run crash
+      - run: npm run flatline -- run --suite connection --system ./harness/app/cli/templates/heartbeat.mjs --simulate
+      - run: npm run flatline -- run idle server-restart --system ./harness/app/cli/templates/heartbeat.mjs
+      # a page needs the native build of Rolldown, which does not start under wine 8
+      - run: npm run flatline -- run idle silent --system ./harness/dev/testing/subjects/page-heartbeat.js --simulate
       - run: npm pack
   action:
     runs-on: ubuntu-latest
