@@ -26,7 +26,7 @@ test.each([
     'npx flatline run crash --seed 42 --no-config --observe 9s',
     [...two, 'fixed timeout=2s'],
     two,
-    'npx flatline run crash --no-config --simulate 2h -d fixed:timeout=1s phi:minStd=10ms,threshold=3',
+    'npx flatline run crash --no-config --simulate 2h -d fixed:timeout=1s "phi:minStd=10ms,threshold=3"',
   ],
   [
     'nothing to leave out',

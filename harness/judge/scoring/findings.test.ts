@@ -279,6 +279,7 @@ test('failed checks come before those that the run is too short for', () => {
 test.each([
   './mine.ts:timeout=1s --system ./mine.ts:timeout=2s',
   "'./mine.ts:timeout=1s|2s'",
+  '"./mine.ts:timeout=1s|2s"',
   "'./mine.ts@1.0|2.0'",
 ])('another run of a real system would not tell which timeout suits a network: %s', (systems) => {
   const short = run({ times: [100], hours: 0.1 }, { times: [200], hours: 0.1 });

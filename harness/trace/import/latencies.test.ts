@@ -93,7 +93,7 @@ describe('a latency that is not used', () => {
   test.each<readonly [string, ...Case]>([
     ['--unit', 'sent_at,rtt', ({ sent, ms }) => `${sent},${ms}`],
     ['--unit', '', ({ sent, ms }) => JSON.stringify({ sent, ok: true, latency: ms })],
-    ['--columns sent,latency', 'time,rtt_ms', ({ sent }) => `${sent},20`],
+    ['--columns "sent,latency"', 'time,rtt_ms', ({ sent }) => `${sent},20`],
     ['--columns', 'sent_at,min_rtt_ms,max_rtt_ms', ({ sent, ms }) => `${sent},${ms},${ms + 1}`],
     ['1.500 may mark thousands', 'sent_at;rtt_ms', ({ sent, ms }) => `${sent};${ms.toLocaleString('de')}`],
     ['over an hour', 'sent_at,rtt_s', ({ sent, ms }) => `${sent},${1001 * ms}`],
