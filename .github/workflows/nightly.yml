@@ -20,5 +20,7 @@ jobs:
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       # the test of the image is skipped unless its base image is present
       - run: docker pull node:24-bookworm-slim
+      # the test of Node.js for Windows is skipped without wine
+      - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends wine wine64
       - run: npm ci
       - run: npm run test:nightly

@@ -189,7 +189,9 @@ function explainImportError(
     .replace(` imported from ${path}`, '')
     .replace(/ imported from \S*[\\/]modules\.\w+$/, '');
   const stack = error instanceof Error ? (error.stack ?? '') : '';
-  const line = stack.split(path)[1]?.match(/^:(\d+(?::\d+)?)/)?.[1];
+  // The frames of an ES module name its URL, which lacks the path on Windows, or if the path has a space.
+  const stackWithPaths = stack.replaceAll(pathToFileURL(path).href, () => path);
+  const line = stackWithPaths.split(path)[1]?.match(/^:(\d+(?::\d+)?)/)?.[1];
   const { fix = suggestImportFix(why, file) } = Object(error) as { fix?: string };
   return { why, ...(line !== undefined && { line }), ...(fix !== undefined && { fix }) };
 }

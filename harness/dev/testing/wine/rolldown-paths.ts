@@ -9,17 +9,7 @@ type AnyFunction = (...args: unknown[]) => unknown;
 type Translation = (text: string) => string;
 
 const PATH_HOOKS = ['resolveId', 'load', 'transform'];
-const PATH_FIELDS = [
-  'id',
-  'path',
-  'input',
-  'cwd',
-  'dir',
-  'root',
-  'sources',
-  'configFile',
-  'tsconfigFilePaths',
-];
+const PATH_FIELDS = ['id', 'path', 'input', 'cwd', 'dir', 'root', 'configFile', 'tsconfigFilePaths'];
 
 const toPosix: Translation = (text) => (/^C:[\\/]/.test(text) ? text.slice(2).replaceAll('\\', '/') : text);
 const toWindows: Translation = (text) => (/^\/[^/*]/.test(text) ? `C:${text.replaceAll('/', '\\')}` : text);
@@ -36,12 +26,6 @@ function translate<T>(value: T, translation: Translation): T {
   return Object.fromEntries(fields) as T;
 }
 
-function translateSourceMap(loaded: unknown): unknown {
-  const { map } = Object(loaded) as { map?: unknown };
-  if (typeof map !== 'string') return loaded;
-  return { ...(loaded as object), map: JSON.stringify(translate(JSON.parse(map), toPosix)) };
-}
-
 function translateHandler(hook: string, handler: AnyFunction): AnyFunction {
   return async function (this: core.PluginContext, ...args: unknown[]) {
     const resolve: core.PluginContext['resolve'] = async (specifier, importer, options) =>
@@ -49,7 +33,7 @@ function translateHandler(hook: string, handler: AnyFunction): AnyFunction {
     // The first argument of `transform` is code.
     const given = args.map((arg, i) => (hook === 'transform' && i === 0 ? arg : translate(arg, toWindows)));
     const result = await handler.apply({ resolve }, given);
-    return hook === 'resolveId' ? translate(result, toPosix) : translateSourceMap(result);
+    return hook === 'resolveId' ? translate(result, toPosix) : result;
   };
 }
 
@@ -68,7 +52,13 @@ export const rolldown: typeof core.rolldown = async (options) => {
     plugins: (options.plugins as core.Plugin[]).map(translatePlugin),
   });
   const generate = build.generate.bind(build);
-  build.generate = (output) => generate(translate(output, toPosix));
+  build.generate = async (outputOptions) => {
+    const result = await generate(translate(outputOptions, toPosix));
+    const { map } = result.output[0];
+    // The WebAssembly build takes the sources of a plugin's map for relative paths.
+    if (map) map.sources = map.sources.map((source) => source.replace(/^.*\/(?=C:\\)/, ''));
+    return result;
+  };
   return build;
 };
 
