@@ -1,4 +1,5 @@
 /** Imports the detectors, scenarios and config files that users write in TypeScript or JavaScript. */
+
 import { existsSync } from 'node:fs';
 import nodeModule from 'node:module';
 import { extname } from 'node:path';
@@ -7,6 +8,7 @@ import { type ErrorDetails, FlatlineError, getErrorMessage } from './errors.ts';
 import { CompileError } from './loading/bundle.ts';
 import { importBundle } from './loading/import-bundle.ts';
 import { declaresBundlerOptions, isLoaderError, needsCompilerLater } from './loading/needs-compiler.ts';
+import { formatAddCommand } from './package-manager.ts';
 
 type UserModule = { readonly default?: unknown };
 
@@ -200,5 +202,7 @@ function suggestImportFix(why: string, file: string): string | undefined {
   const constant = /^(__[A-Z_]+__) is not defined/.exec(why)?.[1];
   if (constant) return `if your build defines it, add: export const bundler = { define: { ${constant}: … } }`;
   const missing = /^Cannot find package '([^']+)'/.exec(why)?.[1];
-  return missing && `install the package in the directory of ${file}: npm install ${missing}`;
+  return (
+    missing && `install the package in the directory of ${file}: ${formatAddCommand(missing, 'dependencies')}`
+  );
 }

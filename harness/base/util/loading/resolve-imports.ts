@@ -1,4 +1,5 @@
 /** Decides which file an import means, and whether it joins the bundle or is left to Node.js. */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, isAbsolute, join } from 'node:path';
@@ -6,6 +7,7 @@ import { pathToFileURL } from 'node:url';
 import type { InputOptions, Plugin, ResolveIdResult } from 'rolldown';
 import { ResolverFactory } from 'rolldown/experimental';
 import { parseSync } from 'rolldown/utils';
+import { formatAddCommand } from '../package-manager.ts';
 import { type BundleRequest, type CompileProblem, OPTIONS_EXPORT, SCOPE_NAME } from './bundle.ts';
 import { type Compilation, findTextPosition, isInInstalledPackage } from './compilation.ts';
 import {
@@ -195,7 +197,10 @@ function describeMissingImport(written: string, specifier: string, file: string)
       `the package ${name} has no file for '${written}'`,
       `correct the import, build the package, or lead it to its source with: ${addAlias}`,
     );
-  return describe(`Cannot find package '${name}'`, `install the package: npm install ${name}`);
+  return describe(
+    `Cannot find package '${name}'`,
+    `install the package: ${formatAddCommand(name, 'dependencies')}`,
+  );
 }
 
 function matchesPathMapping(specifier: string, file: string): boolean {

@@ -1,10 +1,12 @@
 /** Turns each source file of a bundle into JavaScript, with the settings of its project. */
+
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, extname, isAbsolute, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Plugin, SourceDescription } from 'rolldown';
 import { parseSync, type TsconfigCompilerOptions, transformSync, Visitor } from 'rolldown/utils';
+import { formatAddCommand } from '../package-manager.ts';
 import { CompileError, OPTIONS_EXPORT } from './bundle.ts';
 import { type Compilation, isInInstalledPackage, toCompileProblem } from './compilation.ts';
 import { findOwningConfig, isCompiledToCommonJs, type TypeScriptProject } from './project-config.ts';
@@ -183,6 +185,6 @@ function requireEsbuild(file: string): typeof import('esbuild') {
   throw new CompileError({
     message: 'standard decorators and variables exported from namespaces need the package esbuild',
     file,
-    fix: 'run npm install --save-dev esbuild, or set "experimentalDecorators" in tsconfig.json if your decorators are of that kind',
+    fix: `run ${formatAddCommand('esbuild', 'devDependencies')}, or set "experimentalDecorators" in tsconfig.json if your decorators are of that kind`,
   });
 }

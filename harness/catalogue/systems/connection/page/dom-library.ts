@@ -2,6 +2,7 @@
  * Finds happy-dom, and evaluates a new instance of it for each page. Importing its 600 files takes longer than
  * most trials, so they are bundled once, and the bundle is compiled once in each real process.
  */
+
 import { execFileSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
@@ -15,6 +16,7 @@ import { FlatlineError } from '../../../../base/util/errors.ts';
 import { writeFilesAtomically } from '../../../../base/util/files.ts';
 import { childProcessScriptPath } from '../../../../base/util/host.ts';
 import { readFileStamp } from '../../../../base/util/loading/bundle-cache.ts';
+import { formatAddCommand } from '../../../../base/util/package-manager.ts';
 
 export type DomLibrary = Pick<typeof HappyDom, 'GlobalWindow' | 'PropertySymbol'>;
 
@@ -22,7 +24,6 @@ type Evaluate = (exports: object, require: (id: string) => unknown) => void;
 
 /** The first release in which a page loads no scripts, styles or frames unless it is told to. */
 const MIN_MAJOR_VERSION = 21;
-const INSTALL_COMMAND = `npm install --save-dev happy-dom@${MIN_MAJOR_VERSION}`;
 /** The modules with which happy-dom could reach the network, the disk or another process. It gets none of them. */
 const WITHHELD_MODULES = ['child_process', 'fs', 'http', 'https', 'ws'];
 /** The name in stack traces. It is in this folder, whose frames never count as the user's code. */
@@ -61,7 +62,7 @@ function findMainFile(systemFile: string): string {
     : 'happy-dom, which is not installed';
   throw new FlatlineError('missing-value', `the browser environment needs ${problem}`, {
     where: systemFile,
-    fix: INSTALL_COMMAND,
+    fix: formatAddCommand(`happy-dom@${MIN_MAJOR_VERSION}`, 'devDependencies'),
   });
 }
 
