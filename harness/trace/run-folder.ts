@@ -173,7 +173,7 @@ function isLiveRun(folder: string): boolean {
 
 function readLatestRunId(out: string): string | undefined {
   try {
-    return basename(realpathSync(findLatestRunFolder(out)));
+    return basename(realpathSync(join(out, 'latest')));
   } catch {
     return undefined;
   }

@@ -111,5 +111,3 @@ export function localTimeZone(): string {
   // Fall back to UTC if the TZ variable is not a valid time zone.
   return timeZone === undefined || timeZone === 'Etc/Unknown' ? 'UTC' : timeZone;
 }
-
-export { isProcessRunning } from '../platform/signals.ts';

@@ -4,6 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Duplex } from 'node:stream';
 import type { Ms } from '../../../base/model.ts';
+import { INDEPENDENT_CHILD_OPTIONS } from '../../../base/platform/signals.ts';
 import { cleanProgramOutput } from '../../../base/secrets/clean-text.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { childProcessScriptPath } from '../../../base/util/host.ts';
@@ -70,7 +71,7 @@ export class SimulationChild {
         UV_THREADPOOL_SIZE: '1',
       },
       // Ctrl-C must reach only flatline, which then ends its children.
-      detached: true,
+      ...INDEPENDENT_CHILD_OPTIONS,
       windowsHide: true,
     });
     this.#child.on('error', () => undefined);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { planRun } from '../../../app/config/select.ts';
 import type { TrialPlan } from '../../../base/model.ts';
-import { isProcessRunning } from '../../../base/util/host.ts';
+import { isProcessRunning } from '../../../base/platform/signals.ts';
 import { flatline, spawnFlatline } from '../../../dev/testing/cli.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { normalizeRequestedSystems } from '../../../judge/candidates/real-systems.ts';

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
+import { pretendOperatingSystem } from '../../../../dev/testing/operating-system.ts';
 import { LinkRelay } from './link-relay.ts';
 import { UNIMPAIRED } from './stream.ts';
 
@@ -100,6 +101,19 @@ test.runIf(process.platform === 'linux')(
     expect(accepted.map(({ seen }) => seen)).toEqual([['held', 'FIN'], ['request', 'FIN'], []]);
   },
 );
+
+test('without /proc, the server never sees an attempt that was given up either', async () => {
+  pretendOperatingSystem('darwin');
+  const { relay, accepted, dial, connectPair } = await openLink();
+  await relay.setCondition(HELD);
+  const givenUp = dial().socket;
+  givenUp.write('given up', () => givenUp.destroy());
+  // One handshake of 112 bytes, one write and one FIN.
+  await expect.poll(() => relay.read().traffic.client.wireBytes, { timeout: 10_000 }).toBe(112 + 2 * 52 + 8);
+  await relay.setCondition(OPEN);
+  await connectPair();
+  expect(accepted.map(({ seen }) => seen)).toEqual([[]]);
+});
 
 test('a connection is refused while the server is down', async () => {
   const { relay, dial } = await openLink();
