@@ -9,7 +9,7 @@ const PS_ROW = /^ *(\d+) +(\d+) +(\d+) +(.+)$/gm;
 
 export interface ProcessIdentity {
   readonly pid: number;
-  /** It tells apart processes that had the same ID. Its unit depends on the operating system. */
+  /** The start time, in a unit of the operating system. It tells apart processes that had the same ID. */
   readonly startedAt: number;
 }
 
