@@ -1,7 +1,7 @@
 /** Rejects documented commands that cmd or PowerShell would read differently from bash. */
 import { globSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { quoteShellArgument } from '../base/platform/quoting.ts';
+import { quoteForPlatform } from '../base/platform/quoting.ts';
 import { packageRoot } from '../base/util/host.ts';
 import { ALL_MARKDOWN_PATHS, readGuideText } from './testing/guides.ts';
 
@@ -16,7 +16,7 @@ function findUnportableArguments(text: string): string[] {
   return commands.flatMap(([, command]) => {
     const words: string[] = command!.match(WORD) ?? [];
     return words.filter((word, i) => {
-      if (/^'.*'$/.test(word)) return !quoteShellArgument(word.slice(1, -1), 'linux').startsWith("'");
+      if (/^'.*'$/.test(word)) return !quoteForPlatform(word.slice(1, -1), 'linux').startsWith("'");
       return words[i - 1]?.startsWith('-') && UNQUOTED_LIST.test(word);
     });
   });

@@ -7,6 +7,8 @@ import type { Scenario } from '../../../harness/base/model.ts';
 import type { Result } from '../../../harness/base/result.ts';
 import type { RecordedTrial } from '../../../harness/trace/trace.ts';
 
+export const quoteShellArgument = (text: string): string =>
+  /^[\w@%+=:./-]+$/.test(text) ? text : `"${text}"`;
 export const assertHeapAvailable = (): undefined => undefined;
 export const collectGarbageIfGrown = (): undefined => undefined;
 export const addProcessUsage = (): object => ({});

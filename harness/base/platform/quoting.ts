@@ -23,13 +23,14 @@ const CONTROL_CHARACTERS = /[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
 
 /**
  * Quotes text as a single argument that bash, PowerShell and cmd read alike. If there is no such spelling,
- * the argument suits the shells of `platform`.
- * @param platform By default the current one. Pages of the site have none.
+ * the argument suits the shells of this machine.
  */
-export function quoteShellArgument(
-  text: string,
-  platform: string | undefined = globalThis.process?.platform,
-): string {
+export function quoteShellArgument(text: string): string {
+  return quoteForPlatform(text, process.platform);
+}
+
+/** Quotes text as `quoteShellArgument` does on `platform`. */
+export function quoteForPlatform(text: string, platform: string): string {
   if (PLAIN_WORD.test(text) && !CMD_VARIABLE.test(text)) return text;
   const needsEscapes = [CONTROL_CHARACTERS, EXPANSION, CMD_VARIABLE, DIFFERENT_ON_WINDOWS].some(
     (pattern) => text.search(pattern) >= 0,

@@ -18,6 +18,7 @@ const WORKER_OMITTED = join(packageRoot(), 'docs/learn/lab/worker-omitted.ts');
  * An exercise scores one configuration, so it never compares two.
  */
 const omitted = inPackage(
+  'harness/base/platform/quoting.ts',
   'harness/base/stats/paired-tests.ts',
   'harness/base/util/memory.ts',
   'harness/judge/compare/connection-rows.ts',
