@@ -54,6 +54,13 @@ const withoutRealSystems: Plugin = {
       : undefined,
 };
 
+/** Gives shared.js the worker's stand-in for quoting, because pages know no operating system. */
+const withoutShells: Plugin = {
+  name: 'without-shells',
+  resolveId: (id, importer) =>
+    importer && id.endsWith('/platform/quoting.ts') ? findWorkerStandIn(id, importer) : undefined,
+};
+
 const PAGE_NODE = join(TUTORIAL_LAB_FOLDER, 'page-node.ts');
 /**
  * Replaces Node's fs, path and zlib with browser stand-ins. Other Node modules are marked external: only code
@@ -104,6 +111,7 @@ async function bundleEngine(): Promise<BundledSiteScript[]> {
     stripZodPlugin,
     stripReferenceTextsPlugin,
     withoutRealSystems,
+    withoutShells,
     withoutNode,
   ];
   const chunks = await buildChunks(
