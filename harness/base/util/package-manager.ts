@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /** `yarn-classic` is Yarn 1, and `yarn-berry` is every later version. */
-export type PackageManagerKind = 'npm' | 'pnpm' | 'yarn-classic' | 'yarn-berry';
+type PackageManagerKind = 'npm' | 'pnpm' | 'yarn-classic' | 'yarn-berry';
 
 export interface PackageManager {
   readonly kind: PackageManagerKind;
