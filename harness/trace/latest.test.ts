@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readlinkSync, realpathSync, utimesSync } from 'node:fs';
+import { existsSync, mkdirSync, readlinkSync, realpathSync, rmSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { pretendOperatingSystem } from '../dev/testing/operating-system.ts';
@@ -45,10 +45,19 @@ test('a link that cannot be replaced is removed, and the newest finished run is 
   mkdirSync(join(out, `latest.${process.pid}`));
   const second = finishRun(out, 'a', 2);
   startRun(out, 'unfinished', 3);
+  rmSync(join(out, 'latest.txt'));
   utimesSync(first, new Date(2100, 0), new Date(2100, 0));
   expect(existsSync(join(out, 'latest'))).toBe(false);
   expect(findResultFile('latest', out)).toBe(second);
   expect(findResultFile(join(out, 'latest'), '.')).toBe(second);
+});
+
+test('without a link, the latest run is the one that ended last, as a merged run does', () => {
+  const out = createTestFolder();
+  mkdirSync(join(out, `latest.${process.pid}`));
+  finishRun(out, 'shard', 2);
+  const merged = finishRun(out, 'merged', 1);
+  expect(findResultFile('latest', out)).toBe(merged);
 });
 
 test('a copy of an old run in place of the link is kept, but is not the latest run', () => {
@@ -58,5 +67,5 @@ test('a copy of an old run in place of the link is kept, but is not the latest r
   expect(findResultFile('latest', out)).toBe(join(out, 'latest', 'result.json'));
   const result = finishRun(out, 'a', 1);
   expect(findResultFile('latest', out)).toBe(result);
-  expect(existsSync(join(out, 'latest', 'result.json'))).toBe(true);
+  expect(findResultFile(join(out, 'latest'), '.')).toBe(join(out, 'latest', 'result.json'));
 });

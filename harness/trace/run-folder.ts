@@ -126,11 +126,17 @@ export function findNewestRunId(out: string): string | undefined {
 /** The subdirectory that holds the scores of finished scenarios until the run has a result. */
 export const SCORES_FOLDER = 'scores';
 
-/** Marks a run as complete: removes its temporary files, and points `latest` to it if links can be made. */
+/** The file that holds the ID of the latest run where no link can be made. */
+const LATEST_ID_FILE = 'latest.txt';
+
+/** Marks a run as complete: removes its temporary files, and makes it the latest run. */
 export function markRunFinished(run: RunFolder): void {
   rmSync(join(run.folder, SCORES_FOLDER), { recursive: true, force: true });
   rmSync(join(run.folder, RUNNING_MARKER_FILE), { force: true });
-  replaceOrRemoveLink(resolve(run.folder), resolve(run.folder, '..', '..', 'latest'));
+  const out = resolve(run.folder, '..', '..');
+  if (replaceOrRemoveLink(resolve(run.folder), join(out, 'latest')))
+    rmSync(join(out, LATEST_ID_FILE), { force: true });
+  else writeFilesAtomically(out, { [LATEST_ID_FILE]: `${run.id}\n` });
 }
 
 /** The number of old runs to keep on disk. */
@@ -235,18 +241,20 @@ export function formatReportCommand(folder: string): string {
 }
 
 /**
- * Returns the directory that `latest` stands for: the link, or without one, the finished run that started last.
- * A directory named `latest` is a copy that no run updates, so it counts only if there is no finished run.
+ * Returns the directory that `latest` stands for: the link, or else the run that `LATEST_ID_FILE` names, or
+ * else the finished run that started last. A directory named `latest` is a copy that no run updates, so it
+ * counts only if there is no finished run.
  */
 function findLatestRunFolder(out: string): string {
   const link = join(out, 'latest');
   const runs = join(out, 'runs');
   if (isLink(link) || !existsSync(runs) || !statSync(runs).isDirectory()) return link;
-  const finished = readdirSync(runs)
-    .map((id) => join(runs, id))
-    .filter((folder) => existsSync(join(folder, 'result.json')))
-    .map((folder) => ({ folder, at: readRunStartTime(folder) }));
-  return finished.sort((a, b) => b.at - a.at)[0]?.folder ?? link;
+  const finished = readdirSync(runs).filter((id) => existsSync(join(runs, id, 'result.json')));
+  const idFile = join(out, LATEST_ID_FILE);
+  const latestId = existsSync(idFile) ? readFileSync(idFile, 'utf8').trim() : '';
+  if (finished.includes(latestId)) return join(runs, latestId);
+  const started = finished.map((id) => ({ folder: join(runs, id), at: readRunStartTime(join(runs, id)) }));
+  return started.sort((a, b) => b.at - a.at)[0]?.folder ?? link;
 }
 
 /** Prefers the manifest to the times of files, which a copy or a new report changes. */
@@ -282,8 +290,8 @@ export const DEFAULT_OUTPUT_FOLDER = '.flatline';
 export function listRunSearchPaths(runName: string, out: string): string[] {
   // The docs name paths such as `.flatline/latest`, which must work without the link too.
   const path = resolve(runName);
-  const named =
-    runName !== 'latest' && basename(path) === 'latest' ? findLatestRunFolder(dirname(path)) : path;
+  const isMissingLink = runName !== 'latest' && basename(path) === 'latest' && !existsSync(path);
+  const named = isMissingLink ? findLatestRunFolder(dirname(path)) : path;
   const outs = [
     ...new Set([
       resolve(out),

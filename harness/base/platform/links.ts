@@ -21,8 +21,10 @@ export function isLink(path: string): boolean {
  * Points a link at a directory, atomically except on Windows. If that fails, it removes the old link, which
  * would be out of date. A directory with the link's name is left alone.
  * @param target an absolute path
+ * @returns whether the link was made
+ * @throws if the old link can be neither replaced nor removed
  */
-export function replaceOrRemoveLink(target: string, link: string): void {
+export function replaceOrRemoveLink(target: string, link: string): boolean {
   const temporaryLink = `${link}.${process.pid}`;
   try {
     // A relative link survives a move of the parent directory, but a junction cannot be relative.
@@ -30,16 +32,19 @@ export function replaceOrRemoveLink(target: string, link: string): void {
     // Windows cannot rename onto a junction.
     if (isWindows()) removeLink(link);
     renameSync(temporaryLink, link);
+    return true;
   } catch {
-    removeLink(link);
     removeLink(temporaryLink);
+    removeLink(link);
+    return false;
   }
 }
 
 function removeLink(link: string): void {
   try {
     if (isLink(link)) unlinkSync(link);
-  } catch {
-    // Another process has just removed the link, or the directory is read-only.
+  } catch (error) {
+    // Another process may just have removed the link.
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
   }
 }
