@@ -63,6 +63,7 @@ jobs:
           node-version: 24
       - run: npm ci
       - run: npm run flatline -- run crash
+      - run: npm run demo
       - run: npm run flatline -- run --suite connection --system ./harness/app/cli/templates/heartbeat.mjs --simulate
       - run: npm run flatline -- run idle server-restart --system ./harness/app/cli/templates/heartbeat.mjs
       # a page needs the native build of Rolldown, which does not start under wine 8
