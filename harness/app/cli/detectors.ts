@@ -4,6 +4,7 @@ import { detectors } from '../../../detectors/index.ts';
 import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
 import { dropFamilyIfWrapped } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
+import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { EXIT_CODES, FlatlineError } from '../../base/util/errors.ts';
 import { escapeForTerminal } from '../../base/util/escape.ts';
 import { createNewFiles } from '../../base/util/files.ts';
@@ -119,7 +120,7 @@ function newCommand(terminal: Terminal) {
       const files =
         resolve(out) === join(packageRoot(), 'detectors') ? useBuiltInImports(templateFiles) : templateFiles;
       createNewFiles(resolve(out), files);
-      const path = toExplicitPath(out, `${name}.ts`);
+      const path = quoteShellArgument(toExplicitPath(out, `${name}.ts`));
       const lines = [
         ...Object.keys(files).map((file) => `created ${join(out, file)}`),
         'next:',

@@ -3,9 +3,11 @@
  * the process without an error that could be caught. Code that allocates a lot therefore calls
  * `assertHeapAvailable` beforehand.
  */
+
 import { totalmem } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { isWindows } from '../platform/operating-system.ts';
 import { quoteShellArgument } from '../platform/quoting.ts';
 import { FlatlineError, REDUCE_WORKLOAD_HINT } from './errors.ts';
 import { flatlineCommandPrefix } from './host.ts';
@@ -98,10 +100,14 @@ export function withLargerHeapHint(error: FlatlineError, args: readonly string[]
   if (error.code !== 'out-of-memory' || error.cause !== undefined || larger < (1.2 * limit) / 2 ** 20)
     return error;
   const command = [flatlineCommandPrefix(), ...args.map(quoteShellArgument)].join(' ');
+  const option = `--max-old-space-size=${larger}`;
+  const steps = isWindows()
+    ? `set NODE_OPTIONS to ${option}, and run ${command}`
+    : `NODE_OPTIONS=${option} ${command}`;
   const { message, where, fix } = error;
   return new FlatlineError('out-of-memory', message, {
     where,
-    fix: `${fix}.\nOr use a larger heap: NODE_OPTIONS=--max-old-space-size=${larger} ${command}`,
+    fix: `${fix}.\nOr use a larger heap: ${steps}`,
   });
 }
 
