@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { findPackageManager } from '../../base/util/package-manager.ts';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 import { adaptWorkflow, getManagerCommands } from './manager-commands.ts';
 
 describe.each(['workflow.yml', 'connection-workflow.yml'])('%s', (name) => {
@@ -17,6 +19,16 @@ describe.each(['workflow.yml', 'connection-workflow.yml'])('%s', (name) => {
     const workflow = adaptWorkflow(template, getManagerCommands(manager));
     expect(workflow).toContain(`- run: ${install}\n`);
     expect(workflow).not.toContain('npm ci');
+  });
+
+  test('starts pnpm although devEngines makes npx refuse to run', () => {
+    const folder = createTestFolder();
+    const devEngines = { packageManager: { name: 'pnpm' } };
+    writeTestFiles(folder, { 'package.json': { packageManager: 'pnpm@12.31.0', devEngines } });
+    const workflow = adaptWorkflow(template, getManagerCommands(findPackageManager(folder)));
+    expect(workflow).toContain('npx --force --yes pnpm@12.31.0 install --frozen-lockfile');
+    expect(workflow).toContain('npx --force --yes pnpm@12.31.0 exec flatline run');
+    expect(workflow).not.toContain('npx --no');
   });
 
   test('starts flatline through Yarn 4, whose packages npx cannot see', () => {

@@ -14,8 +14,10 @@ export interface ManagerCommands {
 }
 
 /** Every machine with Node.js has npx, so npx fetches the other managers. Node.js 25 has no Corepack. */
-export function getManagerCommands({ kind, version }: PackageManager): ManagerCommands {
+export function getManagerCommands({ kind, version, isEnforced }: PackageManager): ManagerCommands {
   const ignored = ['node_modules/'];
+  // `--force` makes npx pass over `devEngines`, which `pnpm init` writes.
+  const fetch = (name: string): string[] => ['npx', ...(isEnforced ? ['--force'] : []), '--yes', name];
   switch (kind) {
     case 'npm':
       return {
@@ -25,32 +27,34 @@ export function getManagerCommands({ kind, version }: PackageManager): ManagerCo
         add: (tarball) => ['npm', 'install', '--save-dev', tarball],
       };
     case 'pnpm': {
-      const pnpm = `pnpm@${version ?? 10}`;
+      const pnpm = fetch(`pnpm@${version ?? 10}`);
       return {
         lock: 'pnpm-lock.yaml',
-        ci: `npx --yes ${pnpm} install --frozen-lockfile`,
+        ci: `${pnpm.join(' ')} install --frozen-lockfile`,
+        ...(isEnforced && { flatline: `${pnpm.join(' ')} exec flatline` }),
         ignored,
-        add: (tarball) => ['npx', '--yes', pnpm, 'add', '--save-dev', tarball],
+        add: (tarball) => [...pnpm, 'add', '--save-dev', tarball],
       };
     }
     case 'yarn-classic': {
-      const yarn = `yarn@${version ?? 1}`;
+      const yarn = fetch(`yarn@${version ?? 1}`);
       return {
         lock: 'yarn.lock',
-        ci: `npx --yes ${yarn} install --frozen-lockfile`,
+        ci: `${yarn.join(' ')} install --frozen-lockfile`,
+        ...(isEnforced && { flatline: `${yarn.join(' ')} run flatline` }),
         ignored,
-        add: (tarball) => ['npx', '--yes', yarn, 'add', '--dev', tarball],
+        add: (tarball) => [...yarn, 'add', '--dev', tarball],
       };
     }
     case 'yarn-berry': {
       // The package `yarn` holds only Yarn 1. This one hands over to the project's `yarnPath`, if it has one.
-      const yarn = `@yarnpkg/cli-dist@${version ?? 4}`;
+      const yarn = fetch(`@yarnpkg/cli-dist@${version ?? 4}`);
       return {
         lock: 'yarn.lock',
-        ci: `npx --yes ${yarn} install --immutable`,
-        flatline: `npx --yes ${yarn} run flatline`,
+        ci: `${yarn.join(' ')} install --immutable`,
+        flatline: `${yarn.join(' ')} run flatline`,
         ignored: [...ignored, '.pnp.*', '.yarn/install-state.gz', '.yarn/unplugged/'],
-        add: (tarball) => ['npx', '--yes', yarn, 'add', '--dev', `flatline@${tarball}`],
+        add: (tarball) => [...yarn, 'add', '--dev', `flatline@${tarball}`],
       };
     }
   }
@@ -61,6 +65,6 @@ export function adaptWorkflow(template: string, { ci, flatline }: ManagerCommand
   const text = template.replaceAll('npm ci', ci);
   if (flatline === undefined) return text;
   return text
-    .replace('`npx --no` runs', 'npx fetches Yarn. `yarn run` runs')
+    .replace('`npx --no` runs', 'npx fetches your package manager, which runs')
     .replaceAll('npx --no -- flatline', flatline);
 }

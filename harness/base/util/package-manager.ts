@@ -9,6 +9,8 @@ export interface PackageManager {
   readonly kind: PackageManagerKind;
   /** The version that `packageManager` in package.json pins. */
   readonly version?: string;
+  /** Set if `devEngines` in package.json names a package manager, so that npm and npx refuse to run for another. */
+  readonly isEnforced?: true;
 }
 
 /** The version ends up in a workflow's shell command, so it may hold nothing but a version number. */
@@ -20,26 +22,31 @@ const PINNED_MANAGER = /^(npm|pnpm|yarn)@(\d+\.\d+\.\d+(?:-[\w.-]+)?)(?:\+|$)/;
  */
 export function findPackageManager(folder: string, top?: string): PackageManager {
   const manager = readPinnedManager(folder) ?? inferManagerFromFiles(folder);
-  if (manager) return manager;
+  if (manager)
+    return readManifest(folder).devEngines?.packageManager ? { ...manager, isEnforced: true } : manager;
   const parent = dirname(folder);
   const isLast = folder === top || parent === folder || existsSync(join(folder, '.git'));
   return isLast ? { kind: 'npm' } : findPackageManager(parent, top);
 }
 
 function readPinnedManager(folder: string): PackageManager | undefined {
-  const [, name, version] = PINNED_MANAGER.exec(readPackageManagerField(folder)) ?? [];
+  const [, name, version] = PINNED_MANAGER.exec(String(readManifest(folder).packageManager)) ?? [];
   if (version === undefined) return undefined;
   if (name === 'npm' || name === 'pnpm') return { kind: name, version };
   return { kind: version.startsWith('1.') ? 'yarn-classic' : 'yarn-berry', version };
 }
 
-function readPackageManagerField(folder: string): string {
+interface ManagerFields {
+  readonly packageManager?: unknown;
+  readonly devEngines?: { readonly packageManager?: unknown };
+}
+
+function readManifest(folder: string): ManagerFields {
   try {
-    const text = readTextOrNothing(join(folder, 'package.json')).trim();
-    return String((JSON.parse(text) as { packageManager?: string }).packageManager);
+    return Object(JSON.parse(readTextOrNothing(join(folder, 'package.json')).trim())) as ManagerFields;
   } catch {
     // The lock file decides if package.json is missing or invalid.
-    return '';
+    return {};
   }
 }
 
