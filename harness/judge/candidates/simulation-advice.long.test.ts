@@ -25,7 +25,7 @@ const readFix = (options: RunOptions): Promise<string | undefined> =>
 test('the suggested simulation survives the pauses that the real timeouts survive', async () => {
   const fix = await readFix({ system: 'etcd:heartbeat-interval=50,election-timeout=250|2000' });
   const interval = /--interval (\S+)/.exec(fix!)![1];
-  const detectors = [...fix!.matchAll(/-d (\S+)/g)].map(([, spec]) => spec!);
+  const detectors = [...fix!.matchAll(/-d "(\S+)"/g)].map(([, spec]) => spec!);
   const result = await run({ scenario, simulate: true, trials: 1, interval, detectors });
   expect(detectors.map((detector) => result.candidate(detector).falsePositives)).toEqual([1, 0]);
 });
@@ -40,7 +40,7 @@ test('spells out the values of a settings file', async () => {
   const settings = join(createTestFolder(), 'etcd.yaml');
   writeFileSync(settings, 'heartbeat-interval: 200\nelection-timeout: 3000\n');
   expect(await readFix({ system: 'etcd', settings })).toMatch(
-    /--interval 200ms -d system:etcd:(?=.*heartbeat-interval=200ms)(?=.*election-timeout=3s)/,
+    /--interval 200ms -d "system:etcd:(?=.*heartbeat-interval=200ms)(?=.*election-timeout=3s)/,
   );
 });
 
