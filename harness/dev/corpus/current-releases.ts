@@ -243,9 +243,7 @@ export const CURRENT_RELEASES: readonly CurrentRelease[] = [
     library: '@grpc/grpc-js',
     file: 'current/grpc.js',
     packages: { '@grpc/grpc-js': '1.14.7' },
-    setup:
-      'One bidirectional stream, which the application restarts, with a keepalive of 30 s at both ends. ' +
-      'With a timeout of 2 s instead of the default 20 s, [both scenarios with a slow link fail](evidence/virtual-time.md#current-releases).',
+    setup: 'One bidirectional stream, which the application restarts, with a keepalive of 30 s at both ends.',
     causes: [
       {
         checks: ['no-answer'],

@@ -15,7 +15,6 @@ import { renderReportersPage } from './reporters.ts';
 import { renderScenarioKeysPage } from './scenario-keys.ts';
 import { renderScenariosPage } from './scenarios.ts';
 import { renderSystemsPage } from './systems.ts';
-import { renderThresholdsPage } from './thresholds.ts';
 import { renderTraceFormatsPage } from './trace-formats.ts';
 
 /** Returns the content of every generated file, keyed by its path from the repository root. */
@@ -43,7 +42,6 @@ async function renderReferencePages(): Promise<Record<string, string>> {
     'protocols.md': renderProtocolsPage(),
     'scenarios.md': renderScenariosPage(),
     'metrics.md': renderMetricsPage(),
-    'thresholds.md': renderThresholdsPage(),
     'reporters.md': renderReportersPage(),
     'trace-formats.md': renderTraceFormatsPage(),
     'errors.md': renderErrorCodesPage(),

@@ -2,7 +2,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../base/util/host.ts';
-import { GENERATED_PAGE_FOOTER, renderMarkdownTable, renderReferencePage } from './markdown.ts';
+import {
+  GENERATED_PAGE_FOOTER,
+  isForwardingPage,
+  renderMarkdownTable,
+  renderReferencePage,
+} from './markdown.ts';
 
 /**
  * Renders the index of all reference pages.
@@ -23,7 +28,7 @@ function readHandWrittenPages(): [name: string, text: string][] {
     .filter((name) => name.endsWith('.md'))
     .toSorted()
     .map((name): [string, string] => [name, readFileSync(join(directory, name), 'utf8')])
-    .filter(([, text]) => !text.includes(GENERATED_PAGE_FOOTER));
+    .filter(([, text]) => !text.includes(GENERATED_PAGE_FOOTER) && !isForwardingPage(text));
 }
 
 function renderPageTable(pages: readonly (readonly [name: string, text: string])[]): string {
