@@ -2,21 +2,23 @@
  * Compares the wire bytes of connection systems, live and simulated, with the kernel's counters for the same
  * programs without flatline, each in a new network namespace.
  */
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createCertificate, hasOpenssl } from '../../../dev/testing/certificates.ts';
 import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../../../dev/testing/cli.ts';
+import { readEventLog } from '../../../trace/event-log/file.ts';
 
 const TRANSPORTS = ['TCP', 'TLS', 'HTTP/2', 'WebSocket'];
 const TOLERANCE = 0.1;
+const PINGS_PER_SECOND = 10;
+const TCP_PING_BYTES = 8;
 
 /**
- * Prints the bytes per second and node on the loopback interface, once the connection has settled. A busy host
- * stretches every interval, in a live run too. Simulated intervals are exact, so their reference counts the
- * time in ticks of an interval that runs beside the pings.
+ * Prints the bytes per ping and node on the loopback interface, once the connection has settled. A busy host
+ * stretches intervals, so the pings are counted as the ticks of an interval that runs beside them.
  */
 const COUNT_BYTES = `
   import { readFileSync } from 'node:fs';
@@ -28,11 +30,9 @@ const COUNT_BYTES = `
   let ticks = 0;
   setInterval(() => ticks++, settings.interval);
   await sleep(2050);
-  const [bytes, time, firstTick] = [readBytes(), performance.now(), ticks];
+  const [bytes, firstTick] = [readBytes(), ticks];
   await sleep(8000);
-  const rateOver = (ms) => (readBytes() - bytes) / (ms / 1000) / 2;
-  const live = rateOver(performance.now() - time);
-  console.log(JSON.stringify({ live, simulated: rateOver((ticks - firstTick) * settings.interval) }));
+  console.log((readBytes() - bytes) / (ticks - firstTick) / 2);
   process.exit();`;
 
 const cwd = mkdtempSync(join(tmpdir(), 'flatline-wire-'));
@@ -49,7 +49,36 @@ function runInNamespace(...command) {
 async function countInKernel(transport) {
   const { stdout, stderr } = await runInNamespace(process.execPath, 'count.mjs', String(transport));
   expect(stderr).toBe('');
-  return JSON.parse(stdout);
+  return Number(stdout);
+}
+
+async function runAllTransports(seconds, flags) {
+  writeFileSync(
+    join(cwd, 'quiet.yaml'),
+    JSON.stringify({ warmup: '1s', duration: `${seconds}s`, trials: 1 }),
+  );
+  const system = ['--system', './ping-pong.mjs:transport=0|1|2|3'];
+  const output = ['--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
+  const { exitCode, stderr } = await spawnFlatline(['run', './quiet.yaml', ...system, ...flags, ...output], {
+    cwd,
+  });
+  expect(exitCode, stderr).toBe(0);
+  return readLatestResult(cwd).scenarios[0].rows.map(({ metrics }) => metrics);
+}
+
+/** Counts the pings of the TCP client in the measured time, as its own process recorded them. */
+function countLivePings(seconds) {
+  const folder = join(cwd, 'out/latest/event-logs');
+  const tcpLog = readdirSync(folder).find((name) => name.includes('transport=0'));
+  const { warmup, events } = readEventLog(join(folder, tcpLog));
+  const isMeasured = ({ at }) => at >= warmup && at < warmup + 1000 * seconds;
+  return events.filter(({ kind, node }) => kind === 'timer-fired' && node === 'client').filter(isMeasured)
+    .length;
+}
+
+function expectClose(name, reported, reference) {
+  const figures = `${name}: ${reported.toFixed(1)}, reference ${reference.toFixed(1)}`;
+  expect.soft(Math.abs(reported / reference - 1), figures).toBeLessThan(TOLERANCE);
 }
 
 const canRun = (await hasOpenssl()) && !(await runInNamespace('true')).failed;
@@ -66,26 +95,22 @@ describe.skipIf(!canRun)('the wire bytes of ping and pong are within 10 % of the
     counted = await Promise.all(TRANSPORTS.map((_, transport) => countInKernel(transport)));
   });
 
-  // A simulated trial also counts its handshakes, so it is long enough for them not to matter.
-  test.each([
-    ['live', '8s', []],
-    ['simulated', '60s', ['--simulate']],
-  ])('%s', async (mode, duration, flags) => {
-    writeFileSync(join(cwd, 'quiet.yaml'), JSON.stringify({ warmup: '1s', duration, trials: 1 }));
-    const system = ['--system', './ping-pong.mjs:transport=0|1|2|3'];
-    const output = ['--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
-    const { exitCode, stderr } = await spawnFlatline(
-      ['run', './quiet.yaml', ...system, ...flags, ...output],
-      { cwd },
-    );
-    expect(exitCode, stderr).toBe(0);
-    const reported = readLatestResult(cwd).scenarios[0].rows.map(
-      ({ metrics }) => metrics.wire_bytes_sent.value,
-    );
+  // The host's load differs between the two measurements, and with it the number of pings in a second.
+  test('live', async () => {
+    const seconds = 8;
+    const rows = await runAllTransports(seconds, ['--keep-logs']);
     for (const [i, transport] of TRANSPORTS.entries()) {
-      const kernel = counted[i][mode];
-      const figures = `${mode} ${transport}: ${reported[i].toFixed(0)} B/s, kernel ${kernel.toFixed(0)} B/s`;
-      expect.soft(Math.abs(reported[i] / kernel - 1), figures).toBeLessThan(TOLERANCE);
+      const perMessage = rows[i].wire_bytes_sent.value / rows[i].messages_sent.value;
+      expectClose(`${transport}, bytes per message`, perMessage, counted[i]);
     }
+    const payloadPerSecond = (countLivePings(seconds) * TCP_PING_BYTES) / seconds;
+    expectClose('TCP, payload per second', rows[0].bytes_sent.value, payloadPerSecond);
+  });
+
+  // A simulated trial also counts its handshakes, so it is long enough for them not to matter.
+  test('simulated', async () => {
+    const rows = await runAllTransports(60, ['--simulate']);
+    for (const [i, transport] of TRANSPORTS.entries())
+      expectClose(`${transport}, B/s`, rows[i].wire_bytes_sent.value, counted[i] * PINGS_PER_SECOND);
   });
 });
