@@ -70,6 +70,26 @@ test('finds the deadline of a program that returns suspicion levels', () => {
   expect(createFrom(definition).heartbeat(1000, 0, 1000)).toBeCloseTo(1300, 2);
 });
 
+test('finds the deadlines of a program that exits when it is asked about a long silence', () => {
+  // The timeout of each peer is its last gap. The program exits on a silence of more than three timeouts.
+  const definition = startDetectorProgram(
+    program(`(q) => {
+      if (q.flatline) return (globalThis.peers = {}), { name: 'fragile', threshold: 1 };
+      if (q.params) return (peers[q.peer] = [0]), {};
+      if (q.at !== undefined) return peers[q.peer].unshift(q.at), {};
+      const [latest, earlier] = peers[q.peer];
+      const suspicion = (q.now - latest) / (latest - earlier);
+      return suspicion > 3 ? process.exit(1) : { suspicion };
+    }`),
+  );
+  const first = createFrom(definition);
+  const second = createFrom(definition);
+  expect(second.heartbeat(50, 0, 50)).toBe(100);
+  expect(first.heartbeat(5000, 0, 5000)).toBe(10_000);
+  expect(first.heartbeat(5100, 1, 5100)).toBe(5200);
+  expect(second.heartbeat(250, 1, 250)).toBe(450);
+});
+
 test('reads the deadline null as never', () => {
   const definition = startDetectorProgram(
     program(`(q) => q.flatline ? { name: 'never' } : { deadline: null }`),

@@ -1,0 +1,83 @@
+/** Turns an external program that reports suspicion levels into detectors that return deadlines. */
+import type { Detector, LevelDetector } from '../../base/detector.ts';
+import type { Ms } from '../../base/model.ts';
+import { findLevelCrossing, type LevelCrossing } from './level-search.ts';
+
+/** The number of one peer's heartbeats that are kept for a restart, in 24 MB. It is a judgement call. */
+const MAX_KEPT_HEARTBEATS = 1_000_000;
+const NUMBERS_PER_HEARTBEAT = 3;
+
+/**
+ * How the searches of a program start:
+ * - `fast`: at the previous timeout. The heartbeats are kept for a restart.
+ * - `restarted`: at a short silence. The new process has to be sent the kept heartbeats.
+ * - `cautious`: at a short silence, because there are too many heartbeats to keep.
+ */
+type SearchMode = 'fast' | 'restarted' | 'cautious';
+
+/**
+ * An external program that reports levels. The search for a deadline starts at the previous timeout, which
+ * can be far longer than the new one. Some programs fail on such a silence, because they take the logarithm
+ * of a probability that has underflowed to 0. The program is then restarted once, and all later searches work
+ * upwards from a short silence.
+ */
+export class LevelProgram {
+  readonly #threshold: number;
+  readonly #restart: () => void;
+  #mode: SearchMode = 'fast';
+
+  /** @param restart replaces the program's process with a new one, which knows no peers */
+  constructor(threshold: number, restart: () => void) {
+    this.#threshold = threshold;
+    this.#restart = restart;
+  }
+
+  /** @param addPeer introduces the peer to the program's current process */
+  createDetector(addPeer: () => LevelDetector): Detector {
+    let peer = addPeer();
+    /** The peer's heartbeats in a flat array, for as long as a restart may need them. */
+    let history: number[] | undefined = this.#mode === 'fast' ? [] : undefined;
+    let previous: LevelCrossing | undefined;
+
+    const currentPeer = (): LevelDetector => {
+      if (history && this.#mode !== 'fast') {
+        if (this.#mode === 'restarted') peer = replayHeartbeats(history, addPeer());
+        history = undefined;
+      }
+      return peer;
+    };
+    const levelAt = (now: Ms): number => currentPeer().suspicion(now);
+
+    return {
+      suspicion: levelAt,
+      heartbeat: (at, seq, sentAt) => {
+        currentPeer().heartbeat(at, seq, sentAt);
+        history?.push(at, seq, sentAt);
+        if (history?.length === MAX_KEPT_HEARTBEATS * NUMBERS_PER_HEARTBEAT) this.#mode = 'cautious';
+        previous = this.#search(at, levelAt, previous);
+        return previous.deadline;
+      },
+    };
+  }
+
+  #search(at: Ms, levelAt: (now: Ms) => number, previous: LevelCrossing | undefined): LevelCrossing {
+    const input = { at, threshold: this.#threshold, levelAt };
+    if (previous && this.#mode === 'fast') {
+      try {
+        return findLevelCrossing(input, previous);
+      } catch {
+        // If a long silence was not the cause, the search below fails too, and reports the error.
+        this.#mode = 'restarted';
+        this.#restart();
+      }
+    }
+    return findLevelCrossing(input);
+  }
+}
+
+function replayHeartbeats(history: readonly number[], peer: LevelDetector): LevelDetector {
+  for (let i = 0; i < history.length; i += NUMBERS_PER_HEARTBEAT) {
+    peer.heartbeat(history[i]!, history[i + 1]!, history[i + 2]!);
+  }
+  return peer;
+}

@@ -1,0 +1,183 @@
+/**
+ * Finds the time at which a suspicion level reaches its threshold, with few evaluations of the level. For an
+ * external program, each evaluation is a blocking request.
+ *
+ * The search starts at the previous timeout, and interpolates. It ends only when it has seen the level below
+ * the threshold at one tick and not below it at the next, so a poor estimate costs time but not precision.
+ */
+import type { Ms } from '../../base/model.ts';
+
+/** A silence, measured in ticks of about 1 µs since the last heartbeat. */
+type Ticks = number;
+
+/**
+ * The resolution and the range of the bisection in `adaptLevelDetector()`. With the same values, a level gives
+ * the same deadline in an external program as in a TypeScript file.
+ */
+const TICKS_PER_MS = 1024;
+const MAX_SILENCE_TICKS: Ticks = 2 ** 31 * TICKS_PER_MS;
+
+/**
+ * The number of interpolations after which a search only bisects. The smooth levels in level-search.test.ts
+ * rarely need more than five.
+ */
+const MAX_INTERPOLATIONS = 8;
+
+/** The factor by which the stride grows until the deadline is bracketed. It is a judgement call. */
+const STRIDE_GROWTH = 4;
+
+interface Probe {
+  readonly silence: Ticks;
+  /** The last tick at which the program's clock advanced, up to `silence`. */
+  readonly clock: Ticks;
+  readonly level: number;
+}
+
+/** What the search after one heartbeat passes on to the next. */
+export interface LevelCrossing {
+  readonly deadline: Ms;
+  /** The silence at the deadline. It is infinite if the level never reaches the threshold. */
+  readonly timeout: Ticks;
+  /** The rise of the level per tick at the deadline, or NaN if it is unknown. */
+  readonly slope: number;
+}
+
+export interface LevelSearchInput {
+  /** The arrival time of the last heartbeat. */
+  readonly at: Ms;
+  readonly threshold: number;
+  readonly levelAt: (now: Ms) => number;
+}
+
+/**
+ * Returns the first tick at which the level reaches the threshold.
+ * @param previous the result for the previous heartbeat. Without it, the search doubles the silence from 1 ms,
+ *   and so never evaluates the level after more than twice the timeout.
+ */
+export function findLevelCrossing(input: LevelSearchInput, previous?: LevelCrossing): LevelCrossing {
+  if (previous?.timeout === Number.POSITIVE_INFINITY) {
+    const level = input.levelAt(input.at + MAX_SILENCE_TICKS / TICKS_PER_MS);
+    return level < input.threshold ? previous : findLevelCrossing(input);
+  }
+  return new LevelSearch(input, previous?.timeout === 0 ? undefined : previous).run();
+}
+
+class LevelSearch {
+  readonly #input: LevelSearchInput;
+  readonly #previous: LevelCrossing | undefined;
+  /**
+   * The resolution of the program's clock. Many detectors count whole milliseconds, so that their level is a
+   * staircase. A previous deadline on a whole millisecond is taken as a sign of that.
+   */
+  readonly #clockStep: Ticks;
+  /** The probes whose levels differ, newest first. */
+  readonly #probes: Probe[] = [];
+  /** The latest probe below the threshold. */
+  #trusted: Probe | undefined;
+  /** The earliest probe that has reached the threshold. */
+  #suspected: Probe | undefined;
+  /** Whether the last probe repeated a level, so that it gives no basis for an interpolation. */
+  #isFlat = false;
+  #interpolations = 0;
+  #stride: Ticks;
+
+  constructor(input: LevelSearchInput, previous: LevelCrossing | undefined) {
+    this.#input = input;
+    this.#previous = previous;
+    this.#clockStep = previous && isWholeMillisecond(previous.deadline) ? TICKS_PER_MS : 1;
+    this.#stride = Math.ceil((previous?.timeout ?? 0) / STRIDE_GROWTH ** 3);
+  }
+
+  run(): LevelCrossing {
+    this.#probe(Math.min(this.#roundUpToClock(this.#previous?.timeout ?? 0), MAX_SILENCE_TICKS));
+    while (this.#upper - this.#lower > 1 && this.#lower < MAX_SILENCE_TICKS) {
+      this.#probe(this.#interpolate() ?? this.#bisectOrWiden());
+    }
+    const timeout = this.#upper;
+    const deadline = this.#input.at + timeout / TICKS_PER_MS;
+    const rise = (this.#suspected?.level ?? Number.NaN) - (this.#trusted?.level ?? Number.NaN);
+    return { deadline, timeout, slope: rise / (isWholeMillisecond(deadline) ? this.#clockStep : 1) };
+  }
+
+  get #lower(): Ticks {
+    return this.#trusted?.silence ?? -1;
+  }
+
+  get #upper(): Ticks {
+    return this.#suspected?.silence ?? Number.POSITIVE_INFINITY;
+  }
+
+  #probe(silence: Ticks): void {
+    const { at, threshold, levelAt } = this.#input;
+    const level = levelAt(at + silence / TICKS_PER_MS);
+    const probe = { silence, clock: this.#roundUpToClock(silence - this.#clockStep + 1), level };
+    this.#isFlat = level === this.#trusted?.level || level === this.#suspected?.level;
+    if (!this.#isFlat) this.#probes.unshift(probe);
+    if (level >= threshold) this.#suspected = probe;
+    else this.#trusted = probe;
+  }
+
+  /** Returns the first tick, from `silence` on, at which the program's clock advances. */
+  #roundUpToClock(silence: number): Ticks {
+    if (this.#clockStep === 1) return Math.ceil(silence);
+    const { at } = this.#input;
+    const firstStep = Math.ceil((Math.ceil(at) - at) * TICKS_PER_MS);
+    return firstStep + Math.ceil((silence - firstStep) / TICKS_PER_MS) * TICKS_PER_MS;
+  }
+
+  /** Returns the tick to probe according to the levels so far, or undefined if they suggest none. */
+  #interpolate(): Ticks | undefined {
+    const suspected = this.#suspected;
+    if (!suspected && !this.#previous) return undefined;
+    // If the clock advances only once within the bracket, the level can only have changed there.
+    if (suspected && this.#trusted && suspected.clock - this.#trusted.clock === this.#clockStep) {
+      return suspected.clock < this.#upper ? suspected.clock : this.#upper - 1;
+    }
+    if (this.#isFlat || this.#interpolations >= MAX_INTERPOLATIONS) return undefined;
+    const estimate = estimateCrossing(this.#probes, this.#input.threshold, this.#previous?.slope);
+    if (!(estimate >= (this.#trusted?.clock ?? 0) && estimate <= this.#upper)) return undefined;
+    const earliest = this.#roundUpToClock(Math.max(estimate, this.#lower + 1));
+    const silence = Math.min(earliest, suspected ? suspected.clock - 1 : this.#doubledSilence());
+    if (silence <= this.#lower) return undefined;
+    this.#interpolations++;
+    return silence;
+  }
+
+  #bisectOrWiden(): Ticks {
+    if (this.#trusted && this.#suspected) return Math.floor((this.#lower + this.#upper) / 2);
+    if (!this.#previous) return this.#doubledSilence();
+    const stride = this.#stride;
+    this.#stride *= STRIDE_GROWTH;
+    if (this.#suspected) return Math.max(0, this.#upper - stride);
+    return Math.min(this.#lower + stride, this.#doubledSilence());
+  }
+
+  #doubledSilence(): Ticks {
+    return Math.min(Math.max(2 * this.#lower, TICKS_PER_MS), MAX_SILENCE_TICKS);
+  }
+}
+
+function isWholeMillisecond(deadline: Ms): boolean {
+  return deadline - Math.floor(deadline) < 1 / TICKS_PER_MS;
+}
+
+/**
+ * Estimates the silence at which the level reaches the threshold: by Newton's method from one probe, by the
+ * secant method from two, and by inverse quadratic interpolation from three. The result can be NaN.
+ * @param probes the probes so far, newest first
+ */
+function estimateCrossing(probes: readonly Probe[], threshold: number, slope = Number.NaN): number {
+  const [newest, second, third] = probes;
+  if (!newest) return Number.NaN;
+  const shortfall = threshold - newest.level;
+  if (!second) return newest.clock + shortfall / slope;
+  const secant = newest.clock + shortfall * ticksPerLevel(newest, second);
+  if (!third) return secant;
+  const curvature =
+    (ticksPerLevel(newest, second) - ticksPerLevel(second, third)) / (newest.level - third.level);
+  return secant + shortfall * (threshold - second.level) * curvature;
+}
+
+function ticksPerLevel(a: Probe, b: Probe): number {
+  return (a.clock - b.clock) / (a.level - b.level);
+}
