@@ -29,7 +29,7 @@ export async function generateReferenceFiles(): Promise<Record<string, string>> 
   };
 }
 
-/** Renders the pages of docs/reference/, keyed by file name, in the order in which the index lists them. */
+/** Renders the pages of docs/reference/, keyed by file name. */
 async function renderReferencePages(): Promise<Record<string, string>> {
   return {
     'cli.md': await renderCliPage(),

@@ -11,7 +11,7 @@ export function renderMetricsPage(): string {
     '## Thresholds',
     'Set thresholds in a scenario or in `flatline.config.ts`, as `"metric{tag:value}": [p(99)|avg] <op> <value> [@confidence]`. The parts in braces and square brackets are optional. For example, `"detection_time{phase:calm}": p(99) < 1s @90%` requires, with 90% confidence, that 99% of the crashes in the phase `calm` are detected within 1 s. See the [CI guide](../ci.md) for more examples.',
     'A tag restricts the threshold to one `detector` or `phase`. False-positive metrics also take the tag `cause`, which is `clean`, `stall` or `partition`. `cause:clean` counts only false positives without a pause or a partition.',
-    `A threshold can limit every metric below that is measured per detector. For these metrics, leave the statistic out of the name, and give it in the limit: ${listLimits('thresholds', { onlyWithStatistic: true })}.`,
+    `A threshold can limit every metric below that is measured per detector. The following take their statistic in the limit, so leave a suffix such as \`_p99\` out of the name: ${listLimits('thresholds', { onlyWithStatistic: true })}.`,
     '## Targets',
     `Pass targets to \`flatline tune --target\`, as \`<metric> [p(99)|avg] <op> <value> [@confidence]\`. An example is \`"detection_time p(99) < 10s"\`. A target can limit ${listLimits('targets', { onlyWithStatistic: false })}.`,
     '## All metrics',

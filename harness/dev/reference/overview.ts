@@ -9,17 +9,76 @@ import {
   renderReferencePage,
 } from './markdown.ts';
 
+/** The sections of the index, each with the names of its pages in docs/reference/. */
+const INDEX_SECTIONS: Readonly<Record<string, readonly string[]>> = {
+  'Test your own code': [
+    'connections',
+    'connection-rules',
+    'loading',
+    'addresses',
+    'browser',
+    'page-faults',
+    'calls',
+    'idle-timeouts',
+    'clusters',
+    'virtual-time',
+    'event-log',
+    'chaos',
+  ],
+  'Benchmark detectors and tune timeouts': [
+    'detectors',
+    'protocols',
+    'plugins',
+    'scoring',
+    'explain',
+    'figures',
+    'systems',
+    'tuning',
+    'settings-files',
+    'recording',
+    'trace-formats',
+    'watch',
+  ],
+  'Test real systems': ['real-systems', 'custom-systems', 'outage', 'lost-writes'],
+  'Commands, scenarios and checks': [
+    'cli',
+    'configuration',
+    'api',
+    'run-in-tests',
+    'running',
+    'scenarios',
+    'scenario-keys',
+    'faults',
+    'metrics',
+    'comparison',
+    'reporters',
+    'exit-codes',
+    'errors',
+  ],
+};
+
 /**
  * Renders the index of all reference pages.
  * @param generated the text of each generated page, by file name
  */
 export function renderReferenceIndexPage(generated: Readonly<Record<string, string>>): string {
-  const handWritten = readHandWrittenPages();
+  const texts = new Map([...readHandWrittenPages(), ...Object.entries(generated)]);
+  const listed = new Set(Object.values(INDEX_SECTIONS).flatMap((names) => names.map(toFileName)));
+  const unmatched = [...listed.symmetricDifference(new Set(texts.keys()))];
+  if (unmatched.length > 0)
+    throw new Error(`INDEX_SECTIONS and docs/reference/ must have the same pages: ${unmatched.join(', ')}`);
   return renderReferencePage('Reference', [
-    'Look up commands, keys, exports and everything that is built in.',
-    renderPageTable(Object.entries(generated)),
-    ...(handWritten.length > 0 ? ['## Rules and edge cases', renderPageTable(handWritten)] : []),
+    // Released versions had a section with this anchor.
+    '<a id="rules-and-edge-cases"></a>The exact rules, the edge cases and everything that is built in. For the common tasks, see the [guides](README.md).',
+    ...Object.entries(INDEX_SECTIONS).flatMap(([title, names]) => [
+      `## ${title}`,
+      renderPageTable(names.map(toFileName).map((name) => [name, texts.get(name)!])),
+    ]),
   ]);
+}
+
+function toFileName(page: string): string {
+  return `${page}.md`;
 }
 
 function readHandWrittenPages(): [name: string, text: string][] {
