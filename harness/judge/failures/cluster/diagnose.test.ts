@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { TrialEvent } from '../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
-import type { Defect, Diagnosis, Symptom } from '../../../base/result/failure.ts';
+import type { Defect } from '../../../base/result/defects.ts';
+import type { Diagnosis, Symptom } from '../../../base/result/failure.ts';
 import {
   buildClusterContext,
   type ClusterFault,

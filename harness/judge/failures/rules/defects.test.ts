@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { TrialEvent } from '../../../base/event-log.ts';
-import type { Defect } from '../../../base/result/failure.ts';
+import type { Defect } from '../../../base/result/defects.ts';
 import {
   buildRuleContext,
   CALL_SITES,

@@ -1,7 +1,8 @@
 /** Builds the sequence diagram of a trial from its event log. */
 import type { EventLog, RecordingGap } from '../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
-import type { Defect, RowEmphasis, SequenceTimeline, TimelineRow } from '../../../base/result/failure.ts';
+import { DEFECT_TEXTS, type Defect } from '../../../base/result/defects.ts';
+import type { RowEmphasis, SequenceTimeline, TimelineRow } from '../../../base/result/failure.ts';
 import { formatTruncatedList } from '../../../base/util/text.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
 import { formatLength, nameNodeFirst } from '../../scoring/trial-wording.ts';
@@ -20,24 +21,6 @@ const MAX_COLUMNS = 3;
 const MAX_CLUSTER_COLUMNS = 4;
 /** A time without rows is labelled from this many heartbeat intervals on. */
 const MIN_SILENCE_INTERVALS = 1.5;
-
-const DEFECT_TEXTS: Readonly<Record<Defect, string>> = {
-  'no-leader': 'no leader',
-  'needless-election': 'needless election',
-  'several-leaders': 'several leaders',
-  'duplicate-connection': 'has one connection too many',
-  'open-socket': 'leaves the socket open',
-  'growing-timers': 'has leaked timers',
-  'timer-flood': 'has too many timers',
-  'growing-traffic': 'sends more than before',
-  'high-traffic': 'sends far too often',
-  'stopped-heartbeats': 'still sends no heartbeat',
-  'attempt-storm': 'retries without a pause',
-  'attempts-in-step': 'comes back with all others',
-  'attempt-after-close': 'connects after close()',
-  'alive-after-close': 'has not exited',
-  'unsettled-send': 'send() is still pending',
-};
 
 const LEASE_DEFECT_TEXTS: Readonly<Record<Defect, string>> = {
   ...DEFECT_TEXTS,

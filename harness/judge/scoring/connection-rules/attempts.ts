@@ -6,6 +6,7 @@ import { isInVirtualTime } from '../../../base/subject.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import { hidesRefusedAttempts } from '../real-systems/command-caveats.ts';
 import { formatLength, nameNode } from '../trial-wording.ts';
+import type { ConnectionRuleDefinition } from './definition.ts';
 import type { ConnectionHistory } from './history.ts';
 import { combineParts, notJudged, RULE_HELD, type RuleOutcome } from './outcome.ts';
 
@@ -21,7 +22,15 @@ const MIN_JITTER_SHARE = 0.01;
 /** Two timers with the same delay can differ by this much, because Node.js rounds their starts. */
 const TIMER_ROUNDING_MS: Ms = 2;
 
-export function judgeStorm(history: ConnectionHistory): RuleOutcome {
+export const NO_STORM_RULE: ConnectionRuleDefinition = {
+  demand: 'attempts to connect are bounded',
+  level: 'fail',
+  appliesTo: 'own-client',
+  scenario: 'reconnect',
+  judge: judgeStorm,
+};
+
+function judgeStorm(history: ConnectionHistory): RuleOutcome {
   const { trial, clients, firstFaultAt, faults } = history;
   const hasRetried = faults.length > 0 && history.list('connect').some(({ at }) => at > firstFaultAt);
   return combineParts([
@@ -90,8 +99,16 @@ function reportStorm(
   return history.reportDefect('attempt-storm', client, { from, until: from }, description);
 }
 
+export const RETRY_JITTER_RULE: ConnectionRuleDefinition = {
+  demand: 'clients do not all come back at once',
+  level: 'warn',
+  appliesTo: 'own-client',
+  scenario: 'many-clients',
+  judge: judgeRetryJitter,
+};
+
 /** Compares the attempts with which the clients that lost the server together have come back. */
-export function judgeRetryJitter(history: ConnectionHistory): RuleOutcome {
+function judgeRetryJitter(history: ConnectionHistory): RuleOutcome {
   const { clients, faults, calmFrom } = history;
   const lostAt = faults.at(-1)?.from ?? Infinity;
   const returns = clients.flatMap((client) => {

@@ -3,6 +3,7 @@ import { findMiddleboxTraits, getMaxAddedDelay, isSilentFate, targetsLinks } fro
 import type { Ms, NodeId } from '../../../base/model.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
 import { formatLength, nameNode } from '../trial-wording.ts';
+import type { ConnectionRuleDefinition } from './definition.ts';
 import type { ConnectionHistory, InjectedFault, SocketLife } from './history.ts';
 import { combineOccasions, notJudged, RULE_HELD, type RuleOutcome, type RuleViolation } from './outcome.ts';
 import { findOpeningPrompt, findPromptBefore, findPromptBeside } from './prompted-duplicates.ts';
@@ -17,7 +18,15 @@ const MIN_OVERLAP_MS: Ms = 5000;
 /** The usual pools are smaller. */
 const MAX_POOL_GROWTH = 16;
 
-export function judgeDuplicates(history: ConnectionHistory): RuleOutcome {
+export const ONE_CONNECTION_RULE: ConnectionRuleDefinition = {
+  demand: 'a reconnect adds no connection',
+  level: 'fail',
+  appliesTo: 'own-client',
+  scenario: 'fifty-reconnects',
+  judge: judgeDuplicates,
+};
+
+function judgeDuplicates(history: ConnectionHistory): RuleOutcome {
   const { trial, clients, end, calmFrom } = history;
   const { early } = trial.end;
   if (early?.kind === 'sockets') {

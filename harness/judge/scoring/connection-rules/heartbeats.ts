@@ -13,6 +13,7 @@ import {
 import { type TimeSpan, totalSpanDuration } from '../../../trace/timeline.ts';
 import { formatLength, formatTrialTime, nameNode } from '../trial-wording.ts';
 import { type BeatingEnd, findBeatingEnd, MAX_BEAT_INTERVALS, mayBeOtherMessages } from './beating-end.ts';
+import type { ConnectionRuleDefinition } from './definition.ts';
 import type { ConnectionHistory } from './history.ts';
 import { IdleLink, type LinkSilence } from './idle-link.ts';
 import { combineOccasions, notJudged, RULE_HELD, type RuleOutcome, type RuleViolation } from './outcome.ts';
@@ -38,7 +39,15 @@ interface WatchedSender extends BeatingEnd {
   readonly longestGap: Ms;
 }
 
-export function judgeHeartbeats(history: ConnectionHistory, nodes: readonly NodeId[]): RuleOutcome {
+export const HEARTBEATS_CONTINUE_RULE: ConnectionRuleDefinition = {
+  demand: 'an end that sent heartbeats goes on sending them',
+  level: 'fail',
+  appliesTo: 'own-ends',
+  scenario: 'server-restart',
+  judge: judgeHeartbeats,
+};
+
+function judgeHeartbeats(history: ConnectionHistory, nodes: readonly NodeId[]): RuleOutcome {
   if (!history.hasAllSockets) return notJudged('events-omitted');
   const outcomes = history.clients.map((client) => judgeLink(history, new IdleLink(history, client), nodes));
   return combineOccasions(outcomes, 'no-heartbeats-seen');

@@ -8,7 +8,7 @@ import {
 } from '../../../base/effects.ts';
 import type { EventOfKind, TrialEvent } from '../../../base/event-log.ts';
 import type { FaultEffect, Ms, NodeId } from '../../../base/model.ts';
-import type { Defect } from '../../../base/result/failure.ts';
+import type { Defect } from '../../../base/result/defects.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';

@@ -1,228 +1,14 @@
 /**
  * Plants a defect for each rule, and demands that rule, its cause and its line, live too where that can be.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { CONNECTION_RULE_NAMES } from '../../../base/model.ts';
 import { flatline, readLatestResult, SINGLE_JOB_FLAGS, spawnFlatline } from '../../../dev/testing/cli.ts';
-
-const HEALTHY = readFileSync(new URL('../../../app/cli/templates/heartbeat.mjs', import.meta.url), 'utf8');
-const RETRY = 'retry = setTimeout(open, RECONNECT_DELAY_MS * (0.5 + Math.random()));';
-const ON_CLOSE = "socket.on('close', scheduleRetry);";
-const BEATS = "const heartbeats = setInterval(() => socket.write('heartbeat\\n'), interval);";
+import { BEATS, HEALTHY_SOURCE, ON_CLOSE, PLANTED_DEFECTS } from '../../../dev/testing/planted-defects.ts';
 
 const SIMULATE = ['--simulate', '--reporter', 'terminal', ...SINGLE_JOB_FLAGS];
-
-const withFault = (fault, duration) => ({ warmup: '1s', stretch: false, duration, faults: [fault] });
-const RESET = { fault: 'reset', for: '1ms' };
-const CLOSE = { fault: 'shutdown', node: 'client', by: 'close', exact: true, grace: '1h' };
-
-/** Each message settles the promise of the one before, so the last one waits until the socket closes. */
-const REJECT_LAST_SEND = "socket.on('close', () => last?.reject(new Error('closed')));";
-const SEND_WITH_PROMISE = `let last;
-  ${REJECT_LAST_SEND}
-  function sendMessage(text) {
-    last?.resolve();
-    last = Promise.withResolvers();
-    send(text);
-    return last.promise;
-  }
-  socket.once('data', () => up(socket, sendMessage));`;
-
-const DEFECTS = [
-  {
-    name: 'unsettled-send',
-    rule: 'send-settles',
-    scenario: {
-      warmup: '1s',
-      stretch: false,
-      duration: '9s',
-      faults: [
-        { fault: 'traffic', node: 'client', burst: 2, for: '100ms' },
-        { ...RESET, at: '2500ms' },
-      ],
-    },
-    sharedEdits: [
-      ['export const settings', "export const recoveryLimit = '2s';\nexport const settings"],
-      ["socket.once('data', () => up(socket, send));", SEND_WITH_PROMISE],
-    ],
-    edits: [[REJECT_LAST_SEND, '']],
-    diagnosis: 'send-outlives-connection',
-    line: undefined,
-    isLive: true,
-  },
-  {
-    name: 'crash',
-    rule: 'no-crash',
-    scenario: withFault(RESET, '1s'),
-    edits: [
-      [
-        "socket.on('error', (error) => down(socket, error.message));",
-        "if (socket.server) socket.on('error', () => {});",
-      ],
-    ],
-    diagnosis: 'unhandled-socket-error',
-    line: 'socket = connect(',
-    isLive: true,
-  },
-  {
-    name: 'collateral',
-    rule: 'no-collateral-damage',
-    scenario: withFault({ fault: 'crash', node: 'client1', exact: true }, '3s'),
-    edits: [
-      ['export const settings', 'export const clients = 2;\nexport const settings'],
-      [
-        '() => sockets.delete(socket)',
-        '() => {\n sockets.delete(socket);\n for (const other of sockets) other.destroy();\n }',
-      ],
-    ],
-    diagnosis: 'closed-with-other-peer',
-    line: 'other.destroy()',
-    isLive: true,
-  },
-  {
-    name: 'heartbeats-lost',
-    rule: 'heartbeats-continue',
-    // The warm-up has enough heartbeats that a stall of the host cannot hide them all.
-    scenario: { ...withFault(RESET, '14s'), warmup: '3s' },
-    edits: [
-      [BEATS, `${BEATS}\n if (socket.server || ++connections > 1) clearInterval(heartbeats);`],
-      ['if (isOverdue) socket.destroy', 'if (false) socket.destroy'],
-      ['export const settings', 'let connections = 0;\nexport const settings'],
-    ],
-    diagnosis: 'no-heartbeats',
-    line: 'setInterval(',
-    isLive: true,
-  },
-  {
-    name: 'two-connections',
-    rule: 'one-connection',
-    scenario: withFault(RESET, '12s'),
-    edits: [[ON_CLOSE, `${ON_CLOSE}\n socket.on('error', () => setTimeout(open, 400));`]],
-    diagnosis: 'duplicate-retry',
-    line: 'setTimeout(open, 400)',
-    isLive: true,
-  },
-  {
-    name: 'tight-loop',
-    rule: 'no-storm',
-    scenario: withFault({ fault: 'crash', node: 'server', exact: true }, '2s'),
-    edits: [[RETRY, 'retry = setTimeout(open, 2);']],
-    diagnosis: 'no-backoff',
-    line: 'setTimeout(open, 2)',
-    isLive: true,
-  },
-  {
-    name: 'flood',
-    rule: 'idle-traffic',
-    scenario: { warmup: '1s', duration: '6s' },
-    edits: [[BEATS, BEATS.replace('interval)', 'interval / 25)')]],
-    line: 'interval / 25',
-    isLive: true,
-  },
-  {
-    name: 'dead-connection',
-    rule: 'no-dead-connection',
-    scenario: withFault({ fault: 'forget', for: '1ms' }, '15s'),
-    edits: [['}, interval + timeout);', '}, socket.server ? interval + timeout : 1000 * timeout);']],
-    diagnosis: 'timer-too-long',
-    line: 'const deadline',
-    isLive: true,
-  },
-  {
-    name: 'leaked-interval',
-    rule: 'no-leak',
-    scenario: 'fifty-reconnects',
-    edits: [['clearInterval(heartbeats);', '']],
-    diagnosis: 'leaked-timer',
-    line: 'const heartbeats',
-  },
-  {
-    name: 'left-open',
-    rule: 'no-leak',
-    // The rule holds for the healthy subject only with a baseline, three reconnects and 3 minutes after them.
-    scenario: { ...withFault({ fault: 'hang', for: '1ms', every: '10s', times: 3 }, '220s'), warmup: '10s' },
-    edits: [
-      [
-        "socket.destroy(new Error('heartbeat timeout'));",
-        "socket.server ? socket.destroy() : socket.emit('close');",
-      ],
-    ],
-    diagnosis: 'socket-left-open',
-    line: "down(socket, 'closed')",
-  },
-  {
-    name: 'reconnects-after-close',
-    rule: 'stays-closed',
-    scenario: 'close-steps',
-    edits: [['clearTimeout(retry);', '']],
-    diagnosis: 'retry-after-close',
-    line: RETRY,
-  },
-  {
-    name: 'timer-after-close',
-    rule: 'clean-shutdown',
-    scenario: 'client-close',
-    edits: [['clearTimeout(deadline);', '']],
-    diagnosis: 'timer-after-close',
-    line: 'const deadline',
-  },
-  {
-    name: 'retry-outlives-close',
-    rule: 'stays-closed',
-    scenario: {
-      ...withFault({ fault: 'partition', kind: 'refuse', for: '1500ms' }, '4s'),
-      background: [{ ...CLOSE, at: '2s' }],
-    },
-    edits: [['clearTimeout(retry);', '']],
-    diagnosis: 'retry-after-close',
-    line: RETRY,
-    isLive: true,
-  },
-  {
-    name: 'deadline-outlives-close',
-    rule: 'clean-shutdown',
-    scenario: withFault(CLOSE, '5s'),
-    edits: [['clearTimeout(deadline);', '']],
-    diagnosis: 'timer-after-close',
-    line: 'const deadline',
-    isLive: true,
-  },
-  {
-    name: 'socket-outlives-close',
-    rule: 'clean-shutdown',
-    scenario: 'server-close',
-    edits: [['for (const socket of sockets) socket.destroy();', '']],
-    diagnosis: 'socket-after-close',
-    line: 'up(socket, send)',
-  },
-  {
-    name: 'doubling-connections',
-    rule: 'one-connection',
-    scenario: 'fifty-reconnects',
-    edits: [[ON_CLOSE, `${ON_CLOSE}\n socket.on('close', () => setTimeout(open, 400));`]],
-    diagnosis: 'duplicate-retry',
-    line: 'setTimeout(open, ',
-  },
-  {
-    name: 'endless-loop',
-    rule: 'no-storm',
-    scenario: 'long-outage',
-    edits: [[RETRY, 'retry = setTimeout(open, 1);']],
-    diagnosis: 'no-backoff',
-    line: 'setTimeout(open, 1)',
-  },
-  {
-    name: 'fixed-delay',
-    rule: 'retry-jitter',
-    scenario: 'many-clients',
-    edits: [[RETRY, 'retry = setTimeout(open, 700);']],
-    diagnosis: 'no-jitter',
-    line: 'setTimeout(open, 700)',
-  },
-];
 
 const root = mkdtempSync(join(tmpdir(), 'flatline-rules-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
@@ -238,7 +24,7 @@ function applyEdits(original, edits) {
 
 /** Returns the project of the defect, and that of the healthy subject in the same scenario. */
 function writeProjects(cwd, { name, scenario, edits, sharedEdits = [] }) {
-  const healthySource = applyEdits(HEALTHY, sharedEdits);
+  const healthySource = applyEdits(HEALTHY_SOURCE, sharedEdits);
   const source = applyEdits(healthySource, edits);
   writeFileSync(join(cwd, `${name}.mjs`), source);
   const clients = source.includes('export const clients') ? 'export const clients = 2;' : '';
@@ -253,12 +39,8 @@ function writeProjects(cwd, { name, scenario, edits, sharedEdits = [] }) {
   }));
 }
 
-test('every rule has a planted defect', () => {
-  expect(new Set(DEFECTS.map(({ rule }) => rule))).toEqual(new Set(CONNECTION_RULE_NAMES));
-});
-
 describe.each(['simulated', 'live'])('%s', (mode) => {
-  const defects = DEFECTS.filter(({ isLive }) => mode === 'simulated' || isLive);
+  const defects = PLANTED_DEFECTS.filter(({ isLive }) => mode === 'simulated' || isLive);
   let result: ReturnType<typeof readLatestResult>;
   beforeAll(async () => {
     const cwd = mkdtempSync(join(root, 'run-'));
@@ -293,7 +75,7 @@ describe.each(['simulated', 'live'])('%s', (mode) => {
 test('a crash shows its stack, lets the other scenarios run, and can be accepted by its rule', async () => {
   const cwd = mkdtempSync(join(root, 'crash-'));
   const thrower = "socket.on('error', () => { throw new Error('password=hunter22 is wrong'); });";
-  writeFileSync(join(cwd, 'thrower.mjs'), HEALTHY.replace(ON_CLOSE, `${ON_CLOSE}\n${thrower}`));
+  writeFileSync(join(cwd, 'thrower.mjs'), HEALTHY_SOURCE.replace(ON_CLOSE, `${ON_CLOSE}\n${thrower}`));
   const args = ['run', 'reset-mid-ping', 'idle', '--system', './thrower.mjs', ...SIMULATE];
 
   const { exitCode, stdout } = await flatline(args, { cwd });
@@ -313,7 +95,7 @@ test('an Express app that server() returns is not taken for its close()', async 
   const cwd = mkdtempSync(join(root, 'app-'));
   const app =
     'return Object.assign((request) => request.url, { listen() {} });\n  return () => {\n    listener';
-  writeFileSync(join(cwd, 'app.mjs'), HEALTHY.replace('return () => {\n    listener', app));
+  writeFileSync(join(cwd, 'app.mjs'), HEALTHY_SOURCE.replace('return () => {\n    listener', app));
   const { exitCode, stdout } = await flatline(
     ['run', 'server-close', 'client-close', '--system', './app.mjs', ...SIMULATE],
     { cwd },
@@ -326,7 +108,7 @@ test('a sender that stops after an hour fails the day', async () => {
   const cwd = mkdtempSync(join(root, 'day-'));
   writeFileSync(
     join(cwd, 'tired.mjs'),
-    HEALTHY.replace(BEATS, `${BEATS}\nsetTimeout(clearInterval, 3_600_000, heartbeats);`),
+    HEALTHY_SOURCE.replace(BEATS, `${BEATS}\nsetTimeout(clearInterval, 3_600_000, heartbeats);`),
   );
   const args = ['run', 'day', '--system', './tired.mjs:interval=60s', ...SIMULATE];
   const { exitCode, stdout } = await flatline(args, { cwd });
@@ -338,7 +120,7 @@ test('a warning in idle leaves the passes of the other scenarios standing', asyn
   const cwd = mkdtempSync(join(root, 'chatty-'));
   writeFileSync(
     join(cwd, 'chatty.mjs'),
-    HEALTHY.replace(BEATS, BEATS.replace('interval)', 'interval / 25)')),
+    HEALTHY_SOURCE.replace(BEATS, BEATS.replace('interval)', 'interval / 25)')),
   );
   const { exitCode, stdout } = await flatline(
     ['run', 'idle', 'silent', '--system', './chatty.mjs', ...SIMULATE],

@@ -5,6 +5,7 @@ import type { FaultEffect, Ms, NodeId } from '../../../base/model.ts';
 import { getRecoveryLimit, requireConnectionSystem } from '../../../base/subject.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import { formatLength, formatTrialTime, nameNode } from '../trial-wording.ts';
+import type { ConnectionRuleDefinition } from './definition.ts';
 import type { ConnectionHistory } from './history.ts';
 import { combineParts, notJudged, RULE_HELD, type RuleOutcome } from './outcome.ts';
 
@@ -13,7 +14,15 @@ const MAX_QUEUE_PAUSE_MS: Ms = 90_000;
 
 type Counts = EventOfKind<'counts'>;
 
-export function judgeSendPromises(history: ConnectionHistory, nodes: readonly NodeId[]): RuleOutcome {
+export const SEND_SETTLES_RULE: ConnectionRuleDefinition = {
+  demand: 'a promise of send settles',
+  level: 'fail',
+  appliesTo: 'own-ends',
+  scenario: 'reset-backlog',
+  judge: judgeSendPromises,
+};
+
+function judgeSendPromises(history: ConnectionHistory, nodes: readonly NodeId[]): RuleOutcome {
   const countsBySender = nodes
     .map((node) => history.list('counts', node))
     .filter((counts) => counts.some(({ sends }) => sends !== undefined));

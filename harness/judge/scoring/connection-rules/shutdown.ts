@@ -6,6 +6,7 @@ import { pluralize } from '../../../base/util/text.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import { hidesRefusedAttempts } from '../real-systems/command-caveats.ts';
 import { formatLength, nameNode } from '../trial-wording.ts';
+import type { ConnectionRuleDefinition } from './definition.ts';
 import type { ConnectionHistory, InjectedFault } from './history.ts';
 import { combineOccasions, notJudged, RULE_HELD, type RuleOutcome } from './outcome.ts';
 
@@ -17,7 +18,15 @@ const MAX_CLOSING_TIME_MS: Ms = 120_000;
 
 type CloseJudge = (history: ConnectionHistory, node: NodeId, fault: InjectedFault) => RuleOutcome;
 
-export function judgeAttemptsAfterClose(history: ConnectionHistory, nodes: readonly NodeId[]): RuleOutcome {
+export const STAYS_CLOSED_RULE: ConnectionRuleDefinition = {
+  demand: 'after close(), no attempt is made',
+  level: 'fail',
+  appliesTo: 'own-client',
+  scenario: 'client-close',
+  judge: judgeAttemptsAfterClose,
+};
+
+function judgeAttemptsAfterClose(history: ConnectionHistory, nodes: readonly NodeId[]): RuleOutcome {
   const clients = nodes.filter((node) => node !== 'server');
   // After a later call, such as connect(), a client may open again.
   const finalCloses = clients.flatMap((node) => {
@@ -28,7 +37,17 @@ export function judgeAttemptsAfterClose(history: ConnectionHistory, nodes: reado
   return combineOccasions([...finalCloses, judgeEachClose(history, clients, judgeAttempts)], 'no-close');
 }
 
-export function judgeShutdown(history: ConnectionHistory, nodes: readonly NodeId[]): RuleOutcome {
+export const CLEAN_SHUTDOWN_RULE: ConnectionRuleDefinition = {
+  demand: 'after close(), nothing keeps the process alive',
+  level: 'fail',
+  appliesTo: 'own-ends',
+  scenario: 'client-close',
+  // The rule is the purpose of a scenario that exercises it.
+  isShownIfHeld: true,
+  judge: judgeShutdown,
+};
+
+function judgeShutdown(history: ConnectionHistory, nodes: readonly NodeId[]): RuleOutcome {
   return judgeEachClose(history, nodes, judgeExit);
 }
 

@@ -1,6 +1,7 @@
 /** Judges what the ends send while the application sends nothing. */
 import type { NodeId } from '../../../base/model.ts';
 import { nameNode } from '../trial-wording.ts';
+import type { ConnectionRuleDefinition } from './definition.ts';
 import type { ConnectionHistory } from './history.ts';
 import { combineParts, notJudged, RULE_HELD, type RuleNotJudged, type RuleOutcome } from './outcome.ts';
 
@@ -21,7 +22,15 @@ interface TrafficGrowth {
   readonly after: number;
 }
 
-export function judgeIdleTraffic(history: ConnectionHistory, nodes: readonly NodeId[]): RuleOutcome {
+export const IDLE_TRAFFIC_RULE: ConnectionRuleDefinition = {
+  demand: 'idle traffic fits the interval',
+  level: 'warn',
+  appliesTo: 'own-ends',
+  scenario: 'idle',
+  judge: judgeIdleTraffic,
+};
+
+function judgeIdleTraffic(history: ConnectionHistory, nodes: readonly NodeId[]): RuleOutcome {
   if (history.faults.length > 0) return notJudged('not-idle');
   return combineParts(nodes.map((node) => judgeIdleNode(history, node)));
 }

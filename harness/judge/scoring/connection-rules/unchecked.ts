@@ -1,120 +1,24 @@
 /** Says why a rule for connection systems, or `suspicion-ends`, was not judged, and what would judge it. */
-import type { ConnectionRule, TrustRule } from '../../../base/model.ts';
+import { CONNECTION_RULE_NAMES, type ConnectionRule, type TrustRule } from '../../../base/model.ts';
 import type { UncheckedRule } from '../../../base/result/checks.ts';
-import type { NotJudgedReason } from '../../../base/result/not-judged.ts';
+import { getReasonText, type NotJudgedReason } from '../../../base/result/not-judged.ts';
+import { CONNECTION_RULES } from './index.ts';
 
-interface ReasonText {
-  readonly why: string;
-  /** Absent if the scenario that is made for the rule would judge it. */
-  readonly remedy?: string;
+const TRUST_RULE_SCENARIO = 'long-isolation';
+
+/** Returns the built-in scenario that exercises a rule. A stored result may name a rule that has none. */
+function findExercisingScenario(name: string): string | undefined {
+  if (name === 'suspicion-ends') return TRUST_RULE_SCENARIO;
+  const known = CONNECTION_RULE_NAMES.find((other) => other === name);
+  return known && CONNECTION_RULES[known].scenario;
 }
 
-const REASON_TEXTS: Readonly<Record<NotJudgedReason, ReasonText>> = {
-  'no-trust-pattern': {
-    why: 'the definition has no `trust` pattern',
-    remedy: 'add a `trust` pattern to `log`',
-  },
-  'unknown-monitoring': {
-    why: 'the logs do not show whether the suspected node is still monitored',
-    remedy: 'needs `leads` and `judges`, which say who monitors whom',
-  },
-  'fresh-suspicion': { why: 'a suspicion began shortly before the trial ended' },
-  'endless-fault': { why: 'a fault lasts until the trial ends' },
-  'no-trust-line': { why: 'no log line matched a `trust` pattern' },
-  'timers-unseen': {
-    why: 'the timers of an end are not visible',
-    remedy: 'needs visible timers, which only Node.js functions have',
-  },
-  'refused-attempts-unseen': {
-    why: 'Toxiproxy cannot see the refused attempts of a command',
-    remedy: 'run with --kernel-network',
-  },
-  'exit-means-down': {
-    why: 'a command exits when it loses its connection, as it would in a crash',
-    remedy: 'needs a command that prints a line for down',
-  },
-  'client-does-not-watch': {
-    why: 'the client is not among the watchers',
-    remedy: 'add the client to the watchers',
-  },
-  'built-in-client': { why: 'the client is built in', remedy: 'needs a client of your own' },
-  'no-send-promise': { why: 'send returned no promise', remedy: 'needs a send that returns a promise' },
-  'none-settled': { why: 'no promise of send settled before the fault' },
-  'not-connected': { why: 'the client had no working connection after the faults' },
-  'still-draining': { why: 'the pending promises of send were still settling one by one' },
-  'extra-sockets': {
-    why: 'an end has more sockets than before, which may own its extra timers or traffic',
-    remedy: 'needs ends that close the sockets of lost connections',
-  },
-  'timers-grow-while-calm': {
-    why: 'the number of timers also grows without a reconnect',
-    remedy: 'needs a steady number of timers on an idle connection',
-  },
-  'possible-pool': {
-    why: 'the extra connections may belong to a pool',
-    remedy: 'needs a client that calls up() once for each connection',
-  },
-  'peer-sends': {
-    why: 'an end may have skipped its heartbeats because its peer kept sending',
-    remedy: 'needs a peer that only answers',
-  },
-  'connection-cut': { why: 'the silent connection could no longer carry heartbeats' },
-  'short-silence': { why: 'an end fell silent, but may only have lengthened its interval' },
-  'lost-while-hidden': {
-    why: 'a hidden page lost its connection, so nothing shows whether its heartbeats resume',
-    remedy: 'needs a server that keeps the connection of a hidden page',
-  },
-  'drop-without-fault': {
-    why: 'a connection was dropped before the first fault',
-    remedy: 'needs connections that last without faults',
-  },
-  'ended-early': { why: 'the trial ended early', remedy: 'needs a trial that runs to its end' },
-  'events-omitted': {
-    why: 'the trial had too many events to keep them all',
-    remedy: 'needs a trial with fewer connections',
-  },
-  'still-closing': { why: 'the trial ended while the process may still have been closing' },
-  'application-traffic': { why: "the application's traffic may explain what the ends did" },
-  'ends-too-soon': { why: 'the trial ends too soon after its faults' },
-  'no-baseline': { why: 'the ends were not idle for long enough before the first fault' },
-  'no-heartbeats-seen': { why: 'no messages on an idle connection could be told to be heartbeats' },
-  'few-reconnects': { why: 'there were too few reconnects to show growth' },
-  'no-reconnect': { why: 'no client reconnected' },
-  'no-retry': { why: 'no client tried to connect after a fault' },
-  'few-clients': { why: 'too few clients lost the server together and came back' },
-  'no-spared-client': { why: 'no fault struck one client and spared another' },
-  'no-silenced-connection': { why: 'no connection went silent for good while both ends ran' },
-  'no-messages': { why: 'no fault met messages of the application' },
-  'no-close': { why: 'close() was not called' },
-  'not-idle': { why: 'the trial has a fault, or is shorter than two intervals' },
-  'other-end': { why: 'the other end violated the rule first' },
-};
-
-type JudgedRule = ConnectionRule | TrustRule;
-
-/** The built-in scenario that exercises each rule. */
-const SCENARIOS_BY_RULE: Readonly<Record<JudgedRule['name'], string>> = {
-  'no-crash': 'idle',
-  'no-collateral-damage': 'many-clients',
-  'no-dead-connection': 'fifty-reconnects',
-  'heartbeats-continue': 'server-restart',
-  'one-connection': 'fifty-reconnects',
-  'no-leak': 'fifty-reconnects',
-  'no-storm': 'reconnect',
-  'stays-closed': 'client-close',
-  'clean-shutdown': 'client-close',
-  'send-settles': 'reset-backlog',
-  'idle-traffic': 'idle',
-  'retry-jitter': 'many-clients',
-  'suspicion-ends': 'long-isolation',
-};
-
 export function describeUncheckedRule(
-  { name }: JudgedRule,
+  { name }: ConnectionRule | TrustRule,
   row: string,
   reason: NotJudgedReason,
 ): UncheckedRule {
-  const { why, remedy = `run ${SCENARIOS_BY_RULE[name]}` } = REASON_TEXTS[reason];
+  const { why, remedy = `run ${findExercisingScenario(name)}` } = getReasonText(reason);
   return { name, row, why, reason, remedy };
 }
 
@@ -123,7 +27,7 @@ export function describeWhatWouldJudge(
   { name, why, reason, remedy }: UncheckedRule,
   scenarioNames: readonly string[],
 ): string | undefined {
-  const needsScenario = reason !== undefined && REASON_TEXTS[reason].remedy === undefined;
-  const scenario = SCENARIOS_BY_RULE[name as JudgedRule['name']];
-  return needsScenario && scenarioNames.includes(scenario) ? why : remedy;
+  const needsScenario = reason !== undefined && getReasonText(reason).remedy === undefined;
+  const scenario = findExercisingScenario(name);
+  return needsScenario && scenario !== undefined && scenarioNames.includes(scenario) ? why : remedy;
 }

@@ -1,0 +1,22 @@
+/** The ways in which a node can violate a rule with its sockets, its timers or its leadership. */
+
+/** The label of each defect in a timeline, where it follows `FAILS:` in the column of the node. */
+export const DEFECT_TEXTS = {
+  'no-leader': 'no leader',
+  'needless-election': 'needless election',
+  'several-leaders': 'several leaders',
+  'duplicate-connection': 'has one connection too many',
+  'open-socket': 'leaves the socket open',
+  'growing-timers': 'has leaked timers',
+  'timer-flood': 'has too many timers',
+  'growing-traffic': 'sends more than before',
+  'high-traffic': 'sends far too often',
+  'stopped-heartbeats': 'still sends no heartbeat',
+  'attempt-storm': 'retries without a pause',
+  'attempts-in-step': 'comes back with all others',
+  'attempt-after-close': 'connects after close()',
+  'alive-after-close': 'has not exited',
+  'unsettled-send': 'send() is still pending',
+};
+
+export type Defect = keyof typeof DEFECT_TEXTS;

@@ -1,0 +1,247 @@
+/** Defects that violate the rules for connection systems, as edits of the system that `init` writes. */
+import { readFileSync } from 'node:fs';
+import type { ConnectionRule } from '../../base/model.ts';
+import type { DiagnosisRule } from '../../base/result/failure.ts';
+
+type SourceEdit = readonly [before: string, after: string];
+
+interface PlantedDefect {
+  readonly name: string;
+  readonly rule: ConnectionRule['name'];
+  /**
+   * The name of a built-in scenario, or the content of a scenario file. The rule must be violated in it with
+   * the edits, and hold without them.
+   */
+  readonly scenario: string | object;
+  /** Edits that the healthy subject gets too. */
+  readonly sharedEdits?: readonly SourceEdit[];
+  readonly edits: readonly SourceEdit[];
+  /** Absent if the failure has no diagnosis. */
+  readonly diagnosis?: DiagnosisRule;
+  /** A part of the source line that the failure shows, or undefined if it shows none. */
+  readonly line: string | undefined;
+  /** Set if the defect is also run live. */
+  readonly isLive?: true;
+}
+
+export const HEALTHY_SOURCE = readFileSync(
+  new URL('../../app/cli/templates/heartbeat.mjs', import.meta.url),
+  'utf8',
+);
+const RETRY = 'retry = setTimeout(open, RECONNECT_DELAY_MS * (0.5 + Math.random()));';
+export const ON_CLOSE = "socket.on('close', scheduleRetry);";
+export const BEATS = "const heartbeats = setInterval(() => socket.write('heartbeat\\n'), interval);";
+
+const withFault = (fault: object, duration: string): object => ({
+  warmup: '1s',
+  stretch: false,
+  duration,
+  faults: [fault],
+});
+const RESET = { fault: 'reset', for: '1ms' };
+const CLOSE = { fault: 'shutdown', node: 'client', by: 'close', exact: true, grace: '1h' };
+
+/** Each message settles the promise of the one before, so the last one waits until the socket closes. */
+const REJECT_LAST_SEND = "socket.on('close', () => last?.reject(new Error('closed')));";
+const SEND_WITH_PROMISE = `let last;
+  ${REJECT_LAST_SEND}
+  function sendMessage(text) {
+    last?.resolve();
+    last = Promise.withResolvers();
+    send(text);
+    return last.promise;
+  }
+  socket.once('data', () => up(socket, sendMessage));`;
+
+export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
+  {
+    name: 'unsettled-send',
+    rule: 'send-settles',
+    scenario: {
+      warmup: '1s',
+      stretch: false,
+      duration: '9s',
+      faults: [
+        { fault: 'traffic', node: 'client', burst: 2, for: '100ms' },
+        { ...RESET, at: '2500ms' },
+      ],
+    },
+    sharedEdits: [
+      ['export const settings', "export const recoveryLimit = '2s';\nexport const settings"],
+      ["socket.once('data', () => up(socket, send));", SEND_WITH_PROMISE],
+    ],
+    edits: [[REJECT_LAST_SEND, '']],
+    diagnosis: 'send-outlives-connection',
+    line: undefined,
+    isLive: true,
+  },
+  {
+    name: 'crash',
+    rule: 'no-crash',
+    scenario: withFault(RESET, '1s'),
+    edits: [
+      [
+        "socket.on('error', (error) => down(socket, error.message));",
+        "if (socket.server) socket.on('error', () => {});",
+      ],
+    ],
+    diagnosis: 'unhandled-socket-error',
+    line: 'socket = connect(',
+    isLive: true,
+  },
+  {
+    name: 'collateral',
+    rule: 'no-collateral-damage',
+    scenario: withFault({ fault: 'crash', node: 'client1', exact: true }, '3s'),
+    edits: [
+      ['export const settings', 'export const clients = 2;\nexport const settings'],
+      [
+        '() => sockets.delete(socket)',
+        '() => {\n sockets.delete(socket);\n for (const other of sockets) other.destroy();\n }',
+      ],
+    ],
+    diagnosis: 'closed-with-other-peer',
+    line: 'other.destroy()',
+    isLive: true,
+  },
+  {
+    name: 'heartbeats-lost',
+    rule: 'heartbeats-continue',
+    // The warm-up has enough heartbeats that a stall of the host cannot hide them all.
+    scenario: { ...withFault(RESET, '14s'), warmup: '3s' },
+    edits: [
+      [BEATS, `${BEATS}\n if (socket.server || ++connections > 1) clearInterval(heartbeats);`],
+      ['if (isOverdue) socket.destroy', 'if (false) socket.destroy'],
+      ['export const settings', 'let connections = 0;\nexport const settings'],
+    ],
+    diagnosis: 'no-heartbeats',
+    line: 'setInterval(',
+    isLive: true,
+  },
+  {
+    name: 'two-connections',
+    rule: 'one-connection',
+    scenario: withFault(RESET, '12s'),
+    edits: [[ON_CLOSE, `${ON_CLOSE}\n socket.on('error', () => setTimeout(open, 400));`]],
+    diagnosis: 'duplicate-retry',
+    line: 'setTimeout(open, 400)',
+    isLive: true,
+  },
+  {
+    name: 'tight-loop',
+    rule: 'no-storm',
+    scenario: withFault({ fault: 'crash', node: 'server', exact: true }, '2s'),
+    edits: [[RETRY, 'retry = setTimeout(open, 2);']],
+    diagnosis: 'no-backoff',
+    line: 'setTimeout(open, 2)',
+    isLive: true,
+  },
+  {
+    name: 'flood',
+    rule: 'idle-traffic',
+    scenario: { warmup: '1s', duration: '6s' },
+    edits: [[BEATS, BEATS.replace('interval)', 'interval / 25)')]],
+    line: 'interval / 25',
+    isLive: true,
+  },
+  {
+    name: 'dead-connection',
+    rule: 'no-dead-connection',
+    scenario: withFault({ fault: 'forget', for: '1ms' }, '15s'),
+    edits: [['}, interval + timeout);', '}, socket.server ? interval + timeout : 1000 * timeout);']],
+    diagnosis: 'timer-too-long',
+    line: 'const deadline',
+    isLive: true,
+  },
+  {
+    name: 'leaked-interval',
+    rule: 'no-leak',
+    scenario: 'fifty-reconnects',
+    edits: [['clearInterval(heartbeats);', '']],
+    diagnosis: 'leaked-timer',
+    line: 'const heartbeats',
+  },
+  {
+    name: 'left-open',
+    rule: 'no-leak',
+    // The rule holds for the healthy subject only with a baseline, three reconnects and 3 minutes after them.
+    scenario: { ...withFault({ fault: 'hang', for: '1ms', every: '10s', times: 3 }, '220s'), warmup: '10s' },
+    edits: [
+      [
+        "socket.destroy(new Error('heartbeat timeout'));",
+        "socket.server ? socket.destroy() : socket.emit('close');",
+      ],
+    ],
+    diagnosis: 'socket-left-open',
+    line: "down(socket, 'closed')",
+  },
+  {
+    name: 'reconnects-after-close',
+    rule: 'stays-closed',
+    scenario: 'close-steps',
+    edits: [['clearTimeout(retry);', '']],
+    diagnosis: 'retry-after-close',
+    line: RETRY,
+  },
+  {
+    name: 'timer-after-close',
+    rule: 'clean-shutdown',
+    scenario: 'client-close',
+    edits: [['clearTimeout(deadline);', '']],
+    diagnosis: 'timer-after-close',
+    line: 'const deadline',
+  },
+  {
+    name: 'retry-outlives-close',
+    rule: 'stays-closed',
+    scenario: {
+      ...withFault({ fault: 'partition', kind: 'refuse', for: '1500ms' }, '4s'),
+      background: [{ ...CLOSE, at: '2s' }],
+    },
+    edits: [['clearTimeout(retry);', '']],
+    diagnosis: 'retry-after-close',
+    line: RETRY,
+    isLive: true,
+  },
+  {
+    name: 'deadline-outlives-close',
+    rule: 'clean-shutdown',
+    scenario: withFault(CLOSE, '5s'),
+    edits: [['clearTimeout(deadline);', '']],
+    diagnosis: 'timer-after-close',
+    line: 'const deadline',
+    isLive: true,
+  },
+  {
+    name: 'socket-outlives-close',
+    rule: 'clean-shutdown',
+    scenario: 'server-close',
+    edits: [['for (const socket of sockets) socket.destroy();', '']],
+    diagnosis: 'socket-after-close',
+    line: 'up(socket, send)',
+  },
+  {
+    name: 'doubling-connections',
+    rule: 'one-connection',
+    scenario: 'fifty-reconnects',
+    edits: [[ON_CLOSE, `${ON_CLOSE}\n socket.on('close', () => setTimeout(open, 400));`]],
+    diagnosis: 'duplicate-retry',
+    line: 'setTimeout(open, ',
+  },
+  {
+    name: 'endless-loop',
+    rule: 'no-storm',
+    scenario: 'long-outage',
+    edits: [[RETRY, 'retry = setTimeout(open, 1);']],
+    diagnosis: 'no-backoff',
+    line: 'setTimeout(open, 1)',
+  },
+  {
+    name: 'fixed-delay',
+    rule: 'retry-jitter',
+    scenario: 'many-clients',
+    edits: [[RETRY, 'retry = setTimeout(open, 700);']],
+    diagnosis: 'no-jitter',
+    line: 'setTimeout(open, 700)',
+  },
+];

@@ -1,0 +1,64 @@
+/** Names the places that a new rule needs, and that the compiler cannot see. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { CONNECTION_RULE_NAMES } from '../../../base/model.ts';
+import { packageRoot } from '../../../base/util/host.ts';
+import { CHECKS_BY_COLUMN } from '../../../dev/corpus/columns.ts';
+import { PLANTED_DEFECTS } from '../../../dev/testing/planted-defects.ts';
+import { CONNECTION_RULES } from './index.ts';
+
+const PAGES_WITH_RULE_TABLE = ['docs/connections.md', 'docs/reference/connection-rules.md'];
+
+const handWrittenTrialTests = readdirSync(import.meta.dirname)
+  .filter((file) => file.endsWith('.test.ts'))
+  .map((file) => readFileSync(join(import.meta.dirname, file), 'utf8'))
+  .filter((text) => /\bjudgeLiteralTrial\(/.test(text));
+
+/** Returns the first cell of each row in the first table that has the column `rule`. */
+function listDocumentedRules(page: string): string[] {
+  const text = readFileSync(join(packageRoot(), page), 'utf8');
+  const [table = ''] = text.match(/^\| rule \|.*(\n\|.*)+/m) ?? [];
+  return [...table.matchAll(/^\| `([\w-]+)` \|/gm)].map(([, name]) => name);
+}
+
+test.each(PAGES_WITH_RULE_TABLE)('%s lists the rules', (page) => {
+  expect(
+    listDocumentedRules(page),
+    `give each rule one row in the first table of rules in ${page}, in the order of CONNECTION_RULE_NAMES`,
+  ).toEqual(CONNECTION_RULE_NAMES);
+});
+
+describe.each(CONNECTION_RULE_NAMES)('%s', (name) => {
+  test('names a built-in scenario', () => {
+    const file = `scenarios/${CONNECTION_RULES[name].scenario}.yaml`;
+    expect(existsSync(join(packageRoot(), file)), `correct the scenario of ${name}, or add ${file}`).toBe(
+      true,
+    );
+  });
+
+  test('is tested on hand-written trials', () => {
+    expect(
+      handWrittenTrialTests.some((text) => text.includes(`'${name}'`)),
+      `test each outcome of ${name} with judgeLiteralTrial(), in a test file beside the rule`,
+    ).toBe(true);
+  });
+
+  test('has a broken and a healthy subject', () => {
+    expect(
+      PLANTED_DEFECTS.some(({ rule }) => rule === name),
+      `plant a defect that violates ${name} in harness/dev/testing/planted-defects.ts`,
+    ).toBe(true);
+  });
+});
+
+// A crash counts as a failure of its scenario.
+test.each(CONNECTION_RULE_NAMES.filter((name) => name !== 'no-crash'))(
+  '%s has a column in the survey of libraries',
+  (name) => {
+    expect(
+      Object.values(CHECKS_BY_COLUMN).some((checks) => checks.includes(name)),
+      `add ${name} to a column in harness/dev/corpus/columns.ts`,
+    ).toBe(true);
+  },
+);
