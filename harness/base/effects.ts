@@ -27,41 +27,58 @@ interface EffectKind {
   /** Set if the node handles messages and timers after a random delay. */
   readonly slows?: true;
   readonly changesClock?: true;
+  /**
+   * What a node cannot be expected to do during the effect. With `connecting`, it need not be connected. With
+   * `detecting`, it need not notice a dead peer in time either. For links, the impairment decides.
+   */
+  readonly excuses: 'nothing' | 'connecting' | 'detecting';
   /** The state of the affected links, node or host, in words that complete "n1 is …". */
   readonly state: string;
 }
 
 const EFFECT_KINDS: Readonly<Record<FaultEffect['kind'], EffectKind>> = {
-  impairment: { strikes: 'links', state: 'impaired' },
-  down: { strikes: 'node', stops: 'node', state: 'down' },
-  paused: { strikes: 'node', stops: 'process', state: 'paused' },
-  process: { strikes: 'node', state: 'missing a process' },
-  stalled: { strikes: 'node', stops: 'event loop', state: 'stalled' },
-  busy: { strikes: 'host', state: 'busy' },
-  slow: { strikes: 'node', slows: true, state: 'slow' },
-  clock: { strikes: 'node', changesClock: true, state: 'on a skewed clock' },
-  'wall-clock': { strikes: 'node', state: 'on a stepped wall clock' },
-  traffic: { strikes: 'node', state: 'sending messages' },
-  call: { strikes: 'node', state: 'called by its application' },
-  page: { strikes: 'node', state: 'a hidden, frozen or offline page' },
+  impairment: { strikes: 'links', excuses: 'nothing', state: 'impaired' },
+  down: { strikes: 'node', stops: 'node', excuses: 'connecting', state: 'down' },
+  paused: { strikes: 'node', stops: 'process', excuses: 'detecting', state: 'paused' },
+  process: { strikes: 'node', excuses: 'detecting', state: 'missing a process' },
+  stalled: { strikes: 'node', stops: 'event loop', excuses: 'detecting', state: 'stalled' },
+  busy: { strikes: 'host', excuses: 'connecting', state: 'busy' },
+  slow: { strikes: 'node', slows: true, excuses: 'detecting', state: 'slow' },
+  clock: { strikes: 'node', changesClock: true, excuses: 'detecting', state: 'on a skewed clock' },
+  'wall-clock': { strikes: 'node', excuses: 'nothing', state: 'on a stepped wall clock' },
+  traffic: { strikes: 'node', excuses: 'connecting', state: 'sending messages' },
+  call: { strikes: 'node', excuses: 'connecting', state: 'called by its application' },
+  page: { strikes: 'node', excuses: 'detecting', state: 'a hidden, frozen or offline page' },
 };
 
+/** All that planning, scoring and diagnoses know of the action of a middlebox. */
 export interface MiddleboxTraits {
-  /**
-   * The connections that an action ends: those that are `open` when it starts, those and all new ones, each
-   * that has been `idle` for too long, or those that are open after a message.
-   */
-  readonly strikes: 'open' | 'open-and-new' | 'idle' | 'after-message';
+  /** What happens to a connection that the action ends. */
   readonly fate: ConnectionFate;
+  /** Whether all open connections end when the action starts. */
+  readonly endsOpen: boolean;
+  /** Whether each new connection ends at once, for as long as the action lasts. */
+  readonly endsNew: boolean;
+  /** Whether heartbeats can keep a connection from being ended. Its loss is then the subject's mistake. */
+  readonly sparesBusy: boolean;
+  /** Whether a part of a message arrives, for whose rest the receiver may wait. */
+  readonly cutsMessage: boolean;
 }
 
 const MIDDLEBOX_ACTIONS: Readonly<Record<MiddleboxAction['does'], MiddleboxTraits>> = {
-  close: { strikes: 'open-and-new', fate: 'close' },
-  hang: { strikes: 'open-and-new', fate: 'hang' },
-  forget: { strikes: 'open', fate: 'forget' },
-  expire: { strikes: 'idle', fate: 'forget' },
-  'close-idle': { strikes: 'idle', fate: 'close' },
-  truncate: { strikes: 'after-message', fate: 'reset' },
+  close: { fate: 'close', endsOpen: true, endsNew: true, sparesBusy: false, cutsMessage: false },
+  hang: { fate: 'hang', endsOpen: true, endsNew: true, sparesBusy: false, cutsMessage: false },
+  forget: { fate: 'forget', endsOpen: true, endsNew: false, sparesBusy: false, cutsMessage: false },
+  expire: { fate: 'forget', endsOpen: false, endsNew: false, sparesBusy: true, cutsMessage: false },
+  'close-idle': { fate: 'close', endsOpen: false, endsNew: false, sparesBusy: true, cutsMessage: false },
+  truncate: { fate: 'reset', endsOpen: false, endsNew: false, sparesBusy: false, cutsMessage: true },
+};
+
+const IS_SILENT_BY_FATE: Readonly<Record<ConnectionFate, boolean>> = {
+  reset: false,
+  close: false,
+  forget: true,
+  hang: true,
 };
 
 /** Call this instead of comparing `action.does`. The `ending` of an action replaces the fate in its row. */
@@ -78,7 +95,7 @@ export function findMiddleboxTraits(effect: FaultEffect): MiddleboxTraits | unde
 
 /** Whether the ends get neither a FIN nor an RST. */
 export function isSilentFate(fate: ConnectionFate): boolean {
-  return fate === 'forget' || fate === 'hang';
+  return IS_SILENT_BY_FATE[fate];
 }
 
 export function targetsLinks(
@@ -167,7 +184,7 @@ export function getGracePeriod(effect: FaultEffect): Ms {
 /** Whether an effect leaves the open connections of its links silent for good, and sends no FIN or RST. */
 export function silencesOpenConnections(effect: FaultEffect): boolean {
   const traits = findMiddleboxTraits(effect);
-  return traits !== undefined && traits.strikes !== 'idle' && isSilentFate(traits.fate);
+  return traits !== undefined && !traits.sparesBusy && isSilentFate(traits.fate);
 }
 
 /** Returns the step of a node's wall clock, or undefined for other effects. */
@@ -202,6 +219,18 @@ export function getNodeWithKilledProcess(effect: FaultEffect): NodeId | undefine
  */
 export function blocksEventLoop(effect: FaultEffect): boolean {
   return EFFECT_KINDS[effect.kind].stops === 'event loop';
+}
+
+/** Whether an effect keeps its node from judging its peers in time. */
+export function excusesLateDetection(effect: FaultEffect): boolean {
+  return EFFECT_KINDS[effect.kind].excuses === 'detecting';
+}
+
+/** Whether the ends may be without a connection while an effect lasts. */
+export function excusesDisconnection(effect: FaultEffect): boolean {
+  if (!targetsLinks(effect)) return EFFECT_KINDS[effect.kind].excuses !== 'nothing';
+  const { cut, loss, rate, middlebox } = effect.impairment;
+  return Boolean(cut || loss || rate || middlebox);
 }
 
 export function slowsNode(
@@ -242,7 +271,7 @@ export function getLossProbability({
 }: LinkImpairment): number {
   // This fails to compile if `LinkImpairment` gains a field that is not considered here.
   others satisfies Record<string, never>;
-  const isTakenOver = middlebox && getMiddleboxTraits(middlebox).strikes === 'open-and-new';
+  const isTakenOver = middlebox && getMiddleboxTraits(middlebox).endsNew;
   return cut === 'drop' || cut === 'refuse' || reset || isTakenOver ? 1 : loss;
 }
 

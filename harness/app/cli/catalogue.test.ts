@@ -1,6 +1,7 @@
 /** Checks that the descriptions of faults and suites in `flatline list` are true. */
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
+import { FAULT_TEST_CASES } from '../../dev/testing/clusters.ts';
 import { LIVE_CAPABILITIES } from '../../run/cluster/capabilities.ts';
 import { describeScenario } from '../../run/scenario/describe.ts';
 import { loadBuiltInSuites } from '../../run/scenario/find.ts';
@@ -10,18 +11,10 @@ test('marks the faults that need --simulate or --system', async () => {
   const faults = (await buildCatalogue()).find(({ name }) => name === 'faults')!.items;
   const marked = (mark: string): string[] =>
     faults.filter(({ description }) => description.endsWith(mark)).map(({ name }) => name);
-  expect(marked('(--system only)')).toEqual([
-    'close',
-    'hang',
-    'forget',
-    'truncate',
-    'kill-process',
-    'traffic',
-    'call',
-    'hide',
-    'freeze',
-    'offline',
-  ]);
+  // The faults that flatline's own nodes can run are those with a case on these nodes.
+  const withoutCase = faults.map(({ name }) => name).filter((name) => !(name in FAULT_TEST_CASES));
+  expect(marked('(--system only)')).toEqual(withoutCase);
+  expect(withoutCase).toEqual(expect.arrayContaining(['close', 'kill-process', 'traffic', 'hide']));
   expect(marked('(--simulate only)')).toEqual(['slow', 'clock-drift', 'clock-jump']);
 });
 

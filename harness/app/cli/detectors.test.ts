@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
 import { faults } from '../../catalogue/faults/index.ts';
 import { flatline } from '../../dev/testing/cli.ts';
+import { FAULT_TEST_CASES } from '../../dev/testing/clusters.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 
 const broken = join(packageRoot(), 'harness', 'dev', 'testing', 'broken');
@@ -76,10 +77,8 @@ describe('explain', () => {
     // Give each fault its own phase, because some faults cannot be active together.
     const phases = entries.map((entry, i) => `  - { name: p${i}, for: 20s, faults: [${entry.slice(2)}] }\n`);
     // Skip the faults that need a persistent connection or a real system.
-    const oneshot = phases.filter(
-      (phase) =>
-        !/bandwidth|kill-process|traffic|call|close|hang|forget|truncate|hide|freeze|offline/.test(phase),
-    );
+    const names = Object.keys(faults);
+    const oneshot = phases.filter((_, i) => names[i] !== 'bandwidth' && names[i] in FAULT_TEST_CASES);
     writeFileSync(join(cwd, 'all.yaml'), `phases:\n${oneshot.join('')}`);
     const { exitCode, stderr } = await flatline(['validate', './all.yaml', '--simulate'], { cwd });
     expect([exitCode, stderr]).toEqual([0, '']);

@@ -3,13 +3,27 @@
  * JavaScript, and types cannot check numeric ranges.
  */
 import * as z from 'zod';
-import type { FaultEffect, LinkImpairment } from '../../base/model.ts';
+import type { FaultEffect, LinkImpairment, MiddleboxAction } from '../../base/model.ts';
 import { formatKeyPath, formatSchemaIssue } from '../../base/util/problems.ts';
 import type { TimedEffect } from './define.ts';
 
 const time = z.number().nonnegative();
 const probability = z.number().min(0).max(1);
 const node = z.string();
+
+/** A schema for each field of each action, so that the compiler reports a missing action or field. */
+type MiddleboxActionShapes = {
+  readonly [Action in MiddleboxAction as Action['does']]: Record<Exclude<keyof Action, 'does'>, z.ZodType>;
+};
+
+const middleboxActions: MiddleboxActionShapes = {
+  close: {},
+  hang: {},
+  forget: {},
+  expire: { idle: time },
+  'close-idle': { idle: time.positive() },
+  truncate: { ending: z.enum(['reset', 'close', 'forget']), skip: z.int().nonnegative().optional() },
+};
 
 const impairment: Readonly<Record<keyof LinkImpairment, z.ZodType>> = {
   delay: time.optional(),
@@ -21,18 +35,7 @@ const impairment: Readonly<Record<keyof LinkImpairment, z.ZodType>> = {
   draws: z
     .array(z.object({ adds: z.enum(['delay', 'copy']), share: probability, law: z.string() }))
     .optional(),
-  middlebox: z
-    .discriminatedUnion('does', [
-      z.object({ does: z.enum(['close', 'hang', 'forget']) }),
-      z.object({ does: z.literal('expire'), idle: time }),
-      z.object({ does: z.literal('close-idle'), idle: time.positive() }),
-      z.object({
-        does: z.literal('truncate'),
-        ending: z.enum(['reset', 'close', 'forget']),
-        skip: z.int().nonnegative().optional(),
-      }),
-    ])
-    .optional(),
+  middlebox: buildUnion('does', middleboxActions).optional(),
   whileUp: z.literal(true).optional(),
 };
 
@@ -61,10 +64,15 @@ const kinds: Readonly<Record<FaultEffect['kind'], z.ZodRawShape>> = {
   page: { node, condition: z.enum(['hidden', 'frozen', 'offline']), wakeUp: time.optional() },
 };
 
-const [first, ...others] = Object.entries(kinds).map(([kind, fields]) =>
-  z.object({ kind: z.literal(kind), ...fields }),
-);
-const effectSchema = z.discriminatedUnion('kind', [first!, ...others]);
+const effectSchema = buildUnion('kind', kinds);
+
+/** @param shapes the other fields of each member, by its value of `discriminator` */
+function buildUnion(discriminator: string, shapes: Readonly<Record<string, z.ZodRawShape>>): z.ZodType {
+  const [first, ...others] = Object.entries(shapes).map(([value, fields]) =>
+    z.object({ [discriminator]: z.literal(value), ...fields }),
+  );
+  return z.discriminatedUnion(discriminator, [first!, ...others]);
+}
 
 /**
  * Only this many of a fault's effects are validated. Validating all of them would take too long, and a faulty

@@ -1,11 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import * as z from 'zod';
 import { Rng } from '../../base/stats/random.ts';
-import { FAULT_TEST_CASES } from '../../dev/testing/clusters.ts';
+import { getExampleParams } from '../../dev/testing/fault-examples.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { combineImpairments } from './combine.ts';
 import type { FaultContext, FaultDefinition, TimedEffect } from './define.ts';
-import { RESERVED_PARAM_NAMES } from './entry.ts';
 import { type FaultName, faults } from './index.ts';
 
 const all = Object.entries(faults) as unknown as [string, FaultDefinition][];
@@ -17,17 +16,6 @@ const context: FaultContext = {
   interval: 100,
   random: new Rng(1, 'test'),
 };
-
-/** Returns the parameters that `FAULT_TEST_CASES` uses for this fault. */
-function exampleOf(name: string): Record<string, unknown> {
-  const testCase = FAULT_TEST_CASES[name as FaultName];
-  if (!testCase)
-    throw new Error(`add a case for "${name}" to FAULT_TEST_CASES in harness/dev/testing/clusters.ts`);
-  const [example] = testCase.scenario.phases![0]!.faults!;
-  return Object.fromEntries(
-    Object.entries(example!).filter(([param]) => !RESERVED_PARAM_NAMES.includes(param)),
-  );
-}
 
 function effectsOf(name: string, written: Record<string, unknown>, given: Partial<FaultContext> = {}) {
   const fault = faults[name as keyof typeof faults] as unknown as FaultDefinition;
@@ -46,7 +34,7 @@ describe.each(all)('%s', (name, fault) => {
   });
 
   test('its effects lie within its time', () => {
-    const params = fault.params.parse(exampleOf(name)) as Record<string, unknown>;
+    const params = fault.params.parse(getExampleParams(name as FaultName)) as Record<string, unknown>;
     const effects = fault.effects(params, context);
     expect(effects.length).toBeGreaterThan(0);
     for (const { from, until } of effects) {

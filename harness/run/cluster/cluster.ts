@@ -73,6 +73,9 @@ export interface Cluster {
   leader?(): NodeId | undefined;
 }
 
+/** A cluster that has all methods but some, so that the compiler asks it about each new method. */
+export type ClusterWithout<Lacking extends keyof Cluster> = Required<Omit<Cluster, Lacking>>;
+
 /** Reverts an injected fault, and resolves once its effect has ended. */
 export type UndoFault = () => Promise<void>;
 

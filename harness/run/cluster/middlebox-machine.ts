@@ -2,7 +2,7 @@
  * Decides what the middlebox of a link does to each connection. Virtual time, the relays and the kernel network
  * share these decisions, and each carries them out with its own packets or sockets.
  */
-import { getMiddleboxTraits } from '../../base/effects.ts';
+import { getMiddleboxTraits, type MiddleboxTraits } from '../../base/effects.ts';
 import type { ConnectionEnding, ConnectionFate, MiddleboxAction, Ms } from '../../base/model.ts';
 import { IdleTimeout, type IdleTimeoutNetwork } from './idle-timeout.ts';
 
@@ -20,12 +20,17 @@ export type MiddleboxDecision =
   /** Half of the message arrives, and then all open connections end. */
   | { readonly kind: 'truncate'; readonly ending: ConnectionEnding };
 
+/** What an action does beyond its traits, which end the open and the new connections. */
+interface ActionBehaviour<Connection, Sender> {
+  /** Returns undefined if the transmission passes. */
+  decide(connection: Connection, sender: Sender, transmission: Transmission): MiddleboxDecision | undefined;
+  /** Called when the fault ends. */
+  stop?(): void;
+}
+
 interface RunningAction<Connection, Sender> {
-  readonly action: MiddleboxAction;
-  readonly senders: readonly Sender[];
-  readonly since: Ms;
-  readonly idleTimeout: IdleTimeout<Connection> | undefined;
-  passedMessages: number;
+  readonly traits: MiddleboxTraits;
+  readonly behaviour: ActionBehaviour<Connection, Sender>;
 }
 
 export class MiddleboxMachine<Connection extends object, Sender> {
@@ -42,24 +47,18 @@ export class MiddleboxMachine<Connection extends object, Sender> {
    * @param senders those whose messages may be truncated
    */
   start(action: MiddleboxAction, senders: readonly Sender[]): () => void {
-    const { strikes, fate } = getMiddleboxTraits(action);
-    const idleTimeout =
-      action.does === 'close-idle' ? new IdleTimeout(this.#network, action.idle) : undefined;
-    const running = { action, senders, since: this.#network.now(), idleTimeout, passedMessages: 0 };
+    const traits = getMiddleboxTraits(action);
+    const running = { traits, behaviour: this.#createBehaviour(action, senders) };
     this.#running.add(running);
-    if (strikes === 'open' || strikes === 'open-and-new') this.#network.endOpenConnections(fate);
+    if (traits.endsOpen) this.#network.endOpenConnections(traits.fate);
     return () => {
-      idleTimeout?.stop();
-      const wasRunning = this.#running.delete(running);
-      if (wasRunning && strikes === 'after-message') this.#network.endOpenConnections(fate);
+      if (this.#running.delete(running)) running.behaviour.stop?.();
     };
   }
 
   /** Lists the fates that the running actions give to a new connection. */
   listFatesOfNewConnection(): ConnectionFate[] {
-    return Array.from(this.#running, ({ action }) => getMiddleboxTraits(action))
-      .filter(({ strikes }) => strikes === 'open-and-new')
-      .map(({ fate }) => fate);
+    return [...this.#running].filter(({ traits }) => traits.endsNew).map(({ traits }) => traits.fate);
   }
 
   /**
@@ -67,41 +66,70 @@ export class MiddleboxMachine<Connection extends object, Sender> {
    * action that strikes, or undefined if the transmission passes.
    */
   inspect(connection: Connection, sender: Sender, transmission: Transmission): MiddleboxDecision | undefined {
-    for (const running of this.#running) {
-      const decision = this.#decide(running, connection, sender, transmission);
+    for (const { behaviour } of this.#running) {
+      const decision = behaviour.decide(connection, sender, transmission);
       if (decision) return decision;
     }
     this.#lastPacketAt.set(connection, this.#network.now());
     return undefined;
   }
 
-  #decide(
-    running: RunningAction<Connection, Sender>,
-    connection: Connection,
-    sender: Sender,
-    transmission: Transmission,
-  ): MiddleboxDecision | undefined {
-    const { action, senders, since } = running;
+  #createBehaviour(action: MiddleboxAction, senders: readonly Sender[]): ActionBehaviour<Connection, Sender> {
     switch (action.does) {
       case 'close':
       case 'hang':
-        return { kind: 'end', fate: action.does };
+        return { decide: () => ({ kind: 'end', fate: action.does }) };
       case 'forget':
-        return undefined;
-      case 'expire': {
-        const idleTime = this.#network.now() - Math.max(since, this.#lastPacketAt.get(connection) ?? since);
-        const hasExpired = transmission !== 'opening' && idleTime > action.idle;
-        return hasExpired ? { kind: 'end', fate: 'forget' } : undefined;
-      }
+        return { decide: () => undefined };
+      case 'expire':
+        return this.#createExpiry(action.idle);
       case 'close-idle':
-        if (transmission !== 'signal') running.idleTimeout?.restart(connection);
-        return undefined;
+        return this.#createIdleClose(action.idle);
       case 'truncate':
-        if (transmission !== 'message' || !senders.includes(sender)) return undefined;
-        if (running.passedMessages++ < (action.skip ?? 0)) return undefined;
-        this.#running.delete(running);
-        return { kind: 'truncate', ending: action.ending };
+        return this.#createTruncation(action.ending, action.skip ?? 0, senders);
     }
+  }
+
+  #createExpiry(limit: Ms): ActionBehaviour<Connection, Sender> {
+    const since = this.#network.now();
+    return {
+      decide: (connection, _sender, transmission) => {
+        const idleTime = this.#network.now() - Math.max(since, this.#lastPacketAt.get(connection) ?? since);
+        const hasExpired = transmission !== 'opening' && idleTime > limit;
+        return hasExpired ? { kind: 'end', fate: 'forget' } : undefined;
+      },
+    };
+  }
+
+  #createIdleClose(limit: Ms): ActionBehaviour<Connection, Sender> {
+    const timeout = new IdleTimeout(this.#network, limit);
+    return {
+      decide: (connection, _sender, transmission) => {
+        if (transmission !== 'signal') timeout.restart(connection);
+        return undefined;
+      },
+      stop: () => timeout.stop(),
+    };
+  }
+
+  #createTruncation(
+    ending: ConnectionEnding,
+    skip: number,
+    senders: readonly Sender[],
+  ): ActionBehaviour<Connection, Sender> {
+    let passedMessages = 0;
+    let hasTruncated = false;
+    return {
+      decide: (_connection, sender, transmission) => {
+        if (hasTruncated || transmission !== 'message' || !senders.includes(sender)) return undefined;
+        if (passedMessages++ < skip) return undefined;
+        hasTruncated = true;
+        return { kind: 'truncate', ending };
+      },
+      stop: () => {
+        if (!hasTruncated) this.#network.endOpenConnections(ending);
+      },
+    };
   }
 }
 

@@ -1,7 +1,12 @@
 /** Diagnoses a connection that a proxy, a NAT or the server ended because it was idle for too long. */
-import { findMiddleboxTraits, getSendingNode, targetsLinks } from '../../../base/effects.ts';
+import {
+  findMiddleboxTraits,
+  getMiddleboxTraits,
+  getSendingNode,
+  targetsLinks,
+} from '../../../base/effects.ts';
 import type { TrialEvent } from '../../../base/event-log.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { ConnectionFate, Ms } from '../../../base/model.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { formatLength, nameConnection, nameNode } from '../../scoring/trial-wording.ts';
 import type { EventLogIndex, FaultSpan } from '../log-index.ts';
@@ -24,6 +29,14 @@ const MAX_EXIT_DELAY_MS: Ms = 1000;
 
 const PROXY_SETTINGS = 'proxy_read_timeout in nginx, or the idle timeout of a load balancer';
 
+/** The diagnosis for each way in which a middlebox can end an idle connection. */
+const EXPLAIN_BY_FATE: Readonly<Record<ConnectionFate, typeof explainProxyClose | undefined>> = {
+  close: explainProxyClose,
+  forget: explainExpiry,
+  hang: undefined,
+  reset: undefined,
+};
+
 /** Explains a loss by the fault `close` or `forget` with `idle`. */
 export function explainIdleFault(context: RuleContext, lost: LostConnection): RuleFinding | undefined {
   const { index } = context;
@@ -35,8 +48,8 @@ export function explainIdleFault(context: RuleContext, lost: LostConnection): Ru
     const ends = [lost.node, lost.peer];
     const isOfPair = effect.links.some(({ from, to }) => ends.includes(from) && ends.includes(to));
     if (!action || !('idle' in action) || !isOfPair) continue;
-    const explain = findMiddleboxTraits(effect)?.fate === 'close' ? explainProxyClose : explainExpiry;
-    const finding = explain(context, lost, fault, action.idle);
+    const explain = EXPLAIN_BY_FATE[getMiddleboxTraits(action).fate];
+    const finding = explain?.(context, lost, fault, action.idle);
     if (finding) return finding;
   }
   return undefined;
@@ -183,7 +196,7 @@ function isAtMost(length: Ms, limit: Ms): boolean {
 /** Whether another fault, or events that the log lacks, may explain a silence or its end. */
 function isDisturbed(index: EventLogIndex, from: Ms, until: Ms): boolean {
   const faults = index.faults.filter(
-    ({ effect }) => getSendingNode(effect) === undefined && findMiddleboxTraits(effect)?.strikes !== 'idle',
+    ({ effect }) => getSendingNode(effect) === undefined && !findMiddleboxTraits(effect)?.sparesBusy,
   );
   return (
     faults.some((fault) => fault.from <= until && fault.until > from) ||

@@ -1,6 +1,12 @@
 /** The chaos rule on detection: an observer never trusts a dead peer for longer than the bound at a time. */
-import { getMaxAddedDelay, getSendingNode, targetsLinks, targetsNode } from '../../../base/effects.ts';
-import type { FaultEffect, Link, LinkImpairment, Ms } from '../../../base/model.ts';
+import {
+  excusesLateDetection,
+  getMaxAddedDelay,
+  getSendingNode,
+  targetsLinks,
+  targetsNode,
+} from '../../../base/effects.ts';
+import type { Link, LinkImpairment, Ms } from '../../../base/model.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { getSubjectTraits } from '../../../base/subject.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
@@ -14,16 +20,6 @@ import { type ChaosOutcome, formatChaosTime, type JudgedPair } from './chaos-pai
 interface CutSpan extends TimeSpan {
   readonly cut: LinkImpairment['cut'];
 }
-
-/** The effects on a node that keep it from judging its peers in time. */
-const IMPAIRING_EFFECTS: readonly FaultEffect['kind'][] = [
-  'paused',
-  'stalled',
-  'slow',
-  'clock',
-  'process',
-  'page',
-];
 
 /** The length of the span that stands for a moment. An empty span would divide nothing. */
 const INSTANT_MS: Ms = 0.001;
@@ -141,8 +137,7 @@ function findImpairedSpans({ plan, faultRecords }: RecordedTrial, { to: observer
   return mergeSpans(
     faultRecords.flatMap(({ faultEvent, began, ended }) => {
       const { effect } = plan.faultEvents[faultEvent]!;
-      const isImpaired =
-        targetsNode(effect) && effect.node === observer && IMPAIRING_EFFECTS.includes(effect.kind);
+      const isImpaired = targetsNode(effect) && effect.node === observer && excusesLateDetection(effect);
       return isImpaired ? [{ from: began[0], until: ended[1] }] : [];
     }),
   );

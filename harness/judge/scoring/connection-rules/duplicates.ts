@@ -177,7 +177,7 @@ function delaysAnswers(history: ConnectionHistory, { effect, from, until }: Inje
   const { reset, cut, loss, rate, draws } = impairment;
   if (reset) return false;
   const traits = findMiddleboxTraits(effect);
-  const closesNew = traits?.strikes === 'open-and-new' && traits.fate === 'close';
+  const closesNew = traits?.endsNew && !isSilentFate(traits.fate);
   if (closesNew || cut === 'refuse') return until - from >= gap / 2;
   if (traits) return isSilentFate(traits.fate);
   // A new connection needs two round trips for its first answer.

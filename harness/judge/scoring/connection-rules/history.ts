@@ -1,10 +1,9 @@
 /** What the rules for connection systems read: a trial's sockets, counts and faults. */
 import {
+  excusesDisconnection,
   getCalledNode,
   getSendingNode,
-  getWallClockStep,
   silencesOpenConnections,
-  targetsLinks,
 } from '../../../base/effects.ts';
 import type { EventOfKind, TrialEvent } from '../../../base/event-log.ts';
 import type { FaultEffect, Ms, NodeId } from '../../../base/model.ts';
@@ -70,7 +69,9 @@ export class ConnectionHistory {
     this.faults = injected.filter(({ effect }) => getSendingNode(effect) === undefined);
     this.traffic = new TrafficSpans(injected, this.promise);
     this.firstFaultAt = this.faults[0]?.from ?? this.end;
-    const isCutAtEnd = this.faults.some(({ effect, until }) => until >= this.end && !isMild(effect));
+    const isCutAtEnd = this.faults.some(
+      ({ effect, until }) => until >= this.end && excusesDisconnection(effect),
+    );
     this.calmFrom = isCutAtEnd ? this.end : findEndOfFaults(trial);
   }
 
@@ -168,11 +169,4 @@ export class ConnectionHistory {
     }
     return [...sockets.values()];
   }
-}
-
-/** Whether the ends can be connected while an effect lasts. */
-function isMild(effect: FaultEffect): boolean {
-  if (!targetsLinks(effect)) return getWallClockStep(effect) !== undefined;
-  const { cut, loss, rate, middlebox } = effect.impairment;
-  return !cut && !loss && !rate && !middlebox;
 }

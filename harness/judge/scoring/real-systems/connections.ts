@@ -88,7 +88,7 @@ function findClosingFaultSpans({ plan, faultRecords }: RecordedTrial, link: Link
     if (!targetsLinks(effect)) return [];
     const { reset, cut, middlebox } = effect.impairment;
     const hitsPair = effect.links.some(({ from, to }) => ends.includes(from) && ends.includes(to));
-    if (hitsPair && middlebox && getMiddleboxTraits(middlebox).strikes !== 'idle')
+    if (hitsPair && middlebox && !getMiddleboxTraits(middlebox).sparesBusy)
       return [{ from: began[0], until: ended[1], seenBy: Infinity }];
     if (!hitsPair || !(reset || cut === 'refuse')) return [];
     // A client can reconnect before flatline learns that the reset is complete. Such a connection survives.

@@ -11,7 +11,7 @@ import type {
 } from '../../../base/model.ts';
 import { PAUSE_SIGNAL } from '../../../base/platform/signals.ts';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
-import type { Cluster, UndoFault } from '../cluster.ts';
+import type { ClusterWithout, UndoFault } from '../cluster.ts';
 import type { EndRecorder } from '../connection/end-recorder.ts';
 import type { PageFaults } from '../connection/page-faults.ts';
 import { testsConnectionSystem } from '../connection/tested-system.ts';
@@ -47,7 +47,7 @@ export interface VirtualNode {
   startTraffic?(traffic: ApplicationTraffic): () => void;
 }
 
-export class VirtualCluster implements Cluster {
+export class VirtualCluster implements ClusterWithout<'busy' | 'slow' | 'clock'> {
   readonly #simulation: ProgramSimulation;
   readonly #nodes: ReadonlyMap<NodeId, VirtualNode>;
   readonly #findLeader: (() => NodeId | undefined) | undefined;

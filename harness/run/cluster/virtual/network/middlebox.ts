@@ -12,9 +12,12 @@ import { RECEIVE_BUFFER_BYTES } from './tcp-receiver.ts';
 /** Longer than the base delay of a link, so that half a message arrives before its connection ends. */
 const TRUNCATION_DELAY_MS: Ms = 2;
 
+/** The fates after which a connection still exists. They are spelt out so that a new one fails to compile. */
+type LastingFate = 'close' | 'hang' | 'forget';
+
 /** What the middlebox knows of a connection. One that it has reset is gone at both ends. */
 interface TrackedConnection {
-  fate: Exclude<ConnectionFate, 'reset'> | undefined;
+  fate: LastingFate | undefined;
 }
 
 export class Middlebox implements PacketInterceptor {
@@ -103,7 +106,7 @@ export class Middlebox implements PacketInterceptor {
     return [...a.listConnectionsTo(b), ...b.listConnectionsTo(a)];
   }
 
-  #takeOver(ends: readonly TcpConnection[], how: Exclude<ConnectionFate, 'reset'>): void {
+  #takeOver(ends: readonly TcpConnection[], how: LastingFate): void {
     for (const { id } of ends) this.#track(id).fate = how;
     // The acknowledgement tells the sequence number that the FIN must have.
     if (how === 'close') for (const end of ends) end.acknowledge();
