@@ -17,7 +17,7 @@ import { createTestFolder } from './testing/projects.ts';
 
 test('installs flatline in the same way from both pages', () => {
   expect(GETTING_STARTED_STEPS.inClone).toEqual([]);
-  expect(GETTING_STARTED_STEPS.install).toEqual(README_STEPS.install);
+  expect(README_STEPS.install.command).toBe(`${GETTING_STARTED_STEPS.install.command} happy-dom`);
 });
 
 defineNewUserTests(getPackedFlatline, 'readme');

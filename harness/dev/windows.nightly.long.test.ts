@@ -24,7 +24,7 @@ describe.skipIf(!hasWine)(`under wine${hasWine ? '' : ', which is not installed'
   beforeAll(async () => {
     prefix = mkdtempSync(join(tmpdir(), 'flatline-wine-'));
     project = new WineProject(prefix);
-    await project.install([await getPackedFlatline(), 'ioredis@5.11.1', 'happy-dom@21']);
+    await project.install([await getPackedFlatline(), 'happy-dom@21']);
   }, timeout);
 
   afterAll(async () => {
@@ -45,10 +45,14 @@ describe.skipIf(!hasWine)(`under wine${hasWine ? '' : ', which is not installed'
     return output;
   }
 
-  test('the example of the README finds its line in ioredis', async () => {
+  test('the example of the README finds its line', async () => {
     writeExamples('readme', 'README.md');
-    const output = await expectExit(1, 'readme', `run reset-mid-ping --system ./redis.mjs ${SIMULATE_FLAGS}`);
-    expect(output).toContain('node_modules/ioredis/built/Redis.js:487:35');
+    const output = await expectExit(
+      1,
+      'readme',
+      `run reset-mid-ping --system ./heartbeat.mjs ${SIMULATE_FLAGS}`,
+    );
+    expect(output).toContain('src/feed.ts:12:29');
   });
 
   test('the simulated projects of init --connection pass', async () => {

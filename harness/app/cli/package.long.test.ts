@@ -2,7 +2,7 @@
  * Tests the published package as a user gets it: packed, unpacked into an empty project, and run there with
  * the user's own files.
  */
-import { existsSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
@@ -62,8 +62,6 @@ test('the files of all guides work in an empty project', async () => {
   const bundled = [...list.stderr.matchAll(/\/dist\/packages\/(.*)\.js$/gm)].map(([, name]) => name);
   expect(bundled).toEqual(['@commander-js/extra-typings']);
   expect(list.stdout).toBe((await flatline(['list'])).stdout);
-  // Remove the README's scenario. It is meant to fail, and the project that `init` creates would include it.
-  rmSync(join(project, 'scenarios/lossy.yaml'));
   // The project that `init` creates runs with the installed package.
   for (const verb of [
     ['init', '--no-install'],

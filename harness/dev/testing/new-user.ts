@@ -16,13 +16,23 @@ export function isCommandStep(step: WalkthroughStep, start: string): step is Com
 }
 
 /** The steps of a page before, during and after the installation of flatline into the user's project. */
-type PageSteps = Readonly<Record<'inClone' | 'install' | 'inProject', readonly WalkthroughStep[]>>;
+interface PageSteps {
+  readonly inClone: readonly WalkthroughStep[];
+  readonly install: CommandStep;
+  readonly inProject: readonly WalkthroughStep[];
+}
 
+/** A file that a page shows before the installation is one that the user's project already has. */
 function splitAtInstallation(page: string): PageSteps {
-  const steps = readWalkthroughSteps(page);
-  const start = steps.findIndex((step) => isCommandStep(step, 'npm init'));
-  const end = steps.findIndex((step) => isCommandStep(step, 'npm install')) + 1;
-  return { inClone: steps.slice(0, start), install: steps.slice(start, end), inProject: steps.slice(end) };
+  const steps = readWalkthroughSteps(page).filter((step) => !isCommandStep(step, 'npm init'));
+  const install = steps.find((step) => isCommandStep(step, 'npm install'))!;
+  const before = steps.slice(0, steps.indexOf(install));
+  const after = steps.slice(before.length + 1);
+  return {
+    inClone: before.filter(({ kind }) => kind === 'command'),
+    install,
+    inProject: [...before.filter(({ kind }) => kind === 'file'), ...after],
+  };
 }
 
 export const README_STEPS: PageSteps = splitAtInstallation('README.md');
@@ -88,11 +98,9 @@ export function defineNewUserTests(prepareSource: () => Promise<string>, pages: 
 
   beforeAll(async () => {
     const source = await prepareSource();
-    const steps = README_STEPS.install.map((step) =>
-      step.kind === 'command' ? { ...step, command: step.command.replace(DOCUMENTED_SOURCE, source) } : step,
-    );
     mkdirSync(installed);
-    await followSteps(steps, installed);
+    await runSetupCommand('npm init --yes', installed);
+    await runSetupCommand(README_STEPS.install.command.replace(DOCUMENTED_SOURCE, source), installed);
   }, 900_000);
 
   async function createProject(name: string): Promise<string> {
