@@ -24,10 +24,12 @@ async function commandLines(command: readonly string[]): Promise<string[]> {
     .flatMap(([, ...lines]) => lines);
 }
 
-test('the top-level help says what flatline is, and lists run first', async () => {
+test('the top-level help leads with the two jobs, and lists run first', async () => {
   const { stdout } = await flatline(['--help']);
-  expect(stdout).toContain('\nBenchmark and chaos-test heartbeat failure detectors.\n');
-  expect(stdout).toMatch(/^Benchmark:\n {2}run .*\n(?: {2}.*\n)* {2}bench /m);
+  const [, ownCode, detectors] = stdout.split('\n\n');
+  expect(ownCode).toMatch(/your own heartbeat code.*\n {2}flatline init --connection /);
+  expect(detectors).toMatch(/^Benchmark failure detectors.*\n {2}flatline run /);
+  expect(stdout).toMatch(/^Test and benchmark:\n {2}run .*\n(?: {2}.*\n)* {2}bench /m);
   expect((await commandLines([]))[0]).toMatch(/^ {2}run /);
   expect(stdout).toMatch(/docs.getting-started\.md\n.*docs.README\.md$/m);
 });

@@ -32,13 +32,14 @@ interface CommandEntry {
   readonly load: () => Promise<(terminal: Terminal) => unknown>;
 }
 
-/** The top of `flatline --help`: what flatline is, and three commands to start with. */
-const INTRODUCTION = `Benchmark and chaos-test heartbeat failure detectors.
+/** The top of `flatline --help`: the two jobs of flatline, each with commands to start with. */
+const INTRODUCTION = `Find the bugs in your own heartbeat code, such as a WebSocket client:
+  flatline init --connection src/feed.ts
+  flatline run --project heartbeat
 
-Examples:
+Benchmark failure detectors and timeouts under latency, loss and partitions:
   flatline run crash lossy-link -d phi chen --simulate 1h
-  flatline tune --system kafka --settings consumer.properties
-  flatline run crash --system redis-sentinel --settings sentinel.conf`;
+  flatline tune --system kafka --settings consumer.properties`;
 
 const LAST_GROUP = 'Setup:';
 const HELP_COMMAND = ['help [command]', 'Show the help for a command'] as const;
@@ -49,9 +50,9 @@ const HELP_COMMAND = ['help [command]', 'Show the help for a command'] as const;
  * dependencies lazily, to keep its own help fast.
  */
 const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> = {
-  'Benchmark:': {
+  'Test and benchmark:': {
     run: {
-      description: 'Run fault scenarios against detectors or a real system',
+      description: 'Run fault scenarios against your code, detectors or a cluster',
       guides: ['run.md', 'applications.md', 'connections.md', 'systems.md', 'patterns.md'],
       load: async () => (await import('./run.ts')).runCommand,
     },
@@ -112,8 +113,8 @@ const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEnt
   },
   'Scenarios and detectors:': {
     init: {
-      description: 'Create a project with scenarios, a detector and a CI workflow',
-      guides: ['getting-started.md', 'ci.md', 'connections.md'],
+      description: 'Create a project for your own code or for detectors, with CI',
+      guides: ['applications.md', 'connections.md', 'getting-started.md', 'ci.md'],
       load: async () => (await import('./init.ts')).initCommand,
     },
     list: {
@@ -246,7 +247,10 @@ async function loadCommands(argv: readonly string[], terminal: Terminal): Promis
 }
 
 function formatManualLinks(): string {
-  return `\nGetting started: ${docsPagePath('getting-started.md')}\nAll guides:      ${docsPagePath('README.md')}`;
+  return `
+Your own code: ${docsPagePath('applications.md')}
+Detectors:     ${docsPagePath('getting-started.md')}
+All guides:    ${docsPagePath('README.md')}`;
 }
 
 function formatGuideLinks(pages: readonly string[]): string {
