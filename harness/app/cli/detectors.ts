@@ -1,8 +1,6 @@
 import { join, resolve } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
 import { detectors } from '../../../detectors/index.ts';
-import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
-import { dropFamilyIfWrapped } from '../../base/detector.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
 import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { EXIT_CODES, FlatlineError } from '../../base/util/errors.ts';
@@ -10,16 +8,13 @@ import { escapeForTerminal } from '../../base/util/escape.ts';
 import { createNewFiles } from '../../base/util/files.ts';
 import { flatlineCommandPrefix, packageRoot } from '../../base/util/host.ts';
 import { findPackageRunner } from '../../base/util/package-manager.ts';
-import { buildContractChecks } from '../../judge/candidates/contract/index.ts';
-import {
-  type ClauseVerdict,
-  evaluateClause,
-  formatVerdictSummary,
-} from '../../judge/candidates/contract/verdicts.ts';
+import type { RuleVerdict } from '../../judge/candidates/contract/checked-detector.ts';
 import { isExternalProgram } from '../../judge/candidates/kinds.ts';
-import { loadDetector } from '../../judge/candidates/load.ts';
-import { resolveCandidatesByName } from '../../judge/candidates/resolve.ts';
+import { parseDetectorInputs, resolveCandidatesOrThrow } from '../../judge/candidates/resolve.ts';
+import { formatRuleVerdicts } from './detector-verdicts.ts';
+import type { LikenessReport } from './detectors-like.ts';
 import { renderDetectorTemplates, toExplicitPath } from './init.ts';
+import { parseDurationFlag } from './options.ts';
 import type { Terminal } from './terminal.ts';
 
 /** The heartbeat interval that `flatline detectors check` uses when it tests a detector. */
@@ -30,6 +25,11 @@ const CHECK_HEARTBEATS = 1_000_000;
  * gets fewer heartbeats, because each one needs a slow round trip through a pipe.
  */
 const PROGRAM_CHECK_HEARTBEATS = 10_000;
+/**
+ * The default of `--tolerance`. A judgement call: a clock that counts whole milliseconds, as Akka's does, moves
+ * a deadline by up to 1 ms, and rounding the mean or searching for a level's deadline adds less than that.
+ */
+const DEFAULT_TOLERANCE_MS: Ms = 2;
 
 export function detectorsCommand(terminal: Terminal) {
   return new Command('detectors').addCommand(checkCommand(terminal)).addCommand(newCommand(terminal));
@@ -42,25 +42,95 @@ function checkCommand(terminal: Terminal) {
       '[detectors...]',
       'detectors to check, such as phi or ./my-detector.ts:alpha=2 (default: all built-in detectors)',
     )
+    .option(
+      '--like <detector>',
+      'instead of checking the rules, compare the deadlines with those of this detector, such as akka:pause=0s',
+    )
+    .option(
+      '--tolerance <duration>',
+      `with --like: the largest accepted difference between two deadlines (default: ${DEFAULT_TOLERANCE_MS}ms)`,
+      parseDurationFlag,
+    )
     .option('--json', 'print the result as JSON')
-    .addHelpText('after', '\nThe output lists each rule. Exits 1 if a detector breaks one.')
-    .action(async (named, options) => {
+    .addHelpText(
+      'after',
+      '\nThe output lists each rule. Exits 1 if a detector breaks one, or differs from the detector of --like.',
+    )
+    .action(async (named, { like, tolerance, json }) => {
+      requireCompleteLikeOptions(named, like, tolerance);
       const specs = named.length > 0 ? named : Object.keys(detectors);
-      const candidates = await resolveCandidatesByName(specs, CHECK_INTERVAL_MS, 'argument [detectors...]');
-      const results: { detector: string; clauses: ClauseVerdict[] }[] = [];
+      const candidates = await resolveUntested(specs, 'argument [detectors...]');
+      const original = like === undefined ? undefined : await resolveOriginal(like);
+      const results: { detector: string; clauses: RuleVerdict[]; like?: LikenessReport }[] = [];
       for (const candidate of candidates) {
-        const clauses = await checkContract(candidate, terminal.log);
-        results.push({ detector: candidate.label, clauses });
-        if (!options.json) terminal.print(formatVerdicts(candidate, clauses, candidates.length > 1));
+        const { text, ...result } = original
+          ? await checkAgainstOriginal(candidate, original, tolerance ?? DEFAULT_TOLERANCE_MS, terminal)
+          : await checkContract(candidate, candidates.length > 1, terminal);
+        results.push({ detector: candidate.label, ...result });
+        if (!json) terminal.print(text);
       }
       const broken = results.filter(({ clauses }) => clauses.some((clause) => clause.broken));
-      if (options.json) terminal.print(JSON.stringify(results));
+      const claim = original ? `are like ${original.label}` : 'follow the contract';
+      if (json) terminal.print(JSON.stringify(results));
       else if (results.length > 1)
         terminal.print(
-          `${results.length - broken.length} of ${results.length} detectors follow the contract`,
+          escapeForTerminal(`${results.length - broken.length} of ${results.length} detectors ${claim}`),
         );
       if (broken.length > 0) terminal.exitCode = EXIT_CODES.failed;
     });
+}
+
+function requireCompleteLikeOptions(named: readonly string[], like?: string, tolerance?: Ms): void {
+  const fix = 'name both detectors, as in: flatline detectors check ./port.ts --like akka';
+  if (like === undefined && tolerance !== undefined)
+    throw new FlatlineError('missing-value', '--tolerance needs --like', { where: 'flag --tolerance', fix });
+  if (like !== undefined && named.length === 0) {
+    const where = 'argument [detectors...]';
+    throw new FlatlineError('missing-value', `no detector to compare with ${like}`, { where, fix });
+  }
+}
+
+/** Resolves detectors without the smoke test, whose failure the check reports as a broken rule. */
+function resolveUntested(specs: readonly string[], where: string): Promise<Candidate[]> {
+  const parsed = parseDetectorInputs(specs, process.cwd(), where);
+  return resolveCandidatesOrThrow({ ...parsed, smokeTest: () => undefined }, CHECK_INTERVAL_MS);
+}
+
+async function resolveOriginal(spec: string): Promise<Candidate> {
+  const where = 'flag --like';
+  const [original, another] = await resolveUntested([spec], where);
+  if (!another) return original!;
+  const fix = 'name a single detector, with one value for each parameter';
+  throw new FlatlineError('invalid-value', `"${spec}" names several configurations`, { where, fix });
+}
+
+async function checkContract(
+  candidate: Candidate,
+  onlyViolations: boolean,
+  terminal: Terminal,
+): Promise<{ clauses: RuleVerdict[]; text: string }> {
+  const { CheckedDetector } = await import('../../judge/candidates/contract/checked-detector.ts');
+  const { judgeContractRules } = await import('../../judge/candidates/contract/judge-rules.ts');
+  const clauses = judgeContractRules(await CheckedDetector.load(candidate), {
+    interval: CHECK_INTERVAL_MS,
+    manyHeartbeats: isExternalProgram(candidate.file) ? PROGRAM_CHECK_HEARTBEATS : CHECK_HEARTBEATS,
+    onProgress: createProgressLogger(candidate, 'rules', terminal),
+  });
+  return { clauses, text: formatRuleVerdicts(candidate.label, clauses, onlyViolations) };
+}
+
+async function checkAgainstOriginal(
+  port: Candidate,
+  original: Candidate,
+  tolerance: Ms,
+  terminal: Terminal,
+): Promise<{ clauses: RuleVerdict[]; like: LikenessReport; text: string }> {
+  const { CheckedDetector } = await import('../../judge/candidates/contract/checked-detector.ts');
+  const { checkLikeness } = await import('./detectors-like.ts');
+  return checkLikeness(
+    { port: await CheckedDetector.load(port), original: await CheckedDetector.load(original) },
+    { interval: CHECK_INTERVAL_MS, tolerance, onProgress: createProgressLogger(port, 'inputs', terminal) },
+  );
 }
 
 /**
@@ -69,33 +139,17 @@ function checkCommand(terminal: Terminal) {
  */
 const PROGRESS_INTERVAL_MS: Ms = 2000;
 
-async function checkContract(candidate: Candidate, log: (line: string) => void): Promise<ClauseVerdict[]> {
-  const definition = dropFamilyIfWrapped(await loadDetector(candidate), candidate.params, detectorWrappers);
-  const heartbeatCount = isExternalProgram(candidate.file) ? PROGRAM_CHECK_HEARTBEATS : CHECK_HEARTBEATS;
-  let lastLoggedAt = performance.now();
-  return buildContractChecks(definition, candidate.params, CHECK_INTERVAL_MS, heartbeatCount).map(
-    (clause, done, { length }) => {
-      if (performance.now() - lastLoggedAt > PROGRESS_INTERVAL_MS) {
-        log(`checking ${candidate.label}: ${done} of ${length} rules`);
-        lastLoggedAt = performance.now();
-      }
-      return evaluateClause(clause);
-    },
-  );
-}
-
-function formatVerdicts(
+function createProgressLogger(
   { label }: Candidate,
-  clauses: readonly ClauseVerdict[],
-  onlyViolations: boolean,
-): string {
-  const shown = onlyViolations ? clauses.filter(({ broken }) => broken) : clauses;
-  const lines = shown.flatMap(({ sentence, broken }) => [
-    `  ${broken ? '✗' : '✓'} ${sentence}`,
-    ...(broken ? [`      ${broken.what}`] : []),
-    ...(broken?.fix ? [`      fix: ${broken.fix}`] : []),
-  ]);
-  return escapeForTerminal([formatVerdictSummary(label, clauses), ...lines].join('\n'));
+  unit: string,
+  terminal: Terminal,
+): (done: number, total: number) => void {
+  let lastLoggedAt = performance.now();
+  return (done, total) => {
+    if (performance.now() - lastLoggedAt <= PROGRESS_INTERVAL_MS) return;
+    terminal.log(`checking ${label}: ${done} of ${total} ${unit}`);
+    lastLoggedAt = performance.now();
+  };
 }
 
 function newCommand(terminal: Terminal) {
