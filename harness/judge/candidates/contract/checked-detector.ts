@@ -11,7 +11,7 @@ import { ProgramExitError } from '../program-pipe.ts';
 import { formatExactMs, type HeartbeatArrival } from './clause.ts';
 import { formatHeartbeatInput } from './format-input.ts';
 import { DetectorFailure, guardDetectorDefinition, isExternalDetectorError } from './guard.ts';
-import { ROUND_GAPS, shrinkFinding } from './shrink.ts';
+import { heartbeatsToSteps, ROUND_GAPS, shrinkFinding } from './shrink.ts';
 import type { ClauseVerdict } from './verdicts.ts';
 
 /** The rule that an exception or a NaN breaks. It is listed only if it is broken. */
@@ -133,10 +133,14 @@ export class CheckedDetector {
   }
 }
 
-function suggestFailureFix({ input: { heartbeatCount, silence } }: DetectorFailure): string {
+function suggestFailureFix({ input }: DetectorFailure): string {
+  const { heartbeats, heartbeatCount, silence, context } = input;
+  const lastGap = heartbeatsToSteps(heartbeats).at(-1)?.gap ?? 0;
   if (heartbeatCount === 0) return 'Create a detector for every value that the parameters accept.';
   if (silence !== undefined && silence > 0)
     return 'Return a level for a silence of any length. If a probability underflows to 0, return a large number.';
+  if (lastGap > context.interval)
+    return 'Accept a heartbeat after a gap of any length. Check for the logarithm of a probability that has underflowed to 0.';
   if (heartbeatCount === 1)
     return 'No gap is known after the first heartbeat. Start from the nominal interval, which the detector receives when it is created.';
   return 'Return a number for this input. Check for a gap of 0, for division by 0, and for the square root of a variance that rounding made negative.';
