@@ -23,7 +23,7 @@ import {
   formatObservedLinkTime,
   formatRateConfidenceInterval,
 } from './quantities.ts';
-import { formatTooBriefToRank, isTooBriefToRank } from './ranking.ts';
+import { findTiedConfigurations, formatTooBriefToRank, isTooBriefToRank } from './ranking.ts';
 import { formatAbbreviatedList } from './text.ts';
 
 export type IntervalSweepFinding = Extract<Finding, { readonly kind: 'interval frontier' }>;
@@ -119,6 +119,11 @@ function formatHeadline(step: IntervalSweepStep, context: Context): string {
   if (step.verdict === 'within budget' && isTooBriefToRank(stepGroup))
     return `${formatTooBriefToRank(stepGroup, where)} So far, ${heartbeat}, ${name} is the fastest ${criterion} (${origin}).`;
   const best = planStep(step, context).kind === 'decisive' ? 'Best so far' : 'Best';
+  const tied = listTiedNames(step, context);
+  if (tied.length > 0) {
+    const limit = recommendedInterval === undefined ? '' : ' under the traffic limit,';
+    return `${best}${where}${limit} ${heartbeat}: ${formatAbbreviatedList(tied)}, which this run cannot tell apart (${origin}).`;
+  }
   if (recommendedInterval !== undefined)
     return `${best}${where}: ${name} ${heartbeat}, the fastest under the traffic limit ${criterion} (${origin}).`;
   switch (step.verdict) {
@@ -135,6 +140,13 @@ function formatHeadline(step: IntervalSweepStep, context: Context): string {
   }
 }
 
+/** Returns the names of the configurations that tie for the best at one heartbeat interval, if any do. */
+function listTiedNames(step: IntervalSweepStep, { finding, groups }: Context): string[] {
+  if (step.verdict !== 'within budget') return [];
+  const group = groups[finding.steps.indexOf(step)]!;
+  return findTiedConfigurations(group, finding.budget).map(({ name }) => name);
+}
+
 /**
  * Whether the best configuration at one heartbeat interval has an inconclusive check. Such an interval has no
  * winner yet, even if the false-positive rate is low enough.
@@ -149,7 +161,8 @@ export function hasInconclusiveCheck(
   );
 }
 
-function describeEvidence(step: IntervalSweepStep, { finding, groups }: Context): string {
+function describeEvidence(step: IntervalSweepStep, context: Context): string {
+  const { finding, groups } = context;
   const { best, verdict } = step;
   if (!best) return '';
   const name = findStepWinnerName(step, groups);
@@ -162,7 +175,8 @@ function describeEvidence(step: IntervalSweepStep, { finding, groups }: Context)
   const cost = best.traffic
     ? `, using ${formatByteRate(best.traffic.wireBytes)} per ${best.traffic.per}`
     : '';
-  return `It detected ${formatAllCrashesPhrase(best.crashes)} (p50 ${formatMeasuredSeconds(best.p50)}${tail})${cost}.`;
+  const subject = listTiedNames(step, context).length > 0 ? name : 'It';
+  return `${subject} detected ${formatAllCrashesPhrase(best.crashes)} (p50 ${formatMeasuredSeconds(best.p50)}${tail})${cost}.`;
 }
 
 /**

@@ -4,6 +4,7 @@ import { findMax } from '../harness/base/stats/arrays.ts';
 import { MINUTE } from '../harness/base/util/units.ts';
 import { findWinningConfigurations } from '../harness/judge/scoring/answer.ts';
 import type { ConfigurationSummary, ScenarioGroup } from '../harness/judge/scoring/summary.ts';
+import { findFastestWithinBudget } from '../harness/judge/scoring/within-budget.ts';
 import { formatObservedLinkTime } from './quantities.ts';
 
 /**
@@ -25,6 +26,19 @@ export function isTooBriefToRank(group: RankedGroup): boolean {
 /** Returns the configurations that reports highlight as the best. */
 export function findBestConfigurations(group: ScenarioGroup): ConfigurationSummary[] {
   return isTooBriefToRank(group) ? [] : findWinningConfigurations(group);
+}
+
+/** Returns the configurations that tie for the best under a false-positive budget, or none without a tie. */
+export function findTiedConfigurations(
+  group: ScenarioGroup,
+  budget: number,
+): readonly ConfigurationSummary[] {
+  return isTooBriefToRank(group) ? [] : findFastestWithinBudget(group, budget).tied;
+}
+
+/** Marks a tie where there is room for the values of only one configuration, as in `fixed 1s (tied)`. */
+export function markIfTied(name: string, group: ScenarioGroup, budget: number): string {
+  return findTiedConfigurations(group, budget).length > 0 ? `${name} (tied)` : name;
 }
 
 /**

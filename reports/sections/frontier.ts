@@ -23,7 +23,7 @@ import {
   formatRateWithConfidenceInterval,
   formatRoundedNumber,
 } from '../quantities.ts';
-import { isTooBriefToRank } from '../ranking.ts';
+import { isTooBriefToRank, markIfTied } from '../ranking.ts';
 import { formatAbbreviatedList } from '../text.ts';
 
 type Best = NonNullable<IntervalSweepStep['best']>;
@@ -35,6 +35,11 @@ export function buildIntervalFrontierTable(
   const { steps, statistic, group, byThresholds } = finding;
   const formatBest = (format: (best: Best) => string) => (step: IntervalSweepStep) =>
     step.best ? format(step.best) : '–';
+  const formatName = (step: IntervalSweepStep): string => {
+    const name = findStepWinnerName(step, groups);
+    const stepGroup = groups.find(({ title }) => title === step.group);
+    return stepGroup ? markIfTied(name, stepGroup, finding.budget) : name;
+  };
   const featured = findHeadlineStep(finding);
   const isUnranked = groups.some((other) => other.title === featured.group && isTooBriefToRank(other));
   const winner = featured.verdict === 'within budget' && !isUnranked ? featured : undefined;
@@ -43,7 +48,7 @@ export function buildIntervalFrontierTable(
     [
       defineTextColumn('heartbeat interval', ({ interval }) => formatHeartbeatInterval(interval)),
       defineTextColumn(`fastest within ${byThresholds ? 'thresholds' : 'budget'}`, (step) => ({
-        text: findStepWinnerName(step, groups),
+        text: formatName(step),
         ...(step.verdict !== 'within budget' && { mark: '!' }),
       })),
       defineNumberColumn(

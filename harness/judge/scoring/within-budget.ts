@@ -22,6 +22,11 @@ export interface FastestWithinBudget {
    */
   readonly rivals: readonly ConfigurationSummary[];
   /**
+   * The configurations that are the best together, in the order of the headline. Empty unless the choice is a
+   * tie. Reports must then not present `setting`, which is one of them, as the only winner.
+   */
+  readonly tied: readonly ConfigurationSummary[];
+  /**
    * The scored time in ms that each scenario would need for the run to decide. Absent if a longer run would
    * not help.
    */
@@ -70,7 +75,7 @@ function chooseWithChecks(
   const eligible = findEligibleConfigurations(applyBudget(group, budget, shouldCount)).filter(
     ({ flaw }) => flaw === undefined || flaw === 'on a cliff',
   );
-  if (eligible.length === 0) return { verdict: 'none eligible', rivals: [] };
+  if (eligible.length === 0) return { verdict: 'none eligible', rivals: [], tied: [] };
   const choice = chooseBestConfiguration(eligible);
   const open =
     choice.kind === 'nobody'
@@ -82,10 +87,12 @@ function chooseWithChecks(
   const within = meetsBudget(best);
   const observe =
     choice.kind === 'too short' ? choice.observe : within === undefined ? estimateTimeToDecide(best) : 0;
+  const isTie = choice.kind === 'chosen' && choice.leastWrong === undefined && open.length > 1;
   return {
     verdict: within === undefined ? 'undecided' : within ? 'within budget' : 'over budget',
     setting: findOriginal(best),
     rivals: open.filter((configuration) => configuration !== best).map(findOriginal),
+    tied: isTie ? open.map(findOriginal) : [],
     ...(observe > 0 && { observe }),
   };
 }

@@ -40,7 +40,12 @@ import {
   formatObservedLinkTime,
   formatRateConfidenceInterval,
 } from '../../quantities.ts';
-import { findBestConfigurations, isTooBriefToRank } from '../../ranking.ts';
+import {
+  findBestConfigurations,
+  findTiedConfigurations,
+  isTooBriefToRank,
+  markIfTied,
+} from '../../ranking.ts';
 import type { HeartbeatIntervalPoint } from './frontier.ts';
 import type { FalsePositiveBudgetView, TradeoffData, TradeoffPoint } from './model.ts';
 
@@ -229,8 +234,10 @@ export function isSystemMeasuredOverBudget(
 function buildBudgetView(group: ScenarioGroup, budget: number): FalsePositiveBudgetView {
   const fastest = findFastestWithinBudget(group, budget);
   const { verdict, setting: configuration } = fastest;
+  const tied = findTiedConfigurations(group, budget);
   // With the run's own budget, the chart must show the same winners as the headline.
-  const winners = budget === resolveFalsePositiveBudget(group) ? findBestConfigurations(group) : [];
+  const isRunBudget = budget === resolveFalsePositiveBudget(group);
+  const winners = isRunBudget && tied.length === 0 ? findBestConfigurations(group) : tied;
   const isCandidate =
     configuration !== undefined &&
     verdict !== 'over budget' &&
@@ -240,7 +247,8 @@ function buildBudgetView(group: ScenarioGroup, budget: number): FalsePositiveBud
   const statistic = chooseSharedDetectionStatistic(group);
   const choices = chosen.map((choice, index) => {
     const time = `${statistic} ${formatMeasuredSeconds(getDetectionTimeStatistic(choice, statistic))}`;
-    const note = describeFlaw(choice) ?? (isUndecided ? `${time}, undecided` : time);
+    const state = tied.length > 0 ? `, ${describeTie(tied)}` : isUndecided ? ', undecided' : '';
+    const note = describeFlaw(choice) ?? time + state;
     return { id: choice.label, ...(index === 0 && { note }) };
   });
   return {
@@ -250,8 +258,13 @@ function buildBudgetView(group: ScenarioGroup, budget: number): FalsePositiveBud
     highlighted:
       isUndecided && winners.length === 0
         ? []
-        : chosen.slice(0, 1).map((choice) => getCurveName(choice, group)),
+        : [...new Set(chosen.map((choice) => getCurveName(choice, group)))],
   };
+}
+
+/** Describes a tie in the label of its first configuration, whose ring may cover the others. */
+function describeTie([, ...others]: readonly ConfigurationSummary[]): string {
+  return `tied with ${others.length === 1 ? others[0]!.name : `${others.length} others`}`;
 }
 
 export interface TrafficAxis {
@@ -345,7 +358,10 @@ export function buildHeartbeatIntervalPoints(
     return [
       {
         title: `every ${formatHeartbeatInterval(interval)}`,
-        details: [`${formatMeasuredSeconds(time)} for ${formatByteRate(traffic)}`, configuration.name],
+        details: [
+          `${formatMeasuredSeconds(time)} for ${formatByteRate(traffic)}`,
+          markIfTied(configuration.name, group, budget),
+        ],
         seconds: time / 1000,
         bytesPerSecond: traffic,
         ...(caveat !== undefined && { caveat }),

@@ -19,7 +19,8 @@ import {
 } from '../../charts/tradeoff/data.ts';
 import { ranInDifferentScenarios } from '../../findings/ruled-out.ts';
 import { formatFalsePositiveRate, formatRoundedNumber } from '../../quantities.ts';
-import { formatTooBriefToRank, isTooBriefToRank } from '../../ranking.ts';
+import { findTiedConfigurations, formatTooBriefToRank, isTooBriefToRank } from '../../ranking.ts';
+import { formatAbbreviatedList } from '../../text.ts';
 import { type Html, html } from '../markup.ts';
 import {
   budgetRadioId,
@@ -64,6 +65,8 @@ function renderBudgetChoice(group: ScenarioGroup, budget: number): Html {
   const { verdict, setting: configuration, rivals } = fastest;
   if (ranInDifferentScenarios(group)) return html`Not ranked: the configurations ran in different scenarios.`;
   if (!configuration) return html`<b class="bad">Every configuration is ruled out.</b>`;
+  const tied = findTiedConfigurations(group, budget);
+  if (tied.length > 0) return renderTie(tied, budget);
   const { name, perHour } = configuration;
   if (verdict === 'over budget') {
     const worst = describeWorstScenario(configuration, budget);
@@ -85,20 +88,27 @@ function renderBudgetChoice(group: ScenarioGroup, budget: number): Html {
   if (isTooBriefToRank(group)) return html`<b>${formatTooBriefToRank(group, '')}</b>`;
   const statistic = chooseSharedDetectionStatistic(group);
   const time = `${statistic} ${formatMeasuredSeconds(getDetectionTimeStatistic(configuration, statistic))}`;
-  const names = rivals.length === 1 ? rivals[0]!.name : `${rivals.length} others`;
   const limit =
     budget === resolveFalsePositiveBudget(group) && reliesOnThresholds(configuration)
       ? 'the thresholds'
       : 'budget';
   if (isRunTooShortToChoose(fastest)) {
-    const rival = rivals.length === 1 ? names : `one of ${names}`;
+    const rival = rivals.length === 1 ? rivals[0]!.name : `one of ${rivals.length} others`;
     return html`<b>This run is too short to decide:</b> ${name} is within ${limit}, but a longer run may prefer ${rival}.`;
   }
-  const isUnproven = rivals.some((rival) => (rival.perHour.high ?? 0) > budget && !reliesOnThresholds(rival));
-  const tie =
-    rivals.length > 0 && (isUnproven ? ` This run cannot rule out ${names}.` : ` Tied with ${names}.`);
   const lead = `${group.configurations.length === 1 ? 'Within' : 'Fastest within'} ${limit}`;
-  return html`${lead}: <b class="chosen">${name}</b>, ${time}.${tie || explainFasterRival(group, configuration, budget)}`;
+  return html`${lead}: <b class="chosen">${name}</b>, ${time}.${explainFasterRival(group, configuration, budget)}`;
+}
+
+/** Names tied configurations as the headline does, and says which of them may still exceed the budget. */
+function renderTie(tied: readonly ConfigurationSummary[], budget: number): Html {
+  const listNames = (configurations: readonly ConfigurationSummary[]): string =>
+    formatAbbreviatedList(configurations.map(({ name }) => name));
+  const unproven = tied.filter(
+    (configuration) => (configuration.perHour.high ?? 0) > budget && !reliesOnThresholds(configuration),
+  );
+  const subject = unproven.length === tied.length ? 'Each' : listNames(unproven);
+  return html`Tied: <b class="chosen">${listNames(tied)}</b>.${unproven.length > 0 && ` ${subject} may exceed the budget.`}`;
 }
 
 /**

@@ -1,0 +1,56 @@
+/** Tests that every part of a report names the same configurations in a tie. */
+import { expect, test } from 'vitest';
+import type { Result } from '../harness/base/result.ts';
+import { HOUR } from '../harness/base/util/units.ts';
+import { buildTimeoutRun } from '../harness/dev/testing/timeout-run.ts';
+import { deriveFindings } from '../harness/judge/scoring/findings.ts';
+import { groupScenarios } from '../harness/judge/scoring/summary.ts';
+import { buildTradeoffData } from './charts/tradeoff/data.ts';
+import { describeFindings, formatRunHeadline } from './findings.ts';
+import { renderBudgetStatement } from './html/run/budget-selector.ts';
+import { buildConfigurationTables } from './sections/configuration-table.ts';
+
+/**
+ * Builds a run in which `fixed 1s` is faster but has 1.1 false positives per link-hour, and `fixed 2s` has
+ * none. They tie under a budget of 1.
+ */
+function buildRun(budget: number, intervals?: number[]): Result {
+  const run = buildTimeoutRun(
+    { times: [100, 110, 120], hours: 24, falsePositives: 27 },
+    { times: [200, 210, 220], hours: 24 },
+  );
+  const phases = [{ name: 'main', from: 0, until: 12 * HOUR, score: true }];
+  const scenario = { ...run.scenarios[0]!, cluster: 'simulated', phases, budget } as const;
+  const scenarios = intervals?.map((interval) => ({
+    ...scenario,
+    id: `crash.${interval}`,
+    interval,
+    sweep: { intervals, written: 100 },
+  })) ?? [scenario];
+  return { ...run, scenarios, findings: deriveFindings({ ...run, scenarios }) };
+}
+
+const TIE = 'fixed 1s and fixed 2s';
+
+test.each([
+  ['one interval', buildRun(1)],
+  ['a sweep of intervals', buildRun(1, [100, 200])],
+])('the headline and the table name both configurations, with %s', (_, run) => {
+  expect(formatRunHeadline(run)).toContain(`: ${TIE}, which this run cannot tell apart`);
+  expect(describeFindings(run)[0]!.more).toMatch(/^fixed \ds detected/);
+  const [table] = buildConfigurationTables(groupScenarios(run.scenarios)[0]!);
+  expect(table!.rows.map(({ mark }) => mark)).toEqual(['winner', 'winner']);
+});
+
+test.each([1, 10])('the line and the rings show the tie under a budget of 1, in a run with %i', (budget) => {
+  const group = groupScenarios(buildRun(budget).scenarios)[0]!;
+  expect(renderBudgetStatement(group).text).toContain(
+    `Tied: <b class="chosen">${TIE}</b>. fixed 1s may exceed the budget.`,
+  );
+  const [tie, clear] = buildTradeoffData(group, [1, 10]).views;
+  expect(tie!.choices).toEqual([
+    { id: 'fixed timeout=1s', note: expect.stringMatching(/, tied with fixed 2s$/) },
+    { id: 'fixed timeout=2s' },
+  ]);
+  expect(clear!.choices).toEqual([{ id: 'fixed timeout=1s', note: expect.not.stringContaining('tied') }]);
+});
