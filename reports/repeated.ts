@@ -60,22 +60,24 @@ function filterByAgreement(
   return configurations.filter(({ agreement }) => agreement !== undefined && wanted.includes(agreement));
 }
 
+export function listDisagreeingConfigurations(finding: LiveRepeatFinding): LiveRepeatConfiguration[] {
+  return filterByAgreement(finding, 'higher live', 'lower live');
+}
+
 function describeAgreement(finding: LiveRepeatFinding, nameOf: NameLookup): string {
-  const disagreeing = filterByAgreement(finding, 'higher live', 'lower live');
+  const disagreeing = listDisagreeingConfigurations(finding);
   if (disagreeing.length > 0) {
     const names = formatAbbreviatedList(disagreeing.map(({ candidate }) => nameOf(candidate)));
     const isHigher = filterByAgreement(finding, 'higher live').length > 0;
     const cause = finding.busy && isHigher ? ', on a busy host' : '';
     return `Live and simulated false-positive rates disagree for ${names}${cause}`;
   }
-  if (filterByAgreement(finding, 'compatible').length === 0) {
-    return 'The live run is too short to confirm or contradict the simulation';
-  }
+  const agreeing = filterByAgreement(finding, 'compatible').length;
+  if (agreeing === 0) return 'The live run is too short to confirm or contradict the simulation';
   const agree = 'Live and simulated false-positive rates agree';
   const count = finding.settings.length;
-  const uncompared = filterByAgreement(finding, 'no interval');
-  if (uncompared.length === 0) return count === 1 ? agree : `${agree} for all ${count} configurations`;
-  return `${agree} for ${count - uncompared.length} of ${count} configurations`;
+  if (agreeing < count) return `${agree} for ${agreeing} of ${count} configurations`;
+  return count === 1 ? agree : `${agree} for all ${count} configurations`;
 }
 
 function describeUncompared(finding: LiveRepeatFinding, nameOf: NameLookup): string[] {
@@ -93,8 +95,7 @@ function describeUncompared(finding: LiveRepeatFinding, nameOf: NameLookup): str
  */
 function describeRates(finding: LiveRepeatFinding, nameOf: NameLookup): string {
   const best = finding.settings[0]!;
-  const disagreeing = filterByAgreement(finding, 'higher live', 'lower live');
-  const other = disagreeing.find((configuration) => configuration !== best);
+  const other = listDisagreeingConfigurations(finding).find((configuration) => configuration !== best);
   const rates = ({ candidate, live, simulated }: LiveRepeatConfiguration): string =>
     `Per link-hour, ${nameOf(candidate)} had ${formatLabelledRate(live.perHour!, 'false positives live')} and ${formatLabelledRate(simulated.perHour!, 'simulated')}.`;
   const median = ({ typical }: LiveRepeatFigures): string =>

@@ -85,7 +85,7 @@ test('2,640 simulated and 21 live false positives are the same rate', () => {
     ['fixed 300ms', '210', '220', 'agree'],
   ]);
   const text = said(given);
-  expect(text).toContain('rates agree for all 2 configurations');
+  expect(text).toContain('rates agree for 1 of 2 configurations');
   expect(text).toContain('The live run covered 6 link-minutes, and the simulation covered 12 link-hours');
   expect(text).toContain(
     'patient 3s had 0 false positives live (95% upper bound 30) and 0 simulated (95% upper bound 0.25). Its p50 detection time was 0.27 s live and 0.25 s simulated.',
@@ -93,6 +93,12 @@ test('2,640 simulated and 21 live false positives are the same rate', () => {
   expect(text).toContain(
     'The live run is too short to confirm that patient 3s meets the false-positive budget',
   );
+});
+
+test('rates agree for all configurations only if the table marks each one', () => {
+  const given = repeated([2640, 2640], [21, 21]);
+  expect(cellsOf(given).map((cells) => cells[3])).toEqual(['agree', 'agree']);
+  expect(said(given)).toContain('rates agree for all 2 configurations');
 });
 
 test('a disagreement is named although the best configuration agrees', () => {
