@@ -3,7 +3,7 @@ import type { Config } from 'vega-lite';
 
 /**
  * The light palette: shades of grey, and two colours with one meaning each. `best` marks the winner, and
- * `bad` marks a problem.
+ * `bad` marks a problem. The last four colours only tell curves apart, and have enough contrast for text.
  */
 export const LIGHT_PALETTE = {
   ink: '#14181d',
@@ -14,6 +14,10 @@ export const LIGHT_PALETTE = {
   paper: '#ffffff',
   best: '#0b5fd0',
   bad: '#b54100',
+  green: '#0a7a55',
+  purple: '#8a3fb8',
+  olive: '#7a6c00',
+  pink: '#c2256e',
 } as const;
 
 export type ThemeColourName = keyof typeof LIGHT_PALETTE;
@@ -27,6 +31,10 @@ export const DARK_PALETTE: Readonly<Record<ThemeColourName, string>> = {
   paper: '#101317',
   best: '#74b0ff',
   bad: '#ff9a5c',
+  green: '#4cc79a',
+  purple: '#c79bf0',
+  olive: '#cdbf4e',
+  pink: '#f585b8',
 };
 
 /**

@@ -28,6 +28,10 @@ const PRINT_PALETTE: Readonly<Record<ThemeColourName, string>> = {
   ink: '#000000',
   soft: '#333333',
   best: '#000000',
+  green: '#707070',
+  purple: '#333333',
+  olive: '#707070',
+  pink: '#505050',
 };
 
 /** A callback that receives the characters that no installed font has. The figure shows them as boxes. */

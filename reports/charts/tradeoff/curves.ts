@@ -1,4 +1,4 @@
-/** Groups the points of a chart into one curve per detector, and gives each curve its symbol. */
+/** Groups the points of a chart into one curve per detector, and gives each curve its look. */
 import type { Point2D } from '../labels.ts';
 import { type ThemeColourName, themeColour } from '../theme.ts';
 import { getPlottedYValue, hasZeroYValue, type PlotFrame, toPixelX, toPixelY } from './frame.ts';
@@ -12,7 +12,7 @@ export interface PositionedTradeoffPoint extends TradeoffPoint {
 
 export interface ChartCurve {
   readonly name: string;
-  /** The curve's index among all curves of the report, which determines its symbol. */
+  /** The curve's index among all curves of the report, which determines its colour, dashes and symbol. */
   readonly rank: number;
   /** All points of the curve, ordered from fastest to slowest detection. */
   readonly points: readonly PositionedTradeoffPoint[];
@@ -32,7 +32,7 @@ export function listCurveNames(points: readonly Pick<TradeoffPoint, 'curve'>[]):
 
 /**
  * Computes the pixel position of each point, and groups the points into curves.
- * @param order The names of all curves of the report. A curve's index in this list determines its symbol.
+ * @param order The names of all curves of the report. A curve's index in this list determines its look.
  */
 export function groupPointsIntoCurves(
   points: readonly TradeoffPoint[],
@@ -85,6 +85,19 @@ export function areCurvesCoincident(a: ChartCurve, b: ChartCurve): boolean {
   );
 }
 
+/** Returns whether a curve has a symbol that looks as if it were at the given position. */
+export function hasPointAt(curve: ChartCurve, position: Point2D): boolean {
+  return getCurveLabelAnchors(curve).some(
+    ({ at }) => distanceBetweenPoints(at, position) < MIN_VISIBLE_DISTANCE_PX,
+  );
+}
+
+/** Returns whether two curves coincide, entirely or between two neighbouring points. */
+export function doCurvesOverlap(a: ChartCurve, b: ChartCurve): boolean {
+  const isShared = a.joined.map(({ at }) => hasPointAt(b, at));
+  return areCurvesCoincident(a, b) || isShared.some((shared, index) => shared && isShared[index + 1]);
+}
+
 /**
  * Returns the points beside which a curve's label may be placed: those on its line, or all points if the line
  * is empty.
@@ -119,32 +132,48 @@ export function dropCrowdedPoints(
  * ▽ for a configuration without false positives, and ✕ for one that is ruled out.
  */
 const SHAPES = [
-  { shape: 'circle', area: 1 },
-  { shape: 'square', area: 0.8 },
-  { shape: 'diamond', area: 1.5 },
-  { shape: 'triangle-up', area: 1.4 },
-  { shape: 'cross', area: 1.3 },
-  { shape: 'triangle-right', area: 1.4 },
-  { shape: 'triangle-left', area: 1.4 },
+  { shape: 'circle', area: 1, glyph: '●' },
+  { shape: 'square', area: 0.8, glyph: '■' },
+  { shape: 'diamond', area: 1.5, glyph: '◆' },
+  { shape: 'triangle-up', area: 1.4, glyph: '▲' },
+  { shape: 'cross', area: 1.3, glyph: '✚' },
+  { shape: 'triangle-right', area: 1.4, glyph: '►' },
+  { shape: 'triangle-left', area: 1.4, glyph: '◄' },
 ] as const;
 
 const CROSS_SVG_PATH = 'M-1,-1L1,1M-1,1L1,-1';
 
-/** Returns the colour of a curve: blue if it is highlighted, and otherwise one of two alternating greys. */
+/**
+ * The colours of the curves. The numbers of colours, dash patterns and symbols have no common factor, so 42
+ * curves differ even without colour, and 210 differ with it.
+ */
+const CURVE_COLOURS: readonly ThemeColourName[] = ['soft', 'green', 'purple', 'olive', 'pink'];
+
+/** The dash patterns of the curves, in pixels. Dots alone are reserved for the line that leads to a ▽. */
+const CURVE_DASHES = [undefined, [8, 3], [8, 3, 2, 3], [18, 3], [5, 5], [8, 3, 2, 3, 2, 3]] as const;
+
+/** Returns the dash pattern of a curve's line, or undefined for a solid line. */
+export function chooseCurveDashes(rank: number): readonly number[] | undefined {
+  return CURVE_DASHES[rank % CURVE_DASHES.length];
+}
+
+/** Returns the character that looks like a curve's symbol, for a legend in text. */
+export function chooseCurveGlyph(rank: number): string {
+  return SHAPES[rank % SHAPES.length]!.glyph;
+}
+
+/** Returns the colour of a curve, which is blue if the curve is highlighted. */
 export function chooseCurveColour(
   { name, rank }: Pick<ChartCurve, 'name' | 'rank'>,
   highlighted: readonly string[],
 ): ThemeColourName {
   if (highlighted.includes(name)) return 'best';
-  return rank % 2 === 0 ? 'soft' : 'muted';
+  return CURVE_COLOURS[rank % CURVE_COLOURS.length]!;
 }
 
-/**
- * Returns the colour of a curve's label. Grey curves get dark labels, because the lighter grey has too little
- * contrast for text.
- */
+/** Returns the colour of a curve's label. A grey curve gets a dark label, because values are grey too. */
 export function chooseCurveLabelColour(ink: ThemeColourName): ThemeColourName {
-  return ink === 'best' ? 'best' : 'ink';
+  return ink === 'soft' ? 'ink' : ink;
 }
 
 /**

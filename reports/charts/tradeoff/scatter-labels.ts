@@ -60,7 +60,7 @@ export function placeChosenConfigurationLabels(scene: ScatterDrawingContext): Ch
 }
 
 /**
- * Labels each curve. Returns the labels to draw, and the names of the curves for which there was no room. A
+ * Labels each curve. Returns the labels to draw, and the names of the curves that no label names. A
  * curve with a single point is labelled with that configuration's name. Curves that coincide share a label,
  * as in `fixed = chen`.
  */
@@ -104,7 +104,8 @@ export function placeCurveLabels(scene: ScatterDrawingContext): { marks: ChartMa
     };
     const placed = index < computeMaxLabels(scene) ? placer.place(callout) : [];
     marks.push(...placed);
-    if (placed.length === 0) unlabelled.push(...coincident.map(({ name }) => name));
+    const namedCount = placed.length === 0 ? 0 : countSharedNames(coincident, isSmall);
+    unlabelled.push(...coincident.slice(namedCount).map(({ name }) => name));
   }
   return { marks, unlabelled };
 }
@@ -154,9 +155,16 @@ function groupCoincidentCurves(curves: readonly ChartCurve[]): ChartCurve[][] {
   return groups;
 }
 
+/** Returns how many of the coincident curves their shared label names. */
+function countSharedNames({ length }: readonly ChartCurve[], isSmall: boolean): number {
+  return length > (isSmall ? 2 : 3) ? 1 : length;
+}
+
 function formatSharedName(curves: readonly ChartCurve[], isSmall: boolean): string {
   const names = curves.map((curve) => (isSmall ? undefined : findLonePoint(curve)?.name) ?? curve.name);
-  return names.length > (isSmall ? 2 : 3) ? `${names[0]} = ${names.length - 1} others` : names.join(' = ');
+  return countSharedNames(curves, isSmall) < names.length
+    ? `${names[0]} = ${names.length - 1} others`
+    : names.join(' = ');
 }
 
 /** Labels individual points with their parameter values, or with the reason why they are ruled out. */

@@ -100,6 +100,33 @@ test('curves that coincide share a label', () => {
   expect(rowsOf(layersOf([...FIXED, ...chen]), 'label').map(({ text }) => text)).toContain('fixed = chen');
 });
 
+test('no two detectors share a look, even without colour', () => {
+  const names = Array.from({ length: 20 }, (_, index) => `d${index}`);
+  const layers = layersOf(
+    names.flatMap((name, i) => [point(`${name} a`, i + 1, 90), point(`${name} b`, i + 2, 9)]),
+  );
+  const looks = names.map((name, i) => {
+    const line = rowsOf(layers, 'curve').find(({ x, y }) => x === i + 1 && y === 90)!;
+    return {
+      colour: line['color'],
+      form: JSON.stringify([line['strokeDash'], symbolOf(layers, `${name} a`)!['shape']]),
+    };
+  });
+  expect(new Set(looks.map(({ form }) => form)).size).toBe(names.length);
+  expect(new Set(looks.slice(0, 5).map(({ colour }) => colour)).size).toBe(5);
+});
+
+test.each([3, 2])('a curve that shares %i of 3 points with another one shows around it', (count) => {
+  const chen = FIXED.slice(0, count).map(({ x, y }, index) => point(`chen ${index}`, x.value, y.value!));
+  const layers = layersOf([...FIXED, ...chen]);
+  const [back, front] = rowsOf(layers, 'curve').filter(({ x }) => x === 0.2);
+  expect(front!['color']).toContain('--best');
+  expect(back!['strokeWidth']).toBeGreaterThan(Number(front!['strokeWidth']) + 1);
+  expect(symbolOf(layers, 'chen 0')!['size']).toBeGreaterThan(
+    2 * Number(symbolOf(layers, 'fixed 200ms')!['size']),
+  );
+});
+
 test('of 200 configurations, the line joins those that no other one beats, with fewer symbols', () => {
   const many = Array.from({ length: 200 }, (_, index) =>
     point(`fixed ${index}`, 1.02 ** index, index % 2 === 0 ? 1000 / 1.02 ** index : 2000),

@@ -11,8 +11,11 @@ import {
   buildRuledOutSymbolStyle,
   type ChartCurve,
   chooseCurveColour,
+  chooseCurveDashes,
+  doCurvesOverlap,
   dropCrowdedPoints,
   groupPointsIntoCurves,
+  hasPointAt,
   type PositionedTradeoffPoint,
 } from './curves.ts';
 import { hasZeroYValue, type PlotFrame, toPixelX, toPixelY } from './frame.ts';
@@ -23,7 +26,7 @@ import type { ScatterDrawingContext, ScatterPlotOptions } from './scene.ts';
 
 export interface ScatterPlotLayers {
   readonly layers: readonly object[];
-  /** The names of the curves whose labels did not fit in the chart. */
+  /** The names of the curves that no label in the chart names. */
   readonly unlabelled: readonly string[];
 }
 
@@ -63,7 +66,7 @@ export function buildScatterPlot(
     const drawing = [
       ...drawShadedZones(points, frame),
       ...drawBudgetLine(scene),
-      ...curves.flatMap((curve) => drawCurve(curve, points.length, scene)),
+      ...drawCurves(points.length, scene),
       ...drawChoiceRings(scene),
     ];
     const choiceLabels = placeChosenConfigurationLabels(scene);
@@ -137,7 +140,7 @@ function placeBudgetCaption({ view, frame, placer, isSmall }: ScatterDrawingCont
 
 /**
  * Draws a ring around each chosen configuration. The symbol is redrawn too, because in its curve it may be
- * grey, small or omitted.
+ * of another colour, small or omitted.
  */
 function drawChoiceRings(scene: ScatterDrawingContext): ChartMark[] {
   const { chosen, curves, placer, ringRadius, view, isSmall } = scene;
@@ -151,7 +154,29 @@ function drawChoiceRings(scene: ScatterDrawingContext): ChartMark[] {
   });
 }
 
-function drawCurve(curve: ChartCurve, pointCount: number, scene: ScatterDrawingContext): ChartMark[] {
+/** A curve grows for at most this many curves that cover it. Larger symbols would hide their neighbours. */
+const MAX_COVERING_CURVES = 3;
+
+/**
+ * Draws the curves, with the highlighted ones in front. A curve that others cover gets a wider line and
+ * larger symbols, so that it shows around them.
+ */
+function drawCurves(pointCount: number, scene: ScatterDrawingContext): ChartMark[] {
+  const isHighlighted = ({ name }: ChartCurve): number => Number(scene.view.highlighted.includes(name));
+  const backToFront = scene.curves.toSorted((a, b) => isHighlighted(a) - isHighlighted(b));
+  return backToFront.flatMap((curve, index) => {
+    const covering = backToFront.slice(index + 1).filter((other) => doCurvesOverlap(curve, other));
+    return drawCurve(curve, pointCount, covering.slice(0, MAX_COVERING_CURVES), scene);
+  });
+}
+
+/** @param covering The curves that are drawn over this curve. */
+function drawCurve(
+  curve: ChartCurve,
+  pointCount: number,
+  covering: readonly ChartCurve[],
+  scene: ScatterDrawingContext,
+): ChartMark[] {
   const { view, isSmall } = scene;
   const ink = chooseCurveColour(curve, view.highlighted);
   const isCrowded = pointCount > (isSmall ? MAX_FULL_SIZE_POINTS_IN_PANEL : MAX_FULL_SIZE_POINTS);
@@ -165,13 +190,15 @@ function drawCurve(curve: ChartCurve, pointCount: number, scene: ScatterDrawingC
   const minor = isCrowded ? dropCrowdedPoints(others, isSmall ? 12 : 7) : others;
   const crosses = isCrowded ? dropCrowdedPoints(flawed, isSmall ? 6 : 4) : flawed;
   const size = isSmall ? PANEL_SYMBOL_SIZE : SYMBOL_SIZE;
-  const grey = chooseCurveColour(curve, []);
+  const computeVisibleSize = ({ at }: PositionedTradeoffPoint): number =>
+    size * (1 + 0.7 * covering.filter((other) => hasPointAt(other, at)).length) ** 2;
+  const plainInk = chooseCurveColour(curve, []);
   return [
-    ...drawCurveLines(curve, ink, scene),
+    ...drawCurveLines(curve, ink, covering.length, scene),
     ...prominent.flatMap((point) => drawErrorBars(point, ink, scene)),
     ...(isCrowded ? [] : [...minor, ...crosses]).flatMap((point) => drawErrorBars(point, 'muted', scene)),
-    ...minor.map((point) => drawSymbol(point, curve, grey, (isCrowded ? 0.4 : 0.7) * size, scene)),
-    ...prominent.map((point) => drawSymbol(point, curve, ink, size, scene)),
+    ...minor.map((point) => drawSymbol(point, curve, plainInk, (isCrowded ? 0.4 : 0.7) * size, scene)),
+    ...prominent.map((point) => drawSymbol(point, curve, ink, computeVisibleSize(point), scene)),
     ...crosses.flatMap((point) => drawFlawedPoint(point, curve, (isCrowded ? 0.8 : 1.2) * size, scene)),
   ];
 }
@@ -194,17 +221,20 @@ function drawFlawedPoint(
 }
 
 function drawCurveLines(
-  { joined }: ChartCurve,
+  { joined, rank }: ChartCurve,
   ink: ThemeColourName,
+  coveringCount: number,
   { placer, isSmall }: ScatterDrawingContext,
 ): ChartMark[] {
   const seen = joined.filter((point) => !hasZeroYValue(point)).map(({ at }) => at);
   const noneSeen = joined.find(hasZeroYValue);
-  const strokeWidth = (ink === 'best' ? 2.25 : 1.5) * (isSmall ? 0.75 : 1);
+  const strokeWidth = ((ink === 'best' ? 2.25 : 1.5) + 2 * coveringCount) * (isSmall ? 0.75 : 1);
   const solid = { type: 'line', color: themeColour(ink), strokeWidth, strokeJoin: 'round' };
+  const strokeDash = chooseCurveDashes(rank);
+  const measured = strokeDash ? { ...solid, strokeDash } : solid;
   const dotted = { ...solid, strokeWidth: 1.25, strokeDash: [2, 3] };
   const marks: ChartMark[] = [];
-  if (seen.length > 1) marks.push({ role: 'curve', style: solid, at: seen });
+  if (seen.length > 1) marks.push({ role: 'curve', style: measured, at: seen });
   if (seen.length > 0 && noneSeen)
     marks.push({ role: 'curve', style: dotted, at: [seen.at(-1)!, noneSeen.at] });
   for (const { at } of marks) placer.avoidLine(at);

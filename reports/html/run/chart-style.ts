@@ -32,6 +32,7 @@ const chartRowCss = `
 .charts figcaption p{font-size:13px;color:var(--soft);overflow-wrap:anywhere}
 .y-title,.x-title,.chart-key{font-size:12px;color:var(--soft)}.y-title{margin-top:6px}
 .chart-key{display:flow-root}.chart-key>span{display:inline-block;margin-right:16px}.chart-key>.x-title{float:right;margin:0 0 0 16px}
+.legend{margin:2px 0 4px;overflow-wrap:anywhere}.legend>span{margin-right:12px}
 .charts .chart svg{width:100%;overflow:visible}
 .charts .chart text{paint-order:stroke;stroke:var(--paper);stroke-opacity:.6;stroke-width:3px;stroke-linejoin:round}
 .charts .phone,.alone .main{display:none}
