@@ -109,6 +109,31 @@ describeInChromium((openPage) => {
     expect(problems).toEqual([]);
   });
 
+  test.each([1280, 390])(
+    'has a table of contents whose links unfold their targets, at %i px',
+    async (width) => {
+      const { page, problems } = await open(valid);
+      await page.setViewportSize({ width, height: 800 });
+      const headline = await page.locator('h1').boundingBox();
+      const contents = page.locator('.contents summary');
+      const metrics = page.locator('details#crash');
+      expect(await metrics.isVisible()).toBe(false);
+      // The second time, the address already ends in the link's fragment.
+      for (const attempt of ['first', 'second']) {
+        await contents.click();
+        expect(await page.locator('h1').boundingBox()).toEqual(headline);
+        await page.locator('.contents a', { hasText: 'All metrics' }).click();
+        await expect.poll(() => metrics.isVisible(), { message: attempt }).toBe(true);
+        expect(await page.locator('.contents nav').isVisible()).toBe(false);
+        await page.locator('.folded > summary').click();
+        await page.evaluate('scrollTo(0, 0)');
+      }
+      const broken = `[...document.querySelectorAll('a[href^="#"]')].map(({ hash }) => hash).filter((hash) => !document.getElementById(hash.slice(1)))`;
+      expect(await page.evaluate(broken)).toEqual([]);
+      expect(problems).toEqual([]);
+    },
+  );
+
   test('names no winner if the run is invalid', async () => {
     const { page, problems } = await open(SAMPLE_RUN_RESULT);
     expect(await page.locator('h1').innerText()).toBe(

@@ -70,6 +70,13 @@ export const sharedPageScript = `(() => {
   for (const event of ['resize', 'toggle', 'input']) addEventListener(event, () => select?.value && markSetting(), true);
   addEventListener('hashchange', followHash);
   if (location.hash) followHash();
+  document.addEventListener('click', ({ target }) => {
+    const link = target.closest('a');
+    const contents = document.querySelector('.contents');
+    if (contents && (link || !contents.contains(target))) contents.open = false;
+    // a link to the current fragment causes no hashchange, but its target may have been collapsed since
+    if (link?.href === location.href) followHash();
+  });
 
   document.addEventListener('mouseover', ({ target }) => {
     // tables repeat their heads, and only the first one has the tooltip

@@ -57,7 +57,7 @@ export async function renderChartsSection(page: RunPageContext): Promise<Html> {
     }),
   );
   const omitted = groups.length - chartedGroups.length;
-  return html`<section class="charts" aria-label="Trade-off">${!chartedGroups.every(isPartitionSweep) && renderBudgetSelector(chartedGroups)}
+  return html`<section class="charts" id="charts:" aria-label="Trade-off">${!chartedGroups.every(isPartitionSweep) && renderBudgetSelector(chartedGroups)}
 ${parts}${omitted > 0 && html`<p class="aside">Charts are omitted for ${omitted} more. The tables below have their values.</p>`}</section>`;
 }
 

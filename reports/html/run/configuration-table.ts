@@ -21,9 +21,13 @@ export function renderConfigurationsSection(page: RunPageContext): Html {
   );
   const isLeadsOnly = showsOnlyLeadership(page.result.scenarios);
   if (!isLeadsOnly && groups.every(({ configurations }) => configurations.length < 2)) return html``;
-  const heading = isSingleSystemRun(page) ? 'System and model' : 'Configurations';
-  return html`<section aria-labelledby="trades:"><h2 id="trades:">${isLeadsOnly ? 'Leadership' : heading}</h2>
+  return html`<section aria-labelledby="trades:"><h2 id="trades:">${chooseConfigurationsHeading(page)}</h2>
 <div class="trades"><div>${renderForEachGroup(page, renderGroupTables)}</div>${hasTimesToCompare && renderCurrentConfigurationForm(page)}</div></section>`;
+}
+
+export function chooseConfigurationsHeading(page: RunPageContext): string {
+  if (showsOnlyLeadership(page.result.scenarios)) return 'Leadership';
+  return isSingleSystemRun(page) ? 'System and model' : 'Configurations';
 }
 
 /** Renders the tables of a group without their titles, because the group's heading replaces them. */

@@ -28,14 +28,14 @@ function sectionIn(html: string): string {
 
 test('explains the longest false positives of each setting, with the command for the rest', async () => {
   const section = sectionIn(await pageWith(2, 1));
-  expect(section.match(/<summary>/g)).toHaveLength(2);
+  expect(section.match(/<summary>(?!<h2)/g)).toHaveLength(2);
   expect(section).toContain('four heartbeats in a row were lost');
   expect(section).toContain('npx flatline explain x -d &#34;fixed timeout=100ms&#34; --peer n1 --at 14.3s');
 });
 
 test('stays within 12 events and 45 kB', async () => {
   const section = sectionIn(await pageWith(30, 8));
-  expect(section.match(/<summary>/g)).toHaveLength(12);
+  expect(section.match(/<summary>(?!<h2)/g)).toHaveLength(12);
   expect(section.length).toBeLessThan(45_000);
   expect(section.match(/class="next" d="/g)).toHaveLength(12);
 });

@@ -21,6 +21,7 @@ import {
 } from '../../incident/picture.ts';
 import { describeIncident, formatTimelineTitle } from '../../incident/words.ts';
 import { type Html, html } from '../markup.ts';
+import { renderFoldedContent } from './contents.ts';
 import type { RunPageContext } from './page.ts';
 
 /** The most false positives that the page explains. Each adds about 3 kB to the page. */
@@ -46,9 +47,9 @@ export function renderFalsePositivesSection(page: RunPageContext): Html {
   const omittedCount =
     eventsByConfiguration.length - new Set(shown.map(({ setting: configuration }) => configuration)).size;
   const command = buildExplainCommandLine(page.result, eventsByConfiguration[0]![0]!.setting.label);
-  return html`<section class="mistakes" aria-labelledby="mistakes:"><h2 id="mistakes:">Longest false positives</h2>
-<p class="say">Shown for ${omittedCount > 0 ? pluralize(eventsByConfiguration.length - omittedCount, 'configuration') : 'each configuration'}.${command && html` To explain another false positive, run this command with a different <code>-d</code>, <code>--peer</code> or <code>--at</code>: <code>${command}</code>`}</p>
-${shown.map((falsePositive) => renderFalsePositive(falsePositive, page))}</section>`;
+  const content = html`<p class="say">Shown for ${omittedCount > 0 ? pluralize(eventsByConfiguration.length - omittedCount, 'configuration') : 'each configuration'}.${command && html` To explain another false positive, run this command with a different <code>-d</code>, <code>--peer</code> or <code>--at</code>: <code>${command}</code>`}</p>
+${shown.map((falsePositive) => renderFalsePositive(falsePositive, page))}`;
+  return html`<section class="mistakes" aria-labelledby="mistakes:">${renderFoldedContent('mistakes:', 'Longest false positives', content)}</section>`;
 }
 
 function getPriority(configuration: ConfigurationSummary, winner: ConfigurationSummary | undefined): number {

@@ -1,5 +1,6 @@
 /** The section of the run page that compares simulated scenarios with a live run of the same scenarios. */
 import { describeFindings } from '../../findings.ts';
+import { listDisagreeingConfigurations } from '../../repeated.ts';
 import { buildLiveRepeatTables, LIVE_REPEAT_HEADING } from '../../sections/live-repeat.ts';
 import { type Html, html } from '../markup.ts';
 import type { RunPageContext } from './page.ts';
@@ -8,9 +9,13 @@ import { renderResponsiveTable } from './stacked.ts';
 export function renderLiveRepeatSection({ result }: RunPageContext): Html {
   const statements = describeFindings(result).filter(({ kind }) => kind === 'repeated live');
   if (statements.length === 0) return html``;
+  const tables = buildLiveRepeatTables(result).map(renderResponsiveTable);
+  const hasDisagreement = result.findings.some(
+    (finding) => finding.kind === 'repeated live' && listDisagreeingConfigurations(finding).length > 0,
+  );
   return html`<section class="repeated" aria-labelledby="repeated:"><h2 id="repeated:">${LIVE_REPEAT_HEADING}</h2>
 ${statements.map(({ text, more }) => html`<p class="say"><b>${text}</b> ${more}</p>`)}
-${buildLiveRepeatTables(result).map(renderResponsiveTable)}</section>`;
+${tables.length > 0 && html`<details${hasDisagreement && html` open`}><summary>Each configuration, live and simulated</summary>${tables}</details>`}</section>`;
 }
 
 /**

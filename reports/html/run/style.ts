@@ -4,6 +4,7 @@
  */
 import { budgetVisibilityCss } from './budget.ts';
 import { chartCss } from './chart-style.ts';
+import { contentsCss } from './contents.ts';
 import { overheadCss } from './overhead/style.ts';
 import { liveRepeatCss } from './repeated.ts';
 import { responsiveTableCss } from './stacked.ts';
@@ -11,6 +12,7 @@ import { responsiveTableCss } from './stacked.ts';
 export const runPageCss: string = [
   budgetVisibilityCss,
   chartCss,
+  contentsCss,
   overheadCss,
   liveRepeatCss,
   responsiveTableCss,
