@@ -42,11 +42,13 @@ function renderMetricsTable(): string {
 
 /** Throws unless thresholds cover exactly the metrics that are measured per detector, as the page claims. */
 function assertThresholdsMatchDetectorMetrics(): void {
-  const thresholds = new Set(getCatalogueItems('thresholds').map(({ name }) => name));
+  const thresholds = getCatalogueItems('thresholds').map(({ name }) => name);
   const metrics = getCatalogueItems('metrics')
     .filter(({ facts }) => facts!['scope'] === 'detector')
     .map(({ name }) => name.replace(STATISTIC_SUFFIX, ''));
-  const unmatched = [...thresholds.symmetricDifference(new Set(metrics))];
+  const unmatched = [...thresholds, ...metrics].filter(
+    (name) => thresholds.includes(name) !== metrics.includes(name),
+  );
   if (unmatched.length > 0)
     throw new Error(`metrics.md must say which of these a threshold can limit: ${unmatched.join(', ')}`);
 }

@@ -63,8 +63,8 @@ const INDEX_SECTIONS: Readonly<Record<string, readonly string[]>> = {
  */
 export function renderReferenceIndexPage(generated: Readonly<Record<string, string>>): string {
   const texts = new Map([...readHandWrittenPages(), ...Object.entries(generated)]);
-  const listed = new Set(Object.values(INDEX_SECTIONS).flatMap((names) => names.map(toFileName)));
-  const unmatched = [...listed.symmetricDifference(new Set(texts.keys()))];
+  const listed = Object.values(INDEX_SECTIONS).flatMap((names) => names.map(toFileName));
+  const unmatched = [...listed, ...texts.keys()].filter((name) => listed.includes(name) !== texts.has(name));
   if (unmatched.length > 0)
     throw new Error(`INDEX_SECTIONS and docs/reference/ must have the same pages: ${unmatched.join(', ')}`);
   return renderReferencePage('Reference', [
