@@ -10,7 +10,7 @@ export interface PagePart {
 }
 
 /** Renders a menu for the page's header. It opens over the page, so that it takes no room from the answer. */
-export function renderTableOfContents(parts: readonly PagePart[]): Html {
+export function renderContentsMenu(parts: readonly PagePart[]): Html {
   const links = parts
     .filter(({ content }) => content.text !== '')
     .map(({ anchor, label }) => html`<a href="#${anchor}">${label}</a>`);
