@@ -24,7 +24,9 @@ interface PageSteps {
 
 /** A file that a page shows before the installation is one that the user's project already has. */
 function splitAtInstallation(page: string): PageSteps {
-  const steps = readWalkthroughSteps(page).filter((step) => !isCommandStep(step, 'npm init'));
+  const steps: WalkthroughStep[] = readWalkthroughSteps(page).filter(
+    (step) => !isCommandStep(step, 'npm init'),
+  );
   const install = steps.find((step) => isCommandStep(step, 'npm install'))!;
   const before = steps.slice(0, steps.indexOf(install));
   const after = steps.slice(before.length + 1);
