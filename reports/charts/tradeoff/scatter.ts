@@ -156,10 +156,11 @@ function drawChoiceRings(scene: ScatterDrawingContext): ChartMark[] {
 
 /** A curve grows for at most this many curves that cover it. Larger symbols would hide their neighbours. */
 const MAX_COVERING_CURVES = 3;
+const COVERED_OPACITY = 0.4;
 
 /**
- * Draws the curves, with the highlighted ones in front. A curve that others cover gets a wider line and
- * larger symbols, so that it shows around them.
+ * Draws the curves, with the highlighted ones in front. A curve that others cover is drawn wider and paler,
+ * so that it shows around them.
  */
 function drawCurves(pointCount: number, scene: ScatterDrawingContext): ChartMark[] {
   const isHighlighted = ({ name }: ChartCurve): number => Number(scene.view.highlighted.includes(name));
@@ -190,15 +191,18 @@ function drawCurve(
   const minor = isCrowded ? dropCrowdedPoints(others, isSmall ? 12 : 7) : others;
   const crosses = isCrowded ? dropCrowdedPoints(flawed, isSmall ? 6 : 4) : flawed;
   const size = isSmall ? PANEL_SYMBOL_SIZE : SYMBOL_SIZE;
-  const computeVisibleSize = ({ at }: PositionedTradeoffPoint): number =>
-    size * (1 + 0.7 * covering.filter((other) => hasPointAt(other, at)).length) ** 2;
+  const drawProminentSymbol = (point: PositionedTradeoffPoint): ChartMark => {
+    const coveringCount = covering.filter((other) => hasPointAt(other, point.at)).length;
+    const mark = drawSymbol(point, curve, ink, size * (1 + 0.8 * coveringCount) ** 2, scene);
+    return coveringCount === 0 ? mark : { ...mark, style: { ...mark.style, fillOpacity: COVERED_OPACITY } };
+  };
   const plainInk = chooseCurveColour(curve, []);
   return [
     ...drawCurveLines(curve, ink, covering.length, scene),
     ...prominent.flatMap((point) => drawErrorBars(point, ink, scene)),
     ...(isCrowded ? [] : [...minor, ...crosses]).flatMap((point) => drawErrorBars(point, 'muted', scene)),
     ...minor.map((point) => drawSymbol(point, curve, plainInk, (isCrowded ? 0.4 : 0.7) * size, scene)),
-    ...prominent.map((point) => drawSymbol(point, curve, ink, computeVisibleSize(point), scene)),
+    ...prominent.map(drawProminentSymbol),
     ...crosses.flatMap((point) => drawFlawedPoint(point, curve, (isCrowded ? 0.8 : 1.2) * size, scene)),
   ];
 }
@@ -228,10 +232,11 @@ function drawCurveLines(
 ): ChartMark[] {
   const seen = joined.filter((point) => !hasZeroYValue(point)).map(({ at }) => at);
   const noneSeen = joined.find(hasZeroYValue);
-  const strokeWidth = ((ink === 'best' ? 2.25 : 1.5) + 2 * coveringCount) * (isSmall ? 0.75 : 1);
+  const strokeWidth = ((ink === 'best' ? 2.25 : 1.5) + 3.5 * coveringCount) * (isSmall ? 0.75 : 1);
   const solid = { type: 'line', color: themeColour(ink), strokeWidth, strokeJoin: 'round' };
   const strokeDash = chooseCurveDashes(rank);
-  const measured = strokeDash ? { ...solid, strokeDash } : solid;
+  const dashed = strokeDash ? { ...solid, strokeDash } : solid;
+  const measured = coveringCount > 0 ? { ...dashed, strokeOpacity: COVERED_OPACITY } : dashed;
   const dotted = { ...solid, strokeWidth: 1.25, strokeDash: [2, 3] };
   const marks: ChartMark[] = [];
   if (seen.length > 1) marks.push({ role: 'curve', style: measured, at: seen });

@@ -12,7 +12,7 @@ import { budgetVisibilityClasses } from './budget.ts';
  */
 const MARK_GROUP = /<g class="mark-(?!group)([^"]*)"[^>]*?(?:\/>|>(.*?)<\/g>)/gs;
 const ELEMENT = /<(\w+)([^>]*?)(?:\/>|>([^<]*)<\/\1>)/g;
-const STYLE_ATTRIBUTE = /^(?:fill|stroke.*|font-size|font-weight|text-anchor)$/;
+const STYLE_ATTRIBUTE = /^(?:fill.*|stroke.*|font-size|font-weight|text-anchor)$/;
 
 interface SvgElement {
   readonly tag: string;
