@@ -78,7 +78,7 @@ export type ObservedAction =
   | { readonly kind: 'connect-called' | 'goaway-called' | 'end-called' | 'destroy-called' }
   /** A call of `server.listen()`. */
   | { readonly kind: 'listen-called' }
-  /** A call of `up()` or `down()`. `report` numbers the reported connections of a process from 0. */
+  /** A connection is reported up or down, once each. `report` numbers the connections of a process from 0. */
   | { readonly kind: 'up'; readonly report: number }
   | { readonly kind: 'down'; readonly report: number; readonly reason: string }
   /** The client has passed a new name to `offer()`. */
