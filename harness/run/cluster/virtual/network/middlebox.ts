@@ -57,7 +57,9 @@ export class Middlebox implements PacketInterceptor {
     if (connection.fate === undefined) {
       const decision = this.#machine.inspect(connection, link, classifyPacket(packet));
       if (decision?.kind === 'end') connection.fate = decision.fate;
-      else if (decision && packet.data) this.#truncate(packet, packet.data, link, decision.ending);
+      else if (decision?.kind === 'truncate') {
+        if (packet.data) this.#truncate(packet, packet.data, link, decision.ending);
+      } else decision satisfies undefined;
     }
     const { fate } = connection;
     if (fate === 'close' || fate === 'hang') this.#answer(packet, link, fate);
