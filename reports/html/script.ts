@@ -70,9 +70,18 @@ export const sharedPageScript = `(() => {
   for (const event of ['resize', 'toggle', 'input']) addEventListener(event, () => select?.value && markSetting(), true);
   addEventListener('hashchange', followHash);
   if (location.hash) followHash();
+  const contents = document.querySelector('.contents');
+  document.addEventListener('keydown', ({ key }) => {
+    if (key !== 'Escape' || !contents?.open) return;
+    contents.open = false;
+    contents.firstChild.focus();
+  });
+  // the open menu could cover the element that has the focus
+  document.addEventListener('focusin', ({ target }) => {
+    if (contents && !contents.contains(target)) contents.open = false;
+  });
   document.addEventListener('click', ({ target }) => {
     const link = target.closest('a');
-    const contents = document.querySelector('.contents');
     if (contents && (link || !contents.contains(target))) contents.open = false;
     // a link to the current fragment causes no hashchange, but its target may have been collapsed since
     if (link?.href === location.href) followHash();
