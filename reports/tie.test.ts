@@ -52,5 +52,6 @@ test.each([1, 10])('the line and the rings show the tie under a budget of 1, in 
     { id: 'fixed timeout=1s', note: expect.stringMatching(/, tied with fixed 2s$/) },
     { id: 'fixed timeout=2s' },
   ]);
+  expect([tie!.isTie, clear!.isTie]).toEqual([true, undefined]);
   expect(clear!.choices).toEqual([{ id: 'fixed timeout=1s', note: expect.not.stringContaining('tied') }]);
 });

@@ -255,6 +255,7 @@ function buildBudgetView(group: ScenarioGroup, budget: number): FalsePositiveBud
     budget,
     choices,
     isUndecided,
+    ...(tied.length > 0 && { isTie: true }),
     highlighted:
       isUndecided && winners.length === 0
         ? []

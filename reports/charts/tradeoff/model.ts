@@ -37,6 +37,8 @@ export interface FalsePositiveBudgetView {
    * The recommended configurations, the fastest first. `note` is the second line of a configuration's label.
    */
   readonly choices: readonly { readonly id: string; readonly note?: string }[];
+  /** Whether the choices tie. None of their labels may then look like that of the only winner. */
+  readonly isTie?: boolean;
   /** Whether the run is too short to show that the chosen configurations are within the budget. */
   readonly isUndecided?: boolean;
   /** The names of the curves that are drawn in blue. */

@@ -49,13 +49,19 @@ export function placeChosenConfigurationLabels(scene: ScatterDrawingContext): Ch
   const { chosen, view, placer, ringRadius, isSmall } = scene;
   if (isSmall) return [];
   const ink = view.isUndecided ? 'ink' : 'best';
-  return chosen.flatMap((point) => {
-    const note = view.choices.find(({ id }) => id === point.id)?.note;
+  const placeLabel = (point: PositionedTradeoffPoint, note: string | undefined): ChartMark[] => {
     const lines = [
       ...wrapForScene(point.name, { ink, size: 13, isBold: true }, scene),
       ...(note === undefined ? [] : wrapForScene(note, { ink, size: 12 }, scene)),
     ];
     return placer.place({ lines, anchors: [point.at], gap: ringRadius + 4, isEssential: true });
+  };
+  // Any label may find no room, so in a tie each label says so.
+  const shortNote = view.isTie ? 'tied' : undefined;
+  return chosen.flatMap((point) => {
+    const note = view.choices.find(({ id }) => id === point.id)?.note;
+    const label = placeLabel(point, note ?? shortNote);
+    return label.length === 0 && view.isTie ? placeLabel(point, shortNote) : label;
   });
 }
 

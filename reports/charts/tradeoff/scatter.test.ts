@@ -21,9 +21,10 @@ const VIEW: FalsePositiveBudgetView = { budget: 1, choices: [{ id: 'fixed 800ms'
 function layersOf(
   points: readonly TradeoffPoint[],
   views: readonly FalsePositiveBudgetView[] = [VIEW],
+  height = 270,
 ): Layer[] {
   const data = { points, views };
-  const frame = buildPlotFrame([data], { width: 630, height: 270 }, { x: 'seconds', y: 'number' });
+  const frame = buildPlotFrame([data], { width: 630, height }, { x: 'seconds', y: 'number' });
   const curveOrder = [...new Set(points.map(({ curve }) => curve))];
   return buildScatterPlot(data, frame, { curveOrder, isSmall: false }).layers as Layer[];
 }
@@ -98,6 +99,14 @@ test('a configuration that missed crashes is an orange ✕ with its reason, off 
 test('curves that coincide share a label', () => {
   const chen = FIXED.map(({ x, y }, index) => point(`chen ${index}`, x.value, y.value!));
   expect(rowsOf(layersOf([...FIXED, ...chen]), 'label').map(({ text }) => text)).toContain('fixed = chen');
+});
+
+test('each label of a tie says so, even if the full note has no room', () => {
+  const choices = [{ id: 'fixed 400ms', note: 'too long '.repeat(12) }, { id: 'fixed 800ms' }];
+  const layers = layersOf(FIXED, [{ ...VIEW, choices, isTie: true }], 50);
+  const labels = rowsOf(layers, 'label').map(({ text }) => text);
+  expect(labels).toEqual(expect.arrayContaining(['fixed 400ms', 'fixed 800ms']));
+  expect(labels.filter((text) => text === 'tied')).toHaveLength(2);
 });
 
 test('no two detectors share a look, even without colour', () => {
