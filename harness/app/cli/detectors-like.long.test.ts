@@ -34,6 +34,19 @@ test('an external detector can be the original', async () => {
   ]);
 });
 
+test('an external detector that exits on a steady heartbeat is told to keep running', async () => {
+  const path = join(createTestFolder(), 'program');
+  const source = `#!/bin/sh
+read -r line; echo '{"name":"quitter"}'
+read -r line; echo '{}'
+read -r line; echo '{"deadline":1e10}'
+read -r line
+`;
+  writeFileSync(path, source, { mode: 0o755 });
+  const { exitCode, stdout } = await flatline(['detectors', 'check', path, '--like', 'akka']);
+  expect([exitCode, stdout]).toEqual([1, expect.stringContaining('run until standard input closes')]);
+});
+
 test('the crash of an external detector is shown once, with the silence that caused it', async () => {
   const { exitCode, stdout } = await flatline(['detectors', 'check', createLevelProgram(2000)]);
   expect(exitCode).toBe(1);

@@ -133,7 +133,7 @@ export class CheckedDetector {
   }
 }
 
-function suggestFailureFix({ input }: DetectorFailure): string {
+function suggestFailureFix({ input, cause }: DetectorFailure): string {
   const { heartbeats, heartbeatCount, silence, context } = input;
   const lastGap = heartbeatsToSteps(heartbeats).at(-1)?.gap ?? 0;
   if (heartbeatCount === 0) return 'Create a detector for every value that the parameters accept.';
@@ -143,5 +143,7 @@ function suggestFailureFix({ input }: DetectorFailure): string {
     return 'Accept a heartbeat after a gap of any length. Check for the logarithm of a probability that has underflowed to 0.';
   if (heartbeatCount === 1)
     return 'No gap is known after the first heartbeat. Start from the nominal interval, which the detector receives when it is created.';
+  if (isExternalDetectorError(cause))
+    return 'Respond to every request with one line, flush the output, and run until standard input closes. Check for a gap of 0, and for division by 0.';
   return 'Return a number for this input. Check for a gap of 0, for division by 0, and for the square root of a variance that rounding made negative.';
 }

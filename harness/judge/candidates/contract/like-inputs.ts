@@ -12,10 +12,16 @@ export interface ComparisonInput {
   readonly heartbeats: readonly HeartbeatArrival[];
 }
 
-/** The gaps in the longest input. It overflows a window of 1000 gaps, the default of Akka and Cassandra. */
-const LONGEST_INPUT_GAPS = 1200;
+/** The window that the longest input always overflows. It is the default of Akka and Cassandra. */
+const MIN_FILLED_WINDOW = 1000;
+/** The largest window that the longest input overflows. A judgement call: seconds for an external detector. */
+export const MAX_FILLED_WINDOW = 10_000;
+/** The length of the longest input, in windows. */
+const LONGEST_INPUT_WINDOWS = 1.2;
 
-export function generateComparisonInputs(interval: Ms): ComparisonInput[] {
+/** @param window the number of heartbeats that the detectors keep, as far as it is known */
+export function generateComparisonInputs(interval: Ms, window: number): ComparisonInput[] {
+  const filledWindow = Math.min(Math.max(window, MIN_FILLED_WINDOW), MAX_FILLED_WINDOW);
   const random = new Rng(1, 'like');
   const step = (intervals: number, advance = 1, delay = 0): HeartbeatStep => ({
     gap: Math.round(intervals * interval),
@@ -46,7 +52,7 @@ export function generateComparisonInputs(interval: Ms): ComparisonInput[] {
     ...ROUND_GAPS.map((gap) => input('just after the start', [step(gap), ...steady(2)])),
     input('steady', steady(150)),
     input('jittery', jittery(100, 0.05)),
-    input('jittery', jittery(LONGEST_INPUT_GAPS, 0.8)),
+    input('jittery', jittery(Math.ceil(LONGEST_INPUT_WINDOWS * filledWindow), 0.8)),
     input('lossy', lossy(100, 0.05)),
     input('lossy', lossy(100, 0.4)),
     ...[5, 30, 600].map((intervals) => input('after an outage', outage(intervals))),

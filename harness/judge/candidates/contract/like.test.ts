@@ -95,6 +95,19 @@ describe('a port of Akka', () => {
   });
 });
 
+test('a window above the default is filled, and one that is too large to fill is named', async () => {
+  const wrongWhenFull = defineDetector({
+    name: 'wrong-when-full',
+    params: { window: 1500 },
+    create: ({ window }) => ({ heartbeat: (at, seq) => at + (seq > window ? 4000 : 3000) }),
+  });
+  expect(await compare(wrongWhenFull, 'fixed:timeout=3s')).toMatchObject({ verdict: 'different' });
+  expect(await compare('akka:window=1500', 'akka:window=1500')).toMatchObject({ notCompared: [] });
+  expect(await compare('akka:window=20000', 'akka:window=30000')).toMatchObject({
+    notCompared: ['a full window'],
+  });
+});
+
 test('a difference of exactly the tolerance is accepted, and a larger one is shown with both values', async () => {
   expect(await compare('fixed:timeout=3002ms', 'fixed:timeout=3s')).toMatchObject({ largestDifference: 2 });
   expect(await compare('fixed:timeout=3003ms', 'fixed:timeout=3s')).toMatchObject({

@@ -6,7 +6,7 @@ import type { CheckedDetector, RuleVerdict } from './checked-detector.ts';
 import type { HeartbeatArrival } from './clause.ts';
 import { DetectorFailure } from './guard.ts';
 import { findSmokeTestFailure } from './judge-rules.ts';
-import { type ComparisonInput, generateComparisonInputs } from './like-inputs.ts';
+import { type ComparisonInput, generateComparisonInputs, MAX_FILLED_WINDOW } from './like-inputs.ts';
 import { heartbeatsToSteps, shrinkFinding } from './shrink.ts';
 
 /** Longer timeouts count as "never", because the search for an accrual detector's deadline ends soon after. */
@@ -90,7 +90,7 @@ class DeadlineComparison {
 
   run(): LikenessResult {
     const { interval, onProgress } = this.#options;
-    const inputs = generateComparisonInputs(interval);
+    const inputs = generateComparisonInputs(interval, this.#largestWindow);
     for (const side of [this.#sides.port, this.#sides.original]) {
       const failure = findSmokeTestFailure(side, interval);
       if (failure) throw new SideFailure(side, side.explainFailure(failure));
@@ -168,11 +168,16 @@ class DeadlineComparison {
     });
   }
 
+  get #largestWindow(): number {
+    return Math.max(readWindowParam(this.#sides.port), readWindowParam(this.#sides.original));
+  }
+
   #listUncomparedEvents(): string[] {
     const instances = [this.#create(this.#sides.port), this.#create(this.#sides.original)];
     return [
       ...(instances.some((detector) => 'stalled' in detector) ? ['pauses of the observer'] : []),
       ...(instances.some((detector) => 'overtaken' in detector) ? ['reordered heartbeats'] : []),
+      ...(this.#largestWindow > MAX_FILLED_WINDOW ? ['a full window'] : []),
     ];
   }
 
@@ -190,6 +195,12 @@ class DeadlineComparison {
       return timeout > MAX_FINITE_TIMEOUT_MS ? Number.POSITIVE_INFINITY : Math.max(0, timeout);
     };
   }
+}
+
+/** Returns the parameter `window`, or 0 if the detector has no such number. */
+function readWindowParam({ candidate }: CheckedDetector): number {
+  const { window } = candidate.params;
+  return typeof window === 'number' ? window : 0;
 }
 
 function blameSide<T>(side: CheckedDetector, call: () => T): T {
