@@ -175,6 +175,6 @@ export function resolveNodeSelector(
 function suggestNode(name: string, known: readonly string[]): string {
   const isConnectionSystem = known.includes('server') && known.includes('client1');
   return CONNECTION_NODE_NAME.test(name) && !isConnectionSystem
-    ? '; only a connection system has it, so pass its file with --system'
+    ? '; only a connection system has it, so pass its file to `run` with --system'
     : didYouMean(name, known);
 }
