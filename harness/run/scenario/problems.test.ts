@@ -109,7 +109,9 @@ test('suggests the nearest node, and lists all', async () => {
 
 test.each(['server', 'client', 'client2'])('the node %s asks for --system', async (node) => {
   expect(await collectScenarioErrors(buildScenarioYamlWithFault(`{ fault: crash, node: ${node} }`))).toEqual([
-    expect.stringContaining(`"${node}"; only a connection system has it, so pass its file to \`run\` with --system (`),
+    expect.stringContaining(
+      `"${node}"; only a connection system has it, so pass its file to \`run\` with --system (`,
+    ),
   ]);
 });
 
