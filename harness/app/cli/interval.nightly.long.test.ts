@@ -255,7 +255,8 @@ describe('a sweep', () => {
     const { scenarios } = await planRun(undefined, { named: ['steady'], interval: [50, 1000], network });
     const [fast, slow] = scenarios.map(({ planOf }) => planOf(0).faultEvents);
     expect(fast).toEqual(slow);
-    expect(fast![0]).toMatchObject({ fault: 'latency', from: 0, until: Number.POSITIVE_INFINITY });
+    expect(fast![0]).toMatchObject({ fault: 'latency', from: 0 });
+    expect(fast!.at(-1)!.until).toBeGreaterThanOrEqual(scenarios[1]!.planOf(0).end);
   });
 });
 
