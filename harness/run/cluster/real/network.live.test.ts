@@ -136,7 +136,10 @@ describe.skipIf(problem)(`a network of three members${problem ? `: ${problem.mes
     expect((await network.probe({ ...toThird, from: 2 })).error).toBe('ECONNREFUSED');
     await network.probe({ transport: 'tcp', from: 2, to: 1 });
     await network.crash(1, false);
-    expect((await network.probe({ transport: 'tcp', from: 2, to: 1 })).error).toMatch(/ECONN(RESET|REFUSED)/);
+    // Which error a write gets depends on how much of the close the peer has seen by then.
+    const toFirst = { transport: 'tcp', from: 2, to: 1 } as const;
+    expect(['EPIPE', 'ECONNRESET', 'ECONNREFUSED']).toContain((await network.probe(toFirst)).error);
+    expect(await network.probe(toFirst)).toEqual({ arrived: [], error: 'ECONNREFUSED' });
   });
 
   test('nothing is left after kill -9 of the harness', async () => {
