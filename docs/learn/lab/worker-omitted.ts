@@ -56,6 +56,7 @@ export const listCommandCaveats = (): never[] => [];
 export const warnOfRefusedFunctions = (): never[] => [];
 export const listConfigurationCallOutcomes = (): never[] => [];
 export const omitRepeatedTrustViolations = <Check>(checks: Check[]): Check[] => checks;
+export const separateDoubtfulOwnerChecks = <Check>(others: Check[]): object => ({ doubtful: [], others });
 export const selectClusterChecks = (): never[] => [];
 export const addOpenSuspicions = <Warning>(warnings: Warning[]): Warning[] => warnings;
 export const listTrustExpectations = (): never[] => [];

@@ -22,6 +22,26 @@ describeInChromium((_, visit) => {
     await page.close();
   });
 
+  // The page's checker has stand-ins for much of the scoring, and a missing one fails only when it is called.
+  test('an exercise fails a wrong answer and accepts its solution', async () => {
+    const { page, problems } = await visit(site, 'learn/2-failure-detection.html');
+    const exercise = page.locator('.exercise').first();
+    const field = exercise.locator('input');
+    const solution = await page.locator('.exercise + details .file code').first().textContent();
+    for (const [answer, state, hasFailedCheck] of [
+      [await field.inputValue(), 'unsolved', true],
+      [/timeout=(\S+)/.exec(solution)[1], 'solved', false],
+    ]) {
+      await field.fill(answer);
+      await field.press('Control+Enter');
+      await exercise.locator('.headline').waitFor({ timeout: 120_000 });
+      expect(await exercise.getAttribute('data-state')).toBe(state);
+      expect((await exercise.locator('.is-fail').count()) > 0).toBe(hasFailedCheck);
+    }
+    expect(problems).toEqual([]);
+    await page.close();
+  });
+
   test('each trouble of chapter 3 is called right or wrong', async () => {
     const { page } = await visit(site, 'learn/3-build-it.html');
     for (const [trouble, verdict] of [
