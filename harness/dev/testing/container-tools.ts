@@ -1,4 +1,7 @@
 /** Builds and runs flatline's image with Docker or Buildah. Neither pulls an image. */
+import { cp, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { execa, type Result } from 'execa';
 import { packageRoot } from '../../base/util/host.ts';
 
@@ -27,13 +30,28 @@ const docker: ContainerTool = {
   removeImage: () => call('docker', ['rmi', IMAGE]),
 };
 
+/**
+ * Copies npm's cache, so that a build works offline. An overlay would not do: the Dockerfile empties the
+ * cache, which fails if another test adds a package to it meanwhile.
+ */
+async function copyNpmCache(destination: string): Promise<void> {
+  const { stdout: source } = await call('npm', ['config', 'get', 'cache']);
+  // The index comes first, so that each of its entries has its content.
+  for (const part of ['_cacache/index-v5', '_cacache/content-v2'])
+    await cp(join(source, part), join(destination, part), { recursive: true });
+}
+
 const buildah: ContainerTool = {
   hasBaseImage: async () => !(await call('buildah', ['inspect', '--type', 'image', BASE_IMAGE])).failed,
   async buildImage() {
-    // An overlay of npm's cache lets the build work offline, and leaves the cache unchanged.
-    const { stdout: cache } = await call('npm', ['config', 'get', 'cache']);
-    const flags = ['--layers', '--pull-never', '--isolation', 'chroot', '--volume', `${cache}:/root/.npm:O`];
-    return call('buildah', ['build', ...flags, ...BUILD_FLAGS]);
+    const cache = await mkdtemp(join(tmpdir(), 'flatline-npm-cache-'));
+    try {
+      await copyNpmCache(cache);
+      const flags = ['--layers', '--pull-never', '--isolation', 'chroot', '--volume', `${cache}:/root/.npm`];
+      return await call('buildah', ['build', ...flags, ...BUILD_FLAGS]);
+    } finally {
+      await rm(cache, { recursive: true, force: true });
+    }
   },
   async runFlatline(flags, args) {
     const { stdout: container } = await call('buildah', ['from', '--pull-never', IMAGE]);
