@@ -94,3 +94,14 @@ test('an overlap says why it is no violation, unless it is one, and a lease has 
     `Several nodes of mine owned the lease ${length}`,
   ]);
 });
+
+test('suspicion-ends did not hold if another check reports a suspicion that never ended', () => {
+  const heldRules = [{ name: 'suspicion-ends', row: 'gossip', trials: 1 }];
+  const failed = { name: 'false_positives', row: 'gossip', level: 'fail', verdict: 'fail' };
+  const healthy = buildScenario('gossip', {}, { heldRules });
+  expectLines([healthy, buildScenario('gossip', {}, { checks: [{ ...failed, endless: true }] })], []);
+  expectLines(
+    [healthy, buildScenario('gossip', {}, { checks: [failed] })],
+    ['Rules that held: suspicion-ends'],
+  );
+});

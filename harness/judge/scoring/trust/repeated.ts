@@ -19,14 +19,12 @@ export function addOpenSuspicions(
  */
 export function omitRepeatedTrustViolations(checks: readonly CheckResult[]): CheckResult[] {
   const isStated = (label: string): boolean =>
-    checks.some(
-      ({ row, verdict, level, endless, violation }) =>
-        row === label &&
-        verdict === 'fail' &&
-        level === 'fail' &&
-        (endless || violation?.expected === 'trust'),
-    );
+    checks.some((check) => check.row === label && failsForLastingSuspicion(check));
   return checks.filter(
     ({ rule, row, verdict }) => !(isTrustRule(rule) && verdict === 'fail' && isStated(row)),
   );
+}
+
+export function failsForLastingSuspicion({ verdict, level, endless, violation }: CheckResult): boolean {
+  return verdict === 'fail' && level === 'fail' && (endless === true || violation?.expected === 'trust');
 }
