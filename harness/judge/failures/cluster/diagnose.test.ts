@@ -189,6 +189,22 @@ describe.for(['simulated', 'live'] as const)('%s', (mode) => {
       expect(find(10_200, { faults, needs: { clockSteps: false } })).toBeUndefined();
       expect(find(10_200, { faults })).toBeUndefined();
     });
+
+    test('of several clocks that step, the evidence names one of the two nodes', () => {
+      const diagnosis = diagnose(
+        { kind: 'false-positive', node: 'n1', peer: 'n3', since: 10_200, at: 10_200 },
+        {
+          faults: ['n3', 'n2'].map((node) => ({
+            effect: { kind: 'wall-clock', node, by: -60_000 },
+            from: 10_000,
+            until: 50_000,
+          })),
+          events: [talkDuring('n1', 'n3', 0), logOpinion(10_200, 'n1', 'suspects', 'n3')],
+          needs: { clockSteps: true },
+        },
+      );
+      expect(diagnosis?.evidence).toMatch(/^The wall clock of n3 stepped back/);
+    });
   });
 
   describe('two owners', () => {
@@ -289,6 +305,37 @@ describe.for(['simulated', 'live'] as const)('%s', (mode) => {
       const heartbeats = sendEachSecond('n2', 'n3', 0);
       expect(find(faults, leadDuring('n3', 1000, 40_600), heartbeats)).toBeUndefined();
       expect(find(faults, leadDuring('n3', 1000), heartbeats)).toBe('no-step-down');
+    });
+
+    test.for([
+      [
+        'a partition that ends its term',
+        ISOLATION,
+        40_600,
+        /without a majority\.$/,
+        /^Step down when no majority/,
+      ],
+      [
+        'a partition',
+        ISOLATION,
+        undefined,
+        /majority, or when it hears its successor/,
+        /^Step down on any message/,
+      ],
+      [
+        'a freeze',
+        freezeDuring('n3', 10_000, 40_000),
+        undefined,
+        /down when it hears/,
+        /^Step down on .* term\.$/,
+      ],
+    ] as const)('the advice after %s starts with what ends the overlap', ([, fault, until, cause, fix]) => {
+      const diagnosis = diagnose(buildDefect('several-leaders', 'n3', 'n2', 14_000, 15_000), {
+        faults: [fault],
+        events: [leadDuring('n2', 14_000), leadDuring('n3', 1000, until), talk],
+      });
+      expect(diagnosis?.cause).toMatch(cause);
+      expect(diagnosis?.fix).toMatch(fix);
     });
 
     test('a minority can elect the second leader', () => {

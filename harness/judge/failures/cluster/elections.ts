@@ -1,6 +1,6 @@
 /** Diagnoses a cluster without a store that had two leaders, or a needless election. */
 import type { Ms, NodeId } from '../../../base/model.ts';
-import type { Symptom } from '../../../base/result/failure.ts';
+import type { Diagnosis, Symptom } from '../../../base/result/failure.ts';
 import { cutsLink, stopsNode } from './history.ts';
 import type { Rivals } from './rivals.ts';
 import {
@@ -16,6 +16,22 @@ import {
 
 /** The votes that were sent before a fault have been counted after this time. A judgement call. */
 const MAX_VOTE_DELAY_MS: Ms = 250;
+
+type Advice = Pick<Diagnosis, 'cause' | 'fix'>;
+
+const CHECK_QUORUM = 'when no majority has answered for an election timeout, as Raft’s CheckQuorum does';
+const DURING_PARTITION: Advice = {
+  cause: 'A leader does not step down without a majority.',
+  fix: `Step down ${CHECK_QUORUM}. To rule out any overlap, step down before the others can start an election.`,
+};
+const AFTER_PARTITION: Advice = {
+  cause: 'A leader does not step down without a majority, or when it hears its successor.',
+  fix: `Step down on any message from a newer term. To shorten the overlap during a partition, also step down ${CHECK_QUORUM}.`,
+};
+const AFTER_FREEZE: Advice = {
+  cause: 'A leader does not step down when it hears its successor.',
+  fix: 'Step down on any message from a newer term.',
+};
 
 export function diagnoseTwoLeaders(context: ClusterContext, rivals: Rivals): ClusterFinding | undefined {
   return (
@@ -69,15 +85,13 @@ function explainStaleLeader(context: ClusterContext, rivals: Rivals): ClusterFin
   const ignored = isDeaf
     ? ` After the fault, it got ${formatTraffic(context, heard)} from ${second.node}.`
     : '';
-  const fix = 'Step down when no majority has answered for an election timeout, as Raft’s CheckQuorum does';
+  const advice = isFrozen ? AFTER_FREEZE : isDeaf ? AFTER_PARTITION : DURING_PARTITION;
   return {
     diagnosis: {
       rule: 'no-step-down',
-      cause: 'A leader does not step down without a majority.',
+      cause: advice.cause,
       evidence: `${describeBarrier(context, barrier, first.node, 'the majority')}. ${second.node} was elected at ${formatClusterTime(context, second.from)}, and ${first.node} led ${end}.${ignored}`,
-      fix: isDeaf
-        ? `${fix}, and on any message from a newer term.`
-        : `${fix}. To rule out any overlap, step down before the others can start an election.`,
+      fix: advice.fix,
     },
     events: [first.began, barrier.began, second.began, first.ended],
   };

@@ -12,7 +12,8 @@ export function diagnoseClockStep(context: ClusterContext, symptom: Symptom): Cl
     return step && fault.from <= symptom.at ? [{ ...fault, node: step.node, by: step.by }] : [];
   });
   const ofStore = needs.storeClockSteps ? steps.findLast(({ node }) => stores.includes(node)) : undefined;
-  const step = ofStore ?? steps.at(-1);
+  const ofInvolved = steps.findLast(({ node }) => node === symptom.node || node === symptom.peer);
+  const step = ofStore ?? ofInvolved ?? steps.at(-1);
   if (needs.clockSteps !== true || !step) return undefined;
   const reads = index.list('wall-clock-read', step.node, {
     after: step.from - index.sameMoment,
@@ -36,9 +37,9 @@ export function diagnoseClockStep(context: ClusterContext, symptom: Symptom): Cl
         }
       : {
           rule: 'wall-clock',
-          cause: 'A timeout or a lease is measured with the wall clock.',
+          cause: 'A timeout, a lease or an epoch depends on the wall clock.',
           evidence: `The wall clock of ${step.node} ${change}. A replay without steps of the clock does not fail in this way.`,
-          fix: 'Measure durations with a monotonic clock or a timer, and never compare the times of two nodes.',
+          fix: 'Measure durations with a monotonic clock or a timer, and never compare the times of two nodes. An epoch or a generation must grow at each restart, even if the wall clock has stepped back.',
         },
     events: [step.began, read],
     nodes: [step.node],
