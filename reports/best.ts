@@ -14,6 +14,7 @@ import {
   formatObservedLinkTime,
   formatRoundedNumber,
 } from './quantities.ts';
+import { formatBestOfTried } from './ranking.ts';
 import { formatAbbreviatedList } from './text.ts';
 
 export type WinnerFinding = Extract<
@@ -44,11 +45,14 @@ export function formatWinnerHeadline(
     return blind > 0
       ? `Only ${who} detected crashes${where}. It had ${none}${conditions}.`
       : `${who}${where} had ${none}${conditions}.`;
+  const claim = formatBestOfTried(group);
   if (isUnprovenSoleWinner(finding, group))
-    return `Best${where}: ${who}, the only configuration with ${none}${conditions}.`;
-  if (whyOthersLost !== undefined) return `Best${where}: ${who}${conditions}, because ${whyOthersLost}.`;
-  if (names.length > 1) return `Best${where}: ${who}, which this run cannot tell apart${conditions}.`;
-  return `Best${where}: ${who}, ${describeCriterion(finding, group)}${conditions}.`;
+    return `Best${where}: ${who}, ${claim}, as the only one with ${none}${conditions}.`;
+  if (whyOthersLost !== undefined)
+    return `Best${where}: ${who}, ${claim}${conditions}, because ${whyOthersLost}.`;
+  if (names.length > 1)
+    return `Best${where}: ${who}, which this run cannot tell apart, ${claim}${conditions}.`;
+  return `Best${where}: ${who}, ${claim}, ${describeCriterion(finding, group)}${conditions}.`;
 }
 
 /**
@@ -63,13 +67,14 @@ function describeCriterion({ candidate, passedChecks }: WinnerFinding, group: Fi
   const fasterOnePassed = group.configurations.some(
     (other) => best && other.mean !== null && other.mean < best.mean! && passesChecks(other),
   );
-  if (passedChecks && !fasterOnePassed) return 'the fastest that passed all checks';
-  if (best && reliesOnThresholds(best)) return `the fastest that meets ${FALSE_POSITIVE_THRESHOLDS_PHRASE}`;
+  if (passedChecks && !fasterOnePassed) return 'as the fastest that passed all checks';
+  if (best && reliesOnThresholds(best))
+    return `as the fastest that meets ${FALSE_POSITIVE_THRESHOLDS_PHRASE}`;
   const isWithin = !best || meetsBudget(best);
   if (isWithin === false) return `though it has more than ${budget}`;
   return isWithin
-    ? `the fastest with at most ${budget}`
-    : `the fastest that may still meet the budget of ${budget}`;
+    ? `as the fastest with at most ${budget}`
+    : `as the fastest that may still meet the budget of ${budget}`;
 }
 
 /**

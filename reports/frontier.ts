@@ -23,7 +23,12 @@ import {
   formatObservedLinkTime,
   formatRateConfidenceInterval,
 } from './quantities.ts';
-import { findTiedConfigurations, formatTooBriefToRank, isTooBriefToRank } from './ranking.ts';
+import {
+  findTiedConfigurations,
+  formatBestOfTried,
+  formatTooBriefToRank,
+  isTooBriefToRank,
+} from './ranking.ts';
 import { formatAbbreviatedList } from './text.ts';
 
 export type IntervalSweepFinding = Extract<Finding, { readonly kind: 'interval frontier' }>;
@@ -119,16 +124,17 @@ function formatHeadline(step: IntervalSweepStep, context: Context): string {
   if (step.verdict === 'within budget' && isTooBriefToRank(stepGroup))
     return `${formatTooBriefToRank(stepGroup, where)} So far, ${heartbeat}, ${name} is the fastest ${criterion} (${origin}).`;
   const best = planStep(step, context).kind === 'decisive' ? 'Best so far' : 'Best';
+  const claim = formatBestOfTried(stepGroup);
   const tied = listTiedNames(step, context);
   if (tied.length > 0) {
     const limit = recommendedInterval === undefined ? '' : ' under the traffic limit,';
-    return `${best}${where}${limit} ${heartbeat}: ${formatAbbreviatedList(tied)}, which this run cannot tell apart (${origin}).`;
+    return `${best}${where}${limit} ${heartbeat}: ${formatAbbreviatedList(tied)}, which this run cannot tell apart, ${claim} (${origin}).`;
   }
   if (recommendedInterval !== undefined)
-    return `${best}${where}: ${name} ${heartbeat}, the fastest under the traffic limit ${criterion} (${origin}).`;
+    return `${best}${where}: ${name} ${heartbeat}, ${claim}, as the fastest under the traffic limit ${criterion} (${origin}).`;
   switch (step.verdict) {
     case 'within budget':
-      return `${best}${where} ${heartbeat}: ${name}, the fastest ${criterion} (${origin}).`;
+      return `${best}${where} ${heartbeat}: ${name}, ${claim}, as the fastest ${criterion} (${origin}).`;
     case 'undecided':
       if (step.missing)
         return `No configuration can be chosen${where} ${heartbeat}: there are no valid results for ${formatAbbreviatedList(step.missing)}.`;

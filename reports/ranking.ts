@@ -1,6 +1,7 @@
 /** Decides whether a run observed enough for its reports to call a configuration the best. */
 import type { Ms } from '../harness/base/model.ts';
 import { findMax } from '../harness/base/stats/arrays.ts';
+import { pluralize } from '../harness/base/util/text.ts';
 import { MINUTE } from '../harness/base/util/units.ts';
 import { findWinningConfigurations } from '../harness/judge/scoring/answer.ts';
 import type { ConfigurationSummary, ScenarioGroup } from '../harness/judge/scoring/summary.ts';
@@ -51,6 +52,18 @@ export function formatTooBriefToRank(group: RankedGroup, where: string): string 
 }
 
 /**
+ * Limits a headline's claim to what the run tried, as in `the best of these 21 configurations`. Models of
+ * real systems are not counted, because they cannot win.
+ */
+export function formatBestOfTried({ configurations }: RankedGroup): string {
+  const count = configurations.filter(({ modelOf }) => modelOf === undefined).length;
+  // A result from an earlier version can name a group that this version does not form.
+  if (count === 0) return 'the best of the configurations tried';
+  if (count === 1) return 'the only configuration tried';
+  return `the best of these ${pluralize(count, 'configuration')}`;
+}
+
+/**
  * Names the configuration that leads a run which is too short for a final choice.
  * @param merit why it leads, as in `the fastest with no false positives`
  */
@@ -62,7 +75,7 @@ export function formatProvisionalBest(
 ): string {
   return isTooBriefToRank(group)
     ? `${formatTooBriefToRank(group, where)} So far, ${name} is ${merit}.`
-    : `Best so far${where}: ${name}, ${merit}.`;
+    : `Best so far${where}: ${name}, ${formatBestOfTried(group)}, as ${merit}.`;
 }
 
 function getLongestObservedTime({ configurations }: RankedGroup): Ms {

@@ -36,7 +36,9 @@ test.each([
   ['one interval', buildRun(1)],
   ['a sweep of intervals', buildRun(1, [100, 200])],
 ])('the headline and the table name both configurations, with %s', (_, run) => {
-  expect(formatRunHeadline(run)).toContain(`: ${TIE}, which this run cannot tell apart`);
+  expect(formatRunHeadline(run)).toContain(
+    `: ${TIE}, which this run cannot tell apart, the best of these 2 configurations (`,
+  );
   expect(describeFindings(run)[0]!.more).toMatch(/^fixed \ds detected/);
   const [table] = buildConfigurationTables(groupScenarios(run.scenarios)[0]!);
   expect(table!.rows.map(({ mark }) => mark)).toEqual(['winner', 'winner']);

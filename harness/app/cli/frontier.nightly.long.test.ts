@@ -70,7 +70,7 @@ describe('the frontier', () => {
       expect(best.traffic.wireBytes / best.traffic.messages).toBeCloseTo(496);
     }
     expect(prose).toContain(
-      'Best with a heartbeat every 100 ms: fixed 560ms, the fastest with at most 10 false positives per link-hour (simulated).',
+      'Best with a heartbeat every 100 ms: fixed 560ms, the best of these 5 configurations, as the fastest with at most 10 false positives per link-hour (simulated).',
     );
     expect(stdout).toMatch(/^250 ms +fixed 700ms +0\.57 s +< 6 +3\.9 +1\.9 kB\/s$/m);
     expect(stdout).toMatch(/^overhead per link +9\.4 msg\/s, 4\.6 kB\/s on the wire/m);
@@ -155,7 +155,7 @@ describe('a threshold on traffic', () => {
     expect(prose).toContain(
       interval === undefined
         ? 'No interval meets both'
-        : `with a heartbeat every ${interval} ms, the fastest`,
+        : `with a heartbeat every ${interval} ms, the best of these 5 configurations, as the fastest`,
     );
   });
 });
@@ -167,7 +167,9 @@ describe('the claim of a headline', () => {
       const { frontier, prose } = await sweep({ thresholds, flags: [] });
       expect(frontier.byThresholds).toBe(true);
       expect(frontier.steps[1].best.perHour.low).toBeGreaterThan(frontier.budget);
-      expect(prose).toContain('fixed 300ms, the fastest that meets the thresholds on false positives');
+      expect(prose).toContain(
+        'fixed 300ms, the best of these 5 configurations, as the fastest that meets the thresholds on false positives',
+      );
       expect(prose).not.toMatch(/at most 1 false|within (the )?budget|same false-positive budget/i);
     },
   );
@@ -175,12 +177,17 @@ describe('the claim of a headline', () => {
   test('names the budget if a threshold sets it', async () => {
     const { frontier, prose } = await sweep({ thresholds: 'false_positive_rate: < 10/h', flags: [] });
     expect(frontier).not.toHaveProperty('byThresholds');
-    expect(prose).toContain('fixed 560ms, the fastest with at most 10 false positives per link-hour');
+    expect(prose).toContain(
+      'fixed 560ms, the best of these 5 configurations, as the fastest with at most 10 false positives per link-hour',
+    );
   });
 
   test.each([
-    [['--budget', '10/h'], 'fixed 560ms, the fastest with at most 10 false positives per link-hour'],
-    [[], 'fixed 300ms, the fastest that passed all checks'],
+    [
+      ['--budget', '10/h'],
+      'fixed 560ms, the best of these 5 configurations, as the fastest with at most 10 false positives per link-hour',
+    ],
+    [[], 'fixed 300ms, the best of these 5 configurations, as the fastest that passed all checks'],
   ])('with %j is true although all configurations pass their checks', async (flags, claim) => {
     const { prose } = await sweep({ thresholds: 'false_positives: <= 100000', intervals: '100ms', flags });
     expect(prose).toContain(claim);
