@@ -13,6 +13,7 @@ import {
   toSharedColumns,
   unpackBlocksInto,
 } from '../../trace/store.ts';
+import { TIME_EPSILON_MS, type TimeSpan } from '../../trace/timeline.ts';
 import type { ClockOffset } from '../../trace/trace.ts';
 import type { ReorderedHeartbeats } from '../candidates/reordered.ts';
 import type { IncarnationHeartbeats } from '../candidates/replay.ts';
@@ -42,6 +43,11 @@ export interface ReplayableSenderLife extends Omit<IncarnationHeartbeats, keyof 
    */
   readonly clock?: readonly ClockOffset[];
   readonly longer?: LongerSilences;
+  /**
+   * The periods in which the scenario's `truth` excuses a suspicion, sorted and disjoint, in the time of the
+   * trial. Absent if there are none.
+   */
+  readonly excused?: readonly TimeSpan[];
 }
 
 /** A transformation of a trace that makes every gap of at least `shortest` ms longer by `factor`. */
@@ -181,6 +187,35 @@ export function* iterateHeartbeatChunks(
   }
 }
 
+/** The heartbeats with indexes `from` to `to` (exclusive), each with the gap that follows it. */
+export interface HeartbeatRowRange {
+  readonly from: number;
+  readonly to: number;
+}
+
+/**
+ * Returns the heartbeats whose following gap overlaps an excused period, as sorted and disjoint ranges. A gap
+ * is excused as a whole, so that all configurations are scored on the same gaps.
+ */
+export function findExcusedRows(life: ReplayableSenderLife): HeartbeatRowRange[] {
+  if (!life.excused) return [];
+  const window = new HeartbeatSlidingWindow(life);
+  const ranges: HeartbeatRowRange[] = [];
+  for (const span of life.excused) {
+    const lastRowBefore = window.indexAtOrAfter(span.from + TIME_EPSILON_MS) - 1;
+    const from = Math.max(lastRowBefore, ranges.at(-1)?.to ?? 0);
+    const to = window.indexAtOrAfter(span.until - TIME_EPSILON_MS);
+    if (from < to) ranges.push({ from, to });
+  }
+  return ranges;
+}
+
+/** Whether one of the sorted and disjoint ranges contains a heartbeat. */
+export function isRowInRanges(ranges: readonly HeartbeatRowRange[], row: number): boolean {
+  const range = ranges[partitionPoint(ranges.length, (i) => ranges[i]!.to <= row)];
+  return range !== undefined && range.from <= row;
+}
+
 /** Returns the incarnation with every gap of at least `shortest` ms stretched by `factor`. */
 export function stretchLongGaps(
   life: ReplayableSenderLife,
@@ -196,7 +231,17 @@ export function stretchLongGaps(
       if ((first + i + 1) % HEARTBEATS_PER_BLOCK === 0) byBlock.push(added);
     }
   }
-  return { ...life, until: life.until + added, longer: { factor, shortest, added: byBlock } };
+  const stretched = { ...life, until: life.until + added, longer: { factor, shortest, added: byBlock } };
+  if (!life.excused) return stretched;
+  // The excused periods move with their heartbeats, so that the same gaps stay excused.
+  const window = new HeartbeatSlidingWindow(stretched);
+  const excused = findExcusedRows(life).map(
+    ({ from, to }): TimeSpan => ({
+      from: window.arrival(from),
+      until: to < life.heartbeats.count ? window.arrival(to) : stretched.until,
+    }),
+  );
+  return { ...stretched, excused };
 }
 
 /**

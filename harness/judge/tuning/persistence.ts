@@ -26,8 +26,8 @@ export interface ReplayedPersistentSuspicion {
   /** Whether the suspicion lasted until the sender crashed or the trace ended. */
   readonly endless: boolean;
   /**
-   * Whether the suspicion began in the warm-up or with the first heartbeat, in which case the replay has not
-   * counted it as a false positive.
+   * Whether the suspicion began in unscored time or with the first heartbeat, in which case the replay has
+   * not counted it as a false positive.
    */
   readonly isCarriedOver: boolean;
 }
@@ -35,7 +35,7 @@ export interface ReplayedPersistentSuspicion {
 interface OpenSuspicion {
   readonly from: Ms;
   until: Ms;
-  readonly beganInWarmup: boolean;
+  readonly beganUnscored: boolean;
   survivedHeartbeat: boolean;
   blocks?: { readonly first: number; last: number };
 }
@@ -59,7 +59,7 @@ export class PersistentSuspicionFinder {
 
   /**
    * Adds a suspicion that lasts until the next heartbeat. Suspicions must be added in chronological order.
-   * @param block the block of scored time, or undefined during the warm-up
+   * @param block the block of scored time, or undefined during the warm-up and in excused gaps
    */
   add(from: Ms, until: Ms, block: number | undefined): void {
     let open = this.#open;
@@ -68,7 +68,7 @@ export class PersistentSuspicionFinder {
       open.survivedHeartbeat = true;
     } else {
       this.#close();
-      open = { from, until, beganInWarmup: block === undefined, survivedHeartbeat: false };
+      open = { from, until, beganUnscored: block === undefined, survivedHeartbeat: false };
       this.#open = open;
     }
     if (block === undefined) return;
@@ -90,7 +90,7 @@ export class PersistentSuspicionFinder {
       lastBlock: open.blocks.last,
       lasted: open.until - open.from,
       endless: open.until >= this.#life.until,
-      isCarriedOver: open.beganInWarmup || open.from <= this.#rows.arrival(0),
+      isCarriedOver: open.beganUnscored || open.from <= this.#rows.arrival(0),
     });
   }
 

@@ -8,6 +8,7 @@ import { sum } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import type { Trace } from '../../trace/trace.ts';
 import {
+  findExcusedRows,
   HeartbeatSlidingWindow,
   iterateHeartbeatChunks,
   type ReplayableSenderLife,
@@ -21,7 +22,7 @@ import type { ConfigurationReplayResult } from './result.ts';
 export interface ReplayInput {
   readonly lives: readonly ReplayableSenderLife[];
   readonly interval: Ms;
-  /** The longest time without a heartbeat while the sender was up. */
+  /** The longest time without a heartbeat while the sender was up, apart from excused gaps. */
   readonly longestSilence: Ms;
   readonly window: ScoredTimeWindow;
   /** The quantiles of detection time to compute, as fractions in ascending order. */
@@ -229,8 +230,9 @@ export function splitIntoHalves(input: ReplayInput, file: string): [ReplayInput,
 export function hashReplayInput({ lives, longestSilence: _, ...rest }: ReplayInput): string {
   const hash = createHash('sha256').update(JSON.stringify(rest));
   for (const life of lives) {
-    const { link, start, until, stalls } = life;
-    hash.update(JSON.stringify({ link, start, until, stalls }));
+    const { link, start, until, stalls, excused } = life;
+    // JSON omits `excused` if it is absent, so inputs without excused time keep their stored hashes.
+    hash.update(JSON.stringify({ link, start, until, stalls, excused }));
     for (const name of ['at', 'seq', 'sentAt'] as const)
       for (const { count, [name]: column } of iterateHeartbeatChunks(life))
         hash.update(new Uint8Array(column.buffer, column.byteOffset, count * column.BYTES_PER_ELEMENT));
@@ -245,8 +247,8 @@ interface Segment {
   readonly from: number;
   readonly to: number;
   /**
-   * The index of the block of time that the heartbeats fall in. Undefined during the warm-up, which is not
-   * scored.
+   * The index of the block of time that the heartbeats fall in. Undefined for the warm-up and for excused
+   * gaps, which detectors see but which are not scored.
    */
   readonly block: number | undefined;
   readonly observedTime: Ms;
@@ -289,13 +291,25 @@ function findSegments(
   // The search starts just before the block of the first heartbeat, because a short trial covers only one or
   // two of many blocks.
   const begin = Math.max(0, Math.floor((start + rows.arrival(first) - from) / length) - 1);
+  const excused = findExcusedRows(life);
+  let nextExcused = 0;
   for (let block = begin, row = first; block < blocks && row < last; block++) {
     const end =
       block === blocks - 1 ? last : Math.min(last, Math.max(row, rowAt(from + (block + 1) * length)));
-    if (end === row) continue;
-    const endTime = end < count ? rows.arrival(end) : life.until;
-    segments.push({ from: row, to: end, block, observedTime: endTime - rows.arrival(row) });
-    row = end;
+    while (row < end) {
+      while (nextExcused < excused.length && excused[nextExcused]!.to <= row) nextExcused++;
+      const range = excused[nextExcused];
+      if (range && range.from <= row) {
+        const to = Math.min(end, range.to);
+        segments.push({ from: row, to, block: undefined, observedTime: 0 });
+        row = to;
+      } else {
+        const to = Math.min(end, range?.from ?? end);
+        const endTime = to < count ? rows.arrival(to) : life.until;
+        segments.push({ from: row, to, block, observedTime: endTime - rows.arrival(row) });
+        row = to;
+      }
+    }
   }
   return segments;
 }

@@ -1,0 +1,57 @@
+/** Tests that `tune` counts the false positives that `run` scored on the same trials. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import type { RunResult } from '../../../base/result.ts';
+import { flatline, SINGLE_JOB_FLAGS } from '../../../dev/testing/cli.ts';
+import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
+import type { CurveResult } from '../../../judge/tuning/result.ts';
+
+const DETECTOR = 'fixed:timeout=350ms';
+
+test.each([
+  { truth: '{}', falsePositives: 6, longestSilence: 4000 },
+  { truth: '{ partitioned: suspect }', falsePositives: 4, longestSilence: 1000 },
+  { truth: '{ paused: suspect }', falsePositives: 2, longestSilence: 4000 },
+  { truth: '{ partitioned: suspect, paused: suspect }', falsePositives: 0, longestSilence: 100 },
+])(
+  'truth: $truth leaves $falsePositives false positives',
+  async ({ truth, falsePositives, longestSilence }) => {
+    const cwd = createTestFolder();
+    writeTestFiles(cwd, {
+      'faults.yaml': `
+topology: { shape: star, senders: 1 }
+truth: ${truth}
+warmup: 2s
+phases:
+  - name: faults
+    for: 20s
+    faults:
+      - { fault: partition, kind: drop, from: n1, to: observer, at: 2s, for: 4s }
+      - { fault: pause, node: n1, at: 10s, for: 1s }
+      - { fault: pause, node: n1, at: 15s, for: 1s }
+`,
+    });
+    const ran = await flatline(
+      ['run', './faults.yaml', '-d', DETECTOR, '--simulate', '--trials', '2', ...SINGLE_JOB_FLAGS],
+      { cwd },
+    );
+    expect(ran.exitCode, ran.stderr).toBe(0);
+    const result = JSON.parse(readFileSync(join(cwd, '.flatline/latest/result.json'), 'utf8')) as RunResult;
+    const { figures } = result.scenarios[0]!.rows[0]!;
+    const { stdout } = await flatline(
+      ['tune', 'latest', '-d', `${DETECTOR}|5s`, '--from', DETECTOR, '--warmup', '20', '--json'],
+      { cwd },
+    );
+    const tuned = (JSON.parse(stdout) as CurveResult).traces[0]!;
+
+    expect(figures.falsePositives).toBe(falsePositives);
+    expect(tuned.today[0]!.falsePositives).toBe(falsePositives);
+    expect(tuned.curves[0]!.param).toBe('timeout');
+    expect(tuned.curves[0]!.points.map((point) => point.falsePositives)).toEqual([falsePositives, 0]);
+    // A fault begins and ends between heartbeats, which adds up to one interval of 100 ms at each end.
+    expect(Math.abs(tuned.longestSilence - longestSilence)).toBeLessThan(200);
+    // Each of the two trials has seven such ends: those of three faults, and that of the warm-up.
+    expect(Math.abs(tuned.observedTime - figures.observedTime)).toBeLessThan(2 * 7 * 100);
+  },
+);
