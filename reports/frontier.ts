@@ -15,6 +15,7 @@ import {
   planSimulationOfLabels,
 } from './findings/longer-simulation.ts';
 import type { ResultWithFindings } from './findings/statement.ts';
+import { chooseHeadlineTraffic, type HeadlineTraffic } from './headline-traffic.ts';
 import {
   formatByteRate,
   formatFalsePositiveBudget,
@@ -37,6 +38,7 @@ interface Context {
   readonly finding: IntervalSweepFinding;
   /** The scenarios that ran at each heartbeat interval, in the order of `finding.steps`. */
   readonly groups: readonly ScenarioGroup[];
+  readonly headlineTraffic: HeadlineTraffic;
 }
 
 export function describeIntervalSweep(
@@ -46,13 +48,13 @@ export function describeIntervalSweep(
   const { steps } = finding;
   const allGroups = groupScenarios(run.scenarios);
   const groups = steps.map((step) => allGroups.find(({ title }) => title === step.group)!);
-  const context = { finding, groups };
+  const context: Context = { finding, groups, headlineTraffic: chooseSweepTraffic(finding, allGroups) };
   const featured = findHeadlineStep(finding);
   const next = suggestLongerRun(context, run);
   const sentences = [
     describeEvidence(featured, context),
     describeOtherIntervals(featured, context),
-    describeTrafficLimit(finding),
+    describeTrafficLimit(context),
     ...describeUndecidableIntervals(context),
     next?.text,
   ];
@@ -83,6 +85,15 @@ export function omitPerIntervalFindings({
     if (finding.kind === 'repeated live' || finding.kind === 'interval frontier') return true;
     return !('group' in finding && swept.includes(finding.group!));
   });
+}
+
+/** Chooses one traffic figure for all intervals of a sweep, so that they can be compared. */
+export function chooseSweepTraffic(
+  { steps }: IntervalSweepFinding,
+  groups: readonly ScenarioGroup[],
+): HeadlineTraffic {
+  const swept = groups.filter(({ title }) => steps.some(({ group }) => group === title));
+  return chooseHeadlineTraffic(swept.flatMap(({ configurations }) => configurations));
 }
 
 /** Returns the sweep's results at the heartbeat interval that the headline names. */
@@ -178,8 +189,9 @@ function describeEvidence(step: IntervalSweepStep, context: Context): string {
   if (verdict === 'undecided')
     return `The fastest so far is ${name}, with ${best.falsePositives === 0 ? 'no false positives' : pluralize(best.falsePositives, 'false positive')} in ${exposure}.`;
   const tail = finding.statistic === 'p99' ? `, p99 ${formatMeasuredSeconds(best.p99)}` : '';
+  const { bytesPerSecond, qualifier } = context.headlineTraffic;
   const cost = best.traffic
-    ? `, using ${formatByteRate(best.traffic.wireBytes)} per ${best.traffic.per}`
+    ? `, using ${formatByteRate(bytesPerSecond(best.traffic))} per ${best.traffic.per} ${qualifier}`
     : '';
   const subject = listTiedNames(step, context).length > 0 ? name : 'It';
   return `${subject} detected ${formatAllCrashesPhrase(best.crashes)} (p50 ${formatMeasuredSeconds(best.p50)}${tail})${cost}.`;
@@ -189,15 +201,19 @@ function describeEvidence(step: IntervalSweepStep, context: Context): string {
  * Describes the shortest and the longest heartbeat interval that meet the false-positive budget, to show how
  * detection time trades against traffic.
  */
-function describeOtherIntervals(featured: IntervalSweepStep, { finding }: Context): string {
+function describeOtherIntervals(featured: IntervalSweepStep, { finding, headlineTraffic }: Context): string {
   const { steps, statistic } = finding;
+  // The sentence about a winner has already named the transport.
+  const qualifier = featured.verdict === 'within budget' ? '' : ` ${headlineTraffic.qualifier}`;
   const withinBudget = steps.filter(({ verdict, best }) => verdict === 'within budget' && !best!.isDominated);
   const ends = [...new Set([withinBudget[0], withinBudget.at(-1)])].filter(
     (step) => step && step !== featured,
   );
   const clauses = ends.map((step) => {
     const { [statistic]: time, traffic } = step!.best!;
-    const cost = traffic ? ` and uses ${formatByteRate(traffic.wireBytes)}` : '';
+    const cost = traffic
+      ? ` and uses ${formatByteRate(headlineTraffic.bytesPerSecond(traffic))}${qualifier}`
+      : '';
     return `a ${formatHeartbeatInterval(step!.interval)} interval gives a ${statistic} of ${formatMeasuredSeconds(time)}${cost}`;
   });
   const limit = finding.byThresholds ? 'thresholds' : 'false-positive budget';
@@ -208,12 +224,17 @@ function describeOtherIntervals(featured: IntervalSweepStep, { finding }: Contex
   return sentences.join(' ');
 }
 
-function describeTrafficLimit({ steps, recommendedInterval }: IntervalSweepFinding): string {
+function describeTrafficLimit({ finding, headlineTraffic }: Context): string {
+  const { steps, recommendedInterval } = finding;
   const limited = steps.filter(({ best }) => (best?.exceededLimits?.length ?? 0) > 0);
   if (limited.length === 0) return '';
   const conditions = formatList([...new Set(limited.flatMap(({ best }) => best!.exceededLimits!))]);
   const intervals = formatList(limited.map(({ interval }) => formatHeartbeatInterval(interval)));
-  const excluded = `${conditions} per node excludes ${intervals}.`;
+  const scope =
+    headlineTraffic.kind === 'datagram'
+      ? ' Limits apply to the measured traffic, not to the UDP figure.'
+      : '';
+  const excluded = `${conditions} per node excludes ${intervals}.${scope}`;
   const isOpen = steps.some((step) => step.verdict === 'undecided' && !limited.includes(step));
   return recommendedInterval === undefined && !isOpen
     ? `No interval meets both the budget and the traffic limit: ${excluded}`

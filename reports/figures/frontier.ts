@@ -8,6 +8,7 @@ import {
   buildTradeoffData,
   buildTrafficTradeoffData,
   chooseSharedDetectionStatistic,
+  describeSweepTrafficAxis,
   describeTrafficAxis,
   hasDetectionTimes,
 } from '../charts/tradeoff/data.ts';
@@ -26,7 +27,7 @@ export function buildTrafficFrontierFigure(
   const frontiers = findIntervalSweeps(scenarios).map((sweep) => ({
     title: sweep.title ?? '',
     xTitle: `Detection time, ${chooseSharedDetectionStatistic(...sweep.groups)}`,
-    yTitle: capitalizeFirstLetter(describeTrafficAxis(sweep.main.configurations).title),
+    yTitle: capitalizeFirstLetter(describeSweepTrafficAxis(sweep).title),
     data: buildHeartbeatIntervalPoints(sweep, resolveFalsePositiveBudget(sweep.main)),
   }));
   if (frontiers.length > 0) return buildStandaloneFrontierChart(frontiers, width);

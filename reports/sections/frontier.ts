@@ -9,6 +9,7 @@ import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { formatList } from '../../harness/base/util/text.ts';
 import type { ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
 import {
+  chooseSweepTraffic,
   describeFalsePositiveLimit,
   findHeadlineStep,
   findStepWinnerName,
@@ -43,6 +44,11 @@ export function buildIntervalFrontierTable(
   const featured = findHeadlineStep(finding);
   const isUnranked = groups.some((other) => other.title === featured.group && isTooBriefToRank(other));
   const winner = featured.verdict === 'within budget' && !isUnranked ? featured : undefined;
+  const { kind, bytesPerSecond } = chooseSweepTraffic(finding, groups);
+  const datagramColumn = defineNumberColumn(
+    'over UDP',
+    formatBest(({ traffic }) => (traffic ? formatByteRate(bytesPerSecond(traffic)) : '–')),
+  );
   return buildTable<IntervalSweepStep>(
     steps,
     [
@@ -67,6 +73,7 @@ export function buildIntervalFrontierTable(
         'msg/s',
         formatBest(({ traffic }) => (traffic ? formatRoundedNumber(traffic.messages) : '–')),
       ),
+      ...(kind === 'datagram' ? [datagramColumn] : []),
       defineNumberColumn(
         'on the wire',
         formatBest(({ traffic }) => (traffic ? formatByteRate(traffic.wireBytes) : '–')),
@@ -79,6 +86,8 @@ export function buildIntervalFrontierTable(
         ...buildVerdictNotes(finding, groups),
         [
           describeObservedTime(steps),
+          kind === 'datagram' &&
+            'UDP traffic is calculated; on the wire, each heartbeat had its own TCP connection.',
           !byThresholds && describeLimitingScenarios(steps),
           describeDominatedIntervals(steps),
         ]

@@ -9,6 +9,7 @@ import {
   countClusterLinks,
   EXTRAPOLATED_CLUSTER_SIZE,
 } from '../../harness/judge/scoring/overhead/cluster-traffic.ts';
+import { computeWireByteRate } from '../../harness/judge/scoring/overhead/deployed-traffic.ts';
 import { hasSeveralRowIntervals } from '../../harness/judge/scoring/row-pattern.ts';
 import type { ConfigurationSummary, ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
 import type { LabelledValue, ReportBlock } from '../model.ts';
@@ -32,7 +33,11 @@ export function buildTrafficFacts(group: ScenarioGroup): LabelledValue[] {
   if (group.scenarios.some(hasSeveralRowIntervals)) return [];
   const configuration = group.configurations.find(({ traffic }) => traffic?.per === 'link');
   return configuration
-    ? [...buildLinkFacts(configuration.traffic!, group), ...buildNodeFacts(configuration)]
+    ? [
+        ...buildLinkFacts(configuration.traffic!, group),
+        ...buildNodeFacts(configuration),
+        buildDeployedFact(configuration.traffic!),
+      ]
     : [];
 }
 
@@ -50,6 +55,12 @@ function buildLinkFacts({ messages, wireBytes }: Traffic, { scenarios }: Scenari
     ],
     [`for ${EXTRAPOLATED_CLUSTER_SIZE} nodes`, `${star} as a star, ${allToAll} all-to-all (extrapolated)`],
   ];
+}
+
+function buildDeployedFact(traffic: Traffic): LabelledValue {
+  const datagram = formatByteRate(computeWireByteRate(traffic, 'datagram'));
+  const stream = formatByteRate(computeWireByteRate(traffic, 'stream'));
+  return ['calculated', `${datagram} per link over UDP, ${stream} over one TCP connection`];
 }
 
 /**

@@ -72,14 +72,14 @@ describe('the frontier', () => {
     expect(prose).toContain(
       'Best with a heartbeat every 100 ms: fixed 560ms, the best of these 5 configurations, as the fastest with at most 10 false positives per link-hour (simulated).',
     );
-    expect(stdout).toMatch(/^250 ms +fixed 700ms +0\.57 s +< 6 +3\.9 +1\.9 kB\/s$/m);
+    expect(stdout).toMatch(/^250 ms +fixed 700ms +0\.57 s +< 6 +3\.9 +3[56]\d B\/s +1\.9 kB\/s$/m);
     expect(stdout).toMatch(/^overhead per link +9\.4 msg\/s, 4\.6 kB\/s on the wire/m);
     expect(stdout).toMatch(/^for 100 nodes +460 kB\/s as a star, 46 MB\/s all-to-all \(extrapolated\)$/m);
     expect(stdout).toMatch(/^fixed 560ms +[\d.]+ [nµ]s CPU per heartbeat, [\d.]+ k?B of memory per peer$/m);
     const markdown = readFileSync(join(cwd, 'out/latest/summary.md'), 'utf8');
     expect(markdown).toMatch(/^\| 250 ms \| fixed 700ms \| 0\.57 s \| .* \| 1\.9 kB\/s \|$/m);
     expect(markdown).toMatch(
-      /overhead per link: 9\.4 msg\/s.*\n.*460 kB\/s as a star.*\n.*CPU per heartbeat/,
+      /overhead per link: 9\.4 msg\/s.*\n.*460 kB\/s as a star.*\n.*per link over UDP.*\n.*CPU per heartbeat/,
     );
   });
 

@@ -33,6 +33,7 @@ import {
   findFastestWithinBudget,
   isRunTooShortToChoose,
 } from '../../../harness/judge/scoring/within-budget.ts';
+import { chooseHeadlineTraffic } from '../../headline-traffic.ts';
 import {
   formatByteRate,
   formatFalsePositiveRate,
@@ -286,10 +287,15 @@ export function describeTrafficAxis(configurations: readonly ConfigurationSummar
       title: 'payload per node',
       bytesPerSecond: ({ cluster }) => cluster?.traffic || undefined,
     };
+  const { bytesPerSecond, qualifier } = chooseHeadlineTraffic(configurations);
   return {
-    title: `traffic per ${per}, on the wire`,
-    bytesPerSecond: ({ traffic }) => (traffic?.per === per && traffic.wireBytes) || undefined,
+    title: `traffic per ${per}, ${qualifier}`,
+    bytesPerSecond: ({ traffic }) => (traffic?.per === per && bytesPerSecond(traffic)) || undefined,
   };
+}
+
+export function describeSweepTrafficAxis({ groups }: HeartbeatIntervalSweep): TrafficAxis {
+  return describeTrafficAxis(groups.flatMap(({ configurations }) => configurations));
 }
 
 /**
@@ -343,9 +349,7 @@ export function buildHeartbeatIntervalPoints(
   budget: number,
 ): HeartbeatIntervalPoint[] {
   const statistic = chooseSharedDetectionStatistic(...sweep.groups);
-  const { bytesPerSecond } = describeTrafficAxis(
-    sweep.groups.flatMap(({ configurations }) => configurations),
-  );
+  const { bytesPerSecond } = describeSweepTrafficAxis(sweep);
   const frontier = computeIntervalFrontier(sweep, budget);
   const hasTrafficLimit = frontier.some(({ exceededLimits }) => exceededLimits !== undefined);
   const chosen = hasTrafficLimit ? findRecommendedFrontierPoint(frontier)?.group : sweep.main;

@@ -86,12 +86,12 @@ describeInChromium((openPage) => {
   test('has a row for each interval, with its fastest configuration and its traffic', async () => {
     const { page, problems } = await openPage(sweep.read('report.html'));
     const rows = await rowsOf(page, '.links');
-    expect(rows.map((row) => [row[0], row[3], row[4]])).toEqual([
-      ['every 100 ms fixed 950ms', 'lossy', '5.0 kB/s 10 msg/s'],
-      ['every 250 ms fixed 2400ms', 'lossy', '2.0 kB/s 4 msg/s'],
+    expect(rows.map((row) => [row[0], row[3], row[4], row[5]])).toEqual([
+      ['every 100 ms fixed 950ms', 'lossy', '920 B/s TCP 1.7 kB/s', '5.0 kB/s 10 msg/s'],
+      ['every 250 ms fixed 2400ms', 'lossy', '368 B/s TCP 672 B/s', '2.0 kB/s 4 msg/s'],
     ]);
-    expect(rows[0]![5]).toBe('491 kB/s 990 msg/s');
-    expect(rows[0]![6]).toMatch(/^49 MB\/s /);
+    expect(rows[0]![6]).toBe('491 kB/s 990 msg/s');
+    expect(rows[0]![7]).toMatch(/^49 MB\/s /);
     expect(await page.locator('.links .winner:visible th').innerText()).toContain('every 100 ms');
     expect(problems).toEqual([]);
   });
@@ -133,10 +133,10 @@ describeInChromium((openPage) => {
     expect(problems).toEqual([]);
   });
 
-  test('says that a short run cannot decide the budget, and shows wire bytes for one configuration', async () => {
+  test('says that a short run cannot decide the budget, and shows UDP traffic for one configuration', async () => {
     const { page } = await openPage(single.read('report.html'));
     expect((await rowsOf(page, '.links'))[0]![0]).toBe('every 100 ms fixed 1s run too short for this budget');
-    expect(await page.locator('.stats').innerText()).toContain('5.0 kB/s');
+    expect(await page.locator('.stats').innerText()).toMatch(/920 B\/s\s+over UDP \(calculated\)/);
     const wire = await rowsOf(page, '.cards > :first-child');
     expect(wire.map((row) => row.slice(1, 3))).toEqual([
       ['8', '496'],

@@ -1,0 +1,65 @@
+import { expect, test } from 'vitest';
+import type { Transport } from '../harness/base/model.ts';
+import type { Traffic } from '../harness/base/result/row.ts';
+import type { Result } from '../harness/base/result.ts';
+import { buildTimeoutRun } from '../harness/dev/testing/timeout-run.ts';
+import { deriveFindings } from '../harness/judge/scoring/findings.ts';
+import { findIntervalSweeps } from '../harness/judge/scoring/frontier.ts';
+import { computeWireByteRate } from '../harness/judge/scoring/overhead/deployed-traffic.ts';
+import { groupScenarios } from '../harness/judge/scoring/summary.ts';
+import { buildHeartbeatIntervalPoints, describeSweepTrafficAxis } from './charts/tradeoff/data.ts';
+import { describeFindings } from './findings.ts';
+import { chooseHeadlineTraffic } from './headline-traffic.ts';
+import { buildTrafficFacts } from './sections/overhead.ts';
+
+function buildSweep(transport: Transport, per: Traffic['per']): Result {
+  const run = buildTimeoutRun({ times: [100] }, { times: [200] });
+  const scenario = run.scenarios[0]!;
+  const intervals = [100, 200];
+  const scenarios = intervals.map((interval) => {
+    const messages = 1000 / interval;
+    const wireBytes = messages * (transport === 'oneshot' ? 496 : 168);
+    const traffic: Traffic = { per, messages, bytes: 64 * messages, wireBytes, seconds: 60 };
+    const rows = scenario.rows.map((row) => ({ ...row, figures: { ...row.figures, traffic } }));
+    return {
+      ...scenario,
+      id: `crash.${interval}`,
+      interval,
+      transport,
+      rows,
+      sweep: { intervals, written: 100 },
+    };
+  });
+  return { ...run, scenarios, findings: deriveFindings({ ...run, scenarios }) };
+}
+
+test.each([
+  ['oneshot', 'link', '920 B/s', 'over UDP (calculated)', [920, 460]],
+  ['stream', 'link', '1.7 kB/s', 'on the wire', [1680, 840]],
+  ['oneshot', 'node', '5.0 kB/s', 'on the wire', [4960, 2480]],
+] as const)('headline and chart of %s per %s show %s %s', (transport, per, rate, qualifier, points) => {
+  const run = buildSweep(transport, per);
+  expect(describeFindings(run)[0]!.more).toContain(`using ${rate} per ${per} ${qualifier}.`);
+  const sweep = findIntervalSweeps(run.scenarios)[0]!;
+  expect(describeSweepTrafficAxis(sweep).title).toBe(`traffic per ${per}, ${qualifier}`);
+  expect(buildHeartbeatIntervalPoints(sweep, 1).map(({ bytesPerSecond }) => bytesPerSecond)).toEqual(points);
+});
+
+test('lists calculated traffic beside measured traffic', () => {
+  const [group] = groupScenarios(buildSweep('oneshot', 'link').scenarios);
+  expect(Object.fromEntries(buildTrafficFacts(group!))).toMatchObject({
+    'overhead per link': '10 msg/s, 5.0 kB/s on the wire (100 ms interval, oneshot)',
+    calculated: '920 B/s per link over UDP, 1.7 kB/s over one TCP connection',
+  });
+});
+
+test('keeps the measured figure if transports are mixed', () => {
+  const scenarios = [...buildSweep('oneshot', 'link').scenarios, ...buildSweep('stream', 'link').scenarios];
+  expect(chooseHeadlineTraffic(groupScenarios(scenarios)[0]!.configurations).kind).toBe('measured');
+});
+
+test('counts the fragments of a large heartbeat, and nothing for a silent link', () => {
+  const traffic: Traffic = { per: 'link', messages: 2, bytes: 4000, wireBytes: 0, seconds: 1 };
+  expect(computeWireByteRate(traffic, 'datagram')).toBe(2 * (2000 + 8 + 2 * 20));
+  expect(computeWireByteRate({ ...traffic, messages: 0, bytes: 0 }, 'datagram')).toBe(0);
+});

@@ -1,0 +1,30 @@
+/** Chooses the traffic figure that a headline shares with its table and its chart. */
+import type { Traffic } from '../harness/base/result/row.ts';
+import {
+  computeWireByteRate,
+  standsInForDatagrams,
+} from '../harness/judge/scoring/overhead/deployed-traffic.ts';
+import type { ConfigurationSummary } from '../harness/judge/scoring/summary.ts';
+
+export interface HeadlineTraffic {
+  readonly kind: 'measured' | 'datagram';
+  /** The words that follow a byte rate, such as `on the wire`. */
+  readonly qualifier: string;
+  bytesPerSecond(traffic: Traffic): number;
+}
+
+const MEASURED_TRAFFIC: HeadlineTraffic = {
+  kind: 'measured',
+  qualifier: 'on the wire',
+  bytesPerSecond: ({ wireBytes }) => wireBytes,
+};
+
+const DATAGRAM_TRAFFIC: HeadlineTraffic = {
+  kind: 'datagram',
+  qualifier: 'over UDP (calculated)',
+  bytesPerSecond: (traffic) => computeWireByteRate(traffic, 'datagram'),
+};
+
+export function chooseHeadlineTraffic(configurations: readonly ConfigurationSummary[]): HeadlineTraffic {
+  return standsInForDatagrams(configurations) ? DATAGRAM_TRAFFIC : MEASURED_TRAFFIC;
+}
