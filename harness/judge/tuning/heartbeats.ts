@@ -48,6 +48,8 @@ export interface ReplayableSenderLife extends Omit<IncarnationHeartbeats, keyof 
    * trial. Absent if there are none.
    */
   readonly excused?: readonly TimeSpan[];
+  /** The scenario of the trial. Only set if the trace pools several scenarios. */
+  readonly scenario?: string;
 }
 
 /** A transformation of a trace that makes every gap of at least `shortest` ms longer by `factor`. */

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import type { Ms } from '../../base/model.ts';
-import { sum } from '../../base/stats/arrays.ts';
+import { findMax, findMin, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import type { Trace } from '../../trace/trace.ts';
 import {
@@ -108,7 +108,7 @@ export function buildReplayInput(
     );
   }
   const lives = extractSenderLives(trace, every);
-  const longest = lives.reduce((maxCount, { heartbeats }) => Math.max(maxCount, heartbeats.count), 0);
+  const longest = countHeartbeatsOfLongestLife(lives);
   const from = lives.reduce(
     (first, life) => Math.min(first, life.start + new HeartbeatSlidingWindow(life).arrival(0)),
     Number.POSITIVE_INFINITY,
@@ -136,6 +136,16 @@ export function buildReplayInput(
     longest === 0 ? 'this trace has no heartbeats' : `no heartbeats remain after a warm-up of ${skipped}`,
     { where: file, fix: longest === 0 ? 'run flatline trace info to see its contents' : SHORT_TRACE_FIX },
   );
+}
+
+/**
+ * Counts the heartbeats of the longest incarnation. Of pooled scenarios, the shortest decides, because the
+ * warm-up of a long scenario could use up all heartbeats of a short one.
+ */
+function countHeartbeatsOfLongestLife(lives: readonly ReplayableSenderLife[]): number {
+  if (lives.length === 0) return 0;
+  const livesByScenario = [...Map.groupBy(lives, ({ scenario }) => scenario).values()];
+  return findMin(livesByScenario.map((group) => findMax(group.map(({ heartbeats }) => heartbeats.count))));
 }
 
 /**
@@ -216,12 +226,28 @@ export function splitIntoHalves(input: ReplayInput, file: string): [ReplayInput,
     { ...input, window: { ...window, until: at, blocks: middle } },
     { ...input, window: { ...window, from: at, blocks: blocks - middle } },
   ];
+  for (const half of both) requireEveryScenario(half, file);
   if (blocks > 1 && both.every((half) => sumReplayObservedTime(half) > 0)) return both;
   throw new FlatlineError(
     'not-enough-data',
     'this trace is too short to select configurations on one half and test them on the other',
     { where: file, fix: SHORT_TRACE_FIX },
   );
+}
+
+/** Throws if one of several pooled scenarios has no observed time in a half of the trace. */
+function requireEveryScenario(half: ReplayInput, file: string): void {
+  for (const [scenario, lives] of Map.groupBy(half.lives, (life) => life.scenario)) {
+    if (scenario === undefined || sumReplayObservedTime({ ...half, lives }) > 0) continue;
+    throw new FlatlineError(
+      'not-enough-data',
+      `the scenario ${scenario} has too little observed time to both select and test configurations`,
+      {
+        where: file,
+        fix: 'run it again with more trials, such as --trials 4, or tune with a smaller --warmup',
+      },
+    );
+  }
 }
 
 /**
