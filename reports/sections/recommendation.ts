@@ -68,6 +68,7 @@ export function buildDetectorRecommendationReport(result: TuneResult): Report<Tu
           ...(decision === 'keep' && needed !== undefined
             ? [createTextBlock(describeTraceLengthToConfirm(needed))]
             : []),
+          ...buildFallbackNote(result),
           ...collectScalingWarnings(result).map((line) => createTextBlock(line, 'warning')),
           buildTable<TuneResultRow>(rows, [
             defineTextColumn('configuration', formatRowName),
@@ -135,6 +136,17 @@ export function buildDetectorRecommendationReport(result: TuneResult): Report<Tu
     ],
     result,
   };
+}
+
+/** Explains a recommendation that is slower than the configuration that was selected first. */
+function buildFallbackNote({ rows, recommended }: TuneResult): ReportBlock[] {
+  const row = rows[recommended ?? -1];
+  if (row?.fallbackFor === undefined) return [];
+  return [
+    createTextBlock(
+      `Tested from slow to fast, ${row.point.spec} is the fastest configuration that this data proves. ${row.fallbackFor} is faster, but did not pass with a safety margin.`,
+    ),
+  ];
 }
 
 /** Formats the decision as one sentence. */

@@ -1,5 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { generateSmallLossyTrace } from '../../dev/testing/traces.ts';
+import {
+  buildSteadyHeartbeats,
+  buildTestObservation,
+  buildTestTrace,
+  generateSmallLossyTrace,
+} from '../../dev/testing/traces.ts';
 import type { Trace } from '../../trace/trace.ts';
 import { setSpecParameter } from './changes.ts';
 import { parseDetectorArguments } from './grid.ts';
@@ -120,6 +125,53 @@ describe('with another recording', () => {
     ],
   ])('rejects %s', async (_, test, says) => {
     await expect(tuned(targets, ['fixed'], [], trace, test)).rejects.toThrow(says);
+  });
+});
+
+describe('a slower fallback', () => {
+  /** Builds 20,000 heartbeats. Of every 500, one is lost in the first half, and `lostLater` in the second. */
+  function buildTrace(lostLater: number): Trace {
+    const isLost = (seq: number): boolean => (seq + 250) % 500 < (seq < 11_000 ? 1 : lostLater);
+    return buildTestTrace([
+      buildTestObservation(buildSteadyHeartbeats(20_000, 100, (seq) => (isLost(seq) ? null : 1))),
+    ]);
+  }
+
+  test.each([
+    {
+      name: 'is not needed if the selection passes',
+      lostLater: 1,
+      limit: '2s',
+      timeouts: [250],
+      recommended: 0,
+    },
+    { name: 'is the fastest that passes', lostLater: 3, limit: '2s', timeouts: [250, 450], recommended: 1 },
+    {
+      name: 'respects the limit on detection time',
+      lostLater: 3,
+      limit: '400ms',
+      timeouts: [250],
+      recommended: undefined,
+    },
+    {
+      name: 'is not named if none passes',
+      lostLater: 12,
+      limit: '2s',
+      timeouts: [250],
+      recommended: undefined,
+    },
+  ])('$name', async ({ lostLater, limit, timeouts, recommended }) => {
+    const result = await tuned(
+      ['false_positive_rate < 30/h', `detection_time p(99) < ${limit}`],
+      // 410ms outlasts three lost heartbeats, but not with the safety margin.
+      ['fixed:timeout=150ms|250ms|350ms|410ms|450ms|600ms|1s'],
+      [],
+      buildTrace(lostLater),
+    );
+    expect(result.rows.map(({ point }) => point.params['timeout'])).toEqual(timeouts);
+    expect(result.recommended).toBe(recommended);
+    for (const row of result.rows.slice(1))
+      expect(row).toMatchObject({ fallbackFor: 'fixed:timeout=250ms', verdict: 'pass' });
   });
 });
 

@@ -8,6 +8,15 @@ import { listSensitivityVariants, listSingleParameterChanges } from './changes.t
 import { summarizeReplayedTrace } from './curves.ts';
 import { type DecisionOption, decideKeepOrChange, MIN_TRACE_DURATIONS_FOR_CHANGE } from './decision.ts';
 import {
+  type Finalist,
+  FinalistResults,
+  findProvenFallbacks,
+  REPLAYED_ALONE,
+  type ReplayStepRunner,
+  type SelectedFinalist,
+  selectFinalists,
+} from './finalists.ts';
+import {
   buildConfigurationGrids,
   buildExactReplayTasks,
   type DetectorReplayRequest,
@@ -15,38 +24,13 @@ import {
   listModelIntervalCaveats,
 } from './grid.ts';
 import { type PreparedReplayInputs, prepareReplayInputs, type TraceWithPath } from './in-use.ts';
-import {
-  classifyTargets,
-  evaluateAgainstTargets,
-  evaluateSystemOnTrace,
-  findOptionClosestToTargets,
-  getSilenceMargin,
-  meetsTargets,
-} from './judge.ts';
-import { combineSelectionAndTestResults, prepareTestTrace } from './other-recording.ts';
+import { classifyTargets, evaluateSystemOnTrace, findOptionClosestToTargets, meetsTargets } from './judge.ts';
+import { prepareTestTrace } from './other-recording.ts';
 import { runReplayTasks } from './pool.ts';
-import {
-  type ReplayInput,
-  type ReplayTask,
-  splitIntoHalves,
-  stretchSilences,
-  sumReplayObservedTime,
-} from './replay-input.ts';
-import {
-  type ConfigurationReplayResult,
-  type DetectorCurve,
-  TUNE_RESULT_SCHEMA,
-  type TuneResult,
-  type TuneResultRow,
-} from './result.ts';
+import { type ReplayInput, type ReplayTask, splitIntoHalves, sumReplayObservedTime } from './replay-input.ts';
+import { type DetectorCurve, TUNE_RESULT_SCHEMA, type TuneResult, type TuneResultRow } from './result.ts';
 import { buildTuneRowResults, SystemTuneTable } from './rows.ts';
-import {
-  compareRankKeys,
-  computeRankKey,
-  listTargetQuantiles,
-  selectBestForTargets,
-  type TuneTarget,
-} from './targets.ts';
+import { compareRankKeys, computeRankKey, listTargetQuantiles, type TuneTarget } from './targets.ts';
 
 export interface TargetTuneRequest extends DetectorReplayRequest, TraceWithPath {
   readonly targets: readonly TuneTarget[];
@@ -56,15 +40,9 @@ export interface TargetTuneRequest extends DetectorReplayRequest, TraceWithPath 
   readonly test?: TraceWithPath | undefined;
 }
 
-type Replay = (
-  step: string,
-  tasks: readonly ReplayTask[],
-  input: ReplayInput,
-) => ReturnType<typeof runReplayTasks>;
-
 export async function recommendConfigurationForTargets(request: TargetTuneRequest): Promise<TuneResult> {
   const { file, targets, test } = request;
-  const replay: Replay = (step, tasks, input) => runReplayTasks(step, tasks, input, request);
+  const replay: ReplayStepRunner = (step, tasks, input) => runReplayTasks(step, tasks, input, request);
   const measuring = { ...request, shares: listTargetQuantiles(targets) };
   const main = prepareReplayInputs(measuring, request);
   const other = test && prepareTestTrace(measuring, main.input, test);
@@ -84,8 +62,7 @@ export async function recommendConfigurationForTargets(request: TargetTuneReques
   const { decision, chosen, needed } = decideKeepOrChange({
     today: [...systems.map(({ table }) => table.rows[0]!), ...detectors.today],
     changes: [...systems.flatMap(({ table }) => table.rows.slice(1)), ...detectors.changes],
-    // A system cannot switch to a different detector, so do not offer any if only systems are in use.
-    others: systems.length > 0 && request.from.length === 0 ? [] : detectors.others,
+    others: canSwitchDetector(request) ? detectors.others : [],
     ...classifyTargets(targets),
     length,
     enough: MIN_TRACE_DURATIONS_FOR_CHANGE,
@@ -127,6 +104,11 @@ export async function recommendConfigurationForTargets(request: TargetTuneReques
   };
 }
 
+/** A system cannot switch to a different detector, so none is offered if only systems are in use. */
+function canSwitchDetector({ systems, from }: TargetTuneRequest): boolean {
+  return systems.length === 0 || from.length > 0;
+}
+
 /** Builds a curve from all value sets of a system, with their results on the data used for selection. */
 function buildSystemCurve(rows: readonly DecisionOption<TuneResultRow>[]): DetectorCurve {
   const { title, point } = rows[0]!.setting;
@@ -138,7 +120,7 @@ async function evaluateDetectors(
   main: PreparedReplayInputs,
   other: PreparedReplayInputs | undefined,
   first: ReplayInput,
-  replay: Replay,
+  replay: ReplayStepRunner,
 ) {
   const { targets, from, systems } = request;
   const { interval } = main.input;
@@ -169,52 +151,42 @@ async function evaluateDetectors(
       .filter(({ point }) => meetsTargets(targets, point))
       .map((finalist): Finalist => ({ ...finalist, change: texts.get(finalist.point.spec)! })),
   );
-  const others = selectFinalists(targets, tasks, tried).sort((a, b) =>
-    compareRankKeys(computeRankKey(targets, a.point), computeRankKey(targets, b.point)),
-  );
-  const finalTasks = [...today, ...changes, ...others].map(({ task }) => task);
-  const replayFinalists = async (step: string, change = (input: ReplayInput) => input) => {
-    const selectionResults = await replay(step, finalTasks, change(main.input));
-    const testResults = other && (await replay(step, finalTasks, change(other.input)));
-    return (task: ReplayTask): ConfigurationReplayResult => {
-      const [figures] = selectionResults.get(task)!;
-      return testResults ? combineSelectionAndTestResults(figures!, testResults.get(task)![0]!) : figures!;
-    };
-  };
-  const getResult = await replayFinalists('best configurations');
-  const getStretchedResult = await replayFinalists('longer gaps', (input) =>
-    stretchSilences(input, getSilenceMargin(targets)),
-  );
+  const compareRanks = (a: SelectedFinalist, b: SelectedFinalist): number =>
+    compareRankKeys(computeRankKey(targets, a.point), computeRankKey(targets, b.point));
+  const others = selectFinalists(targets, tasks, tried).sort(compareRanks);
+  const results = new FinalistResults(targets, main.input, other?.input, replay);
+  await results.measure('best configurations', [...today, ...changes, ...others]);
+  const fallbacks = canSwitchDetector(request) ? await findProvenFallbacks(targets, others, results) : [];
   const curves = groupResultsIntoCurves(grids, tried);
   const taskByRow = new Map<TuneResultRow, ReplayTask>();
   // `changed` is 0 for a current configuration, 1 for a single-value change, and 2 for any other.
-  const toOption = ({ task, change }: Finalist, changed: number): DecisionOption<TuneResultRow> => {
+  const toOption = (finalist: Finalist, changed: number): DecisionOption<TuneResultRow> => {
+    const { task, change, fallbackFor } = finalist;
     const wasChosen = changed > 0;
-    const found = getResult(task);
-    const judged = evaluateAgainstTargets(targets, found, getStretchedResult(task), wasChosen);
+    const found = results.get(finalist);
+    const judged = results.evaluate(finalist, wasChosen);
     const { detector, file } = task;
     const setting = {
       today: !wasChosen,
       title: curves.find((curve) => curve.detector === detector)?.title ?? detector,
       ...(file && { file }),
       ...(change && { change }),
+      ...(fallbackFor && { fallbackFor }),
       ...buildTuneRowResults(found, judged, wasChosen),
     };
     taskByRow.set(setting, task);
     return { ...judged, changed, distance: 0, setting };
   };
-  // The selected configurations are checked for persistent suspicions only here. The one-pass replay of a
-  // curve does not find them, and the selection did not see the second half of the trace.
-  const isOffered = ({ task }: Finalist): boolean => {
-    const { persistent, halves: parts = [] } = getResult(task);
-    return !persistent && !parts.some((part) => part.persistent);
-  };
+  const isOffered = (finalist: Finalist): boolean => !results.hasPersistentSuspicion(finalist);
   return {
     today: today.map((finalist) => toOption(finalist, 0)),
     /** The best single-value change of each current configuration. */
     changes: changes.filter(isOffered).map((finalist) => toOption(finalist, 1)),
-    /** The best configuration of each detector, best first. */
-    others: others.filter(isOffered).map((finalist) => toOption(finalist, 2)),
+    /** The best configuration of each detector and any fallback for it, best first. */
+    others: [...others, ...fallbacks]
+      .sort(compareRanks)
+      .filter(isOffered)
+      .map((finalist) => toOption(finalist, 2)),
     /** The results of all configurations on the data used for selection. */
     curves,
     taskOf: (row: TuneResultRow): ReplayTask => taskByRow.get(row)!,
@@ -224,42 +196,10 @@ async function evaluateDetectors(
 async function analyzeSensitivity(
   task: ReplayTask,
   input: ReplayInput,
-  replay: Replay,
+  replay: ReplayStepRunner,
 ): Promise<TuneResult['sensitivity']> {
   const variants = await listSensitivityVariants(task, input.interval);
   const tasks = variants.map((variant) => variant.task);
   const varied = await replay('sensitivity', tasks, input);
   return variants.map(({ change, task: variantTask }) => ({ change, point: varied.get(variantTask)![0]! }));
 }
-
-/**
- * A configuration that the first half of the trace selected. Its task replays it again, with confidence
- * intervals and separate results for each half.
- */
-interface Finalist {
-  readonly task: ReplayTask;
-  /** The change from the current configuration, as in `pause 3s → 2s`. */
-  readonly change?: string;
-}
-
-/** Selects the best configuration of each detector. */
-function selectFinalists(
-  targets: readonly TuneTarget[],
-  tasks: readonly ReplayTask[],
-  tried: ReadonlyMap<ReplayTask, readonly ConfigurationReplayResult[]>,
-): (Finalist & { readonly point: ConfigurationReplayResult })[] {
-  const tasksByDetector = Map.groupBy(tasks, ({ file, detector }) => file ?? detector);
-  return [...tasksByDetector.values()].flatMap((detectorTasks) => {
-    const point = selectBestForTargets(
-      targets,
-      detectorTasks.flatMap((task) => tried.get(task)!),
-    );
-    if (!point) return [];
-    const { detector, spec, params } = point;
-    const settings = [{ detector, spec, params }];
-    const task = { ...detectorTasks[0]!, ...REPLAYED_ALONE, settings };
-    return [{ point, task }];
-  });
-}
-
-const REPLAYED_ALONE = { together: false, intervals: true, halves: true } as const;
