@@ -45,10 +45,12 @@ describe.each([false, true])('packed heartbeats: %s', (shouldPack) => {
     expect(listSilencesLongestFirst(input)).toEqual([{ at: 10_000, length: 1000, node: 'n1' }]);
   });
 
-  test('the same gaps stay excused when gaps are stretched', () => {
+  test('excused gaps stay excused and keep their length when gaps are stretched', () => {
     const stretched = stretchSilences(excuse(PARTITION), 2);
     expect(findExcusedRows(stretched.lives[0]!)).toEqual([{ from: 1491, to: 1494 }]);
     expect(sumReplayObservedTime(stretched)).toBe(192_800);
+    expect(stretched.lives[0]!.excused).toEqual([{ from: 151_000, until: 159_200 }]);
+    expect(stretched.window.until).toBe(201_000);
   });
 
   test('excused time changes the hash', () => {

@@ -56,6 +56,8 @@ export interface ReplayableSenderLife extends Omit<IncarnationHeartbeats, keyof 
 interface LongerSilences {
   readonly factor: number;
   readonly shortest: Ms;
+  /** The gaps that keep their length, because excused time must not count against a safety margin. */
+  readonly excusedRows: readonly HeartbeatRowRange[];
   /**
    * For each compressed block of heartbeats, how much later its first heartbeat arrives because earlier gaps
    * were stretched.
@@ -161,7 +163,7 @@ export class HeartbeatSlidingWindow implements IncarnationHeartbeats {
     const rows = columns ?? this.#reserve(Math.min(count - this.#first, blocks * HEARTBEATS_PER_BLOCK));
     if (packed) unpackBlocksInto(rows, packed, block);
     this.#rows = longer && columns ? this.#reserve(count) : rows;
-    if (longer) lengthenGaps(rows, longer, longer.added[block]!, this.#rows);
+    if (longer) lengthenGaps(rows, longer, block, this.#rows);
   }
 
   #reserve(count: number): HeartbeatColumns {
@@ -218,26 +220,31 @@ export function isRowInRanges(ranges: readonly HeartbeatRowRange[], row: number)
   return range !== undefined && range.from <= row;
 }
 
-/** Returns the incarnation with every gap of at least `shortest` ms stretched by `factor`. */
+/** Returns the incarnation with every gap of at least `shortest` ms stretched by `factor`, unless excused. */
 export function stretchLongGaps(
   life: ReplayableSenderLife,
   factor: number,
   shortest: Ms,
 ): ReplayableSenderLife {
+  const excusedRows = findExcusedRows(life);
   const byBlock: Ms[] = [0];
   let added = 0;
   for (const { first, count, at } of iterateHeartbeatChunks(life)) {
     for (let i = 0; i < count; i++) {
       const gap = (i + 1 < at.length ? at[i + 1]! : life.until) - at[i]!;
-      if (gap >= shortest) added += (factor - 1) * gap;
+      if (gap >= shortest && !isRowInRanges(excusedRows, first + i)) added += (factor - 1) * gap;
       if ((first + i + 1) % HEARTBEATS_PER_BLOCK === 0) byBlock.push(added);
     }
   }
-  const stretched = { ...life, until: life.until + added, longer: { factor, shortest, added: byBlock } };
+  const stretched = {
+    ...life,
+    until: life.until + added,
+    longer: { factor, shortest, excusedRows, added: byBlock },
+  };
   if (!life.excused) return stretched;
   // The excused periods move with their heartbeats, so that the same gaps stay excused.
   const window = new HeartbeatSlidingWindow(stretched);
-  const excused = findExcusedRows(life).map(
+  const excused = excusedRows.map(
     ({ from, to }): TimeSpan => ({
       from: window.arrival(from),
       until: to < life.heartbeats.count ? window.arrival(to) : stretched.until,
@@ -248,21 +255,23 @@ export function stretchLongGaps(
 
 /**
  * Copies heartbeats while stretching their long gaps.
+ * @param block The compressed block with which the heartbeats begin.
  * @param into The destination, which may be the same as the source.
  */
 function lengthenGaps(
   { at, seq, sentAt }: HeartbeatColumns,
-  { factor, shortest }: LongerSilences,
-  initialDelay: Ms,
+  { factor, shortest, excusedRows, added: addedByBlock }: LongerSilences,
+  block: number,
   into: HeartbeatColumns,
 ): void {
-  let added = initialDelay;
+  const first = block * HEARTBEATS_PER_BLOCK;
+  let added = addedByBlock[block]!;
   let previous = at[0]!;
   if (into.seq !== seq) into.seq.set(seq);
   for (let i = 0; i < at.length; i++) {
     const arrival = at[i]!;
     const gap = arrival - previous;
-    if (i > 0 && gap >= shortest) added += (factor - 1) * gap;
+    if (i > 0 && gap >= shortest && !isRowInRanges(excusedRows, first + i - 1)) added += (factor - 1) * gap;
     into.at[i] = arrival + added;
     into.sentAt[i] = sentAt[i]! + added;
     previous = arrival;
