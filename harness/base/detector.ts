@@ -78,6 +78,8 @@ export interface DetectorDefinition<P = Record<string, unknown>> {
   memory?(params: P): number;
   /** Returns the values to try for each parameter. `flatline tune` tries every combination. */
   grid(context: DetectorContext): { readonly [K in keyof P]?: readonly P[K][] };
+  /** Set if the detector declares no `grid`, so that flatline derived one from a default value. */
+  readonly hasDefaultGrid?: true;
 }
 
 /**
@@ -249,6 +251,7 @@ export function defineDetector<const S extends ParamFields>(
       : schema,
     ...(memory && { memory }),
     grid: source.grid ?? (() => buildDefaultGrid(schema, source.family?.param)),
+    ...(!source.grid && { hasDefaultGrid: true }),
     ...normalizeBehaviour<ParamValues<S>>(source),
   } as unknown as DetectorDefinition;
   return Object.assign(detector, {

@@ -165,3 +165,21 @@ export function sumBy<T>(items: Iterable<T>, toNumber: (item: T) => number): num
   for (const item of items) total += toNumber(item);
   return total;
 }
+
+/**
+ * Probes the indexes from `low` to `high` until none is left or a probe says `stop`. The steps grow fourfold
+ * from a guess (an exponential search), and halve the range once they have passed the answer.
+ */
+export function searchFromGuess(
+  range: { readonly low: number; readonly high: number; readonly guess: number; readonly firstStep: number },
+  probe: (index: number) => 'higher' | 'lower' | 'stop',
+): void {
+  let { low, high, guess: index } = range;
+  for (let step = range.firstStep; low <= high; step *= 4) {
+    const direction = probe(index);
+    if (direction === 'stop') return;
+    if (direction === 'higher') low = index + 1;
+    else high = index - 1;
+    index = Math.max(index - step, Math.min(index + step, (low + high) >>> 1));
+  }
+}

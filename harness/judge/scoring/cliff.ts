@@ -19,7 +19,7 @@ export const CLIFF_TIMEOUT_SHIFT_FRACTION = 0.03;
  * factor. The factor is a judgement call. When it was chosen, 4 of the 378 results of the simulated standard
  * suite were on a cliff.
  */
-const MIN_CLIFF_FACTOR = 3;
+export const MIN_CLIFF_FACTOR = 3;
 /**
  * At most this many heartbeats of a scenario are replayed with shorter and longer timeouts. More would slow
  * the run noticeably.

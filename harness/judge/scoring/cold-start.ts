@@ -2,7 +2,9 @@
  * Diagnoses a cold start: an adaptive detector had most of its false positives before it had learnt the link.
  * The evidence is a false-positive rate that falls during the first scored phase, under constant faults.
  */
+
 import type { DetectorDefinition } from '../../base/detector.ts';
+import { targetsLinks } from '../../base/effects.ts';
 import type { Candidate, FaultEffect, Ms, PlannedPhase, TrialPlan } from '../../base/model.ts';
 import type { ResultWarning } from '../../base/result.ts';
 import { sum, sumBy } from '../../base/stats/arrays.ts';
@@ -120,9 +122,7 @@ const findSteadyFirstPhase = memoizeWeak(({ phases, faultEvents }: TrialPlan): S
 });
 
 function impairsOnly(effect: FaultEffect, properties: readonly string[]): boolean {
-  return (
-    effect.kind === 'impairment' && Object.keys(effect.impairment).every((key) => properties.includes(key))
-  );
+  return targetsLinks(effect) && Object.keys(effect.impairment).every((key) => properties.includes(key));
 }
 
 /**

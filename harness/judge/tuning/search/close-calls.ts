@@ -1,0 +1,133 @@
+/**
+ * The hot loop of a search. It replays heartbeats through a detector, and keeps only the few that can decide
+ * a score. Each detector gets its own copy of this module (see `../loops.ts`), so keep other code out of it.
+ */
+import type { Detector, FamilyState } from '../../../base/detector.ts';
+import type { Ms } from '../../../base/model.ts';
+import { createReorderedHeartbeatFeed, type ReorderedHeartbeatFeed } from '../../candidates/reordered.ts';
+import type { HeartbeatSlidingWindow } from '../heartbeats.ts';
+import type { HeartbeatRange, TuningCrash } from './recording.ts';
+
+/** A heartbeat before a crash, or one whose deadline, `centre + margin · spread`, may pass before `next`. */
+export interface CloseCallHeartbeat {
+  readonly range: HeartbeatRange;
+  readonly at: Ms;
+  readonly next: Ms;
+  readonly centre: Ms;
+  readonly spread: Ms;
+  readonly crash: TuningCrash | undefined;
+}
+
+/** Turns a centre and a spread into a timeout. A detector without a family has a spread of 0. */
+export interface TimeoutRule {
+  readonly margin: number;
+  readonly maxTimeout: Ms;
+  /** The factor by which all timeouts are scaled, to find a cliff. */
+  readonly scale: number;
+}
+
+export function computeScaledDeadline(at: Ms, centre: Ms, spread: Ms, rule: TimeoutRule): Ms {
+  return at + rule.scale * Math.min(centre + rule.margin * spread - at, rule.maxTimeout);
+}
+
+export type ReplayedSubject =
+  | { readonly kind: 'family'; readonly state: FamilyState }
+  | { readonly kind: 'detector'; readonly state: Detector };
+
+/** V8 optimises two short loops better than one long loop. A batch of this size fits in the L1 cache. */
+const BATCH_SIZE = 256;
+const centres = new Float64Array(BATCH_SIZE);
+const spreads = new Float64Array(BATCH_SIZE);
+
+/** Replays the ranges of one life, in order. */
+export class CloseCallFinder {
+  readonly #subject: ReplayedSubject;
+  readonly #window: HeartbeatSlidingWindow;
+  readonly #overtaken: ReorderedHeartbeatFeed | undefined;
+  #nextStall = 0;
+  #nextCrash = 0;
+
+  constructor(subject: ReplayedSubject, window: HeartbeatSlidingWindow) {
+    this.#subject = subject;
+    this.#window = window;
+    this.#overtaken = createReorderedHeartbeatFeed(window, subject.state);
+  }
+
+  /** @param shortest the rule with the shortest timeouts that will be scored */
+  find(range: HeartbeatRange, shortest: TimeoutRule, into: CloseCallHeartbeat[]): void {
+    const subject = this.#subject;
+    const count = range.to - range.from;
+    this.#window.moveTo(range.from, range.to);
+    this.#nextCrash = 0;
+    if (subject.kind === 'detector') spreads.fill(0);
+    for (let from = 0; from < count; from += BATCH_SIZE) {
+      const to = Math.min(count, from + BATCH_SIZE);
+      if (subject.kind === 'family') this.#replayFamily(subject.state, from, to);
+      else this.#replayDetector(subject.state, from, to);
+      this.#collect(range, from, to, shortest, into);
+    }
+  }
+
+  #replayFamily(state: FamilyState, from: number, to: number): void {
+    const { at, seq, sentAt, first } = this.#window;
+    const overtaken = this.#overtaken;
+    for (let k = from; k < to; k++) {
+      if (overtaken && overtaken.next <= first + k) overtaken.upTo(first + k, at[k]!, sentAt[k]!);
+      state.heartbeat(at[k]!, seq[k]!, sentAt[k]!);
+      centres[k - from] = state.centre;
+      spreads[k - from] = state.spread;
+    }
+  }
+
+  #replayDetector(detector: Detector, from: number, to: number): void {
+    const { at, seq, sentAt, first, stalls, until } = this.#window;
+    const overtaken = this.#overtaken;
+    for (let k = from; k < to; k++) {
+      if (overtaken && overtaken.next <= first + k) overtaken.upTo(first + k, at[k]!, sentAt[k]!);
+      centres[k - from] = detector.heartbeat(at[k]!, seq[k]!, sentAt[k]!);
+      if (stalls.length > 0)
+        centres[k - from] = this.#postpone(detector, centres[k - from]!, at[k]!, at[k + 1] ?? until);
+    }
+  }
+
+  #collect(
+    range: HeartbeatRange,
+    from: number,
+    to: number,
+    rule: TimeoutRule,
+    into: CloseCallHeartbeat[],
+  ): void {
+    const { at, seq, until, first } = this.#window;
+    const { margin, maxTimeout, scale } = rule;
+    const last = at.length - 1;
+    for (let k = from; k < to; k++) {
+      const upcoming = range.crashes[this.#nextCrash];
+      const end = Math.min(to, last, upcoming ? upcoming.row - first : to);
+      // Almost always, the next heartbeat arrives in time.
+      for (; k < end; k++) {
+        const gap = at[k + 1]! - at[k]!;
+        const timeout = centres[k - from]! + margin * spreads[k - from]! - at[k]!;
+        if (!(scale * timeout > gap && scale * maxTimeout > gap)) break;
+      }
+      if (k === to) break;
+      const centre = centres[k - from]!;
+      const spread = spreads[k - from]!;
+      if (Number.isNaN(centre + spread))
+        throw new RangeError(`the deadline after heartbeat ${seq[k]} is not a number`);
+      const crash = upcoming?.row === first + k ? range.crashes[this.#nextCrash++] : undefined;
+      into.push({ range, at: at[k]!, next: k < last ? at[k + 1]! : until, centre, spread, crash });
+    }
+  }
+
+  /** Tells the detector about the observer's pauses before the next heartbeat, and returns its deadline. */
+  #postpone(detector: Detector, initial: Ms, arrival: Ms, next: Ms): Ms {
+    const { stalls } = this.#window;
+    let deadline = initial;
+    while (this.#nextStall < stalls.length && stalls[this.#nextStall]!.until <= next) {
+      const { from, until } = stalls[this.#nextStall++]!;
+      const postponed = detector.stalled?.(from, until) ?? deadline;
+      if (deadline > Math.max(from, arrival)) deadline = postponed;
+    }
+    return deadline;
+  }
+}

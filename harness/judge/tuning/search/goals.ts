@@ -1,0 +1,166 @@
+/** What a search looks for. A goal says whether a setting is too fast, too slow, both or neither. */
+import type { Ms } from '../../../base/model.ts';
+import { sum } from '../../../base/stats/arrays.ts';
+import { HOUR } from '../../../base/util/units.ts';
+import { CLIFF_TIMEOUT_SHIFT_FRACTION, MIN_CLIFF_FACTOR } from '../../scoring/cliff.ts';
+import { countTuningCrashes, type TuningRecording } from './recording.ts';
+import {
+  computeScoreMean,
+  countScoreFalsePositives,
+  estimatePooledRate,
+  estimateScenarioRates,
+  type SettingScore,
+} from './score.ts';
+
+export type SearchGoal = BudgetGoal | DetectionLimitGoal;
+
+/** The lowest mean detection time that misses no crash, and proves a false-positive budget. */
+export interface BudgetGoal {
+  readonly kind: 'budget';
+  readonly perHour: number;
+  /** By the index of a scenario in which the budget cannot be met: the false positives to accept there. */
+  readonly unavoidable?: ReadonlyMap<number, number>;
+}
+
+/** The fewest false positives with which a quantile of the detection time stays within a limit. */
+export interface DetectionLimitGoal {
+  readonly kind: 'detection limit';
+  readonly quantile: number;
+  readonly limit: Ms;
+}
+
+/** The score of a setting on all of a recording, or on its start. */
+export interface SettingMeasurement extends SettingScore {
+  /** How far the replay has come. Only whole rounds are a fair sample of the scenarios and links. */
+  readonly extent: 'within a round' | 'whole rounds' | 'complete';
+  /** Returns the score with all timeouts scaled by the `cliffScale` of the criteria. */
+  shortened(): SettingScore;
+}
+
+/** On an incomplete measurement, a test is true only if the rest of the recording will not change that. */
+export interface SettingCriteria {
+  readonly prefers: 'faster' | 'slower';
+  readonly cliffScale: number;
+  isTooFast(measurement: SettingMeasurement): boolean;
+  isTooSlow(measurement: SettingMeasurement): boolean;
+  /** Whether a setting is so close to too slow that slower ones are not worth their replays. */
+  isNearlyTooSlow?(measurement: SettingMeasurement): boolean;
+}
+
+/** A setting replaces the best so far only if it is at least 1% better.  */
+const MIN_GAIN_RATIO = 0.99;
+
+/** @param best the best setting so far, which a setting must beat */
+export function createCriteria(
+  goal: SearchGoal,
+  recording: TuningRecording,
+  best: SettingScore | undefined,
+): SettingCriteria {
+  if (goal.kind === 'budget') {
+    return {
+      prefers: 'faster',
+      cliffScale: 1 - CLIFF_TIMEOUT_SHIFT_FRACTION,
+      isTooFast: (measurement) =>
+        measurement.hasPersistentSuspicion ||
+        !mayProveBudget(measurement, goal, recording) ||
+        fallsOffCliff(measurement, goal, recording),
+      isTooSlow: (measurement) =>
+        measurement.detectionTimes.includes(Infinity) ||
+        (best !== undefined && isNoFaster(measurement, best)),
+      isNearlyTooSlow: (measurement) => best !== undefined && gainsLittle(measurement, best),
+    };
+  }
+  const maxLateCrashes = (1 - goal.quantile) * countTuningCrashes(recording);
+  const tooManyFalsePositives = best ? MIN_GAIN_RATIO * countScoreFalsePositives(best) : Infinity;
+  return {
+    prefers: 'slower',
+    cliffScale: 1,
+    isTooFast: (measurement) =>
+      measurement.hasPersistentSuspicion || countScoreFalsePositives(measurement) >= tooManyFalsePositives,
+    isTooSlow: ({ detectionTimes }) =>
+      detectionTimes.filter((time) => time > goal.limit).length > maxLateCrashes,
+  };
+}
+
+/** Returns the number of false positives that each scenario may have in the whole recording. */
+export function listAllowedCounts(
+  { perHour, unavoidable }: BudgetGoal,
+  { scenarios }: TuningRecording,
+): number[] {
+  return scenarios.map(({ observedTime }, i) => unavoidable?.get(i) ?? (perHour * sum(observedTime)) / HOUR);
+}
+
+/**
+ * The pooled rate must be this many half-widths of its 95% CI below the budget. With 1, new trials of the same
+ * length would prove the budget only every other time, and chance would pick the winner. With 2, they do so in
+ * about nine of ten runs: Φ(1.96 / √2) = 0.92.
+ */
+const REQUIRED_HALF_WIDTHS = 2;
+
+/** A count of 0 is accepted even if the recording is too short to prove the budget: no setting can do better. */
+function mayProveBudget(
+  measurement: SettingMeasurement,
+  goal: BudgetGoal,
+  recording: TuningRecording,
+): boolean {
+  const allowed = listAllowedCounts(goal, recording);
+  const hasBudget = (scenario: number): boolean => !goal.unavoidable?.has(scenario);
+  // The upper bound of a count n exceeds n + 2√n, however the rest of the replay goes.
+  const isOver = (count: number, i: number): boolean =>
+    count + (hasBudget(i) ? 2 * Math.sqrt(count) : 0) > allowed[i]!;
+  if (measurement.falsePositives.map(sum).some(isOver)) return false;
+  if (measurement.extent !== 'complete') return true;
+  const isEachWithin = estimateScenarioRates(measurement, recording).every(
+    ({ value, high }, i) => !hasBudget(i) || !value || (high ?? Infinity) <= goal.perHour,
+  );
+  if (!isEachWithin) return false;
+  const { value, high } = estimatePooledRate(measurement, recording, hasBudget);
+  return !value || value + REQUIRED_HALF_WIDTHS * ((high ?? Infinity) - value) <= goal.perHour;
+}
+
+/** Fewer false positives than this can be chance, and show no cliff. A judgement call. */
+const MIN_CLIFF_FALSE_POSITIVES = 5;
+
+/** Whether shorter timeouts multiply the false positives of some scenario, and take them over the budget. */
+export function fallsOffCliff(
+  measurement: SettingMeasurement,
+  goal: BudgetGoal,
+  recording: TuningRecording,
+): boolean {
+  const allowed = listAllowedCounts(goal, recording);
+  return measurement.shortened().falsePositives.some((counts, i) => {
+    const unshortened = measurement.extent === 'complete' ? sum(measurement.falsePositives[i]!) : allowed[i]!;
+    return sum(counts) > Math.max(MIN_CLIFF_FACTOR * unshortened, allowed[i]!, MIN_CLIFF_FALSE_POSITIVES);
+  });
+}
+
+/** A replay gives up on a slower setting after this many crashes, and this many standard errors. */
+const MIN_CRASHES_TO_GIVE_UP = 18;
+const STANDARD_ERRORS_TO_GIVE_UP = 3;
+
+/** Both settings face the same crashes, so the start of a replay is judged by a paired test. */
+function isNoFaster({ detectionTimes, extent }: SettingMeasurement, best: SettingScore): boolean {
+  const { length } = detectionTimes;
+  const differences = detectionTimes.map((time, i) => time - MIN_GAIN_RATIO * best.detectionTimes[i]!);
+  const mean = sum(differences) / length;
+  if (extent === 'complete') return mean >= 0;
+  if (extent === 'within a round' || length < MIN_CRASHES_TO_GIVE_UP) return false;
+  const variance = sum(differences.map((difference) => (difference - mean) ** 2)) / (length - 1);
+  return mean > STANDARD_ERRORS_TO_GIVE_UP * Math.sqrt(variance / length);
+}
+
+/** If a setting gains less than 2.5% and is still too fast, a slower one can gain next to nothing. */
+const MIN_PROMISING_RATIO = 0.975;
+
+function gainsLittle({ detectionTimes }: SettingScore, best: SettingScore): boolean {
+  const { length } = detectionTimes;
+  return (
+    length >= MIN_CRASHES_TO_GIVE_UP &&
+    sum(detectionTimes) > MIN_PROMISING_RATIO * sum(best.detectionTimes.slice(0, length))
+  );
+}
+
+/** Returns the quantity that a goal minimises. */
+export function computeGoalCost({ kind }: SearchGoal, score: SettingScore): number {
+  return kind === 'budget' ? computeScoreMean(score) : countScoreFalsePositives(score);
+}

@@ -1,0 +1,229 @@
+/**
+ * The values that a search may give to the parameters of a detector. One parameter, the *margin*, trades
+ * detection time for false positives. Values for all others are a *shape*, and each shape has its own curve.
+ */
+
+import { detectorWrappers } from '../../../../detectors/wrappers/index.ts';
+import type { DetectorDefinition } from '../../../base/detector.ts';
+import type { Ms } from '../../../base/model.ts';
+import { findMax } from '../../../base/stats/arrays.ts';
+import { listDurationParams } from '../../../base/util/params.ts';
+import { smokeTestDetector } from '../../candidates/resolve.ts';
+import { formatDetectorParamValues, isIntegerParameter, roundToThreeDigits } from '../grid.ts';
+
+export type DetectorParams = Record<string, unknown>;
+
+/** A detector to tune. */
+export interface SearchSubject {
+  readonly detector: string;
+  readonly file?: string;
+  /** All parameters, with their defaults or the values that the user wrote. */
+  readonly params: DetectorParams;
+  /** The parameters that must keep their value. */
+  readonly pinned: readonly string[];
+}
+
+/** Settings that differ only in `param`, from the fastest to the slowest. */
+export interface SettingCurve {
+  readonly param: string | undefined;
+  readonly length: number;
+  at(index: number): DetectorParams;
+  /** Returns the index of the setting with the same margin, or -1. */
+  indexOf(setting: DetectorParams): number;
+}
+
+export function toSingleSetting(params: DetectorParams): SettingCurve {
+  return { param: undefined, length: 1, at: () => params, indexOf: () => 0 };
+}
+
+export interface ParamAxis {
+  readonly param: string;
+  readonly values: readonly unknown[];
+}
+
+/** The margin is tried in steps of 1%, from a hundredth of its smallest value to 1,000 times its largest. */
+const MARGIN_STEP_RATIO = 1.01;
+const MARGIN_NARROWING = 100;
+const MARGIN_WIDENING = 1000;
+/** The values that each duration of a built-in detector gets besides its grid, in heartbeat intervals. */
+const DURATIONS_IN_INTERVALS = [0.01, 0.1, 1, 2.5, 10];
+/** A parameter can be the margin only if its grid changes the timeout by this factor. A judgement call. */
+const MIN_MARGIN_EFFECT = 1.1;
+
+export class ParamRanges {
+  /** The parameters of a shape, each with the values to try first. */
+  readonly axes: readonly ParamAxis[];
+  /** The shape from which a search starts. */
+  readonly start: DetectorParams;
+  /** The values of the margin, fastest first. Undefined if no free parameter moves the timeout. */
+  readonly margin: ParamAxis | undefined;
+  readonly #definition: DetectorDefinition;
+  readonly #interval: Ms;
+
+  constructor(definition: DetectorDefinition, subject: SearchSubject, interval: Ms) {
+    this.#definition = definition;
+    this.#interval = interval;
+    const free = listFreeAxes(definition, subject, interval);
+    this.start = this.#chooseStart(subject.params, free);
+    const margin = this.#chooseMargin(free);
+    this.margin = margin;
+    const others = free
+      .filter(({ param }) => param !== margin?.param)
+      .map((axis) => (subject.file === undefined ? thinOut(axis) : axis));
+    const mayFilterSamples =
+      subject.file === undefined && definition.memory && margin && !subject.pinned.includes('samples');
+    this.axes = mayFilterSamples
+      ? [{ param: 'samples', values: [undefined, { keep: 'unsuspected' }] }, ...others]
+      : others;
+  }
+
+  /** Returns the valid settings that have a shape. */
+  curveOf(shape: DetectorParams): SettingCurve {
+    if (!this.margin) return { ...toSingleSetting(shape), length: this.#isValid(shape) ? 1 : 0 };
+    const { param, values } = this.margin;
+    const isValid = (value: unknown): boolean => this.#isValid({ ...shape, [param]: value });
+    const ends = [values[0], values.at(-1)];
+    const valid = ends.every(isValid) ? values : ends.some(isValid) ? values.filter(isValid) : [];
+    return {
+      param,
+      length: valid.length,
+      at: (index) => ({ ...shape, [param]: valid[index] }),
+      indexOf: (setting) => valid.indexOf(setting[param]),
+    };
+  }
+
+  /**
+   * Multiplies a value of an axis. A count, such as a window, stays within its axis: a window that a trial
+   * cannot fill would be tuned to the length of the trial.
+   */
+  scale({ param, values }: ParamAxis, value: number, factor: number): number {
+    const scaled = this.round(param, factor * value);
+    return isIntegerParameter(this.#definition, param)
+      ? Math.min(scaled, findMax(values as number[]))
+      : scaled;
+  }
+
+  /** Rounds a value to what its parameter accepts, and a person would write. */
+  round(param: string, value: number): number {
+    const rounded = roundToThreeDigits(value) as number;
+    return isIntegerParameter(this.#definition, param) ? Math.round(rounded) : rounded;
+  }
+
+  /** Whether the detector accepts a setting in the form of a `-d` argument, and then works. */
+  #isValid(params: DetectorParams): boolean {
+    const definition = this.#definition;
+    if (!definition.params.safeParse(formatDetectorParamValues(definition, params)).success) return false;
+    try {
+      smokeTestDetector(definition, params, this.#interval);
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  /** Default durations suit only one heartbeat interval, so a search starts with the first of each grid. */
+  #chooseStart(defaults: DetectorParams, axes: readonly ParamAxis[]): DetectorParams {
+    const durations = listDurationParams(this.#definition.params);
+    const grid = this.#definition.grid({ interval: this.#interval });
+    let start = defaults;
+    for (const { param, values } of axes) {
+      const changed = { ...start, [param]: values[0] };
+      if (durations.has(param) && param in grid && this.#isValid(changed)) start = changed;
+    }
+    return start;
+  }
+
+  /** Chooses the family's parameter, an accrual detector's threshold, or what moves the timeout most. */
+  #chooseMargin(axes: readonly ParamAxis[]): ParamAxis | undefined {
+    const numeric = axes.filter(({ values }) => values.every((value) => typeof value === 'number'));
+    const ofFamily = numeric.find(({ param }) => param === this.#definition.family?.param);
+    if (ofFamily) return this.#widen(ofFamily);
+    const levelAt = (param: string, value: unknown): number | undefined =>
+      this.#definition.threshold?.({ ...this.start, [param]: value }, { interval: this.#interval });
+    const thresholds = numeric.filter(
+      ({ param, values }) => levelAt(param, values[0]) !== levelAt(param, values.at(-1)),
+    );
+    const [strongest] = (thresholds.length > 0 ? thresholds : numeric)
+      .map((axis) => ({ axis, effect: this.#measureEffect(axis) }))
+      .filter(({ effect }) => Math.abs(effect) > Math.log(MIN_MARGIN_EFFECT))
+      .sort((a, b) => Math.abs(b.effect) - Math.abs(a.effect));
+    if (!strongest) return undefined;
+    const { param, values } = this.#widen(strongest.axis);
+    return { param, values: strongest.effect > 0 ? values : values.toReversed() };
+  }
+
+  /** Returns the logarithm of the timeout at a parameter's largest value over that at its smallest. */
+  #measureEffect({ param, values }: ParamAxis): number {
+    const settings = (values as number[])
+      .toSorted((a, b) => a - b)
+      .map((value) => ({ ...this.start, [param]: value }))
+      .filter((params) => this.#isValid(params));
+    if (settings.length < 2) return 0;
+    const probe = (params: DetectorParams): Ms => probeTimeout(this.#definition, params, this.#interval);
+    return Math.log(probe(settings.at(-1)!) / probe(settings[0]!));
+  }
+
+  #widen({ param, values }: ParamAxis): ParamAxis {
+    const given = values as number[];
+    const positive = given.filter((value) => value > 0);
+    const low = Math.min(1, ...positive) / MARGIN_NARROWING;
+    const high = Math.max(1, ...positive) * MARGIN_WIDENING;
+    const widened = new Set(given);
+    for (let value = low; value < high; value *= MARGIN_STEP_RATIO) widened.add(this.round(param, value));
+    const valid = [...widened].filter((value) => this.#isValid({ ...this.start, [param]: value }));
+    return { param, values: valid.sort((a, b) => a - b) };
+  }
+}
+
+/**
+ * Lists the parameters that a search may change. Those of a user's detector are its grid and the parameter of
+ * its family. A built-in detector has all of its numbers tuned, so that no grid can favour it.
+ */
+export function listFreeAxes(
+  definition: DetectorDefinition,
+  { file, params, pinned }: SearchSubject,
+  interval: Ms,
+): ParamAxis[] {
+  const grid = definition.grid({ interval });
+  const durations = listDurationParams(definition.params);
+  const listValues = (param: string): readonly unknown[] => {
+    const value = params[param];
+    if (file !== undefined) return grid[param] ?? (param === definition.family?.param ? [value] : []);
+    if (typeof value !== 'number' || detectorWrappers.some(({ name }) => name === param))
+      return grid[param] ?? [];
+    const wider = durations.has(param)
+      ? DURATIONS_IN_INTERVALS.map((count) => count * interval)
+      : [value / 10, value, ...(isIntegerParameter(definition, param) ? [] : [value * 10])];
+    return [...(grid[param] ?? []), ...wider];
+  };
+  return Object.keys(definition.params.shape)
+    .filter((param) => !pinned.includes(param))
+    .map((param) => ({ param, values: [...new Set(listValues(param).map(roundToThreeDigits))] }))
+    .filter(({ values }) => values.length > 0);
+}
+
+/** The descent reaches the values between those that are this factor apart. */
+const MIN_VALUE_RATIO = 2;
+
+/** Sorts the numbers of an axis, and drops those that are close to a larger one. */
+function thinOut({ param, values }: ParamAxis): ParamAxis {
+  if (!values.every((value) => typeof value === 'number')) return { param, values };
+  const kept: number[] = [];
+  // Probabilities such as 0.9 and 0.99 are far apart, although their ratio is small.
+  for (const value of values.toSorted((a, b) => b - a))
+    if (kept.length === 0 || value <= 1 || MIN_VALUE_RATIO * value <= kept[0]!) kept.unshift(value);
+  return { param, values: kept };
+}
+
+const PROBE_HEARTBEATS = 2000;
+
+/** Returns a detector's timeout after many heartbeats with a jitter of a tenth of their interval. */
+function probeTimeout(definition: DetectorDefinition, params: DetectorParams, interval: Ms): Ms {
+  const detector = definition.create(params, { interval });
+  let timeout: Ms = 0;
+  for (let seq = 0; seq < PROBE_HEARTBEATS; seq++) {
+    const at = (seq + 0.1 + 0.1 * Math.sin(seq * seq)) * interval;
+    timeout = detector.heartbeat(at, seq, seq * interval) - at;
+  }
+  return Math.max(timeout, Number.EPSILON);
+}

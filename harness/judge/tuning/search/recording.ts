@@ -1,0 +1,91 @@
+/** The heartbeats on which a search tries its settings. They are plain data, so that threads can share them. */
+
+import type { FaultEvent, Ms } from '../../../base/model.ts';
+import { sumBy } from '../../../base/stats/arrays.ts';
+import type { TimeSpan } from '../../../trace/timeline.ts';
+import type { Allowance } from '../../scoring/allowance.ts';
+import { HeartbeatSlidingWindow, type ReplayableSenderLife } from '../heartbeats.ts';
+
+export interface TuningRecording {
+  readonly interval: Ms;
+  readonly scenarios: readonly TuningScenario[];
+  /**
+   * The heartbeats in replay order. A replay can give up after each round, so a round should have a sample of
+   * every scenario.
+   */
+  readonly rounds: readonly (readonly HeartbeatRange[])[];
+}
+
+/** A scenario or a trace, which must meet the false-positive budget by itself. */
+export interface TuningScenario {
+  readonly name: string;
+  /** The observed time in each block of time, summed over all links. */
+  readonly observedTime: readonly Ms[];
+  /** The largest number of links that one fault affects at once. */
+  readonly maxPairsPerFault: number;
+  readonly allowance: Required<Allowance>['afterFirstHeartbeat'];
+}
+
+/** The heartbeats `from` to `to` (exclusive) of a life. The ranges of one life follow each other. */
+export interface HeartbeatRange {
+  readonly life: ReplayableSenderLife;
+  readonly from: number;
+  readonly to: number;
+  /** An index into `scenarios`. */
+  readonly scenario: number;
+  /** The `phase` of the detector's context. */
+  readonly checkPhase: number;
+  readonly clockFaults: readonly FaultEvent[];
+  /** The spans in which a new suspicion is a false positive, in order. */
+  readonly observed: readonly ObservedSpan[];
+  /** At most one crash for each heartbeat, in order. */
+  readonly crashes: readonly TuningCrash[];
+}
+
+export interface ObservedSpan extends TimeSpan {
+  readonly block: number;
+}
+
+export interface TuningCrash {
+  /** The index of the last heartbeat before the crash. */
+  readonly row: number;
+  readonly at: Ms;
+  /** The crash is missed unless it is detected before this time. */
+  readonly horizon: Ms;
+}
+
+/** Puts about 50 crashes beyond the p99. A judgement call. */
+const ASSUMED_CRASH_COUNT = 5000;
+/** Multiples of this number, modulo 1, spread evenly over [0, 1). */
+const GOLDEN_RATIO_CONJUGATE = (Math.sqrt(5) - 1) / 2;
+
+/** Replaces the crashes of a recording with crashes that are spread evenly over its observed time. */
+export function withAssumedCrashes(recording: TuningRecording): TuningRecording {
+  const stride = Math.ceil(countTuningHeartbeats(recording) / ASSUMED_CRASH_COUNT);
+  let skip = 0;
+  let count = 0;
+  const addCrashes = (range: HeartbeatRange): HeartbeatRange => {
+    const window = new HeartbeatSlidingWindow(range.life);
+    const crashes: TuningCrash[] = [];
+    let row = range.from + skip;
+    for (; row < range.to; row += stride) {
+      const [sent, nextSent] = window.moveTo(row, row + 1).sentAt;
+      const arrival = window.at[0]!;
+      const isObserved = range.observed.some(({ from, until }) => from <= arrival && arrival < until);
+      if (nextSent === undefined || !isObserved) continue;
+      const fraction = (++count * GOLDEN_RATIO_CONJUGATE) % 1;
+      crashes.push({ row, at: sent! + fraction * (nextSent - sent!), horizon: Number.MAX_VALUE });
+    }
+    skip = row - range.to;
+    return { ...range, crashes };
+  };
+  return { ...recording, rounds: recording.rounds.map((round) => round.map(addCrashes)) };
+}
+
+export function countTuningHeartbeats({ rounds }: TuningRecording): number {
+  return sumBy(rounds.flat(), ({ from, to }) => to - from);
+}
+
+export function countTuningCrashes({ rounds }: TuningRecording): number {
+  return sumBy(rounds.flat(), ({ crashes }) => crashes.length);
+}

@@ -1,0 +1,203 @@
+/** Measures the settings of one detector on a recording, and gives up on each as soon as it has lost. */
+import { detectorWrappers } from '../../../../detectors/wrappers/index.ts';
+import { type DetectorDefinition, dropFamilyIfWrapped, type Family } from '../../../base/detector.ts';
+import type { Ms } from '../../../base/model.ts';
+import { partitionPoint, searchFromGuess } from '../../../base/stats/arrays.ts';
+import { buildNodeClock, withNodeClocks } from '../../../trace/clocks.ts';
+import { HeartbeatSlidingWindow } from '../heartbeats.ts';
+import {
+  type CloseCallFinder,
+  type CloseCallHeartbeat,
+  computeScaledDeadline,
+  type ReplayedSubject,
+  type TimeoutRule,
+} from './close-calls.ts';
+import type { SettingCriteria, SettingMeasurement } from './goals.ts';
+import { type DetectorParams, type SettingCurve, toSingleSetting } from './ranges.ts';
+import { countTuningCrashes, type HeartbeatRange, type TuningRecording } from './recording.ts';
+import { type SettingScore, scoreCloseCalls } from './score.ts';
+
+export interface MeasuredSetting {
+  readonly params: DetectorParams;
+  readonly score: SettingScore;
+}
+
+type ReplayOutcome =
+  | { readonly kind: 'too fast' | 'too slow' | 'hopeless' }
+  | { readonly kind: 'acceptable'; readonly setting: MeasuredSetting };
+
+/** The close calls are first scored when there are this many, and then whenever they have doubled. */
+const FIRST_CHECK_CALLS = 256;
+/** The first step from a good guess, in settings of a curve. */
+const FIRST_STEP = 6;
+const NEXT_PROBE = { 'too fast': 'higher', 'too slow': 'lower', hopeless: 'stop' } as const;
+const SAMPLE_CRASHES = 18;
+
+export class SettingReplayer {
+  readonly recording: TuningRecording;
+  readonly #definition: DetectorDefinition;
+  readonly #Finder: typeof CloseCallFinder;
+  readonly #hasClockFaults: boolean;
+  /** The setting of the latest replay, which is to blame if the detector throws. */
+  latest: DetectorParams | undefined;
+
+  constructor(definition: DetectorDefinition, recording: TuningRecording, Finder: typeof CloseCallFinder) {
+    this.recording = recording;
+    this.#definition = definition;
+    this.#Finder = Finder;
+    this.#hasClockFaults = recording.rounds.flat().some(({ clockFaults }) => clockFaults.length > 0);
+  }
+
+  /**
+   * Returns the setting of a curve that the criteria prefer, or undefined if they accept none.
+   * @param near a setting whose margin is probably close to the answer
+   */
+  findBest(
+    curve: SettingCurve,
+    criteria: SettingCriteria,
+    near?: DetectorParams,
+  ): MeasuredSetting | undefined {
+    if (curve.length === 0) return undefined;
+    const family = this.#findFamily(curve);
+    if (family) {
+      const outcome = this.#replay(curve, criteria, family);
+      return outcome.kind === 'acceptable' ? outcome.setting : undefined;
+    }
+    let best: MeasuredSetting | undefined;
+    const high = curve.length - 1;
+    const guess = near ? curve.indexOf(near) : -1;
+    const start =
+      guess < 0 ? { guess: Math.floor(high / 2), firstStep: high } : { guess, firstStep: FIRST_STEP };
+    searchFromGuess({ low: 0, high, ...start }, (index) => {
+      const single = toSingleSetting(curve.at(index));
+      const outcome = this.#replay(single, criteria, this.#findFamily(single));
+      if (outcome.kind !== 'acceptable') return NEXT_PROBE[outcome.kind];
+      best = outcome.setting;
+      return criteria.prefers === 'slower' ? 'higher' : 'lower';
+    });
+    return best;
+  }
+
+  /** Returns the score of one setting, or undefined if the criteria reject it. */
+  measure(params: DetectorParams, criteria: SettingCriteria): SettingScore | undefined {
+    return this.findBest(toSingleSetting(params), criteria)?.score;
+  }
+
+  /** Returns a replayer for the first rounds, which have enough crashes for a rough mean detection time. */
+  ofFirstCrashes(): SettingReplayer {
+    const { recording } = this;
+    const takeRounds = (count: number): TuningRecording => ({
+      ...recording,
+      rounds: recording.rounds.slice(0, count),
+    });
+    let count = 1;
+    while (count < recording.rounds.length && countTuningCrashes(takeRounds(count)) < SAMPLE_CRASHES)
+      count *= 2;
+    return new SettingReplayer(this.#definition, takeRounds(count), this.#Finder);
+  }
+
+  /** Returns the family with which one replay measures the whole curve, if there is one. */
+  #findFamily(curve: SettingCurve): Family<DetectorParams> | undefined {
+    const { params } = this.#splitOffCap(curve.at(0));
+    const { family } = dropFamilyIfWrapped(this.#definition, params, detectorWrappers);
+    const isFamilyCurve = curve.length === 1 || family?.param === curve.param;
+    return isFamilyCurve && !this.#hasClockFaults ? family : undefined;
+  }
+
+  /** Takes `maxTimeout` out of a setting if it can be applied to the deadlines afterwards, which is faster. */
+  #splitOffCap(setting: DetectorParams): { readonly params: DetectorParams; readonly maxTimeout: Ms } {
+    const outermost = detectorWrappers.findLast(({ name }) => setting[name] !== undefined);
+    if (outermost?.name !== 'maxTimeout' || this.#hasClockFaults)
+      return { params: setting, maxTimeout: Infinity };
+    const { maxTimeout, ...params } = setting;
+    return { params, maxTimeout: maxTimeout as Ms };
+  }
+
+  /** Replays a family's curve or a single setting. The range of settings that can still win shrinks meanwhile. */
+  #replay(curve: SettingCurve, criteria: SettingCriteria, family?: Family<DetectorParams>): ReplayOutcome {
+    const { recording } = this;
+    this.latest = curve.at(0);
+    const { params, maxTimeout } = this.#splitOffCap(this.latest);
+    let calls: CloseCallHeartbeat[] = [];
+    let extent: SettingMeasurement['extent'];
+    const ruleAt = (index: number, scale: number): TimeoutRule => ({
+      margin: family?.margin(curve.at(index), { interval: recording.interval }) ?? 0,
+      maxTimeout,
+      scale,
+    });
+    const scoreAt = (index: number, scale = 1): SettingScore =>
+      scoreCloseCalls(calls, ruleAt(index, scale), recording);
+    const measureAt = (index: number): SettingMeasurement => ({
+      ...scoreAt(index),
+      extent,
+      shortened: () => scoreAt(index, criteria.cliffScale),
+    });
+    let fastest = 0;
+    let shortest = ruleAt(fastest, criteria.cliffScale);
+    const dropFasterThan = (index: number): void => {
+      fastest = index;
+      shortest = ruleAt(fastest, criteria.cliffScale);
+      calls = calls.filter(
+        ({ at, next, centre, spread, crash }) =>
+          crash || computeScaledDeadline(at, centre, spread, shortest) <= next,
+      );
+    };
+    const dropLosers = (): ReplayOutcome | undefined => {
+      let loss: ReplayOutcome | undefined;
+      const high = curve.length - 1;
+      // Usually the fastest setting is still in the running.
+      searchFromGuess({ low: fastest, high, guess: fastest, firstStep: high }, (index) => {
+        const measurement = measureAt(index);
+        if (!criteria.isTooFast(measurement)) return 'lower';
+        if (criteria.isTooSlow(measurement)) loss = { kind: 'hopeless' };
+        else if (index < high) dropFasterThan(index + 1);
+        else loss = { kind: criteria.isNearlyTooSlow?.(measurement) ? 'hopeless' : 'too fast' };
+        return loss ? 'stop' : 'higher';
+      });
+      if (loss) return loss;
+      return criteria.isTooSlow(measureAt(fastest)) ? { kind: 'too slow' } : undefined;
+    };
+
+    let finder: CloseCallFinder | undefined;
+    let callsAtNextCheck = FIRST_CHECK_CALLS;
+    let roundOfNextCheck = 0;
+    for (const [round, ranges] of recording.rounds.entries()) {
+      extent = 'within a round';
+      for (const range of ranges) {
+        if (range.from === 0) finder = this.#createFinder(params, range, family);
+        finder!.find(range, shortest, calls);
+        if (calls.length < callsAtNextCheck) continue;
+        const loss = dropLosers();
+        if (loss) return loss;
+        callsAtNextCheck = Math.max(FIRST_CHECK_CALLS, 2 * calls.length);
+      }
+      extent = round === recording.rounds.length - 1 ? 'complete' : 'whole rounds';
+      if (round < roundOfNextCheck && extent !== 'complete') continue;
+      const loss = dropLosers();
+      if (loss) return loss;
+      roundOfNextCheck = 2 * round + 1;
+    }
+
+    const countAcceptable = (): number =>
+      partitionPoint(curve.length - fastest, (i) => !criteria.isTooSlow(measureAt(fastest + i)));
+    const best = criteria.prefers === 'faster' ? fastest : fastest + countAcceptable() - 1;
+    return { kind: 'acceptable', setting: { params: curve.at(best), score: scoreAt(best) } };
+  }
+
+  #createFinder(
+    params: DetectorParams,
+    { life, checkPhase, clockFaults }: HeartbeatRange,
+    family: Family<DetectorParams> | undefined,
+  ): CloseCallFinder {
+    const context = { interval: this.recording.interval, phase: checkPhase };
+    const createSubject = (): ReplayedSubject => {
+      if (family) return { kind: 'family', state: family.create(params, context) };
+      const detector = this.#definition.create(params, context);
+      if (clockFaults.length === 0) return { kind: 'detector', state: detector };
+      const observer = buildNodeClock(clockFaults, life.link.to);
+      const sender = buildNodeClock(clockFaults, life.link.from);
+      return { kind: 'detector', state: withNodeClocks(detector, observer, sender) };
+    };
+    return new this.#Finder(createSubject(), new HeartbeatSlidingWindow(life));
+  }
+}

@@ -1,0 +1,101 @@
+/**
+ * Scores one setting on the close calls of a replay. It follows `scoring/observation.ts`, to which
+ * `run/fit/record.test.ts` holds it.
+ */
+import type { Ms } from '../../../base/model.ts';
+import { partitionPoint, sum } from '../../../base/stats/arrays.ts';
+import type { Estimate } from '../../../base/stats/intervals.ts';
+import { TIME_EPSILON_MS } from '../../../trace/timeline.ts';
+import { poolFalsePositiveRates } from '../../scoring/aggregation/pooled-rate.ts';
+import { estimateFalsePositiveRate } from '../../scoring/estimates.ts';
+import { type CloseCallHeartbeat, computeScaledDeadline, type TimeoutRule } from './close-calls.ts';
+import type { HeartbeatRange, TuningRecording } from './recording.ts';
+
+export interface SettingScore {
+  /** The false positives of each scenario, in each block of time. */
+  readonly falsePositives: readonly (readonly number[])[];
+  /** The detection time of each crash, in replay order. Infinity stands for a missed crash. */
+  readonly detectionTimes: readonly Ms[];
+  /** Whether a live peer stayed suspected for longer than its allowance. */
+  readonly hasPersistentSuspicion: boolean;
+}
+
+export function scoreCloseCalls(
+  calls: readonly CloseCallHeartbeat[],
+  rule: TimeoutRule,
+  { scenarios }: TuningRecording,
+): SettingScore {
+  const falsePositives = scenarios.map(({ observedTime }) => new Array<number>(observedTime.length).fill(0));
+  const detectionTimes: Ms[] = [];
+  let hasPersistentSuspicion = false;
+  /** The latest heartbeat after which the peer was suspected. */
+  let suspected: CloseCallHeartbeat | undefined;
+  let suspectedSince: Ms = 0;
+  /** The number of heartbeats that have not ended the current suspicion, and the arrival of the first. */
+  let ignoredCount = 0;
+  let firstIgnoredAt: Ms = 0;
+  for (const call of calls) {
+    const { range, at, next, crash } = call;
+    const deadline = computeScaledDeadline(at, call.centre, call.spread, rule);
+    const continues = deadline <= at && suspected?.next === at && suspected.range.life === range.life;
+    const start = continues ? suspectedSince : Math.max(at, deadline);
+    if (crash) detectionTimes.push(start < crash.horizon ? Math.max(0, start - crash.at) : Infinity);
+    // If several heartbeats arrive at the same instant, only the last one's deadline counts.
+    if (deadline > next - TIME_EPSILON_MS || next === at) continue;
+    suspected = call;
+    suspectedSince = start;
+    if (continues) {
+      if (ignoredCount++ === 0) firstIgnoredAt = at;
+      const { heartbeats, time } = scenarios[range.scenario]!.allowance;
+      const isOverdue = ignoredCount > heartbeats && at >= firstIgnoredAt + time;
+      if (isOverdue && findObservedBlock(range, at) !== undefined) hasPersistentSuspicion = true;
+    } else {
+      ignoredCount = 0;
+      const block = findObservedBlock(range, start);
+      if (block !== undefined) falsePositives[range.scenario]![block]!++;
+    }
+  }
+  return { falsePositives, detectionTimes, hasPersistentSuspicion };
+}
+
+function findObservedBlock({ observed }: HeartbeatRange, time: Ms): number | undefined {
+  const span = observed[partitionPoint(observed.length, (i) => observed[i]!.until <= time)];
+  return span && span.from <= time ? span.block : undefined;
+}
+
+export function countScoreFalsePositives({ falsePositives }: SettingScore): number {
+  return sum(falsePositives.map(sum));
+}
+
+export function computeScoreMean({ detectionTimes }: SettingScore): Ms {
+  return sum(detectionTimes) / detectionTimes.length;
+}
+
+/** Estimates the false positives per link-hour in each scenario. */
+export function estimateScenarioRates(
+  { falsePositives }: SettingScore,
+  { scenarios }: TuningRecording,
+): Estimate[] {
+  return scenarios.map(({ observedTime, maxPairsPerFault }, i) => {
+    const stretches = observedTime.map((time, block) => ({
+      count: [falsePositives[i]![block]!],
+      observedTime: [time],
+      suspected: [0],
+    }));
+    return estimateFalsePositiveRate({ stretches, maxPairsPerFault, observedTime: sum(observedTime) });
+  });
+}
+
+/** Estimates the false positives per link-hour over the scenarios whose index `isIncluded` accepts. */
+export function estimatePooledRate(
+  score: SettingScore,
+  recording: TuningRecording,
+  isIncluded: (scenario: number) => boolean = () => true,
+): Estimate {
+  const rates = estimateScenarioRates(score, recording).map((perHour, i) => ({
+    perHour,
+    falsePositives: sum(score.falsePositives[i]!),
+    observedTime: sum(recording.scenarios[i]!.observedTime),
+  }));
+  return poolFalsePositiveRates(rates.filter((_, i) => isIncluded(i)));
+}
