@@ -34,33 +34,49 @@ export function buildLongerRunCommand(
   remaining: readonly string[],
   observe: Ms,
 ): string | undefined {
-  const commands = scenarios.flatMap(({ again }) => {
-    const [, program, name, seed, flags] = RERUN_COMMAND.exec(again) ?? [];
+  const rerun = combineRerunCommands(scenarios);
+  if (!rerun) return undefined;
+  const { rows, fit } = scenarios[0]!;
+  const specs =
+    remaining.length < rows.length && !fit
+      ? buildSubjectArguments(
+          rows.filter(({ label }) => remaining.includes(label)),
+          rerun.flags,
+        )
+      : undefined;
+  return [
+    rerun.start,
+    ...withoutFlags(rerun.flags, [LENGTH_FLAG, ...(specs ? [SUBJECT_FLAG] : [])]),
+    '--simulate',
+    formatDuration(roundUpDuration(observe)),
+    ...(specs ?? []),
+  ].join(' ');
+}
+
+/** Builds the command that runs the same scenarios with `--fit`, or returns undefined if they have no command. */
+export function buildFitCommand(scenarios: readonly ScenarioResult[]): string | undefined {
+  const rerun = combineRerunCommands(scenarios);
+  return rerun && [rerun.start, ...withoutFlags(rerun.flags, [/^--no-fit$/]), '--fit'].join(' ');
+}
+
+/** Returns one command for all scenarios: its start, with their names and seed, and its remaining flags. */
+function combineRerunCommands(
+  scenarios: readonly ScenarioResult[],
+): { readonly start: string; readonly flags: string } | undefined {
+  const commands = scenarios.flatMap(({ again, fit }) => {
+    const [, program, name, seed, flags] = RERUN_COMMAND.exec(fit?.command ?? again) ?? [];
     return name === undefined ? [] : [{ program, name, seed, flags: flags! }];
   });
   const [first] = commands;
   if (!first || commands.length < scenarios.length) return undefined;
   const { program, seed, flags } = first;
   const hasSeed = Number(seed) !== DEFAULT_SEED && commands.every((command) => command.seed === seed);
-  const rows = scenarios[0]!.rows;
-  const specs =
-    remaining.length < rows.length
-      ? buildSubjectArguments(
-          rows.filter(({ label }) => remaining.includes(label)),
-          flags,
-        )
-      : undefined;
   const isSweep = scenarios.some(({ interval, sweep }) => sweep && interval !== scenarios[0]!.interval);
-  const dropped = [LENGTH_FLAG, ...(specs ? [SUBJECT_FLAG] : []), ...(isSweep ? [INTERVAL_FILTER] : [])];
-  return [
-    program,
-    ...new Set(commands.map(({ name }) => name)),
-    ...(hasSeed ? ['--seed', seed] : []),
-    ...withoutFlags(flags, dropped),
-    '--simulate',
-    formatDuration(roundUpDuration(observe)),
-    ...(specs ?? []),
-  ].join(' ');
+  const names = new Set(commands.map(({ name }) => name));
+  return {
+    start: [program, ...names, ...(hasSeed ? ['--seed', seed] : [])].join(' '),
+    flags: withoutFlags(flags, isSweep ? [INTERVAL_FILTER] : []).join(' '),
+  };
 }
 
 function withoutFlags(text: string, dropped: readonly RegExp[]): string[] {

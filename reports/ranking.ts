@@ -1,4 +1,5 @@
 /** Decides whether a run observed enough for its reports to call a configuration the best. */
+import { findFittedSetting } from '../harness/base/fit.ts';
 import type { Ms } from '../harness/base/model.ts';
 import { findMax } from '../harness/base/stats/arrays.ts';
 import { pluralize } from '../harness/base/util/text.ts';
@@ -60,6 +61,11 @@ export function formatBestOfTried({ configurations }: RankedGroup): string {
   // A result from an earlier version can name a group that this version does not form.
   if (count === 0) return 'the best of the configurations tried';
   if (count === 1) return 'the only configuration tried';
+  const areAllFitted = configurations.every(({ rows, label }) => {
+    const outcome = findFittedSetting(rows[0]!.scenario, label)?.outcome;
+    return outcome !== undefined && outcome.kind !== 'not fitted';
+  });
+  if (areAllFitted) return `the best of ${count} fitted detectors`;
   return `the best of these ${pluralize(count, 'configuration')}`;
 }
 

@@ -9,6 +9,7 @@
  *
  * This file imports nothing, so every other file can import it. docs/concepts.md defines the terms for users.
  */
+import type { ScenarioFit } from './fit.ts';
 import type { WriteLossMitigations } from './loss-causes.ts';
 
 // Section 1: time, nodes and links.
@@ -94,6 +95,8 @@ export interface Candidate {
   readonly overriddenInterval?: Ms;
   /** For a model at its own interval: its label before 0.6.0 unscaled it, which a threshold may still name. */
   readonly scaledLabel?: string;
+  /** For a fitted detector: its label before fitting, which a threshold may name. */
+  readonly writtenLabel?: string;
 }
 
 /**
@@ -946,7 +949,8 @@ export interface ScenarioIdentity {
   readonly again: string;
   /**
    * Set if this scenario reruns a simulated scenario on real processes, as a cross-check: the ID of that
-   * simulated scenario. Only the simulated results decide which configuration is the best.
+   * simulated scenario. Only the simulated results decide which configuration is the best. If a suite runs
+   * shorter scenarios live, those and their simulations all have the ID of the suite's first scenario.
    */
   readonly repeats?: string;
   /**
@@ -961,6 +965,10 @@ export interface ScenarioIdentity {
   readonly retimed?: { readonly minCrashLength?: Ms };
   /** The false-positive budget per link-hour, if the run set one. */
   readonly budget?: number;
+  /** Set if the run fitted its detectors to the budget. */
+  readonly fit?: ScenarioFit;
+  /** Set if the detectors have the values of a preset, such as `standard`, and could have been fitted. */
+  readonly usesPreset?: true;
   /** Set if the scenario has durations in allowances, as those of the suite `cluster` do. */
   readonly isTimedForCluster?: true;
 }
@@ -993,6 +1001,8 @@ export function pickScenarioIdentity<C extends HeartbeatOrigin>({
   sweep,
   retimed,
   budget,
+  fit,
+  usesPreset,
   isTimedForCluster,
 }: ScenarioIdentity & { readonly cluster: C }): ScenarioIdentity & { readonly cluster: C } {
   return {
@@ -1009,6 +1019,8 @@ export function pickScenarioIdentity<C extends HeartbeatOrigin>({
     ...(sweep && { sweep }),
     ...(retimed && { retimed }),
     ...(budget !== undefined && { budget }),
+    ...(fit && { fit }),
+    ...(usesPreset && { usesPreset }),
   };
 }
 
@@ -1070,6 +1082,16 @@ export interface PlannedScenario extends ScenarioIdentity, PlannedTrials {
   readonly chaos?: ChaosPlanner;
   /** Set if a search runs for a time. `trials` is then only the most that it may run. */
   readonly timed?: TimedSearchPlan;
+  /** Set until the detectors have been fitted. Until then, `candidates` have only what the user wrote. */
+  readonly fitting?: PendingFit;
+}
+
+/** What fitting needs from the loader of a scenario. */
+export interface PendingFit {
+  /** Plans simulated trials of the scenario that share no random numbers with its own. */
+  planTuning(trials: number): Promise<PlannedScenario>;
+  /** Returns the command that runs the scenario with these arguments of `-d`, and does not fit them. */
+  describeRerun(detectors: readonly string[]): string;
 }
 
 export interface TimedSearchPlan {

@@ -4,11 +4,13 @@
  */
 
 import type { Ms } from '../base/model.ts';
+import { silentProgress } from '../base/progress.ts';
 import { asFlatlineError } from '../base/util/errors.ts';
 import { deriveFindings } from '../judge/scoring/findings.ts';
 import { scoreRun } from '../judge/scoring/score.ts';
 import { prepareToxiproxy } from './prepare.ts';
 import type { RunRequest } from './request.ts';
+import { filterScenariosByCluster } from './request.ts';
 import { runScenarios, type ScoreCache } from './run-scenarios.ts';
 
 /** Splits a request into the scenarios that decide the result (`primary`) and their live repeats. */
@@ -40,10 +42,23 @@ export async function reportPrimaryResults(
  * Reruns simulated scenarios on real processes, as a cross-check. A failure is only logged, because the
  * simulated results remain valid.
  */
-export async function runLiveRepeats(request: RunRequest, folder: string): Promise<void> {
+export async function runLiveRepeats(
+  request: RunRequest,
+  folder: string,
+  scoreCache: ScoreCache,
+): Promise<void> {
   try {
-    const toxiproxy = await prepareToxiproxy(request);
-    const failure = await runScenarios(request, { toxiproxy, programs: undefined }, folder, new Map());
+    const installed = { toxiproxy: await prepareToxiproxy(request), programs: undefined };
+    // The simulations of a suite's short forms take a moment, and are not worth a progress display.
+    const shortForms = {
+      ...request,
+      scenarios: filterScenariosByCluster(request, 'simulated'),
+      progress: silentProgress,
+    };
+    const live = { ...request, scenarios: filterScenariosByCluster(request, 'live') };
+    const failure =
+      (await runScenarios(shortForms, installed, folder, scoreCache)) ??
+      (await runScenarios(live, installed, folder, new Map()));
     if (failure) throw failure;
   } catch (error) {
     if (request.stop.aborted) return;

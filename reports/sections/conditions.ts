@@ -41,7 +41,8 @@ export function describeRunConditions(result: Pick<Result, 'scenarios'>): string
   return [
     ...describeFaults(scenarios),
     ...describeTransports(scenarios),
-    ...describeParameters(configurations),
+    // Fitted settings have a table of their own.
+    ...describeParameters(configurations.filter(({ rows }) => !rows[0]!.scenario.fit)),
   ];
 }
 

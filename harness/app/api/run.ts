@@ -1,4 +1,5 @@
 /** Implements `run()` of the public API. */
+
 import * as z from 'zod';
 import type { Reporter } from '../../../reports/define.ts';
 import { loadReporters, type ReporterName } from '../../../reports/index.ts';
@@ -20,6 +21,7 @@ import { describeLengthenedCrashes } from '../../run/scenario/at-interval.ts';
 import { collectSettingsWarnings } from '../../run/scenario/load.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { checkRunName, markRunFinished } from '../../trace/run-folder.ts';
+import { fitPlannedRun } from '../config/fit.ts';
 import { inconclusivePolicySchema, runOptionDefinitions } from '../config/run-options.ts';
 import { planRun } from '../config/select.ts';
 import { anyValueSchema, parseApiOptions } from './options.ts';
@@ -50,6 +52,11 @@ export interface RunOptions {
    * configuration, and never fails the run (default: the threshold on `false_positive_rate`, or 1/h).
    */
   readonly budget?: string | undefined;
+  /**
+   * Tune each detector to the budget in a simulation, then rank them on other trials. Parameters that you set
+   * stay fixed (default: false).
+   */
+  readonly fit?: boolean | undefined;
   /**
    * Real systems to start and compare. Each is a name such as `'redis-sentinel'`, a path, a sweep such as
    * `'etcd:election-timeout=1s|2s'`, or the imported default export of a file that calls `defineSystem()`
@@ -178,7 +185,7 @@ export async function runFromOptions(options: RunOptions): Promise<RunResult> {
     parsed.detectors && parseDetectorInputs(parsed.detectors, process.cwd(), 'run(), detectors');
   const systems = parsed.system === undefined ? undefined : await resolveSystemInputs([parsed.system].flat());
   const source = createModuleSource('run()', options, 'invalid-value');
-  const selected = await planRun(undefined, {
+  const planned = await planRun(undefined, {
     ...parsed,
     named: Array.isArray(scenario) ? scenario : [scenario],
     detectors,
@@ -192,6 +199,8 @@ export async function runFromOptions(options: RunOptions): Promise<RunResult> {
     imposed: thresholds && [{ thresholds, source, at: [] }],
   });
 
+  const say = log ?? (() => undefined);
+  const selected = await fitPlannedRun(planned, { stop: signal ?? new AbortController().signal, log: say });
   for (const warning of collectSettingsWarnings(selected.scenarios)) log?.(warning);
   const lengthened = describeLengthenedCrashes(selected.scenarios);
   if (lengthened !== undefined) log?.(lengthened);
@@ -208,7 +217,6 @@ export async function runFromOptions(options: RunOptions): Promise<RunResult> {
   };
   const folder = out ?? createTemporaryFolder();
   try {
-    const say = log ?? (() => undefined);
     const outcome = await withRemoteWorkers(
       { address: parsed.workers, where: 'run(), workers', scenarios: selected.scenarios, stop, say },
       (workers) =>

@@ -27,6 +27,7 @@ import { KERNEL_NETWORK_ENGINE } from '../../base/subject.ts';
 import { escapeToSingleLine } from '../../base/util/escape.ts';
 import { formatDuration, formatDurationCoarse } from '../../base/util/format-time.ts';
 import { pluralize, wrapText } from '../../base/util/text.ts';
+import { isSimulatedShortForm } from '../../judge/scoring/summary.ts';
 import type { TracedScenarioRun } from '../../trace/trace.ts';
 import { createProgressEmitter } from '../api/progress.ts';
 import type { SelectedRunPlan } from '../config/select.ts';
@@ -50,7 +51,7 @@ export function createProgressDisplay(
   terminal: Terminal,
 ): ProgressDisplay {
   const scenariosOn = (origin: HeartbeatOrigin): PlannedScenario[] =>
-    scenarios.filter((planned) => getReportedOrigin(planned) === origin);
+    scenarios.filter((planned) => getReportedOrigin(planned) === origin && !isSimulatedShortForm(planned));
   const interactive = terminal.stderr.isTTY === true && !terminal.env['CI'];
   const displays: Record<HeartbeatOrigin, ProgressDisplay> = {
     simulated: createSimulationProgress(scenariosOn('simulated'), terminal, interactive),

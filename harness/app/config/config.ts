@@ -57,6 +57,7 @@ export const projectSchema = z
     detectors: runOptionDefinitions.detectors.project,
     interval: runOptionDefinitions.interval.project,
     budget: runOptionDefinitions.budget.project,
+    fit: runOptionDefinitions.fit.project,
     seed: runOptionDefinitions.seed.project,
     trials: runOptionDefinitions.trials.project,
     observe: runOptionDefinitions.observe.project,
@@ -243,6 +244,7 @@ function findUnusedKeys(project: ProjectInput, i: number): ValidationProblem[] {
         'kernelNetwork',
         'network',
         'interval',
+        'fit',
         'seed',
         'trials',
         'observe',
@@ -252,7 +254,7 @@ function findUnusedKeys(project: ProjectInput, i: number): ValidationProblem[] {
   if (project.system) {
     // Real systems have their own failure detection, and the built-in ones run only in real time.
     const isOwnCode = [project.system].flat().every((spec) => SYSTEM_FILE_PATTERN.test(spec));
-    return problems([...(isOwnCode ? [] : (['cluster'] as const)), 'detectors', 'interval'], 'system');
+    return problems([...(isOwnCode ? [] : (['cluster'] as const)), 'detectors', 'interval', 'fit'], 'system');
   }
   if (project.kernelNetwork)
     return [

@@ -149,7 +149,7 @@ function expandScenarioGlob(named: string | ScenarioInput): (string | ScenarioIn
  * the result.
  */
 async function resolveSuiteRefs(
-  { scenarios, detectors, interval, budget, simulate }: ScenarioSuite,
+  { scenarios, detectors, interval, budget, simulate, live, fit }: ScenarioSuite,
   wanted: ScenarioSelection,
   config: LoadedConfig | undefined,
 ): Promise<ScenarioRef[]> {
@@ -159,17 +159,27 @@ async function resolveSuiteRefs(
     // Real systems and protocols send their own heartbeats, so the suite's interval does not apply.
     interval: wanted.systems || wanted.patterns ? undefined : interval,
     budget,
+    fit,
   };
-  const refs = (await resolveRefsByName(await pinSuiteScenarios(scenarios, []), wanted, config)).map(
-    (ref) => ({
-      ...ref,
-      inSuite: suiteOptions,
-    }),
-  );
-  const simulated = refs.map((ref): ScenarioRef => {
-    return { ...ref, cluster: 'simulated', inSuite: { ...suiteOptions, trials: simulate } };
+  const resolveInSuite = async (names: readonly string[]): Promise<ScenarioRef[]> => {
+    const found = await resolveRefsByName(await pinSuiteScenarios(names, []), wanted, config);
+    return found.map((ref) => ({ ...ref, inSuite: suiteOptions }));
+  };
+  const toSimulated = (ref: ScenarioRef): ScenarioRef => ({
+    ...ref,
+    cluster: 'simulated',
+    inSuite: { ...suiteOptions, trials: simulate },
   });
-  const repeated = refs.map((ref) => ({ ...ref, context: { ...ref.context, repeatsSimulated: true } }));
+  const toRepeatOf = (ref: ScenarioRef, { name }: ScenarioRef): ScenarioRef => ({
+    ...ref,
+    context: { ...ref.context, repeatsSimulated: name },
+  });
+  const refs = await resolveInSuite(scenarios);
+  const simulated = refs.map(toSimulated);
+  const shortForms = live && (await resolveInSuite(live)).map((ref) => toRepeatOf(ref, refs[0]!));
+  const repeated = shortForms
+    ? [...shortForms.map(toSimulated), ...shortForms]
+    : refs.map((ref) => toRepeatOf(ref, ref));
   const others = named.filter((name) => !scenarios.some((suiteScenario) => suiteScenario === name));
   return [
     ...(others.length > 0 ? await resolveRefsByName(others, wanted, config) : []),

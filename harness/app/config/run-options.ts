@@ -79,6 +79,16 @@ export const runOptionDefinitions = {
       'False-positive budget per link, such as `10/h` or `1/d`. The budget is used to choose the best configuration, and never fails a run (default: the threshold on `false_positive_rate`, or 1/h).',
     ),
   },
+  fit: {
+    flag: [
+      '--fit',
+      'tune each detector to the budget in a simulation, then rank them on other trials. Parameters that you set stay fixed',
+    ],
+    ...forCodeAndProject(
+      z.boolean(),
+      'Tune each detector to the budget in a simulation, then rank them on other trials (default: false).',
+    ),
+  },
   system: {
     flag: [
       '--system <spec...>',

@@ -2,6 +2,7 @@
  * The false-positive budget: how many false positives per link-hour a configuration may have and still be
  * chosen.
  */
+import type { PlannedScenario, ScenarioIdentity } from '../../base/model.ts';
 import type { CheckResult } from '../../base/result/checks.ts';
 import type { ScenarioResult } from '../../base/result.ts';
 import { findMin } from '../../base/stats/arrays.ts';
@@ -22,8 +23,24 @@ export function resolveFalsePositiveBudget({
 }: {
   readonly scenarios: readonly ScenarioResult[];
 }): number {
+  return chooseBudget(scenarios, findRateLimits);
+}
+
+/** Returns the budget by which planned scenarios will be ranked. */
+export function resolvePlannedBudget(scenarios: readonly PlannedScenario[]): number {
+  return chooseBudget(scenarios, ({ checks }) =>
+    checks.thresholds
+      .filter(({ metric, tags }) => metric === 'false_positive_rate' && Object.keys(tags).length === 0)
+      .flatMap(({ op, value }) => (op.startsWith('<') && value > 0 ? value : [])),
+  );
+}
+
+function chooseBudget<S extends ScenarioIdentity>(
+  scenarios: readonly S[],
+  listRateLimits: (scenario: S) => readonly number[],
+): number {
   const requested = scenarios.flatMap(({ budget }) => budget ?? []);
-  const limits = requested.length > 0 ? requested : scenarios.flatMap(findRateLimits);
+  const limits = requested.length > 0 ? requested : scenarios.flatMap(listRateLimits);
   return limits.length > 0 ? findMin(limits) : DEFAULT_BUDGET_PER_LINK_HOUR;
 }
 

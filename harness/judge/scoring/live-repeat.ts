@@ -10,7 +10,13 @@ import { findMax } from '../../base/stats/arrays.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
 import { findWinningConfigurations } from './answer.ts';
 import { resolveFalsePositiveBudget } from './budget.ts';
-import { type ConfigurationSummary, groupScenarios, isLiveRepeat, type ScenarioGroup } from './summary.ts';
+import {
+  type ConfigurationSummary,
+  groupScenarios,
+  isLiveRepeat,
+  isSimulatedShortForm,
+  type ScenarioGroup,
+} from './summary.ts';
 import { BUSY_HOST_WARNING_IDS } from './warnings.ts';
 
 /**
@@ -22,7 +28,9 @@ export function buildLiveRepeatFindings(
   allScenarios: readonly ScenarioResult[],
 ): Finding[] {
   const { title, scenarios, configurations, repeated } = group;
-  const planned = allScenarios.filter((scenario) => isLiveRepeat(scenario, scenarios));
+  const crossChecks = allScenarios.filter((scenario) => isLiveRepeat(scenario, scenarios));
+  const shortForms = crossChecks.filter(isSimulatedShortForm);
+  const planned = crossChecks.filter((scenario) => !shortForms.includes(scenario));
   const valid = repeated?.scenarios ?? [];
   const reason = planned.flatMap((scenario) => scenario.invalid)[0];
   // The run was interrupted before any live repeat ended.
@@ -30,7 +38,9 @@ export function buildLiveRepeatFindings(
   // Scenarios differ in their false-positive rates. For a fair comparison, only simulated scenarios that have
   // a valid live repeat are included.
   const [simulation] = groupScenarios(
-    scenarios.filter(({ id }) => valid.some(({ repeats }) => repeats === id)),
+    (shortForms.length > 0 ? shortForms : scenarios).filter(({ name, seed }) =>
+      valid.some((live) => live.name === name && live.seed === seed),
+    ),
   );
   const budget = resolveFalsePositiveBudget(group);
   const wasBusy = valid.some(({ warnings }) => warnings.some(({ id }) => BUSY_HOST_WARNING_IDS.includes(id)));

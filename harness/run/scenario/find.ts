@@ -169,14 +169,18 @@ const suitesSchema = z.record(
     budget: positiveRateSchema.optional(),
     /** The number of trials of each scenario to simulate before it runs live. */
     simulate: z.int().min(1).optional(),
+    /** With `simulate`: shorter scenarios to run live instead. They are compared with their own simulation. */
+    live: z.array(z.string()).min(1).optional(),
+    /** Whether to fit the detectors, as `--fit` does. */
+    fit: z.boolean().optional(),
   }),
 );
 
 export type ScenarioSuite = z.output<typeof suitesSchema>[string];
 
 /** Whether a suite sets any run option, such as detectors or an interval, besides listing its scenarios. */
-export function suiteHasRunOptions({ detectors, interval, budget, simulate }: ScenarioSuite): boolean {
-  return [detectors, interval, budget, simulate].some((option) => option !== undefined);
+export function suiteHasRunOptions({ detectors, interval, budget, simulate, fit }: ScenarioSuite): boolean {
+  return [detectors, interval, budget, simulate, fit].some((option) => option !== undefined);
 }
 
 /** Reads the built-in suites, keyed by name. */

@@ -27,19 +27,16 @@ export function identifyScenario(
   const { interval: intervals, seedStep, jobs, budget } = overrides;
   const isSweep = intervals !== undefined && intervals.length > 1;
   const sweptInterval = isSweep ? scenario.heartbeat.interval : undefined;
-  const names = buildScenarioNames(
-    scenario.name,
-    context.project,
-    seedStep === undefined ? undefined : seed,
-    sweptInterval,
-  );
+  const buildNames = (name: string): ReturnType<typeof buildScenarioNames> =>
+    buildScenarioNames(name, context.project, seedStep === undefined ? undefined : seed, sweptInterval);
+  const names = buildNames(scenario.name);
   const minCrashLength = retimed?.minCrashLength;
   return {
     ...names,
     ...(context.repeatsSimulated && {
       id: `${names.id}.${cluster}`,
       title: `${names.title}, ${cluster}`,
-      repeats: names.id,
+      repeats: buildNames(context.repeatsSimulated).id,
     }),
     cluster,
     ...(virtualTime && { virtualTime }),
@@ -116,6 +113,7 @@ export function formatRerunCommand(
     patterns,
     interval,
     budget,
+    fit,
     systems,
     kernelNetwork,
     patience,
@@ -134,6 +132,7 @@ export function formatRerunCommand(
     ...(trials === undefined || searchFor !== undefined ? [] : [`--trials ${trials}`]),
     ...(interval ? [`--interval ${quoteShellArgument(formatIntervals(interval))}`] : []),
     ...(budget === undefined ? [] : [`--budget ${formatRateExact(budget)}`]),
+    ...(fit === undefined ? [] : [fit ? '--fit' : '--no-fit']),
     ...(detectors?.written ?? []).map((text) => `-d ${quoteShellArgument(text)}`),
     ...(patterns ?? []).map((text) => `-p ${quoteShellArgument(text)}`),
     ...(systems?.written ?? []).map((text) => `--system ${quoteShellArgument(text)}`),

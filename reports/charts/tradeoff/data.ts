@@ -47,20 +47,26 @@ import {
   isTooBriefToRank,
   markIfTied,
 } from '../../ranking.ts';
+import { buildFitCurvePoints, listFitCurve } from './fit-curves.ts';
 import type { HeartbeatIntervalPoint } from './frontier.ts';
 import type { FalsePositiveBudgetView, TradeoffData, TradeoffPoint } from './model.ts';
 
+export type ChartStatistic = DetectionStatistic | 'mean';
+
 /**
  * Chooses the detection-time statistic that all groups of a chart share: p99 if every group uses it, and
- * otherwise p50. Results saved by earlier versions may lack p99.
+ * otherwise p50. Results saved by earlier versions may lack p99. Fitted detectors are drawn by the mean, for
+ * which they were tuned.
  */
-export function chooseSharedDetectionStatistic(...groups: readonly ScenarioGroup[]): DetectionStatistic {
+export function chooseSharedDetectionStatistic(...groups: readonly ScenarioGroup[]): ChartStatistic {
+  if (groups.every(({ scenarios }) => scenarios.some(({ fit }) => fit))) return 'mean';
   const hasP99 = (group: ScenarioGroup): boolean =>
     chooseDetectionStatistic(group) === 'p99' && group.configurations.every(({ p99 }) => p99 !== undefined);
   return groups.every(hasP99) ? 'p99' : 'p50';
 }
 
-export function getDetectionTimeStatistic(figures: Figures, statistic: DetectionStatistic): Ms | null {
+export function getDetectionTimeStatistic(figures: Figures, statistic: ChartStatistic): Ms | null {
+  if (statistic === 'mean') return figures.mean;
   return statistic === 'p99' ? (figures.p99 ?? null) : figures.typical;
 }
 
@@ -88,8 +94,11 @@ export function buildTradeoffData(group: ScenarioGroup, budgets: readonly number
     const point = buildPoint(configuration, curve, statistic);
     return isTimed ? point : { ...point, x: { value: 2 ** (index / group.configurations.length) } };
   });
+  const curves = group.configurations.flatMap((configuration, index) =>
+    buildFitCurvePoints(configuration, points[index]!),
+  );
   return {
-    points,
+    points: isTimed ? [...points, ...curves] : points,
     // When the reader selects another budget, only the ring around the best configuration moves. The
     // highlighted curve stays the same.
     views: budgets.map((budget) => ({ ...buildBudgetView(group, budget), highlighted })),
@@ -131,11 +140,12 @@ const MIN_CRASHES_FOR_P99 = 100;
 export function chooseScenarioDetectionStatistic(
   scenarioGroup: ScenarioGroup,
   group: ScenarioGroup,
-): DetectionStatistic {
+): ChartStatistic {
   const hasEnough =
     scenarioGroup.cluster === 'recorded' ||
     scenarioGroup.configurations.every(({ crashes }) => crashes >= MIN_CRASHES_FOR_P99);
-  return hasEnough ? chooseSharedDetectionStatistic(group) : 'p50';
+  const shared = chooseSharedDetectionStatistic(group);
+  return shared === 'p99' && !hasEnough ? 'p50' : shared;
 }
 
 /** Builds a point whose detection time is the median over partitions. */
@@ -147,7 +157,7 @@ function buildPartitionPoint(configuration: ConfigurationSummary, curve: string)
 function buildPoint(
   configuration: ConfigurationSummary,
   curve: string,
-  statistic: DetectionStatistic,
+  statistic: ChartStatistic,
 ): TradeoffPoint {
   const time = getDetectionTimeStatistic(configuration, statistic);
   const flaw = describeFlaw(configuration);
@@ -179,6 +189,7 @@ function buildPoint(
  * interval=50ms`.
  */
 function getCurveName(configuration: ConfigurationSummary, { configurations }: ScenarioGroup): string {
+  if (listFitCurve(configuration).length > 0) return configuration.name;
   const { name, params } = splitLabelIntoNameAndParams(configuration);
   if (configuration.traffic?.per !== 'node') return name;
   const sameSubject = configurations.filter((other) => splitLabelIntoNameAndParams(other).name === name);

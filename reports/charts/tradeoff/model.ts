@@ -25,6 +25,8 @@ export interface TradeoffPoint {
    * missed crashes.
    */
   readonly isOffCurve?: boolean;
+  /** Whether the point only shapes its curve. It is then small, and has no label. */
+  readonly isAuxiliary?: boolean;
   /** The point's values in words, for a tooltip. */
   readonly description?: string;
 }

@@ -195,9 +195,9 @@ export function placePointLabels(scene: ScatterDrawingContext): ChartMark[] {
     return placer.place({ lines, anchors: [at], gap: 8, isEssential: true });
   });
 
-  const withValues = sweeps.filter(
-    ({ name }) => isFew || curves.length <= MAX_PROMINENT_CURVES || view.highlighted.includes(name),
-  );
+  const withValues = sweeps
+    .filter(({ points }) => !points.some(({ isAuxiliary }) => isAuxiliary))
+    .filter(({ name }) => isFew || curves.length <= MAX_PROMINENT_CURVES || view.highlighted.includes(name));
   const valueLabels = withValues
     .flatMap((curve) => {
       const joined = curve.joined.toReversed();

@@ -185,7 +185,7 @@ function drawCurve(
   const flawed = curve.points.filter(({ flaw }) => flaw !== undefined);
   // Crowded points are dropped starting from the slowest, which is always kept. The first point without false
   // positives therefore keeps its symbol.
-  const joined = curve.joined.filter((point) => sound.includes(point)).toReversed();
+  const joined = curve.joined.filter((point) => sound.includes(point) && !point.isAuxiliary).toReversed();
   const prominent = isCrowded ? dropCrowdedPoints(joined, isSmall ? 12 : 14) : joined;
   const others = sound.filter((point) => !joined.includes(point));
   const minor = isCrowded ? dropCrowdedPoints(others, isSmall ? 12 : 7) : others;
@@ -201,7 +201,9 @@ function drawCurve(
     ...drawCurveLines(curve, ink, covering.length, scene),
     ...prominent.flatMap((point) => drawErrorBars(point, ink, scene)),
     ...(isCrowded ? [] : [...minor, ...crosses]).flatMap((point) => drawErrorBars(point, 'muted', scene)),
-    ...minor.map((point) => drawSymbol(point, curve, plainInk, (isCrowded ? 0.4 : 0.7) * size, scene)),
+    ...minor.map((point) =>
+      drawSymbol(point, curve, plainInk, (isCrowded || point.isAuxiliary ? 0.4 : 0.7) * size, scene),
+    ),
     ...prominent.map(drawProminentSymbol),
     ...crosses.flatMap((point) => drawFlawedPoint(point, curve, (isCrowded ? 0.8 : 1.2) * size, scene)),
   ];

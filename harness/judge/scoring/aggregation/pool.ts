@@ -1,4 +1,5 @@
 /** Pools each candidate's results over several scenarios. */
+
 import { isDeepStrictEqual } from 'node:util';
 import type { Figures, Row } from '../../../base/result/row.ts';
 import type { PooledResult, ScenarioResult } from '../../../base/result.ts';
@@ -7,6 +8,7 @@ import { Rng } from '../../../base/stats/random.ts';
 import { assertHeapAvailable } from '../../../base/util/memory.ts';
 import { poolFigures } from '../figures.ts';
 import { buildRowWithoutFigures } from '../row.ts';
+import { isSimulatedShortForm } from '../summary.ts';
 import { type Evidence, poolEvidence } from './evidence.ts';
 import { poolCountEstimates } from './pooled-rate.ts';
 import { compactBlocksForPooling } from './stretches.ts';
@@ -37,7 +39,8 @@ export function compactEvidenceForPooling({ columns: _, ...evidence }: Evidence)
  */
 export function poolScenarios(scenarios: readonly ScoredScenario[]): PooledResult[] {
   const sweptProjects = new Set(scenarios.flatMap(({ result }) => (result.sweep ? [result.project] : [])));
-  const groups = Map.groupBy(scenarios, ({ result: { project, cluster, virtualTime, interval } }) =>
+  const poolable = scenarios.filter(({ result }) => !isSimulatedShortForm(result));
+  const groups = Map.groupBy(poolable, ({ result: { project, cluster, virtualTime, interval } }) =>
     JSON.stringify([project, cluster, virtualTime, sweptProjects.has(project) && interval]),
   );
   return [...groups.values()].map(poolGroup).filter((pooled) => pooled !== undefined);

@@ -1,0 +1,43 @@
+/** Applies `--fit` to a planned run, and accounts for the parts that it cannot apply to. */
+import type { PlannedScenario, ScenarioIdentity } from '../../base/model.ts';
+import { FlatlineError } from '../../base/util/errors.ts';
+import { formatTruncatedList } from '../../base/util/text.ts';
+import type { FitControl } from '../../run/fit/fit-run.ts';
+import type { LoadedConfig } from './config.ts';
+
+interface PlanToFit {
+  readonly scenarios: readonly PlannedScenario[];
+  readonly traces: readonly ScenarioIdentity[];
+  readonly unfitted?: readonly string[];
+}
+
+const FIT_LIMITS =
+  'fitting does not apply to protocols, systems, traces or models with an interval of their own';
+
+/** Returns the titles of what was asked to be fitted, but cannot be. Throws if nothing else can be either. */
+export function listUnfitted(
+  { scenarios, traces }: PlanToFit,
+  flag: boolean | undefined,
+  config: LoadedConfig | undefined,
+): string[] {
+  const unfitted = [...scenarios.filter(({ fitting }) => !fitting), ...traces]
+    .filter(({ project }) => flag ?? config?.projects?.find(({ name }) => name === project)?.fit)
+    .map(({ title }) => title);
+  if (unfitted.length === 0 || scenarios.some(({ fitting }) => fitting)) return unfitted;
+  throw new FlatlineError(
+    'conflicting-options',
+    `cannot fit ${formatTruncatedList(unfitted)}: ${FIT_LIMITS}`,
+    {
+      where: flag ? 'flag --fit' : config!.file,
+      fix: 'run without fitting, and list the values to compare, as in "timeout=1s|2s". For a trace, use flatline tune',
+    },
+  );
+}
+
+/** Returns the plan with fitted detectors. Only a run that fits loads the search. */
+export async function fitPlannedRun<P extends PlanToFit>(plan: P, control: FitControl): Promise<P> {
+  if (!plan.scenarios.some(({ fitting }) => fitting)) return plan;
+  if (plan.unfitted) control.log(`not fitting ${formatTruncatedList(plan.unfitted)}: ${FIT_LIMITS}`);
+  const { fitScenarios } = await import('../../run/fit/fit-run.ts');
+  return { ...plan, scenarios: await fitScenarios(plan.scenarios, control) };
+}

@@ -1,0 +1,65 @@
+/** Converts between the candidates of a run and the subjects and results of a search. */
+import { isAbsolute, relative, sep } from 'node:path';
+import type { FittedSetting, NotFittedReason } from '../../base/fit.ts';
+import type { Candidate, Ms } from '../../base/model.ts';
+import { isObjectDetector } from '../../judge/candidates/kinds.ts';
+import {
+  formatConfigurationLabel,
+  formatWrittenParams,
+  toWrittenParams,
+} from '../../judge/candidates/label.ts';
+import { SYSTEM_MODEL_PREFIX } from '../../judge/candidates/lineups.ts';
+import { loadDetector } from '../../judge/candidates/load.ts';
+import { formatDetectorParamValues } from '../../judge/tuning/grid.ts';
+import type { DetectorFit } from '../../judge/tuning/search/fit-detector.ts';
+import { listFreeAxes, type SearchSubject } from '../../judge/tuning/search/ranges.ts';
+
+export interface FittedCandidate {
+  readonly candidate: Candidate;
+  readonly setting: FittedSetting;
+}
+
+export function toSearchSubject({ detector, file, params, writtenParams = {} }: Candidate): SearchSubject {
+  return { detector, ...(file !== undefined && { file }), params, pinned: Object.keys(writtenParams) };
+}
+
+export async function findReasonNotToFit(
+  candidate: Candidate,
+  interval: Ms,
+): Promise<NotFittedReason | undefined> {
+  if (candidate.modelledSystem !== undefined) return 'model of a system';
+  const definition = await loadDetector(candidate);
+  const hasGrid = !definition.hasDefaultGrid && Object.keys(definition.grid({ interval })).length > 0;
+  if (!hasGrid && !definition.family) return 'no grid';
+  return listFreeAxes(definition, toSearchSubject(candidate), interval).length === 0
+    ? 'all parameters set'
+    : undefined;
+}
+
+/** The fitted parameters are parsed from their text, so that the pasted argument gives the same detector. */
+export async function applyFit(
+  written: Candidate,
+  { changes, outcome }: DetectorFit,
+): Promise<FittedCandidate> {
+  const writtenLabel = written.label;
+  const label = formatConfigurationLabel(writtenLabel, toWrittenParams(changes));
+  const writtenParams = { ...written.writtenParams, ...toWrittenParams(changes) };
+  const argument = [nameInArgument(written), formatWrittenParams(writtenParams).join(',')]
+    .filter(Boolean)
+    .join(':');
+  const setting = { label, writtenLabel, argument, outcome };
+  if (outcome.kind === 'not fitted') return { candidate: written, setting };
+  const definition = await loadDetector(written);
+  const params = definition.params.parse({
+    ...formatDetectorParamValues(definition, written.params),
+    ...changes,
+  });
+  return { candidate: { ...written, label, writtenLabel, writtenParams, params }, setting };
+}
+
+function nameInArgument({ detector, file, modelledSystem }: Candidate): string {
+  if (modelledSystem !== undefined) return SYSTEM_MODEL_PREFIX + modelledSystem;
+  if (file === undefined || isObjectDetector(file)) return detector;
+  const path = relative('.', file).replaceAll(sep, '/');
+  return path.startsWith('../') || isAbsolute(path) ? path : `./${path}`;
+}

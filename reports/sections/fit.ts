@@ -1,0 +1,181 @@
+/** What `run --fit` adds to a report: the settings to paste, and where each detector wins or ties. */
+
+import {
+  type FitOutcome,
+  type FittedSetting,
+  findFittedSetting,
+  type NotFittedReason,
+} from '../../harness/base/fit.ts';
+import { quoteShellArgument } from '../../harness/base/platform/quoting.ts';
+import type { Row } from '../../harness/base/result/row.ts';
+import type { Result } from '../../harness/base/result.ts';
+import { findMax } from '../../harness/base/stats/arrays.ts';
+import { formatDuration, formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
+import { formatList } from '../../harness/base/util/text.ts';
+import { roundUpDuration } from '../../harness/base/util/units.ts';
+import { findEligibleConfigurations, findHeadlineAnswer } from '../../harness/judge/scoring/answer.ts';
+import { estimateTimeToDecide, meetsBudget } from '../../harness/judge/scoring/choice.ts';
+import { findQuantileLeaders } from '../../harness/judge/scoring/leaders-by-quantile.ts';
+import {
+  type ConfigurationSummary,
+  groupScenarios,
+  type ScenarioGroup,
+} from '../../harness/judge/scoring/summary.ts';
+import {
+  buildTable,
+  createTextBlock,
+  defineNumberColumn,
+  defineTextColumn,
+  type ReportBlock,
+  type TableBlock,
+} from '../model.ts';
+import { buildFitCommand } from '../next-run.ts';
+import { formatFalsePositiveBudget, formatObservedLinkTime } from '../quantities.ts';
+import { formatAbbreviatedList } from '../text.ts';
+
+export const FITTED_SETTINGS_HEADING = 'Fitted settings';
+
+interface FittedConfiguration extends FittedSetting {
+  readonly configuration: ConfigurationSummary;
+}
+
+/** Returns nothing unless the group was fitted. */
+export function buildFitBlocks(group: ScenarioGroup, result: Pick<Result, 'pooled'>): ReportBlock[] {
+  const fitted = group.configurations
+    .toSorted((a, b) => (a.mean ?? Number.MAX_VALUE) - (b.mean ?? Number.MAX_VALUE))
+    .flatMap((configuration): FittedConfiguration[] => {
+      const setting = findFittedSetting(configuration.rows[0]!.scenario, configuration.label);
+      return setting ? [{ ...setting, configuration }] : [];
+    });
+  if (fitted.length === 0) return [];
+  const caveats = [...describeOutcomes(fitted), ...describeUnproven(fitted, group)];
+  return [
+    buildRankingTable(fitted),
+    { kind: 'code', lines: fitted.map(({ argument }) => ({ text: `-d ${quoteShellArgument(argument)}` })) },
+    ...caveats.map((caveat) => createTextBlock(caveat, 'warning')),
+    ...buildLeaderTables(group, result),
+  ];
+}
+
+function buildRankingTable(fitted: readonly FittedConfiguration[]): TableBlock {
+  const { budget, observedTime } = fitted[0]!.configuration.rows[0]!.scenario.fit!;
+  return buildTable<FittedConfiguration>(
+    fitted,
+    [
+      defineTextColumn('detector', ({ configuration }) => configuration.name),
+      defineNumberColumn('mean detection time', ({ configuration: { mean } }) =>
+        mean === null ? '–' : formatMeasuredSeconds(mean),
+      ),
+      defineTextColumn('budget', ({ configuration }) => describeBudgetVerdict(meetsBudget(configuration))),
+      defineNumberColumn('distance to a cliff', ({ outcome }) => formatCliffDistance(outcome)),
+    ],
+    {
+      title: FITTED_SETTINGS_HEADING,
+      settingOf: ({ label }) => label,
+      notes: [
+        `Tuned to ${formatFalsePositiveBudget(budget)} on ${formatObservedLinkTime(observedTime)} of other, simulated trials. Means within 5% tie. If timeouts shrink by the distance to a cliff, false positives triple and exceed the budget.`,
+      ],
+    },
+  );
+}
+
+function describeBudgetVerdict(isMet: boolean | undefined): string {
+  if (isMet === undefined) return 'not proven';
+  return isMet ? 'met' : 'exceeded';
+}
+
+function formatCliffDistance(outcome: FitOutcome): string {
+  if (outcome.kind === 'not fitted') return '–';
+  return outcome.cliffDistance === null ? '> 50%' : `${Math.round(100 * outcome.cliffDistance)}%`;
+}
+
+const NOT_FITTED_REASONS: Readonly<Record<NotFittedReason, string>> = {
+  'no grid': 'the definition has no `grid` or `family`',
+  'all parameters set': 'you set every parameter that can be tuned',
+  'model of a system': 'a model keeps the settings of its system; use flatline tune --system',
+  'no usable setting': 'every setting that was tried missed a crash or kept a live peer suspected',
+};
+
+function describeOutcomes(fitted: readonly FittedConfiguration[]): string[] {
+  const describe = ({ outcome }: FittedConfiguration): string | undefined => {
+    switch (outcome.kind) {
+      case 'within budget':
+        return undefined;
+      case 'not fitted':
+        return `ran without fitting, because ${NOT_FITTED_REASONS[outcome.reason]}.`;
+      case 'over budget':
+        return `cannot both meet the budget and detect every crash: too many false positives remain in ${formatAbbreviatedList(outcome.scenarios)}. The fit keeps the fewest. Raise the budget, lengthen the crashes, or allow these suspicions with \`truth\`.`;
+    }
+  };
+  return [...Map.groupBy(fitted, describe)].flatMap(([predicate, affected]) =>
+    predicate === undefined
+      ? []
+      : `${formatList(affected.map(({ configuration }) => configuration.name))} ${predicate}`,
+  );
+}
+
+/** A headline that is undecided already says how long the run must be. */
+function describeUnproven(fitted: readonly FittedConfiguration[], group: ScenarioGroup): string[] {
+  if (findHeadlineAnswer(group)?.kind === 'too short to choose') return [];
+  const open = fitted
+    .map(({ configuration }) => configuration)
+    .filter((configuration) => meetsBudget(configuration) === undefined);
+  const time = findMax(open.map(estimateTimeToDecide));
+  if (!(time > 0)) return [];
+  const names = formatAbbreviatedList(open.map(({ name }) => name));
+  return [
+    `This run is too short to prove the budget for ${names}. That takes about --simulate ${formatDuration(roundUpDuration(time))}.`,
+  ];
+}
+
+interface ComparedPart {
+  readonly name: string;
+  readonly rows: readonly Row[];
+}
+
+function buildLeaderTables(group: ScenarioGroup, { pooled }: Pick<Result, 'pooled'>): TableBlock[] {
+  const contenders = findEligibleConfigurations(group).filter(
+    (configuration) => meetsBudget(configuration) !== false,
+  );
+  const nameByLabel = new Map(contenders.map(({ label, name }) => [label, name]));
+  const pool = pooled.find(({ scenarios }) => scenarios.includes(group.scenarios[0]!.title));
+  const parts = [...group.scenarios, ...(pool ? [{ name: 'together', rows: pool.rows }] : [])]
+    .map(
+      ({ name, rows }): ComparedPart => ({ name, rows: rows.filter(({ label }) => nameByLabel.has(label)) }),
+    )
+    .filter(({ rows }) => findQuantileLeaders(rows, 'p50'));
+  if (parts.length === 0) return [];
+  const tail = parts.every(({ rows }) => findQuantileLeaders(rows, 'p99')) ? 'p99' : 'p90';
+  const describeLeaders = ({ rows }: ComparedPart, quantile: 'p50' | 'p90' | 'p99'): string => {
+    const leaders = findQuantileLeaders(rows, quantile);
+    if (!leaders) return 'too few crashes';
+    const { labels, time } = leaders;
+    if (labels.length === rows.length) return 'all tie';
+    const names = labels.map((label) => nameByLabel.get(label)).join(' = ');
+    return `${names} (${formatMeasuredSeconds(time)})`;
+  };
+  return [
+    buildTable<ComparedPart>(
+      parts,
+      [
+        defineTextColumn('scenario', ({ name }) => name),
+        defineTextColumn('at the median', (part) => describeLeaders(part, 'p50')),
+        defineTextColumn(`in the tail (${tail})`, (part) => describeLeaders(part, tail)),
+      ],
+      {
+        title: 'Fastest by scenario',
+        notes: ['Detectors tie (=) if their times are within 5%, or their 95% CIs overlap.'],
+      },
+    ),
+  ];
+}
+
+/** Offers the command that fits, if the run compared the fixed values of a preset. */
+export function buildFitHintBlocks({ scenarios }: Pick<Result, 'scenarios'>): ReportBlock[] {
+  const withPreset = groupScenarios(scenarios).flatMap((group) =>
+    group.scenarios.filter(({ usesPreset }) => usesPreset),
+  );
+  const command = buildFitCommand(withPreset.filter(({ project }) => project === withPreset[0]!.project));
+  if (command === undefined) return [];
+  return [{ kind: 'facts', facts: [['tune each detector', { text: command, code: true }]] }];
+}
