@@ -89,6 +89,8 @@ function acceptUnavoidable(goal: BudgetGoal, { score }: MeasuredSetting): Budget
 
 /** The values of `maxTimeout`, as multiples of the shortest fixed timeout within the budget. */
 const CAP_FACTORS = [1.04, 1, 1.1, 1.25, 1.6];
+/** A cap is one more parameter to deploy, so it must gain 2%. A judgement call. */
+const MAX_CAPPED_TIME_RATIO = 0.98;
 
 /**
  * `maxTimeout` lets an adaptive detector be quick on good links without being slow on bad ones. It can also turn
@@ -109,15 +111,16 @@ async function searchWithAndWithoutCap(
   const values = CAP_FACTORS.map((factor) =>
     ranges.round('maxTimeout', factor * (fixed.params['timeout'] as Ms)),
   );
+  const isUncappedFaster = uncapped && computeScoreMean(uncapped.score) < computeScoreMean(fixed.score);
+  const rival = isUncappedFaster ? uncapped.score : fixed.score;
   const capped = await searchBestSetting(space, goal, {
     start: { ...ranges.start, maxTimeout: values[0] },
     axes: [{ param: 'maxTimeout', values }, ...ranges.axes],
-    rival:
-      uncapped && computeScoreMean(uncapped.score) < computeScoreMean(fixed.score)
-        ? uncapped.score
-        : fixed.score,
+    rival,
   });
-  return capped ?? uncapped;
+  const isWorthIt =
+    capped && computeScoreMean(capped.score) < MAX_CAPPED_TIME_RATIO * computeScoreMean(rival);
+  return isWorthIt ? capped : uncapped;
 }
 
 function listChanges(

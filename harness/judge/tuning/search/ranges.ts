@@ -47,6 +47,8 @@ const MARGIN_NARROWING = 100;
 const MARGIN_WIDENING = 1000;
 /** The values that each duration of a built-in detector gets besides its grid, in heartbeat intervals. */
 const DURATIONS_IN_INTERVALS = [0.01, 0.1, 1, 2.5, 10];
+/** The same for a duration without a grid that is meant to exceed the interval, such as `maxInterval`. */
+const LONG_DURATIONS_IN_INTERVALS = [1.5, 4, 10];
 /** A parameter can be the margin only if its grid changes the timeout by this factor. A judgement call. */
 const MIN_MARGIN_EFFECT = 1.1;
 
@@ -191,8 +193,9 @@ export function listFreeAxes(
     if (file !== undefined) return grid[param] ?? (param === definition.family?.param ? [value] : []);
     if (typeof value !== 'number' || detectorWrappers.some(({ name }) => name === param))
       return grid[param] ?? [];
+    const spansGaps = !(param in grid) && value > interval;
     const wider = durations.has(param)
-      ? DURATIONS_IN_INTERVALS.map((count) => count * interval)
+      ? (spansGaps ? LONG_DURATIONS_IN_INTERVALS : DURATIONS_IN_INTERVALS).map((count) => count * interval)
       : [value / 10, value, ...(isIntegerParameter(definition, param) ? [] : [value * 10])];
     return [...(grid[param] ?? []), ...wider];
   };

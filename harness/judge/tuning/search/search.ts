@@ -92,11 +92,12 @@ class CoordinateDescent {
 
   *proposeShapes(start: DetectorParams, axes: readonly ParamAxis[]): Generator<DetectorParams> {
     yield start;
+    // Of equally good settings the first stays, so those that change little come first.
+    yield* this.#descend(start, axes);
     // Some parameters help only together, such as akka's `firstEstimate` and a `maxTimeout`.
     for (const [i, first] of axes.entries())
       for (const second of axes.slice(i + 1))
         yield { ...start, [first.param]: first.values.at(-1), [second.param]: second.values.at(-1) };
-    yield* this.#descend(start, axes);
     for (let index = 1; index <= SCATTERED_SHAPES; index++) yield scatterShape(start, axes, index);
     yield* this.#descend(start, axes);
   }
