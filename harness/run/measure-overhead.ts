@@ -1,8 +1,10 @@
 /** The last step of a run: measures the CPU time and memory of its detectors, after everything is scored. */
+
 import type { MeasuredOverhead } from '../base/measured.ts';
 import type { PlannedScenario } from '../base/model.ts';
 import type { Result } from '../base/result.ts';
 import { measureDetectorOverhead, RUN_INTERRUPTED_REASON } from '../judge/candidates/bench/overhead.ts';
+import { findIntervalSweeps } from '../judge/scoring/frontier.ts';
 
 /**
  * Measures the CPU time and memory of each configuration in a result.
@@ -14,7 +16,12 @@ export async function measureOverhead(
   stop: AbortSignal,
 ): Promise<MeasuredOverhead> {
   const candidatesById = new Map(planned.map(({ id, candidates }) => [id, candidates]));
-  const configurations = result.scenarios.flatMap(({ id, interval, rows }) => {
+  // Each interval of a fitted sweep has settings of its own, which are too many to measure.
+  const offHeadline = findIntervalSweeps(result.scenarios).flatMap(({ groups, main }) =>
+    groups.filter((group) => group !== main).flatMap((group) => group.scenarios),
+  );
+  const scenarios = result.scenarios.filter((scenario) => !scenario.fit || !offHeadline.includes(scenario));
+  const configurations = scenarios.flatMap(({ id, interval, rows }) => {
     const broken = new Set(rows.filter(({ error }) => error !== undefined).map(({ label }) => label));
     return (candidatesById.get(id) ?? []).map((candidate) => ({
       candidate,
@@ -24,7 +31,7 @@ export async function measureOverhead(
   });
   const { detectors } = await measureDetectorOverhead(configurations, stop);
   // A merged run has the results of replayed traces, but not their detectors, so it cannot measure those.
-  const labels = new Set(result.scenarios.flatMap(({ rows }) => rows.map(({ label }) => label)));
+  const labels = new Set(scenarios.flatMap(({ rows }) => rows.map(({ label }) => label)));
   for (const { label } of detectors) labels.delete(label);
   const notMeasured = 'flatline merge does not measure detectors that only replayed a trace';
   return { detectors: [...detectors, ...[...labels].map((label) => ({ label, notMeasured }))] };

@@ -40,7 +40,10 @@ export function renderBudgetSelector(groups: readonly ScenarioGroup[]): Html {
   const labels = isShared
     ? listSelectableBudgets(groupBudgets[0]!).map(formatRoundedNumber)
     : SELECTABLE_BUDGET_FACTORS.map((factor) => `×${factor}`);
+  // Fitted settings suit only the budget that they were tuned to.
+  const isFitted = groups.some(({ scenarios }) => scenarios.some(({ fit }) => fit));
   const buttons = labels.map((label, index) => {
+    if (isFitted && index !== DEFAULT_BUDGET_INDEX) return html``;
     const state = index === DEFAULT_BUDGET_INDEX ? html`checked` : html`class="other"`;
     return html`<label><input type="radio" name="budget" id="${budgetRadioId(index)}" ${state}>${label}</label>`;
   });

@@ -35,7 +35,7 @@ interface FalsePositive {
 }
 
 export function renderFalsePositivesSection(page: RunPageContext): Html {
-  const configurations = page.groups.flatMap((group) =>
+  const configurations = page.mainGroups.flatMap((group) =>
     // The winner comes first, followed by the Pareto-optimal configurations.
     group.configurations.toSorted((a, b) => getPriority(b, group.winner) - getPriority(a, group.winner)),
   );
