@@ -3,13 +3,12 @@
  * bench`). The growth factor of time excludes startup, so a factor of 10 means linear growth. CPU time is
  * used because other programs distort wall-clock time.
  */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { execaNode } from 'execa';
 import { formatThreeDigits } from '../../../base/util/units.ts';
 import { printBenchmarkHeader, printLine } from '../print.ts';
+import { type CommandUsage, measureCommandUsage } from './command-usage.ts';
 import { GROWTH_JOBS, type GrowthJob } from './jobs.ts';
 
 /**
@@ -24,27 +23,6 @@ const MAX_GROWTH_FACTOR = 20;
 const MIN_WORK_SECONDS = 1;
 /** How often a command is measured at the two smaller input sizes, where startup takes most of the time. */
 const SMALL_SIZE_ATTEMPTS = 2;
-const BIN = fileURLToPath(new URL('../../../app/cli/bin.ts', import.meta.url));
-const USAGE_HOOK_URL = new URL('./usage.ts', import.meta.url).href;
-
-interface Usage {
-  readonly seconds: number;
-  readonly megabytes: number;
-}
-
-async function measureCommand(args: readonly string[], cwd: string): Promise<Usage> {
-  const file = join(cwd, 'usage.json');
-  const { exitCode, stderr } = await execaNode(BIN, args, {
-    cwd,
-    env: { FLATLINE_USAGE: file },
-    nodeOptions: ['--conditions=flatline-source', `--import=${USAGE_HOOK_URL}`],
-    reject: false,
-  });
-  // Exit codes 1 to 3 report the verdict of a completed command, so they are not errors here.
-  if (exitCode === undefined || exitCode > 3)
-    throw new Error(`flatline ${args.join(' ').slice(0, 200)}: ${stderr}`);
-  return JSON.parse(readFileSync(file, 'utf8')) as Usage;
-}
 
 /**
  * Runs a command several times, and returns its lowest CPU time and memory. Interference from other programs
@@ -55,13 +33,13 @@ async function measureLowestUsage(
   size: number,
   folder: string,
   attempts: number,
-): Promise<Usage> {
-  const usages: Usage[] = [];
+): Promise<CommandUsage> {
+  const usages: CommandUsage[] = [];
   const { makes } = job;
   const args = [...job.command(size, folder), ...(makes ? ['--name', makes] : [])];
   for (let i = 0; i < attempts; i++) {
     if (makes) rmSync(join(folder, '.flatline', 'runs', makes), { recursive: true, force: true });
-    usages.push(await measureCommand(args, folder));
+    usages.push(await measureCommandUsage(args, folder));
   }
   return {
     seconds: Math.min(...usages.map(({ seconds }) => seconds)),
@@ -75,7 +53,7 @@ async function measureGrowth(job: GrowthJob): Promise<string[]> {
   const startupUsage = await measureLowestUsage(job, minimalSize, folders.minimal, SMALL_SIZE_ATTEMPTS);
   const baseUsage = await measureLowestUsage(job, baseSize, folders.base, SMALL_SIZE_ATTEMPTS);
   const tenfoldUsage = await measureLowestUsage(job, tenfoldSize, folders.tenfold, 1);
-  const secondsPerUnit = (usage: Usage, size: number): number =>
+  const secondsPerUnit = (usage: CommandUsage, size: number): number =>
     (usage.seconds - startupUsage.seconds) / (size - minimalSize);
   const factor = (10 * secondsPerUnit(tenfoldUsage, tenfoldSize)) / secondsPerUnit(baseUsage, baseSize);
   const isMeasurable = tenfoldUsage.seconds - startupUsage.seconds > MIN_WORK_SECONDS;

@@ -1,0 +1,118 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { flatline, readLatestResult } from '../../dev/testing/cli.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+
+async function runIn(cwd, args) {
+  const output = await flatline(['run', ...args, '-o', 'out', '--reporter', 'terminal,json'], { cwd });
+  const text = output.stdout.replaceAll(/\s+/g, ' ');
+  return { ...output, text, result: output.exitCode < 64 && readLatestResult(cwd) };
+}
+
+const SHORT = ['lossy-link', '--simulate', '--trials', '8', '--budget', '100/h'];
+const listRows = ({ scenarios }) => scenarios.flatMap(({ rows }) => rows);
+
+test('a preset offers the command that fits, whose settings can be pasted', async () => {
+  const cwd = createTestFolder();
+  const preset = await runIn(cwd, SHORT);
+  const [, command] = /tune each detector +npx flatline run (.*)/.exec(preset.stdout);
+  expect(command).toBe(`${SHORT.join(' ')} --fit`);
+
+  const fitted = await runIn(cwd, command.split(' '));
+  const { settings, tuning } = fitted.result.scenarios[0].fit;
+  expect(settings.map(({ writtenLabel }) => writtenLabel)).toEqual([
+    'fixed',
+    'chen',
+    'phi',
+    'akka',
+    'cassandra',
+  ]);
+  expect(tuning).toEqual({ seed: 1_000_042, trials: 8, scenarios: 1 });
+  expect(fitted.text).toContain('the best of 5 fitted detectors');
+
+  const printed = [...fitted.stdout.matchAll(/^ +-d "?([^"\s]+)/gm)].map(([, argument]) => argument);
+  const inOrder = settings.map(({ argument }) => argument);
+  expect(printed.toSorted()).toEqual(inOrder.toSorted());
+  const pasted = await runIn(cwd, [...SHORT, '-d', ...inOrder]);
+  expect(listRows(pasted.result)).toEqual(listRows(fitted.result));
+  expect(fitted.text + pasted.text).not.toContain('tune each detector');
+});
+
+test('threads and shards give the result of one job', async () => {
+  const cwd = createTestFolder();
+  const args = [
+    'mixed-links',
+    '--fit',
+    '--simulate',
+    '--trials',
+    '8',
+    '--budget',
+    '10/h',
+    '-d',
+    'fixed',
+    'cassandra',
+  ];
+  const { result: single } = await runIn(cwd, [...args, '--jobs', '1']);
+  await runIn(cwd, [...args, '--jobs', '2', '--shard', '1/2', '--name', 'one']);
+  await runIn(cwd, [...args, '--jobs', '1', '--shard', '2/2', '--name', 'two']);
+  const { exitCode } = await flatline(['merge', 'out/runs/one', 'out/runs/two', '-o', 'out'], { cwd });
+  const merged = readLatestResult(cwd);
+  expect(exitCode).toBe(0);
+  expect(merged.scenarios[0].fit).toEqual(single.scenarios[0].fit);
+  expect(listRows(merged)).toEqual(listRows(single));
+});
+
+test('compare matches fitted rows by what the user wrote, and fails a slower fit', async () => {
+  const cwd = createTestFolder();
+  const args = ['lossy-link', '--simulate', '--trials', '8', '--fit', '-d', 'chen:window=10|100', '--budget'];
+  await runIn(cwd, [...args, '1000/h', '--update-baseline']);
+  const compare = () => flatline(['compare', 'out/latest', '--baseline', '--json'], { cwd });
+  expect((await compare()).exitCode).toBe(0);
+
+  await runIn(cwd, [...args, '100/h']);
+  const { exitCode, stdout } = await compare();
+  const { rows } = JSON.parse(stdout).scenarios[0];
+  expect(rows.map(({ label, labelB }) => [label.split(' ')[1], labelB.split(' ')[1]])).toEqual([
+    ['window=10', 'window=10'],
+    ['window=100', 'window=100'],
+  ]);
+  expect(exitCode).toBe(1);
+});
+
+test('a project fits, and a failure reproduces with the fitted setting', async () => {
+  const cwd = createTestFolder();
+  const project = {
+    name: 'tuned',
+    cluster: 'simulated',
+    scenarios: ['lossy-link'],
+    detectors: ['chen:window=10'],
+    fit: true,
+    trials: 8,
+    thresholds: {
+      false_positive_rate: '< 100/h',
+      'detection_time{detector:chen window=10}': 'p(50) < 100ms',
+    },
+  };
+  writeFileSync(join(cwd, 'flatline.config.json'), JSON.stringify({ projects: [project] }));
+  const { result, exitCode } = await runIn(cwd, []);
+  const [{ fit, checks, again }] = result.scenarios;
+  expect([exitCode, fit.budget, checks.map(({ verdict }) => verdict)]).toEqual([1, 100, ['pass', 'fail']]);
+
+  const rerun = await runIn(cwd, again.replaceAll('"', '').split(' ').slice(3));
+  expect(rerun.result.scenarios[0].fit).toBeUndefined();
+  expect(listRows(rerun.result)).toEqual(listRows(result));
+});
+
+test('says what it could not fit, meet or prove', async () => {
+  const cwd = createTestFolder();
+  const run = (args) => runIn(cwd, [...args.split(' '), '--fit', '--simulate']);
+  expect((await run('lossy-link --budget 100/h -d fixed:timeout=1s')).text).toContain(
+    'fixed 1s ran without fitting, because you set every parameter',
+  );
+  expect((await run('lossy-link --budget 10/h -d fixed')).text).toMatch(
+    /too short to prove the budget for fixed\. That takes about --simulate \d+m/,
+  );
+  const protocol = await run('one-crash -p swim');
+  expect([protocol.exitCode, protocol.stderr]).toEqual([64, expect.stringContaining('cannot fit one-crash')]);
+});
