@@ -1092,6 +1092,10 @@ export interface PendingFit {
   planTuning(trials: number): Promise<PlannedScenario>;
   /** Returns the command that runs the scenario with these arguments of `-d`, and does not fit them. */
   describeRerun(detectors: readonly string[]): string;
+  /** Returns the command that fits the scenario again, together with others. */
+  describeRefit(others: readonly PendingFit[]): string;
+  /** The scenario as a command names it. */
+  readonly argument: string;
 }
 
 export interface TimedSearchPlan {

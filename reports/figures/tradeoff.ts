@@ -69,7 +69,12 @@ function buildPanelData(
   const configurationByLabel = new Map(
     configurations.map((configuration) => [configuration.label, configuration]),
   );
+  const shownCurves = new Set(
+    chart.points.filter(({ id }) => configurationByLabel.has(id)).map(({ curve }) => curve),
+  );
   const points = chart.points.flatMap((point) => {
+    // The curve around a fitted setting has only the values of the default axes.
+    if (point.isAuxiliary) return !axes.x && !axes.y && shownCurves.has(point.curve) ? point : [];
     const configuration = configurationByLabel.get(point.id);
     return configuration ? projectOntoAxes(point, configuration, axes) : [];
   });
@@ -81,7 +86,10 @@ function buildPanelData(
     choices: axes.x ? choices.map(({ id }) => ({ id })) : choices,
     isUndecided,
     highlighted: points
-      .filter(({ id }) => highlightedDetectors.includes(configurationByLabel.get(id)!.detector))
+      .filter(
+        ({ id, isAuxiliary }) =>
+          !isAuxiliary && highlightedDetectors.includes(configurationByLabel.get(id)!.detector),
+      )
       .map(({ curve }) => curve),
   };
   return { ...chart, points, views: [view] };

@@ -35,6 +35,9 @@ import { formatAbbreviatedList } from '../text.ts';
 
 export const FITTED_SETTINGS_HEADING = 'Fitted settings';
 
+const SAME_RECORDING_CAVEAT =
+  'Tuning and ranking replayed the same part of the recording, so the rates are optimistic. flatline tune --target tests on a part that it did not tune on.';
+
 interface FittedConfiguration extends FittedSetting {
   readonly configuration: ConfigurationSummary;
 }
@@ -48,7 +51,11 @@ export function buildFitBlocks(group: ScenarioGroup, result: Pick<Result, 'poole
       return setting ? [{ ...setting, configuration }] : [];
     });
   if (fitted.length === 0) return [];
-  const caveats = [...describeOutcomes(fitted), ...describeUnproven(fitted, group)];
+  const caveats = [
+    ...describeOutcomes(fitted),
+    ...describeUnproven(fitted, group),
+    ...(group.scenarios.some(({ replaysTrace }) => replaysTrace) ? [SAME_RECORDING_CAVEAT] : []),
+  ];
   return [
     buildRankingTable(fitted),
     { kind: 'code', lines: fitted.map(({ argument }) => ({ text: `-d ${quoteShellArgument(argument)}` })) },
@@ -66,7 +73,7 @@ function buildRankingTable(fitted: readonly FittedConfiguration[]): TableBlock {
       defineNumberColumn('mean detection time', ({ configuration: { mean } }) =>
         mean === null ? '–' : formatMeasuredSeconds(mean),
       ),
-      defineTextColumn('budget', ({ configuration }) => describeBudgetVerdict(meetsBudget(configuration))),
+      defineTextColumn('budget', ({ configuration }) => describeBudgetVerdict(provesBudget(configuration))),
       defineNumberColumn('distance to a cliff', ({ outcome }) => formatCliffDistance(outcome)),
     ],
     {
@@ -77,6 +84,15 @@ function buildRankingTable(fitted: readonly FittedConfiguration[]): TableBlock {
       ],
     },
   );
+}
+
+/** Judges the false-positive rate alone, whatever the other checks say. */
+function provesBudget(configuration: ConfigurationSummary): boolean | undefined {
+  const rows = configuration.rows.map(({ row, scenario }) => ({
+    row,
+    scenario: { ...scenario, budget: scenario.fit!.budget, checks: [] },
+  }));
+  return meetsBudget({ ...configuration, rows });
 }
 
 function describeBudgetVerdict(isMet: boolean | undefined): string {
@@ -119,7 +135,7 @@ function describeUnproven(fitted: readonly FittedConfiguration[], group: Scenari
   if (findHeadlineAnswer(group)?.kind === 'too short to choose') return [];
   const open = fitted
     .map(({ configuration }) => configuration)
-    .filter((configuration) => meetsBudget(configuration) === undefined);
+    .filter((configuration) => provesBudget(configuration) === undefined);
   const time = findMax(open.map(estimateTimeToDecide));
   if (!(time > 0)) return [];
   const names = formatAbbreviatedList(open.map(({ name }) => name));
@@ -139,7 +155,12 @@ function buildLeaderTables(group: ScenarioGroup, { pooled }: Pick<Result, 'poole
   );
   const nameByLabel = new Map(contenders.map(({ label, name }) => [label, name]));
   const pool = pooled.find(({ scenarios }) => scenarios.includes(group.scenarios[0]!.title));
-  const parts = [...group.scenarios, ...(pool ? [{ name: 'together', rows: pool.rows }] : [])]
+  const hasRepeats = new Set(group.scenarios.map(({ name }) => name)).size < group.scenarios.length;
+  const scenarios = group.scenarios.map(({ name, seed, rows }) => ({
+    name: hasRepeats ? `${name}, seed ${seed}` : name,
+    rows,
+  }));
+  const parts = [...scenarios, ...(pool ? [{ name: 'together', rows: pool.rows }] : [])]
     .map(
       ({ name, rows }): ComparedPart => ({ name, rows: rows.filter(({ label }) => nameByLabel.has(label)) }),
     )

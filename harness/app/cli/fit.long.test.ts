@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline, readLatestResult } from '../../dev/testing/cli.ts';
@@ -30,6 +30,10 @@ test('a preset offers the command that fits, whose settings can be pasted', asyn
   ]);
   expect(tuning).toEqual({ seed: 1_000_042, trials: 8, scenarios: 1 });
   expect(fitted.text).toContain('the best of 5 fitted detectors');
+  await flatline(['report', 'out/latest', '--figure', 'tradeoff', '-o', 'chart.svg'], { cwd });
+  expect(
+    readFileSync(join(cwd, 'chart.svg'), 'utf8').match(/class="mark-line/g).length,
+  ).toBeGreaterThanOrEqual(5);
 
   const printed = [...fitted.stdout.matchAll(/^ +-d "?([^"\s]+)/gm)].map(([, argument]) => argument);
   const inOrder = settings.map(({ argument }) => argument);
@@ -80,18 +84,18 @@ test('compare matches fitted rows by what the user wrote, and fails a slower fit
   expect(exitCode).toBe(1);
 });
 
-test('a project fits, and a failure reproduces with the fitted setting', async () => {
+test.each(['chen', 'chen window=10'])('a project fits, and a failure of “%s” reproduces', async (tag) => {
   const cwd = createTestFolder();
   const project = {
     name: 'tuned',
     cluster: 'simulated',
-    scenarios: ['lossy-link'],
+    scenarios: ['lossy-link', 'gc-pause'],
     detectors: ['chen:window=10'],
     fit: true,
     trials: 8,
     thresholds: {
       false_positive_rate: '< 100/h',
-      'detection_time{detector:chen window=10}': 'p(50) < 100ms',
+      [`detection_time{detector:${tag}}`]: 'p(50) < 100ms',
     },
   };
   writeFileSync(join(cwd, 'flatline.config.json'), JSON.stringify({ projects: [project] }));
@@ -100,8 +104,8 @@ test('a project fits, and a failure reproduces with the fitted setting', async (
   expect([exitCode, fit.budget, checks.map(({ verdict }) => verdict)]).toEqual([1, 100, ['pass', 'fail']]);
 
   const rerun = await runIn(cwd, again.replaceAll('"', '').split(' ').slice(3));
-  expect(rerun.result.scenarios[0].fit).toBeUndefined();
-  expect(listRows(rerun.result)).toEqual(listRows(result));
+  expect(rerun.exitCode).toBe(1);
+  expect(rerun.result.scenarios[0].rows).toEqual(result.scenarios[0].rows);
 });
 
 test('says what it could not fit, meet or prove', async () => {
@@ -115,4 +119,10 @@ test('says what it could not fit, meet or prove', async () => {
   );
   const protocol = await run('one-crash -p swim');
   expect([protocol.exitCode, protocol.stderr]).toEqual([64, expect.stringContaining('cannot fit one-crash')]);
+});
+
+test('a cliff that stays within the budget rules no fitted setting out', async () => {
+  const { result } = await runIn(createTestFolder(), ['gc-pause', ...SHORT, '--fit', '-d', 'fixed', 'chen']);
+  expect(result.findings[0].candidates).toHaveLength(2);
+  expect(result.scenarios.flatMap(({ warnings }) => warnings.map(({ id }) => id))).not.toContain('cliff');
 });

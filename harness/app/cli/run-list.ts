@@ -112,6 +112,8 @@ export function formatRunListText(selected: SelectedRunPlan): string {
     );
   const lengthened = describeLengthenedCrashes(selected.scenarios);
   if (lengthened !== undefined) totals.push(lengthened);
+  if (selected.scenarios.some(({ fitting }) => fitting))
+    totals.push('the detectors are fitted first, on simulated trials that these totals leave out');
   const skipped = (selected.skipped ?? []).map(
     ({ title, reason }) => `${title.padEnd(width)}  skipped: ${reason}`,
   );

@@ -99,11 +99,22 @@ export async function resolveScenarioRefs(
     formatScenarioRefTitle({ ...ref, intervals: undefined }),
   ];
   const matching = grep ? refs.filter((ref) => titlesOf(ref).some((title) => grep.test(title))) : refs;
-  if (matching.length > 0) return matching;
+  if (matching.length > 0) return matching.map((ref) => attachShortForm(ref, matching));
   throw new FlatlineError('unknown-name', `no scenario matches ${grep}`, {
     where: 'flag --grep',
     fix: `choose from: ${formatTruncatedList(refs.map(formatScenarioRefTitle))}`,
   });
+}
+
+/** Makes a suite's short form cross-check the first selected scenario, because `--grep` may drop any. */
+function attachShortForm(ref: ScenarioRef, selected: readonly ScenarioRef[]): ScenarioRef {
+  const { context, name, intervals } = ref;
+  if (context.repeatsSimulated === undefined || context.repeatsSimulated === name) return ref;
+  const first = selected.find(
+    (other) =>
+      other.inSuite && !other.context.repeatsSimulated && other.intervals?.current === intervals?.current,
+  );
+  return first ? { ...ref, context: { ...context, repeatsSimulated: first.name } } : ref;
 }
 
 async function adaptShrunkRef(ref: ScenarioRef, flags: ScenarioSelection): Promise<ScenarioRef> {

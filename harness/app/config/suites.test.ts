@@ -38,3 +38,16 @@ test('scenarios that are named too run only as the suite says', async () => {
   expect(scenarios.map(({ id }) => id).slice(0, 2)).toEqual(['crash', 'lossy-link.50ms']);
   expect(scenarios).toHaveLength(13);
 });
+
+test('short forms cross-check a selected scenario, live and simulated', async () => {
+  const { scenarios } = await planRun(undefined, {
+    named: [],
+    suite: 'benchmark',
+    grep: /mixed-links.*100 ms/,
+  });
+  expect(scenarios.map(({ name, cluster, repeats }) => [name, cluster, repeats])).toEqual([
+    ['mixed-links', 'simulated', undefined],
+    ['mixed-links-short', 'simulated', 'mixed-links.100ms'],
+    ['mixed-links-short', 'live', 'mixed-links.100ms'],
+  ]);
+});

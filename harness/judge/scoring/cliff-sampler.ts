@@ -35,7 +35,8 @@ export class CliffSampler {
   readonly #definitions: readonly (DetectorDefinition | undefined)[];
 
   /**
-   * Prepares the replays of each candidate. Protocols and external programs are skipped.
+   * Prepares the replays of each candidate. Protocols and external programs are skipped, and so are fitted
+   * settings, which the fit has kept off a cliff on far more heartbeats.
    * @param sources the candidates whose opinions come from another source than their detector, which are
    * skipped too
    */
@@ -45,8 +46,10 @@ export class CliffSampler {
     sources: readonly (OpinionSource | undefined)[] = [],
   ) {
     this.#candidates = candidates;
-    this.#definitions = candidates.map(({ file, pattern }, i) =>
-      sources[i] || isExternalProgram(file) || pattern ? undefined : definitions[i],
+    this.#definitions = candidates.map(({ file, pattern, writtenLabel }, i) =>
+      sources[i] || isExternalProgram(file) || pattern || writtenLabel !== undefined
+        ? undefined
+        : definitions[i],
     );
   }
 

@@ -14,7 +14,7 @@ const lossy = withFault('lossy', { fault: 'loss', rate: '20%' });
 const paused = (length) =>
   withFault('paused', { fault: 'pause', node: 'senders', at: '5s', every: '20s', for: length });
 
-async function fit(named, detectors, options = {}, stop = new AbortController().signal) {
+async function fitRun(named, detectors, options = {}, stop = new AbortController().signal) {
   const selection = { cluster: 'simulated', fit: true, budget: 100, trials: 8, jobs: 1, ...options };
   const { scenarios } = await planRun(undefined, {
     named,
@@ -28,7 +28,7 @@ const getTimeout = ({ candidates }) => candidates[0].params.timeout;
 
 // A timeout of just over k intervals has 36,000 · (1 − p) · p^k false positives per hour under independent loss.
 test.each([2, 3, 4])('a fixed timeout tolerates the %i intervals that the formula demands', async (k) => {
-  const [scenario] = await fit([lossy], ['fixed'], { budget: 3 * 36_000 * 0.8 * 0.2 ** k });
+  const [scenario] = await fitRun([lossy], ['fixed'], { budget: 3 * 36_000 * 0.8 * 0.2 ** k });
   expect(getTimeout(scenario)).toBeGreaterThan(1.02 * 100 * k);
   expect(getTimeout(scenario)).toBeLessThan(1.05 * 100 * k);
   const { kind, cliffDistance, curve } = scenario.fit.settings[0].outcome;
@@ -39,27 +39,27 @@ test.each([2, 3, 4])('a fixed timeout tolerates the %i intervals that the formul
 });
 
 test('one setting suits all scenarios, also far beyond the grid', async () => {
-  const timeouts = (await fit([lossy, paused('5s')], ['fixed'])).map(getTimeout);
+  const timeouts = (await fitRun([lossy, paused('5s')], ['fixed'])).map(getTimeout);
   expect(timeouts[1]).toBe(timeouts[0]);
   expect(timeouts[0]).toBeGreaterThan(5050);
   expect(timeouts[0]).toBeLessThan(5350);
 });
 
 test('each interval gets its own setting', async () => {
-  const timeouts = (await fit([lossy], ['fixed'], { interval: [100, 200], budget: 500 })).map(getTimeout);
+  const timeouts = (await fitRun([lossy], ['fixed'], { interval: [100, 200], budget: 500 })).map(getTimeout);
   expect(timeouts.map((timeout) => Math.floor(timeout / 100))).toEqual([3, 6]);
 });
 
 test('names the scenario in which no setting meets the budget, unless its truth excuses the suspicions', async () => {
-  const [{ fit: impossible }] = await fit([lossy, paused('12s')], ['fixed']);
+  const [{ fit: impossible }] = await fitRun([lossy, paused('12s')], ['fixed']);
   expect(impossible.settings[0].outcome).toMatchObject({ kind: 'over budget', scenarios: ['paused'] });
-  const [excused] = await fit([{ ...paused('12s'), truth: { paused: 'suspect' } }], ['fixed']);
+  const [excused] = await fitRun([{ ...paused('12s'), truth: { paused: 'suspect' } }], ['fixed']);
   expect(excused.fit.settings[0].outcome.kind).toBe('within budget');
   expect(getTimeout(excused)).toBeLessThan(110);
 });
 
 test('fits a live run, and a scenario without crashes', async () => {
-  const [scenario] = await fit([{ ...lossy, phases: [lossy.phases[0]] }], ['fixed'], {
+  const [scenario] = await fitRun([{ ...lossy, phases: [lossy.phases[0]] }], ['fixed'], {
     cluster: 'live',
     trials: 1,
     budget: 700,
@@ -69,7 +69,7 @@ test('fits a live run, and a scenario without crashes', async () => {
 });
 
 test('keeps the parameters that the user wrote, and finds another margin', async () => {
-  const [{ candidates }] = await fit(
+  const [{ candidates }] = await fitRun(
     [paused('1s')],
     ['phi:threshold=8,window=10,samples=keep,maxTimeout=1h'],
   );
@@ -86,7 +86,7 @@ const eager = {
 
 test('fits a user’s detector over its grid, whichever way the parameter acts, or else runs it as it is', async () => {
   const withGrid = defineDetector({ ...eager, name: 'gridded', grid: () => ({ eagerness: [0.5, 1] }) });
-  const [{ candidates, fit: stored }] = await fit([lossy], [withGrid, defineDetector(eager)], {
+  const [{ candidates, fit: stored }] = await fitRun([lossy], [withGrid, defineDetector(eager)], {
     budget: 700,
   });
   expect(candidates.map(({ params }) => Math.floor(10 / params.eagerness))).toEqual([3, 10]);
@@ -99,15 +99,15 @@ test('a detector that always suspects is no fit', async () => {
     grid: () => ({ eagerness: [1, 2] }),
     create: () => ({ heartbeat: (at) => at }),
   });
-  const [{ fit: stored }] = await fit([lossy], [broken]);
+  const [{ fit: stored }] = await fitRun([lossy], [broken]);
   expect(stored.settings[0].outcome).toEqual({ kind: 'not fitted', reason: 'no usable setting' });
 });
 
 test('reports a detector that fails during the fit, and stops when asked', async () => {
   const create = () => ({ heartbeat: (at, seq) => (seq === 300 ? Number.NaN : at + 900) });
   const broken = defineDetector({ ...eager, grid: () => ({ eagerness: [1, 2] }), create });
-  await expect(fit([lossy], [broken])).rejects.toMatchObject({ code: 'detector-failed' });
-  await expect(fit([lossy], ['fixed'], {}, AbortSignal.abort())).rejects.toMatchObject({
+  await expect(fitRun([lossy], [broken])).rejects.toMatchObject({ code: 'detector-failed' });
+  await expect(fitRun([lossy], ['fixed'], {}, AbortSignal.abort())).rejects.toMatchObject({
     name: 'AbortError',
   });
 });

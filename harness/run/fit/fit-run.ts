@@ -133,10 +133,17 @@ function withFittedCandidates(
     observedTime: roundToMicroseconds(sumBy(recording.scenarios, ({ observedTime }) => sum(observedTime))),
     settings,
   };
+  // A pasted setting has another label, so a threshold that names the written one would not apply to it.
+  const needsRefit = planned.checks.thresholds.some(({ tags }) =>
+    planned.candidates.some(({ label, detector }) => label === tags.detector && label !== detector),
+  );
+  const others = members.filter((member) => member !== planned).map((member) => member.fitting!);
   return {
     ...rest,
     fit,
     candidates: fitted.map(({ candidate }) => candidate),
-    again: fitting!.describeRerun(settings.map(({ argument }) => argument)),
+    again: needsRefit
+      ? fitting!.describeRefit(others)
+      : fitting!.describeRerun(settings.map(({ argument }) => argument)),
   };
 }

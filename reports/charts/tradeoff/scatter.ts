@@ -202,7 +202,13 @@ function drawCurve(
     ...prominent.flatMap((point) => drawErrorBars(point, ink, scene)),
     ...(isCrowded ? [] : [...minor, ...crosses]).flatMap((point) => drawErrorBars(point, 'muted', scene)),
     ...minor.map((point) =>
-      drawSymbol(point, curve, plainInk, (isCrowded || point.isAuxiliary ? 0.4 : 0.7) * size, scene),
+      drawSymbol(
+        point,
+        curve,
+        point.isAuxiliary ? ink : plainInk,
+        (isCrowded || point.isAuxiliary ? 0.4 : 0.7) * size,
+        scene,
+      ),
     ),
     ...prominent.map(drawProminentSymbol),
     ...crosses.flatMap((point) => drawFlawedPoint(point, curve, (isCrowded ? 0.8 : 1.2) * size, scene)),

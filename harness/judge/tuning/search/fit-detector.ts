@@ -120,7 +120,7 @@ async function searchWithAndWithoutCap(
   });
   const isWorthIt =
     capped && computeScoreMean(capped.score) < MAX_CAPPED_TIME_RATIO * computeScoreMean(rival);
-  return isWorthIt ? capped : uncapped;
+  return isWorthIt ? capped : (uncapped ?? capped);
 }
 
 function listChanges(

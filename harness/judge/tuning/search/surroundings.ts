@@ -34,7 +34,7 @@ function findCliffDistance(
 }
 
 /** A curve has a point at about each of these multiples of the fitted mean detection time. */
-const CURVE_TIME_FACTORS = [0.55, 0.7, 0.85, 1.1, 1.35];
+const CURVE_TIME_FACTORS = [0.55, 0.7, 0.85, 0.94, 1.12];
 /** A curve ends at this multiple of the budget, which bounds the memory of its replays. */
 const MAX_CURVE_BUDGETS = 300;
 
