@@ -2,16 +2,14 @@
  * Follows the README with the packed package. The nightly tests follow it and Getting started from a fresh
  * clone, which makes npm install all development dependencies three times.
  */
-import { existsSync } from 'node:fs';
+
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../base/util/host.ts';
-import {
-  defineNewUserTests,
-  GETTING_STARTED_STEPS,
-  README_STEPS,
-  runSetupCommand,
-} from './testing/new-user.ts';
+import { findSuite } from '../run/scenario/find.ts';
+import { readGuideText } from './testing/guides.ts';
+import { defineNewUserTests, followSteps, GETTING_STARTED_STEPS, README_STEPS } from './testing/new-user.ts';
 import { getPackedFlatline } from './testing/package.ts';
 import { createTestFolder } from './testing/projects.ts';
 
@@ -22,8 +20,19 @@ test('installs flatline in the same way from both pages', () => {
 
 defineNewUserTests(getPackedFlatline, 'readme');
 
-test('runs the demo', async () => {
+test('runs the demo, which prints what the README shows and repeats its settings live', async () => {
   const out = createTestFolder();
-  await runSetupCommand(`npm run demo -- --out ${out}`, packageRoot());
+  const [, output] = /^```\n(Best with a heartbeat.*?)\n```$/ms.exec(readGuideText('README.md'));
+  await followSteps(
+    [{ kind: 'command', command: `npm run -s demo -- --out ${out}`, exitCode: 0, output }],
+    packageRoot(),
+  );
+  const { scenarios } = JSON.parse(readFileSync(join(out, 'latest/result.json'), 'utf8'));
+  const listLabels = ({ rows }) => rows.map(({ label }) => label);
+  const ranked = listLabels(scenarios.find(({ id }) => id === 'mixed-links.100ms'));
+  const { live } = await findSuite('benchmark');
+  expect(scenarios.filter(({ cluster }) => cluster === 'live').map(listLabels)).toEqual(
+    live.map(() => ranked),
+  );
   expect(existsSync(join(out, 'latest/report.html'))).toBe(true);
 });
