@@ -84,8 +84,7 @@ export function buildSystemRecommendationReport(
             ? buildLongerTraceInstructions(
                 result.needed,
                 chooseRecordingInterval(system, result.today),
-                result.log?.logs,
-                about.watched,
+                result,
               )
             : []),
           ...buildOptionChart(result, system),

@@ -63,7 +63,7 @@ export function buildDetectorRecommendationReport(result: TuneResult): Report<Tu
         blocks: [
           ...[...caveats].map((line) => createTextBlock(line, 'warning')),
           ...(decision === 'too little data'
-            ? buildLongerTraceInstructions(needed, chosenOn.about.interval, undefined, chosenOn.about.watched)
+            ? buildLongerTraceInstructions(needed, chosenOn.about.interval, chosenOn)
             : []),
           ...(decision === 'keep' && needed !== undefined
             ? [createTextBlock(describeTraceLengthToConfirm(needed))]

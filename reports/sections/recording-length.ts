@@ -8,8 +8,11 @@ import { EXIT_CODES } from '../../harness/base/util/errors.ts';
 import { formatDurationCoarse, formatDurationExact } from '../../harness/base/util/format-time.ts';
 import { flatlineCommandPrefix, OPEN_PORT_WARNING } from '../../harness/base/util/host.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
-import { DAY } from '../../harness/base/util/units.ts';
-import type { SettingsAnalysisResult } from '../../harness/judge/tuning/result.ts';
+import { DAY, HOUR } from '../../harness/base/util/units.ts';
+import type {
+  SettingsAnalysisResult,
+  SystemRecommendationResult,
+} from '../../harness/judge/tuning/result.ts';
 import { createTextBlock, type LabelledValue, type ReportBlock } from '../model.ts';
 
 function roundUpToDays(time: Ms): number {
@@ -57,22 +60,26 @@ function buildRecordingSteps(interval: Ms, days: number, file: string, hosts: Ho
   ];
 }
 
+/** The parts of a result that tell where its heartbeats come from. */
+type HeartbeatOrigin = Pick<SystemRecommendationResult, 'about' | 'log' | 'scenarioCount'>;
+
 /**
  * Builds the instructions for getting a trace that is long enough.
  * @param needed The required trace length, or undefined if a longer trace would not help.
  * @param interval The heartbeat interval to record at.
- * @param logs The log files that the heartbeats were read from, if any.
- * @param isWatched Whether `flatline watch` is recording the heartbeats.
  */
 export function buildLongerTraceInstructions(
   needed: Ms | undefined,
   interval: Ms,
-  logs?: readonly string[] | undefined,
-  isWatched = false,
+  { about, log, scenarioCount }: HeartbeatOrigin,
 ): ReportBlock[] {
   if (needed === undefined) return [createTextBlock('A longer trace would not help.')];
-  if (logs) return [createTextBlock(`If you still have older logs, pass them too, as in ${logs[0]}*.`)];
-  if (isWatched)
+  if (log) return [createTextBlock(`If you still have older logs, pass them too, as in ${log.logs[0]}*.`)];
+  if (scenarioCount !== undefined) {
+    const hours = Math.ceil(needed / scenarioCount / HOUR);
+    return [createTextBlock(`Repeat the run with --simulate ${hours}h, then run flatline tune again.`)];
+  }
+  if (about.watched)
     return [
       createTextBlock(
         `Let flatline watch run until it has recorded ${formatDays(needed)}, then run flatline tune again.`,

@@ -15,7 +15,8 @@ import { type DecisionOption, decideKeepOrChange, MIN_TRACE_DURATIONS_FOR_CHANGE
 import { explainRejectedLongTimeout } from './fitting.ts';
 import { prepareTraceForSystem, type TraceWithPath } from './in-use.ts';
 import { classifyTargets, evaluateSystemOnTrace, findOptionClosestToTargets } from './judge.ts';
-import type { ReplayPoolOptions } from './pool.ts';
+import type { ReplayPoolOptions } from './pool-options.ts';
+import { countPooledScenarios } from './pooled-scenarios.ts';
 import { sumReplayObservedTime } from './replay-input.ts';
 import {
   type EvaluatedSystemConfiguration,
@@ -64,6 +65,7 @@ export async function recommendSystemSettings(
     title: system.title,
     file,
     about: trace.about,
+    ...(trace.run && { scenarioCount: countPooledScenarios(trace) }),
     ...(caveats.length > 0 && { caveats }),
     ...(trace.parts && { parts: trace.parts }),
     ...(trace.damaged && { damaged: trace.damaged }),

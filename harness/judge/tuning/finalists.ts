@@ -12,7 +12,7 @@ export type ReplayStepRunner = (
   step: string,
   tasks: readonly ReplayTask[],
   input: ReplayInput,
-) => ReturnType<typeof runReplayTasks>;
+) => ReturnType<typeof runReplayTasks<ReplayTask>>;
 
 /**
  * A configuration that the first half of the trace selected. Its task replays it again, with confidence
@@ -29,23 +29,25 @@ export interface Finalist {
 export interface SelectedFinalist extends Finalist {
   /** The results on the selection data. */
   readonly point: ConfigurationReplayResult;
-  /** The curve that contains `point`, or all configurations of a detector that has no curves. */
+  /** The curve that contains `point`, or all configurations of the detector if no grid has such a curve. */
   readonly curve: readonly ConfigurationReplayResult[];
 }
 
-/** Selects the best configuration of each detector. */
+/** Selects the best configuration of each detector, from its grids and the proposals of the search. */
 export function selectFinalists(
   targets: readonly TuneTarget[],
   tasks: readonly ReplayTask[],
   tried: ReadonlyMap<ReplayTask, readonly ConfigurationReplayResult[]>,
+  proposed: readonly ReplayTask[] = [],
 ): SelectedFinalist[] {
-  const tasksByDetector = Map.groupBy(tasks, ({ file, detector }) => file ?? detector);
+  const tasksByDetector = Map.groupBy([...tasks, ...proposed], ({ file, detector }) => file ?? detector);
   return [...tasksByDetector.values()].flatMap((detectorTasks) => {
     const points = detectorTasks.flatMap((task) => tried.get(task)!);
     const point = selectBestForTargets(targets, points);
     if (!point) return [];
     const source = detectorTasks.find((task) => tried.get(task)!.includes(point))!;
-    const curve = source.together ? tried.get(source)! : points;
+    // A proposal of the search has few neighbours, so the other configurations fill its gaps.
+    const curve = source.together && !proposed.includes(source) ? tried.get(source)! : points;
     return [{ task: buildFinalTask(source, point), point, curve }];
   });
 }

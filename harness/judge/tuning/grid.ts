@@ -19,7 +19,7 @@ import {
   resolveCandidates,
 } from '../candidates/resolve.ts';
 import { warnOfOverriddenIntervals } from '../scoring/scaled-models.ts';
-import type { ReplayPoolOptions } from './pool.ts';
+import type { ReplayPoolOptions } from './pool-options.ts';
 import type { DetectorConfigurationToReplay, ReplayOptions, ReplayTask } from './replay-input.ts';
 import type { ConfigurationReplayResult, DetectorCurve } from './result.ts';
 
@@ -47,7 +47,9 @@ export interface DetectorReplayRequest extends ReplayOptions, ReplayPoolOptions 
 }
 
 /** The configurations that form one trade-off curve. */
-interface SettingGrid {
+export interface SettingGrid {
+  /** The detector argument, or the member of a preset, that the grid belongs to. */
+  readonly use: CandidateSpec;
   readonly title: string;
   readonly setting: string;
   readonly param?: string;
@@ -184,6 +186,7 @@ async function expandDetector(
     settings,
   });
   const named = (names: readonly string[], params: Params) => ({
+    use,
     title: definition.title,
     setting: formatParams(params, names, ' '),
   });

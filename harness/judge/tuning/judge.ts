@@ -17,7 +17,8 @@ import type { TraceReplayMeasurements } from '../scoring/metric.ts';
 import { type DecisionOption, type KeepOrChangeInput, passesTargetsWithMargin } from './decision.ts';
 import { fitValuesToDetectionLimit, fitValuesToLongestSilences } from './fitting.ts';
 import { combineSelectionAndTestResults } from './other-recording.ts';
-import { type ReplayPoolOptions, runReplayTasks } from './pool.ts';
+import { runReplayTasks } from './pool.ts';
+import type { ReplayPoolOptions } from './pool-options.ts';
 import type { ConfigurationReplayResult, EvaluatedSystemConfiguration, TargetVerdict } from './result.ts';
 import { SILENCE_MARGIN } from './silence-margin.ts';
 import {

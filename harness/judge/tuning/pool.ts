@@ -9,42 +9,30 @@ import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { writeFilesAtomically } from '../../base/util/files.ts';
 import { hashFlatlineSource } from '../../base/util/hash.ts';
 import { collectFilesForWorkers } from '../../base/workers/user-files.ts';
-import type { RemoteWorkers } from '../../base/workers/work.ts';
 import { isObjectDetector } from '../candidates/kinds.ts';
 import { Replay } from '../candidates/replay.ts';
 import { TradeoffCurveAccumulator } from './curve.ts';
-import { hashReplayInput, type ReplayInput, type ReplayTask } from './replay-input.ts';
-import type { ConfigurationReplayResult } from './result.ts';
-import { runReplayTask } from './task.ts';
-
-export interface ReplayPoolOptions {
-  readonly jobs: number;
-  /** Remote workers, which run replay tasks in place of local threads. */
-  readonly workers?: RemoteWorkers | undefined;
-  /** The cache directory, or undefined to disable caching. */
-  readonly cache: string | undefined;
-  readonly stop: AbortSignal;
-  /** Called after each task. `cached` is the number of tasks whose results came from the cache. */
-  readonly progress: (step: string, done: number, all: number, cached: number) => void;
-  /**
-   * Called if a detector throws, in which case its task has no result. If omitted, `runReplayTasks` rejects
-   * instead.
-   */
-  readonly threw?: (task: ReplayTask, error: unknown) => void;
-}
+import type { ReplayPoolOptions } from './pool-options.ts';
+import {
+  isTraceSearchTask,
+  type ReplayPoolResult,
+  type ReplayPoolTask,
+  runReplayPoolTask,
+} from './pool-task.ts';
+import { hashReplayInput, type ReplayInput } from './replay-input.ts';
 
 /**
  * Runs replay tasks and returns the results of each. Rejects with an AbortError when stopped.
  * @param step the name of this step in progress reports
  */
-export async function runReplayTasks(
+export async function runReplayTasks<Task extends ReplayPoolTask>(
   step: string,
-  tasks: readonly ReplayTask[],
+  tasks: readonly Task[],
   input: ReplayInput,
   { jobs, workers, cache: folder, stop, progress, threw }: ReplayPoolOptions,
-): Promise<Map<ReplayTask, ConfigurationReplayResult[]>> {
-  const cache = folder === undefined ? undefined : openCache(folder, hashReplayInput(input));
-  const cached = tasks.flatMap((task): [ReplayTask, ConfigurationReplayResult[]][] => {
+): Promise<Map<Task, ReplayPoolResult<Task>>> {
+  const cache = folder === undefined ? undefined : openCache<Task>(folder, hashReplayInput(input));
+  const cached = tasks.flatMap((task): [Task, ReplayPoolResult<Task>][] => {
     const points = cache?.get(task);
     return points ? [[task, points]] : [];
   });
@@ -52,22 +40,22 @@ export async function runReplayTasks(
   if (cached.length > 0) progress(step, cached.length, tasks.length, cached.length);
   const missing = tasks.filter((task) => !results.has(task));
   if (missing.length === 0) return results;
-  const complete = (task: ReplayTask, points: ConfigurationReplayResult[]): void => {
+  const complete = (task: Task, points: ReplayPoolResult<Task>): void => {
     cache?.put(task, points);
     results.set(task, points);
     progress(step, results.size, tasks.length, cached.length);
   };
-  const fail = (task: ReplayTask, error: unknown): void => {
-    if (threw && !stop.aborted) threw(task, error);
+  const fail = (task: Task, error: unknown): void => {
+    if (threw && !stop.aborted && !isTraceSearchTask(task)) threw(task, error);
     else throw stop.aborted || task.file === undefined ? error : detectorFailedError(task, error);
   };
-  const runLocally = async (localTasks: readonly ReplayTask[]): Promise<void> => {
+  const runLocally = async (localTasks: readonly Task[]): Promise<void> => {
     for (const task of localTasks) {
       // Yield to the event loop, so that a signal can be handled.
       await turn();
       stop.throwIfAborted();
       try {
-        complete(task, await runReplayTask(task, input, { TradeoffCurveAccumulator, Replay }));
+        complete(task, await runReplayPoolTask(task, input, { TradeoffCurveAccumulator, Replay }));
       } catch (error) {
         fail(task, error);
       }
@@ -86,7 +74,7 @@ export async function runReplayTasks(
       elsewhere.flatMap(({ file }) => file ?? []),
     );
     const remote = shippedFiles ? elsewhere : elsewhere.filter(({ file }) => file === undefined);
-    const work = await workers.begin<ReplayInput, ReplayTask, ConfigurationReplayResult[]>(
+    const work = await workers.begin<ReplayInput, Task, ReplayPoolResult<Task>>(
       'replay',
       input,
       shippedFiles,
@@ -100,7 +88,7 @@ export async function runReplayTasks(
     return results;
   }
   const threads = Math.max(1, Math.min(jobs, elsewhere.length));
-  const pool = new Piscina<ReplayTask, ConfigurationReplayResult[]>({
+  const pool = new Piscina<Task, ReplayPoolResult<Task>>({
     filename: new URL(`./thread${extname(import.meta.url)}`, import.meta.url).href,
     workerData: { input },
     minThreads: threads,
@@ -123,14 +111,21 @@ export async function runReplayTasks(
 /** Below this many replayed heartbeats in total, starting a thread takes longer than the replay itself. */
 const MIN_HEARTBEATS_FOR_THREADS = 3_000_000;
 
-function isSmall(tasks: readonly ReplayTask[], { lives }: ReplayInput): boolean {
+function isSmall(tasks: readonly ReplayPoolTask[], { lives }: ReplayInput): boolean {
   const heartbeats = sumBy(lives, (life) => life.heartbeats.count);
-  // A whole curve costs about as much as three single replays.
-  const replays = sumBy(tasks, ({ together, settings }) => (together ? 3 : settings.length));
-  return heartbeats * replays < MIN_HEARTBEATS_FOR_THREADS;
+  return heartbeats * sumBy(tasks, estimateReplayCount) < MIN_HEARTBEATS_FOR_THREADS;
 }
 
-function detectorFailedError({ detector, file }: ReplayTask, error: unknown): Error {
+/** The rough costs of a whole curve and of a search for one goal, in single replays. */
+const REPLAYS_PER_CURVE = 3;
+const REPLAYS_PER_SEARCH = 10;
+
+function estimateReplayCount(task: ReplayPoolTask): number {
+  if (isTraceSearchTask(task)) return REPLAYS_PER_SEARCH * task.goals.length;
+  return task.together ? REPLAYS_PER_CURVE : task.settings.length;
+}
+
+function detectorFailedError({ detector, file }: ReplayPoolTask, error: unknown): Error {
   return new FlatlineError('detector-failed', `the detector ${detector} threw: ${getErrorMessage(error)}`, {
     where: isObjectDetector(file) ? undefined : file,
     fix: 'run flatline detectors check to find the cause',
@@ -143,28 +138,29 @@ function detectorFailedError({ detector, file }: ReplayTask, error: unknown): Er
  * Opens the result cache for one replay input.
  * @param input the fingerprint of the replay input
  */
-function openCache(folder: string, input: string) {
+function openCache<Task extends ReplayPoolTask>(folder: string, input: string) {
   const code = hashFlatlineSource();
-  const getFileName = (task: ReplayTask): string =>
+  const getFileName = (task: Task): string =>
     `${createHash('sha256')
       .update(JSON.stringify([code, input, task]))
       .digest('hex')}.json`;
   // Custom detectors are never cached, because they can import files that the key does not cover.
-  const isCustom = ({ file }: ReplayTask): boolean => file !== undefined;
+  const isCustom = ({ file }: Task): boolean => file !== undefined;
   let failed = false;
   return {
-    get(task: ReplayTask): ConfigurationReplayResult[] | undefined {
+    get(task: Task): ReplayPoolResult<Task> | undefined {
       if (isCustom(task)) return undefined;
       try {
         const points = JSON.parse(
           readFileSync(join(folder, getFileName(task)), 'utf8'),
-        ) as ConfigurationReplayResult[];
-        return points.length === task.settings.length ? points : undefined;
+        ) as ReplayPoolResult<Task>;
+        const expected = isTraceSearchTask(task) ? task.goals : task.settings;
+        return points.length === expected.length ? points : undefined;
       } catch {
         return undefined;
       }
     },
-    put(task: ReplayTask, points: readonly ConfigurationReplayResult[]): void {
+    put(task: Task, points: ReplayPoolResult<Task>): void {
       if (isCustom(task) || failed) return;
       try {
         writeFilesAtomically(folder, { [getFileName(task)]: JSON.stringify(points) });

@@ -21,6 +21,10 @@ export function getPooledScenario(trial: Trial | PooledTrial): string | undefine
   return 'pooledFrom' in trial ? trial.pooledFrom : undefined;
 }
 
+export function countPooledScenarios({ trials }: Trace): number {
+  return new Set(trials.map(getPooledScenario)).size;
+}
+
 /** Returns one trace with the trials of all files. Throws unless they are scenarios that ran alike. */
 export function poolScenarioTraces(files: readonly OpenedTraceFile[]): Trace {
   const first = files[0]!.trace;

@@ -27,6 +27,7 @@ import { type PreparedReplayInputs, prepareReplayInputs, type TraceWithPath } fr
 import { classifyTargets, evaluateSystemOnTrace, findOptionClosestToTargets, meetsTargets } from './judge.ts';
 import { prepareTestTrace } from './other-recording.ts';
 import { runReplayTasks } from './pool.ts';
+import { proposeGrids } from './proposals.ts';
 import { type ReplayInput, type ReplayTask, splitIntoHalves, sumReplayObservedTime } from './replay-input.ts';
 import { type DetectorCurve, TUNE_RESULT_SCHEMA, type TuneResult, type TuneResultRow } from './result.ts';
 import { buildTuneRowResults, SystemTuneTable } from './rows.ts';
@@ -145,6 +146,9 @@ async function evaluateDetectors(
     [...tasks, ...variants.map(({ task }) => task)],
     first,
   );
+  const proposed = await proposeGrids(request, grids, tried, first);
+  const proposedTasks = proposed.flatMap((grid) => grid.tasks);
+  for (const [task, points] of await replay('search results', proposedTasks, first)) tried.set(task, points);
   // Single-value changes are considered separately, because they are easier to understand and to undo.
   const changes = variants.flatMap(({ task, texts }) =>
     selectFinalists(targets, [task], tried)
@@ -153,11 +157,11 @@ async function evaluateDetectors(
   );
   const compareRanks = (a: SelectedFinalist, b: SelectedFinalist): number =>
     compareRankKeys(computeRankKey(targets, a.point), computeRankKey(targets, b.point));
-  const others = selectFinalists(targets, tasks, tried).sort(compareRanks);
+  const others = selectFinalists(targets, tasks, tried, proposedTasks).sort(compareRanks);
   const results = new FinalistResults(targets, main.input, other?.input, replay);
   await results.measure('best configurations', [...today, ...changes, ...others]);
   const fallbacks = canSwitchDetector(request) ? await findProvenFallbacks(targets, others, results) : [];
-  const curves = groupResultsIntoCurves(grids, tried);
+  const curves = groupResultsIntoCurves([...grids, ...proposed], tried);
   const taskByRow = new Map<TuneResultRow, ReplayTask>();
   // `changed` is 0 for a current configuration, 1 for a single-value change, and 2 for any other.
   const toOption = (finalist: Finalist, changed: number): DecisionOption<TuneResultRow> => {

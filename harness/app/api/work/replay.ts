@@ -3,12 +3,15 @@
 import { rejectUnsentFiles } from '../../../base/workers/user-files.ts';
 import type { JobHandlerFactory } from '../../../base/workers/work.ts';
 import { loadReplayLoops } from '../../../judge/tuning/loops.ts';
-import type { ReplayInput, ReplayTask } from '../../../judge/tuning/replay-input.ts';
-import type { ConfigurationReplayResult } from '../../../judge/tuning/result.ts';
-import { runReplayTask } from '../../../judge/tuning/task.ts';
+import {
+  type ReplayPoolResult,
+  type ReplayPoolTask,
+  runReplayPoolTask,
+} from '../../../judge/tuning/pool-task.ts';
+import type { ReplayInput } from '../../../judge/tuning/replay-input.ts';
 
-export const begin: JobHandlerFactory<ReplayInput, ReplayTask, ConfigurationReplayResult[]> =
+export const begin: JobHandlerFactory<ReplayInput, ReplayPoolTask, ReplayPoolResult> =
   async (input, files) => async (task) => {
     rejectUnsentFiles([task], files);
-    return runReplayTask(task, input, await loadReplayLoops(task.file ?? task.detector));
+    return runReplayPoolTask(task, input, await loadReplayLoops(task.file ?? task.detector));
   };

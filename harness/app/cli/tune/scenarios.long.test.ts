@@ -67,3 +67,19 @@ test('refuses several heartbeat intervals, and lists traces that it accepts', as
   const { stdout } = await tune(cwd, ...paths);
   expect(JSON.parse(stdout)).toMatchObject({ decision: 'change', chosenOn: { interval: 200 } });
 });
+
+test('suggests a longer run if the run has too little data', async () => {
+  const cwd = await runScenarios('--trials', '2');
+  const flags = [
+    '-d',
+    'fixed:timeout=2s',
+    '--from',
+    'fixed:timeout=2s',
+    '--target',
+    'false_positive_rate < 1/h',
+  ];
+  const { stdout, exitCode } = await flatline(['tune', 'latest', ...flags], { cwd });
+  expect(exitCode).toBe(2);
+  expect(stdout).toContain('--simulate 12h');
+  expect(stdout).not.toContain('trace record');
+});
