@@ -10,7 +10,11 @@ import { quoteShellArgument } from '../../harness/base/platform/quoting.ts';
 import type { Row } from '../../harness/base/result/row.ts';
 import type { Result } from '../../harness/base/result.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
-import { formatDuration, formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
+import {
+  formatDuration,
+  formatDurationSpaced,
+  formatMeasuredSeconds,
+} from '../../harness/base/util/format-time.ts';
 import { formatList } from '../../harness/base/util/text.ts';
 import { roundUpDuration } from '../../harness/base/util/units.ts';
 import { findEligibleConfigurations, findHeadlineAnswer } from '../../harness/judge/scoring/answer.ts';
@@ -71,7 +75,7 @@ function buildRankingTable(fitted: readonly FittedConfiguration[]): TableBlock {
     [
       defineTextColumn('detector', ({ configuration }) => configuration.name),
       defineNumberColumn('mean detection time', ({ configuration: { mean } }) =>
-        mean === null ? '–' : formatMeasuredSeconds(mean),
+        mean === null ? '–' : formatDurationSpaced(mean),
       ),
       defineTextColumn('budget', ({ configuration }) => describeBudgetVerdict(provesBudget(configuration))),
       defineNumberColumn('distance to a cliff', ({ outcome }) => formatCliffDistance(outcome)),

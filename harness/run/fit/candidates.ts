@@ -1,4 +1,5 @@
 /** Converts between the candidates of a run and the subjects and results of a search. */
+
 import { isAbsolute, relative, sep } from 'node:path';
 import type { FittedSetting, NotFittedReason } from '../../base/fit.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
@@ -13,6 +14,7 @@ import { loadDetector } from '../../judge/candidates/load.ts';
 import { formatDetectorParamValues } from '../../judge/tuning/grid.ts';
 import type { DetectorFit } from '../../judge/tuning/search/fit-detector.ts';
 import { listFreeAxes, type SearchSubject } from '../../judge/tuning/search/ranges.ts';
+import { rejectInvalidGrid } from './grid-problems.ts';
 
 export interface FittedCandidate {
   readonly candidate: Candidate;
@@ -29,6 +31,7 @@ export async function findReasonNotToFit(
 ): Promise<NotFittedReason | undefined> {
   if (candidate.modelledSystem !== undefined) return 'model of a system';
   const definition = await loadDetector(candidate);
+  rejectInvalidGrid(definition, candidate, interval);
   const hasGrid = !definition.hasDefaultGrid && Object.keys(definition.grid({ interval })).length > 0;
   if (!hasGrid && !definition.family) return 'no grid';
   return listFreeAxes(definition, toSearchSubject(candidate), interval).length === 0

@@ -121,3 +121,16 @@ test.each([
   const { scenarios } = await planRun(undefined, { named: ['steady-loss'], cluster: 'simulated', trials });
   expect(countTuningTrials(scenarios, budget)).toEqual([expected]);
 });
+
+test.each([
+  [{ eagerness: [1, 2] }, 'is not a function'],
+  [() => [{ eagerness: 1 }], 'does not return an object'],
+  [() => ({ eagernes: [1, 2] }), 'unknown parameter "eagernes"'],
+  [() => ({ eagerness: 1 }), 'no list of values'],
+  [() => ({ eagerness: ['1ms'] }), 'not a number'],
+])('rejects the grid %s', async (grid, problem) => {
+  await expect(fitRun([lossy], [defineDetector({ ...eager, grid })])).rejects.toMatchObject({
+    code: 'invalid-value',
+    message: expect.stringContaining(problem),
+  });
+});

@@ -45,7 +45,7 @@ export interface ParamAxis {
 const MARGIN_STEP_RATIO = 1.01;
 const MARGIN_NARROWING = 100;
 const MARGIN_WIDENING = 1000;
-/** The values that each duration of a built-in detector gets besides its grid, in heartbeat intervals. */
+/** The values that each duration gets besides its grid, in heartbeat intervals. */
 const DURATIONS_IN_INTERVALS = [0.01, 0.1, 1, 2.5, 10];
 /** The same for a duration without a grid that is meant to exceed the interval, such as `maxInterval`. */
 const LONG_DURATIONS_IN_INTERVALS = [1.5, 4, 10];
@@ -190,7 +190,8 @@ export function listFreeAxes(
   const durations = listDurationParams(definition.params);
   const listValues = (param: string): readonly unknown[] => {
     const value = params[param];
-    if (file !== undefined) return grid[param] ?? (param === definition.family?.param ? [value] : []);
+    const isVaried = (grid[param]?.length ?? 0) > 1 || param === definition.family?.param;
+    if (file !== undefined && !isVaried) return grid[param] ?? [];
     if (typeof value !== 'number' || detectorWrappers.some(({ name }) => name === param))
       return grid[param] ?? [];
     const spansGaps = !(param in grid) && value > interval;
