@@ -10,6 +10,7 @@ import {
   formatSuiteRunCommand,
   getCandidateTraceSpec,
   PHI_AS_PUBLISHED_LABEL,
+  STANDINGS_CHOICE_DAYS,
   type Standings,
 } from '../../../harness/dev/standings/data.ts';
 import { drawFixedTimeoutStepChart, drawStandingsChart } from './standings/chart.ts';
@@ -79,6 +80,7 @@ const day = new Date(publishedStandings.date).toLocaleDateString('en-GB', {
 const placeholders: Readonly<Record<string, () => string>> = {
   version: () => publishedStandings.flatline,
   date: () => day,
+  choiceDays: () => String(STANDINGS_CHOICE_DAYS),
   days: () => String(publishedStandings.days),
   within: () => String(choice.seconds),
   detectors: () => String(board.detectors.length - 1),

@@ -34,6 +34,11 @@ const REPLAY_ENTRY_FILES: readonly string[] = [
   'harness/judge/tuning/task.ts',
   'harness/trace/generate/generate.ts',
 ];
+/** The entry files of the code that also chooses the configurations. */
+export const SEARCH_ENTRY_FILES: readonly string[] = [
+  ...REPLAY_ENTRY_FILES,
+  'harness/dev/standings/choose.ts',
+];
 /** The entry files of the code that simulates scenarios and scores detectors. */
 export const SIMULATION_ENTRY_FILES: readonly string[] = ['harness/run/run.ts'];
 

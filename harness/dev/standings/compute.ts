@@ -11,7 +11,6 @@ import { tuneFromTraces } from '../../app/api/tune.ts';
 import { main } from '../../app/cli/main.ts';
 import { Terminal } from '../../app/cli/terminal.ts';
 import type { Ms } from '../../base/model.ts';
-import { parseAssignments } from '../../base/util/assignments.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { HOUR, parseDuration } from '../../base/util/units.ts';
 import { systems } from '../../catalogue/systems/index.ts';
@@ -19,12 +18,14 @@ import { getDefaultSettingValues, type System } from '../../catalogue/systems/mo
 import type { ConfigurationReplayResult, CurveResult } from '../../judge/tuning/result.ts';
 import { namedTraceModels } from '../../trace/generate/models.ts';
 import { typicalNetworkModels } from '../../trace/generate/networks.ts';
-import { createSourceCodeHasher } from './code.ts';
+import { chooseStandingsSpecs } from './choose.ts';
+import { createSourceCodeHasher, SEARCH_ENTRY_FILES } from './code.ts';
 import {
   buildTraceGenerateFlags,
   type CandidateNetworkResult,
   extractDetectorName,
   type GeneratedTraceSpec,
+  STANDINGS_CHOICE_DAYS,
   STANDINGS_SCHEMA_VERSION,
   type StandardSuiteResults,
   type Standings,
@@ -32,7 +33,7 @@ import {
   type StandingsSystemInfo,
   SYSTEM_CANDIDATE_PREFIX,
 } from './data.ts';
-import { buildDetectorSweeps, DETECTION_TIME_LIMITS_SECONDS, FULLY_SHOWN_SWEEPS } from './settings.ts';
+import { DETECTION_TIME_LIMITS_SECONDS, FULLY_SHOWN_SWEEPS } from './settings.ts';
 
 export interface ComputeStandingsOptions {
   readonly date: string;
@@ -73,6 +74,7 @@ export async function computeStandings(options: ComputeStandingsOptions): Promis
   );
   const done = new Map(current.map((result) => [resultKey(result), result]));
   const hashCode = createSourceCodeHasher();
+  const hashSearchCode = createSourceCodeHasher(SEARCH_ENTRY_FILES);
   const standings = (): Standings => ({
     schema: STANDINGS_SCHEMA_VERSION,
     flatline,
@@ -91,21 +93,19 @@ export async function computeStandings(options: ComputeStandingsOptions): Promis
     for (const result of measured) done.set(resultKey(result), result);
     save(standings());
   };
-  for (const [network, { delay }] of Object.entries(typicalNetworkModels)) {
+  for (const network of Object.keys(typicalNetworkModels)) {
     const conditions = [
       namedTraceModels[network]!.at!(SECOND_MS),
       days,
       SEEDS,
       DETECTION_TIME_LIMITS_SECONDS,
     ];
-    const specs: Readonly<Record<string, readonly string[]>> = {
-      ...buildDetectorSweeps(delay.mean / SECOND_MS),
-      ...FULLY_SHOWN_SWEEPS,
-    };
     const pending = [...Object.keys(detectors), ...Object.keys(FULLY_SHOWN_SWEEPS)].flatMap((candidate) => {
-      const candidateSpecs = specs[candidate] ?? [candidate];
-      const code = hashCode(extractDetectorName(candidate), [candidateSpecs, conditions]);
-      return isMissing(network, candidate, code) ? [{ candidate, code, specs: candidateSpecs }] : [];
+      const sweeps = FULLY_SHOWN_SWEEPS[candidate];
+      const code = sweeps
+        ? hashCode(extractDetectorName(candidate), [sweeps, conditions])
+        : hashSearchCode(candidate, conditions);
+      return isMissing(network, candidate, code) ? [{ candidate, code }] : [];
     });
     if (pending.length > 0) {
       log(`${network}: ${pending.length} detectors`);
@@ -139,22 +139,20 @@ interface PendingCandidate {
 
 async function measureDetectors(
   network: string,
-  pending: readonly (PendingCandidate & { readonly specs: readonly string[] })[],
+  pending: readonly PendingCandidate[],
   options: ComputeStandingsOptions,
 ): Promise<CandidateNetworkResult[]> {
   const traceSpec = { network, interval: '1s', tcp: false, days: options.days };
-  const toChoose = pending.filter(({ candidate }) => !(candidate in FULLY_SHOWN_SWEEPS));
-  const tried = await replayOnGeneratedTrace(
-    { ...traceSpec, seed: SEEDS.choose },
-    toChoose.flatMap(({ specs }) => specs),
-    options,
+  const toChoose = pending
+    .map(({ candidate }) => candidate)
+    .filter((candidate) => !(candidate in FULLY_SHOWN_SWEEPS));
+  const chosen = await withGeneratedTrace(
+    { ...traceSpec, days: STANDINGS_CHOICE_DAYS, seed: SEEDS.choose },
+    (file) => chooseStandingsSpecs(file, toChoose, options),
   );
-  const asked = pending.flatMap(({ candidate, specs }) => {
-    const chosen =
-      candidate in FULLY_SHOWN_SWEEPS
-        ? specs
-        : chooseBestSpecs(tried.filter(({ detector }) => detector === candidate));
-    return chosen.map((spec) => ({ candidate, spec }));
+  const asked = pending.flatMap(({ candidate }) => {
+    const specs = FULLY_SHOWN_SWEEPS[candidate] ?? chosen.get(candidate)!;
+    return specs.map((spec) => ({ candidate, spec }));
   });
   const measured = await replayOnGeneratedTrace(
     { ...traceSpec, seed: SEEDS.measure },
@@ -172,53 +170,8 @@ async function measureDetectors(
 
 type Curves = CurveResult['traces'][number]['curves'];
 
-/**
- * The amount by which a p99 detection time may exceed a limit and still count as within it. The value is a
- * judgement call. A larger value lets slower configurations be chosen.
- */
-const LIMIT_TOLERANCE_MS: Ms = 20;
-
-/**
- * For each detection time limit, finds the configuration with the fewest false positives, and returns their
- * `--detector` arguments. Configurations that differ only in the main parameter are merged into one sweep.
- */
-function chooseBestSpecs(curves: Curves): string[] {
-  const entries = curves.flatMap(({ detector, param, points }) =>
-    points.map((point) => {
-      const [first = '', ...others] = point.spec.slice(detector.length + 1).split(',');
-      const { name, value = '' } = parseAssignments(first)[0]!;
-      return { point, detector, value, others: param === undefined ? undefined : [name, ...others] };
-    }),
-  );
-  const best = DETECTION_TIME_LIMITS_SECONDS.flatMap((limit) => {
-    const fast = entries.filter(
-      ({ point }) =>
-        (point.detection.p99 ?? Number.POSITIVE_INFINITY) <= limit * SECOND_MS + LIMIT_TOLERANCE_MS,
-    );
-    return fast.sort((a, b) => byReliability(a.point, b.point)).slice(0, 1);
-  });
-  const unique = [...new Set(best)];
-  const alone = unique.filter(({ others }) => others === undefined).map(({ point }) => point.spec);
-  const together = Map.groupBy(
-    unique.filter(({ others }) => others !== undefined),
-    ({ others }) => others!.join(','),
-  );
-  return [
-    ...alone,
-    ...Array.from(together.values(), (group) => {
-      const [{ detector, others }] = group as [(typeof group)[number]];
-      const [name, ...rest] = others!;
-      return `${detector}:${[`${name}=${group.map(({ value }) => value).join('|')}`, ...rest].join(',')}`;
-    }),
-  ];
-}
-
 const getP99DetectionTime = ({ detection: { p99 } }: ConfigurationReplayResult): Ms =>
   p99 ?? Number.POSITIVE_INFINITY;
-
-function byReliability(a: ConfigurationReplayResult, b: ConfigurationReplayResult): number {
-  return a.falsePositives - b.falsePositives || getP99DetectionTime(a) - getP99DetectionTime(b);
-}
 
 /**
  * Returns the Pareto front, fastest first. A slower configuration is kept only if it has over 1.5% fewer
@@ -271,16 +224,31 @@ const FIXED_TIMEOUT_INTERVALS: readonly number[] = Array.from(
   (_, i) => 2.05 * 30 ** (i / 39),
 );
 
-/**
- * Generates a trace and replays `specs` on it. The trace comes from `flatline trace generate`, so that users
- * can reproduce the same file.
- */
 async function replayOnGeneratedTrace(
   traceSpec: GeneratedTraceSpec,
   specs: readonly string[],
   options: ComputeStandingsOptions,
 ): Promise<Curves> {
   if (specs.length === 0) return [];
+  return withGeneratedTrace(traceSpec, async (file) => {
+    options.stop?.throwIfAborted();
+    const { traces } = await tuneFromTraces({
+      trace: file,
+      detectors: specs,
+      jobs: options.jobs,
+      workers: options.workers,
+      log: options.log,
+      signal: options.stop,
+    });
+    return traces[0]!.curves;
+  });
+}
+
+/** Generates a temporary trace with `flatline trace generate`, so that users can reproduce the same file. */
+async function withGeneratedTrace<T>(
+  traceSpec: GeneratedTraceSpec,
+  use: (file: string) => Promise<T>,
+): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), 'flatline-standings-'));
   const file = join(folder, `${traceSpec.network}.fltrace`);
   const errors: string[] = [];
@@ -292,16 +260,7 @@ async function replayOnGeneratedTrace(
       terminal,
     );
     if (exitCode !== 0) throw new Error(errors.join(''));
-    options.stop?.throwIfAborted();
-    const { traces } = await tuneFromTraces({
-      trace: file,
-      detectors: specs,
-      jobs: options.jobs,
-      workers: options.workers,
-      log: options.log,
-      signal: options.stop,
-    });
-    return traces[0]!.curves;
+    return await use(file);
   } finally {
     rmSync(folder, { recursive: true });
   }

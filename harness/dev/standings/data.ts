@@ -8,7 +8,7 @@ export interface Standings {
   readonly flatline: string;
   /** The date on which the standings were computed, as in 2026-12-24. */
   readonly date: string;
-  /** The length of the detectors' traces, in days. Each system has its own length in `systems`. */
+  /** The length in days of the trace that measures the detectors. Each system has its own in `systems`. */
   readonly days: number;
   /**
    * The seeds of the two traces: configurations are chosen on the first trace, and measured on the second.
@@ -23,6 +23,9 @@ export interface Standings {
   readonly results: readonly CandidateNetworkResult[];
   readonly suite: StandardSuiteResults;
 }
+
+/** The length of the trace on which configurations are chosen. A judgement call that limits CPU time. */
+export const STANDINGS_CHOICE_DAYS = 2;
 
 export const STANDINGS_SCHEMA_VERSION = 'flatline-standings/1';
 

@@ -18,7 +18,7 @@ const { values } = parseArgs({
   options: {
     /** The date to show on the standings page. */
     date: { type: 'string' },
-    /** The length in days of each trace. Configurations are chosen on one trace, and measured on a second. */
+    /** The length in days of the traces on which configurations are measured. */
     days: { type: 'string', default: '7' },
     /** Recomputes only this network, such as wifi. The stored results of other networks are kept. */
     network: { type: 'string' },
