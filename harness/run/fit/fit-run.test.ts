@@ -134,3 +134,10 @@ test.each([
     message: expect.stringContaining(problem),
   });
 });
+
+test('does not tune an initial guess to fade between an early fault and the crash', async () => {
+  const early = withFault('early', { fault: 'pause', node: 'senders', at: '1s', for: '2s' });
+  const [{ candidates }] = await fitRun([early], ['cassandra'], { budget: 10 });
+  // The timeout with a full window of 100 ms gaps still tolerates the pause.
+  expect(candidates[0].params.threshold * Math.LN10 * 100).toBeGreaterThan(1900);
+});

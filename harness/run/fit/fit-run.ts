@@ -2,15 +2,17 @@
  * `run --fit`: tunes the detectors of a planned run on trials of their own, and puts the fitted settings in their
  * place. The run itself then ranks them like any others.
  */
+
 import { availableParallelism } from 'node:os';
 import type { FittedSetting, ScenarioFit } from '../../base/fit.ts';
 import type { Candidate, PlannedScenario } from '../../base/model.ts';
-import { sum, sumBy } from '../../base/stats/arrays.ts';
+import { findMin, sum, sumBy } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { pluralize } from '../../base/util/text.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';
 import { resolvePlannedBudget } from '../../judge/scoring/budget.ts';
+import { countWarmupHeartbeats } from '../../judge/scoring/settling.ts';
 import type { TuningRecording } from '../../judge/tuning/search/recording.ts';
 import { applyFit, type FittedCandidate, findReasonNotToFit, toSearchSubject } from './candidates.ts';
 import { FitPool } from './pool.ts';
@@ -106,10 +108,14 @@ async function planTuningTrials(
 
 async function fitGroup(group: RecordedGroup, pool: FitPool): Promise<FittedGroup> {
   const { members, recording, budget } = group;
+  const warmupHeartbeats = findMin(members.map(({ scenario }) => countWarmupHeartbeats(scenario)));
   const fitCandidate = async (candidate: Candidate): Promise<FittedCandidate> => {
     const reason = await findReasonNotToFit(candidate, recording.interval);
     if (reason) return applyFit(candidate, { changes: {}, outcome: { kind: 'not fitted', reason } });
-    return applyFit(candidate, await pool.fit({ subject: toSearchSubject(candidate), recording, budget }));
+    return applyFit(
+      candidate,
+      await pool.fit({ subject: toSearchSubject(candidate), recording, budget, warmupHeartbeats }),
+    );
   };
   const all = await Promise.all(members[0]!.candidates.map(fitCandidate));
   // A fit can arrive at a setting that the user also listed.

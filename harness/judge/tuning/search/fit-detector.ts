@@ -8,6 +8,7 @@ import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { isObjectDetector } from '../../candidates/kinds.ts';
 import { formatConfigurationLabel, toWrittenParams } from '../../candidates/label.ts';
 import { TIE_RATIO } from '../../scoring/choice.ts';
+import { MAX_SETTLED_TIMEOUT_DEVIATION, measureSettlingDistance } from '../../scoring/settling.ts';
 import { formatDetectorParamValues } from '../grid.ts';
 import { type BudgetGoal, listAllowedCounts } from './goals.ts';
 import type { DetectorParams, SearchSubject } from './ranges.ts';
@@ -22,6 +23,8 @@ export interface DetectorFitTask {
   readonly recording: TuningRecording;
   /** The false positives per link-hour. */
   readonly budget: number;
+  /** The heartbeats of a link in the shortest warm-up. */
+  readonly warmupHeartbeats: number;
 }
 
 export interface DetectorFit {
@@ -35,7 +38,13 @@ export async function fitDetector(task: DetectorFitTask, stop?: AbortSignal): Pr
   let space: SearchSpace | undefined;
   try {
     space = await openSearchSpace(subject, recording, stop);
-    return await fitInSpace(space, task);
+    const { definition } = space;
+    // A timeout that is still settling can be tuned to the timetable of a trial, and would not hold in production.
+    const isAllowed = (params: DetectorParams): boolean =>
+      measureSettlingDistance(definition, params, recording.interval, task.warmupHeartbeats) <=
+      MAX_SETTLED_TIMEOUT_DEVIATION;
+    const settled = await fitInSpace({ ...space, isAllowed }, task);
+    return settled.outcome.kind === 'not fitted' ? await fitInSpace(space, task) : settled;
   } catch (error) {
     if (stop?.aborted || subject.file === undefined) throw error;
     const changes = space?.replayer.latest ? listChanges(space, subject, space.replayer.latest) : {};
@@ -51,6 +60,9 @@ export async function fitDetector(task: DetectorFitTask, stop?: AbortSignal): Pr
   }
 }
 
+/** A setting with this many false positives exceeds the budget hundreds of times, and is not worth keeping. */
+const USELESS_FALSE_POSITIVES = 50_000;
+
 async function fitInSpace(
   space: SearchSpace,
   { subject, recording, budget }: DetectorFitTask,
@@ -62,6 +74,7 @@ async function fitInSpace(
       kind: 'detection limit',
       quantile: 1,
       limit: Number.MAX_VALUE,
+      tooManyFalsePositives: USELESS_FALSE_POSITIVES,
     });
     if (!slowest) return { changes: {}, outcome: { kind: 'not fitted', reason: 'no usable setting' } };
     goal = acceptUnavoidable(goal, slowest);

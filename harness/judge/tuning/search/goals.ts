@@ -27,6 +27,8 @@ export interface DetectionLimitGoal {
   readonly kind: 'detection limit';
   readonly quantile: number;
   readonly limit: Ms;
+  /** Rules out settings from this count on, before any has been found. A replay keeps each in memory. */
+  readonly tooManyFalsePositives?: number;
 }
 
 /** The score of a setting on all of a recording, or on its start. */
@@ -71,7 +73,9 @@ export function createCriteria(
     };
   }
   const maxLateCrashes = (1 - goal.quantile) * countTuningCrashes(recording);
-  const tooManyFalsePositives = best ? MIN_GAIN_RATIO * countScoreFalsePositives(best) : Infinity;
+  const tooManyFalsePositives = best
+    ? MIN_GAIN_RATIO * countScoreFalsePositives(best)
+    : (goal.tooManyFalsePositives ?? Infinity);
   return {
     prefers: 'slower',
     cliffScale: 1,

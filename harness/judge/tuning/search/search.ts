@@ -29,6 +29,8 @@ export interface SearchSpace {
   readonly ranges: ParamRanges;
   readonly replayer: SettingReplayer;
   readonly stop: AbortSignal | undefined;
+  /** A further condition on the settings that a search may return. */
+  readonly isAllowed?: (params: DetectorParams) => boolean;
 }
 
 export async function openSearchSpace(
@@ -60,7 +62,7 @@ export interface SearchOptions {
 
 /** Returns the best setting for a goal, or undefined if none meets it. */
 export async function searchBestSetting(
-  { ranges, replayer, stop }: SearchSpace,
+  { ranges, replayer, stop, isAllowed = () => true }: SearchSpace,
   goal: SearchGoal,
   { start = ranges.start, axes = ranges.axes, rival }: SearchOptions = {},
 ): Promise<MeasuredSetting | undefined> {
@@ -70,13 +72,14 @@ export async function searchBestSetting(
     const { best } = descent;
     if (tried.size >= MAX_SHAPES || (best && computeGoalCost(goal, best.score) === 0)) break;
     const key = JSON.stringify(axes.map(({ param }) => shape[param]));
-    if (tried.has(key)) continue;
+    if (tried.has(key) || (best && !isAllowed(shape))) continue;
     tried.add(key);
     // Yield to the event loop, so that a signal can be handled.
     await turn();
     stop?.throwIfAborted();
     const criteria = createCriteria(goal, replayer.recording, best?.score ?? rival);
-    descent.best = replayer.findBest(ranges.curveOf(shape), criteria, best?.params) ?? best;
+    const found = replayer.findBest(ranges.curveOf(shape), criteria, best?.params);
+    if (found && isAllowed(found.params)) descent.best = found;
   }
   return descent.best;
 }

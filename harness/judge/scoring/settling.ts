@@ -1,0 +1,75 @@
+/** Whether a warm-up is long enough for a detector to forget its initial guess. */
+import type { DetectorDefinition } from '../../base/detector.ts';
+import type { Candidate, Ms, Scenario } from '../../base/model.ts';
+import { sumBy } from '../../base/stats/arrays.ts';
+
+/**
+ * The run warns that the warm-up is too short if a detector's timeout then still differs from its final value
+ * by more than this fraction. The fraction is a judgement call: a smaller one gives more warnings.
+ */
+export const MAX_SETTLED_TIMEOUT_DEVIATION = 0.1;
+
+/** How far a detector's timeout is from its final value at the end of the warm-up. */
+export interface TimeoutDeviationAfterWarmup {
+  readonly label: string;
+  /** The number of heartbeats in the warm-up. */
+  readonly heard: number;
+  /** The difference from the final timeout, as a fraction of the final timeout. */
+  readonly distance: number;
+}
+
+/**
+ * A detector's timeout is assumed to have reached its final value after this many heartbeats. That is a
+ * little more than the default window of 1000 heartbeats.
+ */
+const HEARTBEATS_UNTIL_SETTLED = 1100;
+
+/**
+ * Measures how far a detector's timeout is from its final value at the end of the warm-up. Uses regular
+ * synthetic heartbeats, because faults would also move the timeout of a settled detector.
+ */
+export function measureSettlingDistance(
+  definition: DetectorDefinition,
+  params: Candidate['params'],
+  interval: Ms,
+  heard: number,
+): number {
+  const timeouts: Ms[] = [];
+  try {
+    // Disable the `check` parameter, with which a detector suspects only at periodic checks. It would make
+    // each timeout depend on the time until the next check.
+    const detector = definition.create({ ...params, check: undefined }, { interval });
+    for (let seq = 0; seq < Math.max(HEARTBEATS_UNTIL_SETTLED, 2 * heard); seq++) {
+      // Add a little deterministic jitter, so that no detector estimates a standard deviation of 0.
+      const at = seq * interval + (((seq * 7919) % 13) / 1300) * interval;
+      timeouts.push(detector.heartbeat(at, seq, seq * interval) - at);
+    }
+  } catch {
+    // The candidate's row already reports the error that its detector throws.
+    return 0;
+  }
+  const final = timeouts.at(-1)!;
+  const distance = Math.abs(timeouts[Math.max(0, heard - 1)]! / final - 1);
+  return Number.isFinite(distance) ? distance : 0;
+}
+
+/** Counts the heartbeats of a link before its first scored phase. */
+export function countWarmupHeartbeats({ warmup, phases, heartbeat }: Scenario): number {
+  const firstScored = phases.findIndex(({ score }) => score);
+  return Math.floor(
+    (warmup + sumBy(phases.slice(0, firstScored), (phase) => phase.for)) / heartbeat.interval,
+  );
+}
+
+export function measureTimeoutDeviationAfterWarmup(
+  definition: DetectorDefinition,
+  { label, params }: Candidate,
+  scenario: Scenario,
+): TimeoutDeviationAfterWarmup {
+  const heard = countWarmupHeartbeats(scenario);
+  return {
+    label,
+    heard,
+    distance: measureSettlingDistance(definition, params, scenario.heartbeat.interval, heard),
+  };
+}
