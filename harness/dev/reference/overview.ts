@@ -29,6 +29,7 @@ const INDEX_SECTIONS: Readonly<Record<string, readonly string[]>> = {
     'detectors',
     'protocols',
     'plugins',
+    'fitting',
     'scoring',
     'explain',
     'figures',

@@ -23,7 +23,7 @@ export interface BudgetGoal {
 }
 
 /** The fewest false positives with which a quantile of the detection time stays within a limit. */
-export interface DetectionLimitGoal {
+interface DetectionLimitGoal {
   readonly kind: 'detection limit';
   readonly quantile: number;
   readonly limit: Ms;
