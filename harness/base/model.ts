@@ -776,9 +776,11 @@ export interface ChaosBounds {
   readonly recovery: Ms;
 }
 
+const CHAOS_RULE_NAMES = ['detection', 'recovery', 'stability'] as const;
+
 /** A rule of a chaos search, with the bounds of the configuration to which it applies. */
 export interface ChaosRule {
-  readonly name: 'detection' | 'recovery' | 'stability';
+  readonly name: (typeof CHAOS_RULE_NAMES)[number];
   readonly bounds: ChaosBounds;
 }
 
@@ -813,9 +815,11 @@ export interface LeadershipRule {
   readonly holdsDuringClockSteps?: true;
 }
 
-/** The rule that no suspicion in a cluster outlasts the faults for good. It holds in every scenario. */
+const TRUST_RULE_NAMES = ['suspicion-ends'] as const;
+
+/** A rule on the suspicions of a cluster. It holds in every scenario. */
 export interface TrustRule {
-  readonly name: 'suspicion-ends';
+  readonly name: (typeof TRUST_RULE_NAMES)[number];
   /** How long a node may go on suspecting a peer that is up and reachable. */
   readonly allowance: Ms;
   readonly lacksTrustPattern?: true;
@@ -827,10 +831,13 @@ export type Invariant = ConnectionRule | LeadershipRule | TrustRule;
 export const INVARIANT_NAMES: readonly Invariant['name'][] = [
   ...CONNECTION_RULE_NAMES,
   ...LEADERSHIP_RULE_NAMES,
-  'suspicion-ends',
+  ...TRUST_RULE_NAMES,
 ];
 
 export type TrialRule = ChaosRule | Invariant;
+
+/** In the order of a scenario's checks. */
+export const RULE_NAMES: readonly TrialRule['name'][] = [...CHAOS_RULE_NAMES, ...INVARIANT_NAMES];
 
 export function isChaosRule<Rule extends TrialRule>(rule: Rule | undefined): rule is Rule & ChaosRule {
   return rule !== undefined && 'bounds' in rule;
@@ -839,11 +846,11 @@ export function isChaosRule<Rule extends TrialRule>(rule: Rule | undefined): rul
 export function isConnectionRule<Rule extends TrialRule>(
   rule: Rule | undefined,
 ): rule is Rule & ConnectionRule {
-  return isInvariant(rule) && !isLeadershipRule(rule) && !isTrustRule(rule);
+  return CONNECTION_RULE_NAMES.some((name) => name === rule?.name);
 }
 
 export function isTrustRule<Rule extends TrialRule>(rule: Rule | undefined): rule is Rule & TrustRule {
-  return rule?.name === 'suspicion-ends';
+  return TRUST_RULE_NAMES.some((name) => name === rule?.name);
 }
 
 export function isLeadershipRule<Rule extends TrialRule>(

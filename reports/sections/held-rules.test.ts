@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
-import { describeUncheckedRule } from '../../harness/judge/scoring/connection-rules/unchecked.ts';
+import { notJudged } from '../../harness/judge/scoring/rules/outcome.ts';
+import { describeUncheckedRule } from '../../harness/judge/scoring/rules/unchecked.ts';
 import { createTextBlock } from '../model.ts';
 import { buildHeldRuleBlocks } from './held-rules.ts';
 
 function buildScenario(label: string, unchecked: Record<string, string>, overrides = {}) {
   const uncheckedRules = Object.entries(unchecked).map(([name, reason]) =>
-    describeUncheckedRule({ name }, label, reason),
+    describeUncheckedRule({ name }, label, notJudged(reason)),
   );
   return { rows: [{ label, metrics: {} }], checks: [], uncheckedRules, ...overrides };
 }

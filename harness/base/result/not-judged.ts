@@ -1,4 +1,4 @@
-/** Why a trial could not judge a rule for connection systems, or `suspicion-ends`. */
+/** The reasons for not judging a rule that results store as a code, with a remedy. */
 
 interface ReasonText {
   readonly why: string;

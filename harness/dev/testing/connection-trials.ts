@@ -13,9 +13,9 @@ import type {
   NodeId,
 } from '../../base/model.ts';
 import type { Symptom } from '../../base/result/failure.ts';
-import { judgeConnectionRule } from '../../judge/scoring/connection-rules/index.ts';
 import type { EarlyEnd, PlannedClose, RecordedTrial } from '../../trace/trace.ts';
 import { buildLiteralScenario, buildLiteralTrial, buildTestFaultEvent } from './literal-trials.ts';
+import { judgeEventRule } from './rules.ts';
 
 export interface LiteralConnectionTrial {
   readonly end: Ms;
@@ -34,7 +34,7 @@ export function judgeLiteralTrial(
   trial: LiteralConnectionTrial,
   end?: ConnectionEndName,
 ): string {
-  const outcome = judgeConnectionRule({ name }, buildConnectionTrial(trial), end);
+  const outcome = judgeEventRule({ name }, buildConnectionTrial(trial), end);
   if (outcome.kind === 'held') return 'held';
   return outcome.kind === 'violated' ? `violated: ${outcome.violation}` : `not judged: ${outcome.reason}`;
 }
@@ -44,7 +44,7 @@ export function findLiteralSymptom(
   name: ConnectionRule['name'],
   trial: LiteralConnectionTrial,
 ): Symptom | undefined {
-  const outcome = judgeConnectionRule({ name }, buildConnectionTrial(trial));
+  const outcome = judgeEventRule({ name }, buildConnectionTrial(trial));
   return outcome.kind === 'violated' ? outcome.symptom : undefined;
 }
 

@@ -167,7 +167,7 @@ describe('a simulated trial', () => {
         { crashes: [], falsePositives: { clean: 1 }, suspected: 150, observedTime: 1000 + 1000 },
         { crashes: [detection], falsePositives: { clean: 0 }, suspected: 0, observedTime: 450 + 1000 },
       ],
-      expected: [{ trial: 1, violation: undefined }],
+      expected: [{ kind: 'held' }],
       longest: { pair: 1, at: 1350, until: 1500 },
       lateness: { onTime: 2, late: [] },
       disagreement: { liveOnly: 0, replayedOnly: 0 },

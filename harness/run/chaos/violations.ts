@@ -3,15 +3,14 @@ import {
   type Candidate,
   type ChaosBounds,
   type ConnectionEndName,
+  type Expectation,
   isChaosRule,
-  isLeadershipRule,
-  isTrustRule,
+  isConnectionRule,
   type PlannedScenario,
 } from '../../base/model.ts';
 import type { ShrunkFailure } from '../../base/result/shrunk.ts';
 import { CONNECTION_ROLES } from '../../catalogue/systems/connection/define.ts';
-import { findChaosRule } from '../../judge/scoring/checks/chaos-rules.ts';
-import { judgeExpectation } from '../../judge/scoring/checks/expectations.ts';
+import { judgeExpectation } from '../../judge/scoring/checks/judge-expectation.ts';
 import { isCandidateInTrial, TrialScorer } from '../../judge/scoring/trial.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { omitEarlierOutput, omitLogPath } from '../cluster/failure-text.ts';
@@ -57,18 +56,21 @@ export async function createViolationFinder(
         if (!rule || level === 'warn' || configuration !== candidate.label) return [];
         const ends = CONNECTION_ROLES.filter((role) => !isKnown(rule.name, role));
         const end = ends.length === 1 ? ends[0] : undefined;
-        const why = judgeExpectation(expectation, trial, pairs, opinions, end)?.violation;
-        if (why === undefined || ends.length === 0) return [];
+        const outcome = judgeExpectation(expectation, trial, pairs, opinions, end);
+        if (outcome.kind !== 'violated' || ends.length === 0) return [];
         // The limit of a rule for clusters follows from the bounds of its configuration.
-        const bounded =
-          isLeadershipRule(rule) || isTrustRule(rule)
-            ? findChaosRule(checks.expectations, candidate.label)
-            : rule;
-        const bounds = isChaosRule(bounded) && { bounds: bounded.bounds };
-        return [{ candidate, rule: rule.name, ...bounds, ...(end && { end }), why }];
+        const bounds = isConnectionRule(rule) ? undefined : findBounds(checks.expectations, candidate.label);
+        const why = outcome.violation;
+        return [{ candidate, rule: rule.name, ...(bounds && { bounds }), ...(end && { end }), why }];
       });
     });
   };
+}
+
+/** All chaos rules of a configuration have the same bounds. */
+function findBounds(expectations: readonly Expectation[], label: string): ChaosBounds | undefined {
+  const rules = expectations.filter(({ configuration }) => configuration === label).map(({ rule }) => rule);
+  return rules.find((rule) => isChaosRule(rule))?.bounds;
 }
 
 /**

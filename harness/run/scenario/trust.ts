@@ -1,10 +1,9 @@
-/** States `suspicion-ends` for each cluster, and gives the built-in scenarios the time to judge it. */
-import type { Expectation, Ms, Scenario, TrustRule } from '../../base/model.ts';
-import { formatDurationSpaced } from '../../base/util/format-time.ts';
+/** Gives the built-in scenarios the time to judge `suspicion-ends`. */
+import type { Ms, Scenario } from '../../base/model.ts';
 import { faults as builtInFaults } from '../../catalogue/faults/index.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
-import { FALLBACK_LIMIT_MS } from '../../judge/scoring/leadership/limit.ts';
 import { addTcpBackoff } from '../../judge/scoring/trust/calm.ts';
+import { listTrustSettings } from '../../judge/scoring/trust/settings.ts';
 import type { AdaptedScenario } from './adapt.ts';
 import { expandScenarioFaults, type FaultDefinitionsByName } from './fault-events.ts';
 import { computePossibleFaultPeriods } from './fault-times.ts';
@@ -27,34 +26,6 @@ const SCENARIOS_WITH_REJOIN = new Set([
 const SETTLING_MARGIN_MS: Ms = 5000;
 
 /**
- * Returns the rule of each cluster that logs suspicions. In a chaos search, `recovery` takes its place.
- * @param others the scenario's other expectations
- */
-export function listTrustExpectations(
-  scenario: Scenario,
-  systems: ResolvedRealSystems | undefined,
-  others: readonly Expectation[],
-): Expectation[] {
-  const hasRecoveryRule = (label: string): boolean =>
-    others.some(({ configuration, rule }) => configuration === label && rule?.name === 'recovery');
-  return listTrustRules(scenario, systems)
-    .filter(({ label }) => !hasRecoveryRule(label))
-    .map(({ label, rule }) => ({
-      phase: scenario.phases.at(-1)!.name,
-      opinion: 'trust',
-      nodes: [],
-      by: 'all',
-      from: scenario.warmup,
-      until: scenario.warmup,
-      text: `${rule.name}: after the last fault, the nodes trust each other within ${formatDurationSpaced(rule.allowance)}`,
-      level: 'fail',
-      configuration: label,
-      rule,
-      path: [],
-    }));
-}
-
-/**
  * Appends a phase in which a cluster must have settled. The phase is not scored, and is no part of the
  * scenario's identity, so the figures stay comparable with a baseline.
  */
@@ -64,9 +35,9 @@ export function addSettlingPhase(
 ): AdaptedScenario {
   const { scenario, atOwnInterval } = adapted;
   if (!SCENARIOS_WITH_REJOIN.has(scenario.name) || !isBuiltInScenarioFile(scenario.file)) return adapted;
-  const rules = listTrustRules(scenario, systems).filter(({ rule }) => !rule.lacksTrustPattern);
-  if (rules.length === 0) return adapted;
-  const allowance = Math.max(...rules.map(({ rule }) => rule.allowance));
+  const clusters = listTrustSettings(scenario, systems).filter(({ settings }) => !settings.lacksTrustPattern);
+  if (clusters.length === 0) return adapted;
+  const allowance = Math.max(...clusters.map(({ settings }) => settings.allowance));
   const margin = SETTLING_MARGIN_MS + scenario.heartbeat.interval;
   const missing = Math.ceil(allowance + margin - computeCalmTime(scenario));
   if (missing <= 0) return adapted;
@@ -90,22 +61,4 @@ function computeCalmTime(scenario: Scenario): Ms {
     return times.flatMap((span) => sample.map(({ effect }) => phase.from + addTcpBackoff(span, effect)));
   });
   return phases.at(-1)!.until - Math.max(scenario.warmup, ...ends);
-}
-
-function listTrustRules(
-  { truth }: Scenario,
-  systems: ResolvedRealSystems | undefined,
-): { label: string; rule: TrustRule }[] {
-  const clusters = (systems?.patterns ?? []).filter((pattern) => pattern.kind === 'cluster');
-  return clusters.flatMap(({ label, allowance }, i) => {
-    const { system } = systems!.configured[i]!;
-    const log = system.run?.log ?? system.log;
-    if (!log) return [];
-    const rule: TrustRule = {
-      name: 'suspicion-ends',
-      allowance: truth.allowance ?? allowance?.duration ?? FALLBACK_LIMIT_MS,
-      ...(log.lacksTrust && { lacksTrustPattern: true }),
-    };
-    return [{ label, rule }];
-  });
 }

@@ -14,8 +14,9 @@ import { getTrialLookups } from '../../../trace/lookups.ts';
 import { intersectSpans, mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { shouldObserverDetectCrash } from '../real-systems/watchers.ts';
+import { notJudged, RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
 import { findMinoritySpans } from './chaos-majority.ts';
-import { type ChaosOutcome, formatChaosTime, type JudgedPair } from './chaos-pairs.ts';
+import { formatChaosTime, type JudgedPair } from './chaos-pairs.ts';
 
 interface CutSpan extends TimeSpan {
   readonly cut: LinkImpairment['cut'];
@@ -24,12 +25,11 @@ interface CutSpan extends TimeSpan {
 /** The length of the span that stands for a moment. An empty span would divide nothing. */
 const INSTANT_MS: Ms = 0.001;
 
-/** Returns undefined if no observer faced a dead peer for as long as the bound. */
 export function judgeChaosDetection(
   trial: RecordedTrial,
   pairs: readonly JudgedPair[],
   bound: Ms,
-): ChaosOutcome | undefined {
+): RuleOutcome {
   let isExercised = false;
   for (const pair of pairs) {
     const { link } = pair.observation;
@@ -44,6 +44,7 @@ export function judgeChaosDetection(
       const tooLong = trusted.find((trust) => trust.until - trust.from > bound);
       if (!tooLong) continue;
       return {
+        kind: 'violated',
         violation: describeLateDetection(trial, pair, tooLong, span),
         symptom: {
           kind: 'missed-detection',
@@ -55,7 +56,7 @@ export function judgeChaosDetection(
       };
     }
   }
-  return isExercised ? { violation: undefined } : undefined;
+  return isExercised ? RULE_HELD : notJudged('no-dead-peer');
 }
 
 /**

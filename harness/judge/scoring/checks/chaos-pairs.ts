@@ -1,6 +1,5 @@
-/** What the rules of a chaos search share: their input, their outcome, and how they name a time. */
+/** What the rules of a chaos search share: their input, and how they name a time. */
 import type { Ms } from '../../../base/model.ts';
-import type { Symptom } from '../../../base/result/failure.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
 import type { OpinionTimeline } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
@@ -8,14 +7,6 @@ import type { ObserverPeerPair } from '../pairs.ts';
 
 export interface JudgedPair extends ObserverPeerPair {
   readonly opinion: OpinionTimeline;
-}
-
-/** The outcome of a rule in a trial that exercised it. */
-export interface ChaosOutcome {
-  /** What happened. Undefined if the rule held. */
-  readonly violation: string | undefined;
-  /** Absent if the rule held. */
-  readonly symptom?: Symptom;
 }
 
 /** Formats a time of a trial like the `at` of its faults, which counts from the end of the warm-up. */

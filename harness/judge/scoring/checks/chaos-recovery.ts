@@ -10,21 +10,18 @@ import { followsCall } from '../real-systems/calls.ts';
 import { isLossExcused, listExcusedAbsences } from '../real-systems/excused-losses.ts';
 import { lacksLoggedTrust } from '../real-systems/logged-trust.ts';
 import { findSilencing } from '../real-systems/silences.ts';
-import { type ChaosOutcome, formatChaosTime, type JudgedPair } from './chaos-pairs.ts';
+import { notJudged, RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
+import { formatChaosTime, type JudgedPair } from './chaos-pairs.ts';
 
-/**
- * Checks that every live peer is trusted from `bound` after the last fault until the trial ends. Returns
- * undefined if the trial ends before that, leaves no peer alive, or merely lacks suspicions in a cluster
- * whose log never showed trust.
- */
+/** Checks that every live peer is trusted from `bound` after the last fault until the trial ends. */
 export function judgeChaosRecovery(
   trial: RecordedTrial,
   pairs: readonly JudgedPair[],
   bound: Ms,
-): ChaosOutcome | undefined {
+): RuleOutcome {
   const calm = findEndOfFaults(trial);
   const tail = { from: calm + bound, until: trial.end.end };
-  if (tail.from >= tail.until) return undefined;
+  if (tail.from >= tail.until) return notJudged('ends-too-soon');
 
   const { reportsConnections } = getSubjectTraits(trial.plan.pattern);
   const live = pairs.filter((pair) => isHealthyDuring(pair, tail));
@@ -42,6 +39,7 @@ export function judgeChaosRecovery(
     const state = reportsConnections ? 'had no connection to' : 'suspected';
     const suspicion = `${observer} ${state} ${peer} from ${formatChaosTime(trial, since)}${reason} until ${end}`;
     return {
+      kind: 'violated',
       violation: `the faults ended at ${formatChaosTime(trial, calm)}, but ${suspicion}`,
       symptom:
         since >= tail.from && !planned.some(({ from }) => from === since)
@@ -56,21 +54,20 @@ export function judgeChaosRecovery(
     };
   }
   const unheard = trial.silentPairs?.find(({ silence }) => silence > bound);
-  if (unheard) return { violation: `${unheard.to} never heard from ${unheard.from}` };
-  if (lacksLoggedTrust(trial)) return undefined;
-  return live.length > 0 || (trial.quietPairs ?? 0) > 0 ? { violation: undefined } : undefined;
+  if (unheard) return { kind: 'violated', violation: `${unheard.to} never heard from ${unheard.from}` };
+  if (lacksLoggedTrust(trial)) return notJudged('no-trust-line');
+  return live.length > 0 || (trial.quietPairs ?? 0) > 0 ? RULE_HELD : notJudged('no-live-peer');
 }
 
 /**
- * Checks that no connection ends that both ends accepted after the last fault. Returns undefined if there is
- * no such connection.
+ * Checks that no connection ends that both ends accepted after the last fault.
  * @param judgesOneEnd set to ignore a loss that only follows from one that the peer has reported
  */
 export function judgeChaosStability(
   trial: RecordedTrial,
   pairs: readonly JudgedPair[],
   judgesOneEnd = false,
-): ChaosOutcome | undefined {
+): RuleOutcome {
   const calm = findEndOfFaults(trial);
   const { end } = trial.end;
   const fresh = pairs
@@ -82,18 +79,19 @@ export function judgeChaosStability(
         .filter(({ until }) => hasPeerConnected(trial, link, { from: calm, until }))
         .map((span) => ({ ...span, link })),
     );
-  if (fresh.length === 0) return undefined;
+  if (fresh.length === 0) return notJudged('no-reconnect');
 
   const [first] = fresh
     .filter(({ link, until }) => until < end && !(judgesOneEnd && followsPeer(trial, link, until)))
     .filter(({ link, until }) => !isLossExcused(trial, link, until) && !followsCall(trial, link, until))
     .sort((a, b) => a.until - b.until);
-  if (!first) return { violation: undefined };
+  if (!first) return RULE_HELD;
   const { link, from, until } = first;
   const connected = `${link.to} connected at ${formatChaosTime(trial, from)}`;
   const lost = `lost the connection ${formatDurationSpaced(until - from)} later`;
   const reason = formatDropReason(trial, link, until);
   return {
+    kind: 'violated',
     violation: `the faults ended at ${formatChaosTime(trial, calm)}; ${connected}, and ${lost}${reason}`,
     symptom: { kind: 'false-positive', node: link.to, peer: link.from, since: until, at: until },
   };

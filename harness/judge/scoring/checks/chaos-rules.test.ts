@@ -17,7 +17,7 @@ import {
 import { OpinionTimeline } from '../../../trace/timeline.ts';
 import type { OpinionChange, RecordedTrial } from '../../../trace/trace.ts';
 import { buildObserverPeerPairs } from '../pairs.ts';
-import { judgeChaosRule } from './chaos-rules.ts';
+import { judgeRule } from '../rules/index.ts';
 
 // The warm-up ends at 1000 ms, and the trial at 3000 ms.
 const BOUNDS = { detection: 500, recovery: 400 };
@@ -25,8 +25,10 @@ const BOUNDS = { detection: 500, recovery: 400 };
 /** @param flips for each observation, when its observer starts to trust, to suspect, to trust, and so on */
 function judge(name: ChaosRule['name'], trial: RecordedTrial, ...flips: Ms[][]): string {
   const opinions = flips.map((times) => new OpinionTimeline('suspect', times));
-  const outcome = judgeChaosRule({ name, bounds: BOUNDS }, trial, buildObserverPeerPairs(trial), opinions);
-  return outcome ? (outcome.violation ?? 'held') : 'not exercised';
+  const pairs = buildObserverPeerPairs(trial).map((pair, i) => ({ ...pair, opinion: opinions[i]! }));
+  const outcome = judgeRule({ name, bounds: BOUNDS }, { trial, pairs, until: trial.end.end });
+  if (outcome.kind === 'not-judged') return 'not exercised';
+  return outcome.kind === 'held' ? 'held' : outcome.violation;
 }
 
 const cut = (from: Ms, until: Ms): FaultEvent =>

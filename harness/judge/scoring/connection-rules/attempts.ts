@@ -5,10 +5,10 @@ import { getStormLimit, STORM_WINDOW_MS } from '../../../base/storm.ts';
 import { isInVirtualTime } from '../../../base/subject.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import { hidesRefusedAttempts } from '../real-systems/command-caveats.ts';
+import { combineParts, notJudged, RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
 import { formatLength, nameNode } from '../trial-wording.ts';
-import type { ConnectionRuleDefinition } from './definition.ts';
+import { type ConnectionRuleDefinition, defineConnectionRule } from './define.ts';
 import type { ConnectionHistory } from './history.ts';
-import { combineParts, notJudged, RULE_HELD, type RuleOutcome } from './outcome.ts';
 
 // The following numbers are judgement calls.
 /** Fewer clients can come back together by chance. */
@@ -22,13 +22,13 @@ const MIN_JITTER_SHARE = 0.01;
 /** Two timers with the same delay can differ by this much, because Node.js rounds their starts. */
 const TIMER_ROUNDING_MS: Ms = 2;
 
-export const NO_STORM_RULE: ConnectionRuleDefinition = {
+export const NO_STORM_RULE: ConnectionRuleDefinition = defineConnectionRule({
   demand: 'attempts to connect are bounded',
   level: 'fail',
   appliesTo: 'own-client',
   scenario: 'reconnect',
   judge: judgeStorm,
-};
+});
 
 function judgeStorm(history: ConnectionHistory): RuleOutcome {
   const { trial, clients, firstFaultAt, faults } = history;
@@ -99,13 +99,13 @@ function reportStorm(
   return history.reportDefect('attempt-storm', client, { from, until: from }, description);
 }
 
-export const RETRY_JITTER_RULE: ConnectionRuleDefinition = {
+export const RETRY_JITTER_RULE: ConnectionRuleDefinition = defineConnectionRule({
   demand: 'clients do not all come back at once',
   level: 'warn',
   appliesTo: 'own-client',
   scenario: 'many-clients',
   judge: judgeRetryJitter,
-};
+});
 
 /** Compares the attempts with which the clients that lost the server together have come back. */
 function judgeRetryJitter(history: ConnectionHistory): RuleOutcome {

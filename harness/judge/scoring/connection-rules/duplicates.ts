@@ -2,10 +2,16 @@
 import { findMiddleboxTraits, getMaxAddedDelay, isSilentFate, targetsLinks } from '../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
+import {
+  combineOccasions,
+  notJudged,
+  RULE_HELD,
+  type RuleOutcome,
+  type RuleViolation,
+} from '../rules/outcome.ts';
 import { formatLength, nameNode } from '../trial-wording.ts';
-import type { ConnectionRuleDefinition } from './definition.ts';
+import { type ConnectionRuleDefinition, defineConnectionRule } from './define.ts';
 import type { ConnectionHistory, InjectedFault, SocketLife } from './history.ts';
-import { combineOccasions, notJudged, RULE_HELD, type RuleOutcome, type RuleViolation } from './outcome.ts';
 import { findOpeningPrompt, findPromptBefore, findPromptBeside } from './prompted-duplicates.ts';
 import { measureTrafficGrowth } from './traffic.ts';
 import { BACKLOG_PROMISES } from './traffic-spans.ts';
@@ -18,13 +24,13 @@ const MIN_OVERLAP_MS: Ms = 5000;
 /** The usual pools are smaller. */
 const MAX_POOL_GROWTH = 16;
 
-export const ONE_CONNECTION_RULE: ConnectionRuleDefinition = {
+export const ONE_CONNECTION_RULE: ConnectionRuleDefinition = defineConnectionRule({
   demand: 'a reconnect adds no connection',
   level: 'fail',
   appliesTo: 'own-client',
   scenario: 'fifty-reconnects',
   judge: judgeDuplicates,
-};
+});
 
 function judgeDuplicates(history: ConnectionHistory): RuleOutcome {
   const { trial, clients, end, calmFrom } = history;

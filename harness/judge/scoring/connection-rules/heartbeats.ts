@@ -11,12 +11,18 @@ import {
   requireConnectionSystem,
 } from '../../../base/subject.ts';
 import { type TimeSpan, totalSpanDuration } from '../../../trace/timeline.ts';
+import {
+  combineOccasions,
+  notJudged,
+  RULE_HELD,
+  type RuleOutcome,
+  type RuleViolation,
+} from '../rules/outcome.ts';
 import { formatLength, formatTrialTime, nameNode } from '../trial-wording.ts';
 import { type BeatingEnd, findBeatingEnd, MAX_BEAT_INTERVALS, mayBeOtherMessages } from './beating-end.ts';
-import type { ConnectionRuleDefinition } from './definition.ts';
+import { type ConnectionRuleDefinition, defineConnectionRule } from './define.ts';
 import type { ConnectionHistory } from './history.ts';
 import { IdleLink, type LinkSilence } from './idle-link.ts';
-import { combineOccasions, notJudged, RULE_HELD, type RuleOutcome, type RuleViolation } from './outcome.ts';
 
 // The following numbers are judgement calls.
 /** The first heartbeat of a connection is missing after this many promises. A live recovery lasts 5.5. */
@@ -39,13 +45,13 @@ interface WatchedSender extends BeatingEnd {
   readonly longestGap: Ms;
 }
 
-export const HEARTBEATS_CONTINUE_RULE: ConnectionRuleDefinition = {
+export const HEARTBEATS_CONTINUE_RULE: ConnectionRuleDefinition = defineConnectionRule({
   demand: 'an end that sent heartbeats goes on sending them',
   level: 'fail',
   appliesTo: 'own-ends',
   scenario: 'server-restart',
   judge: judgeHeartbeats,
-};
+});
 
 function judgeHeartbeats(history: ConnectionHistory, nodes: readonly NodeId[]): RuleOutcome {
   if (!history.hasAllSockets) return notJudged('events-omitted');

@@ -12,7 +12,7 @@ import { requireConnectionSystem } from '../../../base/subject.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { findEndOfFaults } from '../checks/chaos-recovery.ts';
-import type { RuleViolation } from './outcome.ts';
+import type { RuleViolation } from '../rules/outcome.ts';
 import { TrafficSpans } from './traffic-spans.ts';
 
 /** One end of a connection whose handshake was completed. */

@@ -4,23 +4,23 @@ import type { EventOfKind } from '../../../base/event-log.ts';
 import type { FaultEffect, Ms, NodeId } from '../../../base/model.ts';
 import { getRecoveryLimit, requireConnectionSystem } from '../../../base/subject.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
+import { combineParts, notJudged, RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
 import { formatLength, formatTrialTime, nameNode } from '../trial-wording.ts';
-import type { ConnectionRuleDefinition } from './definition.ts';
+import { type ConnectionRuleDefinition, defineConnectionRule } from './define.ts';
 import type { ConnectionHistory } from './history.ts';
-import { combineParts, notJudged, RULE_HELD, type RuleOutcome } from './outcome.ts';
 
 /** A queue with a rate limit may rest this long, as with a quota per minute. A judgement call. */
 const MAX_QUEUE_PAUSE_MS: Ms = 90_000;
 
 type Counts = EventOfKind<'counts'>;
 
-export const SEND_SETTLES_RULE: ConnectionRuleDefinition = {
+export const SEND_SETTLES_RULE: ConnectionRuleDefinition = defineConnectionRule({
   demand: 'a promise of send settles',
   level: 'fail',
   appliesTo: 'own-ends',
   scenario: 'reset-backlog',
   judge: judgeSendPromises,
-};
+});
 
 function judgeSendPromises(history: ConnectionHistory, nodes: readonly NodeId[]): RuleOutcome {
   const countsBySender = nodes

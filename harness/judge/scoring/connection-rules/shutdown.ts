@@ -5,10 +5,10 @@ import { isInVirtualTime } from '../../../base/subject.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import { hidesRefusedAttempts } from '../real-systems/command-caveats.ts';
+import { combineOccasions, notJudged, RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
 import { formatLength, nameNode } from '../trial-wording.ts';
-import type { ConnectionRuleDefinition } from './definition.ts';
+import { type ConnectionRuleDefinition, defineConnectionRule } from './define.ts';
 import type { ConnectionHistory, InjectedFault } from './history.ts';
-import { combineOccasions, notJudged, RULE_HELD, type RuleOutcome } from './outcome.ts';
 
 // The following numbers are judgement calls.
 /** A program may say goodbye over a new connection, and wait for a short timer. */
@@ -18,13 +18,13 @@ const MAX_CLOSING_TIME_MS: Ms = 120_000;
 
 type CloseJudge = (history: ConnectionHistory, node: NodeId, fault: InjectedFault) => RuleOutcome;
 
-export const STAYS_CLOSED_RULE: ConnectionRuleDefinition = {
+export const STAYS_CLOSED_RULE: ConnectionRuleDefinition = defineConnectionRule({
   demand: 'after close(), no attempt is made',
   level: 'fail',
   appliesTo: 'own-client',
   scenario: 'client-close',
   judge: judgeAttemptsAfterClose,
-};
+});
 
 function judgeAttemptsAfterClose(history: ConnectionHistory, nodes: readonly NodeId[]): RuleOutcome {
   const clients = nodes.filter((node) => node !== 'server');
@@ -37,15 +37,15 @@ function judgeAttemptsAfterClose(history: ConnectionHistory, nodes: readonly Nod
   return combineOccasions([...finalCloses, judgeEachClose(history, clients, judgeAttempts)], 'no-close');
 }
 
-export const CLEAN_SHUTDOWN_RULE: ConnectionRuleDefinition = {
+export const CLEAN_SHUTDOWN_RULE: ConnectionRuleDefinition = defineConnectionRule({
   demand: 'after close(), nothing keeps the process alive',
   level: 'fail',
   appliesTo: 'own-ends',
   scenario: 'client-close',
   // The rule is the purpose of a scenario that exercises it.
-  isShownIfHeld: true,
+  shown: 'if-judged',
   judge: judgeShutdown,
-};
+});
 
 function judgeShutdown(history: ConnectionHistory, nodes: readonly NodeId[]): RuleOutcome {
   return judgeEachClose(history, nodes, judgeExit);

@@ -12,8 +12,8 @@ import {
   resetAt,
   sendDuring,
 } from '../../../dev/testing/connection-trials.ts';
+import { notJudged } from '../rules/outcome.ts';
 import { ConnectionHistory } from './history.ts';
-import { notJudged } from './outcome.ts';
 import { measureTrafficGrowth } from './traffic.ts';
 
 function idle(

@@ -1,9 +1,15 @@
 /** Judges what the ends send while the application sends nothing. */
 import type { NodeId } from '../../../base/model.ts';
+import {
+  combineParts,
+  notJudged,
+  RULE_HELD,
+  type RuleNotJudged,
+  type RuleOutcome,
+} from '../rules/outcome.ts';
 import { nameNode } from '../trial-wording.ts';
-import type { ConnectionRuleDefinition } from './definition.ts';
+import { type ConnectionRuleDefinition, defineConnectionRule } from './define.ts';
 import type { ConnectionHistory } from './history.ts';
-import { combineParts, notJudged, RULE_HELD, type RuleNotJudged, type RuleOutcome } from './outcome.ts';
 
 // The following numbers are judgement calls.
 /** A ping and the answer to the peer's ping are two. */
@@ -22,13 +28,13 @@ interface TrafficGrowth {
   readonly after: number;
 }
 
-export const IDLE_TRAFFIC_RULE: ConnectionRuleDefinition = {
+export const IDLE_TRAFFIC_RULE: ConnectionRuleDefinition = defineConnectionRule({
   demand: 'idle traffic fits the interval',
   level: 'warn',
   appliesTo: 'own-ends',
   scenario: 'idle',
   judge: judgeIdleTraffic,
-};
+});
 
 function judgeIdleTraffic(history: ConnectionHistory, nodes: readonly NodeId[]): RuleOutcome {
   if (history.faults.length > 0) return notJudged('not-idle');

@@ -8,8 +8,8 @@ import { intersectSpans, mergeSpans, subtractSpans, type TimeSpan } from '../../
 import type { LeadershipLog, RecordedTrial } from '../../../trace/trace.ts';
 import { getActualScoredSpans } from '../truth.ts';
 import { listLeaderChanges } from './elections.ts';
+import { findElectorateSpans, findLeaderlessSpans } from './electorate.ts';
 import { findOwnerOverlap, findRunningTerms } from './owners.ts';
-import { findElectorateSpans, findLeaderlessSpans } from './rules.ts';
 import { getStores } from './store-access.ts';
 import { findOverlaps, findOwnTerms, findPossibleTerms } from './terms.ts';
 
@@ -42,6 +42,11 @@ const PEER_LOG_STATES = ['absent', 'quiet', 'unmatched', 'matched'] as const;
 /** Whether the logs say nothing about peers, so that only leadership can be judged. */
 export function isLeadsOnly(leadership: LeadershipEvidence | undefined): boolean {
   return leadership?.peerLog === 'absent' || leadership?.peerLog === 'unmatched';
+}
+
+/** Whether a cluster owes suspicions that its log did not show. The nodes of a lease owe none. */
+export function hasUnexplainedSilence(leadership: LeadershipEvidence | undefined): boolean {
+  return leadership?.peerLog === 'unmatched' && !leadership.hasStore;
 }
 
 /** Returns undefined unless the trial ran a cluster that declares `leads`. */

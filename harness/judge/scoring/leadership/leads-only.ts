@@ -1,6 +1,4 @@
 /** Tells the results of a cluster whose logs show its leaders, but no suspicions. */
-import { isChaosRule, isTrustRule } from '../../../base/model.ts';
-import type { CheckResult } from '../../../base/result/checks.ts';
 import type { Row } from '../../../base/result/row.ts';
 
 type Rows = readonly Pick<Row, 'label' | 'leadership' | 'figures' | 'modelOf'>[];
@@ -14,13 +12,6 @@ export function showsOnlyLeadership(scenarios: readonly { readonly rows: Rows }[
       ({ label, figures }) =>
         lacksSuspicions(label, rows) && figures.slowest === null && figures.falsePositives === 0,
     )
-  );
-}
-
-/** Leaves out the rules on suspicions for the rows that have none. */
-export function omitSuspicionRules(checks: readonly CheckResult[], rows: Rows): CheckResult[] {
-  return checks.filter(
-    ({ rule, row }) => !((isChaosRule(rule) || isTrustRule(rule)) && lacksSuspicions(row, rows)),
   );
 }
 

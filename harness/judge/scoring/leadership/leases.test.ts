@@ -6,7 +6,6 @@ import type {
   Ms,
   NodeId,
 } from '../../../base/model.ts';
-import type { CheckResult } from '../../../base/result/checks.ts';
 import {
   announceLeader as announce,
   buildLeadershipTrial,
@@ -15,11 +14,12 @@ import {
   logStepDown as stepDown,
 } from '../../../dev/testing/literal-leadership.ts';
 import { buildTestFaultEvent } from '../../../dev/testing/literal-trials.ts';
+import { countRuleOutcomes, judgeEventRule, tallyTestRow } from '../../../dev/testing/rules.ts';
 import type { LeadershipEvent, RecordedTrial } from '../../../trace/trace.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
+import { RULE_HELD } from '../rules/outcome.ts';
 import { collectLeadershipEvidence } from './evidence.ts';
-import { separateDoubtfulOwnerChecks, warnOfUnclearLogs } from './gaps.ts';
-import { judgeLeadershipRule } from './rules.ts';
+import { warnOfUnclearLogs } from './gaps.ts';
 
 // An owner has 100 ms to learn that its lease is gone.
 const ALLOWANCE_MS = 400;
@@ -48,9 +48,9 @@ function cutOneWay(from: NodeId, to: NodeId, since: Ms, until: Ms): FaultEvent {
 }
 
 function judge(name: LeadershipRule['name'], trial: RecordedTrial): string {
-  const outcome = judgeLeadershipRule({ name, within: ALLOWANCE_MS }, trial);
-  if (!outcome) return 'not judged';
-  return outcome.violation === undefined ? 'held' : 'violated';
+  const outcome = judgeEventRule({ name, within: ALLOWANCE_MS }, trial);
+  if (outcome.kind === 'not-judged') return 'not judged';
+  return outcome.kind;
 }
 
 function listWarnings(trial: RecordedTrial): string[] {
@@ -75,8 +75,8 @@ describe('single-owner', () => {
   });
 
   test('the symptom names the stale owner first', () => {
-    const outcome = judgeLeadershipRule({ name: 'single-owner', within: 1 }, buildTakeover([], 2000));
-    expect(outcome?.symptom).toMatchObject({
+    const outcome = judgeEventRule({ name: 'single-owner', within: 1 }, buildTakeover([], 2000));
+    expect(outcome.kind === 'violated' && outcome.symptom).toMatchObject({
       defect: 'several-leaders',
       node: 'n2',
       peer: 'n3',
@@ -113,9 +113,11 @@ describe('single-owner', () => {
     expect(judge('single-owner', trial)).toBe(outcome);
     expect(listWarnings(trial)).toEqual(outcome === 'not judged' ? ['doubtful-overlap'] : []);
 
-    const evidence = { cluster: { leadership: collectLeadershipEvidence(trial) } } as Evidence;
-    const heldElsewhere = { row: 'mine', verdict: 'pass', rule: { name: 'single-owner' } } as CheckResult;
-    const { doubtful } = separateDoubtfulOwnerChecks([heldElsewhere], new Map([['mine', evidence]]));
+    const rule: LeadershipRule = { name: 'single-owner', within: ALLOWANCE_MS };
+    const { checks } = tallyTestRow({
+      rules: [countRuleOutcomes(rule, RULE_HELD, judgeEventRule(rule, trial))],
+    });
+    const doubtful = checks.filter(({ verdict }) => verdict !== 'fail');
     expect(doubtful.map(({ verdict }) => verdict)).toEqual(outcome === 'not judged' ? ['inconclusive'] : []);
   });
 
@@ -225,12 +227,27 @@ describe('leader-elected with a store', () => {
   });
 });
 
+test.for([
+  ['leader-elected', RAFT, 'no-calm-majority'],
+  ['leader-elected', LEASE, 'no-calm-store'],
+  ['single-leader', RAFT, 'no-calm-cluster'],
+  ['single-owner', LEASE, 'owner-in-grace'],
+] as const)('%s does not hold in an interrupted trial', ([name, system, reason]) => {
+  const trial = buildTrial([], [], system);
+  const interrupted: RecordedTrial = { ...trial, end: { ...trial.end, how: 'interrupted' } };
+  expect(judge(name, trial)).toBe('held');
+  expect(judgeEventRule({ name, within: ALLOWANCE_MS }, interrupted)).toMatchObject({
+    kind: 'not-judged',
+    reason,
+  });
+});
+
 test('a step of a wall clock excuses a missing leader, unless the rule says otherwise', () => {
   const step = buildTestFaultEvent({ kind: 'wall-clock', node: 'n3', by: -60_000 }, 0, 3000);
   const trial = buildTrial([step, crash('n2', 1000, 2000)], [], RAFT);
   const rule = { name: 'leader-elected', within: ALLOWANCE_MS } as const;
-  expect(judgeLeadershipRule(rule, trial)).toBeUndefined();
-  expect(judgeLeadershipRule({ ...rule, holdsDuringClockSteps: true }, trial)?.violation).toBeDefined();
+  expect(judgeEventRule(rule, trial).kind).toBe('not-judged');
+  expect(judgeEventRule({ ...rule, holdsDuringClockSteps: true }, trial).kind).toBe('violated');
 });
 
 test('a log that matches nothing in spite of a crash is a warning', () => {

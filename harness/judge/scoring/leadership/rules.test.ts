@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import type { FaultEvent, LeadershipRule, Ms } from '../../../base/model.ts';
-import type { CheckResult } from '../../../base/result/checks.ts';
 import {
   announceLeader as announce,
   buildLeadershipTrial as buildTrial,
@@ -9,20 +8,19 @@ import {
   logStepDown as stepDown,
 } from '../../../dev/testing/literal-leadership.ts';
 import { buildTestFaultEvent } from '../../../dev/testing/literal-trials.ts';
+import { countRuleOutcomes, judgeEventRule, tallyTestRow } from '../../../dev/testing/rules.ts';
 import type { LeadershipEvent, RecordedTrial } from '../../../trace/trace.ts';
-import type { Evidence } from '../aggregation/evidence.ts';
 import { shouldObserverDetectCrash } from '../real-systems/watchers.ts';
+import { RULE_HELD } from '../rules/outcome.ts';
 import { collectLeadershipEvidence } from './evidence.ts';
-import { warnOfShortFaults } from './gaps.ts';
-import { judgeLeadershipRule } from './rules.ts';
 
 // The warm-up ends at 1000 ms, and the trial at 3000 ms.
 const WITHIN_MS = 400;
 
 function judge(name: LeadershipRule['name'], trial: RecordedTrial): string {
-  const outcome = judgeLeadershipRule({ name, within: WITHIN_MS }, trial);
-  if (!outcome) return 'not exercised';
-  return outcome.violation === undefined ? 'held' : 'violated';
+  const outcome = judgeEventRule({ name, within: WITHIN_MS }, trial);
+  if (outcome.kind === 'not-judged') return 'not exercised';
+  return outcome.kind;
 }
 
 describe.for(['logged', 'unknown'] as const)('leader-elected, with step-downs %s', (stepDowns) => {
@@ -108,7 +106,8 @@ describe('single-leader', () => {
         [announce('n1', 0), announce('n2', 1200), ...later],
       );
     expect(judge('single-leader', buildStepped(stepDown('n1', 1900)))).toBe('held');
-    expect(judgeLeadershipRule({ name: 'single-leader', within: WITHIN_MS }, buildStepped())?.violation).toBe(
+    expect(judgeEventRule({ name: 'single-leader', within: WITHIN_MS }, buildStepped())).toHaveProperty(
+      'violation',
       'n1 and n2 led at once for 1.5 s while connected, from 0.500 s',
     );
   });
@@ -125,15 +124,10 @@ describe('single-leader', () => {
 });
 
 test('a failed election that the end of its fault cuts short is a warning from a quarter of the limit', () => {
-  const check = {
-    row: 'mine',
-    verdict: 'pass',
-    rule: { name: 'leader-elected', within: WITHIN_MS },
-  } as CheckResult;
+  const rules = [countRuleOutcomes({ name: 'leader-elected', within: WITHIN_MS }, RULE_HELD)];
   const countWarnings = (length: Ms, ...events: LeadershipEvent[]): number => {
     const trial = buildTrial('unknown', [crash('n1', 1000, 1000 + length)], [announce('n1', 0), ...events]);
-    const evidence = { cluster: { leadership: collectLeadershipEvidence(trial) } } as Evidence;
-    return warnOfShortFaults([check], new Map([['mine', evidence]])).length;
+    return tallyTestRow({ rules, leadership: collectLeadershipEvidence(trial) }).warnings.length;
   };
   expect([countWarnings(99), countWarnings(100), countWarnings(300, announce('n2', 1200))]).toEqual([
     0, 1, 0,

@@ -1,16 +1,12 @@
 /** Applies an expectation about `leader` or `follower` to the node that a fault on that target struck. */
 import { getCrashKind } from '../../../base/effects.ts';
 import type { Expectation, FaultEvent, Ms, NodeId, Scenario } from '../../../base/model.ts';
-import type { Symptom } from '../../../base/result/failure.ts';
 import { asClusterSystem } from '../../../base/subject.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { FOLLOWER_TARGET_NAME, LEADER_TARGET_NAME } from '../../../catalogue/patterns/topology.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { JudgedPair } from '../checks/chaos-pairs.ts';
-
-type StruckNodeOutcome =
-  | { readonly violation: undefined; readonly gap?: 'unmonitored' }
-  | { readonly violation: string; readonly symptom: Symptom };
+import { notJudged, RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
 
 interface StruckNode {
   readonly node: NodeId;
@@ -52,17 +48,18 @@ export function judgeStruckNodeDetection(
   trial: RecordedTrial,
   pairs: readonly JudgedPair[],
   struck: StruckNode,
-): StruckNodeOutcome | undefined {
+): RuleOutcome | undefined {
   const monitors = pairs.filter((pair) => isMonitoring(trial, pair, struck));
   const [first] = monitors;
-  if (!first) return { violation: undefined, gap: 'unmonitored' };
+  if (!first) return notJudged('unmonitored');
   if (!trial.product?.leadership && !first.truth.watched) return undefined;
 
   const { node, at } = struck;
   const hasSuspected = ({ opinion }: JudgedPair): boolean =>
     opinion.spans('suspect', at, deadline).length > 0;
-  if (monitors.some(hasSuspected)) return { violation: undefined };
+  if (monitors.some(hasSuspected)) return RULE_HELD;
   return {
+    kind: 'violated',
     violation: `no node suspected ${node} within ${formatDurationSpaced(deadline - at)} of the ${struck.event.fault}`,
     symptom: {
       kind: 'missed-detection',

@@ -6,7 +6,7 @@ import { formatTrialName } from '../../../base/trial-number.ts';
 import { CONNECTION_ROLES } from '../../../catalogue/systems/connection/define.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { isFalsePositiveCheck } from '../budget.ts';
-import { judgeExpectation } from '../checks/expectations.ts';
+import { judgeExpectation } from '../checks/judge-expectation.ts';
 import type { TrialPairOpinions } from '../pairs.ts';
 import { isCandidateInTrial } from '../trial.ts';
 import { describeFalsePositive, findFirstFalsePositive } from './drops.ts';
@@ -63,5 +63,6 @@ function describeViolationAt(
   );
   const { pairs, opinionOf } = opinions;
   const ofRow = pairs.map((pair) => opinionOf(index, pair)!);
-  return expectation && judgeExpectation(expectation, trial, pairs, ofRow, end)?.violation;
+  const outcome = expectation && judgeExpectation(expectation, trial, pairs, ofRow, end);
+  return outcome?.kind === 'violated' ? outcome.violation : undefined;
 }

@@ -1,5 +1,4 @@
 /** Keeps one endless suspicion from being reported twice. */
-import { isTrustRule } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 
@@ -13,18 +12,7 @@ export function addOpenSuspicions(
   return [...warnings.filter((warning) => !isReplaced(warning)), ...open];
 }
 
-/**
- * Omits a violation of `suspicion-ends` if a check that the scenario states has failed for a lasting suspicion
- * too. A known failure of that check then still accepts it.
- */
-export function omitRepeatedTrustViolations(checks: readonly CheckResult[]): CheckResult[] {
-  const isStated = (label: string): boolean =>
-    checks.some((check) => check.row === label && failsForLastingSuspicion(check));
-  return checks.filter(
-    ({ rule, row, verdict }) => !(isTrustRule(rule) && verdict === 'fail' && isStated(row)),
-  );
-}
-
+/** Such a check takes the place of `suspicion-ends`, so that a known failure of the check accepts both. */
 export function failsForLastingSuspicion({ verdict, level, endless, violation }: CheckResult): boolean {
   return verdict === 'fail' && level === 'fail' && (endless === true || violation?.expected === 'trust');
 }

@@ -1,8 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { getCrashedNode } from '../../../base/effects.ts';
 import type { ClusterSystemConfiguration, FaultEvent, Ms, NodeId, TrustRule } from '../../../base/model.ts';
-import type { CheckResult } from '../../../base/result/checks.ts';
-import { SAMPLE_EXPECTATION } from '../../../dev/testing/failures.ts';
 import { buildTestClusterSystem } from '../../../dev/testing/literal-patterns.ts';
 import {
   buildLiteralObservation,
@@ -14,10 +12,9 @@ import {
 } from '../../../dev/testing/literal-trials.ts';
 import type { NodeHistory, OpinionChange, RecordedTrial } from '../../../trace/trace.ts';
 import { buildOpinionTimeline } from '../../candidates/opinions.ts';
-import { selectClusterChecks } from '../checks/cluster-verdicts.ts';
 import { buildObserverPeerPairs } from '../pairs.ts';
-import { omitRepeatedTrustViolations } from './repeated.ts';
-import { judgeTrustRule, type TrustOutcome } from './rule.ts';
+import { judgeRule } from '../rules/index.ts';
+import type { RuleOutcome } from '../rules/outcome.ts';
 
 // The warm-up ends at 1000 ms.
 const END_MS = 3000;
@@ -54,7 +51,7 @@ function buildHistory(node: NodeId, faults: readonly FaultEvent[]): NodeHistory 
   });
 }
 
-function judge({ faults = [], flips, roles = [], product, rule = RULE }: Setup): TrustOutcome {
+function judge({ faults = [], flips, roles = [], product, rule = RULE }: Setup): RuleOutcome {
   const nodes = NODES.map((node) => buildHistory(node, faults));
   const changes = [0, ...flips].map(
     (at, i): OpinionChange => ({ at, state: i % 2 === 0 ? 'trust' : 'suspect' }),
@@ -84,7 +81,7 @@ function judge({ faults = [], flips, roles = [], product, rule = RULE }: Setup):
     ...pair,
     opinion: buildOpinionTimeline(pair.observation.opinions[0]!, END_MS),
   }));
-  return judgeTrustRule(rule, trial, pairs);
+  return judgeRule(rule, { trial, pairs, until: trial.plan.scenario.warmup });
 }
 
 const OPEN = { kind: 'not-judged', openSuspicion: 'n1 still suspected n3' };
@@ -170,35 +167,6 @@ describe('a former leader that stays suspected', () => {
     expect(judge({ ...failover, product: { leaders } })).toEqual({ ...OPEN, reason: 'unknown-monitoring' });
     expect(judge({ ...failover, product: { leaders, reported: [{ from: 'n1', to: 'n2' }] } }).kind).toBe(
       'violated',
-    );
-  });
-});
-
-describe('among the checks', () => {
-  const { row } = SAMPLE_EXPECTATION;
-  const { violation: _, ...base } = SAMPLE_EXPECTATION;
-  const buildRuleCheck = (verdict: CheckResult['verdict']): CheckResult => ({
-    ...base,
-    verdict,
-    rule: { ...RULE, exercised: 1, held: 0 },
-  });
-
-  test('a stated check that fails for the same suspicion takes the place of the rule', () => {
-    const stated: CheckResult = { ...base, verdict: 'fail', violation: { expected: 'trust' } };
-    expect(omitRepeatedTrustViolations([stated, buildRuleCheck('fail')])).toEqual([stated]);
-    expect(omitRepeatedTrustViolations([{ ...stated, level: 'warn' }, buildRuleCheck('fail')])).toHaveLength(
-      2,
-    );
-  });
-
-  test('a scenario for clusters is inconclusive if a suspicion stays open, or if it judged nothing', () => {
-    const passed: CheckResult = { ...base, verdict: 'pass' };
-    const unjudged = buildRuleCheck('inconclusive');
-    const open = { id: 'open-suspicion', message: '', advice: '', candidate: row };
-    expect(selectClusterChecks([passed, unjudged], [], [])).toEqual([passed]);
-    expect(selectClusterChecks([passed, unjudged], [], [open])).toHaveLength(2);
-    expect(selectClusterChecks([unjudged], [{ name: RULE.name, row, why: 'it is short' }], [])).toMatchObject(
-      [{ verdict: 'inconclusive', why: 'not judged, because it is short' }],
     );
   });
 });

@@ -1,7 +1,7 @@
 /** The rule that, after the last fault, every node of a cluster trusts every other that it monitors. */
 import type { Ms, NodeId, TrustRule } from '../../../base/model.ts';
-import type { Symptom } from '../../../base/result/failure.ts';
-import type { NotJudgedReason } from '../../../base/result/not-judged.ts';
+import { getReasonText, type NotJudgedReason } from '../../../base/result/not-judged.ts';
+import type { ResultWarning } from '../../../base/result.ts';
 import { asClusterSystem } from '../../../base/subject.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { formatList } from '../../../base/util/text.ts';
@@ -10,18 +10,19 @@ import type { RecordedTrial } from '../../../trace/trace.ts';
 import { formatChaosTime, type JudgedPair } from '../checks/chaos-pairs.ts';
 import { isHealthyDuring } from '../checks/chaos-recovery.ts';
 import { lacksLoggedTrust } from '../real-systems/logged-trust.ts';
+import type {
+  RuleDefinition,
+  RuleInput,
+  RulePlan,
+  RuleSubject,
+  RuleWarningContext,
+} from '../rules/definition.ts';
+import { notJudged, RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
+import { describeOutcomeReason } from '../rules/reasons.ts';
 import { type CalmPeriod, findCalmPeriod } from './calm.ts';
 import { mayBeUnmonitored } from './monitoring.ts';
-
-export type TrustOutcome =
-  | { readonly kind: 'held' }
-  | { readonly kind: 'violated'; readonly violation: string; readonly symptom: Symptom }
-  | {
-      readonly kind: 'not-judged';
-      readonly reason: NotJudgedReason;
-      /** Says who still suspected a live peer when the trial ended, if anybody did. */
-      readonly openSuspicion?: string;
-    };
+import { failsForLastingSuspicion } from './repeated.ts';
+import { listTrustSettings } from './settings.ts';
 
 /** A suspicion of a running, reachable and monitored peer that lasts until the trial ends. */
 interface OpenSuspicion {
@@ -35,19 +36,44 @@ interface OpenSuspicion {
 /** The number of groups of observers that a description names. */
 const MAX_NAMED_GROUPS = 3;
 
+export const SUSPICION_ENDS_RULE: RuleDefinition<TrustRule> = {
+  family: 'trust',
+  level: 'fail',
+  scenario: 'long-isolation',
+  shown: 'if-violated',
+  plan: planSuspicionEnds,
+  judge: judgeSuspicions,
+  isCoveredBy: failsForLastingSuspicion,
+  warn: warnOfOpenSuspicion,
+};
+
+/** The rule applies to each cluster that logs suspicions. In a chaos search, `recovery` takes its place. */
+function planSuspicionEnds({
+  scenario,
+  systems,
+  candidate,
+  earlierRules,
+}: RuleSubject): RulePlan<TrustRule> | undefined {
+  const cluster = listTrustSettings(scenario, systems).find(({ label }) => label === candidate.label);
+  if (!cluster || earlierRules.some(({ name }) => name === 'recovery')) return undefined;
+  const { settings } = cluster;
+  const limit = formatDurationSpaced(settings.allowance);
+  return { demand: `after the last fault, the nodes trust each other within ${limit}`, settings };
+}
+
 /**
  * Fails only for a suspicion that outlasts the allowance and never ends. One that ends late, or comes back, is
  * a false positive, which a threshold can limit.
  */
-export function judgeTrustRule(
+function judgeSuspicions(
   { allowance, lacksTrustPattern }: TrustRule,
-  trial: RecordedTrial,
-  pairs: readonly JudgedPair[],
-): TrustOutcome {
-  if (lacksTrustPattern) return { kind: 'not-judged', reason: 'no-trust-pattern' };
-  if (trial.end.how !== 'complete') return { kind: 'not-judged', reason: 'ended-early' };
+  { trial, pairs, until }: RuleInput,
+): RuleOutcome {
+  if (trial.end.end < until) return notJudged('not-recorded');
+  if (lacksTrustPattern) return notJudged('no-trust-pattern');
+  if (trial.end.how !== 'complete') return notJudged('ended-early');
   const open = pairs.flatMap((pair) => findOpenSuspicion(trial, pair) ?? []);
-  const leaveOpen = (reason: NotJudgedReason): TrustOutcome => ({
+  const leaveOpen = (reason: NotJudgedReason): RuleOutcome => ({
     kind: 'not-judged',
     reason,
     ...(open.length > 0 && { openSuspicion: describeSuspicions(open) }),
@@ -69,7 +95,24 @@ export function judgeTrustRule(
   const needsTrustLine = !hasOnlyQuickRestarts(trial) || isMonitoringUnknown(trial);
   if (needsTrustLine && lacksLoggedTrust(trial)) return leaveOpen('no-trust-line');
   // A node that has restarted suspects nobody, and its peers may not have missed it yet.
-  return isLongEnough || hasRegainedTrust(pairs, calm) ? { kind: 'held' } : leaveOpen('ends-too-soon');
+  return isLongEnough || hasRegainedTrust(pairs, calm) ? RULE_HELD : leaveOpen('ends-too-soon');
+}
+
+function warnOfOpenSuspicion(
+  { name, allowance }: TrustRule,
+  { row, totals }: RuleWarningContext,
+): ResultWarning | undefined {
+  if (!totals.firstOpenSuspicion) return undefined;
+  const { openSuspicion, trial, reason } = totals.firstOpenSuspicion;
+  return {
+    id: 'open-suspicion',
+    message: `in ${row}, ${openSuspicion} when trial ${trial} ended, which is not judged because ${describeOutcomeReason(reason)}`,
+    advice:
+      reason === 'unknown-monitoring'
+        ? `${name} ${getReasonText(reason).remedy}`
+        : `to see whether it ends, leave more than ${formatDurationSpaced(allowance)} after the last fault, plus the length of a partition, as long-isolation does`,
+    candidate: row,
+  };
 }
 
 /** Nobody has to notice a quick restart, so no line about trust is due after it. */
@@ -107,7 +150,7 @@ function describeViolation(
   calm: CalmPeriod,
   overdue: readonly OpenSuspicion[],
   deadline: Ms,
-): TrustOutcome {
+): RuleOutcome {
   const { node, peer, from } = overdue[0]!;
   const since = Math.max(calm.from, from);
   const followsFault = from <= calm.from && calm.from > trial.plan.scenario.warmup;

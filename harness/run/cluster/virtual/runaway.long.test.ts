@@ -5,8 +5,8 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { planRun } from '../../../app/config/select.ts';
 import { flatline, readLatestResult } from '../../../dev/testing/cli.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
+import { judgeEventRule } from '../../../dev/testing/rules.ts';
 import { normalizeRequestedSystems } from '../../../judge/candidates/real-systems.ts';
-import { judgeConnectionRule } from '../../../judge/scoring/connection-rules/index.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { VirtualTrialPool } from './pool.ts';
 
@@ -46,7 +46,7 @@ async function simulate(onClose: string, scenario = 'server-restart'): Promise<R
 
 test('timers that double violate no-leak', async () => {
   const trial = await simulate('setTimeout(onClose, 50).unref(); setTimeout(onClose, 50).unref();');
-  expect(judgeConnectionRule({ name: 'no-leak' }, trial)).toMatchObject({
+  expect(judgeEventRule({ name: 'no-leak' }, trial)).toMatchObject({
     symptom: { defect: 'timer-flood', node: 'client' },
   });
 });
@@ -54,7 +54,7 @@ test('timers that double violate no-leak', async () => {
 test('a forgotten interval ends a long outage within a minute, and violates no-leak', async () => {
   const trial = await simulate('setInterval(() => {}, 5000);', 'long-outage');
   expect(trial.end.end).toBeLessThan(60_000);
-  expect(judgeConnectionRule({ name: 'no-leak' }, trial)).toMatchObject({
+  expect(judgeEventRule({ name: 'no-leak' }, trial)).toMatchObject({
     symptom: { defect: 'growing-timers', node: 'client' },
   });
 });

@@ -1,4 +1,4 @@
-/** Prepares a scenario that has the key `chaos`: its bounds, its duration, its rules and its trials. */
+/** Prepares a scenario that has the key `chaos`: its bounds, its duration and its trials. */
 import type {
   Candidate,
   ChaosBounds,
@@ -6,13 +6,10 @@ import type {
   PatternConfiguration,
   PlannedScenario,
   PlannedTrials,
-  ScenarioChecks,
 } from '../../../base/model.ts';
 import { isInVirtualTime } from '../../../base/subject.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
-import { formatSourceLocation } from '../../../base/util/source-file.ts';
 import type { ResolvedRealSystems } from '../../../judge/candidates/real-systems.ts';
-import { listChaosExpectations } from '../../../judge/scoring/checks/chaos-rules.ts';
 import { type AdaptedScenario, resolveTrialCount } from '../adapt.ts';
 import type { ScenarioLoadRequest } from '../overrides.ts';
 import { rejectScenarioProblems } from '../parse.ts';
@@ -30,11 +27,10 @@ import { planDrawnTrials, planReplayedTrials } from './trials.ts';
 interface ChaosSearch {
   /** The scenario with the duration that the bounds need. */
   readonly adapted: AdaptedScenario;
-  /** Adds the drawn faults and the rules to the trials and checks of `adapted`, which must be valid. */
-  complete(
-    trials: PlannedTrials,
-    checks: ScenarioChecks,
-  ): Pick<PlannedScenario, 'planOf' | 'checks' | 'chaos'>;
+  /** The bounds of each configuration, by label. */
+  readonly bounds: ReadonlyMap<string, ChaosBounds>;
+  /** Adds the drawn faults to the trials of `adapted`, which must be valid. */
+  complete(trials: PlannedTrials): Pick<PlannedScenario, 'planOf' | 'chaos'>;
 }
 
 /**
@@ -63,19 +59,14 @@ export async function prepareChaosSearch(
     ? markAddedTime(withDuration(longest), withDuration(findLongestBounds(released)))
     : given;
 
-  const where = formatSourceLocation(request.parsed.source, ['chaos']);
-  const rules = candidates
-    .flatMap((candidate, i) => listChaosExpectations(adapted.scenario, candidate, bounds[i]!))
-    .map((rule) => ({ ...rule, where }));
   const context = { request, adapted, patterns };
   return {
     adapted,
-    complete: (trials, checks) => ({
-      ...(drawsFaults(chaos)
+    bounds: new Map(candidates.map(({ label }, i) => [label, bounds[i]!])),
+    complete: (trials) =>
+      drawsFaults(chaos)
         ? planDrawnTrials(context, trials, longest)
-        : { planOf: planReplayedTrials(context, trials) }),
-      checks: { ...checks, expectations: [...checks.expectations, ...rules] },
-    }),
+        : { planOf: planReplayedTrials(context, trials) },
   };
 }
 

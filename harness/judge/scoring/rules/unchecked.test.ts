@@ -2,12 +2,13 @@ import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { CONNECTION_RULE_NAMES } from '../../../base/model.ts';
 import type { NotJudgedReason } from '../../../base/result/not-judged.ts';
+import { notJudged } from './outcome.ts';
 import { describeUncheckedRule, describeWhatWouldJudge } from './unchecked.ts';
 
 const NO_LEAK = { name: 'no-leak' } as const;
 
 test('an unchecked rule has its row, its reason in words and a remedy', () => {
-  expect(describeUncheckedRule(NO_LEAK, 'ws', 'no-reconnect')).toEqual({
+  expect(describeUncheckedRule(NO_LEAK, 'ws', notJudged('no-reconnect'))).toEqual({
     name: 'no-leak',
     row: 'ws',
     reason: 'no-reconnect',
@@ -17,7 +18,10 @@ test('an unchecked rule has its row, its reason in words and a remedy', () => {
 });
 
 test.each(CONNECTION_RULE_NAMES)('the remedy for %s names a built-in scenario', (name) => {
-  const scenario = describeUncheckedRule({ name }, 'ws', 'ends-too-soon').remedy.replace('run ', '');
+  const scenario = describeUncheckedRule({ name }, 'ws', notJudged('ends-too-soon')).remedy.replace(
+    'run ',
+    '',
+  );
   expect(existsSync(new URL(`../../../../scenarios/${scenario}.yaml`, import.meta.url))).toBe(true);
 });
 
@@ -33,7 +37,7 @@ test.each<[NotJudgedReason, string, string]>([
   ['ended-early', 'ended early', 'runs to its end'],
   ['events-omitted', 'too many events', 'fewer connections'],
 ])('no scenario helps against %s, so its own remedy stays', (reason, cause, remedy) => {
-  const rule = describeUncheckedRule(NO_LEAK, 'ws', reason);
+  const rule = describeUncheckedRule(NO_LEAK, 'ws', notJudged(reason));
   expect(rule.why).toContain(cause);
   expect(describeWhatWouldJudge(rule, ['fifty-reconnects'])).toContain(remedy);
 });
@@ -53,7 +57,7 @@ test.each<[NotJudgedReason, string]>([
   ['not-idle', 'has a fault'],
   ['other-end', 'other end'],
 ])('%s advises the scenario of the rule, and gives the cause once that has run', (reason, cause) => {
-  const rule = describeUncheckedRule(NO_LEAK, 'ws', reason);
+  const rule = describeUncheckedRule(NO_LEAK, 'ws', notJudged(reason));
   expect(describeWhatWouldJudge(rule, ['idle'])).toBe('run fifty-reconnects');
   expect(describeWhatWouldJudge(rule, ['idle', 'fifty-reconnects'])).toContain(cause);
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { type Candidate, CONNECTION_RULE_NAMES } from '../../../base/model.ts';
+import { type Candidate, CONNECTION_RULE_NAMES, type Expectation } from '../../../base/model.ts';
 import { buildLiteralScenario } from '../../../dev/testing/literal-trials.ts';
-import { listConnectionExpectations } from './index.ts';
+import { planRules } from './plan.ts';
 
 const CONNECTION_SYSTEM = { pattern: { kind: 'connection' } } as Candidate;
 const DETECTOR = {} as Candidate;
@@ -16,13 +16,27 @@ const SCENARIO = buildLiteralScenario({
   })),
 });
 
+function plan(candidates: readonly Candidate[]): Expectation[] {
+  return planRules(candidates, {
+    scenario: SCENARIO,
+    systems: undefined,
+    chaosBounds: undefined,
+    isTimedForCluster: false,
+  });
+}
+
+test('the configurations of a connection system share its rules', () => {
+  const sweep = ['a', 'b'].map((label) => ({ ...CONNECTION_SYSTEM, label }));
+  expect(plan(sweep)).toEqual(plan([CONNECTION_SYSTEM]));
+});
+
 test('a scenario has no rules without a connection system', () => {
   const otherSystem = { pattern: { kind: 'another' } } as unknown as Candidate;
-  expect(listConnectionExpectations(SCENARIO, [DETECTOR, otherSystem])).toEqual([]);
+  expect(plan([DETECTOR, otherSystem])).toEqual([]);
 });
 
 test('one connection system adds every rule to the last phase', () => {
-  expect(listConnectionExpectations(SCENARIO, [DETECTOR, CONNECTION_SYSTEM])).toMatchObject(
+  expect(plan([DETECTOR, CONNECTION_SYSTEM])).toMatchObject(
     CONNECTION_RULE_NAMES.map((name) => ({
       rule: { name },
       phase: 'after',
@@ -37,15 +51,13 @@ test('one connection system adds every rule to the last phase', () => {
 });
 
 test('each rule states its name and a demand', () => {
-  const texts = listConnectionExpectations(SCENARIO, [CONNECTION_SYSTEM]).map(({ text }) => text);
+  const texts = plan([CONNECTION_SYSTEM]).map(({ text }) => text);
   expect(texts).toEqual(CONNECTION_RULE_NAMES.map((name) => expect.stringMatching(`^${name}: \\w+`)));
   expect(texts).toContain('no-crash: no end throws or exits');
 });
 
 test('idle traffic and jitter only warn, and every other rule fails', () => {
-  const others = listConnectionExpectations(SCENARIO, [CONNECTION_SYSTEM]).filter(
-    ({ level }) => level !== 'fail',
-  );
+  const others = plan([CONNECTION_SYSTEM]).filter(({ level }) => level !== 'fail');
   expect(others.map(({ rule, level }) => [rule.name, level])).toEqual([
     ['idle-traffic', 'warn'],
     ['retry-jitter', 'warn'],

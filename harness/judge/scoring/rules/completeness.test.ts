@@ -2,17 +2,18 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { CONNECTION_RULE_NAMES } from '../../../base/model.ts';
+import { CONNECTION_RULE_NAMES, RULE_NAMES } from '../../../base/model.ts';
 import { packageRoot } from '../../../base/util/host.ts';
 import { CHECKS_BY_COLUMN } from '../../../dev/corpus/columns.ts';
 import { PLANTED_DEFECTS } from '../../../dev/testing/planted-defects.ts';
-import { CONNECTION_RULES } from './index.ts';
+import { getRuleDefinition } from './index.ts';
 
 const PAGES_WITH_RULE_TABLE = ['docs/connections.md', 'docs/reference/connection-rules.md'];
+const CONNECTION_RULES_FOLDER = join(import.meta.dirname, '../connection-rules');
 
-const handWrittenTrialTests = readdirSync(import.meta.dirname)
+const handWrittenTrialTests = readdirSync(CONNECTION_RULES_FOLDER)
   .filter((file) => file.endsWith('.test.ts'))
-  .map((file) => readFileSync(join(import.meta.dirname, file), 'utf8'))
+  .map((file) => readFileSync(join(CONNECTION_RULES_FOLDER, file), 'utf8'))
   .filter((text) => /\bjudgeLiteralTrial\(/.test(text));
 
 /** Returns the first cell of each row in the first table that has the column `rule`. */
@@ -29,14 +30,18 @@ test.each(PAGES_WITH_RULE_TABLE)('%s lists the rules', (page) => {
   ).toEqual(CONNECTION_RULE_NAMES);
 });
 
-describe.each(CONNECTION_RULE_NAMES)('%s', (name) => {
-  test('names a built-in scenario', () => {
-    const file = `scenarios/${CONNECTION_RULES[name].scenario}.yaml`;
-    expect(existsSync(join(packageRoot(), file)), `correct the scenario of ${name}, or add ${file}`).toBe(
-      true,
-    );
-  });
+test('docs/clusters.md has a row for each rule for clusters', () => {
+  const text = readFileSync(join(packageRoot(), 'docs/clusters.md'), 'utf8');
+  const names = RULE_NAMES.filter((name) => ['leadership', 'trust'].includes(getRuleDefinition(name).family));
+  expect(names.filter((name) => !text.includes(`| [\`${name}\`]`))).toEqual([]);
+});
 
+test.each(RULE_NAMES)('%s names a built-in scenario', (name) => {
+  const file = `scenarios/${getRuleDefinition(name).scenario}.yaml`;
+  expect(existsSync(join(packageRoot(), file)), `correct the scenario of ${name}, or add ${file}`).toBe(true);
+});
+
+describe.each(CONNECTION_RULE_NAMES)('%s', (name) => {
   test('is tested on hand-written trials', () => {
     expect(
       handWrittenTrialTests.some((text) => text.includes(`'${name}'`)),

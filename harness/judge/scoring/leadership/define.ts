@@ -1,0 +1,80 @@
+/** Defines a rule that holds in every scenario for a cluster that declares `leads`. */
+import { getWallClockStep } from '../../../base/effects.ts';
+import { isChaosRule, type LeadershipRule, type Ms } from '../../../base/model.ts';
+import { formatDurationSpaced } from '../../../base/util/format-time.ts';
+import type { LeadershipLog, RecordedTrial } from '../../../trace/trace.ts';
+import type { RuleDefinition, RulePlan, RuleSubject } from '../rules/definition.ts';
+import { notJudged, type RuleOutcome } from '../rules/outcome.ts';
+import { formatTrialTime } from '../trial-wording.ts';
+import { FALLBACK_LIMIT_MS } from './limit.ts';
+
+export interface LeadershipInput {
+  /** The trial with only the faults that can excuse a violation. */
+  readonly trial: RecordedTrial;
+  /** The trial with all its faults, as metrics and warnings see it. */
+  readonly recorded: RecordedTrial;
+  readonly log: LeadershipLog;
+  readonly within: Ms;
+  /** False if the trial ended early. The rule then only says why it is not judged. */
+  readonly isComplete: boolean;
+}
+
+interface LeadershipRuleOptions extends Pick<RuleDefinition<LeadershipRule>, 'scenario' | 'warn'> {
+  /** What must hold, for each kind of cluster to which the rule applies. A `lease` has a store. */
+  readonly demands: Partial<Record<'election' | 'lease', (limit: string) => string>>;
+  readonly judge: (input: LeadershipInput) => RuleOutcome;
+}
+
+export function defineLeadershipRule({
+  demands,
+  judge,
+  ...shared
+}: LeadershipRuleOptions): RuleDefinition<LeadershipRule> {
+  return {
+    ...shared,
+    family: 'leadership',
+    level: 'fail',
+    shown: 'if-violated',
+    plan: (subject) => planLeadershipRule(demands, subject),
+    judge: ({ within, holdsDuringClockSteps }, { trial: recorded, until }) => {
+      const log = recorded.product?.leadership;
+      if (!log) return notJudged('not-recorded');
+      const trial = holdsDuringClockSteps ? omitClockSteps(recorded) : recorded;
+      const isComplete = trial.end.how === 'complete' && trial.end.end >= until;
+      const outcome = judge({ trial, recorded, log, within, isComplete });
+      return isComplete || outcome.kind === 'not-judged' ? outcome : notJudged('ended-early');
+    },
+  };
+}
+
+/** The limit is the allowance, and in a chaos search at least the detection bound. */
+function planLeadershipRule(
+  demands: LeadershipRuleOptions['demands'],
+  { scenario, systems, candidate, earlierRules, isTimedForCluster }: RuleSubject,
+): RulePlan<LeadershipRule> | undefined {
+  const system = systems?.electing.find(({ label }) => label === candidate.label);
+  if (!system) return undefined;
+  const formatDemand = demands['stores' in scenario.topology ? 'lease' : 'election'];
+  if (!formatDemand) return undefined;
+  const { allowance = FALLBACK_LIMIT_MS } = system;
+  const chaosRule = earlierRules.find((rule) => isChaosRule(rule));
+  // A shrunk file keeps the bounds of its search, but not its `truth`.
+  const within = chaosRule
+    ? Math.max(allowance, chaosRule.bounds.detection)
+    : (scenario.truth.allowance ?? allowance);
+  return {
+    demand: formatDemand(formatDurationSpaced(within)),
+    settings: { within, ...(isTimedForCluster && !chaosRule && { holdsDuringClockSteps: true }) },
+  };
+}
+
+function omitClockSteps(trial: RecordedTrial): RecordedTrial {
+  const faultRecords = trial.faultRecords.filter(
+    ({ faultEvent }) => !getWallClockStep(trial.plan.faultEvents[faultEvent]!.effect),
+  );
+  return { ...trial, faultRecords };
+}
+
+export function formatLeadershipTime(trial: RecordedTrial, time: Ms): string {
+  return time < trial.plan.scenario.warmup ? 'the warm-up' : formatTrialTime(time, trial.plan.scenario);
+}

@@ -1,0 +1,36 @@
+/** The rule `single-owner`: a lease excludes all other nodes. */
+import type { LeadershipRule, NodeId } from '../../../base/model.ts';
+import { formatDurationSpaced } from '../../../base/util/format-time.ts';
+import { formatList } from '../../../base/util/text.ts';
+import type { RuleDefinition } from '../rules/definition.ts';
+import { notJudged, RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
+import { defineLeadershipRule, formatLeadershipTime, type LeadershipInput } from './define.ts';
+import { findOwnerOverlap } from './owners.ts';
+
+export const SINGLE_OWNER_RULE: RuleDefinition<LeadershipRule> = defineLeadershipRule({
+  demands: { lease: () => 'no two running nodes own the lease at once' },
+  scenario: 'leader-freeze',
+  judge: judgeSingleOwner,
+});
+
+function judgeSingleOwner({ trial, recorded, log, isComplete }: LeadershipInput): RuleOutcome {
+  if (log.stepDowns === 'unknown') return notJudged('no-step-down-pattern');
+  if (log.events.every(({ kind }) => kind !== 'announced')) return notJudged('no-announcement');
+  const overlap = isComplete ? findOwnerOverlap(trial, log) : undefined;
+  if (overlap?.kind === 'none') return RULE_HELD;
+  if (overlap?.kind !== 'proven') {
+    // The reason must agree with the warning `doubtful-overlap`.
+    const isDoubtful = findOwnerOverlap(recorded, log).kind === 'doubtful';
+    return notJudged(isDoubtful ? 'doubtful-overlap' : 'owner-in-grace');
+  }
+
+  const { span, at, owners } = overlap;
+  const length = formatDurationSpaced(span.until - span.from);
+  const description = `${formatList(owners)} owned the lease at once for ${length} while running, from ${formatLeadershipTime(trial, span.from)}`;
+  const [node, peer] = owners as [NodeId, NodeId];
+  return {
+    kind: 'violated',
+    violation: description,
+    symptom: { kind: 'defect', defect: 'several-leaders', description, node, peer, since: span.from, at },
+  };
+}

@@ -1,0 +1,51 @@
+/** The registry of all rules. `RULE_NAMES` has their order. */
+import type { TrialRule } from '../../../base/model.ts';
+import { DETECTION_RULE, RECOVERY_RULE, STABILITY_RULE } from '../checks/chaos-rules.ts';
+import { NO_STORM_RULE, RETRY_JITTER_RULE } from '../connection-rules/attempts.ts';
+import { ONE_CONNECTION_RULE } from '../connection-rules/duplicates.ts';
+import { HEARTBEATS_CONTINUE_RULE } from '../connection-rules/heartbeats.ts';
+import { NO_LEAK_RULE } from '../connection-rules/leaks.ts';
+import {
+  NO_COLLATERAL_DAMAGE_RULE,
+  NO_CRASH_RULE,
+  NO_DEAD_CONNECTION_RULE,
+} from '../connection-rules/losses.ts';
+import { SEND_SETTLES_RULE } from '../connection-rules/sends.ts';
+import { CLEAN_SHUTDOWN_RULE, STAYS_CLOSED_RULE } from '../connection-rules/shutdown.ts';
+import { IDLE_TRAFFIC_RULE } from '../connection-rules/traffic.ts';
+import { LEADER_ELECTED_RULE } from '../leadership/leader-elected.ts';
+import { SINGLE_LEADER_RULE } from '../leadership/single-leader.ts';
+import { SINGLE_OWNER_RULE } from '../leadership/single-owner.ts';
+import { SUSPICION_ENDS_RULE } from '../trust/rule.ts';
+import type { RuleDefinition, RuleInput } from './definition.ts';
+import type { RuleOutcome } from './outcome.ts';
+
+const RULES: { readonly [Rule in TrialRule as Rule['name']]: RuleDefinition<Rule> } = {
+  detection: DETECTION_RULE,
+  recovery: RECOVERY_RULE,
+  stability: STABILITY_RULE,
+  'no-crash': NO_CRASH_RULE,
+  'no-collateral-damage': NO_COLLATERAL_DAMAGE_RULE,
+  'no-dead-connection': NO_DEAD_CONNECTION_RULE,
+  'heartbeats-continue': HEARTBEATS_CONTINUE_RULE,
+  'one-connection': ONE_CONNECTION_RULE,
+  'no-leak': NO_LEAK_RULE,
+  'no-storm': NO_STORM_RULE,
+  'stays-closed': STAYS_CLOSED_RULE,
+  'clean-shutdown': CLEAN_SHUTDOWN_RULE,
+  'send-settles': SEND_SETTLES_RULE,
+  'idle-traffic': IDLE_TRAFFIC_RULE,
+  'retry-jitter': RETRY_JITTER_RULE,
+  'leader-elected': LEADER_ELECTED_RULE,
+  'single-leader': SINGLE_LEADER_RULE,
+  'single-owner': SINGLE_OWNER_RULE,
+  'suspicion-ends': SUSPICION_ENDS_RULE,
+};
+
+export function getRuleDefinition(name: TrialRule['name']): RuleDefinition {
+  return RULES[name];
+}
+
+export function judgeRule(rule: TrialRule, input: RuleInput): RuleOutcome {
+  return getRuleDefinition(rule.name).judge(rule, input);
+}

@@ -1,0 +1,58 @@
+/** Why a trial could not judge a rule or an expectation. */
+import { getReasonText, type NotJudgedReason, selectMainReason } from '../../../base/result/not-judged.ts';
+
+/**
+ * The reasons that results store only in words, unlike a `NotJudgedReason`, which has a code and a remedy.
+ * Reports prefer the earlier ones.
+ */
+const UNCODED_REASON_TEXTS = {
+  // Leaders and leases.
+  'no-step-down-pattern': 'the definition has no `stepsDown` pattern',
+  'doubtful-overlap': 'a stall of this machine could explain the overlap of two owners',
+  'owner-in-grace': 'the trial ended before a former owner had to know that its lease was gone',
+  'no-announcement': 'no log line matched a `leads` pattern',
+  'no-calm-store': 'no candidate had the store free of faults',
+  'no-calm-majority': 'no majority was free of faults',
+  'no-calm-cluster': 'the cluster was never free of faults',
+
+  // Searches.
+  'no-dead-peer': 'no observer faced a dead peer for as long as the bound',
+  'no-live-peer': 'the faults left no peer alive',
+  'excused-by-call': 'a call of the client excuses the lack of a connection',
+
+  // The expectations that a scenario states.
+  'unmatched-log':
+    'no log line matched `log`: correct its patterns, say with `judges` who monitors whom, or remove `log` if nobody does',
+  unmonitored: 'no node monitored the node that the fault struck',
+  'no-opinions': 'no node has an opinion of these nodes: they are stores, or no line matched `log`',
+  'no-logged-trust': 'no log line matched a `trust` pattern, so the nodes may never have heard each other',
+  'unfinished-phase': 'every trial ended before this phase was over',
+
+  // A rule with only this reason is not listed among the unchecked ones.
+  'not-recorded': 'the trace has nothing that the rule reads',
+} satisfies Record<string, string>;
+
+type UncodedReason = keyof typeof UNCODED_REASON_TEXTS;
+
+export type OutcomeReason = NotJudgedReason | UncodedReason;
+
+const UNCODED_REASONS = Object.keys(UNCODED_REASON_TEXTS) as UncodedReason[];
+
+export function isCodedReason(reason: OutcomeReason): reason is NotJudgedReason {
+  return !(reason in UNCODED_REASON_TEXTS);
+}
+
+/** Whether one trial with this reason makes a rule inconclusive, even if the rule held in all others. */
+export function mayHideViolation(reason: OutcomeReason): boolean {
+  return reason === 'doubtful-overlap';
+}
+
+export function describeOutcomeReason(reason: OutcomeReason): string {
+  return isCodedReason(reason) ? getReasonText(reason).why : UNCODED_REASON_TEXTS[reason];
+}
+
+/** Returns the reason that says most, or undefined if there is none. */
+export function selectOutcomeReason(reasons: readonly OutcomeReason[]): OutcomeReason | undefined {
+  const coded = selectMainReason(reasons.filter(isCodedReason));
+  return coded ?? UNCODED_REASONS.find((reason) => reasons.includes(reason));
+}
