@@ -16,7 +16,7 @@ const CONNECTIONS_PAGE = 'docs/reference/connections.md';
 
 /** The faults that the subject of the parity cases cannot have, and the file under harness/ that runs each. */
 const TESTS_OUTSIDE_PARITY: Partial<Record<FaultName, string>> = {
-  'kill-process': 'run/cluster/real/crashes.live.test.ts',
+  'kill-process': 'run/cluster/real/faults.live.test.ts',
   call: 'run/scenario/chaos/live-call-aims.live.test.ts',
   hide: 'dev/browser-probes/browser-probes.long.test.ts',
   freeze: 'dev/browser-probes/browser-probes.long.test.ts',

@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
 import { defineDetector } from '../../base/detector.ts';
+import { expectDetectionTime } from '../../dev/testing/fault-checks.ts';
 import { findSurvivingProcesses, listDescendantProcesses } from '../../dev/testing/processes.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 import { defineScenario, run } from '../../index.ts';
+import { ScenarioTraceReader, scenarioTracePath } from '../../trace/run-traces.ts';
 
 const patient = defineDetector({
   name: 'patient',
@@ -11,9 +14,16 @@ const patient = defineDetector({
 const crash = defineScenario({ duration: '4s', faults: [{ fault: 'crash', node: 'senders', at: '1s' }] });
 
 test('scores a detector that is an object on the heartbeats of real processes', async () => {
-  const result = await run({ scenario: crash, detectors: [patient, 'fixed:timeout=500ms'] });
-  const [mine, fixed] = [patient, 'fixed'].map((detector) => result.candidate(detector).detectionTime.p50);
-  expect(Math.abs(mine! - fixed!)).toBeLessThan(100);
+  const result = await run({
+    scenario: crash,
+    detectors: [patient, 'fixed:timeout=500ms'],
+    out: createTestFolder(),
+    reporters: [],
+  });
+  const trace = scenarioTracePath(result.folder!, result.json.scenarios[0]!.id);
+  const trials = [...new ScenarioTraceReader(trace).trials()];
+  for (const detector of [patient, 'fixed'])
+    expectDetectionTime(trials, 500, result.candidate(detector).detectionTime.p50 ?? null);
   expect(result.candidate(patient).json.title).toBe('patient, replayed');
 });
 

@@ -1,9 +1,6 @@
-/** Tests runs with a Toxiproxy that is already running, dies, or stops responding. */
-import { writeFileSync } from 'node:fs';
+/** Tests runs with a Toxiproxy that is already running, dies, or is busy. */
 import { createServer } from 'node:http';
-import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
 import {
   buildLiveScenarioYaml,
   listLeftoverTempFiles,
@@ -11,7 +8,6 @@ import {
   startTestToxiproxy,
 } from '../../dev/testing/live-runs.ts';
 import { countMatchingProcesses, findSurvivingProcesses } from '../../dev/testing/processes.ts';
-import { createTestFolder } from '../../dev/testing/projects.ts';
 import { ToxiproxyApiClient } from '../../run/cluster/live/toxiproxy/client.ts';
 
 test('a run is invalid if Toxiproxy dies, and exits with 3', async () => {
@@ -42,26 +38,6 @@ describe('a Toxiproxy that already runs', () => {
     expect(exitCode).toBe(0);
     expect(stderr).toContain(`(TOXIPROXY_URL: ${url})`);
     expect(Object.keys(await client.getAll())).toEqual(['mine']);
-  });
-});
-
-test('a run is invalid if Toxiproxy stops answering', async () => {
-  const server = createServer((request, response) => {
-    if (request.url === '/version') response.end('{"version": "2.12.0"}\n');
-  });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  onTestFinished(() => void server.close());
-  const url = `http://127.0.0.1:${(server.address() as { port: number }).port}`;
-  const cwd = createTestFolder();
-  writeFileSync(join(cwd, 'long.yaml'), buildLiveScenarioYaml('2s'));
-  const env = { TOXIPROXY_URL: url };
-  const { exitCode, stderr } = await spawnFlatline(['run', 'long.yaml', '-o', 'out'], { cwd, env });
-  expect(stderr).toMatch(/error: Toxiproxy POST \/proxies: no response within 15000 ms/);
-  expect(exitCode).toBe(3);
-  expect(readLatestResult(cwd)).toMatchObject({
-    state: 'failed',
-    failure: expect.stringContaining('no response within 15000 ms'),
-    scenarios: [{ invalid: [expect.stringMatching(/^trial 1 failed: .*no response within 15000 ms/)] }],
   });
 });
 

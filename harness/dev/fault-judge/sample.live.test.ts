@@ -30,6 +30,11 @@ const CELLS = {
     { fault: 'latency', delay: '100ms', jitter: '40ms', for: '3s' },
   ],
 };
+const ONESHOT_CELLS = {
+  loss: [{ fault: 'loss', rate: '40%', for: '3s' }],
+  ramp: [{ fault: 'ramp', end: '2s', steps: 4, for: '3s' }],
+  flapping: [{ fault: 'flapping', kind: 'drop', down: '1s', up: '500ms', for: '3s' }],
+};
 const BANDWIDTH_CELLS = {
   bandwidthAndHold: [
     { fault: 'bandwidth', kilobytesPerSecond: 2, for: '3s' },
@@ -49,7 +54,10 @@ function drawPairs(count, families, name) {
 describe.concurrent('live', () => {
   test('oneshot and stream through Toxiproxy, with one cell for each sender', async (context) => {
     const cellsByTransport = {
-      oneshot: [...Object.values(CELLS), ...drawPairs(4, ['everywhere', 'singleMessages'], 'oneshot')],
+      oneshot: [
+        ...Object.values({ ...CELLS, ...ONESHOT_CELLS }),
+        ...drawPairs(4, ['everywhere', 'singleMessages'], 'oneshot'),
+      ],
       stream: [
         ...Object.values({ ...CELLS, ...BANDWIDTH_CELLS }),
         ...drawPairs(4, ['everywhere', 'bandwidth'], 'stream'),

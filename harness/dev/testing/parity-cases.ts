@@ -3,7 +3,7 @@
  * with a correct and a broken subject. The subject is `subjects/logged-heartbeat.js`.
  */
 
-type ParityOutcome =
+export type ParityOutcome =
   | {
       readonly verdict: 'pass' | 'fail';
       /** The lines that each end prints, joined by commas. A line that repeats counts once. */
@@ -33,7 +33,7 @@ interface Phases {
   readonly thresholds?: object;
 }
 
-interface ParityCase {
+export interface ParityCase {
   readonly name: string;
   readonly scenario: Phases;
   /** The subject's settings, as `--system` takes them. */

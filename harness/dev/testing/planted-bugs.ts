@@ -1,7 +1,7 @@
 /** One planted bug for each rule of diagnosis, as edits of `subjects/deadline-heartbeat.js`. */
 import type { DiagnosisRule } from '../../base/result/failure.ts';
 
-interface PlantedBug {
+export interface PlantedBug {
   readonly name: string;
   /** A built-in scenario, or the fields of another. */
   readonly scenario: string | object;

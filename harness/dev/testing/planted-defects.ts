@@ -5,7 +5,7 @@ import type { DiagnosisRule } from '../../base/result/failure.ts';
 
 type SourceEdit = readonly [before: string, after: string];
 
-interface PlantedDefect {
+export interface PlantedDefect {
   readonly name: string;
   readonly rule: ConnectionRule['name'];
   /**

@@ -30,8 +30,8 @@ export const QUICK_LANES: Lanes = {
   compute: ['unit'],
 };
 export const LONG_LANES: Lanes = {
-  exclusive: ['exclusive', 'crash-counting'],
-  realTime: ['measured', 'live'],
+  exclusive: ['exclusive'],
+  realTime: ['live'],
   compute: ['long'],
 };
 export const NIGHTLY_LANES: Lanes = {

@@ -1,3 +1,3 @@
 import { defineRealSystemCrashTests } from '../../../dev/testing/products.ts';
 
-defineRealSystemCrashTests(['memberlist', 'mongodb', 'pekko', 'zookeeper', 'kafka:broker']);
+defineRealSystemCrashTests(['etcd', 'memberlist', 'mongodb', 'pekko', 'zookeeper', 'kafka:broker']);

@@ -1,9 +1,11 @@
 /** Runs the suite `connection` against a healthy heartbeat, and single scenarios against planted bugs. */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
+import { findSuite } from '../../run/scenario/find.ts';
 
 /** A long timeout, so that the trials stay valid while other tests run. */
 const SETTINGS = 'interval=500ms,timeout=2s';
@@ -35,13 +37,18 @@ test('a healthy heartbeat passes every scenario, and each bug fails its own', as
   writeFileSync(join(cwd, 'suite.config.mjs'), `export default ${JSON.stringify({ projects })};`);
 
   const flags = ['--config', 'suite.config.mjs', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
-  // `live-aims.live.test.ts` has the scenarios that aim their faults.
+  // `live-aims.nightly.live.test.ts` has the scenarios that aim their faults.
   const { exitCode, stderr } = await spawnFlatline(['run', '--grep', '(?<!-steps)$', ...flags], { cwd });
 
   expect(exitCode, stderr).toBe(1);
-  const { scenarios } = readLatestResult(cwd);
+  const { scenarios, skipped = [] } = readLatestResult(cwd);
   const healthy = scenarios.filter(({ project }) => project === 'healthy');
-  expect(healthy.map(({ state }) => state)).toEqual(Array(19).fill('complete'));
+  const suite = await findSuite('connection');
+  const expected = suite.scenarios.filter(
+    (name) => !name.endsWith('-steps') && !skipped.some((scenario) => scenario.name === name),
+  );
+  expect(expected).toEqual(expect.arrayContaining(Object.values(SCENARIO_BY_BUG)));
+  expect(healthy.map(({ name, state }) => [name, state])).toEqual(expected.map((name) => [name, 'complete']));
   const failed = scenarios.filter(({ checks }) =>
     checks.some(({ level, verdict }) => level === 'fail' && verdict === 'fail'),
   );

@@ -1,23 +1,22 @@
 /** Plants one bug for each rule, and demands the same cause and the same line in virtual time and live. */
+
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
-import { PLANTED_BUGS } from '../../dev/testing/planted-bugs.ts';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { Failure } from '../../../base/result/failure.ts';
+import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult, SINGLE_JOB_FLAGS } from '../cli.ts';
+import { PLANTED_BUGS, type PlantedBug } from '../planted-bugs.ts';
 
-const HEALTHY = readFileSync(
-  new URL('../../dev/testing/subjects/deadline-heartbeat.js', import.meta.url),
-  'utf8',
-);
+const HEALTHY = readFileSync(new URL('../subjects/deadline-heartbeat.js', import.meta.url), 'utf8');
 const HEALTHY_PROJECT = { name: 'healthy', scenario: 'silent', edits: [] };
 /** A run shows at most 30 failures. */
 const PROJECTS_PER_RUN = 24;
 
-const root = mkdtempSync(join(tmpdir(), 'flatline-diagnoses-'));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
-
-function writeProject(cwd, { name, scenario, edits }) {
+function writeProject(
+  cwd: string,
+  { name, scenario, edits }: Pick<PlantedBug, 'name' | 'scenario' | 'edits'>,
+) {
   let source = HEALTHY;
   for (const [healthy, broken] of edits) {
     expect(source, name).toContain(healthy);
@@ -29,15 +28,17 @@ function writeProject(cwd, { name, scenario, edits }) {
   return { name, system: `./${name}.mjs`, scenarios: [isBuiltIn ? scenario : `./${name}.yaml`] };
 }
 
-function describeRows(timeline) {
-  return (timeline?.rows ?? []).slice(-40).map(({ at, node, text }) => `${at} ${node} ${text}`);
+function describeRows(timeline: Failure['timeline']): string[] {
+  return (timeline?.rows ?? []).slice(-40).map((row) => `${row.at} ${'node' in row ? row.node : ''} ${row.text}`);
 }
 
-describe.each(['simulated', 'live'])('%s', (mode) => {
+export function defineDiagnosisTests(mode: 'simulated' | 'live'): void {
+  const root = mkdtempSync(join(tmpdir(), 'flatline-diagnoses-'));
+  afterAll(() => rmSync(root, { recursive: true, force: true }));
   const bugs = PLANTED_BUGS.filter(({ isSimulatedOnly }) => mode === 'simulated' || !isSimulatedOnly);
-  const failures = [];
+  const failures: Failure[] = [];
   /** The directory of the run, by the name of a project. */
-  const folders = new Map();
+  const folders = new Map<string, string>();
   beforeAll(async () => {
     const subjects = [HEALTHY_PROJECT, ...bugs];
     for (let first = 0; first < subjects.length; first += PROJECTS_PER_RUN) {
@@ -45,12 +46,12 @@ describe.each(['simulated', 'live'])('%s', (mode) => {
       const projects = subjects.slice(first, first + PROJECTS_PER_RUN).map((bug) => writeProject(cwd, bug));
       writeFileSync(join(cwd, 'flatline.config.mjs'), `export default ${JSON.stringify({ projects })};`);
       const flags = ['--config', 'flatline.config.mjs', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
-      const { exitCode, stderr } = await spawnFlatline(
-        ['run', ...flags, ...(mode === 'live' ? [] : ['--simulate'])],
+      const { exitCode, stderr } = await flatline(
+        ['run', ...flags, ...(mode === 'live' ? [] : ['--simulate', ...SINGLE_JOB_FLAGS])],
         { cwd },
       );
       expect(exitCode, stderr).toBe(1);
-      failures.push(...readLatestResult(cwd).failures);
+      failures.push(...readLatestResult(cwd).failures!);
       for (const { name } of projects) folders.set(name, join(cwd, 'out', 'latest'));
     }
   });
@@ -59,17 +60,17 @@ describe.each(['simulated', 'live'])('%s', (mode) => {
     const own = failures.filter(({ row }) => row === name);
     const timelines = own.map(({ headline, timeline }) => [headline, ...describeRows(timeline)].join('\n'));
     expect([...new Set(own.map(({ diagnosis }) => diagnosis?.rule))], timelines.join('\n\n')).toEqual([rule]);
-    const [{ location, timeline, eventLog }] = own;
+    const { location, timeline, eventLog } = own[0]!;
     expect(location?.file).toBe(line && `${name}.mjs`);
-    if (line) expect(location.excerpt.find((shown) => shown.line === location.line).text).toContain(line);
+    if (line) expect(location!.excerpt.find((shown) => shown.line === location!.line)!.text).toContain(line);
     const shown = timeline.rows.filter(({ emphasis }) => emphasis === 'evidence' || emphasis === 'key');
     expect(shown.length).toBeLessThanOrEqual(12);
     expect(timeline).toMatchObject({ mode });
-    expect(existsSync(join(folders.get(name), eventLog))).toBe(true);
+    expect(existsSync(join(folders.get(name)!, eventLog!))).toBe(true);
   });
 
   test('a log line is in the timeline once, and a report follows its connection', () => {
-    const listRows = (name) => failures.find(({ row }) => row === name).timeline.rows;
+    const listRows = (name: string) => failures.find(({ row }) => row === name)!.timeline.rows.filter((row) => 'category' in row);
     const lines = listRows('no-effect').filter(({ category }) => category === 'log');
     expect(lines.map(({ node, text }) => `${node} ${text}`).sort()).toEqual([
       'client log: the peer is silent',
@@ -88,6 +89,6 @@ describe.each(['simulated', 'live'])('%s', (mode) => {
 
   test('the healthy subject has no failure, and leaves no event log', () => {
     expect(failures.filter(({ row }) => row === 'healthy')).toEqual([]);
-    expect(existsSync(join(folders.get('healthy'), 'event-logs', 'healthy.silent.1.jsonl'))).toBe(false);
+    expect(existsSync(join(folders.get('healthy')!, 'event-logs', 'healthy.silent.1.jsonl'))).toBe(false);
   });
-});
+}

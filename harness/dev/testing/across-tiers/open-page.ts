@@ -2,9 +2,9 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { readLatestResult, SINGLE_JOB_FLAGS, spawnFlatline } from '../../../../dev/testing/cli.ts';
-import { createPageProject, readClientLog } from '../../../../dev/testing/page-project.ts';
-import { checkSandboxSupport } from '../../../../run/cluster/real/sandbox-problem.ts';
+import { checkSandboxSupport } from '../../../run/cluster/real/sandbox-problem.ts';
+import { readLatestResult, SINGLE_JOB_FLAGS, spawnFlatline } from '../cli.ts';
+import { createPageProject, readClientLog } from '../page-project.ts';
 
 const FLAGS_BY_MODE = { simulated: ['--simulate'], live: [], kernel: ['--kernel-network'] };
 const SCENARIO = { description: 'probe', stretch: false, warmup: '100ms', duration: '100ms' };
@@ -43,22 +43,23 @@ const FINDINGS = {
 };
 
 const lacksNamespaces = (await checkSandboxSupport()) !== undefined;
-const cwd = createPageProject('page-probe');
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
-for (const [mode, modeFlags] of Object.entries(FLAGS_BY_MODE))
+export function definePageProbeTest(mode: keyof typeof FLAGS_BY_MODE): void {
+  const cwd = createPageProject('page-probe');
+  afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+
   test.skipIf(mode === 'kernel' && lacksNamespaces)(`a page behaves as in a browser: ${mode}`, async () => {
     // The second simulated trial runs in the real process of the first, and must find none of its state.
     const trials = mode === 'simulated' ? 2 : 1;
     writeFileSync(join(cwd, 'probe.yaml'), JSON.stringify({ ...SCENARIO, trials }));
     const flags = ['--system', './subject.mjs', '--keep-logs', '--out', 'out', ...SINGLE_JOB_FLAGS];
     const { exitCode, stdout, stderr } = await spawnFlatline(
-      ['run', './probe.yaml', ...flags, ...modeFlags],
+      ['run', './probe.yaml', ...flags, ...FLAGS_BY_MODE[mode]],
       { cwd },
     );
     expect(exitCode, stdout + stderr).toBe(0);
 
-    const { id, warnings } = readLatestResult(cwd).scenarios[0];
+    const { id, warnings } = readLatestResult(cwd).scenarios[0]!;
     const lines = readClientLog(cwd, `${id}.${trials}`);
     expect(lines.filter((line) => !/^(Uncaught|\s|$)/.test(line))).toEqual(
       Object.entries(FINDINGS).map(([name, value]) => `${name}: ${JSON.stringify(value)}`),
@@ -80,3 +81,4 @@ for (const [mode, modeFlags] of Object.entries(FLAGS_BY_MODE))
     expect(stdout.split('stats.example')).toHaveLength(2);
     expect(stdout).not.toContain('in virtual time affects');
   });
+}

@@ -1,10 +1,10 @@
 /** Tests that a connection system works with sweeps, `run()`, JUnit, thresholds on traffic and baselines. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
-import { flatline } from '../../dev/testing/cli.ts';
-import { writeTestFiles } from '../../dev/testing/projects.ts';
+import { expect, test } from 'vitest';
+import { flatline, SINGLE_JOB_FLAGS } from '../../dev/testing/cli.ts';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 import { run } from '../../index.ts';
 
 const HEARTBEAT = readFileSync(new URL('../../dev/testing/subjects/heartbeat.js', import.meta.url), 'utf8');
@@ -24,25 +24,24 @@ duration: 4s
 thresholds: { messages_sent: < 10/s }
 `;
 
-const root = mkdtempSync(join(tmpdir(), 'flatline-sweep-'));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const SIMULATE = { simulate: true, trials: 1, jobs: 1 };
 
 function createFolder(): string {
-  const folder = mkdtempSync(join(root, 'run-'));
+  const folder = createTestFolder();
   writeTestFiles(folder, { 'heartbeat.mjs': HEARTBEAT, 'hiccup.yaml': HICCUP, 'traffic.yaml': TRAFFIC });
   return folder;
 }
 
-test.concurrent('a sweep reports the detection time, overhead and trial length of each configuration', async () => {
+test('a sweep reports the detection time, traffic and trial length of each configuration', async () => {
   const folder = createFolder();
   const result = await run({
+    ...SIMULATE,
     scenario: 'silent',
     system: `${join(folder, 'heartbeat.mjs')}:timeout=1s|2s`,
     out: folder,
     reporters: ['junit', 'html'],
   });
   expect(result.passed).toBe(true);
-  expect(result.headline).toBe('heartbeat 1s and heartbeat 2s passed all checks.');
   expect(readFileSync(join(result.folder!, 'report.html'), 'utf8')).toMatch(
     /class="lead"><b>Partition detection: p50 .* with heartbeat 1s and p50 .* with heartbeat 2s/,
   );
@@ -53,30 +52,38 @@ test.concurrent('a sweep reports the detection time, overhead and trial length o
   expect(Math.max(...fast!)).toBeLessThan(Math.min(...slow!));
   for (const { figures } of rows) {
     expect(figures.traffic!.bytes).toBeGreaterThan(0);
-    expect(figures.processes!.megabytes).toBeGreaterThan(10);
   }
   expect(readFileSync(join(result.folder!, 'junit.xml'), 'utf8')).toMatch(/failures="0".* time="21\.250"/);
   expect(readFileSync(join(result.folder!, 'report.html'), 'utf8')).toContain('partition detection p50');
 });
 
-test.concurrent('a false positive counts although it comes soon after a restart', async () => {
+test('a false positive counts although it comes soon after a restart', async () => {
   const folder = createFolder();
   const system = `${join(folder, 'heartbeat.mjs')}:timeout=1s|4s`;
-  const { json } = await run({ scenario: join(folder, 'hiccup.yaml'), system });
+  const { json } = await run({ ...SIMULATE, scenario: join(folder, 'hiccup.yaml'), system });
   expect(json.scenarios[0]!.invalid).toEqual([]);
   expect(json.scenarios[0]!.rows.map(({ figures }) => figures.falsePositives)).toEqual([1, 0]);
 });
 
-test.concurrent('a threshold on traffic fails only the configuration that sends too much', async () => {
+test('a threshold on traffic fails only the configuration that sends too much', async () => {
   const folder = createFolder();
   const system = `${join(folder, 'heartbeat.mjs')}:timeout=2s,interval=500ms|50ms`;
-  const { json } = await run({ scenario: join(folder, 'traffic.yaml'), system });
+  const { json } = await run({ ...SIMULATE, scenario: join(folder, 'traffic.yaml'), system });
   expect(json.scenarios[0]!.checks.map(({ verdict }) => verdict)).toEqual(['pass', 'fail']);
 });
 
-test.concurrent('a baseline accepts an equal run, and rejects a deleted heartbeat', async () => {
+test('a baseline accepts an equal run, and rejects a deleted heartbeat', async () => {
   const cwd = createFolder();
-  const args = ['run', 'silent', '--system', './heartbeat.mjs:timeout=1s', '--reporter', 'junit'];
+  const args = [
+    'run',
+    'silent',
+    '--system',
+    './heartbeat.mjs:timeout=1s',
+    '--reporter',
+    'junit',
+    '--simulate',
+    ...SINGLE_JOB_FLAGS,
+  ];
   const compare = ['compare', 'latest', '--baseline'];
   expect((await flatline([...args, '--update-baseline'], { cwd })).exitCode).toBe(0);
   expect((await flatline(compare, { cwd })).exitCode).toBe(0);

@@ -1,39 +1,15 @@
 /** What a program declares as its policy is no failure, and what remains is still judged. */
-import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../dev/testing/cli.ts';
+import {
+  LAZY_WITH_MAX_AGE,
+  listPolicyFailures,
+  ON_DEMAND,
+  POLICIES_SOURCE,
+} from '../../dev/testing/across-tiers/policies.ts';
+import { flatline } from '../../dev/testing/cli.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 
-const SUBJECT = readFileSync(new URL('../../dev/testing/subjects/policies.js', import.meta.url), 'utf8');
-const ON_DEMAND = 'export const connectOnDemand = request;';
-const SCENARIO_FILES = {
-  'calm.yaml': 'warmup: 1ms\nduration: 3s\nthresholds: { false_positives: <= 0 }',
-  'long-calm.yaml': 'warmup: 1ms\nduration: 6m\nthresholds: { false_positives: <= 0 }',
-  'short-calm.yaml': 'warmup: 1ms\nduration: 1m\nthresholds: { false_positives: <= 0 }',
-  'prompt.yaml': 'warmup: 1ms\nduration: 1m\nexpect: [{ trusted: { nodes: all, within: 2s } }]',
-  'reset.yaml':
-    'warmup: 1ms\nduration: 10s\nfaults: [{ fault: reset, for: 1ms }]\nexpect: [{ trusted: { nodes: all, within: 9s } }]',
-};
-
-/** Returns each failure as its level, its scenario and its diagnosis, and then each return that was not judged. */
-async function listFailures(args, settings, exports = '') {
-  const cwd = createTestFolder();
-  writeTestFiles(cwd, { ...SCENARIO_FILES, 'it.mjs': SUBJECT + exports });
-  const flags = ['--system', `./it.mjs:${settings}`, '--trials', '1', '--jobs', '1', '--out', 'out'];
-  const { exitCode, stderr } = await flatline(['run', ...args, ...flags, ...JSON_REPORTER_ONLY_FLAGS], {
-    cwd,
-  });
-  expect(exitCode, stderr).toBeLessThan(2);
-  const { failures = [], scenarios } = readLatestResult(cwd);
-  const unjudged = scenarios.filter(({ warnings }) => warnings.some(({ id }) => id === 'unjudged-return'));
-  expect(exitCode).toBe(Number(failures.some(({ level }) => level === 'fail')));
-  return [
-    ...failures.map(({ level, scenario, diagnosis }) => `${level} ${scenario} ${diagnosis?.rule}`),
-    ...unjudged.map(({ id }) => `unjudged ${id}`),
-  ];
-}
-
-const simulate = (scenarios, ...rest) => listFailures([...scenarios, '--simulate'], ...rest);
+const simulate = (scenarios, ...rest) => listPolicyFailures([...scenarios, '--simulate'], ...rest);
 
 describe('a maximum age', () => {
   test('fails with the offer to declare it', async () => {
@@ -61,10 +37,8 @@ describe('a maximum age', () => {
   });
 });
 
-test('a planned close and a connection on demand pass live and in virtual time', async () => {
-  const settings = 'interval=500ms,timeout=8s,maxAge=1500,isLazy=true';
-  expect(await simulate(['./calm.yaml', './reset.yaml'], settings, ON_DEMAND)).toEqual([]);
-  expect(await listFailures(['./calm.yaml', './reset.yaml', '--jobs', '2'], settings, ON_DEMAND)).toEqual([]);
+test('a planned close and a connection on demand pass', async () => {
+  expect(await simulate(['./calm.yaml', './reset.yaml'], LAZY_WITH_MAX_AGE, ON_DEMAND)).toEqual([]);
 });
 
 test('a client that connects on demand needs its declaration, and is left alone after close()', async () => {
@@ -90,7 +64,7 @@ test.each([
 test('compare gives the traffic no verdict if the recovery limit has changed', async () => {
   const cwd = createTestFolder();
   for (const limit of ['15s', '5m']) {
-    writeTestFiles(cwd, { 'it.mjs': `${SUBJECT}export const recoveryLimit = '${limit}';` });
+    writeTestFiles(cwd, { 'it.mjs': `${POLICIES_SOURCE}export const recoveryLimit = '${limit}';` });
     await flatline(['run', 'server-restart', '--system', './it.mjs', '--simulate', '--name', limit], { cwd });
   }
   const { exitCode, stdout } = await flatline(['compare', '.flatline/runs/15s', '.flatline/runs/5m'], {

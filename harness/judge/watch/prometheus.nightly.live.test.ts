@@ -7,29 +7,18 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { packageRoot } from '../../base/util/host.ts';
+import { NEEDS_PROMETHEUS, WATCH_FILES_FOLDER } from '../../dev/testing/across-tiers/prometheus-files.ts';
 import { spawnFlatline } from '../../dev/testing/cli.ts';
 import { waitForWatchPorts } from '../../dev/testing/printed-ports.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { findPrometheusBinaries, startTestPrometheus } from '../../dev/testing/prometheus.ts';
 
 const programs = await findPrometheusBinaries();
-const NEEDS = 'needs Prometheus, or a Debian that can download it';
-const files = join(packageRoot(), 'docker', 'watch');
-
-test.for([
-  'check rules flatline.rules.yml',
-  'test rules flatline.rules.test.yml',
-  'check config prometheus.yml',
-])('promtool %s', async (args, { skip }) => {
-  if (!programs) skip(NEEDS);
-  else await execa(programs.promtool, args.split(' '), { cwd: files });
-});
 
 test('a peer is paused, one cut, one killed: Prometheus says so, also while flatline restarts', async ({
   skip,
 }) => {
-  if (!programs) return skip(NEEDS);
+  if (!programs) return skip(NEEDS_PROMETHEUS);
   const folder = createTestFolder();
   // `flatline watch` gets new ports at each start, so senders and Prometheus reach it through relays.
   let ports: { udp: number; metrics: number } | undefined;
@@ -147,9 +136,9 @@ interface Sample {
  * Writes a copy of the Prometheus files that users get, changed to scrape every second and to alert sooner.
  */
 function writeConfiguration(folder: string, metrics: number): void {
-  const rules = readFileSync(join(files, 'flatline.rules.yml'), 'utf8');
+  const rules = readFileSync(join(WATCH_FILES_FOLDER, 'flatline.rules.yml'), 'utf8');
   writeFileSync(join(folder, 'flatline.rules.yml'), rules.replaceAll('for: 30s', 'for: 5s'));
-  const config = readFileSync(join(files, 'prometheus.yml'), 'utf8');
+  const config = readFileSync(join(WATCH_FILES_FOLDER, 'prometheus.yml'), 'utf8');
   writeFileSync(
     join(folder, 'prometheus.yml'),
     config.replaceAll('15s', '1s').replace('9464', String(metrics)),
@@ -175,7 +164,7 @@ async function commandsIn(web: number): Promise<string[][]> {
 
 /** Returns the dashboard's queries as Grafana sends them to Prometheus. */
 function dashboardQueries(): string[] {
-  const text = readFileSync(join(files, 'grafana.json'), 'utf8');
+  const text = readFileSync(join(WATCH_FILES_FOLDER, 'grafana.json'), 'utf8');
   const { panels } = JSON.parse(text) as { panels: { targets: { expr: string }[] }[] };
   return panels
     .flatMap(({ targets }) => targets.map(({ expr }) => expr))

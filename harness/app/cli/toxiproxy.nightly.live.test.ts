@@ -1,0 +1,28 @@
+/** Tests a whole run with a Toxiproxy that stops responding. */
+import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
+import { buildLiveScenarioYaml } from '../../dev/testing/live-runs.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+
+test('a run is invalid if Toxiproxy stops answering', async () => {
+  const server = createServer((request, response) => {
+    if (request.url === '/version') response.end('{"version": "2.12.0"}\n');
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  onTestFinished(() => void server.close());
+  const url = `http://127.0.0.1:${(server.address() as { port: number }).port}`;
+  const cwd = createTestFolder();
+  writeFileSync(join(cwd, 'long.yaml'), buildLiveScenarioYaml('2s'));
+  const env = { TOXIPROXY_URL: url };
+  const { exitCode, stderr } = await spawnFlatline(['run', 'long.yaml', '-o', 'out'], { cwd, env });
+  expect(stderr).toMatch(/error: Toxiproxy POST \/proxies: no response within 15000 ms/);
+  expect(exitCode).toBe(3);
+  expect(readLatestResult(cwd)).toMatchObject({
+    state: 'failed',
+    failure: expect.stringContaining('no response within 15000 ms'),
+    scenarios: [{ invalid: [expect.stringMatching(/^trial 1 failed: .*no response within 15000 ms/)] }],
+  });
+});

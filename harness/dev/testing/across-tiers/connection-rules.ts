@@ -1,0 +1,70 @@
+/**
+ * Plants a defect for each rule, and demands that rule, its cause and its line, live too where that can be.
+ */
+
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { flatline, readLatestResult, SINGLE_JOB_FLAGS } from '../cli.ts';
+import { HEALTHY_SOURCE, PLANTED_DEFECTS, type PlantedDefect } from '../planted-defects.ts';
+
+function applyEdits(original: string, edits: PlantedDefect['edits']): string {
+  let source = original;
+  for (const [before, after] of edits) {
+    expect(source).toContain(before);
+    source = source.replace(before, () => after);
+  }
+  return source;
+}
+
+/** Returns the project of the defect, and that of the healthy subject in the same scenario. */
+function writeProjects(cwd: string, { name, scenario, edits, sharedEdits = [] }: PlantedDefect) {
+  const healthySource = applyEdits(HEALTHY_SOURCE, sharedEdits);
+  const source = applyEdits(healthySource, edits);
+  writeFileSync(join(cwd, `${name}.mjs`), source);
+  const clients = source.includes('export const clients') ? 'export const clients = 2;' : '';
+  writeFileSync(join(cwd, `healthy-${name}.mjs`), healthySource + clients);
+  const isBuiltIn = typeof scenario === 'string';
+  if (!isBuiltIn) writeFileSync(join(cwd, `${name}.yaml`), JSON.stringify(scenario));
+  const scenarios = [isBuiltIn ? scenario : `./${name}.yaml`];
+  return [name, `healthy-${name}`].map((project) => ({
+    name: project,
+    system: `./${project}.mjs`,
+    scenarios,
+  }));
+}
+
+export function definePlantedDefectTests(mode: 'simulated' | 'live'): void {
+  const cwd = mkdtempSync(join(tmpdir(), 'flatline-rules-'));
+  afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+  const defects = PLANTED_DEFECTS.filter(({ isLive }) => mode === 'simulated' || isLive);
+  let result: ReturnType<typeof readLatestResult>;
+  beforeAll(async () => {
+    const projects = defects.flatMap((defect) => writeProjects(cwd, defect));
+    writeFileSync(join(cwd, 'flatline.config.mjs'), `export default ${JSON.stringify({ projects })};`);
+    const flags = ['--config', 'flatline.config.mjs', '--out', 'out', '--reporter', 'json'];
+    const { exitCode, stderr } = await flatline(
+      ['run', ...flags, ...(mode === 'live' ? [] : ['--simulate', ...SINGLE_JOB_FLAGS])],
+      { cwd },
+    );
+    expect(exitCode, stderr).toBe(1);
+    result = readLatestResult(cwd);
+  }, 900_000);
+
+  test.each(defects)('$name violates $rule', ({ name, rule, diagnosis, line }) => {
+    const findScenario = (wanted: string) => result.scenarios.find(({ project }) => project === wanted)!;
+    const violated = findScenario(name).checks.find((check) => check.rule?.name === rule);
+    expect(violated?.verdict).toBe('fail');
+    const failure = result.failures!.find(
+      ({ row, checks }) => row === name && checks.some(({ condition }) => condition === violated!.condition),
+    )!;
+    expect(failure.diagnosis?.rule).toBe(diagnosis);
+    const shownLine = failure.location?.excerpt.find((shown) => shown.line === failure.location!.line)?.text;
+    expect(shownLine).toEqual(line && expect.stringContaining(line));
+
+    const healthy = findScenario(`healthy-${name}`);
+    expect(healthy.checks.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
+    expect(healthy.heldRules!.map((held) => held.name)).toContain(rule);
+  });
+}

@@ -1,0 +1,20 @@
+/** Tests the errors of a command that flatline can report only after a long wait. */
+import { test } from 'vitest';
+import { CONNECT_SOURCE, expectCommandError } from '../../../../dev/testing/across-tiers/bad-commands.ts';
+
+test.each([
+  ['buffers its output', {}, CONNECT_SOURCE, 'has connected but printed nothing, so it probably buffers'],
+  [
+    'ignores its input',
+    { send: 'stdin' },
+    `${CONNECT_SOURCE} socket.on('connect', () => console.log('connected'));`,
+    'does not forward its standard input',
+  ],
+  [
+    'sends its own traffic instead',
+    { send: 'stdin' },
+    `${CONNECT_SOURCE} socket.on('connect', () => console.log('connected'));
+     setInterval(() => socket.write('x'.repeat(500)), 50);`,
+    'its traffic did not change',
+  ],
+])('a command that %s', (_, client, program, cause) => expectCommandError(client, program, cause));

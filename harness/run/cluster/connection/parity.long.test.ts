@@ -1,0 +1,4 @@
+/** Runs all parity cases in virtual time. */
+import { defineParityTests } from '../../../dev/testing/across-tiers/connection-parity.ts';
+
+defineParityTests('simulated');
