@@ -29,7 +29,9 @@ function writeProject(
 }
 
 function describeRows(timeline: Failure['timeline']): string[] {
-  return (timeline?.rows ?? []).slice(-40).map((row) => `${row.at} ${'node' in row ? row.node : ''} ${row.text}`);
+  return (timeline?.rows ?? [])
+    .slice(-40)
+    .map((row) => `${row.at} ${'node' in row ? row.node : ''} ${row.text}`);
 }
 
 export function defineDiagnosisTests(mode: 'simulated' | 'live'): void {
@@ -70,7 +72,8 @@ export function defineDiagnosisTests(mode: 'simulated' | 'live'): void {
   });
 
   test('a log line is in the timeline once, and a report follows its connection', () => {
-    const listRows = (name: string) => failures.find(({ row }) => row === name)!.timeline.rows.filter((row) => 'category' in row);
+    const listRows = (name: string) =>
+      failures.find(({ row }) => row === name)!.timeline.rows.filter((row) => 'category' in row);
     const lines = listRows('no-effect').filter(({ category }) => category === 'log');
     expect(lines.map(({ node, text }) => `${node} ${text}`).sort()).toEqual([
       'client log: the peer is silent',

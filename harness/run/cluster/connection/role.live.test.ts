@@ -279,6 +279,7 @@ describe('a role that is a command', () => {
   });
 
   test.each([
+    ["{ command: ['/dev/null'], up: /a/, down: /b/ }", 'is not executable'],
     ["{ command: ['flatline-no-such-program'], up: /a/, down: /b/ }", 'flatline-no-such-program'],
     ["{ command: 'echo no token; exit 2', up: /ready/, down: /lost/ }", 'exit code 2: no token'],
     ["{ command: 'echo no token; exit 2', up: /ready/, down: 'exit' }", 'matches up: no token'],

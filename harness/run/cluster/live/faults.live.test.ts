@@ -4,7 +4,7 @@ import { defineFaultTests } from '../../../dev/testing/clusters.ts';
 
 /**
  * These cases need an idle host, or load it, so only the nightly tests run them live. Their faults are also in
- * `fault-judge/sample.live.test.ts`, which allows for the recorded lag, in `busy.live.test.ts` or in other cases.
+ * `link-faults.live.test.ts`, in `busy.live.test.ts` or in other cases.
  */
 const IDLE_HOST_CASES = [
   'loss',

@@ -102,22 +102,37 @@ test.runIf(process.platform === 'linux')(
   },
 );
 
-test('without /proc, the server never sees an attempt that was given up either', async () => {
-  pretendOperatingSystem('darwin');
-  const { relay, accepted, dial, connectPair } = await openLink();
-  await relay.setCondition(HELD);
-  const givenUp = dial().socket;
-  givenUp.write('given up', () => givenUp.destroy());
-  // One handshake of 112 bytes, one write and one FIN.
-  await expect.poll(() => relay.read().traffic.client.wireBytes, { timeout: 10_000 }).toBe(112 + 2 * 52 + 8);
-  await relay.setCondition(OPEN);
-  await connectPair();
-  expect(accepted.map(({ seen }) => seen)).toEqual([[]]);
-});
+test.each([
+  ['both directions', HELD],
+  ['one direction', { ...HELD, streams: { ...HELD.streams, client: UNIMPAIRED } }],
+])(
+  'without /proc, the server never sees an attempt that was given up in a partition of %s',
+  async (_, partition) => {
+    pretendOperatingSystem('darwin');
+    const { relay, accepted, dial, connectPair } = await openLink();
+    await relay.setCondition(partition);
+    const givenUp = dial().socket;
+    givenUp.write('given up', () => givenUp.destroy());
+    // One handshake of 112 bytes, one write and one FIN.
+    await expect
+      .poll(() => relay.read().traffic.client.wireBytes, { timeout: 10_000 })
+      .toBe(112 + 2 * 52 + 8);
+    await relay.setCondition(OPEN);
+    await connectPair();
+    expect(accepted.map(({ seen }) => seen)).toEqual([[]]);
+  },
+);
 
 test('a connection is refused while the server is down', async () => {
   const { relay, dial } = await openLink();
   await relay.setCondition({ ...OPEN, isServerListening: false });
   const { seen } = dial();
   await expect.poll(() => seen).toEqual(['ECONNREFUSED']);
+});
+
+test('one end can send more than the relay buffers', async () => {
+  const { client, server } = await (await openLink()).connectPair();
+  const bytes = 16 * 2 ** 20;
+  client.socket.write(Buffer.alloc(bytes));
+  await expect.poll(() => server.socket.bytesRead).toBe(bytes);
 });
