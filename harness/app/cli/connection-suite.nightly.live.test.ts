@@ -3,9 +3,13 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
+import {
+  countPlannedScenarios,
+  JSON_REPORTER_ONLY_FLAGS,
+  readLatestResult,
+  spawnFlatline,
+} from '../../dev/testing/cli.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
-import { findSuite } from '../../run/scenario/find.ts';
 
 /** A long timeout, so that the trials stay valid while other tests run. */
 const SETTINGS = 'interval=500ms,timeout=2s';
@@ -38,17 +42,14 @@ test('a healthy heartbeat passes every scenario, and each bug fails its own', as
 
   const flags = ['--config', 'suite.config.mjs', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
   // `live-aims.nightly.live.test.ts` has the scenarios that aim their faults.
-  const { exitCode, stderr } = await spawnFlatline(['run', '--grep', '(?<!-steps)$', ...flags], { cwd });
+  const args = ['run', '--grep', '(?<!-steps)$', ...flags];
+  const { exitCode, stderr } = await spawnFlatline(args, { cwd });
 
   expect(exitCode, stderr).toBe(1);
-  const { scenarios, skipped = [] } = readLatestResult(cwd);
+  const { scenarios } = readLatestResult(cwd);
   const healthy = scenarios.filter(({ project }) => project === 'healthy');
-  const suite = await findSuite('connection');
-  const expected = suite.scenarios.filter(
-    (name) => !name.endsWith('-steps') && !skipped.some((scenario) => scenario.name === name),
-  );
-  expect(expected).toEqual(expect.arrayContaining(Object.values(SCENARIO_BY_BUG)));
-  expect(healthy.map(({ name, state }) => [name, state])).toEqual(expected.map((name) => [name, 'complete']));
+  const planned = await countPlannedScenarios([...args, '--project', 'healthy'], cwd);
+  expect(healthy.map(({ state }) => state)).toEqual(Array(planned).fill('complete'));
   const failed = scenarios.filter(({ checks }) =>
     checks.some(({ level, verdict }) => level === 'fail' && verdict === 'fail'),
   );

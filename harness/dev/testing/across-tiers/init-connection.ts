@@ -1,10 +1,11 @@
 /** Runs the project that `flatline init --connection` creates, as it is and without its heartbeat. */
+
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import type { Result } from '../../../base/result.ts';
 import { packageRoot } from '../../../base/util/host.ts';
-import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../cli.ts';
+import { countPlannedScenarios, flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../cli.ts';
 import { createTestFolder, writeTestFiles } from '../projects.ts';
 
 const RUN = ['run', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
@@ -31,6 +32,7 @@ export async function checkExampleProjects(flags: readonly string[]): Promise<Re
   const healthyRun = await flatline([...RUN, ...flags], { cwd });
   expect(healthyRun.exitCode, healthyRun.stderr).toBe(0);
   const healthy = readLatestResult(cwd);
+  expect(healthy.scenarios).toHaveLength(await countPlannedScenarios([...RUN, ...flags], cwd));
   expect(
     healthy.scenarios.flatMap(({ checks }) => checks).filter(({ verdict }) => verdict !== 'pass'),
   ).toEqual([]);
@@ -38,9 +40,7 @@ export async function checkExampleProjects(flags: readonly string[]): Promise<Re
   const brokenFolder = await createProject();
   const source = readFileSync(join(brokenFolder, 'heartbeat.mjs'), 'utf8');
   writeTestFiles(brokenFolder, { 'heartbeat.mjs': source.replace(/(?<=Delete the next line.*\n).*\n/, '') });
-  const brokenRun = await flatline([...RUN, ...flags, '--grep', '(^|[^-])(idle|silent)$'], {
-    cwd: brokenFolder,
-  });
+  const brokenRun = await flatline([...RUN, ...flags, '--grep', '(idle|silent)$'], { cwd: brokenFolder });
   expect(brokenRun.exitCode, brokenRun.stderr).toBe(1);
   const broken = readLatestResult(brokenFolder);
   expect(broken.scenarios.map(({ name }) => name)).toEqual(['idle', 'silent']);
