@@ -27,7 +27,7 @@ const SHAPE_HEARTBEATS = 10_000;
 const MARGIN_STEPS = [-20, -4, 0, 12, 30, 70];
 
 /** Follows the ranking: the fewest false positives if detection time has a limit, and else the fastest. */
-export function listSearchGoals(targets: readonly TuneTarget[]): SearchGoal[] {
+function listSearchGoals(targets: readonly TuneTarget[]): SearchGoal[] {
   const upperLimits = targets.filter(({ op }) => op.startsWith('<'));
   const detectionLimits = upperLimits
     .filter(isDetectionTimeTarget)
