@@ -14,8 +14,8 @@ import { messageWithSourceLocation } from '../../../harness/base/util/error-plac
 import type { ParsedSourceFile } from '../../../harness/base/util/source-file.ts';
 import { buildContractChecks } from '../../../harness/judge/candidates/contract/index.ts';
 import { evaluateClause, formatVerdictSummary } from '../../../harness/judge/candidates/contract/verdicts.ts';
+import { createCandidate } from '../../../harness/judge/candidates/create.ts';
 import { loadDetector } from '../../../harness/judge/candidates/load.ts';
-import { createCandidate } from '../../../harness/judge/candidates/resolve.ts';
 import { readScenarioChecks } from '../../../harness/judge/scoring/checks/checks.ts';
 import { deriveFindings } from '../../../harness/judge/scoring/findings.ts';
 import { ScenarioScorer } from '../../../harness/judge/scoring/score.ts';

@@ -1,6 +1,6 @@
 /**
  * Browser stand-ins for the worker that checks exercises. The site build substitutes this file for Node's
- * modules, and for the flatline modules that load detectors, measure their memory and locate errors.
+ * modules, and for the flatline modules that read files, measure memory and locate errors.
  */
 import fixed from '../../../detectors/fixed.ts';
 import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
@@ -18,6 +18,13 @@ export function registerReaderDetector(file: string, load: () => DetectorDefinit
 
 /** A stand-in that always reports 0 bytes, because no exercise checks a detector's memory. */
 export const measureDetectorStateBytes = async (): Promise<number> => 0;
+
+// A browser gives no access to its heap.
+export const assertHeapAvailable = (): undefined => undefined;
+export const collectGarbageIfGrown = (): undefined => undefined;
+
+/** A page has no project whose package manager it could look up. */
+export const findPackageRunner = (): string => 'npx';
 
 export const loadDetector = async (): Promise<DetectorDefinition> =>
   withWrapperParams(readerDetector?.definition ?? (fixed as DetectorDefinition), detectorWrappers);

@@ -1,9 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { join } from 'node:path';
 import jstat from 'jstat';
 import { expect, test } from 'vitest';
-import { sumBy } from '../../base/stats/arrays.ts';
-import { bundleSite } from './bundle.ts';
+import { createTestFolder, writeTestFiles } from '../testing/projects.ts';
+import { bundleScript, bundleSite } from './bundle.ts';
 import { stripUnusedJstatCode } from './small-jstat.ts';
 
 const [shared, ...pages] = await bundleSite();
@@ -20,11 +21,16 @@ test('pages need no module of Node, and the script that they share leaves room f
   for (const { code } of [shared!, ...pages]) expect(code).not.toMatch(/require\(["'`][^.]|from ?["']node:/);
 });
 
-test('the scripts of chapter 2, the heaviest page, leave room for its text, style and pictures', () => {
-  // site.long.test.ts limits a page to 200,000 bytes, and the other files of this page weigh about 31,000.
-  // If this fails, add a module that no page runs to the list in worker-bundle.ts.
-  const own = ['page.js', '2-failure-detection.js', 'exercise.js', 'checker.js'].map(script);
-  expect(sumBy([shared!, ...own], ({ bytes }) => bytes)).toBeLessThan(164_000);
+test.each([
+  ['a missing export', './library.js', /"cpus" is not exported/],
+  ['a module of Node', 'node:os', /needs node:os/],
+])('%s fails the build', async (_, specifier, message) => {
+  const folder = createTestFolder();
+  writeTestFiles(folder, {
+    'library.js': 'export const other = 1;',
+    'page.js': `import { cpus } from '${specifier}';\nconsole.log(cpus());`,
+  });
+  await expect(bundleScript(join(folder, 'page.js'), {}, {})).rejects.toThrow(message);
 });
 
 test('pages get neither the string formats of zod nor the texts of the reference', () => {

@@ -44,36 +44,26 @@ export async function bundleSite(): Promise<BundledSiteScript[]> {
   ];
 }
 
-const ROLE_SCORING = join(packageRoot(), 'harness/judge/scoring/real-systems/watchers.ts');
-/** Leaves the scoring of real systems and of connection systems out of shared.js, because no page runs one. */
-const withoutRealSystems: Plugin = {
-  name: 'without-real-systems',
-  resolveId: (id, importer) =>
-    importer && resolve(importer, '..', id) === ROLE_SCORING
-      ? join(TUTORIAL_LAB_FOLDER, 'worker-omitted.ts')
-      : undefined,
-};
-
-/** Gives shared.js the worker's stand-in for quoting, because pages know no operating system. */
-const withoutShells: Plugin = {
-  name: 'without-shells',
-  resolveId: (id, importer) =>
-    importer && id.endsWith('/platform/quoting.ts') ? findWorkerStandIn(id, importer) : undefined,
-};
-
 const PAGE_NODE = join(TUTORIAL_LAB_FOLDER, 'page-node.ts');
+/** The modules that read a trace file, which a page holds in memory. */
+const TRACE_READER_MODULES = ['decode', 'format', 'read'].map((name) =>
+  join(packageRoot(), `harness/trace/${name}.ts`),
+);
 /**
- * Replaces Node's fs, path and zlib with browser stand-ins. Other Node modules are marked external: only code
- * that no page uses imports them, so tree shaking removes them.
+ * Gives the trace reader browser stand-ins for Node's modules. Elsewhere, only code that no page runs may use
+ * Node's modules, so the build fails unless tree shaking removes their imports.
  */
 const withoutNode: Plugin = {
   name: 'without-node',
-  resolveId: (id) =>
-    /^node:(fs|path|zlib)$/.test(id)
-      ? PAGE_NODE
-      : id.startsWith('node:')
-        ? { id, external: true }
-        : undefined,
+  resolveId(id, importer = '') {
+    if (!id.startsWith('node:')) return undefined;
+    return TRACE_READER_MODULES.includes(importer) ? PAGE_NODE : { id, external: true };
+  },
+  renderChunk(code, { name, imports }) {
+    // `imports` also lists removed imports. One that remains has a variable, such as `node_fs`.
+    const needed = imports.filter((id) => id.startsWith('node:') && code.includes(id.replace(/\W/g, '_')));
+    if (needed.length > 0) this.error(`the script ${name} needs ${needed.join(', ')}, which browsers lack`);
+  },
 };
 
 /** Page scripts that do not need the simulator, and therefore work without shared.js. */
@@ -110,8 +100,6 @@ async function bundleEngine(): Promise<BundledSiteScript[]> {
     stripJstatPlugin,
     stripZodPlugin,
     stripReferenceTextsPlugin,
-    withoutRealSystems,
-    withoutShells,
     withoutNode,
   ];
   const chunks = await buildChunks(
@@ -129,7 +117,8 @@ async function bundleEngine(): Promise<BundledSiteScript[]> {
 
 const scriptName = (input: string): string => `${basename(input).replace(/(\.page)?\.ts$/, '')}.js`;
 
-async function bundleScript(
+/** Bundles one script. Throws if it imports a missing export, or needs a module of Node.js. */
+export async function bundleScript(
   input: string,
   options: InputOptions,
   output: OutputOptions,
@@ -147,13 +136,13 @@ async function buildChunks(
     platform: 'browser',
     treeshake: { moduleSideEffects: false },
     plugins: [withoutNode],
-    shimMissingExports: true,
-    onLog: (level, log, show) => log.code !== 'SHIMMED_EXPORT' && show(level, log),
     transform: {
       inject: { Buffer: [PAGE_NODE, 'PageBuffer'], ...inject },
       define: {
         // Only the code that locates an error in a source file reads this URL, so a placeholder is enough.
         'import.meta.url': '"file:///"',
+        // Commands are quoted for a POSIX shell, whatever the reader's operating system.
+        'process.platform': '"linux"',
         // A page runs in a single thread, so it needs no shared memory.
         SharedArrayBuffer: 'ArrayBuffer',
       },

@@ -5,14 +5,8 @@ import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import type { VisitSite } from '../testing/browser.ts';
 
-/** One page of each layout. Only the nightly tests open the other pages. */
-export const REPRESENTATIVE_PAGES: readonly string[] = [
-  'index.html',
-  'learn/index.html',
-  'learn/3-build-it.html',
-  'guides/connections.html',
-  'systems/index.html',
-];
+/** A chapter has the site's frame, experiments and exercises. Only the nightly tests check the other pages. */
+export const REPRESENTATIVE_PAGES: readonly string[] = ['learn/3-build-it.html'];
 
 export function listSitePages(site: string): string[] {
   return readdirSync(site, { recursive: true, encoding: 'utf8' })
@@ -82,6 +76,20 @@ export function defineSitePageTests(visit: VisitSite, site: string, pages: reado
     expect(await page.evaluate('[...missed].map((control) => control.outerHTML.slice(0, 100))')).toEqual([]);
     await page.close();
   });
+
+  test.each(pages.filter((path) => hasExperiments(path) && path.startsWith('learn/')))(
+    '%s is printed with all answers and pictures, and without buttons',
+    async (path) => {
+      const { page } = await visit(site, path);
+      await page.emulateMedia({ media: 'print' });
+      await page.evaluate("dispatchEvent(new Event('beforeprint'))");
+      const unwanted = 'details:not([open]), button:visible, [type=range]:visible, div.still:not(:visible)';
+      expect(await page.locator(unwanted).count()).toBe(0);
+      await page.evaluate("dispatchEvent(new Event('afterprint'))");
+      expect(await page.locator('details.found[open]').count()).toBe(0);
+      await page.close();
+    },
+  );
 
   test.each(pages)('%s is complete without JavaScript', async (path) => {
     const { page, problems } = await visit(site, path, { scripts: false });

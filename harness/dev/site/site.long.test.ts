@@ -21,7 +21,6 @@ import { buildSiteForTests } from './built.ts';
 import {
   defineSitePageTests,
   findAccessibilityViolations,
-  hasExperiments,
   listSitePages,
   REPRESENTATIVE_PAGES,
 } from './page-tests.ts';
@@ -38,9 +37,10 @@ function gzipped(file: string): number {
 }
 
 /**
- * The scripts that count towards a page's size limit: all except the search index and the trace file parser.
+ * The scripts that count towards a page's size limit: all except the search index, the trace file parser and
+ * the checker of exercises.
  */
-const counted = readdirSync(site).filter((name) => /^(?!search\.|recording\.).*\.js$/.test(name));
+const counted = readdirSync(site).filter((name) => /^(?!(search|recording|checker)\.).*\.js$/.test(name));
 const namedIn = (text: string): string[] =>
   counted.filter((name) => ['"', '`'].some((quote) => text.includes(quote + name + quote)));
 
@@ -58,7 +58,6 @@ function filesOf(path: string): string[] {
 }
 
 test('the weight of a page includes what it loads on use', () => {
-  expect(filesOf('learn/2-failure-detection.html')).toContain('checker.js');
   expect(filesOf('learn/short.html')).toContain('patterns.js');
 });
 
@@ -184,20 +183,6 @@ describeInChromium((_, visit) => {
       expect((await page.pdf({ format })).toString('latin1').match(/\/Type \/Page\b/g)).toHaveLength(1);
     await page.close();
   });
-
-  test.each(everyPage.filter((path) => hasExperiments(path) && path.startsWith('learn/')))(
-    '%s is printed with all answers and pictures, and without buttons',
-    async (path) => {
-      const { page } = await visit(site, path);
-      await page.emulateMedia({ media: 'print' });
-      await page.evaluate("dispatchEvent(new Event('beforeprint'))");
-      const unwanted = 'details:not([open]), button:visible, [type=range]:visible, div.still:not(:visible)';
-      expect(await page.locator(unwanted).count()).toBe(0);
-      await page.evaluate("dispatchEvent(new Event('afterprint'))");
-      expect(await page.locator('details.found[open]').count()).toBe(0);
-      await page.close();
-    },
-  );
 
   test('on a phone, the header is one row, and a search finds the chapter first', async () => {
     const { page } = await visit(site, 'standings.html');

@@ -2,7 +2,7 @@
 import type { Ms } from '../../../base/model.ts';
 import { messageWithSourceLocation } from '../../../base/util/error-place.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
-import { smokeTestDetector } from '../resolve.ts';
+import { smokeTestDetector } from '../create.ts';
 import { type CheckedDetector, NO_FAILURE_RULE, type RuleVerdict } from './checked-detector.ts';
 import { BrokenClause } from './clause.ts';
 import { DetectorFailure } from './guard.ts';

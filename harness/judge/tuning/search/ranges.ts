@@ -8,7 +8,7 @@ import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
 import { listDurationParams } from '../../../base/util/params.ts';
-import { smokeTestDetector } from '../../candidates/resolve.ts';
+import { smokeTestDetector } from '../../candidates/create.ts';
 import { formatDetectorParamValues, isIntegerParameter, roundToThreeDigits } from '../grid.ts';
 
 export type DetectorParams = Record<string, unknown>;

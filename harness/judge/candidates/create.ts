@@ -1,0 +1,74 @@
+/** Creates a candidate from a loaded detector. The site runs this code in a browser, so it loads no files. */
+import type { Detector, DetectorDefinition } from '../../base/detector.ts';
+import type { Candidate, Ms } from '../../base/model.ts';
+import { messageWithSourceLocation } from '../../base/util/error-place.ts';
+import { explainSchemaIssues, type ValidationProblem } from '../../base/util/problems.ts';
+import { didYouMean } from '../../base/util/suggest.ts';
+import { HOUR } from '../../base/util/units.ts';
+import { PeerMonitor } from './monitor.ts';
+
+export interface FoundDetector {
+  readonly definition: DetectorDefinition;
+  readonly file?: string;
+}
+
+/**
+ * Creates a candidate. Reports the problem and returns undefined if the parameters are invalid or the
+ * detector fails on regular heartbeats.
+ */
+export function createCandidate(
+  { definition, file }: FoundDetector,
+  label: string,
+  written: Record<string, unknown>,
+  interval: Ms,
+  report: (problem: ValidationProblem) => void,
+  smokeTest: typeof smokeTestDetector = smokeTestDetector,
+): Candidate | undefined {
+  const parsed = definition.params.safeParse(written);
+  if (!parsed.success) {
+    explainSchemaIssues(parsed.error.issues, definition.params, written).forEach(report);
+    return undefined;
+  }
+  const params = parsed.data as Record<string, unknown>;
+  try {
+    smokeTest(definition, params, interval);
+  } catch (error) {
+    report({
+      path: [],
+      message: `${label} failed on a regular heartbeat: ${messageWithSourceLocation(error)}`,
+    });
+    return undefined;
+  }
+  return { label, detector: definition.name, ...(file && { file }), params };
+}
+
+/**
+ * Feeds a detector a few regular heartbeats, so that a broken detector fails before the run and not during
+ * it.
+ */
+export function smokeTestDetector(
+  definition: DetectorDefinition,
+  params: Record<string, unknown>,
+  interval: Ms,
+): void {
+  const create = (): Detector => {
+    const detector = definition.create(params, { interval });
+    if (typeof detector?.heartbeat === 'function') return detector;
+    throw new TypeError(
+      `the detector has no heartbeat() method${didYouMean('heartbeat', Object.keys(detector ?? {}))}`,
+    );
+  };
+  const monitor = new PeerMonitor(create, () => undefined);
+  // The start time is large, so that a returned timeout can be told apart from an absolute deadline.
+  const start = 1000 * HOUR;
+  let latest = Number.NEGATIVE_INFINITY;
+  for (let seq = 0; seq < 20; seq++) {
+    const at = start + seq * interval;
+    monitor.heartbeat(at, seq, at);
+    latest = Math.max(latest, monitor.deadline);
+  }
+  if (latest > 0 && latest < start / 2)
+    throw new RangeError(
+      `heartbeat() returned ${latest}, which looks like a timeout; return an absolute deadline, such as at + ${latest}`,
+    );
+}
