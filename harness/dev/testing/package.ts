@@ -42,9 +42,10 @@ interface ProjectWithPackage {
   readonly bin: string;
 }
 
-/** Creates an empty project for the current test, with the packed flatline package in its node_modules. */
-export async function installPackedFlatline(): Promise<ProjectWithPackage> {
-  const project = createTestFolder();
+/** Unpacks the package into the node_modules of an empty project, by default one for the current test. */
+export async function installPackedFlatline(
+  project: string = createTestFolder(),
+): Promise<ProjectWithPackage> {
   const modules = join(project, 'node_modules');
   mkdirSync(join(modules, 'flatline'), { recursive: true });
   await execa('tar', [

@@ -1,0 +1,3 @@
+import { defineCompatibilityTest } from './parts.ts';
+
+defineCompatibilityTest(import.meta.filename);
