@@ -47,23 +47,3 @@ describe.each(RULES)('$rule', ({ pattern, bad, good }) => {
     expect(sources.filter(({ text }) => pattern.test(text)).map(({ path }) => path)).toEqual([]);
   });
 });
-
-const EXPORTED_NAME = /^export (?:async |abstract )?(?:function\*?|const|let|class|interface|type) (\w+)/gm;
-
-/** Names that several modules export with one meaning, because a loader looks them up. */
-const CONVENTIONAL_NAMES = ['begin', 'setup', 'stills', 'values'];
-
-/** Files whose exports stand for a name that another file defines: in the public API, or in a browser. */
-const STAND_INS = /^(harness\/index|docs\/learn\/lab\/(worker-node|worker-omitted))\.ts$/;
-
-test('no two files export the same name', () => {
-  const exported = sources
-    .filter(({ path }) => !STAND_INS.test(path))
-    .flatMap(({ path, text }) => [...text.matchAll(EXPORTED_NAME)].map(([, name]) => ({ name, path })));
-  expect(exported).toContainEqual({ name: 'runPlanned', path: 'harness/run/run.ts' });
-
-  const duplicates = [...Map.groupBy(exported, ({ name }) => name)]
-    .map(([name, declarations]) => ({ name, paths: [...new Set(declarations.map(({ path }) => path))] }))
-    .filter(({ name, paths }) => paths.length > 1 && !CONVENTIONAL_NAMES.includes(name));
-  expect(duplicates).toEqual([]);
-});

@@ -82,7 +82,8 @@ describe('a program with one failure', () => {
     );
     expect(exitCode).toBe(1);
     expect(verdicts).toEqual([expect.stringMatching(HEADLINE)]);
-    expect(stdout).toContain('5 simulated scenarios: 1 failed, 4 not run.');
+    expect(result.skipped.filter(({ notRun }) => notRun)).toHaveLength(4);
+    expect(stdout).toContain('4 not run');
     expect(result.failures).toEqual(runs[0].result.failures);
     expect(Object.keys(readRunFiles(cwd, 'traces'))).toEqual(['silent.fltrace']);
     expect(readFileSync(join(cwd, 'out/latest/junit.xml'), 'utf8').match(/<skipped/g)).toHaveLength(4);

@@ -141,8 +141,21 @@ test('--connection creates a heartbeat file, and a config file and a workflow th
   expect(defaults).toEqual({ run: { 'working-directory': 'chat' } });
   expect(jobs['run']!.steps.flatMap(({ run }) => run ?? [])).toEqual(['npm ci', 'npx --no -- flatline run']);
 
-  const listed = await flatline(['run', '--config', 'chat/flatline.config.ts', '--list'], { cwd });
-  expect(listed.stdout.match(/^heartbeat › /gm)).toHaveLength(37);
+  const listScenarios = async (...args) => {
+    const listed = await flatline(['run', ...args, '--list', '--json'], { cwd });
+    return JSON.parse(listed.stdout).map(({ scenario }) => scenario);
+  };
+  const ofSuite = await listScenarios(
+    '--suite',
+    'connection',
+    '--system',
+    './chat/heartbeat.mjs',
+    '--simulate',
+  );
+  expect(ofSuite).toContain('idle');
+  expect(await listScenarios('--config', 'chat/flatline.config.ts', '--project', 'heartbeat')).toEqual(
+    ofSuite,
+  );
 });
 
 test('outside a repository, says that the directory of the project must become the root', async () => {

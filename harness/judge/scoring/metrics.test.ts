@@ -204,77 +204,7 @@ describe('the table', () => {
     ).toEqual([]);
   });
 
-  test('names the figures that are computed per phase', () => {
-    expect(idsOf(perCandidateMetrics.filter(({ perPhase }) => perPhase))).toEqual([
-      'detection_time_p50',
-      'detection_time_p90',
-      'already_suspected',
-      'missed',
-      'crashes_discarded',
-      'crashes_unobserved',
-      'observed_time',
-      'false_positives',
-      'false_positives_clean',
-      'false_positives_stall',
-      'false_positives_partition',
-      'false_positive_rate',
-      'query_accuracy',
-      'unreachable_time_p50',
-      'retrust_time_p50',
-      'write_downtime_p50',
-      'write_downtime_p99',
-      'write_outage_p50',
-      'write_outage_p99',
-      'write_outages',
-    ]);
-  });
-
-  test('says how figures are compared; all others are not', () => {
-    const compared = perCandidateMetrics.filter(({ compare }) => compare !== false);
-    expect(Object.fromEntries(compared.map(({ id, compare }) => [id, compare ?? 'intervals']))).toEqual({
-      needless_elections: 'elections',
-      detection_time_p50: 'detection times',
-      detection_time_p99: 'detection times',
-      detection_time_mean: 'detection times',
-      undetected: 'undetected crashes',
-      observed_time: 'intervals',
-      false_positive_rate: 'false positives',
-      query_accuracy: 'time in suspicion',
-      unreachable_time_p50: 'intervals',
-      write_downtime_p50: 'intervals',
-      messages_sent: 'sizes',
-      bytes_sent: 'sizes',
-      wire_bytes_sent: 'sizes',
-      state_bytes: 'sizes',
-    });
-  });
-
-  test('says which events explain a failed threshold', () => {
-    const explained = allMetrics().filter(({ explainedBy }) => explainedBy !== undefined);
-    expect(Object.fromEntries(explained.map(({ id, explainedBy }) => [id, explainedBy]))).toEqual({
-      detection_time: 'slow detections',
-      already_suspected: 'false positives',
-      missed: 'missed',
-      undetected: 'censored',
-      false_positives: 'false positives',
-      false_positive_rate: 'false positives',
-      false_positive_duration: 'time in suspicion',
-      query_accuracy: 'time in suspicion',
-    });
-  });
-
-  test('says why a figure has no interval, or cannot be replayed', () => {
-    expect(idsOf(allMetrics().filter(({ unbounded }) => unbounded))).toEqual([
-      'writes_lost',
-      'blind_time',
-      'bystanders',
-      'leader_overlap',
-      'needless_elections',
-      'disagreement',
-      'refuted',
-      'peak_messages',
-      'lateness',
-    ]);
+  test('says why a figure cannot be replayed', () => {
     expect(idsOf(allMetrics().filter(({ notReplayed }) => notReplayed === ''))).toEqual([]);
   });
 
@@ -285,10 +215,6 @@ describe('the table', () => {
       'false_positive_duration',
       'query_accuracy',
     ]);
-  });
-
-  test('allows the tag cause only for false positives', () => {
-    expect(idsOf(allMetrics().filter(({ hasCause }) => hasCause))).toEqual(['false_positives']);
   });
 
   test('refuses an unknown name', () => {

@@ -192,10 +192,20 @@ test.each([
   writeTestFiles(cwd, {
     'one.mjs': HEALTHY.replace('sockets.add(socket);', `${line}\nsockets.add(socket);`),
   });
-  const args = ['run', 'idle', 'many-clients', '--system', './one.mjs', ...FLAGS, '--reporter', 'terminal'];
-  const { exitCode, stdout } = await flatline(args, { cwd });
+  const args = [
+    'run',
+    'idle',
+    'many-clients',
+    '--system',
+    './one.mjs',
+    ...FLAGS,
+    ...JSON_REPORTER_ONLY_FLAGS,
+  ];
+  const { exitCode } = await flatline(args, { cwd });
   expect(exitCode).toBe(0);
-  expect(stdout).toContain('Skipped many-clients: the server does not keep several copies');
+  expect(readLatestResult(cwd).skipped).toMatchObject([
+    { name: 'many-clients', reason: expect.stringContaining('the server does not keep several copies') },
+  ]);
 });
 
 test('a session that expires ten minutes after its connection is no leak', async () => {
@@ -229,21 +239,15 @@ test('a rule that was not judged is named, and fails no run', async () => {
     ),
     'short.yaml': { stretch: false, warmup: '1s', phases },
   });
-  const flags = [
-    '--system',
-    './leaky.mjs',
-    '--inconclusive',
-    'fail',
-    ...FLAGS,
-    '--reporter',
-    'terminal,json',
-  ];
-  const { exitCode, stdout } = await flatline(['run', './short.yaml', ...flags], { cwd });
+  const flags = ['--system', './leaky.mjs', '--inconclusive', 'fail', ...FLAGS, ...JSON_REPORTER_ONLY_FLAGS];
+  const { exitCode } = await flatline(['run', './short.yaml', ...flags], { cwd });
   expect(exitCode).toBe(0);
-  expect(stdout.replace(/\s+/g, ' ')).toMatch(/Not judged: .*no-leak \(run fifty-reconnects\)/);
   const [{ heldRules, uncheckedRules }] = readLatestResult(cwd).scenarios;
   expect(heldRules.map(({ name }) => name)).not.toContain('no-leak');
-  expect(uncheckedRules.find(({ name }) => name === 'no-leak').reason).toBe('ends-too-soon');
+  expect(uncheckedRules.find(({ name }) => name === 'no-leak')).toMatchObject({
+    reason: 'ends-too-soon',
+    remedy: 'run fifty-reconnects',
+  });
 });
 
 test('a client that does not watch need not recover from silence', async () => {
@@ -255,13 +259,14 @@ test('a client that does not watch need not recover from silence', async () => {
     'nat',
     'heartbeat-steps',
     '--system',
-    './deaf.mjs:interval=2s',
+    './deaf.mjs:interval=10s',
     ...FLAGS,
-    '--reporter',
-    'terminal',
+    ...JSON_REPORTER_ONLY_FLAGS,
   ];
-  const { exitCode, stdout } = await flatline(args, { cwd });
-  expect(stdout).toContain('Skipped nat: the client is not among the watchers');
+  const { exitCode } = await flatline(args, { cwd });
+  expect(readLatestResult(cwd).skipped).toMatchObject([
+    { name: 'nat', reason: expect.stringContaining('the client is not among the watchers') },
+  ]);
   expect(exitCode).toBe(0);
 });
 
