@@ -1,9 +1,4 @@
-/** Checks the output of the guides' slowest examples: `tune` on a week's trace, and a sweep of intervals. */
-import { test } from 'vitest';
-import { expectDocumentedOutput } from './testing/guide-output.ts';
-import { listDocumentedCommandOutputs } from './testing/guides.ts';
+/** Checks the output of the guides' slowest examples. */
+import { defineGuideOutputTests } from './testing/guide-output.ts';
 
-test.each(listDocumentedCommandOutputs(/^tune (wan|week)\.fltrace|^run .*--interval.*--simulate/))(
-  '%s: flatline %s prints what it says',
-  expectDocumentedOutput,
-);
+defineGuideOutputTests('nightly');

@@ -1,89 +1,15 @@
 /** Checks that a full or read-only disk, or a file in place of a directory, never looks like a bug in flatline. */
-import { existsSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
-import { writeOutageFixture } from '../../dev/testing/outage-recording.ts';
+import { defineDiskMishapTests, RUN } from '../../dev/testing/disk-mishaps.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
-import { fillDisk, makeDiskReadOnly, mountSmallDisk } from '../../dev/testing/small-disk.ts';
 
-const RUN = 'run crash --simulate --trials 2 -d chen';
-const PAGE_BYTES = 4096;
-
-/** Creates a project with a run, a trace and a table of heartbeats. */
-async function createProject(): Promise<string> {
-  const cwd = createTestFolder();
-  await flatline(`${RUN} --name mine`.split(' '), { cwd });
-  await flatline('trace generate --count 2000 -o a.fltrace'.split(' '), { cwd });
-  await flatline('trace export a.fltrace --to csv -o a.csv'.split(' '), { cwd });
-  return cwd;
-}
-
-describe.each([
-  `${RUN} -o disk/out --name last`,
-  'merge .flatline/runs/mine -o disk/out',
-  'report mine -o disk/out',
-  'compare mine mine -o disk/out',
-  'compare OUTAGE OUTAGE -o disk/out',
-  'tune a.fltrace -d fixed:timeout=200ms|400ms --points 2 -o disk/out',
-  'trace generate --count 2000 -o disk/out.fltrace',
-  'trace import a.csv -o disk/out.fltrace',
-  'trace export a.fltrace --to csv -o disk/out',
-  'trace export a.fltrace --to npy -o disk/out',
-  'trace export a.fltrace --to parquet -o disk/out',
-  'init --no-install -o disk/out',
-])('%s', (command) => {
-  const runCommand = (cwd: string) =>
-    flatline(
-      command.split(' ').map((arg) => (arg === 'OUTAGE' ? writeOutageFixture({}) : arg)),
-      { cwd },
-    );
-
-  /** Expects either an error with exit code 69, or the result with a warning. */
-  function expectReported(
-    { exitCode, stdout, stderr }: Awaited<ReturnType<typeof flatline>>,
-    cause: RegExp,
-  ): void {
-    const problem = stderr.split('\n').find((line) => cause.test(line));
-    expect(problem, stderr).toMatch(/^(error|warning): /);
-    if (problem!.startsWith('error')) expect(exitCode, stderr).toBe(69);
-    else expect({ exitCode, hasResult: stdout !== '' }, stderr).toEqual({ exitCode: 0, hasResult: true });
-  }
-
-  test('reports a read-only disk, and a file in place of its directory', async ({ skip }) => {
-    const cwd = await createProject();
-    const disk = join(cwd, 'disk');
-    writeFileSync(disk, '');
-    expectReported(await runCommand(cwd), /ENOTDIR/);
-    rmSync(disk);
-    await mountSmallDisk(disk, '64k', skip);
-    await makeDiskReadOnly(disk);
-    expectReported(await runCommand(cwd), /EROFS/);
-  });
-
-  test('reports a disk that fills up at any point', async ({ skip }) => {
-    const cwd = await createProject();
-    const disk = join(cwd, 'disk');
-    await mountSmallDisk(disk, '2m', skip);
-    const ballast = fillDisk(disk);
-    const { size } = statSync(ballast);
-    for (let freePages = 0; ; freePages += 1 + Math.floor(freePages / 4)) {
-      truncateSync(ballast, size - freePages * PAGE_BYTES);
-      const outcome = await runCommand(cwd);
-      if (outcome.exitCode === 0 && !outcome.stderr.includes('the disk is full')) {
-        expect(freePages).toBeGreaterThan(0);
-        return;
-      }
-      expectReported(outcome, /the disk is full/);
-      const run = join(disk, 'out', 'runs', 'last');
-      if (existsSync(run) && outcome.exitCode === 0) {
-        const later = await flatline(['report', run, '--json'], { cwd });
-        expect(later.exitCode, later.stderr).toBe(0);
-      }
-      for (const name of ['out', 'out.fltrace']) rmSync(join(disk, name), { recursive: true, force: true });
-    }
-  });
-});
+describe.each([`${RUN} -o disk/out --name last`, 'trace generate --count 2000 -o disk/out.fltrace'])(
+  '%s',
+  defineDiskMishapTests,
+);
 
 test.each(['letter', 'merge', 'report', 'explain', 'tune', 'trace info'])(
   '%s rejects a file that it cannot use, and a path below a file',

@@ -1,29 +1,14 @@
 /** The entry that a failure prints accepts its cause in every scenario, and no other cause. */
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { flatline, readLatestResult } from '../../dev/testing/cli.ts';
-import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
-
-const TEMPLATE = readFileSync(new URL('templates/heartbeat.mjs', import.meta.url), 'utf8');
-/** Fewer heartbeats make the long trials cheaper. */
-const HEALTHY = TEMPLATE.replace('interval: 500,', 'interval: 5000,');
-const FLAGS = ['--simulate', '--jobs', '1', '--out', 'out', '--reporter', 'terminal,json'];
-const SCHEDULE_RETRY = 'function scheduleRetry() {';
-const OLD_CRASH = 'client:crash:it.mjs:the-old-crash';
-
-const neverGivesUp = (condition) =>
-  HEALTHY.replace('if (isOverdue) socket', `if (isOverdue && !(${condition})) socket`);
-const crashesWith = (message) =>
-  HEALTHY.replace(SCHEDULE_RETRY, `${SCHEDULE_RETRY} throw new Error(${message});`);
-
-async function simulate(source, args, cwd = createTestFolder()) {
-  writeTestFiles(cwd, { 'it.mjs': source });
-  const command = ['run', ...args, '--system', './it.mjs', ...FLAGS];
-  const { exitCode, stdout } = await flatline(command, { cwd });
-  const entries = /\nto accept all {2}--known-failures "?([^\s"]+)"?$/.exec(stdout)?.[1];
-  return { exitCode, stdout, entries, result: readLatestResult(cwd) };
-}
+import {
+  crashesWith,
+  HEALTHY,
+  NEW_CRASH,
+  OLD_CRASH,
+  SCHEDULE_RETRY,
+  simulate,
+  simulateTwoCrashes,
+} from '../../dev/testing/known-causes.ts';
 
 test('one entry accepts a crash in every scenario, also after its line has moved, but no other crash', async () => {
   const crashes = crashesWith("'the old crash'");
@@ -32,11 +17,12 @@ test('one entry accepts a crash in every scenario, also after its line has moved
   const args = ['silent', 'reset-mid-ping', '--known-failures', OLD_CRASH];
   const accepted = await simulate(`\n\n${crashes}`, args);
   expect(accepted).toMatchObject({ exitCode: 0, entries: undefined });
-  expect(accepted.stdout).toContain('2 known to fail');
+  for (const { checks } of accepted.result.scenarios)
+    expect(checks).toContainEqual(expect.objectContaining({ known: true, knownCauses: [OLD_CRASH] }));
   expect(accepted.stdout).toContain('Not tested because of an accepted crash: silent (detection)');
 
   const other = await simulate(crashesWith("'a new crash'"), args);
-  expect(other).toMatchObject({ exitCode: 1, entries: 'client:crash:it.mjs:a-new-crash' });
+  expect(other).toMatchObject({ exitCode: 1, entries: NEW_CRASH });
 
   const fixed = await simulate(HEALTHY, args);
   expect(fixed.exitCode).toBe(0);
@@ -44,54 +30,10 @@ test('one entry accepts a crash in every scenario, also after its line has moved
   expect(fixed.stdout).not.toContain('Not tested');
 });
 
-test('each end has its own entry, and the flag can be repeated', async () => {
-  const server = 'server:deadline-without-effect:it.mjs';
-  const client = 'client:deadline-without-effect:it.mjs';
-  const source = neverGivesUp('true');
-  const { entries } = await simulate(source, ['silent', 'silent-sending']);
-  expect(entries.split(',').sort()).toEqual([client, server]);
-  const args = ['silent', 'silent-sending', '--known-failures', server];
-  expect(await simulate(source, args)).toMatchObject({ exitCode: 1, entries: client });
-  expect((await simulate(source, [...args, '--known-failures', client])).exitCode).toBe(0);
-});
-
-test('another diagnosis in an accepted check fails', async () => {
-  const args = ['silent', '--known-failures', 'server:deadline-without-effect:it.mjs'];
-  expect((await simulate(neverGivesUp('socket.server'), args)).exitCode).toBe(0);
-  const waitsTooLong = HEALTHY.replace(
-    '}, interval + timeout);',
-    '}, socket.server ? 1e6 : interval + timeout);',
-  );
-  expect(await simulate(waitsTooLong, args)).toMatchObject({
-    exitCode: 1,
-    entries: 'server:timer-too-long:it.mjs',
-  });
-});
-
-test('a client that never comes back needs one entry for its expectations and thresholds', async () => {
-  const givesUpForGood = HEALTHY.replace("socket.on('close', scheduleRetry);", '');
-  const scenarios = ['frozen', 'server-restart', 'reset-mid-ping'];
-  const { entries } = await simulate(givesUpForGood, scenarios);
-  expect(entries).toBe('client:no-further-attempt:it.mjs');
-  expect((await simulate(givesUpForGood, [...scenarios, '--known-failures', entries])).exitCode).toBe(0);
-});
-
-test('an accepted cause hides no other one in a later trial, also when shards are merged', async () => {
-  const source = crashesWith("Math.random() < 0.7 ? 'the old crash' : 'a new crash'");
-  const newCrash = 'client:crash:it.mjs:a-new-crash';
-  const accept = (entries) => ['reset-mid-ping', '--trials', '6', '--known-failures', entries];
+test('an accepted cause hides no other one in a later trial', async () => {
   // Whichever crash the first trial has, one of these two runs accepts it.
-  expect(await simulate(source, accept(OLD_CRASH))).toMatchObject({ exitCode: 1, entries: newCrash });
-  expect(await simulate(source, accept(newCrash))).toMatchObject({ exitCode: 1, entries: OLD_CRASH });
-
-  const mergeShards = async (entries) => {
-    const cwd = createTestFolder();
-    for (const shard of ['1/2', '2/2']) await simulate(source, [...accept(entries), '--shard', shard], cwd);
-    const shards = readdirSync(join(cwd, 'out/runs')).map((id) => join('out/runs', id));
-    return (await flatline(['merge', ...shards, '--out', 'out'], { cwd })).exitCode;
-  };
-  expect(await mergeShards(OLD_CRASH)).toBe(1);
-  expect(await mergeShards(`${OLD_CRASH},${newCrash}`)).toBe(0);
+  expect(await simulateTwoCrashes(OLD_CRASH)).toMatchObject({ exitCode: 1, entries: NEW_CRASH });
+  expect(await simulateTwoCrashes(NEW_CRASH)).toMatchObject({ exitCode: 1, entries: OLD_CRASH });
 });
 
 test('a search accepts a cause, and shrinks another one', async () => {
@@ -99,64 +41,8 @@ test('a search accepts a cause, and shrinks another one', async () => {
   const accepted = await simulate(crashesWith("'the old crash'"), args);
   expect([accepted.exitCode, accepted.result.shrunk]).toEqual([0, undefined]);
   const other = await simulate(crashesWith("'a new crash'"), args);
-  expect(other).toMatchObject({ exitCode: 1, entries: 'client:crash:it.mjs:a-new-crash' });
+  expect(other).toMatchObject({ exitCode: 1, entries: NEW_CRASH });
   expect(other.result.shrunk).toHaveLength(1);
-});
-
-test('an interval that close() forgets is diagnosed, and one that keeps no process alive is not blamed', async () => {
-  const withTimers = (code) => HEALTHY.replace('let retry;', `let retry; ${code}`);
-  const harmless = 'setInterval(() => {}, 1000).unref();';
-  const forgotten = await simulate(withTimers(`${harmless}\nsetInterval(() => {}, 2000);`), ['client-close']);
-  expect(forgotten).toMatchObject({ exitCode: 1, entries: 'client:timer-after-close:it.mjs' });
-  expect(forgotten.result.failures[0].diagnosis.evidence).toMatch(/repeats every 2 s\. It had no socket/);
-  expect((await simulate(withTimers(harmless), ['client-close'])).exitCode).toBe(0);
-  const unproven = await simulate(withTimers(`${harmless}\nsetTimeout(() => {}, 1e9);`), ['client-close']);
-  expect(unproven.result.failures.map(({ diagnosis }) => diagnosis)).toEqual([undefined]);
-});
-
-test('an accepted cause at the first and the last step hides no other one in between', async () => {
-  const crashesInClose = (whileConnecting) =>
-    HEALTHY.replace(
-      'clearTimeout(retry);',
-      `clearTimeout(retry);
-      const message = retry && socket.connecting && !socket.destroyed ? '${whileConnecting}' : 'the old crash';
-      process.nextTick(() => { throw new Error(message); });`,
-    );
-  const args = ['close-steps', '--trials', '3', '--known-failures', OLD_CRASH];
-  const accepted = await simulate(crashesInClose('the old crash'), args);
-  expect(accepted.exitCode).toBe(0);
-  expect(accepted.stdout).toContain('Not tested because of an accepted crash: close-steps');
-  expect(await simulate(crashesInClose('a new crash'), args)).toMatchObject({
-    exitCode: 1,
-    entries: 'client:crash:it.mjs:a-new-crash',
-  });
-});
-
-test('an accepted leak hides no other one in another file', async () => {
-  const cwd = createTestFolder();
-  writeTestFiles(cwd, { 'other.mjs': 'export const leak = () => setInterval(() => {}, 60_000);' });
-  const source = `import { leak } from './other.mjs';\n${HEALTHY}`.replace(
-    SCHEDULE_RETRY,
-    `${SCHEDULE_RETRY} leak();\nsetInterval(() => {}, 60_000); setInterval(() => {}, 60_000);`,
-  );
-  const args = ['fifty-reconnects', '--known-failures', 'client:leaked-timer:it.mjs'];
-  const { exitCode, entries } = await simulate(source, args, cwd);
-  expect([exitCode, entries]).toEqual([1, 'client:leaked-timer:it.mjs,client:leaked-timer:other.mjs']);
-  expect((await simulate(source, [...args, '--known-failures', entries], cwd)).exitCode).toBe(0);
-});
-
-test('a failure of idle does not absorb one that has another diagnosis', async () => {
-  const source = HEALTHY.replace(
-    "socket.on('close', scheduleRetry);",
-    `const age = setTimeout(() => socket.destroy(), 12_000);
-    socket.on('close', () => clearTimeout(age));
-    socket.on('close', () => socket.errored?.code === 'ECONNREFUSED' || scheduleRetry());`,
-  );
-  const { result } = await simulate(source, ['idle', 'server-restart']);
-  expect(result.failures.map(({ scenario, diagnosis }) => [scenario, diagnosis.rule])).toEqual([
-    ['server-restart', 'no-further-attempt'],
-    ['idle', 'input-ignored'],
-  ]);
 });
 
 test('a search of steps reports what it saw at the steps whose trials it does not keep', async () => {

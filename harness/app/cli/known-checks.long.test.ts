@@ -1,19 +1,8 @@
 /** A known failure accepts one check at one end, so that a new bug in the same scenario still fails. */
-import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { flatline, readLatestResult, SINGLE_JOB_FLAGS } from '../../dev/testing/cli.ts';
+import { flatline, readLatestResult } from '../../dev/testing/cli.ts';
+import { HEALTHY, neverGivesUp, simulate } from '../../dev/testing/known-checks.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
-
-const HEALTHY = readFileSync(new URL('templates/heartbeat.mjs', import.meta.url), 'utf8');
-const FLAGS = ['--simulate', '--out', 'out', '--reporter', 'terminal,json', ...SINGLE_JOB_FLAGS];
-const neverGivesUp = (condition) =>
-  HEALTHY.replace('if (isOverdue) socket', `if (isOverdue && !(${condition})) socket`);
-
-async function simulate(source, args, cwd = createTestFolder()) {
-  writeTestFiles(cwd, { 'it.mjs': source });
-  const printed = await flatline(['run', ...args, '--system', './it.mjs', ...FLAGS], { cwd });
-  return { ...printed, cwd, entries: /to accept +--known-failures "?([^\s"]+)/.exec(printed.stdout)?.[1] };
-}
 
 test('the entry of a check accepts one end, and the other end still fails', async () => {
   const { entries, exitCode } = await simulate(neverGivesUp('socket.server'), ['silent']);
@@ -23,23 +12,20 @@ test('the entry of a check accepts one end, and the other end still fails', asyn
 
   const both = await simulate(neverGivesUp('true'), args);
   expect([both.exitCode, both.entries]).toEqual([1, 'client:deadline-without-effect:it.mjs']);
-  expect(both.stdout).toContain('FAIL  silent: the client did not detect');
+  expect(readLatestResult(both.cwd).scenarios[0].checks).toContainEqual(
+    expect.objectContaining({
+      verdict: 'fail',
+      level: 'fail',
+      ends: [expect.objectContaining({ end: 'client' })],
+    }),
+  );
   expect(
     (await simulate(neverGivesUp('true'), ['silent', '--known-failures', 'silent/detection'])).exitCode,
   ).toBe(0);
 
   const fixed = await simulate(HEALTHY, args);
-  expect(fixed.stdout).toContain('silent/detection/server passed: remove it from the known failures');
-});
-
-test('an accepted check leaves the other checks of its scenario in force', async () => {
-  const givesUpForGood = HEALTHY.replace("socket.on('close', scheduleRetry);", '');
-  const { entries } = await simulate(givesUpForGood, ['frozen']);
-  expect(entries).toBe('client:no-further-attempt:it.mjs');
-  const args = ['frozen', '--known-failures', 'frozen/recovery,frozen/false_positives@recovery'];
-  expect((await simulate(givesUpForGood, args)).exitCode).toBe(0);
-  const other = await simulate(neverGivesUp('socket.server'), args);
-  expect([other.exitCode, other.entries]).toEqual([1, 'server:deadline-without-effect:it.mjs']);
+  const [{ checks }] = readLatestResult(fixed.cwd).scenarios;
+  expect(checks.flatMap(({ staleEntries = [] }) => staleEntries)).toContain('detection/server');
 });
 
 test('a leak that is known at one end hides none at the other, also after a merge', async () => {
@@ -54,27 +40,6 @@ test('a leak that is known at one end hides none at the other, also after a merg
     knownEnd: 'server',
     ends: [{ end: 'client' }],
   });
-});
-
-test('a known failure at an early step hides no new one at a later step', async () => {
-  const twoBugs = HEALTHY.replace('clearTimeout(retry);', 'retry?.unref();').replace(
-    "socket.off('close', scheduleRetry).destroy();",
-    `socket.off('close', scheduleRetry);
-    if (socket.destroyed) setTimeout(() => {}, 5000);
-    if (retry && socket.connecting) process.nextTick(() => { throw new Error('closed while connecting'); });
-    clearTimeout(retry);
-    socket.destroy();`,
-  );
-  // Of these trials, only the third takes a reconnect from its start.
-  const { stdout } = await simulate(twoBugs, [
-    'close-steps',
-    '--trials',
-    '3',
-    '--known-failures',
-    'clean-shutdown',
-  ]);
-  expect(stdout).toContain('no-crash: no end throws or exits (violated in 2 of 3');
-  expect(stdout).not.toContain('remove it from the known failures');
 });
 
 test.each([

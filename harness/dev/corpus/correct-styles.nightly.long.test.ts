@@ -1,9 +1,10 @@
 /** No scenario, rule or search may fail a correct connection system. */
 import { cpSync } from 'node:fs';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../testing/cli.ts';
 import { CORRECT_STYLES } from '../testing/correct-styles.ts';
 import { createTestFolder, writeTestFiles } from '../testing/projects.ts';
+import { defineShortStyleTests } from '../testing/short-style-runs.ts';
 
 const MAX_TIME_MS = 900_000;
 
@@ -29,3 +30,5 @@ test.each(CORRECT_STYLES)(
   },
   MAX_TIME_MS,
 );
+
+describe('a short run', () => defineShortStyleTests('nightly'));

@@ -15,7 +15,7 @@ export function listSitePages(site: string): string[] {
 }
 
 /** The pages with experiments are the playground, the standings, the chapters and the short tour. */
-export function hasExperiments(path: string): boolean {
+function hasExperiments(path: string): boolean {
   return /^(index|standings|learn\/(\d.*|short))\.html$/.test(path);
 }
 

@@ -1,15 +1,29 @@
 /** Checks that the output shown in a guide is what its command prints. */
-import { expect } from 'vitest';
+import { expect, test } from 'vitest';
 import { flatline } from './cli.ts';
 import {
   createGuideProject,
   elideOutputLikeGuide,
   extractGuideCommands,
+  listDocumentedCommandOutputs,
   splitShellArguments,
 } from './guides.ts';
 
+/** Matches the commands whose output is the same on every machine, and that need no third-party logs. */
+const REPRODUCIBLE_COMMAND =
+  /^run .*--simulate|^tune (--system (?!.*\.log)|sentinel\.log|(wan|week)\.fltrace)/;
+/** Matches the commands that run a sweep, a suite, many trials, a long outage or a long trace. */
+const SLOW_COMMAND = /^run .*(--interval|--suite|--trials|long-outage|traffic\.yaml)|^tune \w+\.fltrace/;
+
+export function defineGuideOutputTests(tier: 'long' | 'nightly'): void {
+  const examples = listDocumentedCommandOutputs(REPRODUCIBLE_COMMAND).filter(
+    ([, command]) => SLOW_COMMAND.test(command) === (tier === 'nightly'),
+  );
+  test.each(examples)('%s: flatline %s prints what it says', expectDocumentedOutput);
+}
+
 /** Runs a command in a project with the guide's example files, and with the trace or detector that it needs. */
-export async function expectDocumentedOutput(guide: string, command: string, output: string): Promise<void> {
+async function expectDocumentedOutput(guide: string, command: string, output: string): Promise<void> {
   const cwd = createGuideProject(guide);
   const [, trace, detector] = /(\w+\.fltrace)|\.\/(\w+)\.ts/.exec(command) ?? [];
   const make = extractGuideCommands(guide).find(

@@ -10,7 +10,7 @@ import type { Result } from '../../base/result.ts';
 import { run } from '../../index.ts';
 import { groupScenarios } from '../../judge/scoring/summary.ts';
 import { listBuiltInScenarios, loadBuiltInSuites } from '../../run/scenario/find.ts';
-import { flatline } from './cli.ts';
+import { flatline, SINGLE_JOB_FLAGS } from './cli.ts';
 import { createTestFolder } from './projects.ts';
 
 interface PrintedRow {
@@ -87,16 +87,8 @@ export async function listSelectionsWithFigures(): Promise<string[]> {
   ];
 }
 
-/** One selection of each kind: the demo, plain heartbeats, a partition, a cluster, and the models of systems. */
-const SAMPLED_SELECTIONS = [
-  '--suite first-minute',
-  'crash',
-  'lossy-link',
-  'partition-drop',
-  'one-crash',
-  'split',
-  'systems-crash',
-];
+/** One selection of each kind: plain heartbeats, a cluster, and the models of systems. */
+const SAMPLED_SELECTIONS = ['lossy-link', 'one-crash', 'systems-crash'];
 
 /** Returns whether only the nightly tests check a selection. */
 export function isNightlySelection(selection: string): boolean {
@@ -112,6 +104,9 @@ export async function expectSameFigures(selection: string): Promise<void> {
       ...args,
       ...(hasManyNodes(selection) ? ['-p', 'swim', 'ring'] : []),
       '--no-config',
+      '--reporter',
+      'terminal,json,csv',
+      ...SINGLE_JOB_FLAGS,
       '--simulate',
       SIMULATED.simulate,
       '--seed',
@@ -154,7 +149,7 @@ export async function expectSameFigures(selection: string): Promise<void> {
   if (scenario === '--suite') return;
   const limits = { false_positives: '<= 1', detection_time: 'p(50) < 1s' };
   const protocols = hasManyNodes(selection) ? { patterns: ['swim', 'ring'] } : {};
-  const { json } = await run({ scenario, ...protocols, ...SIMULATED, thresholds: limits });
+  const { json } = await run({ scenario, ...protocols, ...SIMULATED, thresholds: limits, jobs: 1 });
   for (const { row, condition, measured } of json.scenarios[0]!.checks) {
     const own = csv.find(({ candidate }) => candidate === row)!;
     const figure = condition.startsWith('false') ? own.false_positives : own.detection_time_p50_ms;

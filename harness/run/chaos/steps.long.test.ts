@@ -1,36 +1,11 @@
-/** A fault at each step finds a bug whatever the interval, and is saved as a file that repeats it. */
+/** A fault at each step finds a bug, and is saved as a file that repeats it. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../dev/testing/cli.ts';
-import { extractGuideExampleFiles } from '../../dev/testing/guides.ts';
+import { flatline, readLatestResult } from '../../dev/testing/cli.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
+import { expectStaleTimerFound, FIXED, FLAGS } from '../../dev/testing/stale-feed.ts';
 
-const STALE = extractGuideExampleFiles('docs/debug.md')['feed.mjs'];
-const FIXED = STALE.replace('clearInterval(pings);', 'clearInterval(pings);\nclearTimeout(deadline);');
-const FLAGS = ['--simulate', '--jobs', '1', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
-
-test.each(['200ms', '1s', '5s', '30s', '60s'])(
-  'a stale timer is found at an interval of %s',
-  async (interval) => {
-    const cwd = createTestFolder();
-    writeTestFiles(cwd, { 'feed.mjs': STALE });
-    const system = ['--system', `./feed.mjs:interval=${interval}`];
-    // The first trial has the resets.
-    const { exitCode } = await flatline(['run', 'heartbeat-steps', '--trials', '1', ...system, ...FLAGS], {
-      cwd,
-    });
-    expect(exitCode).toBe(1);
-    const { failures, shrunk } = readLatestResult(cwd);
-    expect(failures.map(({ diagnosis }) => diagnosis.rule)).toEqual(['stale-timer']);
-    expect(shrunk[0].faults.map(({ fault }) => fault)).toEqual(['reset']);
-    if (interval !== '5s') return;
-
-    const replay = ['run', shrunk[0].file, ...system, ...FLAGS];
-    expect((await flatline(replay, { cwd })).exitCode).toBe(1);
-    writeTestFiles(cwd, { 'feed.mjs': FIXED });
-    expect((await flatline(replay, { cwd })).exitCode).toBe(0);
-  },
-);
+test('a stale timer is found, and its file repeats it', () => expectStaleTimerFound('5s'));
 
 test('a parser that keeps half a message is found only by a fault inside a message', async () => {
   const cwd = createTestFolder();
@@ -108,19 +83,4 @@ test.each([
   const args = ['run', 'reconnect-steps', '--trials', '1', '--system', './it.mjs:interval=5s', ...FLAGS];
   expect((await flatline(args, { cwd })).exitCode).toBe(0);
   expect(readLatestResult(cwd).scenarios[0].warnings.map(({ id }) => id)).toEqual(expected);
-});
-
-test('a client that replaces its socket without down() has no unreached steps', async () => {
-  const cwd = createTestFolder();
-  const template = readFileSync(new URL('../../app/cli/templates/heartbeat.mjs', import.meta.url), 'utf8');
-  const source = template.replace(
-    'handleConnection(socket, context, settings);\n    socket.on',
-    "handleConnection(socket, { up: () => context.up('session'), down() {} }, settings);\n    socket.on",
-  );
-  expect(source).toContain('session');
-  writeTestFiles(cwd, { 'it.mjs': source });
-  await flatline(['run', 'reconnect-steps', '--trials', '1', '--system', './it.mjs:interval=5s', ...FLAGS], {
-    cwd,
-  });
-  expect(readLatestResult(cwd).scenarios[0].warnings).toEqual([]);
 });

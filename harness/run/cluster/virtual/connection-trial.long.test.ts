@@ -1,63 +1,36 @@
 /** Runs connection systems in virtual time, through the command line. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { ScenarioResult } from '../../../base/result.ts';
-import { flatline, readLatestResult, readLatestRunId, SINGLE_JOB_FLAGS } from '../../../dev/testing/cli.ts';
-import { createTestFolder } from '../../../dev/testing/projects.ts';
-
-const HEARTBEAT = readFileSync(
-  new URL('../../../dev/testing/subjects/heartbeat.js', import.meta.url),
-  'utf8',
-);
-const FLAGS = ['--simulate', '--out', 'out', '--reporter', 'terminal,json,csv'];
-
-function createProject(files: Record<string, string | object>): string {
-  const cwd = createTestFolder();
-  for (const [name, content] of Object.entries({ 'heartbeat.mjs': HEARTBEAT, ...files }))
-    writeFileSync(join(cwd, name), typeof content === 'string' ? content : JSON.stringify(content));
-  return cwd;
-}
-
-async function simulate(cwd: string, args: readonly string[], system = './heartbeat.mjs') {
-  const jobs = args.includes('--jobs') ? [] : SINGLE_JOB_FLAGS;
-  const printed = await flatline(['run', ...args, '--system', system, ...FLAGS, ...jobs], { cwd });
-  return { ...printed, readScenarios: () => readLatestResult(cwd).scenarios };
-}
+import { flatline, readLatestResult, SINGLE_JOB_FLAGS } from '../../../dev/testing/cli.ts';
+import {
+  buildScenario,
+  createProject,
+  expectHealthyPassesSuite,
+  FLAGS,
+  HEARTBEAT,
+  simulate,
+} from '../../../dev/testing/heartbeat-runs.ts';
 
 function hasFailed({ checks }: ScenarioResult): boolean {
   return checks.some(({ verdict }) => verdict === 'fail');
 }
 
-test('a healthy heartbeat passes the suite', async () => {
-  // The day would take longer than all other scenarios together. The test of `init` runs it.
-  const args = ['--suite', 'connection', '--grep', '^(?!day$)'];
-  const system = './heartbeat.mjs:interval=5s,timeout=5s';
-  const { exitCode, stderr, readScenarios } = await simulate(createProject({}), args, system);
-  expect(exitCode, stderr).toBe(0);
-  expect(readScenarios().map(({ state }) => state)).toEqual(Array(31).fill('complete'));
-  // The subject retries after a fixed delay.
-  const violated = readScenarios().flatMap(({ checks }) =>
-    checks.filter(({ verdict }) => verdict !== 'pass'),
-  );
-  expect(violated).toMatchObject([{ rule: { name: 'retry-jitter' }, level: 'warn' }]);
-});
+/** The healthy subjects of `connection-suite.long.test.ts` and `stale-timers.long.test.ts` pass these. */
+const COVERED_ELSEWHERE = [
+  'long-outage',
+  'no-answer',
+  'accept-and-close',
+  'nat',
+  'fifty-reconnects',
+  'handshake-steps',
+  'heartbeat-steps',
+  'reconnect-steps',
+];
 
-test('the metrics are the same for any number of jobs', async () => {
-  const cwd = createProject({});
-  const metrics: string[] = [];
-  for (const jobs of ['1', '2']) {
-    const scenarios = ['jitter', 'silent-sending', 'reset-mid-ping', 'heartbeat-steps'];
-    const { exitCode, stderr } = await simulate(
-      cwd,
-      [...scenarios, '--trials', '2', '--jobs', jobs],
-      './heartbeat.mjs:interval=5s,timeout=5s',
-    );
-    expect(exitCode, stderr).toBe(0);
-    const csv = readFileSync(join(cwd, 'out', 'latest', 'metrics.csv'), 'utf8');
-    metrics.push(csv.replaceAll(readLatestRunId(cwd, 'out'), ''));
-  }
-  expect(metrics[1]).toBe(metrics[0]);
+test('a healthy heartbeat passes the short scenarios of the suite', async () => {
+  await expectHealthyPassesSuite(['day', ...COVERED_ELSEWHERE]);
 });
 
 test('each planted bug fails its scenario', async () => {
@@ -89,33 +62,6 @@ test('each planted bug fails its scenario', async () => {
   const failed = readLatestResult(cwd).scenarios.filter(hasFailed);
   expect(failed.map(({ project }) => project)).toEqual(projects.map(({ name }) => name));
 });
-
-test('a fixed time limit for connecting does not fail a long timeout', async () => {
-  const impatient = HEARTBEAT.replace(
-    "  socket.write('hello\\n');",
-    "  socket.write('hello\\n');\n  setTimeout(() => isUp || socket.destroy(), 5000);",
-  );
-  expect(impatient).not.toBe(HEARTBEAT);
-  const cwd = createProject({ 'impatient.mjs': impatient });
-  const system = './impatient.mjs:interval=30s,timeout=30s';
-  const { stdout } = await simulate(cwd, ['frozen', 'reconnect'], system);
-  expect(stdout).toContain('2 simulated scenarios: 2 passed.');
-});
-
-test('a client that never reconnects is reported as such', async () => {
-  const { stdout } = await simulate(createProject({}), ['frozen'], './heartbeat.mjs:neverReconnects=true');
-  expect(stdout.replace(/\s+/g, ' ')).toMatch(
-    /FAIL frozen: .* check the client had no connection 5 min into/,
-  );
-  expect(stdout).not.toContain('too little time');
-});
-
-const HEALED = { name: 'healed', for: '6s', expect: [{ trusted: { nodes: 'all' } }] };
-
-function buildScenario(fault: object, expectations: object[] = []): object {
-  const phases = [{ name: 'fault', for: '5s', faults: [fault], expect: expectations }, HEALED];
-  return { description: 'One fault.', stretch: false, warmup: '1s', trials: 1, phases };
-}
 
 test('a closed socket reveals a crash at once, and a host failure only after the timeout', async () => {
   const crash = { fault: 'crash', node: 'server', exact: true };
@@ -163,19 +109,6 @@ test('TCP hides the loss, reordering and duplication of packets', async () => {
     './heartbeat.mjs:timeout=3s',
   );
   expect(readScenarios().map(hasFailed), stderr).toEqual([false, true]);
-});
-
-test('the server tells 100 clients apart', async () => {
-  const cwd = createProject({
-    'many.mjs': `${HEARTBEAT}\nexport const clients = 100;`,
-    'one-cut.yaml': buildScenario({ fault: 'partition', from: 'client77', to: 'server' }, [
-      { suspected: { nodes: 'client77', within: '1.1s' } },
-      { trusted: { nodes: ['client1', 'client76', 'client78', 'client100'] } },
-    ]),
-  });
-  const { exitCode, stderr, readScenarios } = await simulate(cwd, ['./one-cut.yaml'], './many.mjs');
-  expect(exitCode, stderr).toBe(0);
-  expect(readScenarios()[0]!.checks.map(({ verdict }) => verdict)).toEqual(['pass', 'pass', 'pass']);
 });
 
 test('a warning of the runtime reaches the result', async () => {
@@ -262,27 +195,6 @@ test.each([
   );
   expect(stderr).toMatch(expected);
   expect(exitCode).toBe(64);
-});
-
-test('each trial has random numbers of its own', async () => {
-  const randomDelay = HEARTBEAT.replace(
-    '<= options.interval + options.timeout',
-    '<= options.interval + options.timeout + EXTRA_DELAY',
-  );
-  const cwd = createProject({
-    'heartbeat.mjs': `const EXTRA_DELAY = 2000 * Math.random();\n${randomDelay}`,
-    'host.yaml': {
-      warmup: '1s',
-      stretch: false,
-      trials: 8,
-      duration: '8s',
-      faults: [{ fault: 'crash', node: 'client', sockets: 'silent', exact: true, for: '6s' }],
-    },
-  });
-  const { readScenarios } = await simulate(cwd, ['./host.yaml']);
-  const { crashes, typical, slowest } = readScenarios()[0]!.rows[0]!.figures;
-  expect(crashes).toBe(8);
-  expect(slowest! - typical!).toBeGreaterThan(200);
 });
 
 test('logs are kept after an error or with --keep-logs, but not after a failed check', async () => {

@@ -1,24 +1,9 @@
 /** Runs files that leave out their settings, one end, and the calls of up() and down(), in virtual time. */
 import { expect, test } from 'vitest';
-import {
-  flatline,
-  JSON_REPORTER_ONLY_FLAGS,
-  readLatestResult,
-  SINGLE_JOB_FLAGS,
-} from '../../../dev/testing/cli.ts';
+import { readLatestResult } from '../../../dev/testing/cli.ts';
 import { writeTestFiles } from '../../../dev/testing/projects.ts';
+import { findWarning, listWarnings, simulate, withFeed } from '../../../dev/testing/short-file-runs.ts';
 import { buildSweepingServer, writeShortFile } from '../../../dev/testing/short-files.ts';
-
-const withFeed = (options = '', more = '') =>
-  `export const client = () => openFeed({ ${options} });\n${more}`;
-
-async function simulate(cwd, ...words) {
-  const flags = ['--simulate', '--out', 'out', ...SINGLE_JOB_FLAGS, ...JSON_REPORTER_ONLY_FLAGS];
-  return flatline(['run', ...words, '--system', './system.mjs', ...flags], { cwd });
-}
-
-const listWarnings = (cwd) => readLatestResult(cwd).scenarios.flatMap(({ warnings }) => warnings);
-const findWarning = (cwd, id) => listWarnings(cwd).find((warning) => warning.id === id)?.message;
 
 test('a client alone is measured, observed and answered, and the output says so', async () => {
   const cwd = writeShortFile(withFeed());
@@ -44,61 +29,11 @@ test('a client that never gives up is told so, and fails silent', async () => {
   expect(readLatestResult(cwd).failures[0].diagnosis.rule).toBe('unanswered-heartbeats');
 });
 
-test('the timeout of a client that counts late answers is that of one answer, also beside a busy timer', async () => {
-  const cwd = writeShortFile(`
-    export function client() {
-      const socket = new WebSocket('wss://feed.example');
-      let expected;
-      let misses = 0;
-      setInterval(() => {}, 4);
-      setInterval(() => {
-        expected = \`pong \${performance.now()}\`;
-        socket.send(expected.replace('pong', 'ping'));
-        setTimeout(() => {
-          misses = expected ? misses + 1 : 0;
-          expected = undefined;
-          if (misses === 2) socket.close();
-        }, 1000);
-      }, 3000);
-      socket.onmessage = ({ data }) => data === expected && (expected = undefined);
-    }`);
-  const { stderr } = await simulate(cwd, 'idle', '--list');
-  expect(stderr).toContain('every 3 s, and the timeout is 1 s (it gives up after 7 s of silence)');
-});
-
 test('the built-in server finds the answer that keeps the client connected', async () => {
   const cwd = writeShortFile(withFeed("interval: 2000, timeout: 1000, isPong: (data) => data === '{}'"));
   const { exitCode, stderr } = await simulate(cwd, 'idle');
   expect(exitCode, stderr).toBe(0);
   expect(findWarning(cwd, 'built-in-peer')).toContain('answers a ping with {}');
-});
-
-test('an answer that flatline does not know is asked for, and then used', async () => {
-  const options = `interval: 2000, timeout: 1000, isPong: (data) => data === '{"ack":"ping"}'`;
-  const refused = await simulate(writeShortFile(withFeed(options)), 'idle');
-  expect(refused.exitCode).toBe(64);
-  expect(refused.stderr).toContain('ends a healthy connection to the built-in server after 3 s');
-
-  const cwd = writeShortFile(withFeed(options, 'export const answer = (message) => ({ ack: message });'));
-  expect((await simulate(cwd, 'idle')).exitCode).toBe(0);
-  expect(findWarning(cwd, 'measured-settings')).toContain('every 2 s, and the timeout is 1 s');
-});
-
-test.each([
-  [withFeed('interval: 2000', 'export const answer = JSON.parse;'), '`answer` or `greeting` failed: '],
-  ["export const client = ({ up }) => fetch('https://api.example').then(up);", 'export the `server`'],
-])('refuses %s', async (source, message) => {
-  const { exitCode, stderr } = await simulate(writeShortFile(source), 'idle');
-  expect(stderr).toContain(message);
-  expect(exitCode).toBe(64);
-});
-
-test('a client that drops the answer of its own file fails idle', async () => {
-  const source = withFeed(
-    'interval: 2000, timeout: 1000, isPong: () => false',
-    "export const answer = () => 'pong';",
-  );
-  expect((await simulate(writeShortFile(source), 'idle')).exitCode).toBe(1);
 });
 
 test('without a ping, flatline asks for a greeting and does not judge the timeout', async () => {
@@ -120,14 +55,6 @@ test('an end that calls up() is not observed, so a forgotten down() fails', asyn
   const cwd = writeShortFile(`${source}\nexport const settings = { interval: 2000, timeout: 1000 };`);
   expect((await simulate(cwd, 'silent')).exitCode).toBe(1);
   expect(findWarning(cwd, 'observed-connections')).toBeUndefined();
-});
-
-test('an end that passes its context on, and never reports, is observed', async () => {
-  const cwd = writeShortFile(
-    'export const client = (context) => openFeed({ ...context, interval: 2000, timeout: 1000 });',
-  );
-  expect((await simulate(cwd, 'silent')).exitCode).toBe(0);
-  expect(findWarning(cwd, 'observed-connections')).toBeDefined();
 });
 
 test.each([

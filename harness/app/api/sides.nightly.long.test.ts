@@ -1,0 +1,62 @@
+/** Further cases of `compare` on commits: missing files, failed runs and connection systems. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { createRepository, SCENARIO } from '../../dev/testing/compared-commits.ts';
+import type { CompareResult } from '../../judge/compare/result.ts';
+
+const CONNECTION_PROJECT = '{ name: chat, system: ./chat.mjs, scenarios: [idle] }';
+const CONNECTION_SYSTEM = `
+export const settings = { interval: 1000, timeout: 1000 };
+export function server() {}
+export function client() {}
+`;
+
+test('suggests an absolute path for a file that a commit does not have', async () => {
+  const { cwd, commit, compare, leftovers } = await createRepository();
+  await commit({ 'new.yaml': SCENARIO.replace('{ use: ./mine.ts }, ', '') });
+  const missing = await compare('HEAD~1', '.', './new.yaml');
+  expect(missing.exitCode).toBe(64);
+  const absolute = join(cwd, 'new.yaml');
+  expect(missing.stderr).toMatch(/\.\/new\.yaml does not exist in commit [0-9a-f]{10} \[file-not-found\]\n/);
+  expect(missing.stderr).toContain(`give its absolute path: ${absolute}`);
+  expect((await compare('HEAD~1', '.', './mine.yaml', '-d', './none.ts')).stderr).toMatch(
+    /\.\/none\.ts does not exist in commit/,
+  );
+  const { exitCode, stderr } = await compare('HEAD~1', '.', absolute, '--trials', '2');
+  expect(exitCode, stderr).toBe(0);
+  expect(await leftovers()).toEqual([]);
+});
+
+test('skips the project of a real system if another can be simulated', async () => {
+  const { commit, compare } = await createRepository();
+  const projects = `projects: [${CONNECTION_PROJECT}, { name: mine, scenarios: [./mine.yaml] }]`;
+  await commit({ 'chat.mjs': CONNECTION_SYSTEM, 'flatline.config.yaml': projects });
+  const { exitCode, stderr } = await compare('HEAD', '.', '--observe', '20s');
+  expect(exitCode, stderr).toBe(0);
+  expect(stderr).toContain('skipping live projects: chat');
+});
+
+test('simulates two versions of a connection system, and finds the one that broke', async () => {
+  const { commit, compare } = await createRepository();
+  const healthy = readFileSync(new URL('../../dev/testing/subjects/heartbeat.js', import.meta.url), 'utf8');
+  const projects = 'projects: [{ name: chat, cluster: simulated, system: ./chat.mjs, scenarios: [silent] }]';
+  await commit({ 'chat.mjs': healthy, 'flatline.config.yaml': projects });
+  await commit({ 'chat.mjs': healthy.replace('neverChecks: false', 'neverChecks: true') });
+  const { exitCode, stdout, stderr } = await compare('HEAD~1', '.', '--trials', '10', '--json');
+  expect(exitCode, stderr).toBe(1);
+  expect((JSON.parse(stdout) as CompareResult).scenarios).toMatchObject([
+    { name: 'chat › silent', clusters: ['simulated'], virtualTime: true },
+  ]);
+});
+
+test('shows why a run failed, and its command', async () => {
+  const { commit, compare, leftovers } = await createRepository();
+  await commit({ 'mine.ts': 'export default 7;\n' });
+  const { exitCode, stderr } = await compare('HEAD', 'HEAD~1', './mine.yaml', '--observe', '20s');
+  expect(exitCode).toBe(69);
+  expect(stderr).toMatch(/^error: flatline run failed in commit [0-9a-f]{10}: .*\[command-failed\]$/m);
+  expect(stderr).toMatch(/^ {2}at: flatline run \.\/mine\.yaml .*--observe 20s.*/m);
+  expect(stderr).not.toContain('flatline-compare-');
+  expect(await leftovers()).toEqual([]);
+});

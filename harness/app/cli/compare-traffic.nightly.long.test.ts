@@ -1,0 +1,106 @@
+/** Tests `compare` on protocols, intervals and sweeps whose traffic differs. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { packageRoot } from '../../base/util/host.ts';
+import { flatline, spawnFlatline } from '../../dev/testing/cli.ts';
+import { createProject } from '../../dev/testing/compared-runs.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
+
+/** Returns the source of a protocol that sends `copies` copies of each heartbeat. */
+function patternSending(copies: number): string {
+  return `import { definePattern } from 'flatline';
+export default definePattern({
+  create(_, node) {
+    node.every(node.interval, () => {
+      for (let peer = 0; peer < node.size; peer++)
+        for (let copy = 0; peer !== node.self && copy < ${copies}; copy++) node.send(peer, 'heartbeat');
+    });
+    return { heartbeat: (from) => node.heard(from) };
+  },
+});`;
+}
+
+test('the example of the guide prints the headline that the guide shows', async () => {
+  const guide = readFileSync(join(packageRoot(), 'docs/ci.md'), 'utf8');
+  const [, commands, shown] = /### Compare heartbeat intervals.*?```sh\n(.*?)\n```\s+```text\n(.*?) …/s.exec(
+    guide,
+  )!;
+  const cwd = createTestFolder();
+  const ended = [];
+  for (const command of commands!.split('\n'))
+    ended.push(await flatline(command.split(' ').slice(2), { cwd }));
+  expect(ended.map(({ exitCode }) => exitCode)).toEqual([0, 0, 1]);
+  expect(ended[2]!.stdout).toContain(shown);
+});
+
+test('a pattern that floods fails, whether by its code or by its interval', async () => {
+  const { cwd, scenario, write, run, compare } = createProject();
+  scenario('topology: { shape: all-to-all, nodes: 3 }', '{ fault: crash, node: n1, every: 10s, for: 4s }');
+  // A process loads a module only once, so each version of the protocol file runs in a new process.
+  for (const [name, copies] of [
+    ['first', 1],
+    ['healthy', 1],
+    ['broken', 10],
+  ] as const) {
+    write('copies.ts', patternSending(copies));
+    const flags = ['--simulate', '--trials', '4', '-p', './copies.ts', '--name', name];
+    expect((await spawnFlatline(['run', './mine.yaml', ...flags], { cwd })).exitCode).toBe(0);
+  }
+  expect((await compare('first', 'healthy', '--strict')).exitCode).toBe(0);
+  const broken = await compare('first', 'broken');
+  expect([broken.exitCode, broken.headline]).toEqual([1, expect.stringContaining('10 times the traffic')]);
+
+  await run('before', '-p', 'push');
+  await run('faster', '-p', 'push:interval=10ms');
+  const faster = await compare('before', 'faster');
+  expect([faster.exitCode, faster.headline]).toEqual([1, expect.stringContaining('10 times the traffic')]);
+});
+
+test('--interval compares as a changed interval, also where it lengthens crashes', async () => {
+  const { run, compare } = createProject();
+  await run('plain');
+  for (const interval of ['10ms', '100ms', '500ms']) await run(`at-${interval}`, '--interval', interval);
+
+  const same = await compare('plain', 'at-100ms', '--strict');
+  expect([same.exitCode, same.json().paired]).toEqual([0, true]);
+  for (const before of ['plain', 'at-100ms']) {
+    const { exitCode, headline } = await compare(before, 'at-10ms');
+    expect([exitCode, headline]).toEqual([1, expect.stringContaining('10 times the traffic')]);
+  }
+  const { changes, traffic } = (await compare('plain', 'at-500ms')).json().scenarios[0]!;
+  expect(changes!.scoredTime!.b).toBeGreaterThan(30_000);
+  expect(traffic!.map(({ verdict }) => verdict)).toEqual(['better', 'better', 'better']);
+});
+
+test.each(['200ms', '1s'])(
+  'default detectors at %s meet their scaled twins, and are slower',
+  async (interval) => {
+    const { cwd, compare } = createProject();
+    const common = ['run', './mine.yaml', '--simulate', '--trials', '4', '--reporter', 'json'];
+    await flatline([...common, '--name', 'before'], { cwd });
+    await flatline([...common, '--interval', interval, '--name', 'after'], { cwd });
+    const { exitCode, headline, json } = await compare('before', 'after');
+    expect([exitCode, headline]).toEqual([1, expect.stringMatching(/% of the traffic .*slower/)]);
+    const phi = json().scenarios[0]!.rows.filter(({ detector }) => detector === 'phi');
+    const thresholdOf = (label = ''): string | undefined => /threshold=(\d+)/.exec(label)?.[1];
+    expect(phi.map(({ labelB }) => thresholdOf(labelB))).toEqual(['1', '3', '8', '16']);
+  },
+);
+
+test('the working tree runs the sweep of its baseline', async () => {
+  const { cwd, compare } = createProject();
+  const flags = ['--trials', '2', '-d', 'fixed:timeout=1s'];
+  await flatline(['run', 'crash', '--simulate', '--interval', '50ms|100ms', ...flags, '--update-baseline'], {
+    cwd,
+  });
+  const { exitCode, stderr, json } = await compare(
+    '--baseline',
+    './flatline-baseline.json',
+    '.',
+    '--strict',
+    ...flags,
+  );
+  expect(exitCode, stderr).toBe(0);
+  expect(json().scenarios.map(({ name }) => name)).toEqual(['crash, every 100 ms', 'crash, every 50 ms']);
+});
