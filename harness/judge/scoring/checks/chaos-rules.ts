@@ -9,7 +9,7 @@ import { judgeChaosDetection } from './chaos-detection.ts';
 import type { JudgedPair } from './chaos-pairs.ts';
 import { judgeChaosRecovery, judgeChaosStability } from './chaos-recovery.ts';
 
-interface ChaosRuleOptions {
+interface ChaosRuleOptions extends Pick<RuleDefinition, 'opinion'> {
   readonly demand: (bounds: ChaosBounds) => string;
   readonly appliesTo: (subject: RuleSubject) => boolean;
   /** Judges a trial that ran to its end. `pairs` has only the observers that owe an opinion. */
@@ -17,6 +17,7 @@ interface ChaosRuleOptions {
 }
 
 export const DETECTION_RULE: RuleDefinition<ChaosRule> = defineChaosRule({
+  opinion: 'suspect',
   demand: ({ detection }) => `a dead peer is suspected within ${formatDurationExact(detection)}`,
   // An aimed fault ends one connection, and leaves the peer alive.
   appliesTo: ({ scenario }) => !scenario.chaos?.aim,
@@ -47,10 +48,16 @@ export const STABILITY_RULE: RuleDefinition<ChaosRule> = defineChaosRule({
   },
 });
 
-function defineChaosRule({ demand, appliesTo, judge }: ChaosRuleOptions): RuleDefinition<ChaosRule> {
+function defineChaosRule({
+  opinion = 'trust',
+  demand,
+  appliesTo,
+  judge,
+}: ChaosRuleOptions): RuleDefinition<ChaosRule> {
   return {
     family: 'chaos',
     level: 'fail',
+    opinion,
     scenario: 'chaos',
     shown: 'always',
     plan: (subject) => {

@@ -26,6 +26,8 @@ export interface RuleDefinition<Rule extends TrialRule = TrialRule> {
    */
   readonly family: 'chaos' | 'connection' | 'leadership' | 'trust';
   readonly level: Expectation['level'];
+  /** The opinion of its peers that the rule demands from a node (default: `trust`). */
+  readonly opinion?: Expectation['opinion'];
   /** The built-in scenario that exercises the rule. Reports advise it if no trial could judge the rule. */
   readonly scenario: string;
   /** When the rule is among the checks. A scenario for clusters shows every rule that was judged. */

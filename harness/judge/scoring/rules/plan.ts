@@ -27,11 +27,11 @@ function planRule(name: TrialRule['name'], subject: RuleSubject): Expectation | 
   const definition = getRuleDefinition(name);
   const plan = definition.plan(subject);
   if (!plan) return undefined;
-  const { family, level } = definition;
+  const { family, level, opinion = 'trust' } = definition;
   const { phases, warmup } = subject.scenario;
   return {
     phase: phases.at(-1)!.name,
-    opinion: name === 'detection' ? 'suspect' : 'trust',
+    opinion,
     nodes: [],
     by: 'all',
     from: warmup,
