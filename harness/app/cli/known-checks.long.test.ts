@@ -62,3 +62,13 @@ test('an entry may name a check that its scenario has in only one project', asyn
   writeTestFiles(cwd, { 'flatline.config.mjs': `export default ${JSON.stringify({ projects })};` });
   expect((await flatline(['run', '--list', '--known-failures', 'crash/missed'], { cwd })).exitCode).toBe(0);
 });
+
+test('an accepted check leaves the other checks of its scenario in force', async () => {
+  const givesUpForGood = HEALTHY.replace("socket.on('close', scheduleRetry);", '');
+  const { entries } = await simulate(givesUpForGood, ['frozen']);
+  expect(entries).toBe('client:no-further-attempt:it.mjs');
+  const args = ['frozen', '--known-failures', 'frozen/recovery,frozen/false_positives@recovery'];
+  expect((await simulate(givesUpForGood, args)).exitCode).toBe(0);
+  const other = await simulate(neverGivesUp('socket.server'), args);
+  expect([other.exitCode, other.entries]).toEqual([1, 'server:deadline-without-effect:it.mjs']);
+});

@@ -1,17 +1,7 @@
-/** A known check hides no other check of its scenario, and none at a later step. */
+/** A known check hides no other check at a later step. */
 import { expect, test } from 'vitest';
 import { readLatestResult } from '../../dev/testing/cli.ts';
-import { HEALTHY, neverGivesUp, simulate } from '../../dev/testing/known-checks.ts';
-
-test('an accepted check leaves the other checks of its scenario in force', async () => {
-  const givesUpForGood = HEALTHY.replace("socket.on('close', scheduleRetry);", '');
-  const { entries } = await simulate(givesUpForGood, ['frozen']);
-  expect(entries).toBe('client:no-further-attempt:it.mjs');
-  const args = ['frozen', '--known-failures', 'frozen/recovery,frozen/false_positives@recovery'];
-  expect((await simulate(givesUpForGood, args)).exitCode).toBe(0);
-  const other = await simulate(neverGivesUp('socket.server'), args);
-  expect([other.exitCode, other.entries]).toEqual([1, 'server:deadline-without-effect:it.mjs']);
-});
+import { HEALTHY, simulate } from '../../dev/testing/known-checks.ts';
 
 test('a known failure at an early step hides no new one at a later step', async () => {
   const twoBugs = HEALTHY.replace('clearTimeout(retry);', 'retry?.unref();').replace(

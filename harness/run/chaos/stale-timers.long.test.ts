@@ -21,3 +21,9 @@ test('a client that leaves nothing behind passes without a warning', async () =>
     warnings: [],
   });
 });
+
+test('a stale deadline without a timer is found', async () => {
+  expect(
+    (await simulateStaleTimer(['handshake-steps'], 'staleIn=1,limit=200000,isStored=true')).exitCode,
+  ).toBe(1);
+});

@@ -1,4 +1,4 @@
-/** Stale time limits of further lengths and kinds. */
+/** Stale time limits of further lengths. */
 import { describe, expect, test } from 'vitest';
 import {
   expectHourNotJudged,
@@ -17,10 +17,4 @@ test('a longer time to recover shows what a timer of an hour does', async () => 
   const files = { 'long.yaml': 'warmup: 0.1 interval\nchaos: { aim: handshake, recovery: 61m }\n' };
   const { exitCode, warnings } = await simulateStaleTimer(['./long.yaml'], 'staleIn=1,limit=3600000', files);
   expect({ exitCode, warnings }).toEqual({ exitCode: 1, warnings: [] });
-});
-
-test('a stale deadline without a timer is found', async () => {
-  expect(
-    (await simulateStaleTimer(['handshake-steps'], 'staleIn=1,limit=200000,isStored=true')).exitCode,
-  ).toBe(1);
 });

@@ -53,7 +53,8 @@ test('a client that never reconnects is reported as such', async () => {
     ['frozen'],
     './heartbeat.mjs:neverReconnects=true',
   );
-  const [{ checks }] = readScenarios();
+  const [{ checks, warnings }] = readScenarios();
+  expect(warnings.map(({ id }) => id)).not.toContain('untested-readmission');
   expect(checks).toContainEqual(
     expect.objectContaining({
       verdict: 'fail',
