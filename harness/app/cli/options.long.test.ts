@@ -23,21 +23,17 @@ test('every command finds `latest` in the folder that the configuration sets', a
   const kept = join(folder, 'outs');
   // Put an unrelated run in the default directory. The commands must not use it.
   writeTestFiles(cwd, { '.flatline/latest/result.json': '{}', '.flatline/latest/run.json': '{}' });
-  const commands: [args: string[], leaves?: string, exits?: number][] = [
+  const commands: [args: string[], leaves?: string][] = [
     [['report', 'latest']],
     [['compare', 'latest', 'latest'], 'compare/compare.json'],
     [['tune', 'latest', '-d', 'fixed', '--thresholds', '2'], 'tune/tune.csv'],
-    // The run has too few heartbeats for a recommendation, so `tune` exits with 2.
-    [['tune', 'latest', '-d', 'fixed', '--thresholds', '2', '--warmup', '1', ...TARGET], 'tune/tune.json', 2],
+    [['tune', 'latest', '-d', 'fixed', '--thresholds', '2', '--warmup', '1', ...TARGET], 'tune/tune.json'],
     [['trace', 'info', 'latest']],
     [['trace', 'export', 'latest', '--to', 'csv', '--force']],
   ];
-  for (const [args, leaves = '.', exits = 0] of commands) {
+  for (const [args, leaves = '.'] of commands) {
     const ended = await flatline(args, { cwd });
-    expect([ended.exitCode, ended.stderr], args.join(' ')).toEqual([
-      exits,
-      expect.not.stringContaining('error'),
-    ]);
+    expect([ended.exitCode, ended.stderr], args.join(' ')).toEqual([0, expect.not.stringContaining('error')]);
     expect(existsSync(join(kept, leaves)), leaves).toBe(true);
   }
   for (const args of [
