@@ -13,7 +13,15 @@ import { readTrialEvidence } from './runs/trace-evidence.ts';
 /** The trace of a large cluster has no single messages. `one-crash` is the same scenario with ten nodes. */
 const TOO_LARGE = ['crash-of-100', 'crash-of-1000', 'crash-of-10000'];
 /** The stream transport refuses these scenarios' faults on single heartbeats. */
-const ONESHOT_ONLY = ['datagrams', 'equal-traffic', 'lossy-link', 'systems-rough'];
+const ONESHOT_ONLY = [
+  'datagrams',
+  'equal-traffic',
+  'lossy-link',
+  'mixed-links',
+  'mixed-links-short',
+  'steady-loss',
+  'systems-rough',
+];
 /** The oneshot transport refuses a bandwidth limit. */
 const STREAM_ONLY = ['slow-link'];
 /** The arrivals at an overloaded receiver have only a lower bound. */
