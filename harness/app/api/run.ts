@@ -15,6 +15,7 @@ import { normalizeRequestedSystems } from '../../judge/candidates/real-systems.t
 import { type DetectorInput, parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { thresholdsSchema } from '../../judge/scoring/checks/thresholds.ts';
 import { omitShrunkFile } from '../../run/chaos/shrunk.ts';
+import { withSharedChildren } from '../../run/cluster/virtual/child-reserve.ts';
 import { omitFailureFiles } from '../../run/failures/distinct.ts';
 import { runPlanned } from '../../run/run.ts';
 import { describeLengthenedCrashes } from '../../run/scenario/at-interval.ts';
@@ -169,7 +170,11 @@ export const runOptionsSchema = z
   })
   .partial();
 
-export async function runFromOptions(options: RunOptions): Promise<RunResult> {
+export function runFromOptions(options: RunOptions): Promise<RunResult> {
+  return withSharedChildren(() => planAndRun(options));
+}
+
+async function planAndRun(options: RunOptions): Promise<RunResult> {
   const parsed = parseApiOptions('run()', runOptionsSchema, options);
   const { simulate, thresholds, inconclusive = 'fail', out, name } = parsed;
   const { scenario = [], reporters = ['html', 'csv', 'markdown'], onProgress, log, signal } = options;

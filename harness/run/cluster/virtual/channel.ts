@@ -28,6 +28,12 @@ export type VirtualTrialOutcome =
   | { readonly how: 'skipped'; readonly reason: string }
   | { readonly how: 'failed'; readonly error: ErrorDetails };
 
+export interface MessageToChild {
+  readonly order: TrialOrder;
+  /** The working directory of flatline, which may have changed since the child started. */
+  readonly cwd: string;
+}
+
 export type MessageFromChild =
   /** The self-test has passed. */
   | { readonly kind: 'ready' }

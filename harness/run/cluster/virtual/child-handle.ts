@@ -3,6 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Duplex } from 'node:stream';
+import { isDeepStrictEqual } from 'node:util';
 import type { Ms } from '../../../base/model.ts';
 import { INDEPENDENT_CHILD_OPTIONS } from '../../../base/platform/signals.ts';
 import { cleanProgramOutput } from '../../../base/secrets/clean-text.ts';
@@ -12,6 +13,7 @@ import type { OrphanProcessReaper } from '../live/reaper.ts';
 import {
   CHANNEL_DESCRIPTOR,
   type MessageFromChild,
+  type MessageToChild,
   type TrialOrder,
   type VirtualTrialOutcome,
 } from './channel.ts';
@@ -50,8 +52,9 @@ export class SimulationChild {
   readonly ended: Promise<void>;
   /** Whether the child must not run another trial. */
   isSpent = false;
-  /** The files that programs have loaded. The caller may empty the list. */
+  /** The files that programs have loaded. */
   readonly loadedFiles: string[] = [];
+  readonly #environment = { ...process.env };
   readonly #child: ChildProcess;
   readonly #channel: Duplex;
   #onMessage: (message: MessageFromChild) => void = () => undefined;
@@ -99,6 +102,11 @@ export class SimulationChild {
     });
   }
 
+  /** Whether this process still has the environment variables that the child inherited. */
+  hasCurrentEnvironment(): boolean {
+    return isDeepStrictEqual(this.#environment, { ...process.env });
+  }
+
   /** Resolves when the self-test has passed. */
   async waitUntilReady(): Promise<void> {
     await this.#waitForAnswer(MAX_START_TIME_MS, () => undefined);
@@ -110,7 +118,8 @@ export class SimulationChild {
     maxSilence: Ms,
     onProgress: (reached: Ms) => void,
   ): Promise<VirtualTrialOutcome> {
-    this.#channel.write(`${JSON.stringify(order)}\n`);
+    const message: MessageToChild = { order, cwd: process.cwd() };
+    this.#channel.write(`${JSON.stringify(message)}\n`);
     const answer = await this.#waitForAnswer(maxSilence, onProgress);
     if (answer.kind !== 'ended') throw new Error(`unexpected message from the simulation: ${answer.kind}`);
     this.isSpent ||= answer.isSpent;

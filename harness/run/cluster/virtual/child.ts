@@ -9,7 +9,7 @@ import { asFlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import {
   CHANNEL_DESCRIPTOR,
   type MessageFromChild,
-  type TrialOrder,
+  type MessageToChild,
   type VirtualTrialOutcome,
 } from './channel.ts';
 import { findPnpRuntime, restoreNodeOptions } from './preloads.ts';
@@ -21,6 +21,7 @@ const PROGRESS_PERIOD_MS: Ms = 100;
 
 // The patches replace these functions with those of the current program.
 const readRealClock = performance.now.bind(performance);
+const changeDirectory = process.chdir.bind(process);
 const exit = process.exit.bind(process);
 
 let lastProgressAt: Ms = 0;
@@ -36,7 +37,7 @@ function tell(message: MessageFromChild): void {
 }
 
 /** Blocks until the next order arrives. Returns undefined if flatline has closed the pipe. */
-function readOrder(): TrialOrder | undefined {
+function readOrder(): MessageToChild | undefined {
   let received = Buffer.alloc(0);
   while (received.at(-1) !== NEWLINE) {
     const chunk = Buffer.alloc(READ_BYTES);
@@ -44,7 +45,7 @@ function readOrder(): TrialOrder | undefined {
     if (length === 0) return undefined;
     received = Buffer.concat([received, chunk.subarray(0, length)]);
   }
-  return JSON.parse(received.toString()) as TrialOrder;
+  return JSON.parse(received.toString()) as MessageToChild;
 }
 
 function reportProgress(reached: Ms): void {
@@ -72,7 +73,9 @@ async function serve(): Promise<void> {
   // Node.js would save the compiled code only at an exit, and this process may be killed.
   flushCompileCache();
   tell({ kind: 'ready' });
-  for (let order = readOrder(); order; order = readOrder()) {
+  for (let message = readOrder(); message; message = readOrder()) {
+    const { order, cwd } = message;
+    changeDirectory(cwd);
     const { folder } = order;
     const outcome = await runVirtualTrial(order, { onStep: reportProgress, exit: exitInTurn }).catch(
       (error: unknown): VirtualTrialOutcome => ({

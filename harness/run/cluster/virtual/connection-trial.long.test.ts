@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { ScenarioResult } from '../../../base/result.ts';
-import { flatline, readLatestResult, SINGLE_JOB_FLAGS } from '../../../dev/testing/cli.ts';
+import { flatline, readLatestResult } from '../../../dev/testing/cli.ts';
 import {
   buildScenario,
   createProject,
@@ -54,10 +54,7 @@ test('each planted bug fails its scenario', async () => {
     'two-clients.mjs': `${HEARTBEAT}\nexport const clients = 2;`,
     'bugs.config.mjs': `export default ${JSON.stringify({ projects })};`,
   });
-  const { exitCode, stderr } = await flatline(
-    ['run', '--config', 'bugs.config.mjs', ...FLAGS, ...SINGLE_JOB_FLAGS],
-    { cwd },
-  );
+  const { exitCode, stderr } = await flatline(['run', '--config', 'bugs.config.mjs', ...FLAGS], { cwd });
   expect(exitCode, stderr).toBe(1);
   const failed = readLatestResult(cwd).scenarios.filter(hasFailed);
   expect(failed.map(({ project }) => project)).toEqual(projects.map(({ name }) => name));

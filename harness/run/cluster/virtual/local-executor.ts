@@ -1,4 +1,5 @@
 /** The child processes of this machine that run programs in virtual time, one trial at a time each. */
+
 import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import type { Ms, TrialPlan } from '../../../base/model.ts';
@@ -10,6 +11,7 @@ import { testsConnectionSystem } from '../connection/tested-system.ts';
 import type { OrphanProcessReaper } from '../live/reaper.ts';
 import type { TrialOrder, VirtualTrialOutcome } from './channel.ts';
 import { ChildOutOfMemoryError, ChildStuckError, SimulationChild } from './child-handle.ts';
+import type { ChildReserve } from './child-reserve.ts';
 import { hasUserPreloads, type PreloadMode } from './preloads.ts';
 
 /** Long enough to load a large library on a busy machine. A judgement call. */
@@ -43,23 +45,26 @@ export class LocalExecutor implements TrialExecutor {
   readonly loadedFiles = new Set<string>();
   readonly #maxTurnTime: Ms;
   readonly #reaper: OrphanProcessReaper;
+  readonly #reserve: ChildReserve | undefined;
   readonly #children = new Set<SimulationChild>();
   readonly #idle: SimulationChild[] = [];
   #isHalted = false;
   #skipsPreloads = false;
 
-  constructor(options: LocalExecutorOptions, reaper: OrphanProcessReaper) {
+  /** @param reserve supplies children, and gets them back at the end */
+  constructor(options: LocalExecutorOptions, reaper: OrphanProcessReaper, reserve?: ChildReserve) {
+    this.#reserve = reserve;
     this.size = options.jobs ?? availableParallelism();
     this.#maxTurnTime = options.maxTurnTime ?? MAX_TURN_TIME_MS;
     this.#reaper = reaper;
   }
 
   async start(): Promise<void> {
-    this.#idle.push(await this.#startChild());
+    this.#idle.push(await this.#obtainChild());
   }
 
   async run(order: TrialOrder, onProgress: (reached: Ms) => void): Promise<VirtualTrialOutcome> {
-    const child = this.#idle.pop() ?? (await this.#startChild());
+    const child = this.#idle.pop() ?? (await this.#obtainChild());
     const running = child.run(order, this.#maxTurnTime, onProgress).catch((error: unknown) => {
       const isRepeatable =
         error instanceof ChildOutOfMemoryError && testsConnectionSystem(readTrialPlan(order.folder));
@@ -94,8 +99,26 @@ export class LocalExecutor implements TrialExecutor {
   }
 
   async close(): Promise<void> {
-    if (!this.#isHalted) await Promise.all(this.#idle.splice(0).map((child) => child.end()));
+    if (!this.#isHalted) await Promise.all(this.#idle.splice(0).map((child) => this.#dismiss(child)));
     await this.halt();
+  }
+
+  async #dismiss(child: SimulationChild): Promise<void> {
+    if (!this.#reserve) return child.end();
+    this.#children.delete(child);
+    this.#reserve.keep(child);
+  }
+
+  async #obtainChild(): Promise<SimulationChild> {
+    const child = await this.#reserve?.take();
+    return child ? this.#adopt(child) : this.#startChild();
+  }
+
+  #adopt(child: SimulationChild): SimulationChild {
+    this.#children.add(child);
+    void child.ended.then(() => this.#children.delete(child));
+    if (this.#isHalted) void child.kill();
+    return child;
   }
 
   /**
@@ -117,7 +140,7 @@ export class LocalExecutor implements TrialExecutor {
   }
 
   #takeLoadedFiles(child: SimulationChild): void {
-    for (const file of child.loadedFiles.splice(0)) this.loadedFiles.add(file);
+    for (const file of child.loadedFiles) this.loadedFiles.add(file);
   }
 
   /** A preload that loads `node:net`, as monitoring agents do, fails the self-test. The children then go without. */
@@ -134,10 +157,7 @@ export class LocalExecutor implements TrialExecutor {
   }
 
   async #startChildWith(preloads: PreloadMode, nodeOptions?: readonly string[]): Promise<SimulationChild> {
-    const child = new SimulationChild(this.#reaper, preloads, nodeOptions);
-    this.#children.add(child);
-    void child.ended.then(() => this.#children.delete(child));
-    if (this.#isHalted) void child.kill();
+    const child = this.#adopt(new SimulationChild(this.#reaper, preloads, nodeOptions));
     await child.waitUntilReady().catch((error: unknown) => {
       if (this.#isHalted) throw new FlatlineError('interrupted', 'the simulation was stopped');
       // A child starts without Yarn's runtime, and so cannot read an archive.

@@ -8,6 +8,7 @@ import { flatline, spawnFlatline } from '../../../dev/testing/cli.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { normalizeRequestedSystems } from '../../../judge/candidates/real-systems.ts';
 import { SimulationChild } from './child-handle.ts';
+import { withSharedChildren } from './child-reserve.ts';
 import { VirtualTrialPool } from './pool.ts';
 
 const HEARTBEAT = readFileSync(
@@ -125,3 +126,28 @@ test.skipIf(process.platform !== 'linux').each(['SIGINT', 'SIGKILL'] as const)(
     await expect.poll(() => isProcessRunning(pid), { timeout: 20_000 }).toBe(false);
   },
 );
+
+test('the next pool takes over a child, unless a loaded file or the environment has changed', async () => {
+  const plan = await planTrial('idle');
+  const starts = vi.spyOn(SimulationChild.prototype, 'waitUntilReady');
+  onTestFinished(() => {
+    starts.mockRestore();
+    vi.unstubAllEnvs();
+  });
+  const countStarts = async () => {
+    starts.mockClear();
+    const pool = await openPool({ jobs: 1 });
+    await pool.simulateTrial(plan);
+    await pool.close();
+    return starts.mock.calls.length;
+  };
+  await withSharedChildren(async () => {
+    vi.stubEnv('FEED_REGION', 'north');
+    expect(await countStarts()).toBe(1);
+    expect(await countStarts()).toBe(0);
+    writeFileSync(plan.pattern.file, `${HEARTBEAT}\n`);
+    expect(await countStarts()).toBe(1);
+    vi.stubEnv('FEED_REGION', 'south');
+    expect(await countStarts()).toBe(1);
+  });
+});

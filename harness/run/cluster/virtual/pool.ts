@@ -1,4 +1,5 @@
 /** Runs trials of programs in virtual time side by side, on this machine or on workers. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -8,9 +9,10 @@ import type { RemoteWorkers } from '../../../base/workers/work.ts';
 import { readEventLog } from '../../../trace/event-log/file.ts';
 import { hasTrialEnded, readLiveTrial } from '../../../trace/live-trial.ts';
 import type { LoggedTrial, RecordedTrial } from '../../../trace/trace.ts';
-import { type OrphanProcessReaper, startOrphanReaper } from '../live/reaper.ts';
+import type { OrphanProcessReaper } from '../live/reaper.ts';
 import { Semaphore } from '../semaphore.ts';
 import type { TrialOrder, VirtualTrialOutcome } from './channel.ts';
+import { ChildReserve } from './child-reserve.ts';
 import {
   LocalExecutor,
   type LocalExecutorOptions,
@@ -29,6 +31,7 @@ interface VirtualPoolOptions extends LocalExecutorOptions {
 
 export class VirtualTrialPool {
   readonly #stop: AbortSignal | undefined;
+  #reserve: ChildReserve | undefined;
   readonly #reaper: OrphanProcessReaper;
   readonly #executor: TrialExecutor;
   readonly #slots: Semaphore;
@@ -44,10 +47,15 @@ export class VirtualTrialPool {
   static async open(options: VirtualPoolOptions = {}): Promise<VirtualTrialPool> {
     const { workers, stop } = options;
     const remote = workers && (await import('./remote/executor.ts'));
-    const reaper = await startOrphanReaper();
-    const local = new LocalExecutor(options, reaper);
+    const reserve = ChildReserve.hold();
+    const reaper = await reserve.getReaper().catch(async (error: unknown) => {
+      await reserve.release();
+      throw error;
+    });
+    // Workers are told which files the programs load, and only a new child can list those.
+    const local = new LocalExecutor(options, reaper, workers ? undefined : reserve);
     const executor = workers && remote ? new remote.RemoteExecutor(workers, local) : local;
-    const pool = new VirtualTrialPool(executor, reaper, stop);
+    const pool = new VirtualTrialPool(executor, reserve, reaper, stop);
     try {
       await executor.start();
       return pool;
@@ -57,8 +65,14 @@ export class VirtualTrialPool {
     }
   }
 
-  private constructor(executor: TrialExecutor, reaper: OrphanProcessReaper, stop: AbortSignal | undefined) {
+  private constructor(
+    executor: TrialExecutor,
+    reserve: ChildReserve,
+    reaper: OrphanProcessReaper,
+    stop: AbortSignal | undefined,
+  ) {
     this.#executor = executor;
+    this.#reserve = reserve;
     this.#reaper = reaper;
     this.#stop = stop;
     this.#slots = new Semaphore(() => executor.size);
@@ -146,7 +160,9 @@ export class VirtualTrialPool {
     await this.#executor.close();
     this.#isHalted = true;
     if (this.#scratchFolder) rmSync(this.#scratchFolder, { recursive: true, force: true });
-    await this.#reaper.close();
+    const reserve = this.#reserve;
+    this.#reserve = undefined;
+    await reserve?.release();
   }
 
   #runWhenFree(plan: TrialPlan, order: TrialOrder, onProgress: (reached: Ms) => void): Promise<PoolOutcome> {
