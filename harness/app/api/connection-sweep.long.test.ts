@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { flatline, SINGLE_JOB_FLAGS } from '../../dev/testing/cli.ts';
+import { flatline } from '../../dev/testing/cli.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 import { run } from '../../index.ts';
 
@@ -82,7 +82,6 @@ test('a baseline accepts an equal run, and rejects a deleted heartbeat', async (
     '--reporter',
     'junit',
     '--simulate',
-    ...SINGLE_JOB_FLAGS,
   ];
   const compare = ['compare', 'latest', '--baseline'];
   expect((await flatline([...args, '--update-baseline'], { cwd })).exitCode).toBe(0);

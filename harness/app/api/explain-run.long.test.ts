@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { patterns } from '../../catalogue/patterns/index.ts';
-import { flatline, SINGLE_JOB_FLAGS } from '../../dev/testing/cli.ts';
+import { flatline } from '../../dev/testing/cli.ts';
 import {
   createProject,
   expectSameCounts,
@@ -8,7 +8,7 @@ import {
   explain,
 } from '../../dev/testing/explained-runs.ts';
 
-const FLAGS = ['--reporter', 'terminal,json', ...SINGLE_JOB_FLAGS];
+const FLAGS = ['--reporter', 'terminal,json'];
 
 describe('explain counts the false positives of the run', () => {
   test('of detectors', () => expectSameCountsOfDetectors(['./troubles.yaml']));

@@ -2,10 +2,9 @@
 
 import { expect, test } from 'vitest';
 import { checkExampleProjects } from '../../dev/testing/across-tiers/init-connection.ts';
-import { SINGLE_JOB_FLAGS } from '../../dev/testing/cli.ts';
 
 test('the simulated projects pass every scenario, and miss a silent peer without the heartbeat', async () => {
   const flags = ['--project', 'heartbeat,own,search'];
-  const { scenarios } = await checkExampleProjects([...flags, ...SINGLE_JOB_FLAGS]);
+  const { scenarios } = await checkExampleProjects(flags);
   expect([...new Set(scenarios.map(({ project }) => project))]).toEqual(['heartbeat', 'own', 'search']);
 });

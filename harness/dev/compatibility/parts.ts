@@ -24,6 +24,16 @@ function listReleases(): string[] {
     .sort();
 }
 
+/**
+ * On one core, flatline starts no further jobs, which would only compete with the other tests. Each worker of
+ * Vitest takes another core.
+ */
+async function pinToOneCore(command: readonly string[]): Promise<readonly string[]> {
+  const options = ['--cpu-list', String(Number(process.env['VITEST_POOL_ID']) - 1)];
+  const { failed } = await execa('taskset', [...options, 'true'], { reject: false });
+  return failed ? command : ['taskset', ...options, ...command];
+}
+
 /** Defines the test of the releases that fall to a test file of this directory. */
 export function defineCompatibilityTest(testFile: string): void {
   const parts = readdirSync(import.meta.dirname)
@@ -37,7 +47,12 @@ export function defineCompatibilityTest(testFile: string): void {
     async () => {
       // Node's compile cache goes by path, so all parts share one installation.
       const project = await getSharedBuild('installation', installPackedFlatline);
-      const { exitCode, all } = await execa('bash', [CHECK, join(project, 'node_modules', 'flatline')], {
+      const [command, ...args] = await pinToOneCore([
+        'bash',
+        CHECK,
+        join(project, 'node_modules', 'flatline'),
+      ]);
+      const { exitCode, all } = await execa(command!, args, {
         env: { RELEASES: releases.join(' ') },
         all: true,
         reject: false,

@@ -4,12 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { ScenarioResult } from '../../base/result.ts';
-import {
-  flatline,
-  JSON_REPORTER_ONLY_FLAGS,
-  readLatestResult,
-  SINGLE_JOB_FLAGS,
-} from '../../dev/testing/cli.ts';
+import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../dev/testing/cli.ts';
 import { createTestFolder, writeTestConfigFile, writeTestFiles } from '../../dev/testing/projects.ts';
 
 const HEALTHY = readFileSync(new URL('../../app/cli/templates/heartbeat.mjs', import.meta.url), 'utf8');
@@ -17,7 +12,7 @@ const ON_CLOSE = "socket.on('close', scheduleRetry);";
 const BEATS = "const heartbeats = setInterval(() => socket.write('heartbeat\\n'), interval);";
 const WATCH = '  startHeartbeat(socket, settings);';
 const ON_ERROR = "socket.on('error', (error) => down(socket, error.message));";
-const FLAGS = ['--simulate', '--out', 'out', ...SINGLE_JOB_FLAGS];
+const FLAGS = ['--simulate', '--out', 'out'];
 
 const BUGS = [
   {

@@ -1,12 +1,7 @@
 /** The scenario `idle-timeout` warns of a silence of 60 s or more, and says why. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import {
-  flatline,
-  JSON_REPORTER_ONLY_FLAGS,
-  readLatestResult,
-  SINGLE_JOB_FLAGS,
-} from '../../dev/testing/cli.ts';
+import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../dev/testing/cli.ts';
 import { createTestFolder, writeTestConfigFile, writeTestFiles } from '../../dev/testing/projects.ts';
 
 const BOTH_BEAT = readFileSync(new URL('../../app/cli/templates/heartbeat.mjs', import.meta.url), 'utf8');
@@ -28,7 +23,7 @@ test('heartbeats every 60 s or less often get a warning with its cause', async (
   }));
   writeTestFiles(cwd, { 'beats.mjs': BOTH_BEAT, 'pings.mjs': STYLES });
   writeTestConfigFile(cwd, { projects });
-  const args = ['run', '--simulate', '--out', 'out', ...SINGLE_JOB_FLAGS, ...JSON_REPORTER_ONLY_FLAGS];
+  const args = ['run', '--simulate', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
   const { exitCode, stderr } = await flatline(args, { cwd });
   expect(exitCode, stderr).toBe(0);
 

@@ -8,7 +8,6 @@ import {
   PAGE_WITH_SERVER_LIMIT,
   runBackgroundPages,
 } from '../../dev/testing/background-page.ts';
-import { SINGLE_JOB_FLAGS } from '../../dev/testing/cli.ts';
 
 const THROTTLED = 'fail false-positive throttled-timer';
 const NO_RETURN = 'fail no-recovery no-further-attempt';
@@ -32,7 +31,7 @@ const CASES = {
 let result: Result;
 
 beforeAll(async () => {
-  result = await runBackgroundPages(CASES, ['--simulate', ...SINGLE_JOB_FLAGS]);
+  result = await runBackgroundPages(CASES, ['--simulate']);
 });
 
 test.each(Object.entries(CASES))('%s', (name, { failures }) => {

@@ -5,12 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { buildFailureBlock } from '../../../reports/sections/failures.ts';
 import type { Result } from '../../base/result.ts';
-import {
-  flatline,
-  JSON_REPORTER_ONLY_FLAGS,
-  readLatestResult,
-  SINGLE_JOB_FLAGS,
-} from '../../dev/testing/cli.ts';
+import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../dev/testing/cli.ts';
 import { writeTestConfigFile, writeTestFiles } from '../../dev/testing/projects.ts';
 
 const SUBJECT = readFileSync(new URL('../../dev/testing/subjects/backpressure.js', import.meta.url), 'utf8');
@@ -43,7 +38,7 @@ beforeAll(async () => {
     'load.yaml': { chaos: { kinds: ['traffic'] }, trials: 1 },
   });
   writeTestConfigFile(cwd, { projects: PROJECTS });
-  await flatline(['run', '--simulate', '--out', 'out', ...SINGLE_JOB_FLAGS, ...JSON_REPORTER_ONLY_FLAGS], {
+  await flatline(['run', '--simulate', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS], {
     cwd,
   });
   result = readLatestResult(cwd);

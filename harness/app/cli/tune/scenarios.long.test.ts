@@ -1,6 +1,6 @@
 /** Tests `tune --target` on a run of several scenarios. */
 import { expect, test } from 'vitest';
-import { flatline, SINGLE_JOB_FLAGS } from '../../../dev/testing/cli.ts';
+import { flatline } from '../../../dev/testing/cli.ts';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
 import type { TuneResult } from '../../../judge/tuning/result.ts';
 
@@ -15,16 +15,7 @@ async function runScenarios(...flags: string[]): Promise<string> {
     'short.yaml': `${topology}\nphases: [{ name: pause, for: 5s, faults: [{ fault: pause, node: n1, at: 2s, for: 1s }] }]`,
   });
   const { exitCode, stderr } = await flatline(
-    [
-      'run',
-      './long.yaml',
-      './short.yaml',
-      '-d',
-      'fixed:timeout=2s',
-      '--simulate',
-      ...flags,
-      ...SINGLE_JOB_FLAGS,
-    ],
+    ['run', './long.yaml', './short.yaml', '-d', 'fixed:timeout=2s', '--simulate', ...flags],
     { cwd },
   );
   expect(exitCode, stderr).toBe(0);

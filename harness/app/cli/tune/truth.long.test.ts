@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { RunResult } from '../../../base/result.ts';
-import { flatline, SINGLE_JOB_FLAGS } from '../../../dev/testing/cli.ts';
+import { flatline } from '../../../dev/testing/cli.ts';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
 import type { CurveResult } from '../../../judge/tuning/result.ts';
 
@@ -32,10 +32,9 @@ phases:
       - { fault: pause, node: n1, at: 15s, for: 1s }
 `,
     });
-    const ran = await flatline(
-      ['run', './faults.yaml', '-d', DETECTOR, '--simulate', '--trials', '2', ...SINGLE_JOB_FLAGS],
-      { cwd },
-    );
+    const ran = await flatline(['run', './faults.yaml', '-d', DETECTOR, '--simulate', '--trials', '2'], {
+      cwd,
+    });
     expect(ran.exitCode, ran.stderr).toBe(0);
     const result = JSON.parse(readFileSync(join(cwd, '.flatline/latest/result.json'), 'utf8')) as RunResult;
     const { figures } = result.scenarios[0]!.rows[0]!;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { flatline, SINGLE_JOB_FLAGS } from '../../../dev/testing/cli.ts';
+import { flatline } from '../../../dev/testing/cli.ts';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
 import { loadSystem } from '../model/load.ts';
 
@@ -34,7 +34,7 @@ function writeProject(feed: string): string {
   return cwd;
 }
 
-const RUN = ['run', 'idle', '--system', './chat.tsx', ...SINGLE_JOB_FLAGS];
+const RUN = ['run', 'idle', '--system', './chat.tsx'];
 
 test('a failure names the original line, and the next run sees the fix', async () => {
   const cwd = writeProject(createFeed(500));

@@ -1,6 +1,9 @@
 import { defineDetector } from 'flatline';
 
-/** Deliberately broken: this detector scans all past gaps on each heartbeat, so it keeps slowing down. */
+/**
+ * Deliberately broken: this detector scans all past gaps, ever more often. It slows down so steeply that
+ * a host of varying speed cannot hide it.
+ */
 export default defineDetector({
   name: 'slower',
   title: 'slower with every heartbeat',
@@ -15,7 +18,11 @@ export default defineDetector({
       heartbeat(at) {
         gaps.push(last === undefined ? interval : at - last);
         last = at;
-        return at + 2 * gaps.reduce((longest, gap) => Math.max(longest, gap));
+        let longest = 0;
+        for (let pass = 0; pass < gaps.length / 1000; pass++) {
+          for (const gap of gaps) longest = Math.max(longest, gap);
+        }
+        return at + 2 * longest;
       },
     };
   },

@@ -6,12 +6,7 @@ import {
   defineAddressTest,
   PATIENT_SETTINGS_SOURCE,
 } from '../../../dev/testing/across-tiers/addresses.ts';
-import {
-  flatline,
-  JSON_REPORTER_ONLY_FLAGS,
-  readLatestResult,
-  SINGLE_JOB_FLAGS,
-} from '../../../dev/testing/cli.ts';
+import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../../dev/testing/cli.ts';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
 
 defineAddressTest('simulated');
@@ -27,7 +22,7 @@ test('a connection for each request passes on a slow link, and a broken end fail
     { name: 'hasty-worker', system: `${system},expiry=10000,patience=2000`, scenarios: ['reconnect'] },
     { name: 'lax-registry', system: `${system},expiry=900000,patience=7000`, scenarios: ['silent'] },
   ]);
-  const flags = ['--simulate', ...SINGLE_JOB_FLAGS, '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
+  const flags = ['--simulate', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
   const { exitCode, stderr } = await flatline(['run', ...flags], { cwd });
   expect(exitCode, stderr).toBe(1);
   const failed = readLatestResult(cwd).scenarios.filter(({ checks }) =>

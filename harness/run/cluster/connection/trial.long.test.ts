@@ -8,10 +8,9 @@ import {
   runPhases,
   SILENT_PHASES,
 } from '../../../dev/testing/across-tiers/connection-phases.ts';
-import { SINGLE_JOB_FLAGS } from '../../../dev/testing/cli.ts';
 
 function simulate(source: string, settings: string, phasesByName: Record<string, object[]>) {
-  return runPhases(source, settings, phasesByName, ['--simulate', ...SINGLE_JOB_FLAGS]);
+  return runPhases(source, settings, phasesByName, ['--simulate']);
 }
 
 test('only the watchers must detect silence', async () => {

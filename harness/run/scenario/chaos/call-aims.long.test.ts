@@ -4,18 +4,13 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Result } from '../../../base/result.ts';
-import {
-  flatline,
-  JSON_REPORTER_ONLY_FLAGS,
-  readLatestResult,
-  SINGLE_JOB_FLAGS,
-} from '../../../dev/testing/cli.ts';
+import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../../dev/testing/cli.ts';
 import { writeTestFiles } from '../../../dev/testing/projects.ts';
 
 const SUBJECTS = join(import.meta.dirname, '../../../dev/testing/subjects');
 const CLIENT = join(SUBJECTS, 'offering-client.js');
 const PAGE = join(SUBJECTS, 'listening-page.js');
-const FLAGS = ['--simulate', '--out', 'out', ...SINGLE_JOB_FLAGS, ...JSON_REPORTER_ONLY_FLAGS];
+const FLAGS = ['--simulate', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
 
 /** Takes only `offer`, so that flatline observes its WebSocket. It offers late, and its second function is broken. */
 const OBSERVED_CLIENT = `
