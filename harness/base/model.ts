@@ -927,8 +927,18 @@ export interface TrialPlan {
   readonly interval?: Ms;
   /** Set if `scenario`, `phases`, `end` and the faults are timed for this trial's configuration alone. */
   readonly hasOwnTimes?: true;
+  /** How long programs run between being ready and time 0, so that faults meet another phase of their heartbeat. */
+  readonly headStart?: Ms | undefined;
   /** The faults that a chaos search drew for this trial, and the longest bounds among its subjects. */
   readonly chaos?: { readonly faults: readonly ChaosFault[]; readonly bounds: ChaosBounds };
+}
+
+/** How flatline changed the times of a user's scenario. */
+export interface ScenarioStretch {
+  /** `withheld` means that the times apply as written, although flatline 0.6.0 stretched them. */
+  readonly kind: 'all' | 'crashes' | 'withheld';
+  /** For `crashes`, the factor of the shortest crash. */
+  readonly factor: number;
 }
 
 /**
@@ -970,6 +980,8 @@ export interface ScenarioIdentity {
    * detectable at the new interval, `minCrashLength` is their new minimum duration.
    */
   readonly retimed?: { readonly minCrashLength?: Ms };
+  /** Set only for a user's scenario. */
+  readonly stretch?: ScenarioStretch;
   /** The false-positive budget per link-hour, if the run set one. */
   readonly budget?: number;
   /** Set if the run fitted its detectors to the budget. */
@@ -1007,6 +1019,7 @@ export function pickScenarioIdentity<C extends HeartbeatOrigin>({
   repeats,
   sweep,
   retimed,
+  stretch,
   budget,
   fit,
   usesPreset,
@@ -1025,6 +1038,7 @@ export function pickScenarioIdentity<C extends HeartbeatOrigin>({
     ...(repeats !== undefined && { repeats }),
     ...(sweep && { sweep }),
     ...(retimed && { retimed }),
+    ...(stretch && { stretch }),
     ...(budget !== undefined && { budget }),
     ...(fit && { fit }),
     ...(usesPreset && { usesPreset }),

@@ -18,12 +18,13 @@ import { buildSystemOverheadTable } from './system-overhead.ts';
 export function buildConnectionMeasurementBlocks(result: Result): ReportBlock[] {
   const [first] = listDetections(result);
   if (!first) return buildConnectionOverheadTable(result);
-  const { scenario, times } = first;
+  const { scenario, times, isWorstCase } = first;
   const places = [
     ...(result.scenarios.length > 1 ? [scenario.title] : []),
-    ...(scenario.trialCount.planned > 1 ? ['trial 1'] : []),
+    ...(scenario.trialCount.planned > 1 && !isWorstCase ? ['trial 1'] : []),
   ];
-  const label = places.length > 0 ? `detection time in ${places.join(', ')}` : 'detection time';
+  const statistic = isWorstCase ? 'worst detection time' : 'detection time';
+  const label = places.length > 0 ? `${statistic} in ${places.join(', ')}` : statistic;
   return [
     { kind: 'facts', facts: [[label, formatDetectionTimes(times)]] },
     ...buildConnectionOverheadTable(result),
@@ -54,7 +55,11 @@ export function buildDetectionTimeTable(result: Result): TableBlock[] {
           defineNumberColumn<ScenarioDetections>(watcher, ({ times }) => formatTime(times.get(watcher))),
         );
   const notes = ['The time from the first fault of the first trial until each side gave its connection up.'];
-  const names = defineTextColumn<ScenarioDetections>('scenario', ({ scenario }) => scenario.title);
+  if (detections.some(({ isWorstCase }) => isWorstCase))
+    notes.push('At the worst phase, the fault begins just after a sign of life.');
+  const names = defineTextColumn<ScenarioDetections>('scenario', ({ scenario, isWorstCase }) =>
+    isWorstCase ? `${scenario.title} (worst phase)` : scenario.title,
+  );
   return [buildTable(detections, [names, ...columns], { notes })];
 }
 
@@ -77,6 +82,8 @@ interface ScenarioDetections {
   readonly scenario: ScenarioResult;
   /** By watcher: how long it took to detect the first fault that it had to detect. */
   readonly times: ReadonlyMap<string, Ms>;
+  /** Whether the times are those at the worst phase of the heartbeat. */
+  readonly isWorstCase: boolean;
 }
 
 /** The measurements of an invalid scenario say nothing about the system. */
@@ -86,21 +93,28 @@ function listValidScenarios({ scenarios }: Result): ScenarioResult[] {
 
 function listDetections(result: Result): ScenarioDetections[] {
   return listValidScenarios(result)
-    .map((scenario) => ({ scenario, times: measureDetectionTimes(scenario) }))
+    .map(measureDetectionTimes)
     .filter(({ times }) => times.size > 0);
 }
 
-function measureDetectionTimes(scenario: ScenarioResult): Map<string, Ms> {
-  const { links, nodes = 2 } = scenario;
+function measureDetectionTimes(scenario: ScenarioResult): ScenarioDetections {
+  const { links, nodes = 2, worstDetections = [] } = scenario;
+  const worstTimes = new Map<string, Ms>();
   const times = new Map<string, Ms>();
   for (const { from: peer, to: watcher, truth, suspected } of links) {
     const fault = truth.find((span) => shouldBeDetected(span, scenario));
     if (!fault) continue;
     const suspicion = suspected[0]?.spans.find(([from]) => fault.from <= from && from < fault.until);
     const name = nodes > 2 && watcher === 'server' ? `${watcher} (of ${peer})` : watcher;
-    if (suspicion) times.set(name, suspicion[0] - fault.from);
+    if (!suspicion) continue;
+    times.set(name, suspicion[0] - fault.from);
+    const worst = worstDetections.find(
+      (other) => other.row === suspected[0]!.label && other.watcher === watcher && other.peer === peer,
+    );
+    if (worst) worstTimes.set(name, worst.time);
   }
-  return times;
+  const isWorstCase = worstTimes.size === times.size;
+  return { scenario, times: isWorstCase ? worstTimes : times, isWorstCase };
 }
 
 function shouldBeDetected({ state, from }: TruthSpan, { truth }: ScenarioResult): boolean {

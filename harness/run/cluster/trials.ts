@@ -2,15 +2,28 @@
  * The request type that all trial runners share, and the loop that runs trials in rounds to allow early
  * stopping.
  */
-import type { Candidate, EarlyStopCheck, PlannedTrials, TrialPlan } from '../../base/model.ts';
+import type {
+  Candidate,
+  EarlyStopCheck,
+  PlannedTrials,
+  ScenarioStretch,
+  TrialPlan,
+} from '../../base/model.ts';
 import type { Progress } from '../../base/progress.ts';
 import type { RemoteWorkers } from '../../base/workers/work.ts';
 import type { TrialFollowUp } from '../../trace/follow-up.ts';
 import type { RecordedTrialGroup } from '../../trace/run-traces.ts';
-import type { LoggedTrial, RecordedTrial, StepSearchSummary, TracedScenarioRun } from '../../trace/trace.ts';
+import type {
+  LinkDetection,
+  LoggedTrial,
+  RecordedTrial,
+  StepSearchSummary,
+  TracedScenarioRun,
+} from '../../trace/trace.ts';
 
 /** Runs plans without recording them in the run. */
-interface TrialSimulator {
+export interface TrialSimulator {
+  simulateWithMessages(plan: TrialPlan): Promise<LoggedTrial>;
   simulateTrial(plan: TrialPlan): Promise<RecordedTrial>;
   replayWithEventLog(plan: TrialPlan, keepsPayloads: boolean): Promise<LoggedTrial | undefined>;
 }
@@ -19,6 +32,7 @@ export interface VariantSearchOutcome {
   /** The plan to record in place of the trial. Undefined if no variant is more noteworthy. */
   readonly variant: TrialPlan | undefined;
   readonly steps?: StepSearchSummary;
+  readonly worstDetections?: readonly LinkDetection[] | undefined;
   /** Set if the trial has shown that the scenario does not apply to its system. */
   readonly skipReason?: string;
 }
@@ -45,6 +59,7 @@ export interface RunTrialsRequest {
      * Defaults to 1.
      */
     readonly stretched?: number;
+    readonly stretch?: ScenarioStretch;
     /** Set if the scenario has durations in allowances. */
     readonly isTimedForCluster?: true;
     /** The command line that reruns the scenario. */

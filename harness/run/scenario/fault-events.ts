@@ -306,3 +306,24 @@ function formatNodes(nodes: ReadonlySet<NodeId>): string {
   const more = nodes.size - 5;
   return `${shown.join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 }
+
+/** Whether a fault has the same effect for the whole trial, such as a constant latency. */
+export function isSteadyBackground({
+  path,
+  spec,
+  around,
+  phase,
+  sample,
+  isSampleRandom,
+}: ScheduledFault): boolean {
+  const spansTrial = [...around.map((composed) => composed.spec), spec].every(
+    ({ at, for: length }) => at === 0 && length === undefined,
+  );
+  const trialLength = phase.until - phase.from;
+  return (
+    path[0] === 'background' &&
+    spansTrial &&
+    !isSampleRandom &&
+    sample.every(({ from, until }) => from === 0 && until >= trialLength)
+  );
+}

@@ -10,7 +10,7 @@ import { faults as builtIn } from '../../catalogue/faults/index.ts';
 import { LEADER_TARGET_NAME, STORE_TARGET_NAME } from '../../catalogue/patterns/topology.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
 import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
-import { findLongestDetectionLimit } from '../../judge/scoring/checks/thresholds.ts';
+import { findLongestDetectionLimit, readThresholds } from '../../judge/scoring/checks/thresholds.ts';
 import { expandScenarioFaults, type FaultDefinitionsByName } from './fault-events.ts';
 import { InapplicableScenarioError } from './inapplicable.ts';
 import { planPhases } from './plan.ts';
@@ -32,11 +32,15 @@ const MAX_WARMUP_INTERVALS = 10;
  */
 const DURATION_PARAMS = ['up', 'down', 'good', 'bad'];
 
+const UNDETECTED_CRASH_METRICS = ['missed', 'undetected'];
+
 /** A scenario that has been adapted to the size and the timeouts of real systems. */
 export interface SystemFittedScenario {
   readonly body: ScenarioBody & Pick<Scenario, 'timesWithoutLimits'>;
   /** The factor by which the scenario's times were multiplied, or 1 if they are unchanged. */
   readonly stretched: number;
+  /** The factor that `stretch: true` would apply. Set only if a user's times were kept as written instead. */
+  readonly withheldFactor?: number;
 }
 
 /**
@@ -49,7 +53,8 @@ export function fitScenarioToSystems(
   body: ScenarioBody,
   { members, title, slowest, patterns, electing }: ResolvedRealSystems,
   customFaults: FaultDefinitionsByName,
-  extraThresholds: readonly SharedThresholds[] = [],
+  extraThresholds: readonly SharedThresholds[],
+  isBuiltIn: boolean,
 ): SystemFittedScenario {
   const first = patterns[0]!;
   const connection = first.kind === 'connection' ? first : undefined;
@@ -88,21 +93,63 @@ export function fitScenarioToSystems(
   const limit = shortest?.isCrash ? findLongestDetectionLimit(thresholds, phases) : 0;
   const modelFactor = factorFor(slowest);
   const stretched = Math.max(modelFactor, factorFor(limit), factorFor(findElectionLimit(body, electing)));
+  const resized: ScenarioBody = {
+    ...body,
+    topology: {
+      shape: 'members',
+      nodes: members,
+      ...(connection && { watchers: connection.watchers }),
+      ...(stores && { stores }),
+    },
+    heartbeat: { ...body.heartbeat, ...first.heartbeat, interval, pattern: [] },
+  };
+  const mayStretch = !connection || isBuiltIn || body.stretch === true || checksDetection(body, thresholds);
+  if (stretched > 1 && !mayStretch) {
+    const times = stretchTimes(withExactCrashes(body), 1, interval);
+    return { stretched: 1, withheldFactor: stretched, body: { ...resized, ...times } };
+  }
   return {
     stretched,
     body: {
-      ...body,
-      topology: {
-        shape: 'members',
-        nodes: members,
-        ...(connection && { watchers: connection.watchers }),
-        ...(stores && { stores }),
-      },
-      heartbeat: { ...body.heartbeat, ...first.heartbeat, interval, pattern: [] },
+      ...resized,
       ...stretchTimes(body, stretched, interval),
       ...(stretched > modelFactor && { timesWithoutLimits: stretchTimes(body, modelFactor, interval) }),
     },
   };
+}
+
+function checksDetection(
+  { phases }: ScenarioBody,
+  thresholds: readonly ScenarioBody['thresholds'][],
+): boolean {
+  const names = phases.map(({ name }) => name);
+  return (
+    phases.some(({ expect }) => expect.some(({ suspected }) => suspected)) ||
+    findLongestDetectionLimit(thresholds, names) > 0 ||
+    thresholds
+      .flatMap((written) => readThresholds(written, { phases: names }).thresholds)
+      .some(({ metric }) => UNDETECTED_CRASH_METRICS.includes(metric))
+  );
+}
+
+/** A short crash has no room to start up to an interval late. The head start of its trials spreads it instead. */
+function withExactCrashes(body: ScenarioBody): ScenarioBody {
+  const pin = (spec: FaultSpec): FaultSpec =>
+    spec.fault === 'crash' || spec.fault === 'shutdown' ? { ...spec, exact: true } : spec;
+  return {
+    ...body,
+    background: body.background.map(pin),
+    phases: body.phases.map((phase) => ({ ...phase, faults: phase.faults.map(pin) })),
+  };
+}
+
+/** Returns the factor by which the shortest crash of a scenario grows if it must last `minLength`. */
+export function computeCrashStretch(
+  body: ScenarioBody,
+  customFaults: FaultDefinitionsByName,
+  minLength: Ms,
+): number {
+  return roundUpFactor(minLength / findShortestFault(body, customFaults)!.length);
 }
 
 /**

@@ -20,7 +20,7 @@ import type { TrialPlanningResult } from './trials.ts';
 /** Returns the fields that tell a scenario apart from the others of its run, and say how to run it again. */
 export function identifyScenario(
   request: ScenarioLoadRequest,
-  { scenario, seed, retimed }: AdaptedScenario,
+  { scenario, seed, retimed, stretch }: AdaptedScenario,
 ): ScenarioIdentity & Pick<PlannedScenario, 'cluster' | 'jobs'> {
   const { capabilities, context, overrides, parsed } = request;
   const { cluster, virtualTime } = capabilities;
@@ -44,6 +44,7 @@ export function identifyScenario(
     seed,
     ...(isSweep && { sweep: { intervals, written: parsed.body.heartbeat.interval } }),
     ...(retimed && { retimed: minCrashLength === undefined ? {} : { minCrashLength } }),
+    ...(stretch && { stretch }),
     ...(budget !== undefined && { budget }),
     again: describeRerun(request, scenario, seed, sweptInterval),
   };

@@ -46,12 +46,13 @@ export async function waitUntilReady(
   // A search draws traffic before it knows who can send. An end without a send function then sends nothing.
   const isDrawn = plan.chaos !== undefined || plan.scenario.chaos?.trial !== undefined;
   const senders = ends.filter(({ canSend }) => canSend || isDrawn).map(({ node }) => node);
-  return (
+  const skipReason =
     explainIfInapplicable(plan, senders) ??
     explainIfUnnoticeable(plan) ??
     (await explainIfUnclosable(starting, plan, clock)) ??
-    explainIfNothingOffered(starting, plan, clock)
-  );
+    (await explainIfNothingOffered(starting, plan, clock));
+  if (skipReason === undefined && plan.headStart !== undefined) await clock.sleep(plan.headStart);
+  return skipReason;
 }
 
 /** Gives a client one timeout to offer a function. One whose source mentions `offer` may do so at any time. */

@@ -136,8 +136,9 @@ function logTimeEstimate({ scenarios, progress }: RunTrialsRequest, slots: Clust
     sumBy(trials, ({ time, sharing }) => time / sharing),
   );
   progress.log(`estimated time: ${formatDuration(length)} (real systems run in real time)`);
-  for (const { title, stretched = 1 } of scenarios)
-    if (stretched > 1)
+  // The result itself names the user's own scenarios.
+  for (const { title, stretched = 1, stretch } of scenarios)
+    if (stretched > 1 && !stretch)
       progress.log(
         `${title}: scenario stretched ${stretched}× so that each fault outlasts the longest timeout and any detection-time threshold`,
       );

@@ -90,7 +90,9 @@ export async function runTrialInSandbox({
     const prepare = async (): Promise<void> => {
       await members.startAll();
       await system.run!.form?.(members.all, values, createRequesterWithTimeout(FORM_CLUSTER_TIMEOUT_MS));
-      await sleep(system.run!.settle ?? DEFAULT_SETTLE_MS, undefined, { signal: stop });
+      await sleep((system.run!.settle ?? DEFAULT_SETTLE_MS) + (plan.headStart ?? 0), undefined, {
+        signal: stop,
+      });
     };
     const aborted = new Promise<void>((resolve) => {
       if (stop.aborted) resolve();

@@ -66,11 +66,14 @@ async function runAll(
       reached = time;
     };
     let outcome = await pool.record(plan, folder, advanceTo);
+    // A crash during the head start would count as a failure to start, and end the run without a verdict.
+    if (outcome.how === 'failed' && plan.headStart !== undefined)
+      outcome = await pool.record({ ...plan, headStart: undefined }, folder);
     advanceTo(plan.end);
     let trial: RecordedTrial | undefined;
     if (outcome.how === 'complete' && planned.findFailingVariant) {
       trial = readLiveTrial(folder);
-      const { variant, steps, skipReason } = await planned.findFailingVariant(trial, pool);
+      const { variant, steps, worstDetections, skipReason } = await planned.findFailingVariant(trial, pool);
       if (skipReason !== undefined) {
         outcome = { how: 'skipped', reason: skipReason };
         rmSync(folder, { recursive: true, force: true });
@@ -79,9 +82,12 @@ async function runAll(
         trial = undefined;
         outcome = await pool.record(variant, folder);
       }
-      if (steps && hasTrialEnded(folder)) {
+      if ((steps || worstDetections) && hasTrialEnded(folder)) {
         const recorded = trial ?? readLiveTrial(folder);
-        trial = { ...recorded, end: { ...recorded.end, steps } };
+        trial = {
+          ...recorded,
+          end: { ...recorded.end, ...(steps && { steps }), ...(worstDetections && { worstDetections }) },
+        };
         writeTrialEnd(folder, trial.end);
       }
     }

@@ -52,7 +52,7 @@ export async function runVirtualSystemTrial(simulation: ProgramSimulation): Prom
 
   await Promise.all(nodes.map((node) => node.start()));
   await driver.call(() => run.form?.(members, values, createRequesterWithTimeout(FORM_CLUSTER_TIMEOUT_MS)));
-  await simulation.sleep(run.settle ?? DEFAULT_SETTLE_MS);
+  await simulation.sleep((run.settle ?? DEFAULT_SETTLE_MS) + (plan.headStart ?? 0));
   if (run.client && journals.leader === undefined) {
     const leader = await askForLeader(driver, run.client, members);
     if (leader) journals.leads(leader.number);
