@@ -205,6 +205,7 @@ async function planAndRun(options: RunOptions): Promise<RunResult> {
   });
 
   const say = log ?? (() => undefined);
+  for (const warning of planned.hiddenFileWarnings ?? []) say(warning);
   const selected = await fitPlannedRun(planned, { stop: signal ?? new AbortController().signal, log: say });
   for (const warning of collectSettingsWarnings(selected.scenarios)) log?.(warning);
   const lengthened = describeLengthenedCrashes(selected.scenarios);

@@ -1,6 +1,7 @@
 /** Tests whether a name means the user's scenario file or the built-in scenario. */
 import { realpathSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
+import { flatline } from '../../dev/testing/cli.ts';
 import { createTestFolder, SMALL_TEST_SCENARIO, writeTestFiles } from '../../dev/testing/projects.ts';
 import { listBuiltInScenarios, loadBuiltInSuites } from '../../run/scenario/find.ts';
 import { RESERVED_SCENARIO_NAMES } from '../../run/scenario/reserved-names.ts';
@@ -36,4 +37,16 @@ test('a suite runs the built-in scenarios', async () => {
     const refs = await resolveScenarioRefs(undefined, { named: [], suite });
     expect(refs.filter(({ path }) => path.startsWith(folder))).toEqual([]);
   }
+});
+
+test.each([
+  ['run crash --list', ['scenarios/crash.yaml']],
+  ['validate crash', ['scenarios/crash.yaml']],
+  ['run --list --config projects.json', ['scenarios/crash.yaml']],
+  ['run scenarios/crash.yaml mine steady --list', []],
+])('flatline %s warns of the hidden files %j', async (command, files) => {
+  const cwd = enterFolderWithScenarios(['crash', 'mine']);
+  writeTestFiles(cwd, { 'projects.json': { projects: [{ name: 'all', scenarios: ['crash'] }] } });
+  const { exitCode, stderr } = await flatline(command.split(' '), { cwd });
+  expect([exitCode, stderr.match(/\S+(?= is ignored)/g) ?? []]).toEqual([0, files]);
 });

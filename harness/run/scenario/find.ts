@@ -132,7 +132,7 @@ export async function referToBuiltInScenario(name: string): Promise<string> {
   return path === undefined || path === (await resolveScenarioPath(name)) ? name : path;
 }
 
-async function findScenarioFile(folder: string, name: string): Promise<string | undefined> {
+export async function findScenarioFile(folder: string, name: string): Promise<string | undefined> {
   const files = await readdir(folder).catch(() => []);
   const match = files.find(
     (file) => EXTENSION.test(file) && !file.endsWith('.d.ts') && file.replace(EXTENSION, '') === name,

@@ -1,0 +1,26 @@
+/** Lets the known failures of a config file match from any working directory. */
+import { globSync } from 'node:fs';
+import { posix, resolve, sep } from 'node:path';
+import { isCauseEntry, toShellWord } from '../../judge/failures/cause-entry.ts';
+
+/**
+ * Rewrites an entry whose file is relative to `folder`, because a run names files from its working directory.
+ * A path that is valid from the working directory keeps matching too.
+ */
+export function rebaseCauseEntry(entry: string, folder: string): string[] {
+  const [end, cause, file, ...rest] = entry.split(':');
+  // The third part can also be a scenario, an error, or a file that is named from its package on.
+  if (!isCauseEntry(entry) || file === undefined || !hasEntryFile(folder, file)) return [entry];
+  const path = posix.relative(toEntryPath('.'), posix.join(toEntryPath(folder), file));
+  const rebased = [end, cause, path, ...rest].join(':');
+  return rebased !== entry && hasEntryFile('.', file) ? [entry, rebased] : [rebased];
+}
+
+/** In an entry, `_` stands for any character that a shell would need quoted. */
+function hasEntryFile(folder: string, file: string): boolean {
+  return posix.extname(file) !== '' && globSync(file.replaceAll('_', '?'), { cwd: folder }).length > 0;
+}
+
+function toEntryPath(folder: string): string {
+  return posix.join('/', toShellWord(resolve(folder).replaceAll(sep, '/')));
+}
