@@ -51,12 +51,13 @@ function checkCommand(terminal: Terminal) {
       `with --like: the largest accepted difference between two deadlines (default: ${DEFAULT_TOLERANCE_MS}ms)`,
       parseDurationFlag,
     )
+    .option('--allow-unbounded-memory', 'accept a detector whose memory keeps growing')
     .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
-      '\nThe output lists each rule. Exits 1 if a detector breaks one, or differs from the detector of --like.',
+      '\nThe output lists each rule. Exits 1 if a detector breaks one, leaks memory, or differs from the detector of --like.',
     )
-    .action(async (named, { like, tolerance, json }) => {
+    .action(async (named, { like, tolerance, allowUnboundedMemory = false, json }) => {
       requireCompleteLikeOptions(named, like, tolerance);
       const specs = named.length > 0 ? named : Object.keys(detectors);
       const candidates = await resolveUntested(specs, 'argument [detectors...]');
@@ -65,7 +66,11 @@ function checkCommand(terminal: Terminal) {
       for (const candidate of candidates) {
         const { text, ...result } = original
           ? await checkAgainstOriginal(candidate, original, tolerance ?? DEFAULT_TOLERANCE_MS, terminal)
-          : await checkContract(candidate, candidates.length > 1, terminal);
+          : await checkContract(
+              candidate,
+              { onlyViolations: candidates.length > 1, allowUnboundedMemory },
+              terminal,
+            );
         results.push({ detector: candidate.label, ...result });
         if (!json) terminal.print(text);
       }
@@ -106,7 +111,7 @@ async function resolveOriginal(spec: string): Promise<Candidate> {
 
 async function checkContract(
   candidate: Candidate,
-  onlyViolations: boolean,
+  { onlyViolations, allowUnboundedMemory }: { onlyViolations: boolean; allowUnboundedMemory: boolean },
   terminal: Terminal,
 ): Promise<{ clauses: RuleVerdict[]; text: string }> {
   const { CheckedDetector } = await import('../../judge/candidates/contract/checked-detector.ts');
@@ -116,7 +121,21 @@ async function checkContract(
     manyHeartbeats: isExternalProgram(candidate.file) ? PROGRAM_CHECK_HEARTBEATS : CHECK_HEARTBEATS,
     onProgress: createProgressLogger(candidate, 'rules', terminal),
   });
+  // A detector that throws or keeps slowing down would not get through the heartbeats of the memory check.
+  if (!allowUnboundedMemory && !clauses.some(({ broken }) => broken)) {
+    const violation = await checkMemory(candidate, terminal);
+    if (violation) clauses.push(violation);
+  }
   return { clauses, text: formatRuleVerdicts(candidate.label, clauses, onlyViolations) };
+}
+
+async function checkMemory(candidate: Candidate, terminal: Terminal): Promise<RuleVerdict | undefined> {
+  if (isExternalProgram(candidate.file)) {
+    terminal.log(`${candidate.label}: the memory of an external program is not checked`);
+    return undefined;
+  }
+  const { findMemoryViolation } = await import('../../judge/candidates/contract/growth.ts');
+  return findMemoryViolation({ candidate, interval: CHECK_INTERVAL_MS });
 }
 
 async function checkAgainstOriginal(

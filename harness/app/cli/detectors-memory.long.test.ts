@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest';
+import { flatline } from '../../dev/testing/cli.ts';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
+
+/** Checks a fixed timeout that also runs `statement`, and returns the exit code and the broken rules. */
+async function check(statement, flags = []) {
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, {
+    'mine.mjs': `import { defineDetector } from 'flatline';
+const shared = [];
+export default defineDetector({
+  create(_, { interval }) {
+    const kept = [];
+    let count = 0;
+    let deadline = Infinity;
+    return { heartbeat(at) { ${statement}; deadline = at + 3 * interval; return deadline; } };
+  },
+});`,
+  });
+  const args = ['detectors', 'check', './mine.mjs', '--json', ...flags];
+  const { exitCode, stdout } = await flatline(args, { cwd });
+  return [exitCode, JSON.parse(stdout)[0].clauses.flatMap(({ broken }) => broken?.what ?? [])];
+}
+
+test.each([
+  ['every heartbeat, outside the instance', 'shared.push(at)'],
+  ['one number for each false positive', 'if (at > deadline) kept.push(at)'],
+])('fails a detector that keeps %s', async (_, statement) => {
+  expect(await check(statement)).toEqual([1, [expect.stringContaining('did not level off')]]);
+});
+
+test.each([
+  ['a window of a million heartbeats', 'kept[count++ % 1e6] = at'],
+  ['a buffer that is emptied when it is full', 'if (kept.push(at) > 300_000) kept.length = 0'],
+])('passes %s', async (_, statement) => {
+  expect(await check(statement)).toEqual([0, []]);
+});
+
+test('--allow-unbounded-memory accepts a leak', async () => {
+  expect(await check('kept.push(at)', ['--allow-unbounded-memory'])).toEqual([0, []]);
+});

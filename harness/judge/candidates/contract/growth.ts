@@ -1,0 +1,38 @@
+/** The rule that a detector's memory is bounded. It needs a thread, so only `detectors check` has it. */
+import { extname } from 'node:path';
+import { Piscina } from 'piscina';
+import { messageWithSourceLocation } from '../../../base/util/error-place.ts';
+import type { DetectorMeasurementRequest } from '../bench/memory.ts';
+import type { RuleVerdict } from './checked-detector.ts';
+import type { MemoryGrowth } from './growth-thread.ts';
+
+const BOUNDED_MEMORY_RULE = 'uses a bounded amount of memory';
+
+const thread = new Piscina<DetectorMeasurementRequest, MemoryGrowth | undefined>({
+  filename: new URL(`./growth-thread${extname(import.meta.url)}`, import.meta.url).href,
+  minThreads: 0,
+  maxThreads: 1,
+  idleTimeout: 1000,
+});
+
+/** Returns the broken rule, or undefined if the detector's memory levels off. */
+export async function findMemoryViolation(
+  request: DetectorMeasurementRequest,
+): Promise<RuleVerdict | undefined> {
+  let growth: MemoryGrowth | undefined;
+  try {
+    growth = await thread.run(request);
+  } catch (error) {
+    const what = `an error stopped the check, whose input has many losses: ${messageWithSourceLocation(error)}`;
+    return { sentence: BOUNDED_MEMORY_RULE, broken: { what } };
+  }
+  if (!growth) return undefined;
+  const megabytes = Number((growth.bytes / 1e6).toPrecision(2));
+  return {
+    sentence: BOUNDED_MEMORY_RULE,
+    broken: {
+      what: `the memory for one peer grew by ${megabytes} MB in ${growth.heartbeats.toLocaleString('en-US')} heartbeats, and did not level off`,
+      fix: 'Drop old samples, as RunningWindow does. Return the size of a window of over a million heartbeats from `memory`. To accept the growth, pass --allow-unbounded-memory.',
+    },
+  };
+}
