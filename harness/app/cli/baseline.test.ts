@@ -55,3 +55,21 @@ test('never overwrites a scenario with a baseline', async () => {
   expect(readFileSync(join(cwd, 'a.yaml'), 'utf8')).toBe(before);
   expect(existsSync(join(cwd, '.flatline'))).toBe(false);
 });
+
+test('names a configuration that the run has lost, and fails it only with --fail-on-missing', async () => {
+  const cwd = folderWithScenario();
+  const gate = ['compare', 'latest', '--baseline', '--fail-on-missing'];
+  await flatline([...RUN, '-d', 'fixed', 'chen', '--update-baseline'], { cwd });
+  await flatline([...RUN, '-d', 'fixed', 'chen', 'phi'], { cwd });
+  expect((await flatline(gate, { cwd })).exitCode).toBe(0);
+
+  await flatline([...RUN, '-d', 'fixed', 'phi'], { cwd });
+  const plain = await flatline(['compare', 'latest', '--baseline'], { cwd });
+  expect([plain.exitCode, plain.stdout]).toEqual([0, expect.stringMatching(/^.*; missing in latest: chen/)]);
+  const failed = await flatline(gate, { cwd });
+  expect([failed.exitCode, failed.stderr]).toEqual([1, expect.stringContaining('latest lacks chen')]);
+
+  await flatline([...RUN, '-d', 'phi'], { cwd });
+  const disjoint = await flatline(gate, { cwd });
+  expect([disjoint.exitCode, disjoint.stderr]).toEqual([64, expect.stringContaining('chen, fixed')]);
+});
