@@ -668,8 +668,28 @@ export interface Scenario extends ScenarioBody {
   readonly recoveryLimit?: Ms;
   /** The parts of a trial that the recovery limit has added. Absent if there are none. */
   readonly addedForRecovery?: readonly { readonly from: Ms; readonly until: Ms }[];
-  /** Set if `--network` has added the delays of a trace to the background. */
+  /** Set if `--network` replays a trace. */
   readonly replaysTrace?: true;
+  /** How much of that trace the trials replay. Absent before 0.7.0. */
+  readonly recording?: RecordingCoverage;
+}
+
+/** How the trials of a scenario cover the trace of `--network`. */
+export interface RecordingCoverage {
+  /** Identifies the recorded delays. */
+  readonly hash: string;
+  /** The recorded time, summed over all links. */
+  readonly length: Ms;
+  /** The recorded time for which there are too few trials. */
+  readonly unreached: Ms;
+  /** The gaps that are too long for a trial. */
+  readonly skippedGaps: { readonly count: number; readonly longest: Ms };
+  /** The trials of each configuration that replay the recording once. */
+  readonly trialsPerPass: number;
+  /** How many times the trials have room for the recording. At least 1. */
+  readonly passes: number;
+  /** When false positives count: in all passes only if the scenario's own faults can cause some. */
+  readonly counts: 'first pass' | 'all passes';
 }
 
 /**
@@ -927,6 +947,8 @@ export interface TrialPlan {
   readonly interval?: Ms;
   /** Set if `scenario`, `phases`, `end` and the faults are timed for this trial's configuration alone. */
   readonly hasOwnTimes?: true;
+  /** Set if the links replay a recording: the spans that add nothing of it, and count no false positives. */
+  readonly uncounted?: readonly { readonly from: Ms; readonly until: Ms }[];
   /** How long programs run between being ready and time 0, so that faults meet another phase of their heartbeat. */
   readonly headStart?: Ms | undefined;
   /** The faults that a chaos search drew for this trial, and the longest bounds among its subjects. */

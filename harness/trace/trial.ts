@@ -233,7 +233,7 @@ export interface StoredTrialDescription {
       WithStoredPattern<TrialPlan>,
       'trialIndex' | 'seed' | 'nodes' | 'faultEvents' | 'pattern' | 'repetition' | 'interval' | 'chaos'
     > &
-      Partial<Pick<TrialPlan, 'headStart' | 'hasOwnTimes' | 'scenario' | 'phases' | 'end'>>;
+      Partial<Pick<TrialPlan, 'headStart' | 'uncounted' | 'hasOwnTimes' | 'scenario' | 'phases' | 'end'>>;
   };
   /**
    * The ground truth and time-axis labels of a trial that does not come from a scenario. Set only if the
@@ -269,6 +269,7 @@ function describeRecorded(trial: RecordedTrial): Required<StoredTrialDescription
       ...(repetition !== undefined && { repetition }),
       ...(plan.interval !== undefined && { interval: plan.interval }),
       ...(plan.headStart !== undefined && { headStart: plan.headStart }),
+      ...(plan.uncounted && { uncounted: plan.uncounted }),
       ...(plan.chaos && { chaos: plan.chaos }),
       ...(hasOwnTimes && { hasOwnTimes, scenario: plan.scenario, phases: plan.phases, end: plan.end }),
     }),

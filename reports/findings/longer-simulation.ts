@@ -5,6 +5,7 @@ import type { ScenarioResult } from '../../harness/base/result.ts';
 import { formatDuration } from '../../harness/base/util/format-time.ts';
 import { roundUpDuration } from '../../harness/base/util/units.ts';
 import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/budget.ts';
+import { RECORDING_REPEATED_WARNING } from '../../harness/judge/scoring/checks/recording-coverage.ts';
 import { MAX_SUGGESTED_RUN_MS } from '../../harness/judge/scoring/choice.ts';
 import {
   type LongerSimulation,
@@ -41,6 +42,8 @@ export function adviseLongerSimulation(
   result: ResultWithFindings,
 ): LongerRunAdvice {
   if (plan.kind !== 'decisive') return { text: explainWhyNoRunDecides(plan) };
+  if (scenarios.some(({ warnings }) => warnings.some(({ id }) => id === RECORDING_REPEATED_WARNING)))
+    return { text: 'The run has used up its recording, so record for longer to decide.' };
   const { observe } = plan;
   const time = formatSimulationTimeHint('simulate', observe, scenarios, result);
   // Suggest a command only together with a time estimate, because the run may take hours.

@@ -55,13 +55,15 @@ function describeFaults(allScenarios: readonly ScenarioResult[]): string[] {
   const kinds = unique(scenarios.flatMap(listFaults).map(formatFaultName));
   if (kinds.length === 0) return isStored ? [`${label}: none.`] : [];
   const details = unique(scenarios.flatMap(({ faults = [] }) => faults.map(describeScenarioFault)));
-  const isDetailed = isStored && scenarioCount === 1 && details.length <= MAX_DETAILED_FAULTS;
+  const isRecorded = scenarios.some(({ replaysTrace }) => replaysTrace);
+  const isDetailed = isStored && !isRecorded && scenarioCount === 1 && details.length <= MAX_DETAILED_FAULTS;
   return [`${label}: ${isDetailed ? details.join('; ') : formatList(kinds)}.`];
 }
 
 /** Results of earlier versions name their faults only in the timelines of their links. */
-function listFaults({ faults, links }: ScenarioResult): readonly Pick<FaultSpec, 'fault'>[] {
-  return faults ?? links.flatMap((link) => link.faults);
+function listFaults({ faults, links, replaysTrace }: ScenarioResult): readonly Pick<FaultSpec, 'fault'>[] {
+  const own = faults ?? links.flatMap((link) => link.faults);
+  return replaysTrace ? [{ fault: 'latency' }, ...own] : own;
 }
 
 function describeTransports(scenarios: readonly ScenarioResult[]): string[] {

@@ -104,6 +104,7 @@ export function buildPairScoringInput(
     truth,
     fresh,
     scored: truth.watched ? intersectSpans(scored, truth.watched) : scored,
+    uncounted: plan.uncounted,
     policy: plan.scenario.truth,
     rewarm: getRewarmDuration(trial),
     interval: plan.scenario.heartbeat.interval,

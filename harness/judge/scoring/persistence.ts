@@ -16,6 +16,7 @@ interface PairScoringInput {
   readonly truth: PairGroundTruth;
   readonly fresh: FreshHeartbeats;
   readonly scored: readonly TimeSpan[];
+  readonly uncounted?: readonly TimeSpan[] | undefined;
 }
 
 /** The time spans of an observer–peer pair that determine whether a suspicion counts against the subject. */
@@ -82,7 +83,9 @@ export function findPersistentSuspicions(
         ? computeAllowanceEnd({ ...allowance, afterRecovery: allowance.estimateLimit }, view.fresh, since)
         : end;
     if (due >= until) continue;
-    const overdue = subtractSpans(intersectSpans([{ from: due, until }], view.scored), excused);
+    // A suspicion that never ends is a defect, also where a recording repeats.
+    const counted = view.uncounted && !endless ? subtractSpans(view.scored, view.uncounted) : view.scored;
+    const overdue = subtractSpans(intersectSpans([{ from: due, until }], counted), excused);
     if (overdue.length > 0) persistent.push({ since, overdue, endless });
   }
   return { persistent, pastAllowance };

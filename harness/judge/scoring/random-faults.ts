@@ -6,7 +6,7 @@ import type { FaultSpec, Ms, NodeId, TrialPlan } from '../../base/model.ts';
 import { memoizeWeak } from '../../base/stats/memoize.ts';
 
 /** The faults that take a node down. They are ignored here because they cause no false positives. */
-const CRASH_FAULTS = ['crash', 'shutdown'];
+export const CRASH_FAULTS: readonly string[] = ['crash', 'shutdown'];
 
 const listRandomFaults = memoizeWeak(({ scenario }: TrialPlan): readonly FaultSpec[] => {
   const scored = scenario.phases.filter(({ score }) => score);

@@ -1,4 +1,5 @@
 /** Prepares a scenario that has the key `chaos`: its bounds, its duration and its trials. */
+
 import type {
   Candidate,
   ChaosBounds,
@@ -14,6 +15,7 @@ import { type AdaptedScenario, resolveTrialCount } from '../adapt.ts';
 import type { ScenarioLoadRequest } from '../overrides.ts';
 import { rejectScenarioProblems } from '../parse.ts';
 import { MAX_TRIAL_MS } from '../plan.ts';
+import { withRecordedExcerpt } from '../recorded-network.ts';
 import { describeAddedTime } from '../recovery-limit.ts';
 import { loadCandidates, loadProtocols } from '../subjects.ts';
 import { getAimWindow } from './aims.ts';
@@ -119,9 +121,10 @@ function withSearchDuration(
   const phases = adapted.scenario.phases.map((phase) => ({ ...phase, for: length }));
   const trials = aim && isLive ? countLiveTrials(aim) : parsed.body.trials;
   const scenario = { ...adapted.scenario, phases, trials };
+  const counted = { ...scenario, ...resolveTrialCount(scenario, overrides) };
   return {
     ...adapted,
-    scenario: { ...scenario, ...resolveTrialCount(scenario, overrides) },
+    scenario: scenario.replaysTrace ? withRecordedExcerpt(counted, overrides.network!, window) : counted,
     atOwnInterval: { ...adapted.atOwnInterval, phases },
   };
 }
