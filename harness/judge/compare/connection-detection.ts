@@ -1,12 +1,14 @@
 /**
  * Compares how fast a connection system detects partitions. The suite has too few partitions for a
  * statistical test. A change therefore counts if it exceeds what chance explains in one partition, and if
- * most partitions of the run, over all scenarios, show it.
+ * most partitions of the run, over all scenarios, show it. A median with a confidence interval needs no such
+ * support.
  */
 import type { Ms } from '../../base/model.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { formatDurationSpaced } from '../../base/util/format-time.ts';
 import { pluralize } from '../../base/util/text.ts';
+import type { PartitionDetection } from './connection-rows.ts';
 import { isIdenticalInSimulation, type UnjudgedComparison } from './measures.ts';
 import type { MatchedRowPair, ScenarioPair } from './pairs.ts';
 import type { ComparisonMargins } from './result.ts';
@@ -25,6 +27,8 @@ interface DetectionChange {
   readonly a: Ms;
   readonly b: Ms;
   readonly partitions: number;
+  /** Whether the confidence intervals of both times show that they differ. */
+  readonly isSignificant: boolean;
   /** The largest difference that gets no verdict. */
   readonly tolerance: Ms;
   /** Undefined if the difference is within the tolerance. */
@@ -75,8 +79,12 @@ function listDetectionChanges(
     if (!after) return [];
     const { watcher, time: a } = before;
     const { time: b } = after;
+    const error = combineSamplingErrors(before, after);
     // A partition starts anywhere between two heartbeats, which moves its detection by up to one interval.
-    const tolerance = Math.max(interval, Math.min(a, b) * Math.max(MAX_HOST_DELAY_FRACTION, margins.time));
+    const tolerance = Math.max(
+      Math.min(interval, error ?? interval),
+      Math.min(a, b) * Math.max(MAX_HOST_DELAY_FRACTION, margins.time),
+    );
     const direction = b > a ? 'slower' : 'faster';
     return [
       {
@@ -84,6 +92,7 @@ function listDetectionChanges(
         a,
         b,
         partitions: Math.min(before.partitions, after.partitions),
+        isSignificant: error !== undefined && Math.abs(b - a) > error,
         tolerance,
         direction: Math.abs(b - a) > tolerance ? direction : undefined,
       },
@@ -91,8 +100,15 @@ function listDetectionChanges(
   });
 }
 
+/** Returns the difference that chance explains in two medians (MOVER: Zou and Donner, Stat. Med. 27, 2008). */
+function combineSamplingErrors(a: PartitionDetection, b: PartitionDetection): Ms | undefined {
+  const [faster, slower] = a.time < b.time ? [a, b] : [b, a];
+  if (!faster.bounds || !slower.bounds) return undefined;
+  return Math.hypot(faster.bounds.high - faster.time, slower.time - slower.bounds.low);
+}
+
 function decideByAgreement(
-  { a, b, partitions, tolerance, direction }: DetectionChange,
+  { a, b, partitions, isSignificant, tolerance, direction }: DetectionChange,
   inAllScenarios: readonly DetectionChange[],
   margins: ComparisonMargins,
 ): Pick<UnjudgedComparison, 'decided' | 'unjudged' | 'evidence'> {
@@ -106,7 +122,7 @@ function decideByAgreement(
   }
   const agreeing = countPartitions(inAllScenarios.filter((other) => other.direction === direction));
   const evidence = `clearly ${direction} in ${agreeing} of ${pluralize(total, 'partition')} in the run`;
-  if (agreeing < MIN_AGREEING_PARTITIONS || agreeing <= total / 2)
+  if (!isSignificant && (agreeing < MIN_AGREEING_PARTITIONS || agreeing <= total / 2))
     return { decided: 'inconclusive', evidence };
   return { decided: direction === 'slower' ? 'worse' : 'better', evidence };
 }

@@ -14,12 +14,14 @@ export interface ConnectionOutcomes {
 }
 
 /** The time from the start of a partition until the connection was given up. */
-interface PartitionDetection {
+export interface PartitionDetection {
   /** The watcher whose time this is. Absent for the median of all watchers and trials. */
   readonly watcher?: string;
   readonly time: Ms;
   /** The number of partitions on which `time` is based. */
   readonly partitions: number;
+  /** The 95% CI of a median. Set only if enough trials covered the phases of the heartbeat. */
+  readonly bounds?: { readonly low: Ms; readonly high: Ms };
 }
 
 export function isConnectionRun({ testsConnections, cluster, engine }: ScenarioResult): boolean {
@@ -41,9 +43,11 @@ export function extractConnectionOutcomes(scenario: ScenarioResult, row: Row): C
     .map(({ name }) => name);
   // The median of two watchers is the time of the faster one, so it would hide a change to the other.
   const detections = listDetectionsByWatcher(scenario, row);
-  const { value: median = null, n: partitions = 0 } = row.metrics['unreachable_time_p50'] ?? {};
+  const { value: median = null, n: partitions = 0, low, high } = row.metrics['unreachable_time_p50'] ?? {};
+  // Before flatline stored `partitionsByTrial`, every trial struck at the same phase.
+  const isBounded = row.partitionsByTrial && typeof low === 'number' && typeof high === 'number';
   if (median !== null && (partitions > 1 || detections.length === 0))
-    detections.push({ time: median, partitions });
+    detections.push({ time: median, partitions, ...(isBounded && { bounds: { low, high } }) });
   return { checks, ...(heldRules.length > 0 && { heldRules }), detections };
 }
 

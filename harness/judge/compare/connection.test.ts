@@ -20,7 +20,12 @@ interface Outcome {
   readonly client?: number;
   readonly check?: CheckVerdict;
   readonly level?: 'fail' | 'warn';
-  readonly median?: { readonly value: number; readonly n: number };
+  readonly median?: {
+    readonly value: number;
+    readonly n: number;
+    readonly low?: number;
+    readonly high?: number;
+  };
 }
 
 function buildLink(from: string, to: string, detectionTime: number | undefined): LinkTimeline {
@@ -67,6 +72,7 @@ function buildSide(outcomes: readonly Outcome[], overrides: Partial<ScenarioResu
           ...sample.rows[0]!,
           trials: { falsePositives: [[0]], suspected: [[0]], detection: [[]], outcomes: [''] },
           label: 'heartbeat',
+          partitionsByTrial: [],
           metrics: median ? { unreachable_time_p50: median } : {},
         },
       ],
@@ -155,6 +161,16 @@ describe('partition detection of a connection system', () => {
       'worse',
       'no difference',
     ]);
+  });
+
+  test.each([
+    ['twice as long', { value: 2400, low: 1500, high: 3300 }, 'worse'],
+    ['longer by chance', { value: 1700, low: 1250, high: 2150 }, 'inconclusive'],
+  ])('within one interval, confidence intervals judge a median that is %s', (_, after, verdict) => {
+    const dropouts = { median: { value: 3000, n: 200 } };
+    const a = buildSide([{ median: { value: 1200, low: 750, high: 1650, n: 20 } }, dropouts]);
+    const b = buildSide([{ median: { ...after, n: 20 } }, dropouts]);
+    expect(listVerdicts(a, b, 'unreachable_time_p50')).toEqual([verdict, 'no difference']);
   });
 
   test('one scenario is enough if it has several trials', () => {
