@@ -16,6 +16,7 @@ import {
 } from './quantities.ts';
 import { formatBestOfTried } from './ranking.ts';
 import { formatAbbreviatedList } from './text.ts';
+import { CRASH_NOUN, type FailureNoun, nameTimedFailure } from './timed-failure.ts';
 
 export type WinnerFinding = Extract<
   Finding,
@@ -43,7 +44,7 @@ export function formatWinnerHeadline(
   const none = `no false positives in ${formatObservedLinkTime(observedTime)}`;
   if (configurationCount === 1)
     return blind > 0
-      ? `Only ${who} detected crashes${where}. It had ${none}${conditions}.`
+      ? `Only ${who} detected ${nameTimedFailure(group).many}${where}. It had ${none}${conditions}.`
       : `${who}${where} had ${none}${conditions}.`;
   const claim = formatBestOfTried(group);
   if (isUnprovenSoleWinner(finding, group))
@@ -128,7 +129,7 @@ export function formatWinnerEvidence(finding: WinnerFinding, group: FindingGroup
   const times = `(p50 ${formatMeasuredSeconds(typical)}, ${tail})`;
   const detection =
     crashes > 0
-      ? `detected ${formatAllCrashesPhrase(crashes)} ${times}`
+      ? `detected ${formatAllCrashesPhrase(crashes, nameTimedFailure(group))} ${times}`
       : `would detect every crash ${times}`;
   const isInHeadline = configurationCount === 1 || isUnprovenSoleWinner(finding, group);
   if (isInHeadline) return detection;
@@ -147,7 +148,7 @@ export function describeRateUpperBound({ atMost = 0 }: WinnerFinding, group: Fin
 }
 
 /** Returns `the crash`, `both crashes` or `all 12 crashes`. */
-export function formatAllCrashesPhrase(count: number): string {
-  if (count === 1) return 'the crash';
-  return count === 2 ? 'both crashes' : `all ${count.toLocaleString('en')} crashes`;
+export function formatAllCrashesPhrase(count: number, { one, many }: FailureNoun = CRASH_NOUN): string {
+  if (count === 1) return `the ${one}`;
+  return count === 2 ? `both ${many}` : `all ${count.toLocaleString('en')} ${many}`;
 }

@@ -7,6 +7,7 @@ import { exceedsBudget } from '../harness/judge/scoring/choice.ts';
 import { type FindingGroup, formatRunConditions } from './best.ts';
 import { formatFalsePositiveBudget, formatObservedLinkTime } from './quantities.ts';
 import { formatAbbreviatedList } from './text.ts';
+import { type FailureNoun, nameTimedFailure } from './timed-failure.ts';
 
 export type NoWinnerFinding = Extract<Finding, { readonly kind: 'nobody without false positives' }>;
 
@@ -20,28 +21,30 @@ export function formatNoWinnerHeadline(
   names: readonly string[],
 ): string {
   const { settings: configurationCount, falsePositives, unnoticed, observedTime, leastWrong = 1 } = finding;
+  const noun = nameTimedFailure(group);
   const who = formatAbbreviatedList(names);
   const where = finding.group === undefined ? '' : ` in ${finding.group}`;
   const count = falsePositives.toLocaleString('en');
   if (configurationCount === 1) {
-    const missed = unnoticed > 0 ? `${describeMissedCrashes(finding)}, and ` : '';
+    const missed = unnoticed > 0 ? `${describeMissedCrashes(finding, noun)}, and ` : '';
     const had = `had ${count} ${nounForCount(falsePositives, 'false positive')} in ${formatObservedLinkTime(observedTime)}`;
     return `${who}${where} ${missed}${had}${formatRunConditions(finding, group)}.`;
   }
   if (falsePositives === 0)
-    return `Every configuration without false positives missed crashes${where}; ${who} ${describeMissedCrashes(finding)}.`;
+    return `Every configuration without false positives missed ${noun.many}${where}; ${who} ${describeMissedCrashes(finding, noun)}.`;
   const closest =
     leastWrong > names.length
       ? `${who} ${names.length > 1 ? 'are' : 'is'} the fastest of the ${leastWrong} with the fewest false positives (${count})`
-      : `${who} had the fewest false positives (${names.length > 1 ? 'as few as ' : ''}${count})${unnoticed > 0 ? ', but missed crashes' : ''}`;
+      : `${who} had the fewest false positives (${names.length > 1 ? 'as few as ' : ''}${count})${unnoticed > 0 ? `, but missed ${noun.many}` : ''}`;
   return `${explainNoWinner(group)}${where}; ${closest}.`;
 }
 
 function explainNoWinner(group: FindingGroup): string {
+  const { one, many } = nameTimedFailure(group);
   const eligible = group.configurations.filter(({ modelOf }) => modelOf === undefined);
   const complete = eligible.filter(({ unnoticed, slowest }) => unnoticed === 0 && slowest !== null);
-  if (eligible.length > 0 && complete.length === 0) return 'No configuration detected every crash';
-  const which = complete.length < eligible.length ? ' that detected all crashes' : '';
+  if (eligible.length > 0 && complete.length === 0) return `No configuration detected every ${one}`;
+  const which = complete.length < eligible.length ? ` that detected all ${many}` : '';
   const hasOtherFlaws = complete.some(
     (setting) => (setting.flaw !== undefined || !setting.isComparable) && !exceedsBudget(setting),
   );
@@ -52,7 +55,7 @@ function explainNoWinner(group: FindingGroup): string {
  * Describes the measurements of the configuration that came closest to winning.
  * @param name the display name of that configuration
  */
-export function formatNoWinnerEvidence(finding: NoWinnerFinding, name: string): string {
+export function formatNoWinnerEvidence(finding: NoWinnerFinding, name: string, noun: FailureNoun): string {
   const {
     candidates,
     settings: configurationCount,
@@ -62,8 +65,9 @@ export function formatNoWinnerEvidence(finding: NoWinnerFinding, name: string): 
   } = finding;
   const subject = candidates.length === 1 ? 'It' : name;
   const isMissedInHeadline = configurationCount === 1 || falsePositives === 0;
-  const missed = unnoticed > 0 && !isMissedInHeadline ? `${subject} ${describeMissedCrashes(finding)}. ` : '';
-  const detection = describeDetectionTime(finding, missed === '' ? subject : 'It');
+  const missed =
+    unnoticed > 0 && !isMissedInHeadline ? `${subject} ${describeMissedCrashes(finding, noun)}. ` : '';
+  const detection = describeDetectionTime(finding, missed === '' ? subject : 'It', noun);
   if (suspectedWhileCut === 0) return missed + detection;
   const partition =
     suspectedWhileCut < falsePositives
@@ -72,13 +76,14 @@ export function formatNoWinnerEvidence(finding: NoWinnerFinding, name: string): 
   return `${missed}${detection} ${partition}`;
 }
 
-function describeMissedCrashes({ unnoticed, crashes }: NoWinnerFinding): string {
-  return `missed ${unnoticed} of ${pluralize(crashes, 'crash', 'crashes')}`;
+function describeMissedCrashes({ unnoticed, crashes }: NoWinnerFinding, { one, many }: FailureNoun): string {
+  return `missed ${unnoticed} of ${pluralize(crashes, one, many)}`;
 }
 
 function describeDetectionTime(
   { typical, slowest, unnoticed, crashes }: NoWinnerFinding,
   subject: string,
+  noun: FailureNoun,
 ): string {
   if (typical === 0 && crashes > 0) return `${subject} already suspected most nodes that crashed.`;
   if (typical === null) return `The longest detection time was ${formatMeasuredSeconds(slowest)}.`;
@@ -86,6 +91,6 @@ function describeDetectionTime(
   // p99.
   if (crashes === 0)
     return `${subject} would detect a crash in ${formatMeasuredSeconds(typical)} (p50), or ${formatMeasuredSeconds(slowest)} (p99).`;
-  const detected = unnoticed > 0 ? 'the others' : 'every crash';
+  const detected = unnoticed > 0 ? 'the others' : `every ${noun.one}`;
   return `${subject} detected ${detected} (p50 ${formatMeasuredSeconds(typical)}, max ${formatMeasuredSeconds(slowest)}).`;
 }

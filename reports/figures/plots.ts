@@ -3,10 +3,11 @@
  * their estimates.
  */
 
-import type { Row } from '../../harness/base/result/row.ts';
+import type { Figures, Row } from '../../harness/base/result/row.ts';
 import type { PooledResult, ScenarioResult } from '../../harness/base/result.ts';
 import { splitLabelIntoNameAndParams } from '../../harness/judge/candidates/label.ts';
 import { SYSTEM_MODEL_PREFIX } from '../../harness/judge/candidates/lineups.ts';
+import { isConnectionSweep } from '../../harness/judge/scoring/real-systems/silent-failures.ts';
 import { buildTraceReplayRow } from '../../harness/judge/scoring/row.ts';
 import { groupScenarios, type ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
 import { computeTraceParetoFronts, downsampleParetoFront } from '../../harness/judge/tuning/frontier.ts';
@@ -99,11 +100,26 @@ function buildGroupPlot(
           label: configuration.label,
           figures: configuration,
           ...(row && { metrics: row.metrics }),
+          ...(isConnectionSweep(group) && { metrics: replaceDetectionMetrics(row?.metrics, configuration) }),
           isChosen: winners.includes(configuration),
         };
       }),
     },
   ];
+}
+
+/** The stored metrics of detection time describe crashes, but the figures of a sweep describe silent failures. */
+function replaceDetectionMetrics(
+  stored: Row['metrics'] | undefined,
+  { typical, p99 = null, mean }: Figures,
+): Row['metrics'] {
+  const { detection_time_p90: _, ...others } = stored ?? {};
+  return {
+    ...others,
+    detection_time_p50: { value: typical },
+    detection_time_p99: { value: p99 },
+    detection_time_mean: { value: mean },
+  };
 }
 
 /**

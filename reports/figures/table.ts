@@ -5,9 +5,10 @@
 
 import { sumBy } from '../../harness/base/stats/arrays.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
-import { nounForCount, wrapText } from '../../harness/base/util/text.ts';
+import { wrapText } from '../../harness/base/util/text.ts';
 import { formatThreeDigits, HOUR } from '../../harness/base/util/units.ts';
 import { formatHeadingWithUnit, formatValueWithoutUnit } from '../text.ts';
+import { CRASH_NOUN, formatFailureCount, nameTimedFailure } from '../timed-failure.ts';
 import { escapeLatex, findNonLatinCharacter } from './latex.ts';
 import type { FigureSize } from './list.ts';
 import {
@@ -233,11 +234,11 @@ function renderHeader(block: readonly ColumnGroup[]): string {
   ].join('');
 }
 
-function formatSampleSize({ crashes, observedTime }: FigurePanelData): string {
+function formatSampleSize({ crashes, observedTime, group }: FigurePanelData): string {
   const time = `${formatThreeDigits(observedTime / HOUR)} h`;
   return crashes === undefined
     ? time
-    : `${crashes.toLocaleString('en')} ${nounForCount(crashes, 'crash', 'crashes')}, ${time}`;
+    : `${formatFailureCount(crashes, group ? nameTimedFailure(group) : CRASH_NOUN)}, ${time}`;
 }
 
 function renderBody(block: readonly ColumnGroup[], lines: readonly TableRow[], columns: number): string {

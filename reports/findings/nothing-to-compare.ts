@@ -4,6 +4,7 @@ import type { Finding } from '../../harness/base/result/findings.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { showsOnlyLeadership } from '../../harness/judge/scoring/leadership/leads-only.ts';
+import { isConnectionSweep } from '../../harness/judge/scoring/real-systems/silent-failures.ts';
 import type { FindingGroup } from '../best.ts';
 import { describeLeadership } from '../leadership.ts';
 import { formatObservedLinkTime } from '../quantities.ts';
@@ -41,7 +42,14 @@ export function describeNothingToCompare(
       only.falsePositives === 0 ? 'no false positives' : pluralize(only.falsePositives, 'false positive');
     return { text: `${only.name} had ${count}${where} in ${formatObservedLinkTime(only.observedTime)}.` };
   }
+  const sweep = isConnectionSweep(compared) && describeUntimedSweep(reason, where);
+  if (sweep) return sweep;
   switch (reason) {
+    case 'live peers unobserved':
+      return {
+        text: `Detection of a silent failure${where}: ${formatAbbreviatedList(listMedians(compared))}.`,
+        more: 'False positives were not measured, because the peers were never reachable while they were scored. Add a scenario that describes your network.',
+      };
     case 'no crashes':
       return {
         text: `No node crashed${where}, so there are only false positives to compare.`,
@@ -103,6 +111,37 @@ export function describeNothingToCompare(
         text: `Every configuration was ruled out${where}: each one failed a check, kept live peers suspected, or is on a cliff.`,
         more: 'On a cliff, a small change in the timeout changes the false-positive count several-fold.',
       };
+  }
+}
+
+function listMedians({ configurations }: FindingGroup): string[] {
+  return configurations
+    .filter(({ typical }) => typical !== null)
+    .sort((a, b) => a.typical! - b.typical!)
+    .map(({ typical, name }) => `p50 ${formatMeasuredSeconds(typical)} with ${name}`);
+}
+
+/** Returns undefined if the reason reads the same for connection systems as for other subjects. */
+function describeUntimedSweep(
+  reason: NothingToCompareFinding['reason'],
+  where: string,
+): Omit<FindingStatement, 'kind'> | undefined {
+  switch (reason) {
+    case 'no crashes':
+    case 'crashes unwatched':
+      return {
+        text: `No silent failure was timed${where}, so there are only false positives to compare.`,
+        more: 'A closed socket is noticed without a heartbeat. To compare detection times, add the scenario silent.',
+      };
+    case 'restarted first':
+    case 'ended first':
+    case 'watchers crashed':
+      return {
+        text: `No configuration detected most of the silent failures${where}.`,
+        more: 'With truth: { partitioned: suspect }, every dropout must be detected. Put brief ones into a scenario without it.',
+      };
+    default:
+      return undefined;
   }
 }
 

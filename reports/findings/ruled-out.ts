@@ -4,23 +4,26 @@ import type { RuledOutConfigurations } from '../../harness/base/result/findings.
 import { sumBy } from '../../harness/base/stats/arrays.ts';
 import type { FindingGroup } from '../best.ts';
 import { formatNamesOrCount } from '../failed-check.ts';
+import { type FailureNoun, nameTimedFailure } from '../timed-failure.ts';
 
 interface Reason {
   readonly why: RuledOutConfigurations['why'] | 'incomplete';
   readonly candidates: readonly string[];
 }
 
-const REASON_PHRASES: Readonly<Record<Reason['why'], string>> = {
-  'false positives': 'had more false positives',
-  slower: 'detected crashes later',
-  'missed crashes': 'missed crashes',
-  'not measured': 'had no measurable detection time (add trials)',
-  'failed a check': 'failed a check',
-  'persistent suspicion': 'kept live peers suspected',
-  'on a cliff': 'proved too sensitive to a small change in the timeout',
-  'live peers suspected': 'suspected live peers most of the time',
-  incomplete: 'had no results in some scenarios',
-};
+function listReasonPhrases({ many }: FailureNoun): Readonly<Record<Reason['why'], string>> {
+  return {
+    'false positives': 'had more false positives',
+    slower: `detected ${many} later`,
+    'missed crashes': `missed ${many}`,
+    'not measured': 'had no measurable detection time (add trials)',
+    'failed a check': 'failed a check',
+    'persistent suspicion': 'kept live peers suspected',
+    'on a cliff': 'proved too sensitive to a small change in the timeout',
+    'live peers suspected': 'suspected live peers most of the time',
+    incomplete: 'had no results in some scenarios',
+  };
+}
 
 /**
  * Returns the labels of the configurations that have no results for a scenario in which others ran, because
@@ -62,11 +65,12 @@ export function describeRuledOut(
   nameOf: (label: string) => string,
 ): string {
   const count = remaining.length + sumBy(ruledOut, ({ candidates }) => candidates.length);
+  const phrases = listReasonPhrases(nameTimedFailure(group));
   return ruledOut
     .flatMap((entry) => splitReasons(entry, group))
     .map(({ why, candidates }) => {
       const who = formatNamesOrCount(candidates.map(nameOf), count);
-      return `${who} ${REASON_PHRASES[why]}`;
+      return `${who} ${phrases[why]}`;
     })
     .join('; ');
 }

@@ -1,9 +1,18 @@
 /** Describes a run of real systems that is too short to choose the best configuration. */
 
 import type { Finding } from '../../harness/base/result/findings.ts';
+import { findMax } from '../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { findEligibleConfigurations } from '../../harness/judge/scoring/answer.ts';
+import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/budget.ts';
+import {
+  estimateTrialsToDecide,
+  meetsBudget,
+  reliesOnThresholds,
+} from '../../harness/judge/scoring/choice.ts';
+import { isConnectionSweep } from '../../harness/judge/scoring/real-systems/silent-failures.ts';
 import type { ConfigurationSummary, ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
+import { formatFalsePositiveBudget } from '../quantities.ts';
 import { formatProvisionalBest } from '../ranking.ts';
 import { buildTuneSettingsCommand } from '../system-findings.ts';
 import { formatAbbreviatedList } from '../text.ts';
@@ -22,14 +31,23 @@ export function describeUndecidedSystems(
 ): Omit<FindingStatement, 'kind'> {
   const { configurations } = group;
   const remaining = configurations.filter(({ label }) => candidates.includes(label));
-  const text = describeBestSoFar(group, remaining) ?? noWinnerText;
+  const text =
+    describeLeaderWithinBudget(group, remaining) ?? describeBestSoFar(group, remaining) ?? noWinnerText;
   // `flatline tune` works only for a system that has a model.
   const canTune = remaining.every(({ label }) => configurations.some(({ modelOf }) => modelOf === label));
   if (!canTune) {
-    const longerRun = describeLongerRun(next, observe, '');
+    // The scenarios of a sweep differ so much in length that no scored time suits them all.
+    const longerRun =
+      isConnectionSweep(group) && next !== 'merge'
+        ? `rerun with --trials ${findMax(remaining.map(estimateTrialsToDecide))}`
+        : describeLongerRun(next, observe, '');
+    const question =
+      remaining.length > 0 && remaining.every(meetsBudget)
+        ? 'tell the detection times apart'
+        : 'establish false-positive rates';
     return {
       text,
-      more: `This run is too short to establish false-positive rates. To decide, ${longerRun}.`,
+      more: `This run is too short to ${question}. To decide, ${longerRun}.`,
     };
   }
   return {
@@ -37,6 +55,19 @@ export function describeUndecidedSystems(
     more: 'This run shows how fast each configuration is. Its false-positive rate depends on your network, so evaluate it with:',
     command: buildTuneSettingsCommand(remaining),
   };
+}
+
+/** Names the fastest configuration that is known to be within the budget, if there is one. */
+function describeLeaderWithinBudget(
+  group: ScenarioGroup,
+  remaining: readonly ConfigurationSummary[],
+): string | undefined {
+  const [leader] = remaining.filter(meetsBudget).sort((a, b) => a.mean! - b.mean!);
+  if (!leader || reliesOnThresholds(leader)) return undefined;
+  const where = group.title === undefined ? '' : ` in ${group.title}`;
+  const budget = formatFalsePositiveBudget(resolveFalsePositiveBudget(group));
+  const merit = `the fastest known to have at most ${budget} (p50 ${formatMeasuredSeconds(leader.typical)})`;
+  return formatProvisionalBest(group, where, leader.name, merit);
 }
 
 /**

@@ -8,6 +8,7 @@ import { MAX_SUGGESTED_RUN_MS } from '../../harness/judge/scoring/choice.ts';
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
 import { formatFalsePositiveBudget } from '../quantities.ts';
 import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../text.ts';
+import { nameTimedFailure } from '../timed-failure.ts';
 import { formatSingleTraceHint } from './longer-run.ts';
 import { adviseLongerSimulation, planSimulationOfLabels } from './longer-simulation.ts';
 import { describeRuledOut } from './ruled-out.ts';
@@ -40,7 +41,7 @@ export function describeUndecidedRun(
         ? `${who} could still be the best; ${describeRuledOut(ruledOut, remaining, group, nameOf)}`
         : remaining.some(({ falsePositives }) => falsePositives > 0)
           ? `${isMany ? `any of ${remaining.length} configurations` : formatAbbreviatedList(names, 'or')} could be the best`
-          : `${who} ${remaining[0]!.crashes > 0 ? 'detected every crash, with no' : 'had no'} false positives`;
+          : `${who} ${remaining[0]!.crashes > 0 ? `detected every ${nameTimedFailure(group).one}, with no` : 'had no'} false positives`;
   const text = `No winner yet${where}: ${state}.`;
   if (group.cluster === 'real') return describeUndecidedSystems(finding, group, text);
   const tooShort = `The run is too short to tell which configuration detects crashes fastest with at most ${formatFalsePositiveBudget(resolveFalsePositiveBudget(group))}.`;

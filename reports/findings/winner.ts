@@ -11,6 +11,7 @@ import {
 import { formatNoWinnerEvidence, formatNoWinnerHeadline, type NoWinnerFinding } from '../no-winner.ts';
 import { formatTooBriefToRank, isTooBriefToRank, RANKING_REQUIREMENT } from '../ranking.ts';
 import { formatAbbreviatedList } from '../text.ts';
+import { nameTimedFailure } from '../timed-failure.ts';
 import { adviseLongerSimulation, type LongerRunAdvice, planSimulationOfLabels } from './longer-simulation.ts';
 import { describeRuledOut, findConfigurationName } from './ruled-out.ts';
 import type { FindingStatement, ResultWithFindings } from './statement.ts';
@@ -78,7 +79,9 @@ export function describeNoWinner(
   const nameOf = (label: string): string => findConfigurationName(group, label);
   return {
     text: formatNoWinnerHeadline(finding, group, finding.candidates.map(nameOf)),
-    more: formatNoWinnerEvidence(finding, nameOf(finding.candidate)) + describeTruthEffect(finding, nameOf),
+    more:
+      formatNoWinnerEvidence(finding, nameOf(finding.candidate), nameTimedFailure(group)) +
+      describeTruthEffect(finding, nameOf),
   };
 }
 

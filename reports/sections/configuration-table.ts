@@ -8,19 +8,16 @@ import { pluralize } from '../../harness/base/util/text.ts';
 import { exceedsBudget } from '../../harness/judge/scoring/choice.ts';
 import { chooseDetectionStatistic } from '../../harness/judge/scoring/detection-statistic.ts';
 import { showsOnlyLeadership } from '../../harness/judge/scoring/leadership/leads-only.ts';
-import {
-  isPartitionSweep,
-  summarizePartitionDetection,
-} from '../../harness/judge/scoring/real-systems/partition-sweep.ts';
+import { isConnectionSweep } from '../../harness/judge/scoring/real-systems/silent-failures.ts';
 import { hasSeveralRowIntervals } from '../../harness/judge/scoring/row-pattern.ts';
 import {
   type ConfigurationSummary,
   getRowChecks,
+  lacksLivePeers,
   listClusterSizes,
   type ScenarioGroup,
 } from '../../harness/judge/scoring/summary.ts';
 import { toDisplayedVerdict } from '../checks.ts';
-import { measuresFalsePositives } from '../findings/partition-sweep.ts';
 import { describeHeartbeatSetup } from '../heartbeat-setup.ts';
 import { buildLeadershipTable } from '../leadership.ts';
 import {
@@ -41,11 +38,15 @@ import {
 } from '../quantities.ts';
 import { findBestConfigurations } from '../ranking.ts';
 import { formatMedianDetectionTime } from '../text.ts';
+import { nameTimedFailure } from '../timed-failure.ts';
 import { formatDowntimes, getShownDowntimes } from '../write-downtime.ts';
 import { buildSystemOverheadTable } from './system-overhead.ts';
 import { selectConfigurationsForTable } from './table-selection.ts';
 
 const ALL_OPTIMAL_NOTE = 'Every row is Pareto-optimal: no other configuration is better in every respect.';
+const SILENT_FAILURE_NOTE = 'Detection times are those of silent failures, which close no socket.';
+const OWN_FAULTS_NOTE =
+  'Relative durations gave each configuration different faults. To compare false positives under the same faults, use a scenario with absolute durations.';
 const KNOWN_TO_ALL_NOTE = '“Known to all nodes” is the p50 time until every node has detected a crash.';
 
 /**
@@ -64,11 +65,11 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the H
   const formatTime = (time: Ms | null, { crashes }: ConfigurationSummary): string =>
     time === null && crashes === 0 ? '–' : formatMeasuredSeconds(time);
   if (shown.length === 0) return [];
-  const isByPartitions = isPartitionSweep(group);
-  const hasRates = !isByPartitions || measuresFalsePositives(group);
-  // The Pareto front does not consider partitions.
-  const areAllOptimal =
-    !isByPartitions && shown.length > 1 && shown.every(({ isParetoOptimal }) => isParetoOptimal);
+  const hasRates = !lacksLivePeers(group);
+  const { one, many } = nameTimedFailure(group);
+  const isInOverheadTable = ({ processes }: ConfigurationSummary): boolean =>
+    processes !== undefined || isConnectionSweep(group);
+  const areAllOptimal = hasRates && shown.length > 1 && shown.every(({ isParetoOptimal }) => isParetoOptimal);
   const hasP99 = chooseDetectionStatistic(group) === 'p99';
   const table = buildTable<ConfigurationSummary>(
     shown,
@@ -85,16 +86,15 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the H
           configuration.slowest === null
             ? formatTime(configuration.typical, configuration)
             : formatMedianDetectionTime(configuration),
-        'Median time from a crash to its detection.',
+        `Median time from a ${one} to its detection.`,
       ),
       hasP99
-        ? defineNumberColumn('p99', formatP99, '99% of crashes were detected within this time.')
+        ? defineNumberColumn('p99', formatP99, `99% of ${many} were detected within this time.`)
         : defineNumberColumn(
             'max',
             (configuration) => formatTime(configuration.slowest, configuration),
             'Longest detection time.',
           ),
-      ...(isByPartitions ? definePartitionColumns() : []),
       defineNumberColumn(
         'false positives',
         ({ falsePositives }) => (hasRates ? falsePositives.toLocaleString('en') : '–'),
@@ -111,14 +111,16 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the H
           configuration.cluster ? formatTime(configuration.cluster.knownToAll, configuration) : '–',
         'Median time from a crash until all nodes have detected it.',
       ),
-      defineNumberColumn('missed crashes', ({ unnoticed }) => (unnoticed === 0 ? '–' : String(unnoticed))),
+      defineNumberColumn(`missed ${many}`, ({ unnoticed }) => (unnoticed === 0 ? '–' : String(unnoticed))),
       defineNumberColumn(
         shown.some(({ traffic }) => traffic) ? 'wire traffic per node' : 'payload per node',
-        (configuration) => (configuration.processes ? '–' : formatNodeTraffic(configuration)),
+        (configuration) => (isInOverheadTable(configuration) ? '–' : formatNodeTraffic(configuration)),
         'Bytes per second. On the wire, they include TCP and IP headers, handshakes and ACKs.',
       ),
-      defineNumberColumn('msg/s per node', ({ traffic, processes }) =>
-        traffic?.per === 'node' && !processes ? formatRoundedNumber(traffic.messages) : '–',
+      defineNumberColumn('msg/s per node', (configuration) =>
+        configuration.traffic?.per === 'node' && !isInOverheadTable(configuration)
+          ? formatRoundedNumber(configuration.traffic.messages)
+          : '–',
       ),
       ...(scenarios.some(hasSeveralRowIntervals) ? defineIntervalColumns() : []),
       {
@@ -142,37 +144,20 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the H
         [...(areAllOptimal ? [ALL_OPTIMAL_NOTE] : []), ...describeTableContext(group, place, hasRates)].join(
           ' ',
         ),
-        ...(!isByPartitions && shown.some(({ cluster }) => cluster) ? [KNOWN_TO_ALL_NOTE] : []),
+        ...(shown.some(({ cluster }) => cluster) ? [KNOWN_TO_ALL_NOTE] : []),
       ].filter(Boolean),
     },
   );
   return [table, ...buildSystemOverheadTable(shown), ...buildScalingTable(shown, group)];
 }
 
-function definePartitionColumns(): ColumnDefinition<ConfigurationSummary>[] {
+function describeConnectionSweep({ configurations }: ScenarioGroup): string[] {
+  const hasOwnFaults = configurations.some(({ rows }) =>
+    rows.some(({ row }) => row.timing && !row.partitionTimes),
+  );
   return [
-    defineNumberColumn(
-      'partition detection p50',
-      (configuration) => {
-        const detection = summarizePartitionDetection(configuration);
-        if (!detection) return '–';
-        return detection.typical === null ? 'missed' : formatMeasuredSeconds(detection.typical);
-      },
-      'Median time from the start of a partition until a watcher gave the connection up.',
-    ),
-    defineNumberColumn(
-      'max',
-      (configuration) => {
-        const slowest = summarizePartitionDetection(configuration)?.slowest ?? null;
-        return slowest === null ? '–' : formatMeasuredSeconds(slowest);
-      },
-      'Longest partition detection time.',
-    ),
-    defineNumberColumn(
-      'missed',
-      (configuration) => String(summarizePartitionDetection(configuration)?.undetected || '–'),
-      'How often a partition or its trial ended before a watcher had detected it.',
-    ),
+    ...(configurations.some(({ crashes }) => crashes > 0) ? [SILENT_FAILURE_NOTE] : []),
+    ...(hasOwnFaults ? [OWN_FAULTS_NOTE] : []),
   ];
 }
 
@@ -188,6 +173,7 @@ function describeTableContext(group: ScenarioGroup, place: string, hasRates: boo
   return [
     ...(omittedCount > 0 ? [`${others} ${place}.`] : []),
     ...describeHeartbeatSetup(group),
+    ...(isConnectionSweep(group) ? describeConnectionSweep(group) : []),
     ...(hasRates && group.observedTime > 0
       ? [`Observed: ${formatObservedLinkTime(group.observedTime)}.`]
       : []),

@@ -43,7 +43,7 @@ test('a sweep reports the detection time, traffic and trial length of each confi
   });
   expect(result.passed).toBe(true);
   expect(readFileSync(join(result.folder!, 'report.html'), 'utf8')).toMatch(
-    /class="lead"><b>Partition detection: p50 .* with heartbeat 1s and p50 .* with heartbeat 2s/,
+    /class="lead"><b>Detection of a silent failure: p50 .* with heartbeat 1s and p50 .* with heartbeat 2s/,
   );
 
   const { rows } = result.json.scenarios[0]!;
@@ -54,7 +54,7 @@ test('a sweep reports the detection time, traffic and trial length of each confi
     expect(figures.traffic!.bytes).toBeGreaterThan(0);
   }
   expect(readFileSync(join(result.folder!, 'junit.xml'), 'utf8')).toMatch(/failures="0".* time="21\.250"/);
-  expect(readFileSync(join(result.folder!, 'report.html'), 'utf8')).toContain('partition detection p50');
+  expect(readFileSync(join(result.folder!, 'report.html'), 'utf8')).toContain('from a silent failure');
 });
 
 test('a false positive counts although it comes soon after a restart', async () => {

@@ -187,6 +187,7 @@ export type Finding =
         | 'ended first'
         | 'watchers crashed'
         | 'live peers suspected'
+        | 'live peers unobserved'
         | 'all ruled out';
       readonly crashes: number;
       /** The number of configurations. */

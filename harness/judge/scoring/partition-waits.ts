@@ -2,6 +2,8 @@
  * Measures how long an observer takes to suspect a partitioned peer, and to trust it again after the heal.
  */
 import type { Ms, Opinion } from '../../base/model.ts';
+import { sumBy } from '../../base/stats/arrays.ts';
+import { roundToMicroseconds } from '../../base/util/units.ts';
 import type { OpinionTimeline, TimeSpan } from '../../trace/timeline.ts';
 import type { PairGroundTruth } from './truth.ts';
 
@@ -59,6 +61,12 @@ export function measurePartitionReactionTimes(
       retrust.push(waitFor('trust', opinion, healedAt, horizon, partition.from));
   }
   return { unreachable, retrust };
+}
+
+/** Returns the mean delay of the observers of one partition, or null if one did not change its opinion. */
+export function averageOpinionChangeDelays(delays: readonly OpinionChangeDelay[]): Ms | null {
+  if (delays.some(({ seen }) => !seen)) return null;
+  return roundToMicroseconds(sumBy(delays, ({ time }) => time) / delays.length);
 }
 
 function waitFor(

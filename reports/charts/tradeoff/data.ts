@@ -19,10 +19,7 @@ import {
   type HeartbeatIntervalSweep,
   type IntervalFrontierPoint,
 } from '../../../harness/judge/scoring/frontier.ts';
-import {
-  isPartitionSweep,
-  summarizePartitionDetection,
-} from '../../../harness/judge/scoring/real-systems/partition-sweep.ts';
+import { isConnectionSweep } from '../../../harness/judge/scoring/real-systems/silent-failures.ts';
 import {
   type ConfigurationSummary,
   groupScenarios,
@@ -47,6 +44,7 @@ import {
   isTooBriefToRank,
   markIfTied,
 } from '../../ranking.ts';
+import { type FailureNoun, nameTimedFailure } from '../../timed-failure.ts';
 import { buildFitCurvePoints, listFitCurve } from './fit-curves.ts';
 import type { HeartbeatIntervalPoint } from './frontier.ts';
 import type { FalsePositiveBudgetView, TradeoffData, TradeoffPoint } from './model.ts';
@@ -86,11 +84,9 @@ export function hasDetectionTimes({ configurations }: Pick<ScenarioGroup, 'confi
 export function buildTradeoffData(group: ScenarioGroup, budgets: readonly number[]): TradeoffData {
   const statistic = chooseSharedDetectionStatistic(group);
   const isTimed = hasDetectionTimes(group);
-  const isByPartitions = isPartitionSweep(group);
   const { highlighted } = buildBudgetView(group, resolveFalsePositiveBudget(group));
   const points = group.configurations.map((configuration, index) => {
     const curve = getCurveName(configuration, group);
-    if (isByPartitions) return buildPartitionPoint(configuration, curve);
     const point = buildPoint(configuration, curve, statistic);
     return isTimed ? point : { ...point, x: { value: 2 ** (index / group.configurations.length) } };
   });
@@ -148,12 +144,6 @@ export function chooseScenarioDetectionStatistic(
   return shared === 'p99' && !hasEnough ? 'p50' : shared;
 }
 
-/** Builds a point whose detection time is the median over partitions. */
-function buildPartitionPoint(configuration: ConfigurationSummary, curve: string): TradeoffPoint {
-  const { typical = null, slowest = null } = summarizePartitionDetection(configuration) ?? {};
-  return buildPoint({ ...configuration, typical, slowest }, curve, 'p50');
-}
-
 function buildPoint(
   configuration: ConfigurationSummary,
   curve: string,
@@ -188,15 +178,17 @@ function buildPoint(
  * protocol and its detector, each value of the protocol's parameters gets a curve, such as `push+fixed
  * interval=50ms`.
  */
-function getCurveName(configuration: ConfigurationSummary, { configurations }: ScenarioGroup): string {
+function getCurveName(configuration: ConfigurationSummary, group: ScenarioGroup): string {
+  const { configurations } = group;
   if (listFitCurve(configuration).length > 0) return configuration.name;
   const { name, params } = splitLabelIntoNameAndParams(configuration);
   if (configuration.traffic?.per !== 'node') return name;
   const sameSubject = configurations.filter((other) => splitLabelIntoNameAndParams(other).name === name);
   // Configurations with the same protocol parameters send the same messages, so equal traffic identifies
-  // them.
-  const sameTraffic = sameSubject.filter(
-    ({ traffic }) => traffic?.wireBytes === configuration.traffic?.wireBytes,
+  // them. The traffic of a connection also depends on its reconnects, so its interval decides.
+  const isSweep = isConnectionSweep(group);
+  const sameTraffic = sameSubject.filter(({ traffic, interval }) =>
+    isSweep ? interval === configuration.interval : traffic?.wireBytes === configuration.traffic?.wireBytes,
   );
   if (sameTraffic.length < 2) return name;
   const isInAll = (param: string, configurations: readonly ConfigurationSummary[]): boolean =>
@@ -211,8 +203,8 @@ function getCurveName(configuration: ConfigurationSummary, { configurations }: S
  * Lists the distinct reasons why a chart's configurations are ruled out, as in "missed crashes, failed a
  * check". Returns an empty string if none is ruled out.
  */
-export function summarizePointFlaws({ points }: TradeoffData): string {
-  const flaws = points.flatMap(({ flaw }) => flaw?.replace(/^missed .*/, 'missed crashes') ?? []);
+export function summarizePointFlaws({ points }: TradeoffData, { many }: FailureNoun): string {
+  const flaws = points.flatMap(({ flaw }) => flaw?.replace(/^missed .*/, `missed ${many}`) ?? []);
   return [...new Set(flaws)].join(', ');
 }
 
@@ -220,9 +212,12 @@ function describeFlaw(configuration: ConfigurationSummary): string | undefined {
   const { flaw, unnoticed, isComparable, crashes, observedTime } = configuration;
   if (flaw === 'failed a check') return flaw;
   if (hasPersistentSuspicion(configuration)) return 'kept a peer suspected';
-  if (unnoticed > 0) return `missed ${pluralize(unnoticed, 'crash', 'crashes')}`;
+  const scenarios = configuration.rows.map(({ scenario }) => scenario);
+  const { one, many } = nameTimedFailure({ scenarios });
+  if (unnoticed > 0) return `missed ${pluralize(unnoticed, one, many)}`;
   if (!isComparable) return 'not comparable';
-  if (crashes > 0 && observedTime === 0) return 'false positives not measured';
+  if (crashes > 0 && observedTime === 0 && !isConnectionSweep({ scenarios }))
+    return 'false positives not measured';
   // "On a cliff" warns that a small change would cause many more false positives. That is not worth
   // mentioning for a configuration that already exceeds the budget.
   return flaw === 'on a cliff' && !exceedsBudget(configuration) ? flaw : undefined;

@@ -7,7 +7,7 @@ import { pluralize } from '../../../harness/base/util/text.ts';
 import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
 import { findIntervalSweeps, type HeartbeatIntervalSweep } from '../../../harness/judge/scoring/frontier.ts';
 import { showsOnlyLeadership } from '../../../harness/judge/scoring/leadership/leads-only.ts';
-import { isPartitionSweep } from '../../../harness/judge/scoring/real-systems/partition-sweep.ts';
+import { lacksLivePeers } from '../../../harness/judge/scoring/summary.ts';
 import {
   buildTradeoffData,
   buildTrafficTradeoffData,
@@ -15,7 +15,6 @@ import {
 } from '../../charts/tradeoff/data.ts';
 import { hasZeroYValue } from '../../charts/tradeoff/frame.ts';
 import type { TradeoffData } from '../../charts/tradeoff/model.ts';
-import { measuresFalsePositives } from '../../findings/partition-sweep.ts';
 import { formatHeartbeatInterval } from '../../quantities.ts';
 import { type Html, html } from '../markup.ts';
 import { listSelectableBudgets } from './budget.ts';
@@ -57,13 +56,13 @@ export async function renderChartsSection(page: RunPageContext): Promise<Html> {
     }),
   );
   const omitted = groups.length - chartedGroups.length;
-  return html`<section class="charts" id="charts:" aria-label="Trade-off">${!chartedGroups.every(isPartitionSweep) && renderBudgetSelector(chartedGroups)}
+  return html`<section class="charts" id="charts:" aria-label="Trade-off">${renderBudgetSelector(chartedGroups)}
 ${parts}${omitted > 0 && html`<p class="aside">Charts are omitted for ${omitted} more. The tables below have their values.</p>`}</section>`;
 }
 
 /** Whether a group has more to show than the numbers that its headline states. */
 export function needsChart(group: DisplayedScenarioGroup): boolean {
-  if (isPartitionSweep(group)) return measuresFalsePositives(group);
+  if (lacksLivePeers(group)) return false;
   if (isUndetectedSystemRun(group) || showsOnlyLeadership(group.scenarios)) return false;
   return hasDetectionTimes(group) || group.configurations.length > 1;
 }
@@ -88,8 +87,7 @@ async function renderGroupCharts(
   const data = buildTradeoffData(group, listSelectableBudgets(resolveFalsePositiveBudget(group)));
   const sideFigure = await renderSideFigure(group, sweep, data, level);
   const main = await renderTradeoffChartFigure(group, data, { level, isAlone: sideFigure === undefined });
-  // The panels of the scenarios show only the detection of crashes.
-  const panels = isPartitionSweep(group) ? html`` : await renderScenarioPanels(group, data, page);
+  const panels = await renderScenarioPanels(group, data, page);
   const shownPanels =
     isFirst || panels.text === ''
       ? panels

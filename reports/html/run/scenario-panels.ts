@@ -1,10 +1,11 @@
 /** Renders a small trade-off chart for each scenario, all with the same axes. */
 import type { ScenarioResult } from '../../../harness/base/result.ts';
 import { findMax } from '../../../harness/base/stats/arrays.ts';
-import { nounForCount, pluralize } from '../../../harness/base/util/text.ts';
+import { pluralize } from '../../../harness/base/util/text.ts';
 import {
   getScenarioObservedTime,
   groupScenarios,
+  lacksLivePeers,
   type ScenarioGroup,
 } from '../../../harness/judge/scoring/summary.ts';
 import { listCurveNames } from '../../charts/tradeoff/curves.ts';
@@ -20,8 +21,9 @@ import { buildDetectorLaneLayers } from '../../charts/tradeoff/lanes.ts';
 import type { TradeoffData } from '../../charts/tradeoff/model.ts';
 import { buildScatterPlot } from '../../charts/tradeoff/scatter.ts';
 import { formatObservedLinkTime, formatRoundedNumber } from '../../quantities.ts';
+import { formatFailureCount, nameTimedFailure } from '../../timed-failure.ts';
 import { type Html, html } from '../markup.ts';
-import { type DisplayedScenarioGroup, formatWithThousandsSeparators, type RunPageContext } from './page.ts';
+import { type DisplayedScenarioGroup, type RunPageContext } from './page.ts';
 import { computePlotAreaSize, type PlotMargins, renderPlotSvg } from './plot.ts';
 
 /** The width of a scenario's panel in pixels, if there are at most three panels. They then share one row. */
@@ -67,23 +69,24 @@ export async function renderScenarioPanels(
     { width: isWide ? WIDE_PANEL_WIDTH : NARROW_PANEL_WIDTH, height },
     MARGINS,
   );
+  const noun = nameTimedFailure(group);
   const charts = panels.map(({ data }) => data);
   const x = hasDetectionTimes(group) ? 'seconds' : 'none';
 
   const figures = await Promise.all(
     panels.map(async (panel) => {
       const { scenario, alone, data } = panel;
-      const hasNoFalsePositives = data.points.every(hasZeroYValue);
+      const hasNoFalsePositives = lacksLivePeers(alone) || data.points.every(hasZeroYValue);
       const frame = buildPlotFrame(charts, size, { x, y: hasNoFalsePositives ? 'none' : 'number' }, [data]);
       const layers = hasNoFalsePositives
         ? buildDetectorLaneLayers(data, frame, { curveOrder, isSmall: true })
         : buildScatterPlot(data, frame, { curveOrder, isSmall: true }).layers;
       const { rates, times } = formatCaptions(panel, hasNoFalsePositives, group);
-      const flaws = summarizePointFlaws(data);
+      const flaws = summarizePointFlaws(data, noun);
       const hasValues = data.points.length > 0 && (!hasNoFalsePositives || hasDetectionTimes(alone));
       const drawing = hasValues
         ? html`<div class="chart" role="img" aria-label="${scenario.title}: ${rates}; ${times}">${await renderPlotSvg(layers, size, MARGINS)}</div><p class="chart-key"><span class="x-title">${times} →</span>${flaws !== '' && html`<span><b class="bad">✕</b> ${flaws}</span>`}</p>`
-        : html`<p class="nothing">no crashes and no false positives</p>`;
+        : html`<p class="nothing">no ${noun.many} and no false positives</p>`;
       return html`<figure><figcaption><h3><a href="#${page.anchorOf(scenario)}">${formatPanelTitle(scenario)}</a></h3> <p>${rates}</p></figcaption>${drawing}</figure>
 `;
     }),
@@ -112,22 +115,21 @@ function formatCaptions(
   hasNoFalsePositives: boolean,
   group: ScenarioGroup,
 ) {
+  const noun = nameTimedFailure(group);
   const bound = findMax(data.points.map(({ y }) => y.high ?? 0));
-  const rates =
+  const measured =
     hasNoFalsePositives && bound > 0
       ? `none seen: < ${formatRoundedNumber(bound)}/link-hour`
       : formatObservedLinkTime(getScenarioObservedTime(scenario));
+  const rates = lacksLivePeers(alone) ? 'detection only' : measured;
   if (!hasDetectionTimes(alone))
     return {
       rates,
       times: hasDetectionTimes(group)
-        ? `no crashes; pooled ${chooseSharedDetectionStatistic(group)}`
-        : 'no crashes',
+        ? `no ${noun.many}; pooled ${chooseSharedDetectionStatistic(group)}`
+        : `no ${noun.many}`,
     };
   const crashes = findMax(alone.configurations.map((configuration) => configuration.crashes));
-  const sample =
-    crashes > 0
-      ? ` of ${formatWithThousandsSeparators(crashes)} ${nounForCount(crashes, 'crash', 'crashes')}`
-      : '';
+  const sample = crashes > 0 ? ` of ${formatFailureCount(crashes, noun)}` : '';
   return { rates, times: `${chooseScenarioDetectionStatistic(alone, group)}${sample}` };
 }
