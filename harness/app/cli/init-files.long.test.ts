@@ -22,6 +22,8 @@ function project(): string {
   return cwd;
 }
 
+const BIN = join(packageRoot(), 'harness/app/cli/bin.ts');
+const FLATLINE_FROM_SOURCE = `"${process.execPath}" --conditions=flatline-source "${BIN}"`;
 const ofGithub = { CI: 'true', GITHUB_ACTIONS: 'true', FORCE_COLOR: '1' };
 
 test('creates a project that runs, with a workflow that works from end to end', async () => {
@@ -39,11 +41,10 @@ test('creates a project that runs, with a workflow that works from end to end', 
   // Runs the flatline commands of a workflow job, with npx replaced by this repository's source.
   const shell = async (job: string, shard: number): Promise<string> => {
     const lines = jobs[job]!.steps.flatMap(({ run = '' }) => (/flatline (run|merge)/.test(run) ? [run] : []));
-    const bin = join(packageRoot(), 'harness/app/cli/bin.ts');
     const script = lines
       .join('\n')
       .replace(/\$\{\{ matrix\.shard \}\}/g, String(shard))
-      .replaceAll('npx --no -- flatline', `"${process.execPath}" --conditions=flatline-source "${bin}"`);
+      .replaceAll('npx --no -- flatline', FLATLINE_FROM_SOURCE);
     const env = { ...ofGithub, GITHUB_STEP_SUMMARY: summary };
     const done = await execa('bash', ['-ec', script], { cwd, env, reject: false });
     expect(done.exitCode, done.stderr).toBe(0);
@@ -59,6 +60,7 @@ test('creates a project that runs, with a workflow that works from end to end', 
   expect(summarized).toContain('\n::notice title=flatline::');
   expect(summarized).toContain('\u001b[1m');
   expect(summarized).not.toContain('::error');
+  expect(summarized).toMatch(/^::warning title=No baseline::.*--project simulated --update-baseline/m);
   const result = JSON.parse(readFileSync(join(cwd, '.flatline/latest/result.json'), 'utf8')) as Result;
   expect(result.scenarios.map(({ title }) => title)).toEqual([
     'simulated › first',
@@ -74,6 +76,26 @@ test('creates a project that runs, with a workflow that works from end to end', 
   expect(readFileSync(summary, 'utf8')).toMatch(
     /fixed 500ms and my-detector passed all checks[\s\S]*\| ✅ pass \|/,
   );
+});
+
+test.each(['workflow.yml', 'connection-workflow.yml'])('%s fails a renamed detector', async (template) => {
+  const cwd = project();
+  const { jobs } = parse(
+    readFileSync(new URL(`./templates/${template}`, import.meta.url), 'utf8'),
+  ) as Workflow;
+  const script = Object.values(jobs)
+    .flatMap(({ steps }) => steps)
+    .find(({ run }) => run?.includes('flatline compare'))!
+    .run!.replaceAll('npx --no -- flatline', FLATLINE_FROM_SOURCE);
+  const compareAfterRun = async (...args) => {
+    await flatline(['run', 'crash', '--simulate', '--reporter', 'json', '-d', 'fixed', ...args], { cwd });
+    return execa('bash', ['-ec', script], { cwd, reject: false });
+  };
+  expect(await compareAfterRun('chen', '--update-baseline')).toMatchObject({ exitCode: 0 });
+  expect(await compareAfterRun('phi')).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringMatching(/missing in latest: chen.*::error.*--update-baseline/s),
+  });
 });
 
 test('the project includes scenarios that end in .yml', async () => {
@@ -139,7 +161,11 @@ test('--connection creates a heartbeat file, and a config file and a workflow th
   const text = readFileSync(join(cwd, '.github/workflows/flatline-chat.yml'), 'utf8');
   const { defaults, jobs } = parse(text) as Workflow & { defaults: unknown };
   expect(defaults).toEqual({ run: { 'working-directory': 'chat' } });
-  expect(jobs['run']!.steps.flatMap(({ run }) => run ?? [])).toEqual(['npm ci', 'npx --no -- flatline run']);
+  expect(jobs['run']!.steps.flatMap(({ run }) => run ?? [])).toEqual([
+    'npm ci',
+    'npx --no -- flatline run',
+    expect.stringContaining('compare latest --baseline --fail-on-missing'),
+  ]);
 
   const listScenarios = async (...args) => {
     const listed = await flatline(['run', ...args, '--list', '--json'], { cwd });

@@ -40,7 +40,7 @@ async function startRegistry() {
 
 async function runWithoutFlatline(step, registry) {
   const workspace = createTestFolder();
-  writeTestFiles(workspace, { 'package.json': {} });
+  writeTestFiles(workspace, { 'package.json': {}, 'flatline-baseline.json': {} });
   const [result] = await runWorkflowJob(
     { steps: [step] },
     {
@@ -67,8 +67,8 @@ test('plain npx runs the package of the registry', async () => {
 });
 
 test.each([
-  ['workflow.yml', 4],
-  ['connection-workflow.yml', 1],
+  ['workflow.yml', 5],
+  ['connection-workflow.yml', 2],
 ])('each call of flatline in %s fails, and downloads nothing', async (template, calls) => {
   const registry = await startRegistry();
   const { jobs } = parse(readFileSync(new URL(`./templates/${template}`, import.meta.url), 'utf8'));

@@ -1,4 +1,4 @@
-# Tests the heartbeat of heartbeat.mjs in virtual time and through Toxiproxy, and fails if a scenario fails.
+# Tests the heartbeat of heartbeat.mjs in virtual time and through Toxiproxy, and fails if a scenario fails or regresses.
 # `npx --no` runs the project's own flatline, and never installs a package of that name from the registry.
 name: flatline
 on:
@@ -23,6 +23,15 @@ jobs:
           restore-keys: flatline-${{ runner.os }}-${{ runner.arch }}-
       # Annotates failed checks, and writes the job summary, junit.xml and report.html.
       - run: npx --no -- flatline run
+      # Fails if a metric is worse than in the committed baseline, or if one of its configurations is missing.
+      - run: |
+          save='run "npx --no -- flatline run --project heartbeat,own --update-baseline" and commit flatline-baseline.json'
+          if test ! -e flatline-baseline.json; then
+            echo "::warning title=No baseline::Regressions that fail no check go unnoticed. To catch them, $save"
+          elif ! npx --no -- flatline compare latest --baseline --fail-on-missing; then
+            echo "::error title=Baseline::The comparison failed. If the change is intended, $save"
+            exit 1
+          fi
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:

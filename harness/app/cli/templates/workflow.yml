@@ -1,4 +1,4 @@
-# Runs the scenarios on two machines, merges the results, and fails if a check fails.
+# Runs the scenarios on two machines, merges the results, and fails if a check fails or a metric regresses.
 # `npx --no` runs the project's own flatline, and never installs a package of that name from the registry.
 name: flatline
 on:
@@ -54,6 +54,15 @@ jobs:
           path: shards
       # Annotates failed checks, and writes the job summary, junit.xml and report.html.
       - run: npx --no -- flatline merge shards/*
+      # Fails if a metric is worse than in the committed baseline, or if one of its configurations is missing.
+      - run: |
+          save='run "npx --no -- flatline run --project simulated --update-baseline" and commit flatline-baseline.json'
+          if test ! -e flatline-baseline.json; then
+            echo "::warning title=No baseline::Regressions that fail no check go unnoticed. To catch them, $save"
+          elif ! npx --no -- flatline compare latest --baseline --fail-on-missing; then
+            echo "::error title=Baseline::The comparison failed. If the change is intended, $save"
+            exit 1
+          fi
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
