@@ -1,9 +1,13 @@
 /** Parses the cell values that report a probe's outcome: numbers in any notation, and status words. */
+import { DURATION_UNIT, LEADING_MINUTES } from './durations.ts';
 
 /** Matches an empty cell, or a placeholder such as `null` or `n/a`. */
 export const EMPTY_CELL_REGEX = /^(?:nan|null|none|n\/?a|#n\/a|nil|undefined|\\n|-|–)?$/i;
 
-const QUANTITY = /^[<>~]?\s?([+-]?(?:\d[\d.,' ]*|[.,]\d+)(?:e[+-]?\d+)?)\s?(?:%|[nmuµμ]?s|secs?|min)?$/i;
+const QUANTITY = new RegExp(
+  String.raw`^[<>~]?\s?${LEADING_MINUTES}([+-]?(?:\d[\d.,' ]*|[.,]\d+)(?:e[+-]?\d+)?)\s?(?:%|${DURATION_UNIT})?$`,
+  'i',
+);
 const UP_WORD =
   /^(?:up|ok|okay|success(?:ful)?|succeeded|alive|healthy|online|pass(?:ed|ing)?|reachable|ready|available|connected|running|good|✓|✔|✅)$/i;
 const DOWN_WORD =

@@ -2,11 +2,13 @@
  * Parses the latencies of a table or a status log, and decides whether they can become the delays of its
  * heartbeats. As with ping, the whole round trip counts as the delay.
  */
+
 import { pluralize } from '../../base/util/text.ts';
 import { HOUR } from '../../base/util/units.ts';
 import type { ImportJob } from './define.ts';
+import { DURATION_UNIT, LEADING_MINUTES, splitDuration } from './durations.ts';
 import { findLatencyUnit } from './latency-names.ts';
-import { LineFieldParser, type TimeUnit } from './lines.ts';
+import { LineFieldParser, TIME_UNITS, type TimeUnit } from './lines.ts';
 import type { LogConversionMetadata } from './rows.ts';
 import { type TimeRole, TimeRoleEstimator } from './time-role.ts';
 import type { NumberedLogLine } from './unused.ts';
@@ -39,19 +41,24 @@ export interface LatencyDecision {
   readonly warnings: readonly string[];
 }
 
-const LATENCY_TEXT = /^[<>~+]?\s?(\d[\d.,' ]*?(?:e[+-]?\d+)?|\.\d+)\s?([nmuμ]?s|msec|sec(?:ond)?s?)?$/i;
+const LATENCY_TEXT = new RegExp(
+  String.raw`^[<>~+]?\s?(${LEADING_MINUTES}(\d[\d.,' ]*?(?:e[+-]?\d+)?|\.\d+)\s?(?:${DURATION_UNIT})?)$`,
+  'i',
+);
 /** No probe waits this long for a reply, so a larger value is another quantity. A judgement call. */
 const MAX_LATENCY_MICROS = 1000 * HOUR;
 
 /** Returns whether a text is a number with a unit of time, such as `12.5 ms`. */
 export function isDurationText(text: string): boolean {
-  return splitLatencyText(text)?.unit !== undefined;
+  return splitLatencyText(text)?.unitMicros !== undefined;
 }
 
-function splitLatencyText(text: string): { number: string; unit: TimeUnit | undefined } | undefined {
-  const [, number, unit] = LATENCY_TEXT.exec(text.normalize('NFKC')) ?? [];
+function splitLatencyText(
+  text: string,
+): { duration: string; number: string; unitMicros: number | undefined } | undefined {
+  const [, duration = '', number] = LATENCY_TEXT.exec(text.normalize('NFKC')) ?? [];
   if (number === undefined) return undefined;
-  return { number, unit: unit === undefined ? undefined : findLatencyUnit(unit) };
+  return { duration: duration.trim(), number, unitMicros: splitDuration(duration)?.unitMicros };
 }
 
 export class LatencyReader {
@@ -124,16 +131,17 @@ export class LatencyReader {
   #parse({ name, text }: WrittenLatency, source: NumberedLogLine): number | undefined {
     const parts = splitLatencyText(text);
     if (!parts) return undefined;
-    if (Number(parts.number) === 0) return 0;
-    const unit = parts.unit ?? findLatencyUnit(name) ?? this.#context.unit;
-    if (unit === undefined) {
+    if (Number(parts.duration) === 0) return 0;
+    const unit = findLatencyUnit(name) ?? this.#context.unit;
+    const unitMicros = parts.unitMicros ?? (unit && TIME_UNITS[unit][0]);
+    if (unitMicros === undefined) {
       this.#lacksUnit = true;
       return undefined;
     }
-    if (unit !== 's') this.#noteNotation(parts.number);
+    if (unitMicros < TIME_UNITS.s[0] && Number(parts.number) !== 0) this.#noteNotation(parts.number);
     this.#fields.line = source.line;
     this.#fields.text = source.text;
-    return this.#fields.time(parts.number, unit, name || undefined);
+    return this.#fields.time(parts.duration, unit ?? 'ms', name || undefined);
   }
 
   #noteNotation(number: string): void {

@@ -7,6 +7,7 @@ import { createGunzip } from 'node:zlib';
 import { quoteInputLine } from '../../base/unread.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { TRACE_FILE_SIGNATURE } from '../format.ts';
+import { splitDuration } from './durations.ts';
 import { LocaleNumberParser } from './numbers.ts';
 import { convertToUtf8Text, detectUtf16Encoding } from './text.ts';
 
@@ -77,7 +78,6 @@ export type TimeUnit = keyof typeof TIME_UNITS;
 const NUMBER = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
 /** Matches the scientific notation to which spreadsheets round long numbers, as in 1.69719E+12. */
 const SHORTENED = /^\d\.(\d+)e\+?(\d+)$/i;
-const WITH_UNIT = /^(.*\d)\s*(s|ms|[uµμ]s|ns)$/;
 const NUMBER_FORMAT_HINT = 'write numbers with a decimal point and no thousands separators';
 const MAX_SEQ = 2 ** 32 - 1;
 
@@ -104,7 +104,7 @@ export class LineFieldParser {
   time(text: string, unit: TimeUnit, field?: string, fix?: string): number {
     // Fast path: nearly all values are plain numbers.
     if (this.numbers.isPlain(text)) return Math.round(Number(text) * TIME_UNITS[unit][0]);
-    const [, number = text, textUnit] = WITH_UNIT.exec(text) ?? [];
+    const { number = text, unitMicros = TIME_UNITS[unit][0], leadingMicros = 0 } = splitDuration(text) ?? {};
     const plain = this.#normalizeNumber(number, field);
     const [, decimals = '', exponent = 0] = SHORTENED.exec(plain) ?? [];
     if (Number(exponent) > decimals.length + 3)
@@ -112,8 +112,7 @@ export class LineFieldParser {
         field,
         fix: 'in the spreadsheet, format the column as a number, and save the file again',
       });
-    const size = TIME_UNITS[textUnit === undefined ? unit : (textUnit.replace(/^[µμ]/, 'u') as TimeUnit)][0];
-    const micros = NUMBER.test(plain) ? Math.round(Number(plain) * size) : Number.NaN;
+    const micros = NUMBER.test(plain) ? Math.round(leadingMicros + Number(plain) * unitMicros) : Number.NaN;
     if (Number.isFinite(micros)) return micros;
     throw this.error(`expected a number of ${TIME_UNITS[unit][1]}, not ${quote(text)}`, { field, fix });
   }

@@ -1,14 +1,21 @@
 /** Recognizes the lines of ping on Linux, macOS and BusyBox. */
+import { DURATION_UNIT, dropTranslatedMilliseconds, LEADING_MINUTES } from './durations.ts';
 
 // Linux ping translates its output, so these patterns rely only on the few words that stay recognizable.
 const START = /(?:^|\s)(?:PING6?|ПІНГ)(?:\([^)]*\))? (?:\S+ --> )?([^\s(]+)(?: ?\((?:\S+ \()?([^\s()]+)\))?/;
 /** Tells ping's header, which states the size of a packet, from a script's own `PING host`. */
 const PACKET_SIZE = /\s\d+(?:\(\d+\))? \p{L}|\(\d+=/u;
 const SEQ = /(?:icmp_[rs]eq|\bseq)[= ](\d+)/;
+/** The unit may be translated, as in мс, 毫秒 or ミリ秒. */
+const DURATION = String.raw`${LEADING_MINUTES}\d+(?:[.,]\d+)? ?(?:${DURATION_UNIT}|\p{L}{2,3})(?![\p{L}=])`;
 /**
- * Matches a reply such as `icmp_seq=1 ttl=64 time=11.9 ms`. The unit may be translated, as in мс, 毫秒 or ミリ秒.
+ * Matches a reply such as `icmp_seq=1 ttl=64 time=11.9 ms`. The round trip is the field `time` or `rtt`, which
+ * irtt follows with other durations. In a translation, it is the last duration.
  */
-const REPLY = /(?:icmp_[rs]eq|\bseq)=(\d+)\b.*[=<](\d+(?:[.,]\d+)?) ?\p{L}{2,3}(?!\p{L})/u;
+const REPLY = new RegExp(
+  String.raw`(?:icmp_[rs]eq|\bseq)=(\d+)\b(?:.*\b(?:time|rtt)|.*)[=<](${DURATION})`,
+  'u',
+);
 /** Matches a reply from its size to its sender, as in `64 bytes from db1 (10.0.0.1): icmp_seq`. */
 const REPLY_START = /(?<!\S)\d+ \p{L}[^\d=]{0,30}? (?:\S+ \()?([^\s()]+?)\)?[:：,] ?(?:icmp_[rs]eq|seq)=/u;
 /**
@@ -20,9 +27,9 @@ const UNTIMED = /\b(?:ttl|hlim)=\d+/;
 const SUMMARY = /^[^\d=]*(\d+)[^\d=]*[,，][^\d=]*(\d+)?[^=]*\d\s?%/;
 /** Finds an English summary after any other text. */
 const ENGLISH_SUMMARY = /\b\d+ packets transmitted, .*/;
-const TOTAL_TIME = /(\d+) ?\p{L}{2,3}$/u;
+const TOTAL_TIME = new RegExp(`${DURATION}$`, 'u');
 const STATISTICS_HEADING = /(?:^|\s)--- (?:(\S+) ping)?/;
-const ROUND_TRIPS = /(?:^|\s)(?:rtt|round-trip) (?:.*= [\d.]+\/([\d.]+))?/;
+const ROUND_TRIPS = /(?:^|\s)(?:rtt|round-trip) (?:.*= [\d.]+\/([\d.]+)[\d./]*( ?\p{L}+)?)?/u;
 /** Matches the places where `echo $(ping …)` has replaced a line break with a space. */
 const LOST_LINE_BREAK =
   / (?=\d+ bytes from |From \S+ (?:\S+ )?icmp_seq|Request timeout |--- \S+ ping |\d+ packets transmitted|rtt min|round-trip min)/;
@@ -57,7 +64,7 @@ export type UnixPingLine =
       readonly kind: 'summary';
       readonly transmitted: string;
       readonly received: number;
-      /** The time from the first request to the last, in ms. */
+      /** The time from the first request to the last, in ms unless it has a unit. */
       readonly total: string | undefined;
       readonly prefix: string;
     }
@@ -66,7 +73,8 @@ export type UnixPingLine =
 
 /** `prefix` is the text before the part that ping wrote. */
 export function parseUnixPingLine(text: string): UnixPingLine {
-  const [, seq, roundTrip] = REPLY.exec(text) ?? SEQ.exec(text) ?? [];
+  const [, seq, duration] = REPLY.exec(text) ?? SEQ.exec(text) ?? [];
+  const roundTrip = duration && dropTranslatedMilliseconds(duration);
   if (seq !== undefined) {
     if (roundTrip === undefined && !UNTIMED.test(text)) return { kind: 'unanswered', seq };
     const start = REPLY_START.exec(text);
@@ -85,11 +93,15 @@ export function parseUnixPingLine(text: string): UnixPingLine {
       kind: 'summary',
       transmitted,
       received: Number(received ?? 0),
-      total: TOTAL_TIME.exec(text)?.[1],
+      total: TOTAL_TIME.exec(text)?.map(dropTranslatedMilliseconds)[0],
       prefix: text.slice(0, summaryStart),
     };
   const roundTrips = ROUND_TRIPS.exec(text);
-  if (roundTrips) return { kind: 'round-trips', mean: roundTrips[1] };
+  if (roundTrips)
+    return {
+      kind: 'round-trips',
+      mean: roundTrips[1] && dropTranslatedMilliseconds(roundTrips[1] + (roundTrips[2] ?? '')),
+    };
   const heading = STATISTICS_HEADING.exec(text);
   return heading ? { kind: 'statistics', host: heading[1] } : { kind: 'other' };
 }

@@ -1,13 +1,17 @@
 /** Finds the latencies on a line of a status log, such as `in 12 ms` or `"rtt_ms": 12`. */
+
 import { isTimestampCell } from './arrival-columns.ts';
 import { parseStatusWord } from './cell-values.ts';
+import { DURATION_UNIT, LEADING_MINUTES } from './durations.ts';
 import { isDurationText, type WrittenLatency } from './latencies.ts';
 import { isLatencyName, isOtherQuantityName } from './latency-names.ts';
 import { isNested, type SplitStatusLine } from './status-fields.ts';
 
 /** Matches a number with the word before it and the unit after it, if there are any. */
-const QUANTITY =
-  /(?:(?<![\w.-])(?<word>[a-z][\w-]{0,40})["']?(?<joint> ?[:=] ?["']?| |(?=<)))?(?<![\w./-]|\d:)(?<text><?\d+(?:[.,]\d+)*(?: ?(?<unit>[nmuµμ]?s|msec|sec(?:ond)?s?))?)(?![\w%/:-]|\.\d| ago\b)/giu;
+const QUANTITY = new RegExp(
+  String.raw`(?:(?<![\w.-])(?<word>[a-z][\w-]{0,40})["']?(?<joint> ?[:=] ?["']?| |(?=<)))?(?<![\w./-]|\d:)(?<text><?${LEADING_MINUTES}\d+(?:[.,]\d+)*(?: ?(?<unit>${DURATION_UNIT}))?)(?![\w%/:-]|\.\d| ago\b)`,
+  'giu',
+);
 /** Matches the end of a sentence about the future, such as `next check in`. */
 const ANNOUNCEMENT = /\b(?:next|retry\w*|again|expir\w+)\b[^,;|]*$/i;
 /** The depth to which objects are searched, as in `{"ping": {"latency": 12}}`. */
@@ -38,6 +42,8 @@ function findInText(line: string): WrittenLatency[] {
     // In `ping 8` or `ping 200`, the number may be a count or a status.
     const isNamed = isLatencyField(word) && (isField || unit !== undefined || text.includes('.'));
     if (isNamed) return [{ name: word, text }];
+    // Without a name, minutes and hours are an uptime, as in `up 5 min`.
+    if (/\d ?(?:h|min|m\d)/i.test(text)) return [];
     if (unit === undefined && !/^\d+\.\d+$/.test(text)) return [];
     if (word === '' || word === 'in' || parseStatusWord(word) === 'up') return [{ name: '', text }];
     return isSubsecondDuration(text) && !isOtherQuantityName(word) ? [{ name: word, text }] : [];

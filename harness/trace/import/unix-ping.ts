@@ -130,7 +130,7 @@ export class UnixPingReader {
     const summary = {
       transmitted: line.fields.seq(transmitted),
       received,
-      total: total === undefined ? undefined : Number(total),
+      total: total === undefined ? undefined : line.fields.time(total.replace(',', '.'), 'ms') / 1000,
     };
     runs.addSummary(run, summary, line.fields);
   }

@@ -7,6 +7,7 @@ import type { Ms } from '../../base/model.ts';
 import { quoteInputLine } from '../../base/unread.ts';
 import { containsFailureWord } from './cell-values.ts';
 import type { ImportJob } from './define.ts';
+import { dropTranslatedMilliseconds, LEADING_MINUTES } from './durations.ts';
 import { LineClock } from './line-time.ts';
 import type { LineFieldParser } from './lines.ts';
 import { isPingError } from './ping-lines.ts';
@@ -16,8 +17,8 @@ import type { PingLogLine, PingRun, PingRunCollector } from './ping-runs.ts';
  * Matches a reply such as `Reply from 10.0.0.1: bytes=32 time=11ms TTL=64`. IPv6 replies have no bytes or
  * TTL, and need the next pattern.
  */
-const REPLY = /[=<]\s?(\d+)\s?\D{0,8}\sTTL=\d+/;
-const REPLY_V6 = /[:：]\s\S+\s?[=<]\s?(\d+)\s?\D{1,4}$/;
+const REPLY = new RegExp(String.raw`[=<]\s?(${LEADING_MINUTES}\d+(?:\.\d+)?\s?\D{0,8})\sTTL=\d+`);
+const REPLY_V6 = /[:：]\s\S+\s?[=<]\s?(\d+\s?\D{1,4})$/;
 /** Matches the headings `Pinging 10.0.0.1 with 32 bytes of data:` and `Ping statistics for 10.0.0.1:`. */
 const HEADING = /\d.*[:：]\s*$/;
 /** Tells the opening heading, which states the size of a packet, from the heading of the statistics. */
@@ -86,7 +87,7 @@ export class WindowsPingReader {
     const { text } = line;
     const [, time] = REPLY.exec(text) ?? REPLY_V6.exec(text) ?? [];
     const isRequestExpected = this.#part === 'requests' && !isPingError(text);
-    if (time !== undefined) this.#addReply(line, fields.time(time, 'ms'));
+    if (time !== undefined) this.#addReply(line, fields.time(dropTranslatedMilliseconds(time), 'ms'));
     else if (HEADING.test(text)) this.#addHeading(line);
     else if (COUNTS.test(text)) this.#addSummary(line);
     else if (this.#part === 'statistics' && ROUND_TRIPS.test(text)) this.#addRoundTrips(line);
