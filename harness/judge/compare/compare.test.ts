@@ -377,6 +377,26 @@ describe('a baseline from an earlier version', () => {
     expect(() => verdictsOf(old('0.5.0'), side('0.6.0', 40, edited))).toThrow(refusal);
   });
 
+  test('names the correction of --network, and judges replays within one version', () => {
+    const replay = (flatline, count, background) =>
+      side(flatline, count, { content: { background }, replaysTrace: true });
+    const found = compareSides(
+      replay('0.6.0', 20, 'a'),
+      replay('0.7.0', 40, 'b'),
+      DEFAULT_TEST_COMPARE_OPTIONS,
+    );
+    expect(found.verdicts.worse).toBe(0);
+    expect(only(found, 'false_positive_rate').corrected).toEqual({
+      version: '0.7.0',
+      why: expect.stringContaining('--network'),
+    });
+    expect(verdictsOf(replay('0.7.0', 20, 'b'), replay('0.7.0', 40, 'b'))).toEqual(['worse', 'worse']);
+    const refusal = expect.objectContaining({ code: 'not-comparable' });
+    expect(() => verdictsOf(replay('0.7.0', 20, 'a'), replay('0.7.0', 20, 'b'))).toThrow(refusal);
+    const withoutTrace = side('0.6.0', 20, { content: { background: 'a' } });
+    expect(() => verdictsOf(withoutTrace, replay('0.7.0', 20, 'b'))).toThrow(refusal);
+  });
+
   test('passes an unchanged subject, and names the redefined metrics all the same', () => {
     const found = compareSides(side('0.3.0', 20), side('0.4.0', 20), DEFAULT_TEST_COMPARE_OPTIONS);
     expect(found.verdicts).toMatchObject({ worse: 0, better: 0, inconclusive: 0 });

@@ -10,7 +10,7 @@ import { poolFigures } from '../figures.ts';
 import { buildRowWithoutFigures } from '../row.ts';
 import { isSimulatedShortForm } from '../summary.ts';
 import { type Evidence, poolEvidence } from './evidence.ts';
-import { poolCountEstimates } from './pooled-rate.ts';
+import { selectCountPooling } from './pooled-rate.ts';
 import { compactBlocksForPooling } from './stretches.ts';
 
 export interface ScoredScenario {
@@ -108,11 +108,12 @@ export function attachPooledFigures<T extends Pick<Row, 'metrics'>>(
 ): T & Pick<Row, 'figures'> {
   const figures = poolFigures(parts);
   const observed = parts.filter((part) => part.figures.observedTime > 0);
+  const poolCounts = selectCountPooling(observed.map((part) => part.figures));
   const pooledMetric = (id: string, estimate: Estimate): Estimate => {
     if (observed.length === 0) return estimate;
     if (id === 'false_positive_rate') return toRateEstimate(figures);
     if (!SUSPICION_COUNTS.test(id)) return estimate;
-    const { low, high } = poolCountEstimates(observed.flatMap(({ metrics }) => metrics[id] ?? []));
+    const { low, high } = poolCounts(observed.flatMap(({ metrics }) => metrics[id] ?? []));
     return { ...estimate, low, high };
   };
   const metrics = Object.entries(row.metrics).map(([id, estimate]) => [id, pooledMetric(id, estimate)]);

@@ -11,7 +11,10 @@ import type { Estimate } from '../../../base/stats/intervals.ts';
 import { computeHourlyRate } from '../../../base/stats/mistakes.ts';
 import { HOUR } from '../../../base/util/units.ts';
 
-export type ScenarioFalsePositiveRate = Pick<Figures, 'falsePositives' | 'observedTime' | 'perHour'>;
+export type ScenarioFalsePositiveRate = Pick<
+  Figures,
+  'falsePositives' | 'observedTime' | 'perHour' | 'replaysTrace'
+>;
 
 /**
  * Returns the false positives per link-hour over the observed time of all scenarios, with a confidence
@@ -21,7 +24,7 @@ export function poolFalsePositiveRates(scenarios: readonly ScenarioFalsePositive
   const observed = scenarios.filter(({ observedTime }) => observedTime > 0);
   if (observed.length === 0) return EMPTY_ESTIMATE;
   const time = sum(observed.map(({ observedTime }) => observedTime));
-  const { value, low, high } = poolCountEstimates(observed.map(toCountEstimate));
+  const { value, low, high } = selectCountPooling(observed)(observed.map(toCountEstimate));
   return {
     value: computeHourlyRate(value, time),
     low: computeHourlyRate(low, time),
@@ -43,6 +46,21 @@ interface PooledCount {
   readonly value: number;
   readonly low: number;
   readonly high: number | null;
+}
+
+/** Scenarios that replay one recording meet the same gaps, so their counts are not independent. */
+export function selectCountPooling(
+  scenarios: readonly ScenarioFalsePositiveRate[],
+): (counts: readonly Estimate[]) => PooledCount {
+  return scenarios.some(({ replaysTrace }) => replaysTrace) ? poolCorrelatedCounts : poolCountEstimates;
+}
+
+function poolCorrelatedCounts(counts: readonly Estimate[]): PooledCount {
+  return {
+    value: sum(counts.map(({ value }) => value ?? 0)),
+    low: sum(counts.map(({ low }) => low ?? 0)),
+    high: finiteOrNull(sum(counts.map(({ high }) => high ?? Number.POSITIVE_INFINITY))),
+  };
 }
 
 /**
