@@ -58,7 +58,7 @@ function extractBorrowedExampleFiles(guide: string): Record<string, string> {
 const EXAMPLE_PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'docs/applications.md': ['react', 'react-dom', 'ws'],
   'docs/clusters.md': ['ioredis'],
-  'docs/connections.md': ['ioredis'],
+  'docs/connections.md': ['ioredis', 'ws'],
 };
 
 /** Creates a temporary project that contains the example files of a guide, and returns its directory. */
