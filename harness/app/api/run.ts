@@ -208,7 +208,8 @@ async function planAndRun(options: RunOptions): Promise<RunResult> {
   for (const warning of planned.hiddenFileWarnings ?? []) say(warning);
   const selected = await fitPlannedRun(planned, { stop: signal ?? new AbortController().signal, log: say });
   for (const warning of collectSettingsWarnings(selected.scenarios)) log?.(warning);
-  const lengthened = describeLengthenedCrashes(selected.scenarios);
+  // The result itself names the user's own scenarios.
+  const lengthened = describeLengthenedCrashes(selected.scenarios.filter(({ stretch }) => !stretch));
   if (lengthened !== undefined) log?.(lengthened);
 
   // An exception in the caller's `onProgress` aborts the run.
