@@ -23,7 +23,7 @@ import { buildScatterPlot } from '../../charts/tradeoff/scatter.ts';
 import { formatObservedLinkTime, formatRoundedNumber } from '../../quantities.ts';
 import { formatFailureCount, nameTimedFailure } from '../../timed-failure.ts';
 import { type Html, html } from '../markup.ts';
-import { type DisplayedScenarioGroup, type RunPageContext } from './page.ts';
+import type { DisplayedScenarioGroup, RunPageContext } from './page.ts';
 import { computePlotAreaSize, type PlotMargins, renderPlotSvg } from './plot.ts';
 
 /** The width of a scenario's panel in pixels, if there are at most three panels. They then share one row. */
