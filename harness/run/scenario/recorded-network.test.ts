@@ -9,6 +9,7 @@ import {
   type TestHeartbeat,
   writeTestTrace,
 } from '../../dev/testing/traces.ts';
+import { poolFigures } from '../../judge/scoring/figures.ts';
 import type { TraceMetadata } from '../../trace/trace.ts';
 import { SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { loadScenario } from './load.ts';
@@ -52,65 +53,105 @@ async function played(network: string) {
 
 test.each([false, true])('plays the longest silence in the middle, restarts apart: %s', async (restarted) => {
   expect(await played(recording({}, restarted))).toEqual([
-    [0, 27_500, 20],
-    [27_500, 28_500, 4000],
-    [28_500, 29_500, 3000],
-    [29_500, 30_500, 2000],
-    [30_500, 31_500, 1000],
-    [31_500, Infinity, 20],
+    [0, 26_980, 20],
+    [26_980, 27_980, 4000],
+    [27_980, 28_980, 3000],
+    [28_980, 29_980, 2000],
+    [29_980, 30_980, 1000],
+    [30_980, Infinity, 20],
   ]);
 });
 
-test('lost heartbeats are late', async () => {
-  const beats = Array.from({ length: 100 }, (_, seq) => ({
+/** Writes ten minutes of heartbeats. `outages` maps the first lost heartbeat to the number of lost ones. */
+function writeOutages(outages: Record<number, number>, isStall = false): string {
+  const isLost = (seq) =>
+    Object.entries(outages).some(([first, count]) => seq >= +first && seq < +first + count);
+  const beats = Array.from({ length: 601 }, (_, seq) => ({
     seq,
     sentAt: 1000 * seq,
-    ...((seq < 50 || seq > 52) && { at: 1000 * seq }),
-  }));
-  const file = join(createTestFolder(), 'lossy.fltrace');
+    ...(!isLost(seq) && { at: 1000 * seq + 20 }),
+  })).filter(({ seq }) => !isStall || !isLost(seq));
+  const file = join(createTestFolder(), 'outages.fltrace');
   writeTestTrace(file, buildTestTrace([buildTestObservation(beats)], { about: { interval: 1000 } }));
-  expect(await played(file)).toEqual([
-    [28_000, 29_000, 3000],
-    [29_000, 30_000, 2000],
-    [30_000, 31_000, 1000],
-  ]);
+  return file;
+}
+
+/** Runs a timeout of 3.5 s and one of 30 s, with one sender. */
+async function replay(network: string, trials: number, changes = {}) {
+  const { json } = await runFromOptions({
+    scenario: {
+      ...SCENARIO,
+      topology: { shape: 'star', senders: 1 },
+      thresholds: { false_positives: '< 1' },
+      ...changes,
+    },
+    network,
+    trials,
+    simulate: true,
+    jobs: 1,
+    detectors: ['fixed:timeout=3500ms', 'fixed:timeout=30s'],
+  });
+  const { rows, checks, warnings } = json.scenarios[0]!;
+  return {
+    rows,
+    metric: (id) => rows.map(({ metrics }) => metrics[id]!),
+    verdicts: checks.map(({ verdict }) => verdict),
+    warning: (wanted) => warnings.find(({ id }) => id === wanted),
+  };
+}
+
+/** Gaps of 10 s every 23 s, so that many meet the border of a trial. */
+const FREQUENT = Object.fromEntries(Array.from({ length: 25 }, (_, i) => [5 + 23 * i, 9]));
+
+test.each([
+  ['losses', false, {}],
+  ['stalls of the sender', true, {}],
+  [
+    'losses around a crash',
+    false,
+    { duration: '90s', faults: [{ fault: 'crash', node: 'n1', at: '30s', for: '5s' }] },
+  ],
+])('counts each gap once, at its full length: %s', async (_, isStall, changes) => {
+  const { metric, verdicts } = await replay(writeOutages(FREQUENT, isStall), 45, changes);
+  expect(metric('false_positives').map(({ value }) => value)).toEqual([25, 0]);
+  expect(metric('false_positive_duration')[0].value).toBeCloseTo(6500, -1);
+  expect(metric('false_positive_rate')[0].value).toBeCloseTo(150);
+  expect(verdicts).toEqual(['fail', 'pass']);
 });
 
-test('passes over a gap that does not fit, and also over its last heartbeats', async () => {
-  const isLost = (seq) => (seq >= 100 && seq < 160) || seq === 400 || seq === 401;
-  const beats = Array.from({ length: 600 }, (_, seq) => ({
-    seq,
-    sentAt: 1000 * seq,
-    ...(!isLost(seq) && { at: 1000 * seq }),
-  }));
-  const network = join(createTestFolder(), 'outage.fltrace');
-  writeTestTrace(network, buildTestTrace([buildTestObservation(beats)], { about: { interval: 1000 } }));
-  expect(await played(network)).toEqual([
-    [28_500, 29_500, 2000],
-    [29_500, 30_500, 1000],
-  ]);
-  const { scenario } = await loadScenario(SCENARIO, SIMULATED_CAPABILITIES, { network });
-  expect(scenario.description).toContain('with delays of up to 2s.');
+test('a part passes no threshold, and names the trials that cover the rest', async () => {
+  const network = writeOutages({ 300: 7 });
+  const part = await replay(network, 1);
+  expect(part.verdicts).toEqual(['fail', 'inconclusive']);
+  const needed = Number(/--trials (\d+)/.exec(part.warning('recording-left-out')!.advice)![1]);
+  expect((await replay(network, needed - 1)).verdicts).toEqual(['fail', 'inconclusive']);
+  expect((await replay(network, needed)).verdicts).toEqual(['fail', 'pass']);
 });
 
-test('gives each moment the delay of the nearest heartbeat, and the median where there is none', async () => {
-  const beats = [10, 10, 10, 12, 40, 90, 40].map((delay, seq) => ({
-    seq,
-    sentAt: 1000 * seq,
-    at: 1000 * seq + delay,
-  }));
-  const file = join(createTestFolder(), 'swell.fltrace');
-  writeTestTrace(file, buildTestTrace([buildTestObservation(beats)], { about: { interval: 1000 } }));
-  // The longest delay is centred on 30 s, so the recording starts at 30 s − 45 ms − 5 s.
-  expect(await played(file)).toEqual([
-    [0, 23_955, 12],
-    [23_955, 27_455, 10],
-    [27_455, 28_455, 12],
-    [28_455, 29_455, 40],
-    [29_455, 30_455, 90],
-    [30_455, 31_955, 40],
-    [31_955, Infinity, 12],
-  ]);
+test.each([
+  ['< 5/h', 'fail'],
+  ['< 60/h', 'inconclusive'],
+])('the rate of a part fails only if no rest could make up for it: %s', async (limit, verdict) => {
+  const thresholds = { false_positive_rate: limit };
+  expect((await replay(writeOutages(FREQUENT), 9, { thresholds })).verdicts[0]).toBe(verdict);
+});
+
+test('names a gap that does not fit, and passes no threshold', async () => {
+  const { metric, verdicts, warning } = await replay(writeOutages({ 100: 49, 400: 4 }), 20);
+  expect(metric('false_positives').map(({ value }) => value)).toEqual([1, 0]);
+  expect(verdicts).toEqual(['fail', 'inconclusive']);
+  expect(warning('recording-gap-left-out')!.message).toMatch(/a gap of 50\ss/);
+});
+
+test.each([
+  ['more trials', {}],
+  ['more senders', { topology: SCENARIO.topology }],
+  ['more trials with faults of their own', { background: [{ fault: 'latency', delay: '1ms' }] }],
+])('%s add no confidence, and neither does a second scenario', async (_, changes) => {
+  const { rows, metric } = await replay(writeOutages({ 300: 7 }), 45, changes);
+  // The rule of three, for ten minutes.
+  expect(metric('false_positive_rate')[1].high).toBeCloseTo(18, 1);
+  expect(poolFigures([rows[1]!, rows[1]!]).perHour.high).toBeCloseTo(18, 1);
 });
 
 test('a timeout survives what it survived in the recording', async () => {

@@ -141,7 +141,7 @@ function startAtLongestDelay(all: readonly DelaySeries[], room: Ms): RowRange[] 
  * Divides a trial into periods, so that each moment has the delay of the nearest recorded heartbeat. Before a
  * window, the links replay what led up to its part. After the part, they are steady.
  */
-export function listReplayedDelays(parts: readonly RecordingPart[], end: Ms): ReplayedDelay[] {
+export function listReplayedDelays(parts: readonly RecordingPart[], warmup: Ms, end: Ms): ReplayedDelay[] {
   const periods: ReplayedDelay[] = [];
   const extendUntil = (time: Ms, exactDelay: Ms): void => {
     const previous = periods.at(-1);
@@ -158,8 +158,12 @@ export function listReplayedDelays(parts: readonly RecordingPart[], end: Ms): Re
     // A trial sends each heartbeat up to half an interval later than the recording did.
     const shift = window.from - (arrival[first]! + interval / 2);
     const earliest = Math.max(0, lowerBound(sentAt, (periods.at(-1)?.until ?? 0) - shift) - 1);
-    for (let row = earliest; row < last; row++)
-      extendUntil((sentAt[row]! + sentAt[row + 1]!) / 2 + shift, getRecordedDelay(series, row));
+    // After a restart, a gap that has been counted before would delay the rewarm period into the window.
+    const maxLeadDelay = window.from > warmup ? medianDelay + interval / 2 : Infinity;
+    for (let row = earliest; row < last; row++) {
+      const delay = Math.min(getRecordedDelay(series, row), row < first ? maxLeadDelay : Infinity);
+      extendUntil((sentAt[row]! + sentAt[row + 1]!) / 2 + shift, delay);
+    }
     const lastDelay = getRecordedDelay(series, last);
     extendUntil(window.from + getRangeLength(part), lastDelay);
     // A rise to the median would be a gap that the recording does not have.

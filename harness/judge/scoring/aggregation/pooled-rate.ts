@@ -70,7 +70,7 @@ function poolCorrelatedCounts(counts: readonly Estimate[]): PooledCount {
  * Scenarios without any event are treated as one long scenario without events, whose bound does not grow with
  * its length. The widest of their bounds is used, which allows for one fault that affects many pairs at once.
  */
-export function poolCountEstimates(counts: readonly Estimate[]): PooledCount {
+function poolCountEstimates(counts: readonly Estimate[]): PooledCount {
   const bounded = counts.map(({ value, low, high }) => ({
     value: value ?? 0,
     low: low ?? 0,
