@@ -37,3 +37,7 @@ export function describeStretch({ kind, factor }: ScenarioStretch): string {
   const { message, advice } = WARNINGS[kind];
   return `${message} (${factor}×); ${advice}`;
 }
+
+export function isStretchWarning({ id }: ResultWarning): boolean {
+  return Object.values(WARNINGS).some((warning) => warning.id === id);
+}

@@ -112,7 +112,7 @@ function canSilencePeer(effect: FaultEffect): boolean {
  * traffic is left out, because no head start moves it.
  */
 async function listHeadStarts(plan: TrialPlan, faultAt: Ms, simulator: TrialSimulator): Promise<Ms[]> {
-  const { interval } = plan.pattern!.heartbeat;
+  const { interval } = plan.scenario.heartbeat;
   const faultEvents = plan.faultEvents.filter(
     ({ from, effect }) =>
       from <= faultAt && !(from === faultAt && canSilencePeer(effect)) && !getSendingNode(effect),

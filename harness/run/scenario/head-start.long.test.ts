@@ -136,7 +136,9 @@ test.each(['stretch: true', 'thresholds: { missed: "<= 0" }'])(
     expect(run.exitCode, run.stderr).toBe(0);
     expect(run.readScenarios()[0].stretch).toEqual({ kind: 'all', factor: 22 });
     await flatline(['report', 'out/latest', '--reporter', 'markdown,html', '--out', 'copy'], { cwd });
-    const reports = ['report.md', 'report.html'].map((name) => readFileSync(join(cwd, 'copy', name), 'utf8'));
+    const reports = ['summary.md', 'report.html'].map((name) =>
+      readFileSync(join(cwd, 'copy', name), 'utf8'),
+    );
     for (const text of [run.stdout + run.stderr, ...reports]) expect(text.match(/\(22×\)/g)).toHaveLength(1);
   },
 );

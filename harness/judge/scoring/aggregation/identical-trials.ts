@@ -16,6 +16,11 @@ export class IdenticalTrials {
   #first: { readonly course: unknown; readonly scopes: TrialScopes } | undefined;
   #count = 0;
 
+  /** Whether there were several trials, all identical. */
+  get isOneSample(): boolean {
+    return this.#first !== undefined && this.#count > 1;
+  }
+
   add(trial: RecordedTrial, scopes: TrialScopes): void {
     this.#count++;
     if (!isInVirtualTime(trial.plan.pattern) || trial.plan.chaos) return;
@@ -29,15 +34,15 @@ export class IdenticalTrials {
    * @param phaseIndex -1 for all scored time
    */
   tallyOnce(phaseIndex: number): EvidenceTally | undefined {
-    if (!this.#first || this.#count < 2) return undefined;
-    const { whole, phases } = this.#first.scopes;
+    if (!this.isOneSample) return undefined;
+    const { whole, phases } = this.#first!.scopes;
     const tally = new EvidenceTally(1);
     tally.add(0, phases[phaseIndex] ?? whole);
     return tally;
   }
 
   warn(label: string): ResultWarning[] {
-    if (!this.#first || this.#count < 2) return [];
+    if (!this.isOneSample) return [];
     return [
       {
         id: 'identical-trials',
