@@ -153,6 +153,7 @@ test('--connection creates a heartbeat file, and a config file and a workflow th
     'chat/flatline.config.ts',
     'chat/heartbeat.mjs',
     'chat/scenarios/late-heartbeats.yaml',
+    'chat/scenarios/reconnect-time.yaml',
     '.github/workflows/flatline-chat.yml',
     'chat/.gitignore',
   ]);
@@ -182,6 +183,21 @@ test('--connection creates a heartbeat file, and a config file and a workflow th
   expect(await listScenarios('--config', 'chat/flatline.config.ts', '--project', 'heartbeat')).toEqual(
     ofSuite,
   );
+});
+
+test('the baseline of --connection fails a client that reconnects three times as late', async () => {
+  const cwd = project();
+  await flatline(['init', '--connection', '--no-install'], { cwd });
+  const run = ['run', 'reconnect-time', '--reporter', 'json'];
+  await flatline([...run, '--update-baseline'], { cwd });
+  const file = join(cwd, 'heartbeat.mjs');
+  const source = readFileSync(file, 'utf8');
+  const compareWithDelay = async (ms) => {
+    writeFileSync(file, source.replace('DELAY_MS = 200', `DELAY_MS = ${ms}`));
+    await execa('bash', ['-c', `${FLATLINE_FROM_SOURCE} ${run.join(' ')} --jobs 1`], { cwd });
+    return (await flatline(['compare', 'latest', '--baseline'], { cwd })).exitCode;
+  };
+  expect([await compareWithDelay(210), await compareWithDelay(600)]).toEqual([0, 1]);
 });
 
 test('outside a repository, says that the directory of the project must become the root', async () => {
