@@ -192,12 +192,14 @@ test('the baseline of --connection fails a client that reconnects three times as
   await flatline([...run, '--update-baseline'], { cwd });
   const file = join(cwd, 'heartbeat.mjs');
   const source = readFileSync(file, 'utf8');
-  const compareWithDelay = async (ms) => {
+  const expectExitCode = async (ms, expected) => {
     writeFileSync(file, source.replace('DELAY_MS = 200', `DELAY_MS = ${ms}`));
     await execa('bash', ['-c', `${FLATLINE_FROM_SOURCE} ${run.join(' ')} --jobs 1`], { cwd });
-    return (await flatline(['compare', 'latest', '--baseline'], { cwd })).exitCode;
+    const { exitCode, stderr } = await flatline(['compare', 'latest', '--baseline'], { cwd });
+    expect(exitCode, stderr).toBe(expected);
   };
-  expect([await compareWithDelay(210), await compareWithDelay(600)]).toEqual([0, 1]);
+  await expectExitCode(210, 0);
+  await expectExitCode(600, 1);
 });
 
 test('outside a repository, says that the directory of the project must become the root', async () => {

@@ -56,7 +56,7 @@ jobs:
       - run: npx --no -- flatline merge shards/*
       # Fails if a metric is worse than in the committed baseline, or if one of its configurations is missing.
       - run: |
-          save='run "npx --no -- flatline run --project simulated --update-baseline" and commit flatline-baseline.json'
+          save='run this and commit flatline-baseline.json: npx --no -- flatline run --project simulated --update-baseline'
           if test ! -e flatline-baseline.json; then
             echo "::warning title=No baseline::Regressions that fail no check go unnoticed. To catch them, $save"
           elif ! npx --no -- flatline compare latest --baseline --fail-on-missing; then
