@@ -317,7 +317,8 @@ test.each([['50ms|1s'], [['50ms', 1000]]])('run() takes the intervals %j and a b
   });
   expect(result.scenario('scenario, every 1 s').json).toMatchObject({ interval: 1000, budget: 10 });
   expect(result.json.scenarios).toHaveLength(2);
-  expect(lines.filter((line) => line.includes('lengthened'))).toHaveLength(1);
+  expect(result.json.scenarios[0].warnings.map(({ id }) => id)).toContain('stretched-crashes');
+  expect(lines.filter((line) => line.includes('lengthened'))).toEqual([]);
 });
 
 describe('is refused', () => {

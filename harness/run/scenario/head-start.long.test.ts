@@ -83,20 +83,34 @@ test('a short delay meets a ping in its share of the trials, and a later trial r
   expect((await simulate(cwd, ['./hiccup.yaml', '--trials', '1'], './client.mjs')).exitCode).toBe(0);
 });
 
-test('a crash during a head start fails its rule', async () => {
+test('an error that only a later phase provokes is reported', async () => {
   const cwd = createClientProject();
+  editFile(cwd, 'client.mjs', 'function drop() {', "function drop() { new BroadcastChannel('tabs');");
+  expect((await simulate(cwd, ['./hiccup.yaml', '--trials', '1'], './client.mjs')).exitCode).toBe(0);
+  const { exitCode, stderr } = await simulate(cwd, ['./hiccup.yaml'], './client.mjs');
+  expect(exitCode).not.toBe(0);
+  expect(stderr).toContain('BroadcastChannel');
+});
+
+test.each([
+  { line: '', crashAfter: 100 },
+  // Several clients must first stay connected for two intervals and timeouts.
+  { line: 'clients: 2', crashAfter: 51_100 },
+])('a crash during a head start fails its rule, with $line', async ({ line, crashAfter }) => {
+  const cwd = createClientProject();
+  appendFileSync(join(cwd, 'hiccup.yaml'), `${line}\n`);
   editFile(
     cwd,
     'heartbeat.mjs',
     'isUp = true;',
-    "isUp = true; setTimeout(() => { throw new Error('late'); }, 100);",
+    `isUp = true; setTimeout(() => { throw new Error('late'); }, ${crashAfter});`,
   );
-  const { exitCode, readScenarios } = await simulate(
+  const { exitCode, stderr, readScenarios } = await simulate(
     cwd,
     ['./hiccup.yaml', '--trials', '2'],
-    './heartbeat.mjs:interval=25s',
+    './heartbeat.mjs:interval=25s,timeout=500ms',
   );
-  expect(exitCode).toBe(1);
+  expect(exitCode, stderr).toBe(1);
   expect(readScenarios()[0].checks).toMatchObject([{ rule: { name: 'no-crash', exercised: 2, held: 0 } }]);
 });
 
@@ -109,6 +123,7 @@ test('identical trials count once, and trials with random faults each count', as
   const { readScenarios } = await simulate(cwd, ['./calm.json', './lossy.json'], './client.mjs');
   const [identical, random] = readScenarios();
   expect(identical.checks).toMatchObject([{ verdict: 'inconclusive' }]);
+  expect(identical.checks[0]).not.toHaveProperty('moreObservedTime');
   expect(listWarningIds(identical)).toContain('identical-trials');
   expect(random.checks).toMatchObject([{ verdict: 'pass' }]);
   expect(listWarningIds(random)).not.toContain('identical-trials');

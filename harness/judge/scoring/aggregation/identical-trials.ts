@@ -3,6 +3,7 @@
  * are one sample. If any trial differs, chance played a part, and equal outcomes are independent samples.
  */
 import { isDeepStrictEqual } from 'node:util';
+import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import { isInVirtualTime } from '../../../base/subject.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
@@ -39,6 +40,13 @@ export class IdenticalTrials {
     const tally = new EvidenceTally(1);
     tally.add(0, phases[phaseIndex] ?? whole);
     return tally;
+  }
+
+  /** Keeps an inconclusive check from asking for more of the same trials. */
+  correctAdvice(original: CheckResult): CheckResult {
+    const { moreObservedTime, ...check } = original;
+    if (!this.isOneSample || !moreObservedTime) return original;
+    return { ...check, why: `${check.why}, which takes a longer scenario` };
   }
 
   warn(label: string): ResultWarning[] {

@@ -2,7 +2,12 @@
 import { rmSync } from 'node:fs';
 import { type Ms, selectClusterForPattern, type TrialPlan } from '../../../base/model.ts';
 import { asDiskFullError, asFlatlineError, FlatlineError } from '../../../base/util/errors.ts';
-import { hasTrialEnded, readLiveTrial, writeTrialEnd } from '../../../trace/live-trial.ts';
+import {
+  hasEndedBeforeTimeZero,
+  hasTrialEnded,
+  readLiveTrial,
+  writeTrialEnd,
+} from '../../../trace/live-trial.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { Semaphore } from '../semaphore.ts';
 import { simulateTrial } from '../simulated/simulate.ts';
@@ -66,8 +71,10 @@ async function runAll(
       reached = time;
     };
     let outcome = await pool.record(plan, folder, advanceTo);
-    // A crash during the head start would count as a failure to start, and end the run without a verdict.
-    if (outcome.how === 'failed' && plan.headStart !== undefined)
+    // A crash during the head start would count as a failure to start, and leave the scenario without a verdict.
+    const hasNotStarted =
+      outcome.how === 'skipped' || (outcome.how === 'failed' && hasEndedBeforeTimeZero(folder));
+    if (hasNotStarted && plan.headStart !== undefined)
       outcome = await pool.record({ ...plan, headStart: undefined }, folder);
     advanceTo(plan.end);
     let trial: RecordedTrial | undefined;
