@@ -189,7 +189,8 @@ test('the baseline of --connection fails a client that reconnects three times as
   const cwd = project();
   await flatline(['init', '--connection', '--no-install'], { cwd });
   const run = ['run', 'reconnect-time', '--reporter', 'json'];
-  await flatline([...run, '--update-baseline'], { cwd });
+  const saved = await flatline([...run, '--update-baseline'], { cwd });
+  expect(saved.exitCode, saved.stderr).toBe(0);
   const file = join(cwd, 'heartbeat.mjs');
   const source = readFileSync(file, 'utf8');
   const expectExitCode = async (ms, expected) => {
