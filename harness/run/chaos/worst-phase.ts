@@ -58,15 +58,18 @@ export async function createWorstPhaseSearch({
     const { label } = plan.pattern!;
     const own = deadlines.filter(({ configuration = label }) => configuration === label);
     let worst = judge(trial);
+    let failed: TrialPlan | undefined;
     let worstDetections: LinkDetection[] | undefined;
     for (const [faultAt, ofFault] of Map.groupBy(own, (deadline) => findFaultTime(deadline, plan))) {
       if (faultAt === undefined) continue;
       const until = Math.max(...ofFault.map((deadline) => deadline.until));
       const headStarts = await listHeadStarts(plan, faultAt, simulator);
       const slowest = await searchSlowestPhase(headStarts, async (headStart) => {
-        // A program that fails before time 0 shows nothing about a deadline.
         const tried = await simulator.simulateTrial({ ...plan, headStart }).catch(() => undefined);
-        if (!tried) return [];
+        if (!tried) {
+          failed ??= { ...plan, headStart };
+          return [];
+        }
         const judged = judge(tried);
         if (isWorse(judged, worst)) worst = judged;
         return measureDetections(tried, faultAt, until);
@@ -74,6 +77,8 @@ export async function createWorstPhaseSearch({
       if (slowest.length > 0 && ofFault.some(({ opinion }) => opinion === 'suspect'))
         worstDetections ??= keepSlowestDetections([...slowest, ...measureDetections(trial, faultAt, until)]);
     }
+    // An error recurs when the caller records the trial, and is reported there.
+    if (failed && worst.plan === plan) return { variant: failed };
     return {
       variant: worst.plan === plan ? undefined : worst.plan,
       worstDetections: worstDetections?.filter(({ time }) => Number.isFinite(time)),

@@ -114,6 +114,13 @@ test.each([
   expect(readScenarios()[0].checks).toMatchObject([{ rule: { name: 'no-crash', exercised: 2, held: 0 } }]);
 });
 
+test('a drop counts although the built-in server also gives up soon afterwards', async () => {
+  const gap = { fault: 'loss', rate: '100%', ways: 'both', for: '8s' };
+  const cwd = createClientProject({ 'gap.json': { warmup: '1500ms', duration: '30s', faults: [gap] } });
+  const { readScenarios } = await simulate(cwd, ['./gap.json'], './client.mjs:interval=1s,timeout=3s');
+  expect(readScenarios()[0].rows[0].metrics.false_positives.value).toBe(1);
+});
+
 test('identical trials count once, and trials with random faults each count', async () => {
   const calm = { duration: '10m', trials: 12, thresholds: { false_positive_rate: '< 5/h' } };
   const cwd = createClientProject({

@@ -22,7 +22,7 @@ const getPlannedDrops = memoizeWeak((trial: RecordedTrial): Map<string, Ms[]> =>
   const { plan, product } = trial;
   const closes = [...(product?.plannedCloses ?? []), ...listHiddenCloses(trial)].sort((a, b) => a.at - b.at);
   if (closes.length === 0) return new Map();
-  const { heartbeat, timeout } = requireConnectionSystem(plan.pattern);
+  const { heartbeat, timeout, setup } = requireConnectionSystem(plan.pattern);
   const promise = heartbeat.interval + timeout;
   const times = closes.map(({ at }) => at);
   // The end that says so may report before or after the other one, as after a graceful close.
@@ -32,7 +32,13 @@ const getPlannedDrops = memoizeWeak((trial: RecordedTrial): Map<string, Ms[]> =>
       [node, peer].includes(close.peer) &&
       Math.abs(close.upAt - upAt) <= timeout;
     const first = lowerBound(times, Math.max(upAt, at - promise));
-    return closes.slice(first, lowerBound(times, at + promise + SAME_TIME_MS)).some(isOfConnection);
+    // A built-in peer reports before it closes, so its close does not excuse an end that had already given up.
+    const canBeCause = (close: PlannedClose): boolean =>
+      close.node !== setup?.builtInPeer || close.at <= at + SAME_TIME_MS;
+    return closes
+      .slice(first, lowerBound(times, at + promise + SAME_TIME_MS))
+      .filter(canBeCause)
+      .some(isOfConnection);
   });
   const byLink = Map.groupBy(planned, ({ node, peer }) => linkName({ from: peer, to: node }));
   return new Map([...byLink].map(([name, drops]) => [name, drops.map(({ at }) => at)]));

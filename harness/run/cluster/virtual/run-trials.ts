@@ -70,12 +70,7 @@ async function runAll(
       simulatedTime += time - reached;
       reached = time;
     };
-    let outcome = await pool.record(plan, folder, advanceTo);
-    // A crash during the head start would count as a failure to start, and leave the scenario without a verdict.
-    const hasNotStarted =
-      outcome.how === 'skipped' || (outcome.how === 'failed' && hasEndedBeforeTimeZero(folder));
-    if (hasNotStarted && plan.headStart !== undefined)
-      outcome = await pool.record({ ...plan, headStart: undefined }, folder);
+    let outcome = await recordTrial(pool, plan, folder, advanceTo);
     advanceTo(plan.end);
     let trial: RecordedTrial | undefined;
     if (outcome.how === 'complete' && planned.findFailingVariant) {
@@ -87,7 +82,7 @@ async function runAll(
       }
       if (variant && !isHalted()) {
         trial = undefined;
-        outcome = await pool.record(variant, folder);
+        outcome = await recordTrial(pool, variant, folder);
       }
       if ((steps || worstDetections) && hasTrialEnded(folder)) {
         const recorded = trial ?? readLiveTrial(folder);
@@ -129,4 +124,18 @@ async function runAll(
       if (!isHalted()) await planned.conclude?.();
     }),
   );
+}
+
+/** A crash during the head start would count as a failure to start, and leave the scenario without a verdict. */
+async function recordTrial(
+  pool: VirtualTrialPool,
+  plan: TrialPlan,
+  folder: string,
+  onProgress?: (reached: Ms) => void,
+): ReturnType<VirtualTrialPool['record']> {
+  const outcome = await pool.record(plan, folder, onProgress);
+  if (plan.headStart === undefined) return outcome;
+  const hasNotStarted =
+    outcome.how === 'skipped' || (outcome.how === 'failed' && hasEndedBeforeTimeZero(folder));
+  return hasNotStarted ? pool.record({ ...plan, headStart: undefined }, folder) : outcome;
 }
