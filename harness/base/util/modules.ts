@@ -2,13 +2,14 @@
 
 import { existsSync } from 'node:fs';
 import nodeModule from 'node:module';
-import { extname } from 'node:path';
+import { extname, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type ErrorDetails, FlatlineError, getErrorMessage } from './errors.ts';
 import { CompileError } from './loading/bundle.ts';
 import { importBundle } from './loading/import-bundle.ts';
 import { declaresBundlerOptions, isLoaderError, needsCompilerLater } from './loading/needs-compiler.ts';
 import { formatAddCommand } from './package-manager.ts';
+import { findUserFrame } from './user-frame.ts';
 
 type UserModule = { readonly default?: unknown };
 
@@ -194,8 +195,16 @@ function explainImportError(
   // The frames of an ES module name its URL, which lacks the path on Windows, or if the path has a space.
   const stackWithPaths = stack.replaceAll(pathToFileURL(path).href, () => path);
   const line = stackWithPaths.split(path)[1]?.match(/^:(\d+(?::\d+)?)/)?.[1];
+  // The frames below flatline's loader are those of its caller, such as a test.
+  const thrownAt = findUserFrame(stack.split(/^ {4}at .*\bimportUser\w+ /m)[0]!, path);
+  const isInImport =
+    thrownAt !== undefined && !thrownAt.startsWith(`${path}:`) && !(error instanceof CompileError);
   const { fix = suggestImportFix(why, file) } = Object(error) as { fix?: string };
-  return { why, ...(line !== undefined && { line }), ...(fix !== undefined && { fix }) };
+  return {
+    why: isInImport ? `${why} (${relative('.', thrownAt)})` : why,
+    ...(line !== undefined && { line }),
+    ...(fix !== undefined && { fix }),
+  };
 }
 
 function suggestImportFix(why: string, file: string): string | undefined {

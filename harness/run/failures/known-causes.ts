@@ -10,7 +10,7 @@ import { splitRequirementByEnd, toRequirement } from '../../judge/failures/sympt
 import { ScenarioTraceReader, scenarioTracePath, traceExists } from '../../trace/run-traces.ts';
 import { isKnownFailure, listKnownCauses, withKnownCauses } from '../known-failures.ts';
 import type { RunRequest } from '../request.ts';
-import { hasOnlyKnownCauses, type InquiryTools } from './analyst.ts';
+import { type InquiryTools, listAcceptingEntries } from './analyst.ts';
 
 /** One violation of a check, in one trial and at one end. */
 interface JudgedViolation {
@@ -75,7 +75,7 @@ async function judgeViolations(
         violations.push({
           check,
           symptomKind: findSymptom(recorded, row, requirement)!.kind,
-          knownCauses: hasOnlyKnownCauses(analysed, knownCauses) ? analysed!.causeEntries : [],
+          knownCauses: listAcceptingEntries(analysed, knownCauses),
         });
       }
     }

@@ -10,6 +10,7 @@ import {
   type AnalysisReplayer,
   FailureAnalyst,
   hasOnlyKnownCauses,
+  listAcceptingEntries,
 } from './analyst.ts';
 
 type Simulator = Parameters<FailingVariantSearch>[1];
@@ -46,7 +47,7 @@ export function createKnownCauseFinder(
         break;
       causesByViolation.set(
         violation,
-        analyses.flatMap((analysed) => analysed!.causeEntries),
+        analyses.flatMap((analysed) => listAcceptingEntries(analysed, knownCauses)),
       );
     }
     return causesByViolation;

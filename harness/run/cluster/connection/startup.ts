@@ -142,7 +142,10 @@ async function createNotConnectedError(end: StartingEnd, limit: Ms, plan: TrialP
   const { file, setup } = getTestedSystem(plan);
   const { role } = end.recorder;
   const time = formatDuration(limit);
-  const problem = explainUncaughtError(end.recorder) ?? (await end.explainMissingReport?.());
+  const problem =
+    explainUncaughtError(end.recorder) ??
+    explainRejection(end.recorder) ??
+    (await end.explainMissingReport?.());
   if (problem) {
     const message = `the ${role} did not report a connection within ${time}: ${problem.cause}`;
     return new FlatlineError('detector-failed', message, { where: file, fix: problem.fix });
@@ -183,4 +186,11 @@ function explainUncaughtError({ firstUncaughtError }: EndRecorder): StartupProbl
   if (firstUncaughtError === undefined) return undefined;
   const fix = 'fix that error, or supply in the file what the code is missing';
   return { cause: `the page had an uncaught error: ${firstUncaughtError}`, fix };
+}
+
+function explainRejection({ firstDropReason }: EndRecorder): StartupProblem | undefined {
+  if (!firstDropReason) return undefined;
+  const fix =
+    'give the client what the server demands, such as a token or a subprotocol; if the file has no client, export one';
+  return { cause: `its connection ended at once ("${firstDropReason}")`, fix };
 }

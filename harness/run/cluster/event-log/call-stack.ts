@@ -1,22 +1,29 @@
 /** Captures where the user's program made a call. */
-import { dirname, sep } from 'node:path';
+
+import { sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { getCallSites } from 'node:util';
 import type { LoggedCallSite, StackFrame } from '../../../base/event-log.ts';
+import { isInSchedulerPackage, MAX_INNER_FRAMES } from '../../../base/scheduler-frames.ts';
 import { findOriginalPosition } from '../../../base/util/loading/original-positions.ts';
+import { isInFlatline } from '../../../base/util/user-frame.ts';
 import { omitBrowserFrames } from '../../../catalogue/systems/connection/page/frames.ts';
 
 /** Deep enough to reach the user's frame below those of Node.js and a library. */
-const MAX_CAPTURED_FRAMES = 30;
-const MAX_KEPT_FRAMES = 10;
-/** `harness/run/`, which has all the code that calls the user's code. */
-const HARNESS_FOLDER = dirname(dirname(dirname(fileURLToPath(import.meta.url)))) + sep;
+const MAX_CAPTURED_FRAMES = 31;
+/** Each operator of RxJS puts about six frames between a timer and the code that subscribed. */
+const MAX_CAPTURED_SCHEDULER_FRAMES = 200;
 const SOCKET_SCRIPTS = new Set(['node:net', 'node:internal/stream_base_commons']);
 const STACK_LINE = /^ {4}at (?:async )?(?:.*? \()?(.+?):(\d+):(\d+)\)?$/gm;
 
 /** Returns undefined if only Node.js and flatline are on the stack. */
 export function captureProgramCallSite(): LoggedCallSite | undefined {
-  const all = getCallSites(MAX_CAPTURED_FRAMES, { sourceMap: false }).map(
+  const site = captureFrames(MAX_CAPTURED_FRAMES);
+  return site?.frames.every(isInSchedulerPackage) ? captureFrames(MAX_CAPTURED_SCHEDULER_FRAMES) : site;
+}
+
+function captureFrames(depth: number): LoggedCallSite | undefined {
+  const all = getCallSites(depth, { sourceMap: false }).map(
     ({ scriptName, lineNumber, columnNumber }): StackFrame => ({
       file: scriptName,
       line: lineNumber,
@@ -41,7 +48,9 @@ function selectProgramFrames(all: readonly StackFrame[]): LoggedCallSite | undef
   const located = omitBrowserFrames(withPaths, ({ file }) => file);
   const innermost = located.findIndex(isInProgram);
   if (innermost < 0) return undefined;
-  const frames = located.filter(isInProgram).slice(0, MAX_KEPT_FRAMES);
+  const inProgram = located.filter(isInProgram);
+  const caller = inProgram.find((frame) => !isInSchedulerPackage(frame));
+  const frames = inProgram.filter((frame, i) => i < MAX_INNER_FRAMES || frame === caller);
   const isInSocket = located.slice(0, innermost).some(({ file }) => SOCKET_SCRIPTS.has(file));
   return isInSocket ? { frames, isInSocket } : { frames };
 }
@@ -51,5 +60,5 @@ function toPath(script: string): string {
 }
 
 function isInProgram({ file }: StackFrame): boolean {
-  return file.includes(sep) && !file.startsWith('node:') && !file.startsWith(HARNESS_FOLDER);
+  return file.includes(sep) && !file.startsWith('node:') && !isInFlatline(file);
 }

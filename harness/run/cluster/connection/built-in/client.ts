@@ -27,8 +27,8 @@ export function createBuiltInClient(script: PeerScript): ConnectionFunction {
         if (script.protocol.expectsHeartbeats)
           watchSilence(socket, PATIENCE_FACTOR * promise, () => socket.terminate());
       });
-      socket.on('close', (code) => {
-        down(socket, `closed with code ${code}`);
+      socket.on('close', (code, reason) => {
+        down(socket, `closed with code ${code}${reason.length > 0 ? `: ${reason}` : ''}`);
         setTimeout(open, retryDelay);
       });
     };
