@@ -4,7 +4,7 @@ import type { StackFrame } from './event-log.ts';
 /** A call site keeps this many of its innermost frames, and the first one outside of those libraries. */
 export const MAX_INNER_FRAMES = 10;
 
-const SCHEDULER_PACKAGE = /[\\/]node_modules[\\/](?:rxjs|zone\.js)[\\/]/;
+const SCHEDULER_PACKAGE = /(?:^|[\\/])node_modules[\\/](?:rxjs|zone\.js)[\\/]/;
 
 export function isInSchedulerPackage({ file }: StackFrame): boolean {
   return SCHEDULER_PACKAGE.test(file);
