@@ -44,6 +44,17 @@ test('rejects an unreadable baseline before the run, and replaces it on request'
   expect((await flatline(['compare', 'latest', '--baseline'], { cwd })).exitCode).toBe(0);
 });
 
+test('reads a baseline that an editor on Windows has saved', async () => {
+  const cwd = folderWithScenario();
+  const file = join(cwd, 'flatline-baseline.json');
+  await flatline([...RUN, '--update-baseline'], { cwd });
+  const text = `\uFEFF${readFileSync(file, 'utf8').replaceAll('\n', '\r\n')}`;
+  for (const encoding of ['utf8', 'utf16le']) {
+    writeFileSync(file, text, encoding);
+    expect((await flatline(['compare', 'latest', '--baseline'], { cwd })).exitCode).toBe(0);
+  }
+});
+
 test('never overwrites a scenario with a baseline', async () => {
   const cwd = folderWithScenario();
   const before = readFileSync(join(cwd, 'a.yaml'), 'utf8');
