@@ -11,6 +11,7 @@ import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, posix, relative, resolve, sep } from 'node:path';
 import { type Plugin, rolldown } from 'rolldown';
 import { minifySync } from 'rolldown/utils';
+import { bundleDomLibrary, DOM_BUNDLE_FILE } from '../catalogue/systems/connection/page/dom-bundle.ts';
 import { selectEntryFiles } from './entry-files.ts';
 import { findLibrariesOfFiles, NODE_MODULES_PATH_PATTERN, type NpmPackage } from './libraries.ts';
 
@@ -44,7 +45,10 @@ export async function bundleLibraries(dist: string, installed: readonly string[]
   for (const path of compiled) if (!entries.includes(path)) rmSync(join(dist, path));
   for (const { fileName, code } of chunks.filter((chunk) => chunk.fileName.startsWith('packages/')))
     writeFileSync(join(dist, fileName), minifySync(fileName, code, { module: true }).code);
-  return findLibrariesOfFiles(chunks.flatMap(({ moduleIds }) => moduleIds));
+  // Each page evaluates the DOM anew, so it is a script of its own and no chunk.
+  const dom = bundleDomLibrary();
+  writeFileSync(join(dist, 'packages', DOM_BUNDLE_FILE), dom.code);
+  return findLibrariesOfFiles([...chunks, dom].flatMap(({ moduleIds }) => moduleIds));
 }
 
 /** Leaves each import of an entry as it is. Otherwise the entry's code would move into a shared chunk. */

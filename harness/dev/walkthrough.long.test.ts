@@ -15,7 +15,7 @@ import { createTestFolder } from './testing/projects.ts';
 
 test('installs flatline in the same way from both pages', () => {
   expect(GETTING_STARTED_STEPS.inClone).toEqual([]);
-  expect(README_STEPS.install.command).toBe(`${GETTING_STARTED_STEPS.install.command} happy-dom`);
+  expect(README_STEPS.install.command).toBe(GETTING_STARTED_STEPS.install.command);
 });
 
 defineNewUserTests(getPackedFlatline, 'readme');

@@ -24,7 +24,7 @@ describe.skipIf(!hasWine)(`under wine${hasWine ? '' : ', which is not installed'
   beforeAll(async () => {
     prefix = mkdtempSync(join(tmpdir(), 'flatline-wine-'));
     project = new WineProject(prefix);
-    await project.install([await getPackedFlatline(), 'happy-dom@21']);
+    await project.install([await getPackedFlatline()]);
   }, timeout);
 
   afterAll(async () => {

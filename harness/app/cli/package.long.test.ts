@@ -137,6 +137,9 @@ test('the package compiles a file that Node.js cannot load', async () => {
  */
 const UNUSED_DEPENDENCIES = [
   '@types/estree',
+  '@types/node',
+  '@types/whatwg-mimetype',
+  '@types/ws',
   'brotli',
   'fflate',
   'iconv-lite',

@@ -1,5 +1,5 @@
 /** Follows the README and Getting started from top to bottom, in a shell. */
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -113,8 +113,10 @@ export function defineNewUserTests(prepareSource: () => Promise<string>, pages: 
     return cwd;
   }
 
-  test('follows the README', async () => {
-    await followSteps(README_STEPS.inProject, await createProject('readme'));
+  test('follows the README, in a project without a DOM of its own', async () => {
+    const cwd = await createProject('readme');
+    await followSteps(README_STEPS.inProject, cwd);
+    expect(existsSync(join(cwd, 'node_modules', 'happy-dom'))).toBe(false);
   });
 
   if (pages === 'readme') return;

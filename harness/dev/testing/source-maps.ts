@@ -20,7 +20,8 @@ export async function findLibrariesInSourceMaps(external: readonly string[]): Pr
     exclude: ['**/*.test.ts', '**/*.d.ts', '**/testdata', 'harness/dev', 'harness/app/cli/templates'],
   });
   const bundle = await rolldown({
-    input: sources.map((path) => join(root, path)),
+    // No source file imports the DOM, which pages evaluate as a script.
+    input: [...sources, 'node_modules/happy-dom/lib/window/GlobalWindow.js'].map((path) => join(root, path)),
     platform: 'node',
     external: (id) => external.some((name) => id === name || id.startsWith(`${name}/`)),
     logLevel: 'silent',

@@ -10,10 +10,10 @@ type PageModule = typeof import('../../../catalogue/systems/connection/page/open
 let pageModule: PageModule | undefined;
 
 /** Virtual time calls this before a trial. An import inside a virtual process would be repeated for each page. */
-export async function preparePages(file: string): Promise<void> {
+export async function preparePages(): Promise<void> {
   pageModule ??= await import('../../../catalogue/systems/connection/page/open-page.ts');
   const { prepareDomLibrary } = await import('../../../catalogue/systems/connection/page/dom-library.ts');
-  prepareDomLibrary(file);
+  prepareDomLibrary();
 }
 
 export async function openRolePage(
@@ -22,7 +22,7 @@ export async function openRolePage(
   imported: Promise<unknown>,
   notify: (notice: RoleNotice) => void,
 ): Promise<PageState> {
-  if (!pageModule) await preparePages(file);
+  if (!pageModule) await preparePages();
   return pageModule!.openPage({
     file,
     server,

@@ -4,7 +4,7 @@ import { isPageSystem } from '../../../base/subject.ts';
 import { readTrialPlan } from '../../../trace/live-trial.ts';
 import { preparePages } from '../connection/role-page.ts';
 import { shareBuiltInServer } from '../connection/role-peer.ts';
-import { getTestedSystem, testsConnectionSystem } from '../connection/tested-system.ts';
+import { testsConnectionSystem } from '../connection/tested-system.ts';
 import { installAddressRouting } from './address-routing.ts';
 import type { TrialOrder, VirtualTrialOutcome } from './channel.ts';
 import { runVirtualConnectionTrial } from './connection-trial.ts';
@@ -18,7 +18,7 @@ export async function runVirtualTrial(
 ): Promise<VirtualTrialOutcome> {
   const plan = readTrialPlan(folder);
   const { pattern } = plan;
-  if (isPageSystem(pattern)) await preparePages(getTestedSystem(plan).file);
+  if (isPageSystem(pattern)) await preparePages();
   if (pattern?.kind === 'connection' && pattern.setup) installAddressRouting();
   if (pattern?.kind === 'connection' && pattern.setup?.builtInPeer === 'server') await shareBuiltInServer();
   const simulation = new ProgramSimulation(plan, folder, host, eventLog);

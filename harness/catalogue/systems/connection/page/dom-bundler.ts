@@ -1,6 +1,6 @@
 /**
- * The entry point of the process that bundles happy-dom, and prints the bundle. Its arguments are the main file of
- * happy-dom and the modules to leave out.
+ * The entry point of the process that bundles happy-dom, and prints a `DomBundle`. Its arguments are the main
+ * file of happy-dom and the modules to leave out. The package has the result instead of this file.
  */
 import { dirname, join } from 'node:path';
 import { rolldown } from 'rolldown';
@@ -9,6 +9,7 @@ const [mainFile = '', ...external] = process.argv.slice(2);
 const entry = join(dirname(mainFile), 'flatline-entry.js');
 const ENTRY_SOURCE = `
   export { default as GlobalWindow } from './window/GlobalWindow.js';
+  export { default as EventTarget } from './event/EventTarget.js';
   export * as PropertySymbol from './PropertySymbol.js';
 `;
 
@@ -41,4 +42,5 @@ const { output } = await build.generate({
   codeSplitting: false,
 });
 await build.close();
-process.stdout.write(output[0].code);
+const [{ code, moduleIds }] = output;
+process.stdout.write(JSON.stringify({ code, moduleIds }));

@@ -22,7 +22,7 @@ import { installWorker } from './worker.ts';
 import { installXmlHttpRequest } from './xml-http-request.ts';
 
 interface PageOptions {
-  /** The file of the connection system, from whose project the DOM is loaded. */
+  /** The file of the connection system, from which the relative URL of a Worker starts. */
   readonly file: string;
   /** Where every WebSocket leads. Undefined while the file's exports are only read. */
   readonly server: PageServer | undefined;
@@ -39,7 +39,7 @@ interface PageOptions {
 
 export async function openPage(options: PageOptions): Promise<PageState> {
   const { file, server, hasOwnServer = false, onLocalAnswer = ignore, onUncaughtError = ignore } = options;
-  const library = evaluateDomLibrary(file);
+  const library = evaluateDomLibrary();
   const window = createWindow(library);
   const state = new PageState();
   const page: PageContext = { window, state, tasks: new PageTasks(state), server, socketHosts: new Set() };
