@@ -9,7 +9,9 @@ import type { Ms } from '../../base/model.ts';
 import type { InconclusivePolicy } from '../../base/result/checks.ts';
 import type { Result } from '../../base/result.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
+import { withLoadingScope } from '../../base/util/loading/loading-scope.ts';
 import { createModuleSource } from '../../base/util/source-file.ts';
+import { createTemporaryFolder, removeTemporaryFolder } from '../../base/util/temporary.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import { normalizeRequestedSystems } from '../../judge/candidates/real-systems.ts';
 import { type DetectorInput, parseDetectorInputs } from '../../judge/candidates/resolve.ts';
@@ -30,7 +32,6 @@ import { createProgressEmitter } from './progress.ts';
 import { saveReports } from './reports.ts';
 import { RunResult, resolveRowLabels } from './result.ts';
 import { resolveSystemInputs } from './system-input.ts';
-import { createTemporaryFolder, removeTemporaryFolder } from './temporary.ts';
 import { withRemoteWorkers } from './workers.ts';
 
 /** The options of `run()`. Most of them match a flag of `flatline run`. */
@@ -171,7 +172,10 @@ export const runOptionsSchema = z
   .partial();
 
 export function runFromOptions(options: RunOptions): Promise<RunResult> {
-  return withSharedChildren(() => planAndRun(options));
+  return withLoadingScope(
+    () => withSharedChildren(() => planAndRun(options)),
+    (line) => options.log?.(line),
+  );
 }
 
 async function planAndRun(options: RunOptions): Promise<RunResult> {

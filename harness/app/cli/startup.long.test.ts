@@ -45,7 +45,7 @@ test('keeps compiled code in the cache folder of the user, and leaves nothing in
   for (const env of [{ XDG_CACHE_HOME: '', NODE_COMPILE_CACHE: '' }, { XDG_CACHE_HOME: join(home, 'xdg') }])
     await spawnFlatline(['--help'], { cwd, env: { HOME: home, NODE_COMPILE_CACHE: '', ...env } });
   expect(readdirSync(cwd)).toEqual([]);
-  expect(existsSync(join(home, 'xdg', 'flatline', 'compiled'))).toBe(true);
+  expect(existsSync(join(home, 'xdg', 'flatline-compiled'))).toBe(true);
 });
 
 test.each([['list'], ['validate', '--schema'], ['report', 'result.json', '--json']])(

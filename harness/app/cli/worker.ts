@@ -37,7 +37,7 @@ export function workerCommand(terminal: Terminal, extraJobModules: WorkerJobModu
       const address = parseQueueAddress(text, terminal.env, where);
       const { serveWorkerJobs } = await import('../../base/workers/serve.ts');
       const { jobModulesByKind } = await import('../api/work/index.ts');
-      const { createTemporaryFolder } = await import('../api/temporary.ts');
+      const { createTemporaryFolder } = await import('../../base/util/temporary.ts');
       const { log } = terminal;
       const jobCount = await runInterruptibly(
         { env: terminal.env, log },

@@ -1,6 +1,8 @@
 /** The user's home directory, and the cache directory that each operating system keeps there. */
+
+import { mkdirSync } from 'node:fs';
 import { devNull, homedir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 /**
  * Returns the user's home directory. `homedir()` throws for users without a passwd entry (systemd's
@@ -27,4 +29,18 @@ export function userCacheFolder(name: string): string {
     }[process.platform as string] ||
     join(home, '.cache');
   return join(base, 'flatline', name);
+}
+
+/**
+ * Returns the directory for the compile cache of Node.js, which also holds the user's code. It is private, and
+ * lies beside the directory that workflows cache.
+ */
+export function prepareCompileCacheFolder(): string {
+  const folder = `${dirname(userCacheFolder('compiled'))}-compiled`;
+  try {
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+  } catch {
+    // Node.js then runs without the cache.
+  }
+  return folder;
 }

@@ -6,8 +6,9 @@ import { extname, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type ErrorDetails, FlatlineError, getErrorMessage } from './errors.ts';
 import { CompileError } from './loading/bundle.ts';
-import { importBundle } from './loading/import-bundle.ts';
-import { declaresBundlerOptions, isLoaderError, needsCompilerLater } from './loading/needs-compiler.ts';
+import { importBundle, runAsLoader } from './loading/import-bundle.ts';
+import { isLoaderError, needsCompilerLater } from './loading/needs-compiler.ts';
+import { inspectProjectSources } from './loading/project-sources.ts';
 import { formatAddCommand } from './package-manager.ts';
 import { findUserFrame } from './user-frame.ts';
 
@@ -20,20 +21,27 @@ type UserModule = { readonly default?: unknown };
  */
 export async function importUserModule(path: string): Promise<UserModule> {
   hasHooks ??= tryRegisteringHooks();
-  if (!hasHooks && existsSync(path)) return importBundle({ file: path, target: 'node' }, 'own');
-  if (existsSync(path) && (await needsCompilerLater(path))) {
+  if (!hasHooks && existsSync(path)) return importBundle({ file: path, target: 'node' });
+  const sources = existsSync(path) ? runAsLoader(() => inspectProjectSources(path)) : undefined;
+  if (sources && (await needsCompilerLater(sources))) {
     try {
-      return await importBundle({ file: path, target: 'node' }, 'own');
+      return await importBundle({ file: path, target: 'node' });
     } catch (error) {
       // The code that needs the compiler may never run.
-      if (!(error instanceof CompileError) || declaresBundlerOptions(path)) throw error;
+      if (!(error instanceof CompileError) || sources.declaresOptions) throw error;
     }
   }
+  return importUserModuleDirectly(path);
+}
+
+/** Like `importUserModule`, for a file whose source has already been inspected. */
+export async function importUserModuleDirectly(path: string): Promise<UserModule> {
+  hasHooks ??= tryRegisteringHooks();
   try {
     return (await import(pathToFileURL(path).href)) as UserModule;
   } catch (error) {
     if (!isLoaderError(error) || !existsSync(path)) throw error;
-    return importBundle({ file: path, target: 'node' }, 'own');
+    return importBundle({ file: path, target: 'node' });
   }
 }
 

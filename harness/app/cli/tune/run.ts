@@ -234,7 +234,7 @@ async function runLogs(session: Session, system: string): Promise<void> {
   // Reject flags that are invalid for any kind of log now, so that the error comes before a long log is read.
   rejectRefusedFlags(TUNE_MODES.advice, given);
   const { analyzeSystemLogs } = await import('../../api/system-log.ts');
-  const { createTemporaryFolder } = await import('../../api/temporary.ts');
+  const { createTemporaryFolder } = await import('../../../base/util/temporary.ts');
   const settings = flags.settings?.[0];
   const out = join(isWritableFolder(output.folder) ? output.folder : createTemporaryFolder(), 'log.fltrace');
   const { history, recording } = await analyzeSystemLogs({ logs, system, settings, reading, signal, out });

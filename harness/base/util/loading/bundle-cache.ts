@@ -1,11 +1,9 @@
-/** Keeps bundles on disk, so that the processes of a run share one compilation. */
-import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+/** Keeps what one process of a run has compiled in the run's private directory, for its other processes. */
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { userCacheFolder } from '../../platform/user-folders.ts';
-import type { Bundle, BundleRequest } from './bundle.ts';
+import { writeFilesAtomically } from '../files.ts';
 
-/** A run that lasts longer only compiles its files again. */
-const MAX_CACHE_AGE_MS = 24 * 3_600_000;
+export const BUNDLE_FOLDER_VARIABLE = 'FLATLINE_BUNDLE_FOLDER';
 
 /** Returns a text that changes whenever the file does. */
 export function readFileStamp(path: string): string {
@@ -13,48 +11,26 @@ export function readFileStamp(path: string): string {
   return stats ? `${stats.size} ${stats.mtimeMs} ${stats.ctimeMs}` : 'missing';
 }
 
-export function areStampsCurrent(stamps: readonly (readonly [path: string, stamp: string])[]): boolean {
-  return stamps.every(([path, stamp]) => readFileStamp(path) === stamp);
+export function toShortHash(content: string | Buffer): string {
+  return process.getBuiltinModule('node:crypto').hash('sha256', content).slice(0, 32);
 }
 
-function toShortHash(text: string): string {
-  return process.getBuiltinModule('node:crypto').hash('sha256', text).slice(0, 32);
+function toEntryName(key: object): string {
+  return `${toShortHash(JSON.stringify(key))}.json`;
 }
 
-function getCacheFolder(file: string): string {
-  return join(userCacheFolder('bundles'), toShortHash(`${import.meta.url}\n${file}`));
+export function readSharedEntry<Entry>(folder: string | undefined, key: object): Entry | undefined {
+  if (folder === undefined) return undefined;
+  const path = join(folder, toEntryName(key));
+  return existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as Entry) : undefined;
 }
 
-export function getBundleCachePath(request: BundleRequest): string {
-  const folder = getCacheFolder(request.optionsFile ?? request.file);
-  return join(folder, `${toShortHash(JSON.stringify(request))}.json`);
-}
-
-export function readCachedBundle(request: BundleRequest): Bundle | undefined {
+export function writeSharedEntry(folder: string | undefined, key: object, entry: object): void {
+  // The directory of a run that has ended must not come back.
+  if (folder === undefined || !existsSync(folder)) return;
   try {
-    const bundle = JSON.parse(readFileSync(getBundleCachePath(request), 'utf8')) as Bundle;
-    return areStampsCurrent(Object.entries(bundle.stamps)) ? bundle : undefined;
+    writeFilesAtomically(folder, { [toEntryName(key)]: JSON.stringify(entry) });
   } catch {
-    return undefined;
+    // The disk is full, so each process compiles for itself.
   }
-}
-
-/**
- * Each run starts with this, because stamps do not show everything that changes a bundle: a new file can take
- * the place of the one that an import led to.
- */
-export function removeCachedBundles(file: string): void {
-  try {
-    rmSync(getCacheFolder(file), { recursive: true, force: true });
-  } catch {
-    // Another run is writing new bundles there, or the cache is not usable at all.
-  }
-}
-
-/** Removes the bundles of past runs, because their files may never be loaded again. */
-export function removeOldBundles(newest: string): void {
-  const root = userCacheFolder('bundles');
-  const limit = statSync(newest).mtimeMs - MAX_CACHE_AGE_MS;
-  for (const folder of readdirSync(root).map((name) => join(root, name)))
-    if (statSync(folder).mtimeMs < limit) rmSync(folder, { recursive: true, force: true });
 }

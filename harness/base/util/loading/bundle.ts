@@ -35,6 +35,13 @@ export interface Bundle {
   readonly map: SourceMapPayload;
   /** The files that the code was built from, each with its `readFileStamp`. */
   readonly stamps: Readonly<Record<string, string>>;
+  /** The variables of `import.meta.env` that the code reads, and that have no value. */
+  readonly missingVariables: readonly string[];
+}
+
+export interface WorkerBundle {
+  readonly request: BundleRequest;
+  readonly bundle: Bundle;
 }
 
 export interface CompileProblem {
@@ -46,7 +53,7 @@ export interface CompileProblem {
 }
 
 export type CompilerAnswer =
-  | { readonly kind: 'compiled'; readonly bundle: Bundle }
+  | { readonly kind: 'compiled'; readonly bundle: Bundle; readonly workers: readonly WorkerBundle[] }
   | { readonly kind: 'failed'; readonly problem: CompileProblem };
 
 /** Carries a problem of the user's code out of the compiler. */

@@ -68,6 +68,12 @@ export function listDefinitions(
   };
 }
 
+/** A variable that is passed on from an environment which lacks it is not supplied. */
+export function isVariableSupplied(name: string, options: BundlerOptions): boolean {
+  const code = listDefinitions(options, 'node')[`import.meta.env.${name}`] ?? 'undefined';
+  return code !== 'undefined' || 'import.meta.env' in options.define;
+}
+
 /** Also defines each member, so that the compiler can drop the branches that depend on it. */
 function defineObject(name: string, values: Readonly<Record<string, unknown>>): Record<string, string> {
   const members = Object.entries(values)

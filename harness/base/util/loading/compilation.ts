@@ -20,6 +20,8 @@ export interface Compilation {
   readonly exportsTypes: boolean;
   /** Collects the scripts that the code may start as workers. */
   readonly workerFiles: Set<string>;
+  /** Collects the variables that the project's own code reads from `import.meta.env`. */
+  readonly envReads: Set<string>;
   /** Call this before a file is read. */
   noteInput(path: string): void;
 }

@@ -1,5 +1,5 @@
 /** Bundles a user's file with Rolldown. Only the compiler's process loads this. */
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import type { SourceMapPayload } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import { type OutputChunk, type Plugin, type RolldownLog, rolldown } from 'rolldown';
@@ -10,29 +10,34 @@ import { createAssetPlugin } from './assets.ts';
 import { type Bundle, type BundleRequest, CompileError, OPTIONS_EXPORT, SCOPE_NAME } from './bundle.ts';
 import { readFileStamp } from './bundle-cache.ts';
 import { createBundleScope } from './bundle-scope.ts';
-import { type BundlerOptions, listDefinitions, readBundlerOptions } from './bundler-options.ts';
+import {
+  type BundlerOptions,
+  isVariableSupplied,
+  listDefinitions,
+  readBundlerOptions,
+} from './bundler-options.ts';
 import { type Compilation, toCompileProblem } from './compilation.ts';
 import { createResolvePlugin, getResolveOptions } from './resolve-imports.ts';
+import { findExportedValue, parseSourceFile } from './syntax.ts';
 import { createSourcePlugin } from './transform-source.ts';
 
 const ENTRY_ID = '\0flatline-entry';
-const OPTIONS_DECLARATION = new RegExp(`^[ \\t]*export\\s+const\\s+${OPTIONS_EXPORT}\\b`, 'm');
 
 export async function compileBundle(
   request: BundleRequest,
 ): Promise<{ bundle: Bundle; workerFiles: readonly string[] }> {
   const stamps = new Map<string, string>();
   const options = await loadOptions(request.optionsFile ?? request.file, stamps);
-  const { code, map, workerFiles } = await compileWithOptions(request, options, stamps);
+  const { code, map, missingVariables, workerFiles } = await compileWithOptions(request, options, stamps);
   const sortedStamps = [...stamps].sort(([a], [b]) => (a < b ? -1 : 1));
-  return { bundle: { code, map, stamps: Object.fromEntries(sortedStamps) }, workerFiles };
+  return { bundle: { code, map, missingVariables, stamps: Object.fromEntries(sortedStamps) }, workerFiles };
 }
 
 /** Evaluates the export with the options, and nothing else of the file. */
 async function loadOptions(file: string, stamps: Map<string, string>): Promise<BundlerOptions> {
   stamps.set(file, readFileStamp(file));
   const defaults = readBundlerOptions({}, file);
-  if (!OPTIONS_DECLARATION.test(readFileSync(file, 'utf8'))) return defaults;
+  if (!findExportedValue(parseSourceFile(file), OPTIONS_EXPORT)) return defaults;
   const selection = { kind: 'only', names: [OPTIONS_EXPORT] } as const;
   const { code } = await compileWithOptions({ file, target: 'node', selection }, defaults, stamps);
   const scope = createBundleScope(file);
@@ -60,6 +65,7 @@ async function compileWithOptions(
     options,
     problems: [],
     workerFiles: new Set(),
+    envReads: new Set(),
     exportsTypes: false,
     noteInput(path) {
       if (!stamps.has(path)) stamps.set(path, readFileStamp(path));
@@ -82,6 +88,7 @@ async function compileWithOptions(
   return {
     code: request.target === 'worker' ? code : toFunctionBody(code),
     map: toAbsoluteMap(chunk, dirname(compilation.entry)),
+    missingVariables: [...compilation.envReads].filter((name) => !isVariableSupplied(name, options)).sort(),
     workerFiles: [...compilation.workerFiles],
   };
 }

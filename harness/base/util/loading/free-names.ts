@@ -45,6 +45,14 @@ export function listFreeNames(node: Node): Set<string> {
   return names;
 }
 
+/** Returns the names from outside that a node calls, with or without `new`. */
+export function listFreeCallees(node: Node): string[] {
+  const names = listChildren(node).flatMap(listFreeCallees);
+  if ('callee' in node && node.callee.type === 'Identifier') names.push(node.callee.name);
+  const scoped = listScopedNames(node);
+  return names.filter((name) => !scoped.includes(name));
+}
+
 function listChildren(node: Node): Node[] {
   const isComputed = 'computed' in node && node.computed;
   return Object.entries(node)

@@ -1,12 +1,11 @@
 import { realpathSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { compileFunction } from 'node:vm';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
 import { importDefaultExport, importUserModule } from '../modules.ts';
 import { toWorkerRequest } from './bundle.ts';
-import { removeCachedBundles } from './bundle-cache.ts';
-import { hasSharedBundle, importBundle, loadBundledScript } from './import-bundle.ts';
+import { hasSharedBundle, importBundle, loadBundledScript, setSharedBundleFolder } from './import-bundle.ts';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -36,7 +35,7 @@ test('a file that Node.js can load is not compiled', async () => {
       export default [Object.keys(new Field()), import.meta.env?.MODE];`,
     'vite.ts': 'import.meta.env.MODE;',
     'field.ts': 'export class Field { declared?: number; }',
-    'tsconfig.json': '{ "compilerOptions": { "useDefineForClassFields": false } }',
+    'tsconfig.json': '{ "compilerOptions": { "target": "es2022" } }',
   });
   const file = join(folder, 'main.ts');
   expect((await importUserModule(file)).default).toEqual([['declared'], undefined]);
@@ -140,6 +139,44 @@ test.each<[string, Files]>([
   expect(await ((await importMain(files)) as () => unknown)()).toBe('/');
 });
 
+test.each(['"useDefineForClassFields": false', '"target": "ES2020"'])(
+  'class fields follow %s',
+  async (option) => {
+    const keys = await importMain({
+      'main.ts': 'class Field { declared?: number; } export default Object.keys(new Field());',
+      'tsconfig.json': `{ "compilerOptions": { ${option} } }`,
+    });
+    expect(keys).toEqual([]);
+  },
+);
+
+test('a namespace stays one beside a method or a parameter of its name', async () => {
+  const loaded = await importMain({
+    'main.ts': `import * as timing from './timing';
+      class Options { timing() { return timing.interval; } call(timing) { return timing(); } }
+      export default new Options().timing();`,
+    'timing.ts': 'export const interval = 5;',
+    'tsconfig.json': '{ "compilerOptions": { "module": "commonjs" } }',
+  });
+  expect(loaded).toBe(5);
+});
+
+test('a computed import starts at its own module, and shares the modules of the bundle', async () => {
+  const loaded = await importMain({
+    'main.ts': `import { byName, byPath } from './src/load';
+      import { state } from './src/state';
+      export default [(await byName('en')).state === state, (await byPath('./plain.mjs')).default];`,
+    'src/load.ts': `// Grüße 🌍
+      export const byName = (name) => import('./lang/' + name + '.js');
+      export const byPath = (path) => import(path);`,
+    'src/state.ts': 'export const state = {};',
+    'src/lang/en.ts': "export { state } from '../state';",
+    'src/lang/de.ts': "throw new Error('not asked for');",
+    'src/plain.mjs': 'export default 1;',
+  });
+  expect(loaded).toEqual([true, 1]);
+});
+
 test('a page gets browser builds, the options of its file, and its workers', async () => {
   const folder = writeProject({
     'main.js': `import build from 'conditions';
@@ -171,7 +208,7 @@ test('a page gets browser builds, the options of its file, and its workers', asy
     'node_modules/compiled/index.js': "exports.__esModule = true; exports.default = () => 'default';",
   });
   const file = join(folder, 'main.js');
-  const page = await importBundle({ file, target: 'page' }, 'own');
+  const page = await importBundle({ file, target: 'page' });
   expect(page['values']).toEqual([
     'condition',
     'field',
@@ -193,18 +230,21 @@ test('a page gets browser builds, the options of its file, and its workers', asy
   expect(reported).toEqual(['aliased', '1']);
 });
 
-test('never serves stale code', async () => {
+test('a bundle follows its files, except during a run', async () => {
   const folder = writeProject({
     'main.ts': "export { value } from './a';",
     'a/index.ts': 'export const value = 1;',
   });
   const request = { file: join(folder, 'main.ts'), target: 'node' } as const;
-  const readValue = async (): Promise<unknown> => (await importBundle(request, 'shared'))['value'];
+  const readValue = async (): Promise<unknown> => (await importBundle(request))['value'];
   expect(await readValue()).toBe(1);
   writeTestFiles(folder, { 'a/index.ts': 'export const value = 2;' });
   expect(await readValue()).toBe(2);
   writeTestFiles(folder, { 'a.ts': 'export const value = 3;' });
-  removeCachedBundles(request.file);
+  onTestFinished(() => setSharedBundleFolder(undefined));
+  setSharedBundleFolder(createTestFolder());
+  expect(await readValue()).toBe(3);
+  writeTestFiles(folder, { 'a.ts': 'export const value = 4;' });
   expect(await readValue()).toBe(3);
 });
 

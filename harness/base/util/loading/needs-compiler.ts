@@ -1,8 +1,7 @@
 /** Recognises the files that Node.js cannot run by itself. */
 import { statSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { readSourceWithoutComments } from './source-text.ts';
+import type { ProjectSources } from './project-sources.ts';
 
 const LOADER_ERROR_CODES = new Set([
   'ERR_AMBIGUOUS_MODULE_SYNTAX',
@@ -20,18 +19,6 @@ const LOADER_ERROR_CODES = new Set([
   'MODULE_NOT_FOUND',
 ]);
 const COMMONJS_NAME_IN_MODULE = /^(require|module|exports|__dirname|__filename) is not defined/;
-const TYPE_IMPORT = /^[ \t]*import type\b[^'"]*['"].*/gm;
-/** Without a compiler, each of these throws or is ignored, possibly long after the file has loaded. */
-const BUNDLER_FEATURE = /\bimport\.meta\.(?:env(?:\.|\[)|glob[(<])|\}\s*=\s*import\.meta\.env\b(?!\s*[?|])/;
-/** Code that checks for `import.meta.env` is meant to run without it too. */
-const ENV_CHECK = /\btypeof import\.meta\.env\b(?!\.)|\bimport\.meta\.env\s*(?:&&|\?\s|[!=]=)/;
-/** Other exports of that name keep their meaning. */
-const OPTIONS_DECLARATION =
-  /^[ \t]*export\s+const\s+bundler\b[^=]*=\s*\{(?:(?!\}\s*;|^export\b)[\s\S])*?\b(?:alias|define|env)\s*[:,}]/m;
-/** Matches an import of a file of the project, but not `import()` as a type. */
-const PROJECT_IMPORT =
-  /(\bfrom\s*|\bimport\s*|\bimport\s*\((?<!(?:[:<|&]|\btypeof)\s*import\s*\()\s*)['"]((?:\.\.?|[@~])\/[^'"\n]+)['"]/g;
-const NATIVE_SCRIPT = /\.[cm]?[jt]s$/;
 
 /** Returns whether an import may have failed only because Node.js does less than a project's build. */
 export function isLoaderError(error: unknown): boolean {
@@ -41,24 +28,12 @@ export function isLoaderError(error: unknown): boolean {
   return error instanceof ReferenceError && COMMONJS_NAME_IN_MODULE.test(error.message);
 }
 
-export function declaresBundlerOptions(file: string): boolean {
-  return OPTIONS_DECLARATION.test(readSourceWithoutComments(file));
-}
-
 /** Returns whether a file or its relative imports would fail in Node.js in a way that its import may not show. */
-export async function needsCompilerLater(file: string): Promise<boolean> {
-  const files = new Set([file]);
-  for (const path of files) {
-    const source = readSourceWithoutComments(path).replace(TYPE_IMPORT, '');
-    if (BUNDLER_FEATURE.test(source) && !ENV_CHECK.test(source)) return true;
-    if (path === file && OPTIONS_DECLARATION.test(source)) return true;
-    for (const [, keyword = '', specifier = ''] of source.matchAll(PROJECT_IMPORT)) {
-      const imported = resolve(dirname(path), specifier.replace(/\?.*/, ''));
-      const exists = statSync(imported, { throwIfNoEntry: false })?.isFile() ?? false;
-      const isLazy = keyword.includes('(');
-      if (isLazy && (!exists || (/\.[mc]?ts$|x$/.test(imported) && !(await canLink(imported))))) return true;
-      if (exists && NATIVE_SCRIPT.test(imported)) files.add(imported);
-    }
+export async function needsCompilerLater(sources: ProjectSources): Promise<boolean> {
+  if (sources.declaresOptions || sources.dependsOnBuild) return true;
+  for (const imported of sources.lazyImports) {
+    if (!statSync(imported, { throwIfNoEntry: false })?.isFile()) return true;
+    if (/\.[mc]?ts$|x$/.test(imported) && !(await canLink(imported))) return true;
   }
   return false;
 }

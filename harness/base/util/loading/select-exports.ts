@@ -47,7 +47,7 @@ export function selectExports(
       rest.slice(0, start) + mark + rest.slice(start + 1, end).replace(/[^\r\n]/g, ' ') + rest.slice(end),
     source,
   );
-  return program.sourceType === 'module' && /\bexport\b/.test(source) ? `${text}\nexport {};` : text;
+  return program.body.some(({ type }) => type.startsWith('Export')) ? `${text}\nexport {};` : text;
 }
 
 function choosePieces(

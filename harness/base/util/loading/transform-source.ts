@@ -5,21 +5,23 @@ import { createRequire } from 'node:module';
 import { dirname, extname, isAbsolute, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Plugin, SourceDescription } from 'rolldown';
-import { parseSync, type TsconfigCompilerOptions, transformSync, Visitor } from 'rolldown/utils';
+import { type ESTree, parseSync, type TsconfigCompilerOptions, transformSync } from 'rolldown/utils';
 import { formatAddCommand } from '../package-manager.ts';
 import { CompileError, OPTIONS_EXPORT } from './bundle.ts';
 import { type Compilation, isInInstalledPackage, toCompileProblem } from './compilation.ts';
+import { rewriteComputedImports } from './computed-imports.ts';
+import { listFreeCallees } from './free-names.ts';
+import { isImportMeta, listEnvReads } from './import-meta.ts';
 import { findOwningConfig, isCompiledToCommonJs, type TypeScriptProject } from './project-config.ts';
 import { mayModuleExport } from './resolve-imports.ts';
 import { selectExports } from './select-exports.ts';
+import { getConstantString, isIdentifier, listSyntaxNodes, parseSource } from './syntax.ts';
 
 type Language = 'jsx' | 'ts' | 'tsx';
 type CompilerOptions = TypeScriptProject['compilerOptions'];
 
 const SCRIPT = /\.[cm]?[jt]sx?$/;
 const LOCATION_NAMES = /\bimport\.meta\.(url|dirname|filename)\b|\b__(dir|file)name\b/;
-const WORKER_START = /\bnew Worker\(\s*new URL\(\s*['"`]([^'"`]+)['"`],\s*import\.meta\.url/g;
-const POSSIBLE_UNSUPPORTED_SYNTAX = /(^|[\s(;{])@[\w(]|\baccessor\s|\b(namespace|module)\s+[\w.]+\s*\{/;
 
 export function createSourcePlugin(compilation: Compilation): Plugin {
   return {
@@ -53,8 +55,6 @@ function loadSource(file: string, compilation: Compilation): SourceDescription |
   if (isInstalled && /\.[cm]?js$/.test(file) && !LOCATION_NAMES.test(source) && file !== entry)
     return undefined;
 
-  for (const [, path = ''] of source.matchAll(WORKER_START))
-    compilation.workerFiles.add(resolve(dirname(file), path));
   const language = getLanguage(file);
   const config = isInstalled ? undefined : findOwningConfig(file);
   for (const path of config?.files ?? []) noteInput(path);
@@ -63,10 +63,13 @@ function loadSource(file: string, compilation: Compilation): SourceDescription |
     source = selectExports(source, language, request.selection, (specifier, name) =>
       mayModuleExport(file, specifier, name),
     );
-  if (!isInstalled && isCompiledToCommonJs(file)) source = makeNamespacesCallable(source);
+  const nodes = listSyntaxNodes(parseSource(source));
+  for (const path of nodes.flatMap((node) => findWorkerPath(node) ?? []))
+    compilation.workerFiles.add(resolve(dirname(file), path));
+  if (!isInstalled) source = adaptOwnSource(source, file, nodes, compilation);
   if (exportsTypes) source += declareExportedTypes(source, language);
   const define = defineLocation(file);
-  if (needsEsbuild(source, language, compilerOptions))
+  if (needsEsbuild(nodes, compilerOptions))
     return transformWithEsbuild(file, source, compilerOptions, define);
   const { code, map, errors } = transformSync(file, source, {
     lang: language,
@@ -77,6 +80,25 @@ function loadSource(file: string, compilation: Compilation): SourceDescription |
   });
   if (errors[0]) throw new CompileError({ ...toCompileProblem(errors[0]), file });
   return { code, map: JSON.stringify(map), moduleType: 'js' };
+}
+
+function adaptOwnSource(
+  source: string,
+  file: string,
+  nodes: readonly ESTree.Node[],
+  { envReads }: Compilation,
+): string {
+  for (const name of listEnvReads(nodes)) envReads.add(name);
+  const callable = isCompiledToCommonJs(file) ? makeNamespacesCallable(source, nodes) : source;
+  return rewriteComputedImports(callable, file, nodes);
+}
+
+/** Returns the path in `new Worker(new URL(path, import.meta.url))`. */
+function findWorkerPath(node: ESTree.Node): string | undefined {
+  if (node.type !== 'NewExpression' || !isIdentifier(node.callee, 'Worker')) return undefined;
+  const [url] = node.arguments;
+  if (url?.type !== 'NewExpression' || !isImportMeta(url.arguments[1], 'url')) return undefined;
+  return getConstantString(url.arguments[0]);
 }
 
 /** Create React App and Next.js allow JSX in every JavaScript file. */
@@ -103,10 +125,16 @@ function defineLocation(file: string): Record<string, string> {
 }
 
 /** In CommonJS, `import * as parse from 'parse'` can be a function. A namespace cannot, but a default import can. */
-function makeNamespacesCallable(source: string): string {
-  return source.replace(/\bimport \* as (\w+)\b/g, (statement, name: string) =>
-    new RegExp(`(?<![\\w.])${name}\\(`).test(source) ? `import      ${name}` : statement,
-  );
+function makeNamespacesCallable(source: string, nodes: readonly ESTree.Node[]): string {
+  const [program] = nodes;
+  if (program?.type !== 'Program') return source;
+  const called = new Set(program.body.flatMap(listFreeCallees));
+  return program.body.reduce((text, statement) => {
+    const [first] = statement.type === 'ImportDeclaration' ? statement.specifiers : [];
+    if (first?.type !== 'ImportNamespaceSpecifier' || !called.has(first.local.name)) return text;
+    const blanks = text.slice(first.start, first.local.start).replace(/\S/g, ' ');
+    return text.slice(0, first.start) + blanks + text.slice(first.local.start);
+  }, source);
 }
 
 function declareExportedTypes(source: string, lang: Language): string {
@@ -123,26 +151,15 @@ function declareExportedTypes(source: string, lang: Language): string {
 }
 
 /** Rolldown compiles neither standard decorators nor the variables that a namespace exports. */
-function needsEsbuild(source: string, lang: Language, { experimentalDecorators }: CompilerOptions): boolean {
-  if (!POSSIBLE_UNSUPPORTED_SYNTAX.test(source)) return false;
-  let isNeeded = false;
-  const noteDecorator = (): void => {
-    isNeeded ||= !experimentalDecorators;
-  };
-  new Visitor({
-    Decorator: noteDecorator,
-    AccessorProperty: noteDecorator,
-    TSModuleDeclaration({ declare, body }) {
-      isNeeded ||=
-        !declare &&
-        body?.type === 'TSModuleBlock' &&
-        body.body.some((statement) => {
-          const declaration = statement.type === 'ExportNamedDeclaration' ? statement.declaration : null;
-          return declaration?.type === 'VariableDeclaration' && declaration.kind !== 'const';
-        });
-    },
-  }).visit(parseSync('', source, { lang }).program);
-  return isNeeded;
+function needsEsbuild(nodes: readonly ESTree.Node[], { experimentalDecorators }: CompilerOptions): boolean {
+  return nodes.some((node) => {
+    if (node.type === 'Decorator' || node.type === 'AccessorProperty') return !experimentalDecorators;
+    if (node.type !== 'TSModuleDeclaration' || node.declare || !node.body) return false;
+    return node.body.body.some((statement) => {
+      const declaration = statement.type === 'ExportNamedDeclaration' ? statement.declaration : null;
+      return declaration?.type === 'VariableDeclaration' && declaration.kind !== 'const';
+    });
+  });
 }
 
 function transformWithEsbuild(

@@ -1,14 +1,15 @@
 /** Tells from the source of a role's function whether it uses a member of its first argument. */
+import type { ESTree } from 'rolldown/utils';
+import {
+  getPropertyName,
+  isIdentifier,
+  listSyntaxNodes,
+  mentionsName,
+  parseSource,
+} from '../../../base/util/loading/syntax.ts';
 
 /** `unknown` means that the function passes its context on. */
 export type ContextUse = 'mentions' | 'never' | 'unknown';
-
-/** Matches the source up to the first parameter of a function, a method or an arrow function. */
-const BEFORE_PARAMETERS = /^(?:async\s+)?(?:(?=[\w$]+\s*=>)|[\w$\s*]*\(\s*)/;
-const FLAT_PATTERN = /^\{[\w$\s,:]*\}/;
-const IDENTIFIER = /^\w+(?![\w$])/;
-/** Bound functions hide their source, and the others can reach their context without naming it. */
-const HIDDEN_USE = /\[native code\]|\barguments\b|\beval\b/;
 
 type ContextMember = 'up' | 'port' | 'offer';
 
@@ -21,26 +22,43 @@ const UNRELATED_MEMBERS: Readonly<Record<ContextMember, readonly string[]>> = {
 
 /** Returns `never` only if the function cannot get at the member. */
 export function classifyContextUse(source: string, member: ContextMember): ContextUse {
-  const mention = new RegExp(`\\b${member}\\b`);
-  // A WebRTC client sends the string 'offer'.
-  const code = member === 'offer' ? source.replace(/(['"`])offer\1/g, '') : source;
-  const unproven = mention.test(code) ? 'mentions' : 'unknown';
-  const start = BEFORE_PARAMETERS.exec(source)?.[0].length;
-  if (start === undefined || HIDDEN_USE.test(source)) return unproven;
-  const fromParameters = source.slice(start);
-  if (fromParameters.startsWith(')')) return 'never';
-
-  const [pattern] = FLAT_PATTERN.exec(fromParameters) ?? [];
-  if (pattern !== undefined) {
-    if (!mention.test(pattern)) return 'never';
-    // A file that began as a copy of an example may take the member and never use it.
-    const isRenamed = new RegExp(`\\b${member}\\s*:`).test(pattern);
-    return isRenamed || mention.test(fromParameters.slice(pattern.length)) ? 'mentions' : 'never';
+  const definition = parseFunctionSource(source);
+  if (!definition) return 'unknown';
+  const unproven = mentionsName(definition, member) ? 'mentions' : 'unknown';
+  // With these, a function can reach its context without naming it.
+  if (mentionsName(definition, 'arguments', 'eval')) return unproven;
+  const [first] = definition.params;
+  if (!first) return 'never';
+  const context = first.type === 'AssignmentPattern' ? first.left : first;
+  const nodes = listSyntaxNodes(definition);
+  if (context.type === 'Identifier') {
+    const uses = nodes.filter((node) => node !== context && isIdentifier(node, context.name));
+    const unrelatedUses = nodes
+      .filter((node) => node.type === 'MemberExpression' && isIdentifier(node.object, context.name))
+      .filter((node) => UNRELATED_MEMBERS[member].includes(getPropertyName(node) ?? ''));
+    return uses.length > unrelatedUses.length ? unproven : 'never';
   }
+  if (context.type !== 'ObjectPattern' || !context.properties.every(getPropertyName)) return unproven;
+  return usesProperty(context, member, nodes) ? 'mentions' : 'never';
+}
 
-  const [context] = IDENTIFIER.exec(fromParameters) ?? [];
-  if (context === undefined) return unproven;
-  const others = UNRELATED_MEMBERS[member];
-  const otherUse = new RegExp(`\\b${context}\\b(?!\\.(?:${others.join('|')})\\b)`);
-  return otherUse.test(fromParameters.slice(context.length)) ? unproven : 'never';
+/** A file that began as a copy of an example may take a member and never use it. */
+function usesProperty(
+  pattern: ESTree.ObjectPattern,
+  member: ContextMember,
+  nodes: readonly ESTree.Node[],
+): boolean {
+  const taken = pattern.properties.find((property) => getPropertyName(property) === member);
+  if (taken?.type !== 'Property') return false;
+  return !taken.shorthand || nodes.some((node) => node.start >= taken.end && isIdentifier(node, member));
+}
+
+/** Accepts a function, an arrow function or a method. Returns undefined for a bound function, which has no source. */
+export function parseFunctionSource(
+  source: string,
+): ESTree.Function | ESTree.ArrowFunctionExpression | undefined {
+  for (const node of listSyntaxNodes(parseSource(`(${source})`) ?? parseSource(`({ ${source} })`))) {
+    if (node.type === 'FunctionExpression' || node.type === 'ArrowFunctionExpression') return node;
+  }
+  return undefined;
 }

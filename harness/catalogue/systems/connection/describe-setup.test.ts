@@ -21,7 +21,7 @@ test('only a client or a watcher that never calls up() is observed', () => {
 
 test('an end that passes its context on is tried first, unless its file mentions up', () => {
   const ends = { settings, server: reports, client: passesOn };
-  expect(describe(ends, 'export const client = passesOn').setup).toEqual({
+  expect(describe(ends, 'export const client = passesOn; log("up") // Set up the feed.').setup).toEqual({
     questions: { lacksSettings: false, mayNotReport: ['client'] },
   });
   expect(describe(ends, 'export const client = passesOn; up()').setup).toBeUndefined();

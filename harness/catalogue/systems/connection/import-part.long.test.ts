@@ -1,6 +1,11 @@
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { writeFilesAtomically } from '../../../base/util/files.ts';
+import { findLoadingScope } from '../../../base/util/loading/loading-scope.ts';
 import { flatline } from '../../../dev/testing/cli.ts';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
+import { run } from '../../../index.ts';
 import { loadSystem } from '../model/load.ts';
 
 const SERVER = `import { createServer } from 'node:net';
@@ -77,4 +82,46 @@ test('an environment that is not written in the file itself is an error', async 
   await expect(loadSystem('./chat.mjs', cwd)).rejects.toMatchObject({
     details: { code: 'invalid-file', fix: expect.stringContaining("export const environment = 'browser'") },
   });
+});
+
+test('a run keeps its bundle in private, names missing variables, and leaves nothing behind', async () => {
+  const cwd = writeProject(
+    `${createFeed(2000)}\nconst { MODE, VITE_A } = import.meta.env; import.meta.env.VITE_B;`,
+  );
+  const seen = { line: '', folder: '', mode: 0 };
+  const log = (line) => {
+    if (!line.includes('import.meta.env')) return;
+    const folder = findLoadingScope()!.folder!;
+    Object.assign(seen, { line, folder, mode: statSync(folder).mode & 0o777 });
+    writeTestFiles(cwd, { 'src/feed.ts': createFeed(500) });
+  };
+  const { passed } = await run({ scenario: 'idle', system: join(cwd, 'chat.tsx'), simulate: true, log });
+  expect(seen.line).toContain('no value for VITE_A, VITE_B,');
+  expect([passed, seen.mode, existsSync(seen.folder)]).toEqual([true, 0o700, false]);
+});
+
+test('a file that Node.js loads itself gets its .env, and a run says if it is edited', async () => {
+  const cwd = createTestFolder();
+  const feed = createFeed(0).replace(
+    /enum .*/,
+    `process.loadEnvFile(new URL('.env', import.meta.url));
+    const Timing = { Interval: 1000, Tolerance: Number(process.env.TOLERANCE ?? 500) };`,
+  );
+  writeTestFiles(cwd, {
+    'chat.mjs': `${SERVER}\nexport { open as client } from './feed.mjs';`,
+    'feed.mjs': feed,
+    '.env': 'TOLERANCE=2000',
+  });
+  const runAndSave = async (text) => {
+    const onProgress = () => writeFilesAtomically(cwd, { 'feed.mjs': text });
+    const { passed, json } = await run({
+      scenario: 'idle',
+      system: join(cwd, 'chat.mjs'),
+      simulate: true,
+      onProgress,
+    });
+    return [passed, json.scenarios[0].warnings.some(({ id }) => id === 'edited-files')];
+  };
+  expect(await runAndSave(feed)).toEqual([true, false]);
+  expect(await runAndSave(`${feed}\n`)).toEqual([true, true]);
 });

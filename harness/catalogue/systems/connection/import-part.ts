@@ -1,13 +1,17 @@
 /** Imports the part of a connection system's file that one process needs. */
-import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { type BundleRequest, OPTIONS_EXPORT, toWorkerRequest } from '../../../base/util/loading/bundle.ts';
 import {
+  getSharedBundleFolder,
   hasSharedBundle,
   importBundle,
+  listMissingBundleVariables,
   loadBundledScript,
+  runAsLoader,
 } from '../../../base/util/loading/import-bundle.ts';
-import { importUserModule } from '../../../base/util/modules.ts';
+import { inspectProjectSources } from '../../../base/util/loading/project-sources.ts';
+import { readUncompiledFiles, recordUncompiledFiles } from '../../../base/util/loading/uncompiled-files.ts';
+import { importUserModule, importUserModuleDirectly } from '../../../base/util/modules.ts';
 import { getConnectionExports } from './describe.ts';
 
 /**
@@ -28,6 +32,8 @@ const PART_BUNDLES: Readonly<Record<Exclude<ConnectionFilePart, 'whole'>, Omit<B
 
 /** The file whose page this real process has last imported. Its options also apply to workers. */
 let pageFile: string | undefined;
+/** Without the compiler, `import.meta.env` has no values at all. */
+let uncompiledEnvReads: readonly string[] = [];
 
 export async function importConnectionPart(
   file: string,
@@ -36,8 +42,7 @@ export async function importConnectionPart(
   if (part === 'whole') return getConnectionExports(await importWholeFile(file));
   if (part === 'page') pageFile = file;
   const request = { file, ...PART_BUNDLES[part] };
-  if (request.selection?.kind === 'only' && !mayExportAny(file, request.selection.names)) return {};
-  return getConnectionExports(await importBundle(request, 'shared'));
+  return getConnectionExports(await importBundle(request));
 }
 
 /** Compiles the part that the reader does not import itself, so that the roles need not. */
@@ -45,15 +50,25 @@ export function compilePeerPart(file: string): void {
   loadBundledScript({ file, ...PART_BUNDLES.peer });
 }
 
-/** If the reader needed the compiler, the roles do not try without it. */
-function importWholeFile(file: string): Promise<Readonly<Record<string, unknown>>> {
+/** The first process of a run decides whether the file needs the compiler, and the others follow it. */
+async function importWholeFile(file: string): Promise<Readonly<Record<string, unknown>>> {
   const request = { file, target: 'node' } as const;
-  return hasSharedBundle(request) ? importBundle(request, 'shared') : importUserModule(file);
+  if (hasSharedBundle(request)) return importBundle(request);
+  const folder = getSharedBundleFolder();
+  if (runAsLoader(() => readUncompiledFiles(folder, file))) return importUserModuleDirectly(file);
+  const module = await importUserModule(file);
+  if (folder !== undefined && !hasSharedBundle(request))
+    runAsLoader(() => {
+      const { files, envReads } = inspectProjectSources(file);
+      recordUncompiledFiles(folder, file, files);
+      uncompiledEnvReads = envReads;
+    });
+  return module;
 }
 
-/** Saves a compilation for the many files that have only a client. */
-function mayExportAny(file: string, names: readonly string[]): boolean {
-  return new RegExp(`\\b(${names.join('|')})\\b|export\\s*\\*`).test(readFileSync(file, 'utf8'));
+/** Returns the variables of `import.meta.env` that the imported parts read, and that have no value. */
+export function listMissingVariables(): string[] {
+  return [...new Set([...listMissingBundleVariables(), ...uncompiledEnvReads])].sort();
 }
 
 /**

@@ -6,17 +6,20 @@ import { readFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { usesPeerExports } from '../../../base/connection-setup.ts';
 import { getKillOwnGroupSource, signalProcessGroup } from '../../../base/platform/signals.ts';
-import { removeCachedBundles } from '../../../base/util/loading/bundle-cache.ts';
 import { watchConnectingImports } from './addresses/connecting-imports.ts';
 import { isolateIfEndIsMissing, mayExport } from './addresses/reading.ts';
 import { type ConnectionFileDescription, describeConnectionFile, hasConnectionRole } from './describe.ts';
 import { assertEnvironmentDeclared, declaresBrowserEnvironment } from './environment.ts';
-import { compilePeerPart, importConnectionPart } from './import-part.ts';
+import { compilePeerPart, importConnectionPart, listMissingVariables } from './import-part.ts';
 import { rejectMisspeltExports } from './misspelt-exports.ts';
 import { assertFileFinished } from './unfinished.ts';
 
 export type ConnectionReaderAnswer =
-  | { readonly kind: 'described'; readonly description: ConnectionFileDescription | undefined }
+  | {
+      readonly kind: 'described';
+      readonly missingVariables: readonly string[];
+      readonly description: ConnectionFileDescription | undefined;
+    }
   | {
       readonly kind: 'load-failed';
       readonly message: string;
@@ -71,7 +74,6 @@ async function importServer(file: string): Promise<unknown> {
 
 async function describeFile(file: string): Promise<void> {
   assertFileFinished(file);
-  removeCachedBundles(file);
   await isolateIfEndIsMissing(file);
   const assertImportsIdle = watchConnectingImports();
   const exports = await importAllExports(file);
@@ -82,7 +84,7 @@ async function describeFile(file: string): Promise<void> {
   const protocol = description?.connection.setup?.protocol;
   if (protocol && usesPeerExports(protocol)) compilePeerPart(file);
   if (description) await assertImportsIdle(exports);
-  answer({ kind: 'described', description });
+  answer({ kind: 'described', missingVariables: listMissingVariables(), description });
 }
 
 new Worker(WATCHDOG_SOURCE, { eval: true, execArgv: [] });

@@ -20,6 +20,7 @@ import {
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { childProcessScriptPath } from '../../../base/util/host.ts';
+import { getBundleVariables } from '../../../base/util/loading/loading-scope.ts';
 import type { ServerTraits } from '../../../catalogue/systems/connection/addresses/rules.ts';
 import type { PageConditions } from '../../../catalogue/systems/connection/page/state.ts';
 import type { ProgramObservation } from '../event-log/program-probe.ts';
@@ -141,6 +142,7 @@ export class RoleProcess {
       ...(execArgv.length > 0 && { execPath: execPath!, execArgv: [...execArgv, ...process.execArgv] }),
       stdio: ['ignore', log, log, 'ipc'],
       serialization: 'advanced',
+      env: { ...process.env, ...getBundleVariables() },
       ...INDEPENDENT_CHILD_OPTIONS,
     });
     closeSync(log);

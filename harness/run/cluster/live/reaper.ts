@@ -1,6 +1,7 @@
 import { execaNode } from 'execa';
 import { INDEPENDENT_CHILD_OPTIONS } from '../../../base/platform/signals.ts';
 import { childProcessScriptPath } from '../../../base/util/host.ts';
+import { findLoadingScope } from '../../../base/util/loading/loading-scope.ts';
 import { isTerminalSignal } from '../terminal-signals.ts';
 import type { ReaperCommand } from './reaper-process.ts';
 
@@ -38,6 +39,8 @@ export async function startOrphanReaper(): Promise<OrphanProcessReaper> {
   const sendOrReject = async (command: ReaperCommand): Promise<void> => child.sendMessage(command);
   // Send errors are ignored, because the run can continue without a reaper.
   const send = (command: ReaperCommand): void => void sendOrReject(command).catch(() => undefined);
+  const bundleFolder = findLoadingScope()?.folder;
+  if (bundleFolder !== undefined) send({ remove: bundleFolder });
   return {
     watch: (pid) => send({ watch: pid }),
     forget: (pid) => send({ forget: pid }),

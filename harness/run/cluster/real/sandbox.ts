@@ -5,6 +5,7 @@
  */
 import { readFileSync, readlinkSync, type WriteStream } from 'node:fs';
 import { execa } from 'execa';
+import { getBundleVariables } from '../../../base/util/loading/loading-scope.ts';
 
 /**
  * A marker file that exists only inside a sandbox, and contains the ID of the sandbox's network namespace.
@@ -52,6 +53,7 @@ export function startInSandbox(module: string, log: WriteStream | 'inherit' | 'p
   const [program, ...args] = buildSandboxCommand([process.execPath, ...options, module]);
   return execa(program, args, {
     ipc: true,
+    env: getBundleVariables(),
     stdin: 'ignore',
     stdout: log,
     stderr: log,

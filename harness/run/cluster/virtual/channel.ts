@@ -32,6 +32,8 @@ export interface MessageToChild {
   readonly order: TrialOrder;
   /** The working directory of flatline, which may have changed since the child started. */
   readonly cwd: string;
+  /** The directory with the bundles of the run, which a child can outlive. */
+  readonly bundleFolder: string | undefined;
 }
 
 export type MessageFromChild =

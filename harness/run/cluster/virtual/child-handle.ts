@@ -52,6 +52,8 @@ export class SimulationChild {
   readonly ended: Promise<void>;
   /** Whether the child must not run another trial. */
   isSpent = false;
+  /** The directory with the bundles of the run that the child serves now. */
+  bundleFolder: string | undefined;
   /** The files that programs have loaded. */
   readonly loadedFiles: string[] = [];
   readonly #environment = { ...process.env };
@@ -118,7 +120,7 @@ export class SimulationChild {
     maxSilence: Ms,
     onProgress: (reached: Ms) => void,
   ): Promise<VirtualTrialOutcome> {
-    const message: MessageToChild = { order, cwd: process.cwd() };
+    const message: MessageToChild = { order, cwd: process.cwd(), bundleFolder: this.bundleFolder };
     this.#channel.write(`${JSON.stringify(message)}\n`);
     const answer = await this.#waitForAnswer(maxSilence, onProgress);
     if (answer.kind !== 'ended') throw new Error(`unexpected message from the simulation: ${answer.kind}`);

@@ -62,6 +62,7 @@ async function serve(): Promise<void> {
   await import('./runtime/install.ts');
   const { shouldReplaceChild } = await import('./runtime/health.ts');
   const { takeLoadedFiles } = await import('./runtime/loaded-files.ts');
+  const { setSharedBundleFolder } = await import('../../../base/util/loading/import-bundle.ts');
   const { runSelfTest } = await import('./runtime/self-test.ts');
   const { runVirtualTrial } = await import('./trial.ts');
   const exitInTurn = (outcome: VirtualTrialOutcome): never => {
@@ -76,6 +77,7 @@ async function serve(): Promise<void> {
   for (let message = readOrder(); message; message = readOrder()) {
     const { order, cwd } = message;
     changeDirectory(cwd);
+    setSharedBundleFolder(message.bundleFolder);
     const { folder } = order;
     const outcome = await runVirtualTrial(order, { onStep: reportProgress, exit: exitInTurn }).catch(
       (error: unknown): VirtualTrialOutcome => ({

@@ -6,6 +6,7 @@ import type { Ms, TrialPlan } from '../../../base/model.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { ensureFolder } from '../../../base/util/files.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
+import { obtainBundleFolder } from '../../../base/util/loading/loading-scope.ts';
 import { readTrialPlan, writeTrialPlan } from '../../../trace/live-trial.ts';
 import { testsConnectionSystem } from '../connection/tested-system.ts';
 import type { OrphanProcessReaper } from '../live/reaper.ts';
@@ -37,6 +38,8 @@ export interface LocalExecutorOptions {
   readonly jobs?: number | undefined;
   /** The real time for which a program may compute without a break. */
   readonly maxTurnTime?: Ms;
+  /** The directory through which the children share bundles (default: that of the run). */
+  readonly bundleFolder?: string;
 }
 
 export class LocalExecutor implements TrialExecutor {
@@ -44,6 +47,7 @@ export class LocalExecutor implements TrialExecutor {
   /** The files that programs have loaded. */
   readonly loadedFiles = new Set<string>();
   readonly #maxTurnTime: Ms;
+  readonly #bundleFolder: string | undefined;
   readonly #reaper: OrphanProcessReaper;
   readonly #reserve: ChildReserve | undefined;
   readonly #children = new Set<SimulationChild>();
@@ -57,6 +61,8 @@ export class LocalExecutor implements TrialExecutor {
     this.size = options.jobs ?? availableParallelism();
     this.#maxTurnTime = options.maxTurnTime ?? MAX_TURN_TIME_MS;
     this.#reaper = reaper;
+    this.#bundleFolder = options.bundleFolder ?? obtainBundleFolder();
+    if (this.#bundleFolder !== undefined) reaper.remove(this.#bundleFolder);
   }
 
   async start(): Promise<void> {
@@ -116,6 +122,7 @@ export class LocalExecutor implements TrialExecutor {
 
   #adopt(child: SimulationChild): SimulationChild {
     this.#children.add(child);
+    child.bundleFolder = this.#bundleFolder;
     void child.ended.then(() => this.#children.delete(child));
     if (this.#isHalted) void child.kill();
     return child;

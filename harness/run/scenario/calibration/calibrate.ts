@@ -14,6 +14,7 @@ import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { MINUTE } from '../../../base/util/units.ts';
 import type { HeartbeatReading } from './read-heartbeat.ts';
+import { limitCalibrationTime } from './time-limit.ts';
 import { CalibrationTrials, type PlanCalibrationTrial, type TrialLengths } from './trials.ts';
 
 /** Only shows whether the ends connect. */
@@ -43,15 +44,23 @@ interface Attempt extends HeartbeatReading {
 }
 
 /** Returns the setup of a system whose `setup` has `questions`, without them. */
-export async function calibrate(
+export function calibrate(
+  system: ConnectionSystemConfiguration,
+  plan: PlanCalibrationTrial,
+): Promise<ConnectionSetup> {
+  return limitCalibrationTime(system, (stop) => answerQuestions(system, plan, stop));
+}
+
+async function answerQuestions(
   { file, setup: described }: ConnectionSystemConfiguration,
   plan: PlanCalibrationTrial,
+  stop: AbortSignal,
 ): Promise<ConnectionSetup> {
   const { questions, ...given } = described!;
   const { lacksSettings, mayNotReport } = questions!;
   let trials: CalibrationTrials | undefined;
   try {
-    trials = await CalibrationTrials.open(plan);
+    trials = await CalibrationTrials.open(plan, stop);
     const setup = await findObservedEnds(trials, given, mayNotReport);
     if (!lacksSettings && !setup.builtInPeer) return setup;
     const attempt = await findProtocol(trials, setup, file);

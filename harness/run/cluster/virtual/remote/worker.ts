@@ -48,7 +48,7 @@ export class ProgramWorker {
   private constructor(run: ProgramSources, reaper: OrphanProcessReaper) {
     this.#run = run;
     this.#reaper = reaper;
-    this.#executor = new LocalExecutor({ jobs: 1 }, reaper);
+    this.#executor = new LocalExecutor({ jobs: 1, bundleFolder: this.#scratchFolder }, reaper);
     reaper.remove(this.#scratchFolder);
   }
 

@@ -1,4 +1,7 @@
 /** Gives each program its own view of `process`: listeners, environment, arguments and identity. */
+
+import { readFileSync } from 'node:fs';
+import { parseEnv } from 'node:util';
 import { addContextSwitch, defineLocalProperty, getCurrentProcess, ProcessLocal } from './current.ts';
 import { handleIdleLoop } from './event-loop.ts';
 import { handleUncaughtError } from './exit.ts';
@@ -77,6 +80,14 @@ function installEnvironment(): void {
   defineLocalProperty(process, 'env', () => environment);
 }
 
+/** The original writes to the real environment, which no program sees. Variables that are set keep their values. */
+function installEnvFiles(): void {
+  process.loadEnvFile = (path) => {
+    for (const [name, value] of Object.entries(parseEnv(readFileSync(path ?? '.env', 'utf8'))))
+      process.env[name] ??= value;
+  };
+}
+
 /** As with `env`, there is only one array. Its elements change with the process. */
 function installArguments(): void {
   const { argv, execPath } = process;
@@ -113,6 +124,7 @@ function installWorkingDirectory(): void {
 export function installProcessObject(): void {
   installListeners();
   installEnvironment();
+  installEnvFiles();
   installArguments();
   installWorkingDirectory();
   defineLocalProperty(process, 'pid', ({ rng }) => MIN_PID + rng.fork('pid').below(MAX_PID - MIN_PID));

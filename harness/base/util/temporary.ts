@@ -1,13 +1,13 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readProcLink } from '../../base/platform/proc.ts';
-import { isProcessRunning } from '../../base/platform/signals.ts';
+import { readProcLink } from '../platform/proc.ts';
+import { isProcessRunning } from '../platform/signals.ts';
 
 const folders = new Set<string>();
 
 /**
- * Creates a temporary directory for a run or a worker that saves no output. The directory is deleted by
+ * Creates a temporary directory that only this user can read. The directory is deleted by
  * `removeTemporaryFolder`, or when the process exits.
  */
 export function createTemporaryFolder(): string {
