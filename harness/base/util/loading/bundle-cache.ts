@@ -1,7 +1,6 @@
 /** Keeps what one process of a run has compiled in the run's private directory, for its other processes. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeFilesAtomically } from '../files.ts';
 
 export const BUNDLE_FOLDER_VARIABLE = 'FLATLINE_BUNDLE_FOLDER';
 
@@ -25,12 +24,15 @@ export function readSharedEntry<Entry>(folder: string | undefined, key: object):
   return existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as Entry) : undefined;
 }
 
+/** Unlike `writeFilesAtomically`, this does not bring back the directory of a run that has ended. */
 export function writeSharedEntry(folder: string | undefined, key: object, entry: object): void {
-  // The directory of a run that has ended must not come back.
-  if (folder === undefined || !existsSync(folder)) return;
+  if (folder === undefined) return;
+  const path = join(folder, toEntryName(key));
+  const part = `${path}.${process.pid}.part`;
   try {
-    writeFilesAtomically(folder, { [toEntryName(key)]: JSON.stringify(entry) });
+    writeFileSync(part, JSON.stringify(entry));
+    renameSync(part, path);
   } catch {
-    // The disk is full, so each process compiles for itself.
+    // Each process then compiles for itself.
   }
 }

@@ -1,7 +1,6 @@
 /** Gives each program its own view of `process`: listeners, environment, arguments and identity. */
 
 import { readFileSync } from 'node:fs';
-import { parseEnv } from 'node:util';
 import { addContextSwitch, defineLocalProperty, getCurrentProcess, ProcessLocal } from './current.ts';
 import { handleIdleLoop } from './event-loop.ts';
 import { handleUncaughtError } from './exit.ts';
@@ -83,6 +82,8 @@ function installEnvironment(): void {
 /** The original writes to the real environment, which no program sees. Variables that are set keep their values. */
 function installEnvFiles(): void {
   process.loadEnvFile = (path) => {
+    // An import of node:util would load node:net before it is patched.
+    const { parseEnv } = process.getBuiltinModule('node:util');
     for (const [name, value] of Object.entries(parseEnv(readFileSync(path ?? '.env', 'utf8'))))
       process.env[name] ??= value;
   };
