@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { JSON_REPORTER_ONLY_FLAGS, SINGLE_JOB_FLAGS, spawnFlatline } from '../testing/cli.ts';
 import { writeTestFiles } from '../testing/projects.ts';
-import { BROWSER_PROBE_GROUPS, groupEventTimes, readChromiumRecording } from './recording.ts';
+import { groupEventTimes, readChromiumRecording } from './recording.ts';
 
 type EventTimes = Record<string, number[]>;
 
@@ -17,9 +17,9 @@ const PROBES_BY_TAB = { hidden: 0, frozen: 0, alone: 1, offline: 2 };
 const CHAINS = ['chain-300ms', 'await-chain-10s'];
 
 const recorded: Record<string, EventTimes> = Object.fromEntries(
-  BROWSER_PROBE_GROUPS.flatMap((group) => Object.entries(readChromiumRecording(group).tabs)).map(
-    ([tab, events]) => [tab, groupEventTimes(events)],
-  ),
+  (['timers', 'network'] as const)
+    .flatMap((group) => Object.entries(readChromiumRecording(group).tabs))
+    .map(([tab, events]) => [tab, groupEventTimes(events)]),
 );
 const simulated: Record<string, EventTimes> = {};
 

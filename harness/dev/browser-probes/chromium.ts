@@ -77,9 +77,9 @@ export class ProbeBrowser {
     await this.#sendToTab(targetId, 'Page.setWebLifecycleState', { state });
   }
 
-  /** Returns the page's global `events`, with the seconds since the first, as in `26.003 interval-25s`. */
+  /** Awaits the page's global `events`, and adds the seconds since the first, as in `26.003 interval-25s`. */
   async readEvents(targetId: string): Promise<string[]> {
-    const params = { expression: 'events', returnByValue: true };
+    const params = { expression: 'events', returnByValue: true, awaitPromise: true };
     const answer = await this.#sendToTab(targetId, 'Runtime.evaluate', params);
     const events = (answer as { result: { value: readonly PageEvent[] } }).result.value;
     return events.map(([at, ...words]) => [(at - events[0]![0]) / 1000, ...words].join(' '));

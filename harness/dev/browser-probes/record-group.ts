@@ -58,6 +58,10 @@ async function recordNetwork(browser: ProbeBrowser): Promise<TabIds> {
   return { offline };
 }
 
+async function recordApis(browser: ProbeBrowser): Promise<TabIds> {
+  return { apis: await openProbeTab(browser, 'apis', 'all') };
+}
+
 async function connectNamespaces(far: ProbeNamespace): Promise<void> {
   await ip(`link add near type veth peer name far netns ${far.pid}`);
   // An address of IPv6 would keep Chromium online.
@@ -71,13 +75,15 @@ async function connectNamespaces(far: ProbeNamespace): Promise<void> {
 await prepareNewNamespace();
 const far = await ProbeNamespace.create();
 await connectNamespaces(far);
-const serverSource = `import { serveProbes } from '${new URL('server.js', import.meta.url).href}';
+const group = process.argv[2] as BrowserProbeGroup;
+const serverFile = group === 'apis' ? 'apis/server.js' : 'server.js';
+const serverSource = `import { serveProbes } from '${new URL(serverFile, import.meta.url).href}';
   await serveProbes('${SERVER_ADDRESS}', ${SERVER_PORT});`;
 const server = far.start([process.execPath, '--input-type=module', '--eval', serverSource], {});
 const browser = await ProbeBrowser.launch(SERVER_ADDRESS);
 try {
   await wait(5);
-  const record = { timers: recordTimers, network: recordNetwork }[process.argv[2] as BrowserProbeGroup];
+  const record = { timers: recordTimers, network: recordNetwork, apis: recordApis }[group];
   const tabs: Record<string, string[]> = {};
   for (const [name, id] of Object.entries(await record(browser))) tabs[name] = await browser.readEvents(id);
   console.log(JSON.stringify({ browser: browser.version, tabs } satisfies BrowserRecording));

@@ -69,6 +69,7 @@ async function probeWindow() {
   print('event', [(await custom).detail, (await custom).target === window]);
   const { port1, port2 } = new MessageChannel();
   port2.postMessage('soon');
+  port1.start();
   print('channel', (await nextEvent(port1, 'message')).data);
   location.reload();
 }

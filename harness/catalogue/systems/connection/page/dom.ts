@@ -1,8 +1,8 @@
 /** Makes the window of happy-dom the global object of a page. */
 import type { GlobalWindow } from 'happy-dom';
+import type { PageContext } from './context.ts';
 import type { DomLibrary } from './dom-library.ts';
 import { definePageAccessor, definePageGlobal } from './globals.ts';
-import type { PageState } from './state.ts';
 
 /** The domain is reserved for examples, so it belongs to nobody. */
 const PAGE_URL = 'https://app.example/';
@@ -35,7 +35,7 @@ const TIMER_FUNCTIONS = [
   'cancelAnimationFrame',
 ] as const;
 
-export function createWindow({ GlobalWindow, PropertySymbol }: DomLibrary): GlobalWindow {
+export function createWindow({ GlobalWindow }: DomLibrary): GlobalWindow {
   const window = new GlobalWindow({
     url: PAGE_URL,
     console,
@@ -50,8 +50,6 @@ export function createWindow({ GlobalWindow, PropertySymbol }: DomLibrary): Glob
       },
     },
   });
-  // happy-dom takes this object for the target of the window's events.
-  Reflect.set(window, PropertySymbol.proxy, globalThis);
   Object.defineProperty(window.document, 'defaultView', { configurable: true, value: globalThis });
   Object.defineProperty(window.navigator, 'webdriver', { configurable: true, value: false });
   // happy-dom has these with the value null, which passes a test such as `'locks' in navigator`.
@@ -100,7 +98,7 @@ export function lendTimersToWindow(window: GlobalWindow): void {
 }
 
 /** Shows the conditions of the page in its properties and events. */
-export function reflectPageState(window: GlobalWindow, state: PageState): void {
+export function reflectPageState({ window, state, scope }: PageContext): void {
   const { document, navigator, Event } = window;
   Object.defineProperties(document, {
     hidden: { configurable: true, get: () => state.is('hidden') },
@@ -113,14 +111,14 @@ export function reflectPageState(window: GlobalWindow, state: PageState): void {
   const announceNetwork = (): void => {
     if (state.is('frozen') || state.is('offline') === wasOffline) return;
     wasOffline = !wasOffline;
-    window.dispatchEvent(new Event(wasOffline ? 'offline' : 'online'));
+    scope.fire(window, new Event(wasOffline ? 'offline' : 'online'));
   };
   state.onChange((condition, holds) => {
-    if (condition === 'frozen') document.dispatchEvent(new Event(holds ? 'freeze' : 'resume'));
+    if (condition === 'frozen') scope.fire(document, new Event(holds ? 'freeze' : 'resume'));
     if (condition === 'hidden') {
-      if (holds) window.dispatchEvent(new Event('blur'));
-      document.dispatchEvent(new Event('visibilitychange', { bubbles: true }));
-      if (!holds) window.dispatchEvent(new Event('focus'));
+      if (holds) scope.fire(window, new Event('blur'));
+      scope.fire(document, new Event('visibilitychange', { bubbles: true }));
+      if (!holds) scope.fire(window, new Event('focus'));
     }
     announceNetwork();
   });

@@ -2,16 +2,20 @@
 import type { GlobalWindow } from 'happy-dom';
 import { getErrorMessage } from '../../../../base/util/errors.ts';
 import type { DomLibrary } from './dom-library.ts';
+import type { ErrorReporter } from './event-dispatcher.ts';
 import { definePageAccessor, definePageGlobal } from './globals.ts';
 
-type ErrorListener = (thrown: unknown) => void;
+/** Returns the `message` of an `ErrorEvent`. */
+export function formatUncaughtError(error: unknown): string {
+  return `Uncaught ${error instanceof Error ? String(error) : getErrorMessage(error)}`;
+}
 
 /** @param onUncaught hears of each error that no handler of the page has cancelled */
 export function catchPageErrors(
   window: GlobalWindow,
   { PropertySymbol }: DomLibrary,
-  onUncaught: ErrorListener,
-): void {
+  onUncaught: ErrorReporter,
+): ErrorReporter {
   let onerror: unknown = null;
   let isReporting = false;
 
@@ -37,7 +41,7 @@ export function catchPageErrors(
 
   function reportError(error: unknown): void {
     report('Uncaught', error, () => {
-      const message = `Uncaught ${error instanceof Error ? String(error) : getErrorMessage(error)}`;
+      const message = formatUncaughtError(error);
       const event = new window.ErrorEvent('error', { message, error: error as Error, cancelable: true });
       if (typeof onerror === 'function' && onerror(message, '', 0, 0, error) === true) event.preventDefault();
       return window.dispatchEvent(event);
@@ -50,7 +54,7 @@ export function catchPageErrors(
     report('Uncaught (in promise)', reason, () => window.dispatchEvent(event));
   }
 
-  // happy-dom would call `onerror` with an event, and not with the five arguments of the standard.
+  // The dispatcher would call `onerror` with an event, and not with the five arguments of the standard.
   definePageAccessor(
     'onerror',
     () => onerror,
@@ -62,4 +66,5 @@ export function catchPageErrors(
   Reflect.set(window, PropertySymbol.dispatchError, reportError);
   process.on('uncaughtException', reportError);
   process.on('unhandledRejection', reportRejection);
+  return reportError;
 }

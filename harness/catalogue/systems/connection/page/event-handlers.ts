@@ -1,11 +1,14 @@
 /** Properties such as `onmessage`, for the event targets that flatline adds to the DOM. */
 import type { Event, EventTarget } from 'happy-dom';
 
-/** Adds `on<type>` to a class. As the standard demands, a handler keeps its place among the listeners. */
+/** Adds `on<type>` to a class. As the standard demands, a handler keeps its place until it is unset. */
 export function defineEventHandlers(prototype: EventTarget, types: readonly string[]): void {
-  const { addEventListener } = prototype;
+  const { addEventListener, removeEventListener } = prototype;
   for (const type of types) {
-    const handlers = new WeakMap<EventTarget, unknown>();
+    const handlers = new WeakMap<EventTarget, (event: Event) => unknown>();
+    const callHandler = function (this: EventTarget, event: Event): void {
+      if (handlers.get(this)?.call(this, event) === false) event.preventDefault();
+    };
     Object.defineProperty(prototype, `on${type}`, {
       configurable: true,
       enumerable: true,
@@ -13,12 +16,10 @@ export function defineEventHandlers(prototype: EventTarget, types: readonly stri
         return handlers.get(this) ?? null;
       },
       set(this: EventTarget, handler: unknown) {
-        const callHandler = (event: Event): void => {
-          const present = handlers.get(this);
-          if (typeof present === 'function') present.call(this, event);
-        };
-        if (!handlers.has(this)) addEventListener.call(this, type, callHandler);
-        handlers.set(this, typeof handler === 'function' ? handler : null);
+        if (typeof handler === 'function') {
+          handlers.set(this, handler as (event: Event) => unknown);
+          addEventListener.call(this, type, callHandler);
+        } else if (handlers.delete(this)) removeEventListener.call(this, type, callHandler);
       },
     });
   }

@@ -1,10 +1,10 @@
 /** The `EventSource` of a page, which happy-dom lacks. That of Node.js would send its requests anywhere. */
+import { Buffer } from 'node:buffer';
 import type { Ms } from '../../../../base/model.ts';
 import { setBrowserTimer } from './browser-timer.ts';
 import type { PageContext } from './context.ts';
 import { defineEventHandlers, defineReadyStates } from './event-handlers.ts';
 import { type EventStreamItem, parseEventStream } from './event-stream.ts';
-import { definePageGlobal } from './globals.ts';
 import type { PageHttpClient, PageResponse } from './http-client.ts';
 
 const READY_STATES = ['CONNECTING', 'OPEN', 'CLOSED'] as const;
@@ -12,7 +12,7 @@ const EVENT_STREAM = 'text/event-stream';
 /** Chromium's `EventSource::kDefaultReconnectDelay`. */
 const DEFAULT_RETRY_DELAY_MS: Ms = 3000;
 
-export function installEventSource({ window, tasks }: PageContext, client: PageHttpClient): void {
+export function installEventSource({ window, scope }: PageContext, client: PageHttpClient): void {
   class EventSource extends window.EventTarget {
     readonly url: string;
     readonly withCredentials: boolean;
@@ -43,7 +43,9 @@ export function installEventSource({ window, tasks }: PageContext, client: PageH
     async #connect(): Promise<void> {
       const { signal } = this.#closing;
       const headers = new Map([['accept', EVENT_STREAM]]);
-      if (this.#lastEventId !== '') headers.set('last-event-id', this.#lastEventId);
+      // Node.js writes each character of a header as one byte.
+      if (this.#lastEventId !== '')
+        headers.set('last-event-id', Buffer.from(this.#lastEventId).toString('latin1'));
       try {
         const response = await client.send({ method: 'GET', url: new URL(this.url), headers, signal });
         if (isEventStream(response)) await this.#read(response);
@@ -51,14 +53,18 @@ export function installEventSource({ window, tasks }: PageContext, client: PageH
       } catch {
         // A network error leads to the next attempt, as the end of the stream does.
       }
+      await scope.tasks.wait();
       if (signal.aborted) return;
       this.#enter('CONNECTING', 'error');
-      setBrowserTimer(() => tasks.add(() => void this.#connect()), this.#retryDelay);
+      setBrowserTimer(() => scope.tasks.add(() => void this.#connect()), this.#retryDelay);
     }
 
     async #read({ body }: PageResponse): Promise<void> {
       this.#enter('OPEN', 'open');
-      for await (const item of parseEventStream(body)) this.#handle(item);
+      for await (const item of parseEventStream(body)) {
+        if (item.kind === 'event') await scope.tasks.wait();
+        this.#handle(item);
+      }
     }
 
     #handle(item: EventStreamItem): void {
@@ -66,7 +72,7 @@ export function installEventSource({ window, tasks }: PageContext, client: PageH
       else if (item.kind === 'id') this.#lastEventId = item.id;
       else if (this.#state === 'OPEN') {
         const init = { data: item.data, lastEventId: this.#lastEventId, origin: new URL(this.url).origin };
-        this.dispatchEvent(new window.MessageEvent(item.type, init));
+        scope.fire(this, new window.MessageEvent(item.type, init));
       }
     }
 
@@ -78,18 +84,21 @@ export function installEventSource({ window, tasks }: PageContext, client: PageH
     #enter(state: (typeof READY_STATES)[number], eventType: string): void {
       if (this.#state === 'CLOSED') return;
       this.#state = state;
-      this.dispatchEvent(new window.Event(eventType));
+      scope.fire(this, new window.Event(eventType));
     }
   }
 
   defineReadyStates(EventSource, READY_STATES);
   defineEventHandlers(EventSource.prototype, ['open', 'message', 'error']);
-  definePageGlobal('EventSource', EventSource);
+  scope.define('EventSource', EventSource);
 }
 
 function isEventStream({ status, headers }: PageResponse): boolean {
   return (
     status === 200 &&
-    headers.some(([name, value]) => name === 'content-type' && value.startsWith(EVENT_STREAM))
+    headers.some(
+      ([name, value]) =>
+        name === 'content-type' && value.split(';')[0]!.trim().toLowerCase() === EVENT_STREAM,
+    )
   );
 }

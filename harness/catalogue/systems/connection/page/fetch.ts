@@ -1,15 +1,18 @@
 /** `fetch` and `navigator.sendBeacon` of a page. `Request`, `Response` and `Headers` are those of Node.js. */
-import { ReadableStream as WebStream } from 'node:stream/web';
+import { type UnderlyingSource, ReadableStream as WebStream } from 'node:stream/web';
 import type { PageContext } from './context.ts';
-import { definePageAccessor, definePageGlobal } from './globals.ts';
+import { definePageAccessor } from './globals.ts';
 import type { PageHttpClient, PageRequest, PageResponse } from './http-client.ts';
+import type { GlobalScope } from './scope.ts';
 
 type RequestInput = ConstructorParameters<typeof Request>[0];
+type FetchInstaller = (scope: GlobalScope, client: PageHttpClient) => void;
 
 const STATUSES_WITHOUT_BODY = new Set([204, 205, 304]);
 const NETWORK_SCHEMES = new Set(['http:', 'https:']);
 
-export function installFetch({ window }: PageContext, client: PageHttpClient): void {
+/** Installs what all scopes share. Call the result for the page first, and then for each Worker. */
+export function createFetchInstaller({ window }: PageContext, beaconClient: PageHttpClient): FetchInstaller {
   // Reading `Request` loads undici, which most pages never need.
   const readNodeRequest = Object.getOwnPropertyDescriptor(globalThis, 'Request')!;
   const nodeFetch = fetch;
@@ -22,7 +25,12 @@ export function installFetch({ window }: PageContext, client: PageHttpClient): v
     return pageRequest;
   };
 
-  async function fetchInPage(input: RequestInput, init?: RequestInit, isBeacon = false): Promise<Response> {
+  async function fetchInPage(
+    client: PageHttpClient,
+    input: RequestInput,
+    init?: RequestInit,
+    isBeacon = false,
+  ): Promise<Response> {
     const request = new (getRequestClass())(input, init);
     const url = new URL(request.url);
     if (url.protocol === 'data:' || url.protocol === 'blob:') return nodeFetch(url);
@@ -32,18 +40,29 @@ export function installFetch({ window }: PageContext, client: PageHttpClient): v
     const signal = init?.signal ?? request.signal;
     const body = request.body ? new Uint8Array(await request.arrayBuffer()) : undefined;
     const sent: PageRequest = { method, url, headers, body, signal, isBeacon };
-    return toFetchResponse(await client.send(sent), url);
+    return toFetchResponse(await client.send(sent), sent);
   }
 
-  definePageGlobal('fetch', (input: RequestInput, init?: RequestInit) => fetchInPage(input, init));
   definePageAccessor('Request', getRequestClass, (replacement) => {
     pageRequest = replacement as typeof Request;
   });
   window.navigator.sendBeacon = (url, data): boolean => {
-    fetchInPage(url, { method: 'POST', body: (data ?? null) as string | null }, true)
+    fetchInPage(beaconClient, url, { method: 'POST', body: (data ?? null) as string | null }, true)
       .then((response) => response.arrayBuffer())
       .catch(() => undefined);
     return true;
+  };
+
+  let fetchOfPage: unknown;
+  return (scope, client) => {
+    // A file that replaces `fetch` to supply answers has no other way to reach its Workers.
+    if (fetchOfPage && globalThis.fetch !== fetchOfPage) return;
+    async function fetchInScope(this: unknown, input: RequestInput, init?: RequestInit): Promise<Response> {
+      scope.checkReceiver(this);
+      return await fetchInPage(client, input, init);
+    }
+    fetchOfPage ??= fetchInScope;
+    scope.define('fetch', fetchInScope);
   };
 }
 
@@ -63,8 +82,24 @@ function resolveAgainstPage(
   });
 }
 
-function toFetchResponse({ status, statusText, headers, body }: PageResponse, url: URL): Response {
-  const stream = STATUSES_WITHOUT_BODY.has(status) ? null : (WebStream.from(body) as ReadableStream);
+/** `ReadableStream.from()` would not cancel a silent body, because a generator finishes its read first. */
+function toBodyStream({ body, cancel }: PageResponse, signal: PageRequest['signal']): ReadableStream {
+  const chunks = Symbol.asyncIterator in body ? body[Symbol.asyncIterator]() : body[Symbol.iterator]();
+  const source: UnderlyingSource<Uint8Array> = {
+    async pull(controller) {
+      signal?.throwIfAborted();
+      const { done, value } = await chunks.next();
+      if (done) controller.close();
+      else controller.enqueue(value);
+    },
+    cancel: () => cancel?.(),
+  };
+  return new WebStream(source, { highWaterMark: 0 }) as ReadableStream;
+}
+
+function toFetchResponse(answer: PageResponse, { url, signal }: PageRequest): Response {
+  const { status, statusText, headers } = answer;
+  const stream = STATUSES_WITHOUT_BODY.has(status) ? null : toBodyStream(answer, signal);
   const response = new Response(stream, { status, statusText, headers });
   return Object.defineProperty(response, 'url', { value: url.href });
 }

@@ -2,11 +2,10 @@
 import { Buffer } from 'node:buffer';
 import type { PageContext } from './context.ts';
 import { defineEventHandlers, defineReadyStates } from './event-handlers.ts';
-import { definePageGlobal } from './globals.ts';
 
 const READY_STATES = ['EMPTY', 'LOADING', 'DONE'] as const;
 
-export function installFileReader({ window, tasks }: PageContext): void {
+export function installFileReader({ window, scope }: PageContext): void {
   class FileReader extends window.EventTarget {
     readonly error = null;
     result: string | ArrayBuffer | null = null;
@@ -31,17 +30,17 @@ export function installFileReader({ window, tasks }: PageContext): void {
 
     #read(blob: Blob, convert: (bytes: ArrayBuffer) => string | ArrayBuffer): void {
       this.readyState = READY_STATES.indexOf('LOADING');
-      void blob.arrayBuffer().then((bytes) => tasks.add(() => this.#finish(convert(bytes))));
+      void blob.arrayBuffer().then((bytes) => scope.tasks.add(() => this.#finish(convert(bytes))));
     }
 
     #finish(result: string | ArrayBuffer): void {
       this.result = result;
       this.readyState = READY_STATES.indexOf('DONE');
-      for (const type of ['load', 'loadend']) this.dispatchEvent(new window.ProgressEvent(type));
+      for (const type of ['load', 'loadend']) scope.fire(this, new window.ProgressEvent(type));
     }
   }
 
   defineReadyStates(FileReader, READY_STATES);
   defineEventHandlers(FileReader.prototype, ['load', 'loadend', 'error']);
-  definePageGlobal('FileReader', FileReader);
+  scope.define('FileReader', FileReader);
 }

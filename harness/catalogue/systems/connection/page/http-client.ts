@@ -27,6 +27,8 @@ export interface PageResponse {
   readonly statusText: string;
   readonly headers: [string, string][];
   readonly body: AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+  /** Closes the connection, also while a read of the body is waiting. */
+  readonly cancel?: () => void;
 }
 
 export interface HttpClientOptions {
@@ -38,13 +40,11 @@ export interface HttpClientOptions {
 export class PageHttpClient {
   readonly #page: PageContext;
   readonly #options: HttpClientOptions;
-  /** The hosts, with their ports, for which the user's server has had an answer. */
-  readonly #servedHosts = new Set<string>();
 
   constructor(page: PageContext, options: HttpClientOptions) {
     this.#page = page;
     this.#options = options;
-    if (page.server) this.#servedHosts.add(`${page.server.host}:${page.server.port}`);
+    if (page.server) page.servedHosts.add(`${page.server.host}:${page.server.port}`);
   }
 
   /** Rejects as `fetch` does: with the reason of the signal, or with a `TypeError`. */
@@ -55,7 +55,7 @@ export class PageHttpClient {
     } catch {
       throw toFetchError(request);
     } finally {
-      await this.#page.tasks.wait();
+      await this.#page.scope.tasks.wait();
     }
   }
 
@@ -66,28 +66,35 @@ export class PageHttpClient {
   }
 
   async #route(request: PageRequest): Promise<PageResponse> {
-    const { state, server, socketHosts } = this.#page;
+    const { state, scope, server, socketHosts, servedHosts } = this.#page;
+    if (scope.hasEnded) throw new Error('the Worker has ended');
     if (state.is('offline')) {
       await new Promise<void>((resolve) => setBrowserTimer(resolve, OFFLINE_FAILURE_DELAY_MS));
       throw new Error('the page is offline');
     }
     const { host } = request.url;
-    const belongsToServer = socketHosts.has(host) || this.#servedHosts.has(host);
+    const belongsToServer = socketHosts.has(host) || servedHosts.has(host);
     // A client may negotiate before its first WebSocket, or have none. Until then, only the server knows its hosts.
     const mayBelongToServer = belongsToServer || (socketHosts.size === 0 && !request.isBeacon);
     if (!server || !this.#options.hasOwnServer || !mayBelongToServer) return this.#answerSoon(request);
 
     const answer = await this.#askServer(server, request);
     const status = answer.statusCode!;
-    if (status === UPGRADE_REQUIRED || (status === NOT_FOUND && !this.#servedHosts.has(host))) {
+    if (status === UPGRADE_REQUIRED || (status === NOT_FOUND && !servedHosts.has(host))) {
       answer.resume();
       return this.answerLocally(request);
     }
-    this.#servedHosts.add(host);
+    servedHosts.add(host);
     const headers = Object.entries(answer.headersDistinct).flatMap(([name, values = []]) =>
       values.map((value): [string, string] => [name, value]),
     );
-    return { status, statusText: answer.statusMessage ?? '', headers, body: this.#readBody(answer, request) };
+    return {
+      status,
+      statusText: answer.statusMessage ?? '',
+      headers,
+      body: this.#readBody(answer, request),
+      cancel: () => void answer.destroy(),
+    };
   }
 
   /** An answer without any delay would let a loop of requests stop virtual time. */
@@ -108,12 +115,17 @@ export class PageHttpClient {
         method,
         path: url.pathname + url.search,
         headers: {
+          accept: '*/*',
           ...Object.fromEntries(headers),
           ...listBrowserHeaders(this.#page.window, url),
           host: url.host,
         },
         ...(signal && { signal }),
       });
+      outgoing.on(
+        'close',
+        this.#page.scope.onEnd(() => outgoing.destroy()),
+      );
       outgoing.on('response', resolve).on('error', reject).end(body);
     });
   }
@@ -121,11 +133,12 @@ export class PageHttpClient {
   async *#readBody(answer: IncomingMessage, request: PageRequest): AsyncIterable<Uint8Array> {
     try {
       for await (const chunk of answer) {
-        await this.#page.tasks.wait();
+        await this.#page.scope.tasks.wait();
+        request.signal?.throwIfAborted();
         yield new Uint8Array(chunk as Uint8Array);
       }
     } catch {
-      await this.#page.tasks.wait();
+      await this.#page.scope.tasks.wait();
       throw toFetchError(request);
     }
   }

@@ -2,93 +2,80 @@
  * Messages within a page, with which schedulers such as React's run work as soon as possible. The channels of
  * Node.js would keep a virtual process from ever becoming idle.
  */
-import { setImmediate } from 'node:timers';
+import type { EventTarget, GlobalWindow } from 'happy-dom';
 import type { PageContext } from './context.ts';
 import { defineEventHandlers } from './event-handlers.ts';
-import { definePageGlobal } from './globals.ts';
+import type { MessagePorts } from './message-ports.ts';
+import type { GlobalScope } from './scope.ts';
 
-type Post = (deliver: () => void) => void;
+type OpenBroadcastChannels = Map<EventTarget & { readonly name: string }, GlobalScope>;
 
-export function installMessaging(page: PageContext): void {
-  const { window, tasks } = page;
-  // The immediate lets sockets and timers run between the messages of a long chain.
-  const post: Post = (deliver) => void setImmediate(() => tasks.add(deliver));
-  installMessageChannel(page, post);
-  installBroadcastChannel(page, post);
-  definePageGlobal('postMessage', (message: unknown): void => {
-    const init = {
-      data: structuredClone(message),
-      origin: window.location.origin,
-      source: globalThis as never,
-    };
-    post(() => window.dispatchEvent(new window.MessageEvent('message', init)));
+export function installWindowMessages({ window, scope }: PageContext, ports: MessagePorts): void {
+  scope.define('postMessage', (message: unknown, target?: unknown, transfer?: unknown): void => {
+    const { origin } = window.location;
+    const posted = ports.copyMessage(message, transfer ?? target);
+    const wanted: string = typeof target === 'string' ? target : (Object(target).targetOrigin ?? '/');
+    if (wanted !== '*' && URL.parse(wanted, origin)?.origin !== origin) return;
+    scope.post(() => scope.fire(window, Object.assign(posted(scope), { origin, source: globalThis })));
   });
 }
 
-function installMessageChannel({ window }: PageContext, post: Post): void {
-  const otherEnds = new WeakMap<MessagePort, MessagePort>();
-
-  /** Unlike in a browser, a port delivers messages before `start()`. */
-  class MessagePort extends window.EventTarget {
-    postMessage(message: unknown): void {
-      const receiver = otherEnds.get(this);
-      const data = structuredClone(message);
-      post(() => receiver?.dispatchEvent(new window.MessageEvent('message', { data })));
+/** Returns a function that gives `MessageChannel` and `BroadcastChannel` to the page or to a Worker. */
+export function createChannelInstaller(
+  window: GlobalWindow,
+  ports: MessagePorts,
+): (scope: GlobalScope) => void {
+  const openChannels: OpenBroadcastChannels = new Map();
+  return (scope) => {
+    class MessageChannel {
+      readonly #pair = ports.createPair(scope);
+      readonly port1 = this.#pair.port1;
+      readonly port2 = this.#pair.port2;
     }
 
-    start(): void {
-      // The port has started already.
-    }
-
-    close(): void {
-      const other = otherEnds.get(this);
-      if (other) otherEnds.delete(other);
-      otherEnds.delete(this);
-    }
-  }
-
-  class MessageChannel {
-    readonly port1 = new MessagePort();
-    readonly port2 = new MessagePort();
-
-    constructor() {
-      otherEnds.set(this.port1, this.port2).set(this.port2, this.port1);
-    }
-  }
-
-  defineEventHandlers(MessagePort.prototype, ['message', 'messageerror']);
-  definePageGlobal('MessagePort', MessagePort);
-  definePageGlobal('MessageChannel', MessageChannel);
+    scope.define('MessageChannel', MessageChannel);
+    installBroadcastChannel(window, scope, openChannels);
+  };
 }
 
-/** Each page is the only tab of its browser, so a message reaches only the other channels of this page. */
-function installBroadcastChannel({ window }: PageContext, post: Post): void {
-  const openChannels = new Set<BroadcastChannel>();
-
+/** Each page is the only tab of its browser, so a message reaches only this page and its Workers. */
+function installBroadcastChannel(
+  window: GlobalWindow,
+  scope: GlobalScope,
+  openChannels: OpenBroadcastChannels,
+): void {
   class BroadcastChannel extends window.EventTarget {
     readonly name: string;
+    readonly #stopFollowingScope = scope.onEnd(() => this.close());
 
     constructor(name: unknown) {
       super();
       this.name = String(name);
-      openChannels.add(this);
+      openChannels.set(this, scope);
     }
 
     postMessage(message: unknown): void {
-      for (const receiver of openChannels) {
+      if (scope.hasEnded) return;
+      if (!openChannels.has(this)) {
+        const problem = "Failed to execute 'postMessage' on 'BroadcastChannel': Channel is closed";
+        throw new DOMException(problem, 'InvalidStateError');
+      }
+      for (const [receiver, receiverScope] of openChannels) {
         if (receiver === this || receiver.name !== this.name) continue;
         const init = { data: structuredClone(message), origin: window.location.origin };
-        post(() => {
-          if (openChannels.has(receiver)) receiver.dispatchEvent(new window.MessageEvent('message', init));
+        receiverScope.post(() => {
+          if (openChannels.has(receiver))
+            receiverScope.fire(receiver, new window.MessageEvent('message', init));
         });
       }
     }
 
     close(): void {
       openChannels.delete(this);
+      this.#stopFollowingScope();
     }
   }
 
   defineEventHandlers(BroadcastChannel.prototype, ['message', 'messageerror']);
-  definePageGlobal('BroadcastChannel', BroadcastChannel);
+  scope.define('BroadcastChannel', BroadcastChannel);
 }

@@ -7,16 +7,19 @@ import { createWindow, exposeWindow, lendTimersToWindow, reflectPageState } from
 import { evaluateDomLibrary } from './dom-library.ts';
 import { interceptDomRequests } from './dom-requests.ts';
 import { catchPageErrors } from './errors.ts';
+import { EventDispatcher } from './event-dispatcher.ts';
 import { installEventSource } from './event-source.ts';
-import { installFetch } from './fetch.ts';
+import { createFetchInstaller } from './fetch.ts';
 import { installFileReader } from './file-reader.ts';
+import { definePageGlobal } from './globals.ts';
 import { PageHttpClient } from './http-client.ts';
-import { installMessaging } from './messaging.ts';
+import { MessagePorts } from './message-ports.ts';
+import { createChannelInstaller, installWindowMessages } from './messaging.ts';
 import { fireLoadEventsAfter, ignoreNavigation } from './navigation.ts';
 import { installPerformance } from './performance.ts';
+import { GlobalScope } from './scope.ts';
 import { PageState } from './state.ts';
-import { PageTasks } from './tasks.ts';
-import { installPageTimers } from './timers.ts';
+import { installTimers } from './timers.ts';
 import { installWebSocket } from './websocket.ts';
 import { installWorker } from './worker.ts';
 import { installXmlHttpRequest } from './xml-http-request.ts';
@@ -40,26 +43,42 @@ interface PageOptions {
 export async function openPage(options: PageOptions): Promise<PageState> {
   const { file, server, hasOwnServer = false, onLocalAnswer = ignore, onUncaughtError = ignore } = options;
   const library = evaluateDomLibrary();
-  const window = createWindow(library);
-  const state = new PageState();
-  const page: PageContext = { window, state, tasks: new PageTasks(state), server, socketHosts: new Set() };
-  const httpClient = new PageHttpClient(page, { hasOwnServer, onLocalAnswer });
-
+  const events = new EventDispatcher(library, createWindow);
+  const { window } = events;
+  events.setGlobalObject(window, globalThis);
   exposeWindow(window);
+  const state = new PageState();
+  const scope = new GlobalScope(state, events, {
+    globalObjects: [globalThis, window],
+    defineGlobal: definePageGlobal,
+    reportError: catchPageErrors(window, library, onUncaughtError),
+  });
+  const page: PageContext = { window, state, scope, server, socketHosts: new Set(), servedHosts: new Set() };
+  const httpOptions = { hasOwnServer, onLocalAnswer };
+  const httpClient = new PageHttpClient(page, httpOptions);
+  const ports = new MessagePorts(window);
+  const installFetch = createFetchInstaller(page, httpClient);
+  const installChannels = createChannelInstaller(window, ports);
+
+  function installScopedApis(context: PageContext): void {
+    const client = new PageHttpClient(context, httpOptions);
+    installWebSocket(context);
+    installFetch(context.scope, client);
+    installXmlHttpRequest(context);
+    installEventSource(context, client);
+    installFileReader(context);
+    installChannels(context.scope);
+    installTimers(context, context === page ? 'page' : 'worker');
+    installWorker(context, { file, events, ports, installScopedApis });
+  }
+
   ignoreNavigation(window, options.onNavigation ?? ignore);
   fireLoadEventsAfter(options.imported ?? Promise.resolve(), window, library);
-  reflectPageState(window, state);
-  catchPageErrors(window, library, onUncaughtError);
-  installWebSocket(page);
-  installFetch(page, httpClient);
+  reflectPageState(page);
   interceptDomRequests(page, httpClient);
-  installXmlHttpRequest(page);
-  installEventSource(page, httpClient);
-  installFileReader(page);
   installPerformance();
-  installMessaging(page);
-  installPageTimers(state);
-  installWorker(page, file);
+  installWindowMessages(page, ports);
+  installScopedApis(page);
   lendTimersToWindow(window);
   return state;
 }

@@ -6,14 +6,19 @@ import type { PageState } from './state.ts';
 export class PageTasks {
   readonly #state: PageState;
   readonly #waiting: (() => void)[] = [];
+  /** The remaining steps of the present task, which come before all other tasks. */
+  readonly #unfinished: Iterator<void>[] = [];
+  readonly #stopFollowingPage: () => void;
   #isScheduled = false;
+  #isClosed = false;
 
   constructor(state: PageState) {
     this.#state = state;
-    state.onChange(() => this.#schedule());
+    this.#stopFollowingPage = state.onChange(() => this.#schedule());
   }
 
   add(task: () => void): void {
+    if (this.#isClosed) return;
     this.#waiting.push(task);
     this.#schedule();
   }
@@ -23,8 +28,26 @@ export class PageTasks {
     return new Promise((resolve) => this.add(resolve));
   }
 
+  /** Takes the first step at once, unless earlier steps remain. Promises settle after each step. */
+  runSteps(steps: Iterator<void>): void {
+    if (this.#isClosed) return;
+    this.#unfinished.push(steps);
+    if (this.#unfinished.length === 1) this.#takeStep();
+  }
+
+  /** Drops all tasks, also future ones, as when a Worker ends. */
+  close(): void {
+    this.#isClosed = true;
+    this.#stopFollowingPage();
+  }
+
+  #takeStep(): void {
+    if (this.#unfinished[0]!.next().done) this.#unfinished.shift();
+    this.#schedule();
+  }
+
   #schedule(): void {
-    if (this.#isScheduled || this.#waiting.length === 0) return;
+    if (this.#isScheduled || this.#waiting.length + this.#unfinished.length === 0) return;
     this.#isScheduled = true;
     // A tick that is set by a promise job runs once no such job is left.
     queueMicrotask(() => nextTick(() => this.#runNext()));
@@ -32,9 +55,12 @@ export class PageTasks {
 
   #runNext(): void {
     this.#isScheduled = false;
-    if (this.#state.is('frozen')) return;
-    const task = this.#waiting.shift()!;
-    this.#schedule();
-    task();
+    if (this.#isClosed) return;
+    if (this.#unfinished.length > 0) this.#takeStep();
+    else if (!this.#state.is('frozen')) {
+      const task = this.#waiting.shift();
+      this.#schedule();
+      task?.();
+    }
   }
 }

@@ -9,7 +9,8 @@ import { runInThisContext } from 'node:vm';
 import { WAKE_UP_PERIOD_MS } from '../../../../base/effects.ts';
 import type { Ms } from '../../../../base/model.ts';
 import { type GatedTimer, rescheduleTimer, TIMER_GATE } from '../../../../base/timer-gate.ts';
-import { definePageGlobal } from './globals.ts';
+import type { PageContext } from './context.ts';
+import type { GlobalScope } from './scope.ts';
 import type { PageState } from './state.ts';
 import { isDeepTimer, TimerThrottling } from './throttling.ts';
 
@@ -46,13 +47,20 @@ interface TimerFunctions {
   readonly cancelAnimationFrame: ClearTimer;
 }
 
-export function installPageTimers(state: PageState): void {
-  const { functions } = new PageTimers(state, 'page');
-  for (const [name, value] of Object.entries(functions)) definePageGlobal(name, value);
+/** @param owner The timers of a `worker` freeze with the page, but are never throttled. */
+export function installTimers(context: PageContext, owner: 'page' | 'worker'): void {
+  const { scope } = context;
+  for (const [name, call] of Object.entries(new PageTimers(context, owner).functions)) {
+    scope.define(name, function (this: unknown, ...values: unknown[]): unknown {
+      scope.checkReceiver(this);
+      return call(...values);
+    });
+  }
 }
 
-export class PageTimers {
+class PageTimers {
   readonly #state: PageState;
+  readonly #scope: GlobalScope;
   readonly #throttling = new TimerThrottling();
   readonly #pending = new Map<unknown, PageTimer>();
   /** The timers that are overdue, in the order in which they became due. Each queue runs in that order. */
@@ -61,26 +69,27 @@ export class PageTimers {
     deep: new Set<PageTimer>(),
     frames: new Set<PageTimer>(),
   };
-  readonly #stopListening: () => void;
   #lastId = 0;
   /** The depth of the timer whose callback or promises are running, or 0. */
   #depth = 0;
 
   /** The global functions. */
   readonly functions: TimerFunctions = {
-    setTimeout: (handler, delay, ...values) => this.#add('timeout', bindHandler(handler, values), delay),
-    setInterval: (handler, delay, ...values) => this.#add('interval', bindHandler(handler, values), delay),
+    setTimeout: (handler, delay, ...values) =>
+      this.#add('timeout', bindHandler(this.#scope, handler, values), delay),
+    setInterval: (handler, delay, ...values) =>
+      this.#add('interval', bindHandler(this.#scope, handler, values), delay),
     clearTimeout: (id) => this.#clear(id),
     clearInterval: (id) => this.#clear(id),
     requestAnimationFrame: (callback) =>
-      this.#add('frame', () => callback(performance.now()), FRAME_PERIOD_MS),
+      this.#add('frame', () => this.#scope.call(callback, [performance.now()]), FRAME_PERIOD_MS),
     cancelAnimationFrame: (id) => this.#clear(id),
   };
 
-  /** @param owner The timers of a `worker` freeze with the page, but are never throttled. */
-  constructor(state: PageState, owner: 'page' | 'worker') {
+  constructor({ state, scope }: PageContext, owner: 'page' | 'worker') {
     this.#state = state;
-    this.#stopListening = state.onChange((condition, holds) => {
+    this.#scope = scope;
+    const stopListening = state.onChange((condition, holds) => {
       if (condition === 'hidden' && owner === 'page') {
         const now = readClock();
         if (holds) this.#throttling.hide(now, now + state.wakeUp);
@@ -88,15 +97,14 @@ export class PageTimers {
       }
       if (condition !== 'offline' && !holds) this.#retryOverdue();
     });
-  }
-
-  /** Clears all timers, as when a Worker ends. */
-  close(): void {
-    this.#stopListening();
-    for (const id of this.#pending.keys()) this.#clear(id);
+    scope.onEnd(() => {
+      stopListening();
+      for (const id of this.#pending.keys()) this.#clear(id);
+    });
   }
 
   #add(kind: TimerKind, run: () => void, wanted: unknown): number {
+    if (this.#scope.hasEnded) return ++this.#lastId;
     const depth = kind === 'frame' ? 0 : this.#depth + 1;
     // Browsers convert the delay to 32 bits, so one that is too long mostly becomes 0.
     const converted = Math.max(0, Number(wanted) | 0);
@@ -192,7 +200,7 @@ function repeatInterval(timer: PageTimer, now: Ms): void {
 }
 
 /** Browsers take a handler that is no function as source code. */
-function bindHandler(handler: unknown, values: readonly unknown[]): () => void {
-  if (typeof handler === 'function') return () => void Reflect.apply(handler, globalThis, values);
+function bindHandler(scope: GlobalScope, handler: unknown, values: readonly unknown[]): () => void {
+  if (typeof handler === 'function') return () => scope.call(handler as () => void, values);
   return () => void runInThisContext(String(handler));
 }

@@ -38,6 +38,7 @@ export class WebSocketChannel {
   readonly #page: PageContext;
   readonly #listener: ChannelListener;
   readonly #stopFollowingPage: () => void;
+  readonly #stopFollowingScope: () => void;
   #phase: 'connecting' | 'open' | 'closing' | 'ended' = 'connecting';
   #socket: Socket | undefined;
   #writer: FrameWriter | undefined;
@@ -51,7 +52,9 @@ export class WebSocketChannel {
     this.#stopFollowingPage = page.state.onChange((condition, holds) => {
       if (condition === 'frozen' && !holds) this.#fail(CLOSE_CODES.goingAway);
     });
-    if (page.state.is('offline')) this.#limitTime(OFFLINE_FAILURE_DELAY_MS);
+    this.#stopFollowingScope = page.scope.onEnd(() => this.#fail(CLOSE_CODES.goingAway));
+    if (page.scope.hasEnded) this.#finish();
+    else if (page.state.is('offline')) this.#limitTime(OFFLINE_FAILURE_DELAY_MS);
     else if (page.server) this.#connect(connectLikeChromium(page.server), request);
   }
 
@@ -133,6 +136,7 @@ export class WebSocketChannel {
     this.#phase = 'ended';
     this.#cancelTimeLimit?.();
     this.#stopFollowingPage();
+    this.#stopFollowingScope();
     this.#socket?.destroy();
     this.#listener.onEnd(this.#end);
   }

@@ -1,9 +1,7 @@
 /** The `WebSocket` of a page: the API of the standard, and nothing more. */
 import { Buffer } from 'node:buffer';
-import type { Event } from 'happy-dom';
 import type { PageContext } from './context.ts';
 import { defineEventHandlers, defineReadyStates } from './event-handlers.ts';
-import { definePageGlobal } from './globals.ts';
 import { listBrowserHeaders } from './headers.ts';
 import { type ChannelEnd, WebSocketChannel } from './websocket-channel.ts';
 
@@ -19,7 +17,8 @@ const NORMAL_CLOSURE = 1000;
 const MAX_CLOSE_REASON_BYTES = 123;
 
 export function installWebSocket(page: PageContext): void {
-  const { window, tasks } = page;
+  const { window, scope } = page;
+  const { tasks } = scope;
 
   class WebSocket extends window.EventTarget {
     readonly #url: URL;
@@ -111,13 +110,13 @@ export function installWebSocket(page: PageContext): void {
       if (this.#state !== 'CONNECTING') return;
       this.#state = 'OPEN';
       this.#protocol = protocol;
-      this.#fire(new window.Event('open'));
+      scope.fire(this, new window.Event('open'));
     }
 
     #onMessage(bytes: Buffer, isBinary: boolean): void {
       if (this.#state !== 'OPEN') return;
       const data = isBinary ? this.#toBinaryData(bytes) : bytes.toString();
-      this.#fire(new window.MessageEvent('message', { data, origin: this.#url.origin }));
+      scope.fire(this, new window.MessageEvent('message', { data, origin: this.#url.origin }));
     }
 
     #toBinaryData(bytes: Buffer): Blob | ArrayBuffer {
@@ -127,18 +126,14 @@ export function installWebSocket(page: PageContext): void {
 
     #onEnd({ how, code, reason }: ChannelEnd): void {
       this.#state = 'CLOSED';
-      if (how === 'failed') this.#fire(new window.Event('error'));
-      this.#fire(new window.CloseEvent('close', { code, reason, wasClean: how === 'clean' }));
-    }
-
-    #fire(event: Event): void {
-      super.dispatchEvent(event);
+      if (how === 'failed') scope.fire(this, new window.Event('error'));
+      scope.fire(this, new window.CloseEvent('close', { code, reason, wasClean: how === 'clean' }));
     }
   }
 
   defineReadyStates(WebSocket, READY_STATES);
   defineEventHandlers(WebSocket.prototype, ['open', 'message', 'error', 'close']);
-  definePageGlobal('WebSocket', WebSocket);
+  scope.define('WebSocket', WebSocket);
 }
 
 /** The errors leave the URL out, because it often holds a token. */

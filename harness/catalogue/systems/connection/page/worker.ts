@@ -1,32 +1,44 @@
 /**
  * Dedicated Workers. A Worker runs in the thread of its page, because virtual time has no threads. It has its
- * own global names and timers, and gets copies of messages.
+ * own global names, timers and connections, and gets copies of messages.
  */
-import { setImmediate } from 'node:timers';
 import { compileFunction } from 'node:vm';
 import type { EventTarget } from 'happy-dom';
-import { getErrorMessage } from '../../../../base/util/errors.ts';
 import type { PageContext } from './context.ts';
+import { formatUncaughtError } from './errors.ts';
+import type { EventDispatcher } from './event-dispatcher.ts';
 import { defineEventHandlers } from './event-handlers.ts';
-import { definePageGlobal } from './globals.ts';
-import { PageTimers } from './timers.ts';
+import type { MessagePorts, PostedMessage } from './message-ports.ts';
+import { GlobalScope } from './scope.ts';
+import { createWorkerGlobal, type WorkerGlobal } from './worker-global.ts';
 import { readWorkerScript, type WorkerScript } from './worker-script.ts';
 
-/** The globals by which libraries tell a page from a Worker. */
-const PAGE_ONLY_GLOBALS = ['window', 'document', 'localStorage', 'sessionStorage'];
+/** What all Workers of a page need from it. */
+interface WorkerHost {
+  /** The file of the connection system, from which a relative URL starts. */
+  readonly file: string;
+  readonly events: EventDispatcher;
+  readonly ports: MessagePorts;
+  /** Defines the globals whose work ends with their scope, such as `WebSocket`. */
+  installScopedApis(context: PageContext): void;
+}
 
-/** @param file the file of the connection system, from which a relative URL starts */
-export function installWorker(page: PageContext, file: string): void {
-  class Worker extends page.window.EventTarget {
-    readonly #thread: WorkerThread;
+interface WorkerOptions {
+  readonly name?: unknown;
+  readonly type?: unknown;
+}
 
-    constructor(url: unknown) {
+export function installWorker(parent: PageContext, host: WorkerHost): void {
+  class Worker extends parent.window.EventTarget {
+    readonly #thread: WorkerThread = new WorkerThread(parent, host, this);
+
+    constructor(url: unknown, options?: WorkerOptions) {
       super();
-      this.#thread = new WorkerThread(page, this, readWorkerScript(String(url), file));
+      this.#thread.start(readWorkerScript(String(url), host.file), options ?? {});
     }
 
-    postMessage(message: unknown): void {
-      this.#thread.receive(message);
+    postMessage(message: unknown, transfer?: unknown): void {
+      this.#thread.receive(host.ports.copyMessage(message, transfer));
     }
 
     terminate(): void {
@@ -35,101 +47,105 @@ export function installWorker(page: PageContext, file: string): void {
   }
 
   defineEventHandlers(Worker.prototype, ['message', 'messageerror', 'error']);
-  definePageGlobal('Worker', Worker);
+  parent.scope.define('Worker', Worker);
 }
 
 class WorkerThread {
-  readonly #page: PageContext;
-  /** The object that the page holds. */
+  readonly #parent: PageContext;
+  /** The object that the parent holds. */
   readonly #outside: EventTarget;
-  /** The target of the events of the Worker's own global object. */
-  readonly #inside: EventTarget;
-  readonly #timers: PageTimers;
-  /** The deliveries of the messages that came before the script had run. Undefined afterwards. */
-  #early: (() => void)[] | undefined = [];
+  readonly #global: WorkerGlobal;
+  readonly #scope: GlobalScope;
+  /** The messages that came before the script had run. Undefined afterwards. */
+  #early: PostedMessage[] | undefined = [];
   #isTerminated = false;
 
-  constructor(page: PageContext, outside: EventTarget, script: Promise<WorkerScript>) {
-    this.#page = page;
+  constructor(parent: PageContext, host: WorkerHost, outside: EventTarget) {
+    this.#parent = parent;
     this.#outside = outside;
-    this.#inside = new page.window.EventTarget();
-    this.#timers = new PageTimers(page.state, 'worker');
+    this.#global = createWorkerGlobal(parent.window);
+    const { names, self } = this.#global;
+    const scope = new GlobalScope(parent.state, host.events, {
+      globalObjects: [self, names, globalThis],
+      defineGlobal: (name, value) => Reflect.set(names, name, value),
+      reportError: (thrown) => this.#reportInside(thrown),
+    });
+    this.#scope = scope;
+    host.events.setGlobalObject(names, self);
+    host.installScopedApis({ ...parent, scope });
+    scope.onEnd(parent.scope.onEnd(() => this.terminate()));
+    scope.define('postMessage', (message: unknown, transfer?: unknown) => {
+      const posted = host.ports.copyMessage(message, transfer);
+      this.#postToParent(() => parent.scope.fire(outside, posted(parent.scope)));
+    });
+    // The present task runs to its end, and the messages that the Worker has posted still arrive.
+    scope.define('close', () => queueMicrotask(() => scope.end()));
+  }
+
+  start(script: Promise<WorkerScript>, { name = '', type }: WorkerOptions): void {
+    this.#scope.define('name', String(name));
     script.then(
-      (loaded) => this.#post(() => this.#evaluate(loaded)),
-      (error: unknown) => this.#post(() => this.#reportError(error)),
+      (loaded) => this.#scope.post(() => this.#evaluate(loaded, type === 'module')),
+      (error: unknown) => this.#reportOutside(error),
     );
   }
 
-  receive(message: unknown): void {
-    const deliver = this.#prepareDelivery(this.#inside, message);
-    if (this.#early) this.#early.push(deliver);
-    else this.#post(deliver);
+  receive(message: PostedMessage): void {
+    const scope = this.#scope;
+    if (this.#early) this.#early.push(message);
+    else scope.post(() => scope.fire(this.#global.names, message(scope)));
   }
 
   terminate(): void {
     this.#isTerminated = true;
-    this.#timers.close();
+    this.#scope.end();
   }
 
-  /** The immediate lets sockets and timers run between the messages of a long exchange. */
-  #post(task: () => void): void {
-    const runUnlessTerminated = (): void => {
+  #postToParent(task: () => void): void {
+    this.#parent.scope.post(() => {
       if (!this.#isTerminated) task();
-    };
-    setImmediate(() => this.#page.tasks.add(runUnlessTerminated));
+    });
   }
 
-  #prepareDelivery(receiver: EventTarget, message: unknown): () => void {
-    const data: unknown = structuredClone(message);
-    return () => receiver.dispatchEvent(new this.#page.window.MessageEvent('message', { data }));
-  }
-
-  #evaluate({ name, source }: WorkerScript): void {
-    const scope = this.#createScope();
+  #evaluate({ name, source }: WorkerScript, isModule: boolean): void {
+    const { names, self } = this.#global;
+    const body = isModule ? `'use strict'; return (async () => {\n${source}\n})();` : source;
+    const options = { filename: name, lineOffset: isModule ? -1 : 0, contextExtensions: [names] };
     try {
-      compileFunction(source, [], { filename: name, contextExtensions: [scope] }).call(scope['self']);
+      const result: unknown = compileFunction(body, [], options).call(isModule ? undefined : self);
+      Promise.resolve(result).catch((error: unknown) => this.#reportInside(error));
     } catch (error) {
-      this.#reportError(error);
-    } finally {
-      for (const deliver of this.#early!) this.#post(deliver);
-      this.#early = undefined;
+      this.#reportInside(error);
     }
+    const early = this.#early!;
+    this.#early = undefined;
+    for (const message of early) this.receive(message);
   }
 
-  /** As in a browser, an error that no handler of the Worker cancels is an uncaught error of the page. */
-  #reportError(error: unknown): void {
-    const init = { message: getErrorMessage(error), cancelable: true };
-    if (this.#outside.dispatchEvent(new this.#page.window.ErrorEvent('error', init))) throw error;
-  }
-
-  /** Returns the Worker's own global names. It shares all others with the page, such as `WebSocket`. */
-  #createScope(): Record<PropertyKey, unknown> {
-    const inside = this.#inside;
-    const scope: Record<PropertyKey, unknown> = {
-      ...this.#timers.functions,
-      onmessage: null,
-      postMessage: (message: unknown) => this.#post(this.#prepareDelivery(this.#outside, message)),
-      addEventListener: inside.addEventListener.bind(inside),
-      removeEventListener: inside.removeEventListener.bind(inside),
-      // The messages that the Worker has already posted still arrive.
-      close: () => this.#post(() => this.terminate()),
-      importScripts: rejectImportScripts,
-    };
-    for (const name of PAGE_ONLY_GLOBALS) scope[name] = undefined;
-    const self = new Proxy(scope, {
-      get: (_, name): unknown => Reflect.get(name in scope ? scope : globalThis, name),
-      has: (_, name) => (name in scope ? scope[name] !== undefined : name in globalThis),
+  /** An error goes to the Worker's own handlers, then to its parent's, until one of them cancels it. */
+  #reportInside(error: unknown): void {
+    const { names, self } = this.#global;
+    const { onerror } = names;
+    const message = formatUncaughtError(error);
+    const event = new this.#parent.window.ErrorEvent('error', {
+      message,
+      error: error as Error,
+      cancelable: true,
     });
-    scope['self'] = self;
-    scope['globalThis'] = self;
-    inside.addEventListener('message', (event) => {
-      const { onmessage } = scope;
-      if (typeof onmessage === 'function') onmessage.call(self, event);
-    });
-    return scope;
+    try {
+      if (typeof onerror === 'function' && onerror.call(self, message, '', 0, 0, error) === true)
+        event.preventDefault();
+    } catch (second) {
+      this.#reportOutside(second);
+    }
+    if (names.dispatchEvent(event)) this.#reportOutside(error);
   }
-}
 
-function rejectImportScripts(): never {
-  throw new Error('flatline does not support importScripts(); import the script in the Worker’s file');
+  #reportOutside(error: unknown): void {
+    const { window, scope } = this.#parent;
+    const init = { message: formatUncaughtError(error), cancelable: true };
+    this.#postToParent(() => {
+      if (this.#outside.dispatchEvent(new window.ErrorEvent('error', init))) scope.reportError(error);
+    });
+  }
 }

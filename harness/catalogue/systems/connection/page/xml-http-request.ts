@@ -1,8 +1,8 @@
-/** Adds to the `XMLHttpRequest` of happy-dom what heartbeats depend on: a timeout, and `this` in handlers. */
+/** Adds to the `XMLHttpRequest` of happy-dom what heartbeats depend on: a timeout, and standard handlers. */
 import type { Event } from 'happy-dom';
 import { setBrowserTimer } from './browser-timer.ts';
 import type { PageContext } from './context.ts';
-import { definePageGlobal } from './globals.ts';
+import { defineEventHandlers } from './event-handlers.ts';
 
 const EVENT_TYPES = [
   'readystatechange',
@@ -15,7 +15,7 @@ const EVENT_TYPES = [
   'loadend',
 ];
 
-export function installXmlHttpRequest({ window, tasks }: PageContext): void {
+export function installXmlHttpRequest({ window, scope }: PageContext): void {
   const Original = window.XMLHttpRequest;
 
   class XMLHttpRequest extends Original {
@@ -27,15 +27,22 @@ export function installXmlHttpRequest({ window, tasks }: PageContext): void {
     }
 
     override send(body?: Parameters<InstanceType<typeof Original>['send']>[0]): void {
+      if (scope.hasEnded) return;
       this.#hasTimedOut = false;
+      this.addEventListener(
+        'loadend',
+        scope.onEnd(() => this.abort()),
+        { once: true },
+      );
       if (this.timeout > 0) {
-        const cancel = setBrowserTimer(() => tasks.add(() => this.#timeOut()), this.timeout);
+        const cancel = setBrowserTimer(() => scope.tasks.add(() => this.#timeOut()), this.timeout);
         this.addEventListener('loadend', cancel, { once: true });
       }
       super.send(body);
     }
 
     override dispatchEvent(event: Event): boolean {
+      if (scope.hasEnded) return true;
       const isOfTimeout = this.#hasTimedOut && event.type === 'abort';
       return super.dispatchEvent(isOfTimeout ? new window.ProgressEvent('timeout') : event);
     }
@@ -47,22 +54,8 @@ export function installXmlHttpRequest({ window, tasks }: PageContext): void {
     }
   }
 
-  for (const type of EVENT_TYPES) defineBoundHandler(XMLHttpRequest.prototype, `on${type}`);
+  defineEventHandlers(XMLHttpRequest.prototype, EVENT_TYPES);
   const { UNSENT, OPENED, HEADERS_RECEIVED, LOADING, DONE } = Original;
   Object.assign(XMLHttpRequest.prototype, { UNSENT, OPENED, HEADERS_RECEIVED, LOADING, DONE });
-  definePageGlobal('XMLHttpRequest', XMLHttpRequest);
-}
-
-/** happy-dom calls whatever this property holds, but without `this`. */
-function defineBoundHandler(prototype: object, name: string): void {
-  const handlers = new WeakMap<object, unknown>();
-  Object.defineProperty(prototype, name, {
-    configurable: true,
-    get(this: object): unknown {
-      return handlers.get(this) ?? null;
-    },
-    set(this: object, handler: unknown) {
-      handlers.set(this, typeof handler === 'function' ? handler.bind(this) : null);
-    },
-  });
+  scope.define('XMLHttpRequest', XMLHttpRequest);
 }
