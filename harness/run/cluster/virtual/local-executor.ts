@@ -6,7 +6,6 @@ import type { Ms, TrialPlan } from '../../../base/model.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { ensureFolder } from '../../../base/util/files.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
-import { obtainBundleFolder } from '../../../base/util/loading/loading-scope.ts';
 import { readTrialPlan, writeTrialPlan } from '../../../trace/live-trial.ts';
 import { testsConnectionSystem } from '../connection/tested-system.ts';
 import type { OrphanProcessReaper } from '../live/reaper.ts';
@@ -38,8 +37,8 @@ export interface LocalExecutorOptions {
   readonly jobs?: number | undefined;
   /** The real time for which a program may compute without a break. */
   readonly maxTurnTime?: Ms;
-  /** The directory through which the children share bundles (default: that of the run). */
-  readonly bundleFolder?: string;
+  /** The directory through which the children share bundles. */
+  readonly bundleFolder?: string | undefined;
 }
 
 export class LocalExecutor implements TrialExecutor {
@@ -61,7 +60,7 @@ export class LocalExecutor implements TrialExecutor {
     this.size = options.jobs ?? availableParallelism();
     this.#maxTurnTime = options.maxTurnTime ?? MAX_TURN_TIME_MS;
     this.#reaper = reaper;
-    this.#bundleFolder = options.bundleFolder ?? obtainBundleFolder();
+    this.#bundleFolder = options.bundleFolder;
     if (this.#bundleFolder !== undefined) reaper.remove(this.#bundleFolder);
   }
 

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Ms, TrialPlan } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
+import { obtainBundleFolder } from '../../../base/util/loading/loading-scope.ts';
 import type { RemoteWorkers } from '../../../base/workers/work.ts';
 import { readEventLog } from '../../../trace/event-log/file.ts';
 import { hasTrialEnded, readLiveTrial } from '../../../trace/live-trial.ts';
@@ -52,8 +53,10 @@ export class VirtualTrialPool {
       await reserve.release();
       throw error;
     });
-    // Workers are told which files the programs load, and only a new child can list those.
-    const local = new LocalExecutor(options, reaper, workers ? undefined : reserve);
+    // Workers are told which files the programs load, and only a new child can list those. It must also
+    // load them as a worker does, without the bundles of the run.
+    const bundleFolder = workers ? undefined : obtainBundleFolder();
+    const local = new LocalExecutor({ ...options, bundleFolder }, reaper, workers ? undefined : reserve);
     const executor = workers && remote ? new remote.RemoteExecutor(workers, local) : local;
     const pool = new VirtualTrialPool(executor, reserve, reaper, stop);
     try {

@@ -82,7 +82,6 @@ function installEnvironment(): void {
 /** The original writes to the real environment, which no program sees. Variables that are set keep their values. */
 function installEnvFiles(): void {
   process.loadEnvFile = (path) => {
-    // An import of node:util would load node:net before it is patched.
     const { parseEnv } = process.getBuiltinModule('node:util');
     for (const [name, value] of Object.entries(parseEnv(readFileSync(path ?? '.env', 'utf8'))))
       process.env[name] ??= value;
