@@ -15,6 +15,11 @@ import { readChromiumRecording } from './recording.ts';
 
 const SCENARIO = { stretch: false, trials: 1, warmup: '1ms', duration: '5m' };
 const FLAGS = ['--simulate', '--keep-logs', '--out', 'out', ...SINGLE_JOB_FLAGS, ...JSON_REPORTER_ONLY_FLAGS];
+/** The page's results where docs/reference/browser.md lists a limit. */
+const DOCUMENTED_DIFFERENCES = {
+  // The probe calls dispatchEvent() on an AbortSignal.
+  'handler-attribute-position': '[{"threw":"TypeError"}]',
+};
 
 function parseResults(lines: readonly string[]): Record<string, string> {
   return Object.fromEntries(lines.map((line) => /^\S+ (\S+) (.*)$/s.exec(line).slice(1)));
@@ -42,5 +47,5 @@ test('each probe is recorded, and has finished in Chromium', () => {
 });
 
 test.each(Object.keys(recorded))('%s', (name) => {
-  expect(simulated[name]).toBe(recorded[name]);
+  expect(simulated[name]).toBe(DOCUMENTED_DIFFERENCES[name] ?? recorded[name]);
 });

@@ -38,17 +38,20 @@ export function serveProbes(host, port) {
       response.setHeader('content-type', 'text/javascript');
       response.end(readFileSync(new URL(`.${pathname}`, import.meta.url)));
     } else if (pathname === '/silent') {
-      response.writeHead(200, EVENT_STREAM).write('data: first\n\n');
+      response.writeHead(200, EVENT_STREAM).write(searchParams.get('text') ?? 'data: first\n\n');
       response.on('close', () => getEnding(request.url).resolve('closed'));
     } else if (pathname === '/ending') void getEnding(request.url).promise.then((how) => response.end(how));
     else if (pathname === '/chunks') void sendChunks(request, response, searchParams.getAll('chunk'));
     else if (pathname === '/accept') response.end(request.headers.accept);
     else response.setHeader('content-type', 'text/html').end(PAGE);
   });
-  new WebSocketServer({ server }).on('connection', (socket, { url }) => {
-    socket.on('error', () => socket.terminate());
-    socket.on('message', (data, binary) => socket.send(data, { binary }));
-    socket.on('close', (code) => getEnding(url).resolve(String(code)));
-  });
+  new WebSocketServer({ server, verifyClient: ({ req }) => req.url !== '/refused' }).on(
+    'connection',
+    (socket, { url }) => {
+      socket.on('error', () => socket.terminate());
+      socket.on('message', (data, binary) => socket.send(data, { binary }));
+      socket.on('close', (code) => getEnding(url).resolve(String(code)));
+    },
+  );
   return new Promise((resolve) => server.listen(port, host, resolve));
 }

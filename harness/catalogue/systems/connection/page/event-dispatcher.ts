@@ -24,6 +24,7 @@ interface Listener {
   readonly order: number;
   readonly isOnce: boolean;
   readonly isPassive: boolean;
+  readonly signal: AbortSignal | undefined;
   isRemoved: boolean;
   remove(): void;
 }
@@ -120,7 +121,8 @@ export class EventDispatcher {
     const symbols = this.#symbols;
     const type = String(event[symbols.type]);
     for (const listener of this.#listListeners(target, type, pass)) {
-      if (listener.isRemoved) continue;
+      // The page's own listeners of `abort` may run before the one that removes this listener.
+      if (listener.isRemoved || listener.signal?.aborted) continue;
       if (listener.isOnce) listener.remove();
       event[symbols.isInPassiveEventListener] = listener.isPassive;
       this.#call(listener.callback, event, report);
@@ -165,6 +167,7 @@ export class EventDispatcher {
       order: this.#addedListeners++,
       isOnce: Boolean(once),
       isPassive: Boolean(passive),
+      signal,
       isRemoved: false,
       remove(): void {
         listener.isRemoved = true;

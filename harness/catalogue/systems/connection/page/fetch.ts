@@ -85,14 +85,27 @@ function resolveAgainstPage(
 /** `ReadableStream.from()` would not cancel a silent body, because a generator finishes its read first. */
 function toBodyStream({ body, cancel }: PageResponse, signal: PageRequest['signal']): ReadableStream {
   const chunks = Symbol.asyncIterator in body ? body[Symbol.asyncIterator]() : body[Symbol.iterator]();
+  let onAbort: (() => void) | undefined;
+  const stopFollowingSignal = (): void => onAbort && signal?.removeEventListener('abort', onAbort);
   const source: UnderlyingSource<Uint8Array> = {
     async pull(controller) {
       signal?.throwIfAborted();
-      const { done, value } = await chunks.next();
-      if (done) controller.close();
-      else controller.enqueue(value);
+      // A body that nobody reads leaves no listener on a signal that many requests share.
+      onAbort ??= () => controller.error(signal?.reason);
+      signal?.addEventListener('abort', onAbort);
+      let chunk: Uint8Array | undefined;
+      try {
+        chunk = (await chunks.next()).value;
+      } finally {
+        if (!chunk) stopFollowingSignal();
+      }
+      if (chunk) controller.enqueue(chunk);
+      else controller.close();
     },
-    cancel: () => cancel?.(),
+    cancel() {
+      stopFollowingSignal();
+      cancel?.();
+    },
   };
   return new WebStream(source, { highWaterMark: 0 }) as ReadableStream;
 }
