@@ -53,8 +53,8 @@ export class GlobalScope {
   }
 
   /** Fires an event of the browser. Unlike with `dispatchEvent()`, promises settle between its listeners. */
-  fire(target: EventTarget, event: Event): void {
-    Reflect.set(event, 'isTrusted', true);
+  fire(target: EventTarget, event: Event & { isTrusted?: boolean }): void {
+    event.isTrusted = true;
     this.tasks.runSteps(this.#events.dispatchInSteps(target, event, this.#owner.reportError));
   }
 

@@ -43,7 +43,7 @@ export class PageTasks {
 
   #takeStep(): void {
     if (this.#unfinished[0]!.next().done) this.#unfinished.shift();
-    this.#schedule();
+    if (this.#unfinished.length > 0) this.#schedule();
   }
 
   #schedule(): void {
@@ -57,10 +57,10 @@ export class PageTasks {
     this.#isScheduled = false;
     if (this.#isClosed) return;
     if (this.#unfinished.length > 0) this.#takeStep();
-    else if (!this.#state.is('frozen')) {
-      const task = this.#waiting.shift();
-      this.#schedule();
-      task?.();
-    }
+    // The last step only tidies up, so the next task need not wait for promises again.
+    if (this.#unfinished.length > 0 || this.#state.is('frozen')) return;
+    const task = this.#waiting.shift();
+    this.#schedule();
+    task?.();
   }
 }
