@@ -16,7 +16,7 @@ import type { ClientContext } from '../../../catalogue/systems/connection/define
 import type { PageState } from '../../../catalogue/systems/connection/page/state.ts';
 import { CommandSupervisor } from './command/supervisor.ts';
 import { ReportedConnections } from './role-connections.ts';
-import { importRole, type LoadedRole, type RoleSelection } from './role-definition.ts';
+import { importPeerExports, importRole, type LoadedRole, type RoleSelection } from './role-definition.ts';
 import type { RoleAddress, RoleEvent } from './role-messages.ts';
 import { OfferedFunctions, rejectOfferOfServer } from './role-offers.ts';
 import { openRolePage } from './role-page.ts';
@@ -144,7 +144,7 @@ export class RoleRuntime {
     for (const notice of listSetupNotices(setup!)) notify(notice);
     if (role === setup?.builtInPeer) {
       const { loadBuiltInPeer } = await importBuiltInPeer(role);
-      return loadBuiltInPeer(selection, notify);
+      return loadBuiltInPeer(selection, await importPeerExports(selection), notify);
     }
     if (setup?.observed?.includes(role)) observeWebSockets(role, this.connections);
     const imported = Promise.withResolvers<void>();
