@@ -24,6 +24,6 @@ export function createLocalAnswerNotice(method: string, url: string | URL): Role
   };
 }
 
-function omitIdentifiers(path: string): string {
+export function omitIdentifiers(path: string): string {
   return path.replace(/[^/]+/g, (segment) => (PLAIN_SEGMENT.test(segment) ? segment : '…'));
 }

@@ -3,6 +3,8 @@ import { FlatlineError } from '../util/errors.ts';
 import { percentDecodeCredential } from './address.ts';
 import { BOOLEAN_VALUE_PATTERN, findSecrets, isSecretName, type SecretRange } from './find.ts';
 import { findSecretsInProgramText, type ProgramTextKind } from './find-in-program-text.ts';
+import { isOrdinaryWord } from './ordinary-words.ts';
+import { listProgramSecrets } from './program-secrets.ts';
 
 export type SecretRedactor = (text: string) => string;
 
@@ -49,8 +51,12 @@ export function createSecretRedactor(
       percentDecodeCredential(value),
     ]),
   );
-  const variables = Object.entries(env).flatMap(([name, value = '']) =>
-    isSecretName(name) && value.length >= MIN_DISTINCTIVE_LENGTH && !BOOLEAN_VALUE_PATTERN.test(value)
+  const values = [
+    ...Object.entries(env).flatMap(([name, value = '']) => (isSecretName(name) ? [value] : [])),
+    ...(kind === 'command' ? [] : listProgramSecrets()),
+  ];
+  const variables = values.flatMap((value) =>
+    value.length >= MIN_DISTINCTIVE_LENGTH && !BOOLEAN_VALUE_PATTERN.test(value) && !isOrdinaryWord(value)
       ? [value, ...value.split(/\r?\n/).filter(({ length }) => length >= MIN_SECRET_LINE_LENGTH)]
       : [],
   );

@@ -37,6 +37,8 @@ export interface Bundle {
   readonly stamps: Readonly<Record<string, string>>;
   /** The variables of `import.meta.env` that the code reads, and that have no value. */
   readonly missingVariables: readonly string[];
+  /** The option `env`, whose secrets must be redacted. */
+  readonly env: Readonly<Record<string, unknown>>;
 }
 
 export interface WorkerBundle {

@@ -30,7 +30,10 @@ export async function compileBundle(
   const options = await loadOptions(request.optionsFile ?? request.file, stamps);
   const { code, map, missingVariables, workerFiles } = await compileWithOptions(request, options, stamps);
   const sortedStamps = [...stamps].sort(([a], [b]) => (a < b ? -1 : 1));
-  return { bundle: { code, map, missingVariables, stamps: Object.fromEntries(sortedStamps) }, workerFiles };
+  return {
+    bundle: { code, map, missingVariables, env: options.env, stamps: Object.fromEntries(sortedStamps) },
+    workerFiles,
+  };
 }
 
 /** Evaluates the export with the options, and nothing else of the file. */
@@ -58,7 +61,7 @@ async function compileWithOptions(
   request: BundleRequest,
   options: BundlerOptions,
   stamps: Map<string, string>,
-): Promise<Omit<Bundle, 'stamps'> & { workerFiles: readonly string[] }> {
+): Promise<Omit<Bundle, 'stamps' | 'env'> & { workerFiles: readonly string[] }> {
   const compilation: Compilation = {
     request,
     entry: realpathSync(request.file),

@@ -5,11 +5,15 @@ import { BUNDLE_FOLDER_VARIABLE } from './bundle-cache.ts';
 
 type Logger = (line: string) => void;
 
+/** Only for a live run may a file open connections and start processes while its exports are read. */
+export type LoadingPurpose = 'live' | 'simulation' | 'listing';
+
 /** A process can have several runs at once. */
 let storage: AsyncLocalStorage<LoadingScope> | undefined;
 
 class LoadingScope {
   isOpen = true;
+  purpose: LoadingPurpose = 'live';
   /** The directory through which the processes of the run share bundles. Only its owner can read it. */
   folder: string | undefined;
   readonly values = new Map<string, Promise<unknown>>();
@@ -64,4 +68,10 @@ export function obtainBundleFolder(): string | undefined {
 export function getBundleVariables(): Record<string, string> {
   const folder = obtainBundleFolder();
   return folder === undefined ? {} : { [BUNDLE_FOLDER_VARIABLE]: folder };
+}
+
+/** Call this before a system is loaded. The first restriction of a scope stays. */
+export function restrictLoadingTo(purpose: Exclude<LoadingPurpose, 'live'>): void {
+  const scope = findLoadingScope();
+  if (scope?.purpose === 'live') scope.purpose = purpose;
 }

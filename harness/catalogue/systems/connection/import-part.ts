@@ -1,10 +1,12 @@
 /** Imports the part of a connection system's file that one process needs. */
 import { fileURLToPath } from 'node:url';
+import { addProgramSecrets, selectSecretValues } from '../../../base/secrets/program-secrets.ts';
 import { type BundleRequest, OPTIONS_EXPORT, toWorkerRequest } from '../../../base/util/loading/bundle.ts';
 import {
   getSharedBundleFolder,
   hasSharedBundle,
   importBundle,
+  listBundleEnvironments,
   listMissingBundleVariables,
   loadBundledScript,
   runAsLoader,
@@ -36,6 +38,17 @@ let pageFile: string | undefined;
 let uncompiledEnvReads: readonly string[] = [];
 
 export async function importConnectionPart(
+  file: string,
+  part: ConnectionFilePart,
+): Promise<Readonly<Record<string, unknown>>> {
+  try {
+    return await importPart(file, part);
+  } finally {
+    addProgramSecrets(listBundleEnvironments().flatMap(selectSecretValues));
+  }
+}
+
+async function importPart(
   file: string,
   part: ConnectionFilePart,
 ): Promise<Readonly<Record<string, unknown>>> {

@@ -6,15 +6,32 @@ import { readFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { usesPeerExports } from '../../../base/connection-setup.ts';
 import { getKillOwnGroupSource, signalProcessGroup } from '../../../base/platform/signals.ts';
+import { watchProgramSecrets } from '../../../base/secrets/program-secrets.ts';
+import { STUB_ADVICE } from '../../../base/side-effects.ts';
+import type { LoadingPurpose } from '../../../base/util/loading/loading-scope.ts';
 import { watchConnectingImports } from './addresses/connecting-imports.ts';
+import { watchOutsideAddresses } from './addresses/outside.ts';
 import { isolateIfEndIsMissing, mayExport } from './addresses/reading.ts';
+import { refuseSideEffects } from './addresses/refusals.ts';
 import { type ConnectionFileDescription, describeConnectionFile, hasConnectionRole } from './describe.ts';
 import { assertEnvironmentDeclared, declaresBrowserEnvironment } from './environment.ts';
 import { compilePeerPart, importConnectionPart, listMissingVariables } from './import-part.ts';
 import { rejectMisspeltExports } from './misspelt-exports.ts';
 import { assertFileFinished } from './unfinished.ts';
 
-export type ConnectionReaderAnswer =
+export interface ConnectionReaderOrder {
+  readonly file: string;
+  readonly purpose: LoadingPurpose;
+}
+
+export type ConnectionReaderAnswer = ReadingOutcome & {
+  readonly secrets: readonly string[];
+  readonly reachedAddresses: readonly string[];
+  /** The message of the first refusal. */
+  readonly refusal: string | undefined;
+};
+
+type ReadingOutcome =
   | {
       readonly kind: 'described';
       readonly missingVariables: readonly string[];
@@ -40,11 +57,46 @@ const WATCHDOG_SOURCE = `
 const LISTEN_LATER_FIX =
   "import a module that listens in server() instead, as in: export const server = () => import('./main.ts')";
 
-function answer(message: ConnectionReaderAnswer): void {
+/** Ends an import that retries a refused connection forever. A judgement call. */
+const MAX_TIME_AFTER_REFUSAL_MS = 5000;
+
+const takeNewSecrets = watchProgramSecrets();
+const reachedAddresses = new Set<string>();
+/** A page replaces the global. */
+const abortAfter = AbortSignal.timeout.bind(AbortSignal);
+let refusal: Error | undefined;
+let isImported = false;
+
+function answer(outcome: ReadingOutcome): void {
+  const message: ConnectionReaderAnswer = {
+    ...outcome,
+    secrets: takeNewSecrets(),
+    reachedAddresses: [...reachedAddresses],
+    refusal: refusal?.message,
+  };
   process.send?.(message);
 }
 
-function reportFailure(thrown: unknown): void {
+/** If the import survives a refusal, its exports are read, and the first trial meets the same refusal. */
+function noteRefusal(error: Error): void {
+  if (refusal) return;
+  refusal = Object.assign(error, { fix: STUB_ADVICE });
+  process.on('exit', () => reportFailure(error));
+  abortAfter(MAX_TIME_AFTER_REFUSAL_MS).addEventListener('abort', () => reportFailure(error));
+}
+
+function applySideEffectPolicy(purpose: LoadingPurpose): void {
+  if (purpose === 'live')
+    watchOutsideAddresses({
+      kind: 'report',
+      report: (address) => reachedAddresses.add(address),
+      getTestedPort: () => undefined,
+    });
+  else refuseSideEffects(noteRefusal);
+}
+
+function reportFailure(failure: unknown): void {
+  const thrown = isImported ? failure : (refusal ?? failure);
   const { message, stack = '' } = thrown instanceof Error ? thrown : new Error(String(thrown));
   const { code, fix = code === 'EADDRINUSE' ? LISTEN_LATER_FIX : undefined } = Object(thrown) as {
     code?: unknown;
@@ -72,11 +124,13 @@ async function importServer(file: string): Promise<unknown> {
   }
 }
 
-async function describeFile(file: string): Promise<void> {
+async function describeFile({ file, purpose }: ConnectionReaderOrder): Promise<void> {
   assertFileFinished(file);
+  applySideEffectPolicy(purpose);
   await isolateIfEndIsMissing(file);
   const assertImportsIdle = watchConnectingImports();
   const exports = await importAllExports(file);
+  isImported = true;
   assertEnvironmentDeclared(file, exports);
   const source = readFileSync(file, 'utf8');
   if (!('default' in exports)) rejectMisspeltExports(exports);
@@ -89,7 +143,10 @@ async function describeFile(file: string): Promise<void> {
 
 new Worker(WATCHDOG_SOURCE, { eval: true, execArgv: [] });
 process.on('disconnect', () => signalProcessGroup(process.pid, 'SIGKILL'));
-process.on('uncaughtException', reportFailure);
-process.once('message', (file: string) => void describeFile(file).catch(reportFailure));
+process.on('uncaughtException', (error) => {
+  // A refused connection that the import does not wait for leaves the exports readable.
+  if (!refusal) reportFailure(error);
+});
+process.once('message', (order: ConnectionReaderOrder) => void describeFile(order).catch(reportFailure));
 // The harness may have died before the listener was added.
 if (!process.connected) signalProcessGroup(process.pid, 'SIGKILL');

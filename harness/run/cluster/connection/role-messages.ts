@@ -103,6 +103,7 @@ export type MessageFromRole =
   | { readonly kind: 'role-event'; readonly event: RoleEvent }
   | { readonly kind: 'observations'; readonly observations: readonly ProgramObservation[] }
   | { readonly kind: 'unmatched-down' }
+  | { readonly kind: 'secrets'; readonly values: readonly string[] }
   | { readonly kind: 'server-traits'; readonly traits: ServerTraits }
   | { readonly kind: 'notice'; readonly notice: RoleNotice }
   | { readonly kind: 'listening'; readonly isListening: boolean }

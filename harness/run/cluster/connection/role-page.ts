@@ -1,5 +1,5 @@
 /** Opens the page in which a client of the browser environment runs. Other roles never load its code. */
-import { createLocalAnswerNotice, type RoleNotice } from '../../../base/notice.ts';
+import { createLocalAnswerNotice, omitIdentifiers, type RoleNotice } from '../../../base/notice.ts';
 import type { PageState } from '../../../catalogue/systems/connection/page/state.ts';
 import type { RoleSelection } from './role-definition.ts';
 import { createUncaughtErrorNotice } from './role-errors.ts';
@@ -38,7 +38,7 @@ function createNavigationNotice({ protocol, host, pathname }: URL): RoleNotice {
   return {
     id: 'navigation-ignored',
     message: 'the page tried to load these addresses, which flatline ignores',
-    subject: `${protocol}//${host}${pathname}`,
+    subject: `${protocol}//${host}${omitIdentifiers(pathname)}`,
     advice: 'if the client recovers by reloading, let the file replace location.reload with a new start',
   };
 }

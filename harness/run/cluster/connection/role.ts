@@ -17,6 +17,7 @@ import {
   signalNodeProcessGroup,
   signalProcessGroup,
 } from '../../../base/platform/signals.ts';
+import { addProgramSecrets } from '../../../base/secrets/program-secrets.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { childProcessScriptPath } from '../../../base/util/host.ts';
@@ -326,6 +327,7 @@ export class RoleProcess {
       this.#options.onEvent(message.event);
     } else if (message?.kind === 'observations') this.#options.onObservations?.(message.observations);
     else if (message?.kind === 'unmatched-down') this.#options.onUnmatchedDown?.();
+    else if (message?.kind === 'secrets') addProgramSecrets(message.values);
     else if (message?.kind === 'notice') this.#options.onNotice?.(message.notice);
     else if (message?.kind === 'server-traits') this.#options.onServerTraits?.(message.traits);
     else if (message?.kind === 'listening')

@@ -182,7 +182,8 @@ test.each([
   {
     problem: 'another port on localhost',
     source: withClientThatConnectsTo("port + 1, 'localhost'"),
-    expected: /TCP port 4001 of localhost, which belongs to another program.*fix: run it live/s,
+    expected:
+      /TCP port 4001 of localhost, which belongs to another program.*fix: replace.*stub.*run it live/s,
   },
 ])('$problem ends the run with an explanation', async ({ source, expected }) => {
   const { exitCode, stderr } = await simulate(

@@ -3,9 +3,7 @@ import dgram from 'node:dgram';
 import dns from 'node:dns';
 import { isIP } from 'node:net';
 import type { AddressRouter } from './router.ts';
-
-type AnyFunction = (this: unknown, ...values: unknown[]) => unknown;
-type Callback = (error: Error | null) => void;
+import { findCallback, wrapMethod } from './wrap-method.ts';
 
 /** These functions ask a name server even for a local name. */
 const QUERY_FUNCTION = /^(?:resolve|reverse$|lookupService$)/;
@@ -18,7 +16,7 @@ export function removeProxyVariables(environment: Record<string, string | undefi
   for (const name of Object.keys(environment)) if (PROXY_VARIABLE.test(name)) delete environment[name];
 }
 
-export function guardNameLookups(getRouter: () => AddressRouter | undefined): void {
+export function guardNameLookups(getRouter: () => Pick<AddressRouter, 'blocks'> | undefined): void {
   const findError = (method: string, name: unknown): Error | undefined => {
     if (typeof name !== 'string' || (method === 'lookup' && (name === '' || isIP(name)))) return undefined;
     const isBlocked = getRouter()?.blocks(
@@ -61,21 +59,4 @@ export function guardDatagrams(getRouter: () => AddressRouter | undefined): void
     const fail = findCallback(values) ?? ((error) => (socket as dgram.Socket).emit('error', error));
     return process.nextTick(fail, Object.assign(new Error(message), { code: 'ENETUNREACH' }));
   });
-}
-
-function findCallback(values: readonly unknown[]): Callback | undefined {
-  return values.find((value): value is Callback => typeof value === 'function');
-}
-
-function wrapMethod(
-  owner: object,
-  name: string,
-  call: (values: unknown[], callOriginal: () => unknown, self: unknown) => unknown,
-): void {
-  const original = Reflect.get(owner, name) as AnyFunction;
-  const wrapped: AnyFunction = function (...values) {
-    return call(values, () => Reflect.apply(original, this, values), this);
-  };
-  // `util.promisify` reads a symbol of the original.
-  Reflect.set(owner, name, Object.setPrototypeOf(wrapped, original));
 }

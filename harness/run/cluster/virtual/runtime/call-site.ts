@@ -52,3 +52,11 @@ export function isSimulatorBug(error: unknown): boolean {
   const [innermost] = listLocations(error);
   return innermost !== undefined && isInSimulator(innermost);
 }
+
+/** Whether Node.js has called `node:vm` for its own ends, as its web streams do. */
+export function isInternalUseOfVm(site: CallSite): boolean {
+  const caller = listLocations(site).find(
+    (location) => !isInSimulator(location) && !location.startsWith('node:vm:'),
+  );
+  return caller?.startsWith('node:') ?? false;
+}

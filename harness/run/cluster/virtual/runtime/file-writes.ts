@@ -1,15 +1,18 @@
 /** Warns of programs that write files, because the file system is the real one. */
 import { constants } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { resolve, sep } from 'node:path';
 import { captureCallSite, locateProgram } from './call-site.ts';
 import { getCurrentProcess } from './current.ts';
-import { fsBinding } from './internals.ts';
+import { fsBinding, internalBinding } from './internals.ts';
 import type { VirtualProcess } from './process.ts';
 import { refuse } from './refuse.ts';
+import { replaceMember } from './sockets/replace-member.ts';
 
 const WRITE_FLAGS = constants.O_WRONLY | constants.O_RDWR | constants.O_CREAT;
 /** The values of `os.devNull`. */
 const NULL_DEVICE = /^(\/dev\/null|\\\\\.\\nul)$/;
+const TRANSIENT_DATABASE = /^$|^(?:file:)?:memory:|^file:.*[?&]mode=memory/;
 const OUTPUT_DEVICE = /^\/(dev\/(stdout|stderr|fd\/[12])|proc\/self\/fd\/[12])$/;
 
 /** Returns the paths that a call with these arguments changes. */
@@ -53,7 +56,26 @@ function noteWrite(owner: VirtualProcess, path: string): void {
   );
 }
 
+/** SQLite writes in native code, so opening a database for writing counts as a write. */
+function watchSqlite(): void {
+  replaceMember<new (...args: unknown[]) => object>(
+    internalBinding<object>('sqlite'),
+    'DatabaseSync',
+    (original) =>
+      new Proxy(original, {
+        construct(target, args, newTarget) {
+          const owner = getCurrentProcess();
+          const [location = '', options] = args as [unknown, { readOnly?: boolean } | undefined];
+          const path = String(location);
+          if (owner && !options?.readOnly && !TRANSIENT_DATABASE.test(path)) noteWrite(owner, path);
+          return Reflect.construct(target, args, newTarget);
+        },
+      }),
+  );
+}
+
 export function installFileWriteWarnings(): void {
+  if (isBuiltin('node:sqlite')) watchSqlite();
   for (const [name, listChangedPaths] of Object.entries(WRITES)) {
     const original = fsBinding[name];
     if (!original) continue;

@@ -1,6 +1,7 @@
 /** Gives each program its own view of `process`: listeners, environment, arguments and identity. */
 
 import { readFileSync } from 'node:fs';
+import { addProgramSecrets, selectSecretValues } from '../../../../base/secrets/program-secrets.ts';
 import { addContextSwitch, defineLocalProperty, getCurrentProcess, ProcessLocal } from './current.ts';
 import { handleIdleLoop } from './event-loop.ts';
 import { handleUncaughtError } from './exit.ts';
@@ -66,7 +67,10 @@ function installEnvironment(): void {
     {},
     {
       get: (_, key) => Reflect.get(select(), key),
-      set: (_, key, value) => followTimeZone(Reflect.set(select(), key, String(value))),
+      set: (_, key, value) => {
+        addProgramSecrets(selectSecretValues({ [key]: value }));
+        return followTimeZone(Reflect.set(select(), key, String(value)));
+      },
       has: (_, key) => Reflect.has(select(), key),
       ownKeys: () => Reflect.ownKeys(select()),
       deleteProperty: (_, key) => followTimeZone(Reflect.deleteProperty(select(), key)),

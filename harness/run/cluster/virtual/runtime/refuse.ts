@@ -1,16 +1,16 @@
 /** Stops the simulation of a program that does something which virtual time cannot represent. */
+
+import { STUB_ADVICE } from '../../../../base/side-effects.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { type CallSite, captureCallSite, locateProgram } from './call-site.ts';
 import { getCurrentProcess } from './current.ts';
 import type { VirtualProcess } from './process.ts';
 
-const RUN_LIVE_ADVICE = 'run it live, without --simulate';
-
 /**
  * Fails the simulation, even if the program catches the error.
  * @param what completes "it uses", as in "a child process"
  * @param origin where the program asked for it, if its frames may have left the stack
- * @param fix the advice, if there is a better one than a live run
+ * @param fix the advice, if there is a better one than a stub or a live run
  */
 export function refuse(what: string, origin?: CallSite, fix?: string): never {
   const owner = getCurrentProcess();
@@ -24,7 +24,7 @@ export function refuseProcess(
   owner: VirtualProcess,
   reason: string,
   where?: string,
-  fix: string = RUN_LIVE_ADVICE,
+  fix: string = STUB_ADVICE,
 ): FlatlineError {
   const message = `${owner.host.name} cannot run in virtual time: ${reason}`;
   const details = { where, fix };

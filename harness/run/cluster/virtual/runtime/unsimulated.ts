@@ -1,6 +1,6 @@
 /** Warns of the functions of Node.js that work in virtual time, but not as in a live run. */
 import { fileURLToPath } from 'node:url';
-import { captureCallSite, locateProgram } from './call-site.ts';
+import { captureCallSite, isInternalUseOfVm, locateProgram } from './call-site.ts';
 import { getCurrentProcess, ProcessLocal } from './current.ts';
 import { markChildSpent } from './health.ts';
 import { requireInternal } from './internals.ts';
@@ -103,7 +103,8 @@ function watchFunction(path: string, difference: Difference): void {
       new Proxy(original, {
         apply(_, receiver, args) {
           const owner = getCurrentProcess();
-          if (owner) warnOfUse(owner, path, difference);
+          const isInternal = difference === REAL_CONTEXT && isInternalUseOfVm(captureCallSite());
+          if (owner && !isInternal) warnOfUse(owner, path, difference);
           return Reflect.apply(original, receiver, args);
         },
       }),

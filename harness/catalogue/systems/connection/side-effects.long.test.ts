@@ -1,0 +1,85 @@
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { flatline } from '../../../dev/testing/cli.ts';
+import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
+import { loadSystem } from '../model/load.ts';
+
+const SETTINGS = 'export const settings = { interval: 5000, timeout: 5000 };';
+const RUN = ['run', 'silent', '--system', './app.mjs', '--trials', '1'];
+
+test.each([[['client']], [['client', 'server']]])(
+  'only a live import of %j reaches the mocks',
+  async (ends) => {
+    const reached = new Set();
+    const tcp = createServer((socket) => {
+      reached.add('tcp');
+      socket.destroy();
+    }).listen(0, '127.0.0.1');
+    await once(tcp, 'listening');
+    const udp = createSocket('udp4', () => reached.add('udp'));
+    await new Promise((resolve) => udp.bind(0, '127.0.0.1', resolve));
+    onTestFinished(() => {
+      tcp.close();
+      udp.close();
+    });
+    const { port } = tcp.address();
+    const cwd = createTestFolder();
+    writeTestFiles(cwd, {
+      'app.mjs': `import net from 'node:net'; import dgram from 'node:dgram'; import { once } from 'node:events';
+      import { execSync } from 'node:child_process';
+      const database = once(net.connect(${port}, '127.0.0.1'), 'connect');
+      await Promise.allSettled([
+        database,
+        fetch('http://127.0.0.1:${port}/', { signal: AbortSignal.timeout(500) }),
+        new Promise((done) => dgram.createSocket('udp4').send('x', ${udp.address().port}, '127.0.0.1', done)),
+        (async () => execSync('echo > spawned', { cwd: import.meta.dirname }))(),
+      ]);
+      await database;
+      ${SETTINGS}
+      ${ends.map((end) => `export function ${end}({ port, up }) { up(port); }`).join('\n')}`,
+    });
+    const simulated = await flatline([...RUN, '--simulate'], { cwd });
+    expect(simulated).toMatchObject({ exitCode: 64, stderr: expect.stringMatching(/stub.*live/s) });
+    const listed = await flatline([...RUN, '--list'], { cwd });
+    expect(listed).toMatchObject({ exitCode: 0, stderr: expect.stringContaining(`127.0.0.1:${port}`) });
+    const created = await flatline(['init', '--connection', 'app.mjs', '--no-install'], { cwd });
+    expect(created).toMatchObject({ exitCode: 0 });
+    expect([reached.size, existsSync(join(cwd, 'spawned'))]).toEqual([0, false]);
+
+    await loadSystem('./app.mjs', cwd);
+    await expect.poll(() => [reached.size, existsSync(join(cwd, 'spawned'))]).toEqual([2, true]);
+  },
+);
+
+test('a simulation redacts variables, and warns of SQLite but not of the vm context of a web stream', async () => {
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, {
+    '.env': 'FEED_SECRET=madeup4711\nUSE_AUTH=enabled\n',
+    'app.mjs': `import { DatabaseSync } from 'node:sqlite';
+      ${SETTINGS}
+      export const bundler = { env: { VITE_KEY: process.platform + '0815' } };
+      export function client({ host, port }) {
+        process.loadEnvFile(import.meta.dirname + '/.env');
+        new DatabaseSync(import.meta.dirname + '/app.db').close();
+        new Response('a').body.pipeThrough(new TextDecoderStream()).getReader().read();
+        const socket = new WebSocket('ws://' + host + ':' + port);
+        socket.onopen = () => setInterval(() => {
+          socket.send('ping');
+          console.log('to', process.env.FEED_SECRET, import.meta.env.VITE_KEY, process.env.USE_AUTH);
+        }, 5000);
+      }`,
+  });
+  const { stdout, stderr } = await flatline([...RUN, '--simulate', '--out', 'runs'], { cwd });
+  expect(stderr).toMatch(/warning: .* writes files/);
+  const stored = readdirSync(join(cwd, 'runs'), { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => readFileSync(join(entry.parentPath, entry.name), 'utf8'));
+  const text = [stdout, stderr, ...stored].join('\n');
+  expect(['to ••• ••• enabled', 'madeup4711', 'uses vm.'].filter((part) => text.includes(part))).toEqual([
+    'to ••• ••• enabled',
+  ]);
+});
