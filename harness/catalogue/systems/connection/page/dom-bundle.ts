@@ -6,6 +6,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { writeFilesAtomically } from '../../../../base/util/files.ts';
 import { childProcessScriptPath, packageRoot } from '../../../../base/util/host.ts';
+import { runAsLoader } from '../../../../base/util/loading/import-bundle.ts';
 
 interface DomBundle {
   readonly code: string;
@@ -21,7 +22,7 @@ const BUNDLER_SCRIPT = childProcessScriptPath('dom-bundler', import.meta.url);
 const requireBesideFlatline = createRequire(import.meta.url);
 
 export function readDomBundle(): string {
-  if (import.meta.filename.endsWith('.ts')) return readDevelopmentBundle();
+  if (import.meta.filename.endsWith('.ts')) return runAsLoader(readDevelopmentBundle);
   return readFileSync(new URL(`../../../../../packages/${DOM_BUNDLE_FILE}`, import.meta.url), 'utf8');
 }
 
