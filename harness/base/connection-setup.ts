@@ -15,9 +15,16 @@ export function getServerTimeout({ serverTimeout }: PeerProtocol, interval: Ms, 
   return serverTimeout ?? 2 * interval + timeout;
 }
 
-/** Whether a built-in peer needs something from the user's file. */
-export function usesPeerExports({ answer, greeting, hasPath }: PeerProtocol): boolean {
-  return answer === 'exported' || greeting === 'exported' || hasPath === true;
+/** Returns the names of the exports that a built-in peer needs from the user's file. */
+export function listPeerExports(protocol: PeerProtocol): string[] {
+  const isUsed = {
+    greeting: protocol.greeting === 'exported',
+    answer: protocol.answer === 'exported',
+    path: protocol.hasPath,
+    heartbeat: protocol.heartbeatInterval !== undefined,
+    message: protocol.hasMessage,
+  };
+  return Object.entries(isUsed).flatMap(([name, used]) => (used ? name : []));
 }
 
 /** The reason for which the scenarios that call offered functions are skipped. */

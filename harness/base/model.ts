@@ -215,10 +215,14 @@ export interface PeerProtocol {
   readonly greeting: 'exported' | 'none' | 'empty-object';
   /** False if no ping was seen. The peer then never gives a quiet connection up. */
   readonly expectsHeartbeats: boolean;
-  /** Set if the file exports the `path` of a built-in client. It may hold a token, so it is not stored. */
+  /** Set if the file exports a `path` for the built-in peer. It may hold a token, so it is not stored. */
   readonly hasPath?: true;
   /** The silence after which a built-in server drops a client. Set only if the file states it. */
   readonly serverTimeout?: Ms;
+  /** The interval of the `heartbeat` that the file gives a built-in server to send. */
+  readonly heartbeatInterval?: Ms;
+  /** Set if the file exports the sample `message` of a built-in server. */
+  readonly hasMessage?: true;
 }
 
 /** What the calibration has found out about the heartbeat of a file without `settings`. */
@@ -246,19 +250,23 @@ export interface OpenQuestions {
   readonly lacksSettings: boolean;
   /** The ends whose source does not show whether they call `up()`. */
   readonly mayNotReport: readonly ConnectionEndName[];
+  /** Set if the server is a watcher only because the file exports no `watchers`, and may never call `up()`. */
+  readonly serverMayNotWatch?: true;
 }
 
 /** What flatline supplies to the file of a connection system. */
 export interface ConnectionSetup {
   /** Set if the client runs in a page. The server is always a Node.js program. */
   readonly environment?: 'browser';
+  /** Set if the calibration has found that the ends connect by an event stream, and not by a WebSocket. */
+  readonly transport?: 'event-stream';
   /** The end that the file leaves out. */
   readonly builtInPeer?: ConnectionEndName;
   /** The ends that take no port from flatline, and whose addresses are redirected. */
   readonly hardCoded?: readonly ConnectionEndName[];
   /** Set with `builtInPeer`. */
   readonly protocol?: PeerProtocol;
-  /** The ends whose connections are observed at their WebSockets, because they never call `up()`. */
+  /** The ends whose connections are observed at their sockets, because they never call `up()`. */
   readonly observed?: readonly ConnectionEndName[];
   /** Set if the file has no `settings`. */
   readonly measured?: MeasuredHeartbeat;

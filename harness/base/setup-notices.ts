@@ -20,19 +20,28 @@ const ANSWER_TEXTS: Readonly<Record<GuessedAnswer, string>> = {
 const GREETING_ADVICE =
   'if it waits for a first message, export that as `greeting`; if it has no heartbeat, export `settings` to have it judged';
 
+const GUESSED_GREETING_NOTICE: RoleNotice = {
+  id: 'guessed-greeting',
+  message:
+    'every verdict rests on a guess: the heartbeat worked only after flatline had sent {} as a first message',
+  advice: 'export the first message of your real peer as `greeting`, or `greeting = null` if it sends none',
+};
+
 /** The notice about the settings comes first. */
 export function listSetupNotices({
   measured,
   builtInPeer,
   protocol,
   observed,
+  transport,
 }: ConnectionSetup): RoleNotice[] {
   const notices = [
     measured && createMeasuredNotice(measured),
-    builtInPeer && createPeerNotice(builtInPeer, protocol!),
-    observed && createObservedNotice(observed),
+    builtInPeer && createPeerNotice(builtInPeer, protocol!, transport),
+    protocol?.greeting === 'empty-object' ? GUESSED_GREETING_NOTICE : undefined,
+    observed && createObservedNotice(observed, transport),
   ];
-  if (!measured && protocol?.expectsHeartbeats === false)
+  if (!measured && protocol?.expectsHeartbeats === false && protocol.heartbeatInterval === undefined)
     notices.unshift({
       id: 'no-ping',
       message: 'no ping seen',
@@ -76,21 +85,33 @@ export function createMeasuredNotice(measured: MeasuredHeartbeat): RoleNotice {
   };
 }
 
-function createPeerNotice(peer: ConnectionEndName, { answer, greeting }: PeerProtocol): RoleNotice {
+function createPeerNotice(
+  peer: ConnectionEndName,
+  { answer, greeting, heartbeatInterval }: PeerProtocol,
+  transport: ConnectionSetup['transport'],
+): RoleNotice {
   const greets = greeting === 'empty-object' ? 'greets with {}, and ' : '';
   const answers = answer === 'exported' ? 'uses your `answer`' : `answers a ping ${ANSWER_TEXTS[answer]}`;
+  const leads =
+    heartbeatInterval === undefined
+      ? ''
+      : `sends your \`heartbeat\` every ${formatDurationSpaced(heartbeatInterval)}, and `;
+  const streams = `${peer === 'server' ? 'serves an' : 'reads the'} event stream`;
   return {
     id: 'built-in-peer',
-    message: `a built-in ${peer}, which is not judged, ${greets}${answers}`,
+    message: `a built-in ${peer}, which is not judged, ${leads}${transport ? streams : greets + answers}`,
     advice: `export \`${peer}\` to use your own`,
   };
 }
 
-function createObservedNotice(observed: readonly ConnectionEndName[]): RoleNotice {
+function createObservedNotice(
+  observed: readonly ConnectionEndName[],
+  transport: ConnectionSetup['transport'],
+): RoleNotice {
   const ends = observed.map((end) => `the ${end}`).join(' and ');
   return {
     id: 'observed-connections',
-    message: `up and down of ${ends} are observed at the WebSocket`,
+    message: `up and down of ${ends} are observed at the ${transport ? 'event stream' : 'WebSocket'}`,
     advice: 'call up() and down() to report what the application itself believes',
   };
 }

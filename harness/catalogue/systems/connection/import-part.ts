@@ -17,19 +17,17 @@ import { importUserModule, importUserModuleDirectly } from '../../../base/util/m
 import { getConnectionExports } from './describe.ts';
 
 /**
- * A file for Node.js is always imported `whole`. A file for a browser has three parts:
+ * A file for Node.js is always imported `whole`. A file for a browser has two parts:
  * - `page`: every export but `server`, with the browser builds of packages. It needs an open page.
  * - `server`: `server` and `settings`, with Node.js builds.
- * - `peer`: `greeting`, `answer` and `path`, with Node.js builds. A built-in peer imports this part of any file.
  *
  * The imports that only another part uses are not evaluated.
  */
-export type ConnectionFilePart = 'whole' | 'page' | 'server' | 'peer';
+export type ConnectionFilePart = 'whole' | 'page' | 'server';
 
 const PART_BUNDLES: Readonly<Record<Exclude<ConnectionFilePart, 'whole'>, Omit<BundleRequest, 'file'>>> = {
   page: { target: 'page', selection: { kind: 'except', names: ['server', OPTIONS_EXPORT] } },
   server: { target: 'node', selection: { kind: 'only', names: ['server', 'settings'] } },
-  peer: { target: 'node', selection: { kind: 'only', names: ['greeting', 'answer', 'path'] } },
 };
 
 /** The file whose page this real process has last imported. Its options also apply to workers. */
@@ -37,12 +35,35 @@ let pageFile: string | undefined;
 /** Without the compiler, `import.meta.env` has no values at all. */
 let uncompiledEnvReads: readonly string[] = [];
 
-export async function importConnectionPart(
+export function importConnectionPart(
   file: string,
   part: ConnectionFilePart,
 ): Promise<Readonly<Record<string, unknown>>> {
+  return collectSecrets(importPart(file, part));
+}
+
+/** Imports only the exports that a built-in peer uses, from any file, with Node.js builds. */
+export function importPeerPart(
+  file: string,
+  names: readonly string[],
+): Promise<Readonly<Record<string, unknown>>> {
+  return collectSecrets(importPeerBundle(file, names));
+}
+
+async function importPeerBundle(
+  file: string,
+  names: readonly string[],
+): Promise<Readonly<Record<string, unknown>>> {
+  return getConnectionExports(await importBundle(toPeerRequest(file, names)));
+}
+
+function toPeerRequest(file: string, names: readonly string[]): BundleRequest {
+  return { file, target: 'node', selection: { kind: 'only', names } };
+}
+
+async function collectSecrets<Exports>(importing: Promise<Exports>): Promise<Exports> {
   try {
-    return await importPart(file, part);
+    return await importing;
   } finally {
     addProgramSecrets(listBundleEnvironments().flatMap(selectSecretValues));
   }
@@ -59,8 +80,8 @@ async function importPart(
 }
 
 /** Compiles the part that the reader does not import itself, so that the roles need not. */
-export function compilePeerPart(file: string): void {
-  loadBundledScript({ file, ...PART_BUNDLES.peer });
+export function compilePeerPart(file: string, names: readonly string[]): void {
+  loadBundledScript(toPeerRequest(file, names));
 }
 
 /** The first process of a run decides whether the file needs the compiler, and the others follow it. */

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
-import { usesPeerExports } from '../../../base/connection-setup.ts';
+import { listPeerExports } from '../../../base/connection-setup.ts';
 import { getKillOwnGroupSource, signalProcessGroup } from '../../../base/platform/signals.ts';
 import { watchProgramSecrets } from '../../../base/secrets/program-secrets.ts';
 import { STUB_ADVICE } from '../../../base/side-effects.ts';
@@ -136,7 +136,8 @@ async function describeFile({ file, purpose }: ConnectionReaderOrder): Promise<v
   if (!('default' in exports)) rejectMisspeltExports(exports);
   const description = hasConnectionRole(exports) ? describeConnectionFile(exports, source) : undefined;
   const protocol = description?.connection.setup?.protocol;
-  if (protocol && usesPeerExports(protocol)) compilePeerPart(file);
+  const peerExports = protocol ? listPeerExports(protocol) : [];
+  if (peerExports.length > 0) compilePeerPart(file, peerExports);
   if (description) await assertImportsIdle(exports);
   answer({ kind: 'described', missingVariables: listMissingVariables(), description });
 }

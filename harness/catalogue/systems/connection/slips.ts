@@ -12,7 +12,7 @@ export interface ConnectionFileSlip {
  * A heartbeat setting up to this many milliseconds is more likely a number of seconds. A judgement call: 60 is
  * a common keep-alive in seconds, and hardly anybody pings a connection that often.
  */
-const MAX_LIKELY_SECONDS: Ms = 60;
+export const MAX_LIKELY_SECONDS: Ms = 60;
 
 export function findConnectionFileSlips(
   exports: Readonly<Record<string, unknown>>,

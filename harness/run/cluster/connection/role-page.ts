@@ -26,7 +26,7 @@ export async function openRolePage(
   return pageModule!.openPage({
     file,
     server,
-    hasOwnServer: setup?.builtInPeer !== 'server',
+    servesHttp: setup?.builtInPeer !== 'server' || setup.transport === 'event-stream',
     imported,
     onNavigation: (url) => notify(createNavigationNotice(url)),
     onLocalAnswer: (method, url) => notify(createLocalAnswerNotice(method, url)),

@@ -15,6 +15,7 @@ import {
 import type { ClientContext } from '../../../catalogue/systems/connection/define.ts';
 import type { PageState } from '../../../catalogue/systems/connection/page/state.ts';
 import { CommandSupervisor } from './command/supervisor.ts';
+import { observeEventStreams } from './event-stream-observer.ts';
 import { ReportedConnections } from './role-connections.ts';
 import { importPeerExports, importRole, type LoadedRole, type RoleSelection } from './role-definition.ts';
 import type { RoleAddress, RoleEvent } from './role-messages.ts';
@@ -146,7 +147,8 @@ export class RoleRuntime {
       const { loadBuiltInPeer } = await importBuiltInPeer(role);
       return loadBuiltInPeer(selection, await importPeerExports(selection), notify);
     }
-    if (setup?.observed?.includes(role)) observeWebSockets(role, this.connections);
+    const observe = setup?.transport === 'event-stream' ? observeEventStreams : observeWebSockets;
+    if (setup?.observed?.includes(role)) observe(role, this.connections);
     const imported = Promise.withResolvers<void>();
     if (role === 'client' && setup?.environment === 'browser')
       this.page = await openRolePage(selection, address, imported.promise, notify);

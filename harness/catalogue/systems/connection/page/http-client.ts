@@ -32,8 +32,8 @@ export interface PageResponse {
 }
 
 export interface HttpClientOptions {
-  /** False if the server is the built-in peer, which speaks only WebSocket. */
-  readonly hasOwnServer: boolean;
+  /** False if the server is the built-in peer, and speaks only WebSocket. */
+  readonly servesHttp: boolean;
   onLocalAnswer(method: string, url: URL): void;
 }
 
@@ -76,7 +76,7 @@ export class PageHttpClient {
     const belongsToServer = socketHosts.has(host) || servedHosts.has(host);
     // A client may negotiate before its first WebSocket, or have none. Until then, only the server knows its hosts.
     const mayBelongToServer = belongsToServer || (socketHosts.size === 0 && !request.isBeacon);
-    if (!server || !this.#options.hasOwnServer || !mayBelongToServer) return this.#answerSoon(request);
+    if (!server || !this.#options.servesHttp || !mayBelongToServer) return this.#answerSoon(request);
 
     const answer = await this.#askServer(server, request);
     const status = answer.statusCode!;

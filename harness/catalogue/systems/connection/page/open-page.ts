@@ -29,8 +29,8 @@ interface PageOptions {
   readonly file: string;
   /** Where every WebSocket leads. Undefined while the file's exports are only read. */
   readonly server: PageServer | undefined;
-  /** Whether the server is the user's, which may also answer HTTP requests. */
-  readonly hasOwnServer?: boolean;
+  /** Whether the server may also answer HTTP requests. */
+  readonly servesHttp?: boolean;
   /** Resolves when the file has been imported. The events of loading fire after that. */
   readonly imported?: Promise<unknown>;
   /** Called if the page tries to reload or to leave, which has no effect. */
@@ -41,7 +41,7 @@ interface PageOptions {
 }
 
 export async function openPage(options: PageOptions): Promise<PageState> {
-  const { file, server, hasOwnServer = false, onLocalAnswer = ignore, onUncaughtError = ignore } = options;
+  const { file, server, servesHttp = false, onLocalAnswer = ignore, onUncaughtError = ignore } = options;
   const library = evaluateDomLibrary();
   const events = new EventDispatcher(library, createWindow);
   const { window } = events;
@@ -54,7 +54,7 @@ export async function openPage(options: PageOptions): Promise<PageState> {
     reportError: catchPageErrors(window, library, onUncaughtError),
   });
   const page: PageContext = { window, state, scope, server, socketHosts: new Set(), servedHosts: new Set() };
-  const httpOptions = { hasOwnServer, onLocalAnswer };
+  const httpOptions = { servesHttp, onLocalAnswer };
   const httpClient = new PageHttpClient(page, httpOptions);
   const ports = new MessagePorts(window);
   const installFetch = createFetchInstaller(page, httpClient);

@@ -9,8 +9,8 @@ import { watchSilence } from './silence.ts';
  * The client gives up after this many times the interval plus the timeout. A server must detect a silence
  * within 5 times, so the client's close never does that for it.
  */
-const PATIENCE_FACTOR = 6;
-const MAX_RETRY_DELAY_MS: Ms = 1000;
+export const PATIENCE_FACTOR = 6;
+export const MAX_RETRY_DELAY_MS: Ms = 1000;
 
 export function createBuiltInClient(script: PeerScript): ConnectionFunction {
   return ({ host, port, up, down }, { interval, timeout }) => {

@@ -3,7 +3,7 @@ import type { WebSocket } from 'ws';
 import type { GuessedAnswer, PeerProtocol } from '../../../../base/model.ts';
 import type { ConnectionModule } from '../../../../catalogue/systems/connection/define.ts';
 
-export type PeerExports = Pick<ConnectionModule, 'greeting' | 'answer' | 'path'>;
+export type PeerExports = Pick<ConnectionModule, 'greeting' | 'answer' | 'path' | 'heartbeat' | 'message'>;
 
 export interface PeerScript {
   readonly protocol: PeerProtocol;
@@ -16,10 +16,9 @@ const OTHER_HEARTBEAT = /heart[_-]?beat|keep[_-]?alive/i;
 
 /** Greets on a socket that has opened, and answers its messages. An error of the user's code ends the trial. */
 export function converse(socket: WebSocket, { protocol, exports }: PeerScript): void {
-  const { greeting, answer } = exports;
+  const { answer } = exports;
   if (protocol.greeting === 'empty-object') socket.send('{}');
-  if (protocol.greeting === 'exported')
-    void send(socket, typeof greeting === 'function' ? greeting() : greeting);
+  if (protocol.greeting === 'exported') void send(socket, createGreeting(exports));
   socket.on('message', (data: Buffer, isBinary) => {
     if (protocol.answer === 'exported') {
       void send(socket, answer!(isBinary ? data : data.toString()));
@@ -42,9 +41,19 @@ export function guessAnswer(message: Buffer, style: GuessedAnswer): Buffer | und
   return Buffer.from(text.slice(0, ping.index) + pong + text.slice(ping.index + pong.length), 'latin1');
 }
 
+export function createGreeting({ greeting }: PeerExports): unknown {
+  return typeof greeting === 'function' ? greeting() : greeting;
+}
+
+/** Returns undefined for a value that stands for no message. */
+export function encodeMessage(message: unknown): string | Buffer | undefined {
+  if (message === undefined || message === null || message === false) return undefined;
+  if (ArrayBuffer.isView(message)) return Buffer.from(message.buffer, message.byteOffset, message.byteLength);
+  if (message instanceof ArrayBuffer) return Buffer.from(message);
+  return typeof message === 'string' ? message : JSON.stringify(message);
+}
+
 async function send(socket: WebSocket, promised: unknown): Promise<void> {
-  const message = await promised;
-  if (message === undefined || message === null || message === false) return;
-  const isRaw = typeof message === 'string' || ArrayBuffer.isView(message) || message instanceof ArrayBuffer;
-  socket.send(isRaw ? (message as string | Uint8Array) : JSON.stringify(message));
+  const message = encodeMessage(await promised);
+  if (message !== undefined) socket.send(message);
 }

@@ -4,6 +4,13 @@ import { type LoadedRole, type RoleSelection, selectRole } from '../role-definit
 import { createBuiltInClient } from './client.ts';
 import type { PeerExports } from './conversation.ts';
 import { createBuiltInServer } from './server.ts';
+import { createStreamClient } from './stream-client.ts';
+import { createStreamServer } from './stream-server.ts';
+
+const PEERS = {
+  websocket: { server: createBuiltInServer, client: createBuiltInClient },
+  'event-stream': { server: createStreamServer, client: createStreamClient },
+};
 
 /** The caller imports `exports`, because a virtual process can have its own copy of this module and the loader. */
 export function loadBuiltInPeer(
@@ -14,6 +21,6 @@ export function loadBuiltInPeer(
   const { role, setup } = selection;
   const protocol = setup!.protocol!;
   const script = { protocol, exports };
-  const definition = role === 'server' ? createBuiltInServer(script, notify) : createBuiltInClient(script);
+  const definition = PEERS[setup!.transport ?? 'websocket'][role](script, notify);
   return selectRole({ [role]: definition }, selection);
 }

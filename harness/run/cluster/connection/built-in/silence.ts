@@ -2,20 +2,35 @@
 import type { WebSocket } from 'ws';
 import type { Ms } from '../../../../base/model.ts';
 
-/** Calls `giveUp` if nothing arrives on an open socket for `limit`. */
-export function watchSilence(socket: WebSocket, limit: Ms, giveUp: () => void): void {
+interface Deadline {
+  readonly postpone: () => void;
+  readonly cancel: () => void;
+}
+
+export function createDeadline(limit: Ms, giveUp: () => void): Deadline {
   let isOverdue = false;
-  const deadline = setTimeout(() => {
+  const timer = setTimeout(() => {
     isOverdue = true;
     // After a stall, timers run before sockets are read.
-    setImmediate(() => isOverdue && socket.readyState === socket.OPEN && giveUp());
+    setImmediate(() => isOverdue && giveUp());
   }, limit);
-  const hear = (): void => {
-    isOverdue = false;
-    deadline.refresh();
+  return {
+    postpone() {
+      isOverdue = false;
+      timer.refresh();
+    },
+    cancel() {
+      isOverdue = false;
+      clearTimeout(timer);
+    },
   };
-  for (const event of ['message', 'ping', 'pong']) socket.on(event, hear);
-  socket.on('close', () => clearTimeout(deadline));
+}
+
+/** Calls `giveUp` if nothing arrives on an open socket for `limit`. */
+export function watchSilence(socket: WebSocket, limit: Ms, giveUp: () => void): void {
+  const deadline = createDeadline(limit, () => socket.readyState === socket.OPEN && giveUp());
+  for (const event of ['message', 'ping', 'pong']) socket.on(event, deadline.postpone);
+  socket.on('close', deadline.cancel);
 }
 
 /** Calls `onGap` once, with the first message that comes more than `limit` after the one before it. */

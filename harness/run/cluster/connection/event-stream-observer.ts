@@ -1,0 +1,46 @@
+/** Reports the event streams of an end that never calls `up()`. It reads HTTP/1, so it works with any library. */
+import type { Socket } from 'node:net';
+import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
+import type { ReportedConnections } from './role-connections.ts';
+import { tapReads, tapWrites, watchSocketEnd, watchSockets } from './socket-taps.ts';
+
+type Reporter = Pick<ReportedConnections, 'up' | 'down'>;
+
+const STREAM_HEAD =
+  /HTTP\/1\.[01] 200.*\r\n(?:.+\r\n)*?content-type: *text\/event-stream.*\r\n(?:.+\r\n)*\r\n/i;
+/** An answer of a known length is complete already. */
+const FIXED_LENGTH = /^content-length:/im;
+/** Ends a response on a socket that may stay open for the next request. */
+const LAST_CHUNK = '\r\n0\r\n\r\n';
+/** The default limit of Node.js. */
+const MAX_HEAD_BYTES = 16_384;
+
+/** A connection is up from the head of the response, and down once the response or its socket ends. */
+export function observeEventStreams(role: ConnectionRole, reporter: Reporter): void {
+  watchSockets(role, (socket) => watchResponses(socket, role, reporter));
+}
+
+export function watchResponses(socket: Socket, role: ConnectionRole, reporter: Reporter): void {
+  let isOpen = false;
+  /** What the next bytes may complete to a head, or to the last chunk. */
+  let tail = '';
+  const end = (reason: string): void => {
+    if (isOpen) reporter.down(socket, reason);
+    isOpen = false;
+  };
+  const read = (bytes: Buffer): void => {
+    const text = tail + bytes.toString('latin1');
+    const head = isOpen ? undefined : STREAM_HEAD.exec(text)?.[0];
+    // A server may answer a client that has already left.
+    if (head && !FIXED_LENGTH.test(head) && !socket.destroyed) {
+      isOpen = true;
+      reporter.up(socket);
+    }
+    tail = text.slice(isOpen || head ? -LAST_CHUNK.length : -MAX_HEAD_BYTES);
+    if (tail === LAST_CHUNK) end('the server ended the stream');
+  };
+
+  if (role === 'server') tapWrites(socket, read);
+  else tapReads(socket, read);
+  watchSocketEnd(socket, end);
+}
