@@ -2,8 +2,8 @@
 import type { Ms, PeerProtocol } from './model.ts';
 
 /**
- * The interval and the timeout by which faults are timed if no ping is seen. They are never used to judge a
- * timeout.
+ * The interval and the timeout by which faults are timed if no ping is seen. With them, the silence of `silent`
+ * lasts five minutes.
  */
 export const PLACEHOLDER_TIME_MS: Ms = 30_000;
 

@@ -213,8 +213,10 @@ export type GuessedAnswer = 'text-pong' | 'binary-pong' | 'empty-object';
 export interface PeerProtocol {
   readonly answer: 'exported' | GuessedAnswer;
   readonly greeting: 'exported' | 'none' | 'empty-object';
-  /** False if no ping was seen. The peer then never gives a quiet connection up. */
+  /** False if no ping was seen. The peer then keeps a quiet connection, unless `serverTimeout` is set. */
   readonly expectsHeartbeats: boolean;
+  /** Set if no heartbeat was seen, and the built-in server had no answer to the client's first message. */
+  readonly ignoresFirstMessage?: true;
   /** Set if the file exports a `path` for the built-in peer. It may hold a token, so it is not stored. */
   readonly hasPath?: true;
   /** The silence after which a built-in server drops a client. Set only if the file states it. */
@@ -676,6 +678,8 @@ export interface Scenario extends ScenarioBody {
   readonly recoveryLimit?: Ms;
   /** The parts of a trial that the recovery limit has added. Absent if there are none. */
   readonly addedForRecovery?: readonly { readonly from: Ms; readonly until: Ms }[];
+  /** Set if the scenario also runs for an end that cannot send its traffic. */
+  readonly hasOptionalTraffic?: true;
   /** Set if `--network` replays a trace. */
   readonly replaysTrace?: true;
   /** How much of that trace the trials replay. Absent before 0.7.0. */

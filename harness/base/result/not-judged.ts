@@ -35,6 +35,7 @@ const REASON_TEXTS = {
     why: 'the client is not among the watchers',
     remedy: 'add the client to the watchers',
   },
+  'no-known-timeout': { why: 'no timeout was seen', remedy: 'needs a heartbeat, or `settings`' },
   'built-in-client': { why: 'the client is built in', remedy: 'needs a client of your own' },
   'no-send-promise': { why: 'send returned no promise', remedy: 'needs a send that returns a promise' },
   'none-settled': { why: 'no promise of send settled before the fault' },

@@ -124,7 +124,7 @@ function buildConnectionTopology(
   ]);
   const problems = addGroups(Object.fromEntries(resolvedGroups), nodes, names);
   if (!names.has(LEADER_TARGET_NAME)) names.set(LEADER_TARGET_NAME, ['server']);
-  const unwatched = watchers.length === 1 ? observers : [];
+  const unwatched = watchers.length <= 1 ? observers : [];
   return { topology: { nodes, links, names, unwatched }, problems };
 }
 

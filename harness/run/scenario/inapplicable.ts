@@ -27,15 +27,23 @@ export class InapplicableScenarioError extends FlatlineError {
 export function rejectUnwatchedScenario({ name, phases }: Scenario, checks: ScenarioChecks): void {
   const hasOwnChecks = checks.expectations.length > 0 || checks.thresholds.some(({ shared }) => !shared);
   if (hasOwnChecks || phases.every(({ expect }) => expect.length === 0)) return;
-  const reason = 'checks only an end that is not among the `watchers`';
-  throw new InapplicableScenarioError(
+  throw createSkipError(
+    name,
+    'checks only an end that is not among the `watchers`',
+    'add that end to `watchers`',
+  );
+}
+
+/** @param predicate continues a sentence whose subject is the scenario */
+export function createSkipError(name: string, predicate: string, remedy: string): InapplicableScenarioError {
+  return new InapplicableScenarioError(
     {
       code: 'unsupported',
-      message: `${name} ${reason}`,
+      message: `${name} ${predicate}`,
       where: 'flag --system',
-      fix: 'choose another scenario, or add that end to `watchers`',
+      fix: `choose another scenario, or ${remedy}`,
     },
-    `it ${reason}`,
+    `it ${predicate}; ${remedy}`,
   );
 }
 

@@ -1,9 +1,12 @@
 /** Applies the keys with which a scenario asks for a kind of run, or for more clients. */
-import type { ScenarioBody } from '../../base/model.ts';
+
+import type { Ms, PatternConfiguration, Scenario, ScenarioBody } from '../../base/model.ts';
 import { listCommandEnds } from '../../base/subject.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
-import { InapplicableScenarioError } from './inapplicable.ts';
+import { isBuiltInScenarioFile } from './find.ts';
+import { createSkipError, InapplicableScenarioError } from './inapplicable.ts';
 import type { ScenarioLoadRequest } from './overrides.ts';
+import { MAX_TRIAL_MS } from './plan.ts';
 import { NeedsConnectionSystemError } from './subject-timing.ts';
 
 const TOO_LONG = 'it would take too long in real time';
@@ -38,12 +41,32 @@ export function rejectUnmetRequirements(
   throw new InapplicableScenarioError({ code: 'unsupported', message, where }, reason);
 }
 
+/**
+ * Throws if the slow heartbeat of a connection system makes a built-in scenario too long.
+ * @param length of a trial, without its warm-up
+ */
+export function rejectIfHeartbeatTooSlow(
+  { name, file, warmup }: Scenario,
+  length: Ms,
+  patterns: readonly PatternConfiguration[],
+): void {
+  if (warmup + length <= MAX_TRIAL_MS || patterns[0]?.kind !== 'connection' || !isBuiltInScenarioFile(file))
+    return;
+  throw createSkipError(
+    name,
+    'would take more than 24h with these settings',
+    'give the code a shorter interval and timeout in the test',
+  );
+}
+
 /** Only the clients watch, because a server that was written for one need not tell them apart. */
 export function withClients(systems: ResolvedRealSystems, clients: number | undefined): ResolvedRealSystems {
   if (clients === undefined || systems.patterns[0]!.kind !== 'connection') return systems;
   const count = Math.max(clients, systems.members - 1);
   const patterns = systems.patterns.map((pattern) =>
-    pattern.kind === 'connection' ? { ...pattern, clients: count, watchers: ['client'] as const } : pattern,
+    pattern.kind === 'connection'
+      ? { ...pattern, clients: count, watchers: pattern.watchers.length > 0 ? (['client'] as const) : [] }
+      : pattern,
   );
   const candidates = systems.candidates.map((candidate) => ({
     ...candidate,

@@ -6,6 +6,8 @@ const knownFailures: string[] = [];
 
 // flatline exits 1 if a scenario fails.
 export default defineConfig({
+  // It exits 2 if a check could not be decided, as for a client that never logged in.
+  inconclusive: 'fail',
   projects: [
     // The whole suite in virtual time, which does not wait for your timers.
     { name: 'heartbeat', system, suite: 'connection', cluster: 'simulated', knownFailures },

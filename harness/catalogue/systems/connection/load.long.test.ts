@@ -157,7 +157,7 @@ test.each([
   [{ settings: "{ interval: '2', timeout: 500 }" }, 'settings.interval'],
   [{ settings: '{ interval: 2000, timeout: 0 }' }, 'settings.timeout'],
   [{ watchers: "['client', 'broker']" }, 'watchers'],
-  [{ watchers: '[]' }, 'watchers'],
+  [{ watchers: "'client'" }, 'watchers'],
   [{ clients: '0' }, 'clients'],
   [{ server: "'node server.js'" }, 'server must be'],
   [{ server: "{ command: 'broker' }" }, 'server.up'],

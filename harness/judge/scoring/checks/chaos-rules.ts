@@ -1,7 +1,9 @@
 /** The rules of a chaos search. Each covers the whole trial, and finds its own nodes and times. */
+
 import type { ChaosBounds, ChaosRule } from '../../../base/model.ts';
 import { getSubjectTraits, getWatchers, isRealSystem } from '../../../base/subject.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
+import { listScoredEnds } from '../../../base/watching.ts';
 import { findDutyAfterCalls, wasClosedByCall } from '../real-systems/calls.ts';
 import type { RuleDefinition, RuleInput, RuleSubject } from '../rules/definition.ts';
 import { notJudged, RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
@@ -20,7 +22,8 @@ export const DETECTION_RULE: RuleDefinition<ChaosRule> = defineChaosRule({
   opinion: 'suspect',
   demand: ({ detection }) => `a dead peer is suspected within ${formatDurationExact(detection)}`,
   // An aimed fault ends one connection, and leaves the peer alive.
-  appliesTo: ({ scenario }) => !scenario.chaos?.aim,
+  appliesTo: ({ scenario, candidate }) =>
+    !scenario.chaos?.aim && getWatchers(candidate.pattern)?.length !== 0,
   judge: ({ trial, pairs }, { detection }) => judgeChaosDetection(trial, pairs, detection),
 });
 
@@ -73,9 +76,10 @@ function defineChaosRule({
 }
 
 function selectWatchingPairs({ trial, pairs, end }: RuleInput): readonly JudgedPair[] {
-  const watchers = getWatchers(trial.plan.pattern)?.filter((role) => role === (end ?? role));
+  const watchers = getWatchers(trial.plan.pattern);
   if (!watchers) return pairs;
+  const ends = listScoredEnds(watchers).filter((role) => role === (end ?? role));
   return pairs.filter(({ observation: { link } }) =>
-    watchers.includes(link.to === 'server' ? 'server' : 'client'),
+    ends.includes(link.to === 'server' ? 'server' : 'client'),
   );
 }

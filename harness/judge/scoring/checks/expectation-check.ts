@@ -12,7 +12,7 @@ export interface CountedExpectation {
 
 /** Returns undefined for an expectation about a node that nobody monitored, of which no node owes an opinion. */
 export function checkStatedExpectation(counted: CountedExpectation, row: string): CheckResult | undefined {
-  if (counted.totals.judged > 0) return buildJudgedCheck(counted, row);
+  if (counted.totals.judged > 0 && !awaitsLogin(counted)) return buildJudgedCheck(counted, row);
   const reason = findMainNotJudged(counted.totals)?.reason ?? 'unfinished-phase';
   if (reason === 'unmonitored') return undefined;
   const check = buildInconclusiveCheck(counted, row, describeOutcomeReason(reason));
@@ -36,7 +36,13 @@ export function buildJudgedCheck(counted: CountedExpectation, row: string): Chec
 }
 
 export function buildInconclusiveCheck(counted: CountedExpectation, row: string, why: string): CheckResult {
-  return { ...identifyCheck(counted, row), verdict: 'inconclusive', why };
+  const check: CheckResult = { ...identifyCheck(counted, row), verdict: 'inconclusive', why };
+  if (!awaitsLogin(counted)) return check;
+  return { ...check, why: describeOutcomeReason('awaits-login'), awaitsLogin: true, moreObservedTime: null };
+}
+
+function awaitsLogin({ totals }: CountedExpectation): boolean {
+  return totals.notJudged.some(({ reason }) => reason === 'awaits-login');
 }
 
 function identifyCheck(

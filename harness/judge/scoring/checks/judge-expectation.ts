@@ -1,8 +1,10 @@
 /** Checks an expectation in one trial. */
+
 import type { ConnectionEndName, Expectation, Link, Ms } from '../../../base/model.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import { getSubjectTraits } from '../../../base/subject.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
+import { mayAwaitLogin } from '../../../base/watching.ts';
 import { getNodeRole } from '../../../catalogue/systems/connection/define.ts';
 import { isJudgedByPeers, isMonitoringUnknown } from '../../../trace/judged-pairs.ts';
 import { intersectSpans, type OpinionTimeline, type TimeSpan } from '../../../trace/timeline.ts';
@@ -27,6 +29,18 @@ export function judgeExpectation(
   pairs: readonly ObserverPeerPair[],
   opinions: readonly OpinionTimeline[],
   end?: ConnectionEndName,
+): RuleOutcome {
+  const outcome = judgeOpinions(expectation, trial, pairs, opinions, end);
+  const isMiss = outcome.kind === 'violated' && expectation.opinion === 'suspect';
+  return isMiss && mayAwaitLogin(trial.plan.pattern) ? notJudged('awaits-login') : outcome;
+}
+
+function judgeOpinions(
+  expectation: Expectation,
+  trial: RecordedTrial,
+  pairs: readonly ObserverPeerPair[],
+  opinions: readonly OpinionTimeline[],
+  end: ConnectionEndName | undefined,
 ): RuleOutcome {
   const { rule, until } = expectation;
   if (rule) return judgeRule(rule, { trial, pairs: attachOpinions(pairs, opinions), until, end });

@@ -4,6 +4,7 @@
  * A system has up to two roles: all other nodes monitor the *leader*, and the *controller* monitors all other
  * nodes. A server with clients has one role or both. Without roles, every node monitors every other node.
  */
+
 import { getWallClockStep } from '../../../base/effects.ts';
 import {
   type Link,
@@ -16,6 +17,7 @@ import {
 import { sum } from '../../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { asClusterSystem, getSubjectTraits, getWatchers } from '../../../base/subject.ts';
+import { listScoredEnds } from '../../../base/watching.ts';
 import { isJudgedByPeers } from '../../../trace/judged-pairs.ts';
 import { getTrialLookups } from '../../../trace/lookups.ts';
 import { mergeSpans, type TimeSpan, totalSpanDuration } from '../../../trace/timeline.ts';
@@ -125,7 +127,7 @@ export function countMonitoringPairs({
   nodes,
 }: Pick<TrialPlan, 'pattern' | 'nodes'>): number | undefined {
   const watchers = getWatchers(pattern);
-  if (watchers) return watchers.length * (nodes.length - 1);
+  if (watchers) return listScoredEnds(watchers).length * (nodes.length - 1);
   const roles = asClusterSystem(pattern)?.roles.length ?? 0;
   return roles === 0 ? undefined : roles * (nodes.length - 1);
 }

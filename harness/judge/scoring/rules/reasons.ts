@@ -6,6 +6,9 @@ import { getReasonText, type NotJudgedReason, selectMainReason } from '../../../
  * Reports prefer the earlier ones.
  */
 const UNCODED_REASON_TEXTS = {
+  'awaits-login':
+    'no heartbeat was seen, and the first message of the client got no answer, so it may be waiting for a login. Export `answer`, or `watchers = []` if it has no heartbeat',
+
   // Leaders and leases.
   'no-step-down-pattern': 'the definition has no `stepsDown` pattern',
   'doubtful-overlap': 'a stall of this machine could explain the overlap of two owners',
@@ -44,7 +47,7 @@ export function isCodedReason(reason: OutcomeReason): reason is NotJudgedReason 
 
 /** Whether one trial with this reason makes a rule inconclusive, even if the rule held in all others. */
 export function mayHideViolation(reason: OutcomeReason): boolean {
-  return reason === 'doubtful-overlap';
+  return reason === 'doubtful-overlap' || reason === 'awaits-login';
 }
 
 export function describeOutcomeReason(reason: OutcomeReason): string {

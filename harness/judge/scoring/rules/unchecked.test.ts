@@ -59,6 +59,7 @@ test.each<[NotJudgedReason, string]>([
 ])('%s advises the scenario of the rule, and gives the cause once that has run', (reason, cause) => {
   const rule = describeUncheckedRule(NO_LEAK, 'ws', notJudged(reason));
   expect(describeWhatWouldJudge(rule, ['idle'])).toBe('run fifty-reconnects');
+  expect(describeWhatWouldJudge(rule, ['idle'], ['fifty-reconnects'])).toBe('fifty-reconnects was skipped');
   expect(describeWhatWouldJudge(rule, ['idle', 'fifty-reconnects'])).toContain(cause);
 });
 

@@ -30,12 +30,15 @@ export function describeUncheckedRule(
   return { name, row, why, reason, remedy };
 }
 
-/** Gives the reason in place of the advice to run a scenario that has already run. */
+/** Never advises a scenario that has already run, or that does not apply to the system. */
 export function describeWhatWouldJudge(
   { name, why, reason, remedy }: UncheckedRule,
   scenarioNames: readonly string[],
+  skippedNames: readonly string[] = [],
 ): string | undefined {
   const needsScenario = reason !== undefined && getReasonText(reason).remedy === undefined;
   const scenario = findExercisingScenario(name);
-  return needsScenario && scenario !== undefined && scenarioNames.includes(scenario) ? why : remedy;
+  if (!needsScenario || scenario === undefined) return remedy;
+  if (scenarioNames.includes(scenario)) return why;
+  return skippedNames.includes(scenario) ? `${scenario} was skipped` : remedy;
 }

@@ -8,7 +8,9 @@ import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { explainIfInapplicable, explainIfUnnoticeable } from './applicability.ts';
 import type { EndRecorder } from './end-recorder.ts';
+import { appendOpening, type OpeningStep } from './opening.ts';
 import type { StartupProblem } from './role-errors.ts';
+import { awaitsSocketIoHandshake, explainIfSocketIo } from './socket-io.ts';
 import { getTestedSystem } from './tested-system.ts';
 
 /** How long the ends may take to connect, unless five times the interval plus the timeout is longer. */
@@ -45,7 +47,8 @@ export async function waitUntilReady(
   await waitForSenders(ends, plan, clock);
   // A search draws traffic before it knows who can send. An end without a send function then sends nothing.
   const isDrawn = plan.chaos !== undefined || plan.scenario.chaos?.trial !== undefined;
-  const senders = ends.filter(({ canSend }) => canSend || isDrawn).map(({ node }) => node);
+  const isOptional = isDrawn || plan.scenario.hasOptionalTraffic;
+  const senders = ends.filter(({ canSend }) => canSend || isOptional).map(({ node }) => node);
   const skipReason =
     explainIfInapplicable(plan, senders) ??
     explainIfUnnoticeable(plan) ??
@@ -94,17 +97,25 @@ async function waitUntilConnected(
   plan: TrialPlan,
   clock: StartupClock,
 ): Promise<void> {
-  const { interval, timeout } = getTestedSystem(plan);
+  const { interval, timeout, setup } = getTestedSystem(plan);
   const limit = Math.max(MAX_CONNECT_TIME_MS, 5 * (interval + timeout));
   const deadline = clock.now() + limit;
   for (;;) {
     const waiting = ends.findLast(
       ({ recorder: { isConnected, isWatcher, role } }) => !isConnected && (isWatcher || role === 'client'),
     );
-    if (!waiting) return;
-    if (clock.now() > deadline) throw await createNotConnectedError(waiting, limit, plan);
+    if (!waiting) break;
+    if (clock.now() > deadline) {
+      const steps = listOpeningSteps(ends);
+      const problem =
+        explainIfSocketIo(steps, setup) ?? (await explainMissingConnection(waiting, limit, setup));
+      throw createSetupError(problem, steps, plan);
+    }
     await clock.sleep(CONNECT_POLL_PERIOD_MS);
   }
+  const steps = listOpeningSteps(ends);
+  if (awaitsSocketIoHandshake(steps, setup))
+    throw createSetupError(explainIfSocketIo(steps, setup)!, steps, plan);
 }
 
 /** A file that was written for one client may give all the same ID, so that each replaces the one before. */
@@ -138,20 +149,34 @@ async function waitForSenders(
     await clock.sleep(CONNECT_POLL_PERIOD_MS);
 }
 
-async function createNotConnectedError(end: StartingEnd, limit: Ms, plan: TrialPlan): Promise<FlatlineError> {
-  const { file, setup } = getTestedSystem(plan);
+function listOpeningSteps(ends: readonly StartingEnd[]): OpeningStep[] {
+  return ends.flatMap(({ recorder }) => recorder.opening);
+}
+
+function createSetupError(
+  { cause, fix }: StartupProblem,
+  steps: readonly OpeningStep[],
+  plan: TrialPlan,
+): FlatlineError {
+  const where = getTestedSystem(plan).file;
+  return new FlatlineError('detector-failed', appendOpening(cause, steps), { where, fix });
+}
+
+async function explainMissingConnection(
+  end: StartingEnd,
+  limit: Ms,
+  setup: ConnectionSetup | undefined,
+): Promise<StartupProblem> {
   const { role } = end.recorder;
   const time = formatDuration(limit);
   const problem =
     explainUncaughtError(end.recorder) ??
     explainRejection(end.recorder) ??
     (await end.explainMissingReport?.());
-  if (problem) {
-    const message = `the ${role} did not report a connection within ${time}: ${problem.cause}`;
-    return new FlatlineError('detector-failed', message, { where: file, fix: problem.fix });
-  }
+  if (problem)
+    return { ...problem, cause: `the ${role} did not report a connection within ${time}: ${problem.cause}` };
   const { message, fix } = describeMissingConnection(role, setup, time);
-  return new FlatlineError('detector-failed', message, { where: file, fix });
+  return { cause: message, fix };
 }
 
 function describeMissingConnection(
@@ -173,7 +198,7 @@ function describeMissingConnection(
   if (observed.includes(role))
     return {
       message: `${message}: it opened no WebSocket`,
-      fix: 'make client() start the connection, and give it what it needs first, such as a token. A client of socket.io or SignalR needs a `server` that speaks its protocol. Without a WebSocket, call up() and down()',
+      fix: 'make client() start the connection, and give it what it needs first, such as a token. If a request needs another answer, replace `fetch` or export a `server`. Without a WebSocket, call up() and down()',
     };
   const fix = hardCoded.includes(role)
     ? 'call up() when the connection is ready; if its hard-coded address does not reach the server, connect to the host and port that the client is given'

@@ -2,10 +2,12 @@
  * Says what each trial of a search does that aims the application's own calls, or the events of its page, at
  * the steps of a client.
  */
+
 import { NO_OFFER } from '../../../base/connection-setup.ts';
 import type { AimTarget, Callee, ChaosFault, Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';
 import { MINUTE, roundToMicroseconds } from '../../../base/util/units.ts';
+import { noticesSilence } from '../../../base/watching.ts';
 import { formatLength } from '../../../judge/scoring/trial-wording.ts';
 import { buildLinkFault, type Exchange, getAimWindow, getSettlingTime } from './aims.ts';
 
@@ -87,9 +89,11 @@ export class CallAim implements Exchange {
   readonly #promise: Ms;
 
   constructor(target: CallTarget, { pattern, nodes, trialIndex, repetition = trialIndex }: TrialPlan) {
-    const { heartbeat, timeout } = requireConnectionSystem(pattern);
+    const system = requireConnectionSystem(pattern);
+    const { heartbeat, timeout } = system;
     this.#target = target;
-    this.#situation = SITUATIONS[target][repetition % SITUATIONS[target].length]!;
+    const situation = SITUATIONS[target][repetition % SITUATIONS[target].length]!;
+    this.#situation = situation.fault === 'drop' && !noticesSilence(system) ? { fault: 'refuse' } : situation;
     this.#promise = heartbeat.interval + timeout;
     this.client = nodes.find(({ id }) => id !== 'server')!.id;
     this.from = getSettlingTime(this.#promise);

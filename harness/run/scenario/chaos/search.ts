@@ -17,6 +17,7 @@ import { rejectScenarioProblems } from '../parse.ts';
 import { MAX_TRIAL_MS } from '../plan.ts';
 import { withRecordedExcerpt } from '../recorded-network.ts';
 import { describeAddedTime } from '../recovery-limit.ts';
+import { rejectIfHeartbeatTooSlow } from '../requirements.ts';
 import { loadCandidates, loadProtocols } from '../subjects.ts';
 import { getAimWindow } from './aims.ts';
 import { FAULT_WINDOW_IN_BOUNDS, resolveChaosBounds, withRecoveryLimit } from './bounds.ts';
@@ -113,6 +114,7 @@ function withSearchDuration(
   const getWindow = isLive ? getLiveAimWindow : getVirtualWindow;
   const window = aim ? getWindow(Math.max(...promises)) : FAULT_WINDOW_IN_BOUNDS * detection;
   const length = window + recovery + detection;
+  rejectIfHeartbeatTooSlow(adapted.scenario, length, patterns);
   if (adapted.scenario.warmup + length > MAX_TRIAL_MS) {
     const bounds = `bounds of ${formatDuration(detection)} and ${formatDuration(recovery)}`;
     const message = `${bounds} make a trial longer than 24h; set a shorter \`chaos.detection\` and \`chaos.recovery\``;

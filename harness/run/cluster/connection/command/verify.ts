@@ -41,7 +41,7 @@ export async function verifyCommands(
   }
   for (const end of commands) {
     const sends = plan.faultEvents.some(({ effect }) => getSendingNode(effect) === end.node);
-    if (sends) await verifyForwarding(end, plan, network);
+    if (sends && end.recorder.canSend) await verifyForwarding(end, plan, network);
   }
   // The library is to blame only if everything else has worked without it.
   if (wallClock?.kind !== 'incompatible') return undefined;
