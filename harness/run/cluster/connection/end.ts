@@ -79,6 +79,7 @@ export class ConnectionEnd {
       onObservations: (observations) => log.addObservations(this.node, observations),
       onUnmatchedDown: () => this.#reportInOrder(async () => recorder.recordUnmatchedDown()),
       onNotice: (notice) => recorder.recordNotice(notice),
+      onOpeningStep: (step) => recorder.recordOpeningStep(step),
       onServerTraits: (traits) => {
         network.serverTraits = traits;
       },

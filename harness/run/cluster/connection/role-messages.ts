@@ -5,6 +5,7 @@ import type { RoleNotice } from '../../../base/notice.ts';
 import type { ServerTraits } from '../../../catalogue/systems/connection/addresses/rules.ts';
 import type { PageConditions } from '../../../catalogue/systems/connection/page/state.ts';
 import type { ProgramObservation, SocketPorts } from '../event-log/program-probe.ts';
+import type { OpeningStep } from './opening.ts';
 import type { RoleSelection } from './role-definition.ts';
 
 /** A call of `up()` or `down()` that changed the state of a connection. */
@@ -106,6 +107,7 @@ export type MessageFromRole =
   | { readonly kind: 'secrets'; readonly values: readonly string[] }
   | { readonly kind: 'server-traits'; readonly traits: ServerTraits }
   | { readonly kind: 'notice'; readonly notice: RoleNotice }
+  | { readonly kind: 'opening-step'; readonly step: OpeningStep }
   | { readonly kind: 'listening'; readonly isListening: boolean }
   | { readonly kind: 'stall-began'; readonly id: number; readonly length: Ms }
   | { readonly kind: 'order-done'; readonly id: number; readonly counters: RoleCounters }

@@ -21,6 +21,7 @@ export async function openRolePage(
   server: RoleAddress,
   imported: Promise<unknown>,
   notify: (notice: RoleNotice) => void,
+  onLocalAnswer: (method: string, url: URL) => void,
 ): Promise<PageState> {
   if (!pageModule) await preparePages();
   return pageModule!.openPage({
@@ -29,7 +30,10 @@ export async function openRolePage(
     servesHttp: setup?.builtInPeer !== 'server' || setup.transport === 'event-stream',
     imported,
     onNavigation: (url) => notify(createNavigationNotice(url)),
-    onLocalAnswer: (method, url) => notify(createLocalAnswerNotice(method, url)),
+    onLocalAnswer: (method, url) => {
+      notify(createLocalAnswerNotice(method, url));
+      onLocalAnswer(method, url);
+    },
     onUncaughtError: (thrown) => notify(createUncaughtErrorNotice(thrown, file)),
   });
 }

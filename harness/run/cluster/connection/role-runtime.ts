@@ -16,12 +16,15 @@ import type { ClientContext } from '../../../catalogue/systems/connection/define
 import type { PageState } from '../../../catalogue/systems/connection/page/state.ts';
 import { CommandSupervisor } from './command/supervisor.ts';
 import { observeEventStreams } from './event-stream-observer.ts';
+import type { OpeningStep } from './opening.ts';
+import { OpeningObserver } from './opening-observer.ts';
 import { ReportedConnections } from './role-connections.ts';
 import { importPeerExports, importRole, type LoadedRole, type RoleSelection } from './role-definition.ts';
 import type { RoleAddress, RoleEvent } from './role-messages.ts';
 import { OfferedFunctions, rejectOfferOfServer } from './role-offers.ts';
 import { openRolePage } from './role-page.ts';
 import { importBuiltInPeer } from './role-peer.ts';
+import { watchForEngineIoServer } from './socket-io.ts';
 import { observeWebSockets } from './websocket-observer.ts';
 
 /** Bounds the size of a trace, because the URLs in notices can contain IDs. */
@@ -37,6 +40,7 @@ interface RolePlatform {
   /** Called if `down()` gets a value that `up()` never got, while a connection is up. */
   onUnmatchedDown(): void;
   onNotice(notice: RoleNotice): void;
+  onOpeningStep(step: OpeningStep): void;
   onServerTraits(traits: ServerTraits): void;
   /** The rules also apply to a command that the role runs later. */
   applyAddressRules(rules: AddressRules, report: AddressReporter): void | Promise<void>;
@@ -143,6 +147,9 @@ export class RoleRuntime {
     const { role, setup } = selection;
     const notify = (notice: RoleNotice): void => this.notify(notice);
     for (const notice of listSetupNotices(setup!)) notify(notice);
+    const reportStep = (step: OpeningStep): void => this.#platform.onOpeningStep(step);
+    const opening = role === 'client' ? new OpeningObserver(reportStep) : undefined;
+    if (role === 'server' && setup?.builtInPeer === 'client') watchForEngineIoServer(reportStep);
     if (role === setup?.builtInPeer) {
       const { loadBuiltInPeer } = await importBuiltInPeer(role);
       return loadBuiltInPeer(selection, await importPeerExports(selection), notify);
@@ -151,7 +158,9 @@ export class RoleRuntime {
     if (setup?.observed?.includes(role)) observe(role, this.connections);
     const imported = Promise.withResolvers<void>();
     if (role === 'client' && setup?.environment === 'browser')
-      this.page = await openRolePage(selection, address, imported.promise, notify);
+      this.page = await openRolePage(selection, address, imported.promise, notify, (method, url) =>
+        opening?.addLocalAnswer(method, url),
+      );
     return importRole(selection).finally(imported.resolve);
   }
 

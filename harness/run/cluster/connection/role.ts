@@ -30,6 +30,7 @@ import type { ProcessWatcher } from '../live/reaper.ts';
 import { describeExceededLimit } from '../runaway-limits.ts';
 import { explainWrongListener } from './command/startup-problems.ts';
 import { describeExit } from './command/supervisor.ts';
+import type { OpeningStep } from './opening.ts';
 import type { RoleSelection } from './role-definition.ts';
 import {
   MAX_ROLE_START_TIME_MS,
@@ -76,6 +77,7 @@ export interface RoleOptions extends RoleSelection {
   /** Called if `down()` gets a value that `up()` never got, while a connection is up. */
   onUnmatchedDown?(): void;
   onServerTraits?(traits: ServerTraits): void;
+  onOpeningStep?(step: OpeningStep): void;
   onNotice?(notice: RoleNotice): void;
 }
 
@@ -329,6 +331,7 @@ export class RoleProcess {
     else if (message?.kind === 'unmatched-down') this.#options.onUnmatchedDown?.();
     else if (message?.kind === 'secrets') addProgramSecrets(message.values);
     else if (message?.kind === 'notice') this.#options.onNotice?.(message.notice);
+    else if (message?.kind === 'opening-step') this.#options.onOpeningStep?.(message.step);
     else if (message?.kind === 'server-traits') this.#options.onServerTraits?.(message.traits);
     else if (message?.kind === 'listening')
       this.#options.onListening?.(message.isListening && !this.#isStopping);

@@ -151,7 +151,7 @@ function readHttp2Frame(bytes: Buffer): Frame | undefined {
 }
 
 /** RFC 6455, section 5.2. */
-function readWebSocketFrame(bytes: Buffer): Frame | undefined {
+export function readWebSocketFrame(bytes: Buffer): Frame | undefined {
   if (bytes.length < 2) return undefined;
   const shortLength = bytes[1]! & 0x7f;
   const lengthBytes = { 126: 2, 127: 8 }[shortLength] ?? 0;

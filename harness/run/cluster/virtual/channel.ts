@@ -2,8 +2,10 @@
  * The messages between the pool and a child process. They travel as lines of JSON on a pipe, which the child
  * reads and writes synchronously: an IPC channel would keep its event loop from ever becoming idle.
  */
+
 import type { Ms } from '../../../base/model.ts';
 import type { ErrorDetails } from '../../../base/util/errors.ts';
+import type { OpeningStep } from '../connection/opening.ts';
 
 /** The file descriptor of the pipe in the child. Programs may write to the standard ones. */
 export const CHANNEL_DESCRIPTOR = 3;
@@ -23,7 +25,7 @@ export interface EventLogOrder {
 }
 
 export type VirtualTrialOutcome =
-  | { readonly how: 'complete' }
+  | { readonly how: 'complete'; readonly opening?: readonly OpeningStep[] }
   /** The scenario cannot apply to the system. */
   | { readonly how: 'skipped'; readonly reason: string }
   | { readonly how: 'failed'; readonly error: ErrorDetails };

@@ -74,6 +74,7 @@ export class VirtualRole {
       },
       onUnmatchedDown: () => this.#reportToHarness(() => recorder.recordUnmatchedDown()),
       onNotice: (notice) => this.#reportToHarness(() => recorder.recordNotice(notice)),
+      onOpeningStep: (step) => this.#reportToHarness(() => recorder.recordOpeningStep(step)),
       onServerTraits: (traits) => options.onServerTraits(traits),
       applyAddressRules: (rules, report) => {
         this.#addressRouting = { rules, report };

@@ -44,7 +44,8 @@ export async function runVirtualConnectionTrial(simulation: ProgramSimulation): 
   }
   const nodes = new Map(ends.map((end) => [end.recorder.node, end]));
   await simulation.injectFaults(new VirtualCluster(simulation, nodes));
-  return { how: 'complete' };
+  const opening = ends.flatMap(({ recorder }) => recorder.opening);
+  return { how: 'complete', ...(opening.length > 0 && { opening }) };
 }
 
 /** Returns when to count timers and traffic: evenly over the trial, and just before its first fault. */

@@ -10,6 +10,7 @@ import type { RemoteWorkers } from '../../../base/workers/work.ts';
 import { readEventLog } from '../../../trace/event-log/file.ts';
 import { hasTrialEnded, readLiveTrial } from '../../../trace/live-trial.ts';
 import type { LoggedTrial, RecordedTrial } from '../../../trace/trace.ts';
+import type { OpeningStep } from '../connection/opening.ts';
 import type { OrphanProcessReaper } from '../live/reaper.ts';
 import { Semaphore } from '../semaphore.ts';
 import type { TrialOrder, VirtualTrialOutcome } from './channel.ts';
@@ -137,7 +138,9 @@ export class VirtualTrialPool {
   }
 
   /** Like `simulateTrial`, but also records every message. */
-  async simulateWithMessages(plan: TrialPlan): Promise<LoggedTrial> {
+  async simulateWithMessages(
+    plan: TrialPlan,
+  ): Promise<LoggedTrial & { readonly opening: readonly OpeningStep[] }> {
     const folder = this.#createScratchPath();
     const eventLog = {
       path: join(folder, 'events.jsonl'),
@@ -145,8 +148,13 @@ export class VirtualTrialPool {
       isNetworkOnly: true,
     } as const;
     try {
-      assertComplete(await this.#runWhenFree(plan, { folder, eventLog }, () => undefined));
-      return { trial: readLiveTrial(folder), log: readEventLog(eventLog.path)! };
+      const outcome = await this.#runWhenFree(plan, { folder, eventLog }, () => undefined);
+      assertComplete(outcome);
+      return {
+        trial: readLiveTrial(folder),
+        log: readEventLog(eventLog.path)!,
+        opening: outcome.opening ?? [],
+      };
     } finally {
       rmSync(folder, { recursive: true, force: true });
     }
@@ -193,7 +201,7 @@ export class VirtualTrialPool {
   }
 }
 
-function assertComplete(outcome: PoolOutcome): void {
+function assertComplete(outcome: PoolOutcome): asserts outcome is Extract<PoolOutcome, { how: 'complete' }> {
   if (outcome.how === 'failed') throw FlatlineError.from(outcome.error);
   if (outcome.how === 'skipped') throw new FlatlineError('unsupported', outcome.reason);
   if (outcome.how === 'interrupted') throw new FlatlineError('interrupted', 'the simulation was stopped');
