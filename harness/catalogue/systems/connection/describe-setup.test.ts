@@ -15,7 +15,10 @@ test('a file with both ends and settings needs nothing, whatever else it exports
 
 test('only a client or a watcher that never calls up() is observed', () => {
   const ends = { settings, server: staysSilent, client: staysSilent };
-  expect(describe(ends).setup).toEqual({ observed: ['server', 'client'] });
+  expect(describe(ends).setup).toEqual({
+    observed: ['server', 'client'],
+    questions: { lacksSettings: false, mayNotReport: [], serverMayNotWatch: true },
+  });
   expect(describe({ ...ends, client: reports, watchers: ['client'] }).setup).toBeUndefined();
 });
 
@@ -67,4 +70,26 @@ test.each([
 test('the options of a library are not taken for misspelt times', () => {
   const options = { pingInterval: 5000, timeoutMs: 5000, time: 1, retries: 3 };
   expect(describe({ settings: options, client: reports }).setup!.questions!.lacksSettings).toBe(true);
+});
+
+test('the built-in server takes a heartbeat and a sample message', () => {
+  const client = ({ up }) => up((message) => reports(message));
+  const { setup, slips } = describe({ client, heartbeat: { interval: '15s' }, message: { price: 1 } });
+  expect(setup!.protocol).toMatchObject({ heartbeatInterval: 15_000, hasMessage: true });
+  expect(slips).toBeUndefined();
+});
+
+const heartbeat = { message: 'ping', interval: 1000 };
+
+test.each([
+  { heartbeat: settings },
+  { heartbeat: { interval: 30 } },
+  { heartbeat: { interval: 'often' } },
+  { heartbeat: reports },
+  { message: reports },
+  { heartbeat, client: () => describe({ heartbeat }) },
+])('%o is not sent, and only gets a warning', (exports) => {
+  const { setup, slips } = describe({ client: reports, ...exports });
+  expect(setup!.protocol).toEqual(describe({ client: reports }).setup!.protocol);
+  expect(slips).toHaveLength(1);
 });

@@ -11,12 +11,12 @@ export async function getCalibratedSystem(
 ): Promise<ConnectionSystemConfiguration> {
   const { setup: described, ...rest } = system;
   if (!described?.questions) return system;
-  const setup = await loadOncePerRun(['setup', system.file, system.params], async () => {
-    const { calibrate } = await import('./calibrate.ts');
-    return calibrate(system, plan);
+  const { setup, watchers } = await loadOncePerRun(['setup', system.file, system.params], async () => {
+    const { calibrateWithTransport } = await import('./transport.ts');
+    return calibrateWithTransport(system, plan);
   });
   if (Object.keys(setup).length === 0) return rest;
-  const calibrated = { ...system, setup };
+  const calibrated = { ...system, setup, watchers };
   // The values of `--system` take precedence.
   return setup.measured
     ? withHeartbeatTimes(calibrated, { ...getMeasuredTimes(setup.measured), ...system.params })
