@@ -44,7 +44,7 @@ export class AddressRouter {
     if (own && own.port !== target.port) return { kind: 'redirected', to: own, keepsTls: true };
     if (own || !isIsolated) return { kind: 'unchanged' };
     // The built-in server speaks no TLS.
-    if (isGiven && this.#isForBuiltInServer(purpose, false))
+    if (isGiven && this.#mayCrossLink(purpose, false))
       return { kind: 'redirected', to: target, keepsTls: false };
     // A proxy on this machine would pass a request on.
     if (purpose === 'http' || purpose === 'polling') return { kind: 'answered' };
@@ -74,14 +74,14 @@ export class AddressRouter {
     return meansThisMachine(host) || host === this.#rules.given?.host;
   }
 
-  #isForBuiltInServer(purpose: ConnectionPurpose, isOwnListener: boolean): boolean {
+  #mayCrossLink(purpose: ConnectionPurpose, isOwnListener: boolean): boolean {
     if (purpose === 'websocket') return true;
-    return purpose === 'http' && !isOwnListener && this.#rules.readsEventStream === true;
+    return purpose === 'http' && !isOwnListener && this.#rules.hasEventStream === true;
   }
 
   #meansServer(target: SocketTarget, purpose: ConnectionPurpose, isOwnListener: boolean): boolean {
     const { isHardCoded, isIsolated, lacksNetwork, server } = this.#rules;
-    if (isIsolated) return this.#isForBuiltInServer(purpose, isOwnListener);
+    if (isIsolated) return this.#mayCrossLink(purpose, isOwnListener);
     if (!isHardCoded) return false;
     if (target.port === server?.hardCodedPort) return true;
     if (isOwnListener) return false;
