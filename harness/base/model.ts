@@ -227,6 +227,14 @@ export interface PeerProtocol {
   readonly hasMessage?: true;
 }
 
+/** The heartbeat that one end waits for, and the time from the first lost one until that end gives up. */
+export interface MeasuredWatcher {
+  readonly watcher: ConnectionEndName;
+  readonly sender: ConnectionEndName;
+  readonly interval: Ms;
+  readonly timeout: Ms;
+}
+
 /** What the calibration has found out about the heartbeat of a file without `settings`. */
 export type MeasuredHeartbeat =
   | { readonly kind: 'no-ping'; readonly watchedFor: Ms; readonly lastMessageAt?: Ms }
@@ -245,6 +253,18 @@ export type MeasuredHeartbeat =
       readonly timeout: Ms;
       /** The silence after which it gives up. Set only if that is longer than the interval plus the timeout. */
       readonly silence?: Ms;
+      /** The end that has this timeout. Set if it only listens, or if the two ends differ. */
+      readonly watcher?: ConnectionEndName;
+      /** The other watcher, if it differs. Its timeout is no shorter. */
+      readonly other?: MeasuredWatcher;
+    }
+  /** A watcher gives up, but its heartbeat cannot be told from other traffic. */
+  | {
+      readonly kind: 'ambiguous';
+      /** The longest silence that a watcher bore. */
+      readonly silence: Ms;
+      /** A cautious value by which faults are timed, and no measurement. */
+      readonly timeout: Ms;
     };
 
 /** What only a trial in virtual time can tell about a file. No trial of a run starts with open questions. */
@@ -270,6 +290,8 @@ export interface ConnectionSetup {
   readonly protocol?: PeerProtocol;
   /** The ends whose connections are observed at their sockets, because they never call `up()`. */
   readonly observed?: readonly ConnectionEndName[];
+  /** Set if the observed client reconnects only once the closing handshake that it began has ended. */
+  readonly waitsForClose?: true;
   /** Set if the file has no `settings`. */
   readonly measured?: MeasuredHeartbeat;
   /** Set until the calibration has answered them. */

@@ -8,6 +8,7 @@ const PAGE_FIXES: Readonly<Partial<Record<Diagnosis['rule'], string>>> = {
   'graceful-close': `A browser waits 60 s for the answer to close(). After a timeout, give the socket up: ${GIVE_UP}.`,
   'socket-left-open': 'Call close() on the socket when you give the connection up.',
   'deadline-without-effect': `When this timer fires, give the socket up: ${GIVE_UP}.`,
+  'unanswered-heartbeats': `Set a deadline, and restart it when a message arrives. When it passes, give the socket up: ${GIVE_UP}.`,
   'no-timer': `Set a deadline for every connection, and restart it when a message arrives. When it passes, give the socket up: ${GIVE_UP}.`,
   'attempt-hangs': `A browser waits 4 minutes for a handshake. Set a timer with each new socket, and clear it in onopen. If it fires, give the socket up: ${GIVE_UP}.`,
   'timer-before-input':

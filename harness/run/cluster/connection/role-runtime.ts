@@ -155,7 +155,10 @@ export class RoleRuntime {
       return loadBuiltInPeer(selection, await importPeerExports(selection), notify);
     }
     const observe = setup?.transport === 'event-stream' ? observeEventStreams : observeWebSockets;
-    if (setup?.observed?.includes(role)) observe(role, this.connections);
+    // An offline page has been told of the loss, and has no reason to open another socket.
+    const waitsForClose = (): boolean =>
+      role === 'client' && setup?.waitsForClose === true && !this.page?.is('offline');
+    if (setup?.observed?.includes(role)) observe(role, this.connections, waitsForClose);
     const imported = Promise.withResolvers<void>();
     if (role === 'client' && setup?.environment === 'browser')
       this.page = await openRolePage(selection, address, imported.promise, notify, (method, url) =>
