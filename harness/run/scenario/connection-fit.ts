@@ -67,9 +67,16 @@ export function fitToConnectionSystems(
   if (scenario.name === 'silent')
     return systems.every(lacksKnownTimeout) ? withoutWarning(scenario) : scenario;
   if (WITH_OPTIONAL_TRAFFIC.includes(scenario.name)) return { ...scenario, hasOptionalTraffic: true };
+  if (scenario.name === 'slow-download' && systems.every(downloadsWithoutSending))
+    return { ...scenario, hasOptionalTraffic: true };
   if (systems.some(noticesSilence) || !WITH_OPTIONAL_SILENCE.includes(scenario.name)) return scenario;
   const phases = scenario.phases.map(withoutSilence);
   return { ...scenario, phases: systems.every(lacksKnownTimeout) ? phases.map(withShortDelays) : phases };
+}
+
+/** A built-in server that sends data needs to hear nothing, unless the file states its limit. */
+function downloadsWithoutSending({ setup }: ConnectionSystemConfiguration): boolean {
+  return setup?.protocol?.hasMessage === true && setup.protocol.serverTimeout === undefined;
 }
 
 function listFittedSystems(

@@ -197,8 +197,8 @@ function describeMissingConnection(
   const message = `the client did not connect within ${time}`;
   if (observed.includes(role))
     return {
-      message: `${message}: it opened no WebSocket`,
-      fix: 'make client() start the connection, and give it what it needs first, such as a token. If a request needs another answer, replace `fetch` or export a `server`. Without a WebSocket, call up() and down()',
+      message: `${message}: it opened no WebSocket or event stream`,
+      fix: 'make client() start the connection, and give it what it needs first, such as a token. If a request needs another answer, replace `fetch` or export a `server`. If it fetches an event stream, export its `path`. With another protocol, call up() and down()',
     };
   const fix = hardCoded.includes(role)
     ? 'call up() when the connection is ready; if its hard-coded address does not reach the server, connect to the host and port that the client is given'
