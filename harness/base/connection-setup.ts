@@ -1,11 +1,37 @@
 /** The values that flatline supplies when the file of a connection system leaves something out. */
-import type { Ms, PeerProtocol } from './model.ts';
+import type { MeasuredHeartbeat, Ms, PeerProtocol } from './model.ts';
 
 /**
  * The interval and the timeout by which faults are timed if no ping is seen. With them, the silence of `silent`
  * lasts five minutes.
  */
 export const PLACEHOLDER_TIME_MS: Ms = 30_000;
+
+/** The scenarios warn of a detection that takes 1.5 times the interval plus the timeout. This leaves a margin. */
+const MAX_PROMISES_OF_SLOWER_END = 1.4;
+
+/** Returns the interval and the timeout by which faults are timed. One pair must suit both ends. */
+export function getMeasuredTimes(measured: MeasuredHeartbeat): {
+  readonly interval: Ms;
+  readonly timeout: Ms;
+} {
+  switch (measured.kind) {
+    case 'gives-up': {
+      const { interval, timeout, other } = measured;
+      const promise = other ? (other.interval + other.timeout) / MAX_PROMISES_OF_SLOWER_END : 0;
+      return {
+        interval: Math.max(interval, Math.round(Number((promise - timeout).toPrecision(2)))),
+        timeout,
+      };
+    }
+    case 'ambiguous':
+      return { interval: measured.silence, timeout: measured.timeout };
+    case 'never-gives-up':
+      return { interval: measured.interval, timeout: measured.interval };
+    case 'no-ping':
+      return { interval: PLACEHOLDER_TIME_MS, timeout: PLACEHOLDER_TIME_MS };
+  }
+}
 
 /** Stands for `Infinity` in the settings of a connection system, because JSON has no such number. */
 export const STORED_INFINITY: number = Number.MAX_VALUE;

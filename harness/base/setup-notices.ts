@@ -1,10 +1,11 @@
 /** Says what flatline has supplied to the file of a connection system, so that none of it happens in silence. */
-import { PLACEHOLDER_TIME_MS } from './connection-setup.ts';
+import { getMeasuredTimes, PLACEHOLDER_TIME_MS } from './connection-setup.ts';
 import type {
   ConnectionEndName,
   ConnectionSetup,
   GuessedAnswer,
   MeasuredHeartbeat,
+  MeasuredWatcher,
   Ms,
   PeerProtocol,
 } from './model.ts';
@@ -61,18 +62,28 @@ export function createMeasuredNotice(measured: MeasuredHeartbeat): RoleNotice {
       advice: GREETING_ADVICE,
     };
   }
+  if (measured.kind === 'ambiguous')
+    return {
+      id: 'ambiguous-heartbeat',
+      message: `the interval and the timeout are unknown, because the heartbeat cannot be told from other traffic; your code bore up to ${formatDurationSpaced(measured.silence)} of silence, and ${describeTiming(measured)}`,
+      advice: 'export `settings` with the `interval` and the `timeout` of your code',
+    };
   const id = 'measured-settings';
-  const pings = `the ${measured.sender} pings every ${formatDurationSpaced(measured.interval)}`;
   if (measured.kind === 'gives-up') {
-    const { timeout, silence } = measured;
+    const { sender, watcher = sender, interval, silence, other } = measured;
     const patience =
       silence === undefined ? '' : ` (it gives up after ${formatDurationSpaced(silence)} of silence)`;
+    const parts = [describeWatcher({ ...measured, watcher }) + patience];
+    if (other) parts.push(describeWatcher(other));
+    if (getMeasuredTimes(measured).interval !== interval)
+      parts.push(`to suit both, ${describeTiming(measured)}`);
     return {
       id,
-      message: `measured: ${pings}, and the timeout is ${formatDurationSpaced(timeout)}${patience}`,
+      message: `measured: ${parts.join('; ')}`,
       advice: 'export `settings` to hold the code to fixed values',
     };
   }
+  const pings = `the ${measured.sender} pings every ${formatDurationSpaced(measured.interval)}`;
   const { kernelTimeout, watchedFor } = measured;
   const evidence =
     kernelTimeout === undefined
@@ -83,6 +94,18 @@ export function createMeasuredNotice(measured: MeasuredHeartbeat): RoleNotice {
     message: `measured: ${pings}, and never gives up (${evidence})`,
     advice: 'the scenarios expect a timeout of one interval, unless you export `settings`',
   };
+}
+
+function describeWatcher({ watcher, sender, interval, timeout }: MeasuredWatcher): string {
+  const every = `every ${formatDurationSpaced(interval)}`;
+  return watcher === sender
+    ? `the ${sender} pings ${every}, and the timeout is ${formatDurationSpaced(timeout)}`
+    : `the ${watcher} hears from the ${sender} ${every}, and its timeout is ${formatDurationSpaced(timeout)}`;
+}
+
+function describeTiming(measured: MeasuredHeartbeat): string {
+  const { interval, timeout } = getMeasuredTimes(measured);
+  return `faults are timed for an interval of ${formatDurationSpaced(interval)} and a timeout of ${formatDurationSpaced(timeout)}`;
 }
 
 function createPeerNotice(

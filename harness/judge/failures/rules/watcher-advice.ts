@@ -13,7 +13,7 @@ export function offerWatchers(
   if (pattern?.kind !== 'connection' || !RULES_WITHOUT_TIMEOUT.includes(diagnosis.rule)) return diagnosis;
   const measured = pattern.setup?.measured;
   const others = pattern.watchers.filter((watcher) => watcher !== end).map((watcher) => `'${watcher}'`);
-  const hasTimeout = !measured || measured.kind === 'gives-up';
+  const hasTimeout = !measured || measured.kind === 'gives-up' || measured.kind === 'ambiguous';
   // With two watchers, the timeout may be that of the other.
   if (hasTimeout && others.length === 0) return diagnosis;
   const offer = `If the ${end} need not detect a dead peer, write: export const watchers = [${others.join(', ')}];`;

@@ -2,6 +2,8 @@
  * Answers what the file of a connection system leaves open, by trials in virtual time: which ends call `up()`,
  * which answer keeps the connection alive, and what the settings are.
  */
+import { getMeasuredTimes } from '../../../base/connection-setup.ts';
+import type { MessageLabel } from '../../../base/event-log.ts';
 import type {
   ConnectionEndName,
   ConnectionSetup,
@@ -13,7 +15,9 @@ import type {
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { MINUTE } from '../../../base/util/units.ts';
-import type { HeartbeatReading } from './read-heartbeat.ts';
+import { isolateHeartbeat } from './isolate-heartbeat.ts';
+import { EXCHANGE_TIME_MS } from './link-activity.ts';
+import { type HeartbeatReading, isHeardBy, listActingWatchers } from './read-heartbeat.ts';
 import { limitCalibrationTime } from './time-limit.ts';
 import { CalibrationTrials, type PlanCalibrationTrial, type TrialLengths } from './trials.ts';
 
@@ -63,11 +67,12 @@ async function answerQuestions(
     trials = await CalibrationTrials.open(plan, stop);
     const setup = await findObservedEnds(trials, given, mayNotReport);
     if (!lacksSettings && !setup.builtInPeer) return setup;
-    const attempt = await findProtocol(trials, setup, file);
+    const found = await findProtocol(trials, setup, file);
+    const attempt = lacksSettings ? await resolveAmbiguity(trials, found) : found;
     const { protocol } = attempt.setup;
     return {
       ...attempt.setup,
-      ...(protocol && { protocol: { ...protocol, expectsHeartbeats: attempt.heartbeat.kind !== 'no-ping' } }),
+      ...(protocol && { protocol: { ...protocol, expectsHeartbeats: sendsHeartbeats(attempt) } }),
       ...(lacksSettings && { measured: await shortenTimeout(trials, attempt) }),
     };
   } catch (error) {
@@ -132,29 +137,66 @@ async function findProtocol(trials: Trials, setup: ConnectionSetup, file: string
           },
         );
       attempts.push(attempt);
-      if (attempt.heartbeat.kind === 'no-ping') break;
-      if (attempt.lostAfter === undefined) return attempt;
+      if (attempt.lostAfter === undefined && attempt.heartbeat.kind !== 'no-ping') return attempt;
+      if (attempt.lostAfter === undefined || !hasSent(attempt, undefined)) break;
     }
   }
   const [first] = attempts as [Attempt];
-  const isOwnFault = protocol.answer === 'exported' && first.heartbeat.kind !== 'no-ping';
+  const isAnswerKnown =
+    protocol.answer === 'exported' || (setup.builtInPeer === 'client' && hasSent(first, 'ping'));
+  const isOwnFault = isAnswerKnown && first.heartbeat.kind !== 'no-ping';
   if (first.lostAfter === undefined || isOwnFault) return first;
   throw createUnknownProtocolError(first, file);
+}
+
+/** Whether the user's code has sent such a message. Those of an application have no label. */
+function hasSent({ link, ownEnds }: Attempt, wanted: MessageLabel | undefined): boolean {
+  return [...link.openingMessages, ...link.healthyMessages].some(
+    ({ sender, label }) => ownEnds.includes(sender) && label === wanted,
+  );
+}
+
+/** Whether the built-in peer may expect to hear from the user's end at each interval. */
+function sendsHeartbeats({ setup, heartbeat, rhythms, lostAfter }: Attempt): boolean {
+  if (heartbeat.kind === 'no-ping') return false;
+  if (lostAfter !== undefined || setup.protocol!.heartbeatInterval === undefined) return true;
+  const longest = heartbeat.kind === 'ambiguous' ? setup.protocol!.heartbeatInterval : heartbeat.interval;
+  return rhythms.some((rhythm) => isHeardBy(rhythm, setup.builtInPeer!) && rhythm.interval <= longest);
 }
 
 async function measure(trials: Trials, setup: ConnectionSetup): Promise<Attempt> {
   const short = await trials.read(setup, SHORT);
   const isEnough =
-    short.lostAfter === undefined
-      ? isFast(short.heartbeat)
-      : short.lostAfter < SHORT.healthy * MAX_SHORT_SHARE;
-  return { ...(isEnough ? short : await trials.read(setup, LONG)), setup };
+    short.lostAfter === undefined ? isFast(short) : short.lostAfter < SHORT.healthy * MAX_SHORT_SHARE;
+  if (isEnough) return { ...short, setup };
+  const long = await trials.read(setup, LONG);
+  const { hasPlannedCloses, lastUpAt } = long.link;
+  if (!hasPlannedCloses || long.lostAfter !== undefined || haveAllGivenUp(long)) return { ...long, setup };
+  // A planned close may have come before the timeout, so a younger connection is silenced.
+  const healthy = lastUpAt > 0 ? Math.round(lastUpAt + 2 * EXCHANGE_TIME_MS) : LONG.healthy / 2;
+  return { ...(await trials.read(setup, { ...LONG, healthy })), setup };
 }
 
-function isFast(heartbeat: MeasuredHeartbeat): boolean {
+function haveAllGivenUp(reading: HeartbeatReading): boolean {
+  return listActingWatchers(reading.link, reading).length === reading.watchers.length;
+}
+
+function isFast(reading: HeartbeatReading): boolean {
+  const { heartbeat } = reading;
   return (
-    heartbeat.kind === 'gives-up' && heartbeat.interval + heartbeat.timeout <= MAX_SHORT_SHARE * SHORT.healthy
+    heartbeat.kind === 'gives-up' &&
+    heartbeat.interval + heartbeat.timeout <= MAX_SHORT_SHARE * SHORT.healthy &&
+    haveAllGivenUp(reading)
   );
+}
+
+async function resolveAmbiguity(trials: Trials, attempt: Attempt): Promise<Attempt> {
+  if (attempt.heartbeat.kind !== 'ambiguous') return attempt;
+  const heartbeat = await isolateHeartbeat(
+    attempt,
+    async (healthy, silent) => (await trials.read(attempt.setup, { healthy, silent })).link,
+  );
+  return { ...attempt, heartbeat };
 }
 
 /**
@@ -165,17 +207,20 @@ async function shortenTimeout(
   trials: Trials,
   { setup, heartbeat, lostAfter }: Attempt,
 ): Promise<MeasuredHeartbeat> {
-  if (heartbeat.kind !== 'gives-up' || lostAfter !== undefined) return heartbeat;
-  const silence = heartbeat.interval + heartbeat.timeout;
+  if (!('timeout' in heartbeat) || lostAfter !== undefined) return heartbeat;
+  const interval = heartbeat.kind === 'gives-up' ? heartbeat.interval : heartbeat.silence;
+  const silence = interval + heartbeat.timeout;
+  const promise = getMeasuredTimes(heartbeat).interval + heartbeat.timeout;
   let { timeout } = heartbeat;
-  while (!(await trials.toleratesDelay(setup, TRIED_DELAY_SHARE * timeout, silence))) {
-    const shorter = timeout > heartbeat.interval ? timeout - heartbeat.interval : Math.round(timeout / 2);
+  while (!(await trials.toleratesDelay(setup, TRIED_DELAY_SHARE * timeout, promise))) {
+    const shorter = timeout > interval ? timeout - interval : Math.round(timeout / 2);
     const isTooShort =
       shorter < MIN_TIMEOUT_SHARE * heartbeat.timeout ||
-      MAX_PROMISES_OF_SILENCE * (heartbeat.interval + shorter) < silence;
+      MAX_PROMISES_OF_SILENCE * (interval + shorter) < silence;
     if (isTooShort) break;
     timeout = shorter;
   }
+  if (heartbeat.kind === 'ambiguous') return { ...heartbeat, timeout };
   return timeout === heartbeat.timeout ? heartbeat : { ...heartbeat, timeout, silence };
 }
 

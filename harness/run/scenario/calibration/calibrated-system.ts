@@ -1,8 +1,8 @@
 /** Completes a connection system whose file leaves questions open, once for each run. */
-import { PLACEHOLDER_TIME_MS } from '../../../base/connection-setup.ts';
-import type { ConnectionSystemConfiguration, MeasuredHeartbeat } from '../../../base/model.ts';
+import { getMeasuredTimes } from '../../../base/connection-setup.ts';
+import type { ConnectionSystemConfiguration } from '../../../base/model.ts';
 import { loadOncePerRun } from '../../../base/util/loading/loading-scope.ts';
-import { type HeartbeatTimes, withHeartbeatTimes } from '../../../judge/candidates/connection-systems.ts';
+import { withHeartbeatTimes } from '../../../judge/candidates/connection-systems.ts';
 import type { PlanCalibrationTrial } from './trials.ts';
 
 export async function getCalibratedSystem(
@@ -21,15 +21,4 @@ export async function getCalibratedSystem(
   return setup.measured
     ? withHeartbeatTimes(calibrated, { ...getMeasuredTimes(setup.measured), ...system.params })
     : calibrated;
-}
-
-function getMeasuredTimes(measured: MeasuredHeartbeat): HeartbeatTimes {
-  switch (measured.kind) {
-    case 'gives-up':
-      return { interval: measured.interval, timeout: measured.timeout };
-    case 'never-gives-up':
-      return { interval: measured.interval, timeout: measured.interval };
-    case 'no-ping':
-      return { interval: PLACEHOLDER_TIME_MS, timeout: PLACEHOLDER_TIME_MS };
-  }
 }

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { readLinkActivity } from './link-activity.ts';
 import { readHeartbeat } from './read-heartbeat.ts';
 
 const SILENT_FROM = 60_000;
@@ -12,16 +13,20 @@ const ping = (at) => [
   delivered(at + 2, 'client', 'server'),
 ];
 const down = (at) => ({ at, kind: 'down', node: 'client', peer: 'server' });
+const up = (at) => ({ at, kind: 'up', node: 'client', peer: 'server' });
+const push = (at) => [{ ...sent(at, 'server', 'client'), bytes: 9 }, delivered(at + 1, 'client', 'server')];
 
-function read(...events) {
-  return readHeartbeat({
-    log: { events: events.flat(2).sort((a, b) => a.at - b.at) },
+function readAll(events, plannedCloses = []) {
+  const link = readLinkActivity({
+    log: { nodes: ['server', 'client'], events: [up(0), ...events.flat(2)].sort((a, b) => a.at - b.at) },
     silentFrom: SILENT_FROM,
     end: 2 * SILENT_FROM,
-    watchers: ['client'],
-    ownEnds: ['server', 'client'],
-  }).heartbeat;
+    plannedCloses,
+  });
+  return readHeartbeat(link, { watchers: ['client'], ownEnds: ['server', 'client'] });
 }
+
+const read = (...events) => readAll(events).heartbeat;
 
 const PINGS = range(5000).map(ping);
 const GIVES_UP = { kind: 'gives-up', sender: 'client', interval: 5000, timeout: 3000 };
@@ -30,14 +35,36 @@ test('the timeout is the tolerated silence, less the interval', () => {
   expect(read(PINGS, down(63_000))).toEqual(GIVES_UP);
 });
 
-test('messages that get no answer are no pings, if others get one', () => {
-  expect(
-    read(
-      PINGS,
-      range(1000).map((at) => message(at + 300)),
-      down(63_000),
-    ),
-  ).toEqual(GIVES_UP);
+test('one trial does not decide between pings and pushed data, but keeps them apart', () => {
+  const { heartbeat, rhythms } = readAll([PINGS, range(1000).map((at) => push(at - 1)), down(63_000)]);
+  expect(heartbeat.kind).toBe('ambiguous');
+  expect(rhythms).toMatchObject([
+    { sender: 'client', kind: 'answered', interval: 5000 },
+    { sender: 'server', kind: 'unanswered', interval: 1000 },
+  ]);
+});
+
+test('what a server pushes is a heartbeat only if the client waits for it', () => {
+  const pushes = range(5000).map(push);
+  expect(read(pushes).kind).toBe('no-ping');
+  expect(read(pushes, down(63_000))).toEqual({ ...GIVES_UP, sender: 'server', watcher: 'client' });
+});
+
+test('a late answer is no heartbeat of its own', () => {
+  const exchanges = range(5000).map((at) => [...message(at), ...push(at + 200)]);
+  expect(read(exchanges, sent(60_000, 'client', 'server'), down(63_000))).toEqual(GIVES_UP);
+});
+
+test('reconnects and their logins are no pings', () => {
+  const request = (at) => ({ ...sent(at, 'client', 'server'), label: 'HTTP request' });
+  const reconnects = range(5000).map((at) => [down(at), request(at + 500), up(at + 502), ...ping(at + 502)]);
+  expect(readAll([reconnects])).toMatchObject({ heartbeat: { kind: 'no-ping' }, lostAfter: 5000 });
+});
+
+test('only an unplanned close is a loss', () => {
+  const events = [PINGS, down(31_000), up(32_000), down(63_000)];
+  expect(readAll(events).lostAfter).toBe(31_000);
+  expect(readAll(events, [{ at: 31_000 }])).toMatchObject({ heartbeat: GIVES_UP, lostAfter: undefined });
 });
 
 test('what a program sends to itself is no ping', () => {

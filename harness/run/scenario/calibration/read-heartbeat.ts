@@ -1,24 +1,24 @@
-/** Reads the heartbeat of a connection system from the event log of a calibration trial. */
+/** Reads what a single calibration trial shows about the heartbeat of a connection system. */
+import type { ConnectionEndName, MeasuredHeartbeat, MeasuredWatcher, Ms } from '../../../base/model.ts';
+import { findMin } from '../../../base/stats/arrays.ts';
+import { combineWatchers, describeAmbiguity } from './combine-watchers.ts';
+import { isPingFrame, type LinkActivity, roundMeasuredTime, SAME_MOMENT_MS } from './link-activity.ts';
+import { findRhythms, type Rhythm } from './rhythms.ts';
 
-import type { EventLog, EventOfKind, TrialEvent } from '../../../base/event-log.ts';
-import type { ConnectionEndName, MeasuredHeartbeat, Ms } from '../../../base/model.ts';
+/** A silent connection that lasts this share as long as a healthy one has not ended for the silence. */
+const MIN_SAME_AGE_SHARE = 0.9;
 
-/** A message this soon after the connection has opened belongs to the handshake. A judgement call. */
-const HANDSHAKE_TIME_MS: Ms = 40;
-/** Two events of one node that are this close belong to one turn of its event loop. */
-const SAME_MOMENT_MS: Ms = 5;
-
-export interface CalibrationRecord {
-  readonly log: EventLog;
-  /** The link is healthy until then, and silent afterwards. */
-  readonly silentFrom: Ms;
-  readonly end: Ms;
+export interface MeasuredEnds {
+  /** The ends whose timeouts are measured. */
   readonly watchers: readonly ConnectionEndName[];
   /** The ends that run the user's code. */
   readonly ownEnds: readonly ConnectionEndName[];
 }
 
-export interface HeartbeatReading {
+export interface HeartbeatReading extends MeasuredEnds {
+  readonly link: LinkActivity;
+  readonly rhythms: readonly Rhythm[];
+  /** `ambiguous` if it takes further trials to tell the heartbeat from other traffic. */
   readonly heartbeat: MeasuredHeartbeat;
   /** How long the first connection lasted, if it ended while the link was healthy. */
   readonly lostAfter: Ms | undefined;
@@ -26,140 +26,125 @@ export interface HeartbeatReading {
   readonly hasConnected: boolean;
 }
 
-interface Pings {
-  readonly sender: ConnectionEndName;
-  readonly interval: Ms;
-  /** Whether the sender has nothing else to say, so that each of its messages is a ping. */
-  readonly areAllMessages: boolean;
+type Pace = Pick<Rhythm, 'sender' | 'interval'>;
+
+export function readHeartbeat(link: LinkActivity, ends: MeasuredEnds): HeartbeatReading {
+  const rhythms = findRhythms(link);
+  const lostAfter = link.lostAfter === undefined ? undefined : roundMeasuredTime(link.lostAfter);
+  const heartbeat =
+    lostAfter === undefined
+      ? readStableLink(link, rhythms, ends)
+      : readUnstableLink(link, rhythms, ends, lostAfter);
+  return { ...ends, link, rhythms, heartbeat, lostAfter, hasConnected: link.hasConnected };
 }
 
-export function readHeartbeat(whole: CalibrationRecord): HeartbeatReading {
-  const record = { ...whole, log: { ...whole.log, events: whole.log.events.filter(isOfLink) } };
-  const { log, silentFrom, end, ownEnds } = record;
-  const healthy = log.events.filter(({ at }) => at < silentFrom);
-  const [loss] = select(healthy, 'down');
-  const [firstUp] = select(healthy, 'up');
-  const lostAt = loss?.at ?? (end < silentFrom ? end : undefined);
-  const lostAfter = lostAt === undefined ? undefined : roundTime(lostAt - (firstUp?.at ?? 0));
-  const [pings] = ownEnds
-    .flatMap((sender) => findPings(healthy, sender, lostAfter !== undefined) ?? [])
-    .sort((a, b) => a.interval - b.interval);
-  const heartbeat: MeasuredHeartbeat = pings
-    ? readTimeout(record, pings)
-    : { kind: 'no-ping', watchedFor: Math.min(end, silentFrom), ...findLastMessage(healthy, ownEnds) };
-  return { heartbeat, lostAfter, hasConnected: select(healthy, 'open').length > 0 };
+/** Returns the watchers whose own code has given the silent connection up. */
+export function listActingWatchers(link: LinkActivity, { watchers }: MeasuredEnds): ConnectionEndName[] {
+  return watchers.filter((watcher) => link.ends[watcher].givingUp?.byKernel === false);
 }
 
-/** A program may also talk to itself, as when it polls its own status. */
-function isOfLink(event: TrialEvent): boolean {
-  return !('peer' in event) || event.peer !== event.node;
+function readStableLink(
+  link: LinkActivity,
+  rhythms: readonly Rhythm[],
+  ends: MeasuredEnds,
+): MeasuredHeartbeat {
+  const acting = listActingWatchers(link, ends);
+  if (acting.length === 0 || link.healthyMessages.length === 0)
+    return describeMissingTimeout(link, findOwnPings(rhythms, ends), ends);
+  const [rhythm] = rhythms;
+  if (rhythm && isOnlyTraffic(rhythm, link) && acting.every((watcher) => isHeardBy(rhythm, watcher)))
+    return combineWatchers(acting.map((watcher) => readWatcher(link, watcher, rhythm)));
+  return describeAmbiguity([link], acting);
 }
 
-/** A heartbeat that stops after one ping differs from none. */
-function findLastMessage(events: readonly TrialEvent[], ownEnds: readonly string[]): { lastMessageAt?: Ms } {
-  const last = select(events, 'sent').findLast(({ node }) => ownEnds.includes(node));
-  return last && last.at > HANDSHAKE_TIME_MS ? { lastMessageAt: roundTime(last.at) } : {};
-}
-
-/** Prefers the messages that get an answer, because an application may send others more often. */
-function findPings(
-  events: readonly TrialEvent[],
-  sender: ConnectionEndName,
-  losesConnections: boolean,
-): Pings | undefined {
-  const isReply = createReplyTest(events);
-  const sent = select(events, 'sent');
-  const unprompted = sent.filter(
-    (event) => event.node === sender && event.label !== 'close frame' && !isReply(event),
+/** A connection that does not last allows no experiment, so the likeliest ping counts. */
+function readUnstableLink(
+  link: LinkActivity,
+  rhythms: readonly Rhythm[],
+  ends: MeasuredEnds,
+  lostAfter: Ms,
+): MeasuredHeartbeat {
+  const rhythm = findOwnPings(rhythms, ends);
+  const pace = rhythm ?? findFirstPing(link, ends, lostAfter);
+  const acting = listActingWatchers(link, ends);
+  const hasKeptSilentLink = rhythm?.beats.at(-1)!.upAt === link.lastUpAt && link.silentMessages.length > 0;
+  if (!pace || (acting.length === 0 && hasKeptSilentLink)) return describeMissingTimeout(link, pace, ends);
+  const { sender, interval } = pace;
+  const early = acting.filter(
+    (watcher) => link.ends[watcher].givingUp!.at - link.lastUpAt < MIN_SAME_AGE_SHARE * lostAfter - interval,
   );
-  const replyTimes = sent.filter((event) => event.node !== sender && isReply(event)).map(({ at }) => at);
-  const answered = unprompted.filter(({ at }, i) => {
-    const until = Math.min(unprompted[i + 1]?.at ?? Infinity, at + HANDSHAKE_TIME_MS);
-    return replyTimes.some((repliedAt) => repliedAt >= at && repliedAt < until);
-  });
-  const interval =
-    findPeriod(answered) ??
-    findPeriod(unprompted) ??
-    (losesConnections ? findFirstDelay(events, unprompted) : undefined);
-  return interval === undefined
-    ? undefined
-    : { sender, interval, areAllMessages: interval === (findPeriod(unprompted) ?? interval) };
+  if (rhythm && early.length > 0)
+    return combineWatchers(early.map((watcher) => readWatcher(link, watcher, rhythm)));
+  const timeout = lostAfter > interval ? roundMeasuredTime(lostAfter - interval) : interval;
+  return { kind: 'gives-up', sender, interval, timeout };
 }
 
-function createReplyTest(events: readonly TrialEvent[]): (sent: EventOfKind<'sent'>) => boolean {
-  const replies = new Set<TrialEvent>();
-  const heardAt = new Map<string, Ms>();
-  for (const event of events) {
-    if (event.kind === 'delivered') heardAt.set(event.node, event.at);
-    if (event.kind === 'sent' && event.at - (heardAt.get(event.node) ?? -Infinity) <= SAME_MOMENT_MS)
-      replies.add(event);
-  }
-  return (sent) => replies.has(sent);
+export function isHeardBy({ sender, kind }: Rhythm, watcher: ConnectionEndName): boolean {
+  return sender !== watcher || kind !== 'unanswered';
 }
 
-/** Returns the median time between messages, if there are at least three gaps. */
-function findPeriod(messages: readonly EventOfKind<'sent'>[]): Ms | undefined {
-  const gaps = messages
-    .slice(1)
-    .map(({ at }, i) => at - messages[i]!.at)
-    .filter((gap) => gap > HANDSHAKE_TIME_MS)
-    .sort((a, b) => a - b);
-  return gaps.length < 3 ? undefined : roundTime(gaps[Math.floor(gaps.length / 2)]!);
+/** Early messages, such as a subscription, have no bearing on the silence. */
+function isOnlyTraffic({ beats }: Rhythm, link: LinkActivity): boolean {
+  const known = new Set(beats);
+  const forms = new Set(beats.map(({ form }) => form));
+  const others = [
+    ...link.healthyMessages.filter((message) => message.at > link.silentFrom / 2 && !known.has(message)),
+    ...link.silentMessages,
+  ];
+  // The answer to the last beat may have been cut off.
+  return others.every(({ form, at }) => forms.has(form) && at > beats.at(-1)!.at);
+}
+
+/** What a server sends without an answer is pushed data, unless an end is seen to wait for it. */
+function findOwnPings(rhythms: readonly Rhythm[], { ownEnds }: MeasuredEnds): Rhythm | undefined {
+  return rhythms.find((rhythm) => ownEnds.includes(rhythm.sender) && isHeardBy(rhythm, 'server'));
 }
 
 /** A connection that is lost after its first ping shows only when that ping comes. */
-function findFirstDelay(
-  events: readonly TrialEvent[],
-  messages: readonly EventOfKind<'sent'>[],
-): Ms | undefined {
-  const openedAt = new Map(select(events, 'open').map(({ connection, at }) => [connection, at]));
-  const delays = messages.map(({ connection, at }) => at - (openedAt.get(connection) ?? at));
-  const delay = delays.find((candidate) => candidate > HANDSHAKE_TIME_MS);
-  return delay === undefined ? undefined : roundTime(delay);
+function findFirstPing(link: LinkActivity, { ownEnds }: MeasuredEnds, lostAfter: Ms): Pace | undefined {
+  const isOwn = ({ sender }: Pick<Pace, 'sender'>): boolean => ownEnds.includes(sender);
+  const sent = link.healthyMessages.filter(isOwn);
+  const first = sent.find(isPingFrame) ?? sent.find(({ answeredAt }) => answeredAt !== undefined) ?? sent[0];
+  if (first) return { sender: first.sender, interval: roundMeasuredTime(first.at - first.upAt) };
+  const frame = link.openingMessages.filter(isOwn).find(isPingFrame);
+  return frame && { sender: frame.sender, interval: lostAfter };
 }
 
-/** The interval plus the timeout is the shortest silence after which a watcher gives up. */
-function readTimeout(
-  { log, silentFrom, end, watchers }: CalibrationRecord,
-  { areAllMessages, ...pings }: Pings,
+/** The timeout counts from the first beat that got lost, which with jitter is not one interval after the last. */
+function readWatcher(link: LinkActivity, watcher: ConnectionEndName, rhythm: Rhythm): MeasuredWatcher {
+  const { sender, interval, beats } = rhythm;
+  const { at: givenUpAt, heardAt } = link.ends[watcher].givingUp!;
+  const forms = new Set(beats.map(({ form }) => form));
+  const lost = [...link.healthyMessages, ...link.silentMessages].find(
+    ({ form, at }) => forms.has(form) && at > heardAt + SAME_MOMENT_MS && at < givenUpAt,
+  );
+  const timeout = roundMeasuredTime(givenUpAt - (lost?.at ?? heardAt + interval));
+  return { watcher, sender, interval, timeout };
+}
+
+function describeMissingTimeout(
+  link: LinkActivity,
+  pace: Pace | undefined,
+  { watchers, ownEnds }: MeasuredEnds,
 ): MeasuredHeartbeat {
-  const losses = watchers.flatMap((watcher) => {
-    const own = log.events.filter((event) => 'node' in event && event.node === watcher);
-    const down = select(own, 'down').find(({ at }) => at >= silentFrom);
-    if (!down) return [];
-    const heardAt = select(own, 'delivered').findLast(({ at }) => at <= down.at)?.at ?? silentFrom;
-    // With jitter, the ping that got lost did not come after exactly one interval.
-    const lost = select(log.events, 'sent').find(
-      ({ node, at }) =>
-        areAllMessages && node === pings.sender && at > heardAt + SAME_MOMENT_MS && at < down.at,
-    );
-    const byKernel = select(own, 'socket-error').some(
-      ({ at, limit }) => limit !== undefined && at >= silentFrom && at <= down.at,
-    );
+  const { silentFrom, end } = link;
+  if (!pace) {
+    // A heartbeat that stops after one ping differs from none.
+    const last = link.healthyMessages.findLast(({ sender }) => ownEnds.includes(sender));
     return {
-      silence: down.at - heardAt,
-      timeout: down.at - (lost?.at ?? heardAt + pings.interval),
-      byKernel,
+      kind: 'no-ping',
+      watchedFor: Math.min(end, silentFrom),
+      ...(last && { lastMessageAt: roundMeasuredTime(last.at) }),
     };
-  });
-  const [first] = losses.sort((a, b) => Number(a.byKernel) - Number(b.byKernel) || a.silence - b.silence);
-  if (first && !first.byKernel) return { kind: 'gives-up', ...pings, timeout: roundTime(first.timeout) };
+  }
+  const kernelSilences = watchers
+    .flatMap((watcher) => link.ends[watcher].givingUp ?? [])
+    .map(({ at, heardAt }) => at - heardAt);
   return {
     kind: 'never-gives-up',
-    ...pings,
-    watchedFor: roundTime(Math.max(0, end - silentFrom)),
-    ...(first && { kernelTimeout: roundTime(first.silence) }),
+    sender: pace.sender,
+    interval: pace.interval,
+    watchedFor: roundMeasuredTime(Math.max(0, end - silentFrom)),
+    ...(kernelSilences.length > 0 && { kernelTimeout: roundMeasuredTime(findMin(kernelSilences)) }),
   };
-}
-
-function select<Kind extends TrialEvent['kind']>(
-  events: readonly TrialEvent[],
-  kind: Kind,
-): EventOfKind<Kind>[] {
-  return events.filter((event): event is EventOfKind<Kind> => event.kind === kind);
-}
-
-/** Keeps three digits, and none below 10 ms, where the delay of the link would show. */
-function roundTime(time: Ms): Ms {
-  return Math.max(10, Number((Math.round(time / 10) * 10).toPrecision(3)));
 }
