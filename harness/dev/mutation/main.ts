@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import type { Mutant, MutantResult, PartialStrykerOptions } from '@stryker-mutator/api/core';
 import { Stryker } from '@stryker-mutator/core';
-import { userCacheFolder } from '../../base/platform/user-folders.ts';
+import { prepareCompileCacheFolder } from '../../base/platform/user-folders.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { formatStrykerRange, sampleMutants } from './sample.ts';
 import { sampledMutantLocations } from './sample-plugin.ts';
@@ -93,7 +93,7 @@ function describeSurvivor({ fileName, location, replacement, status }: MutantRes
 }
 
 process.chdir(packageRoot());
-process.env['NODE_COMPILE_CACHE'] ||= userCacheFolder('compiled');
+process.env['NODE_COMPILE_CACHE'] ||= prepareCompileCacheFolder();
 
 const allSources = Object.values(MUTATION_AREAS).flatMap(listSources);
 const unknown = named.filter((target) => !allSources.includes(stripLineRange(target)));
