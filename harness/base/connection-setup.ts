@@ -2,8 +2,8 @@
 import type { MeasuredHeartbeat, Ms, PeerProtocol } from './model.ts';
 
 /**
- * The interval and the timeout by which faults are timed if no ping is seen. With them, the silence of `silent`
- * lasts five minutes.
+ * The interval and the timeout by which faults are timed if no ping is seen. Five times their sum, the usual
+ * deadline for a detection, is `MAX_UNTIMED_SILENCE_MS`.
  */
 export const PLACEHOLDER_TIME_MS: Ms = 30_000;
 

@@ -1,5 +1,6 @@
 /** Says what flatline has supplied to the file of a connection system, so that none of it happens in silence. */
-import { getMeasuredTimes, PLACEHOLDER_TIME_MS } from './connection-setup.ts';
+
+import { getMeasuredTimes } from './connection-setup.ts';
 import type {
   ConnectionEndName,
   ConnectionSetup,
@@ -11,6 +12,7 @@ import type {
 } from './model.ts';
 import type { RoleNotice } from './notice.ts';
 import { formatDurationSpaced } from './util/format-time.ts';
+import { MAX_UNTIMED_SILENCE_MS } from './watching.ts';
 
 const ANSWER_TEXTS: Readonly<Record<GuessedAnswer, string>> = {
   'text-pong': 'with the same text, and "pong" for its last "ping"',
@@ -19,7 +21,7 @@ const ANSWER_TEXTS: Readonly<Record<GuessedAnswer, string>> = {
 };
 
 const GREETING_ADVICE =
-  'if it waits for a first message, export that as `greeting`; if it has no heartbeat, export `settings` to have it judged';
+  'if it waits for a first message, export that as `greeting`; if your server drops a quiet client, export `serverTimeout`';
 
 const GUESSED_GREETING_NOTICE: RoleNotice = {
   id: 'guessed-greeting',
@@ -58,7 +60,7 @@ export function createMeasuredNotice(measured: MeasuredHeartbeat): RoleNotice {
       lastMessageAt === undefined ? '' : ` (the last message came at ${formatDurationSpaced(lastMessageAt)})`;
     return {
       id: 'no-ping',
-      message: `no ping seen in ${formatDurationSpaced(measured.watchedFor)}${last}, so the timeout is not judged, and faults are timed as for a ping every ${formatDurationSpaced(PLACEHOLDER_TIME_MS)}`,
+      message: `no ping seen in ${formatDurationSpaced(measured.watchedFor)}${last}, so a watcher gets ${formatDurationSpaced(MAX_UNTIMED_SILENCE_MS)} to end a silent connection, and the built-in scenarios about reconnecting run without silence`,
       advice: GREETING_ADVICE,
     };
   }

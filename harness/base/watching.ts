@@ -1,14 +1,23 @@
 /** Says what the ends of a connection system owe, given its `watchers` and what is known of its timeout. */
-import type { ConnectionEndName, ConnectionSystemConfiguration, PatternConfiguration } from './model.ts';
+import type { ConnectionEndName, ConnectionSystemConfiguration, Ms, PatternConfiguration } from './model.ts';
+
+/** How long a watcher without a known timeout may keep a silent connection. A judgement call. */
+export const MAX_UNTIMED_SILENCE_MS: Ms = 300_000;
+/** The silence of the scenario `silent`, if the timeout is taken to be one interval. */
+const SILENT_INTERVALS = 10;
 
 /** Returns the ends whose opinions are scored. Without a watcher, the client must still reconnect and stay up. */
 export function listScoredEnds(watchers: readonly ConnectionEndName[]): readonly ConnectionEndName[] {
   return watchers.length > 0 ? watchers : ['client'];
 }
 
-/** Whether no heartbeat was seen and no timeout was given, so that the system's times are placeholders. */
+/** Whether no timeout was given, and none follows from a heartbeat: there is none, or a slower keepalive acts. */
 export function lacksKnownTimeout({ setup, params }: ConnectionSystemConfiguration): boolean {
-  return setup?.measured?.kind === 'no-ping' && params['timeout'] === undefined;
+  const measured = setup?.measured;
+  if (!measured || params['timeout'] !== undefined) return false;
+  if (measured.kind !== 'never-gives-up') return measured.kind === 'no-ping';
+  const { interval, kernelTimeout = Infinity } = measured;
+  return SILENT_INTERVALS * interval < kernelTimeout && kernelTimeout <= MAX_UNTIMED_SILENCE_MS;
 }
 
 /** Whether a scenario can rely on some end to give a silent connection up. */

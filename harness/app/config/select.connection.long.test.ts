@@ -27,6 +27,15 @@ test('a scenario is skipped if it checks only an end that does not watch', async
   expect(skipped).toMatchObject([{ id: 'sleep', reason: expect.stringContaining('`watchers`') }]);
 });
 
+test('an hourly heartbeat skips only the scenarios that it makes too long', async () => {
+  const { scenarios, skipped } = await plan(
+    ['idle', 'client-stall', 'handshake-steps', 'jitter'],
+    'interval=1h,timeout=1h',
+  );
+  expect(scenarios.map(({ id }) => id)).toEqual(['idle']);
+  expect(skipped.map(({ reason }) => /24h|TCP/.exec(reason)[0])).toEqual(['24h', '24h', 'TCP']);
+});
+
 test('each configuration of a sweep gets faults and deadlines that follow its own settings', async () => {
   const { scenarios } = await plan(['jitter', 'silent'], 'interval=1s,timeout=1s|4s');
   const [jitter, silent] = scenarios;

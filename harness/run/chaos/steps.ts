@@ -162,7 +162,7 @@ function describeUnreachedSteps(
       }
     : {
         message: 'no step of a heartbeat was judged, because neither end sent anything',
-        advice: 'check that the setting interval is that of the heartbeat',
+        advice: 'if there is a heartbeat, check that the setting interval is its own',
       };
 }
 

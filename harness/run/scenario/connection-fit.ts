@@ -6,7 +6,7 @@ import type {
   PatternConfiguration,
   Scenario,
 } from '../../base/model.ts';
-import { lacksKnownTimeout, noticesSilence } from '../../base/watching.ts';
+import { lacksKnownTimeout, MAX_UNTIMED_SILENCE_MS, noticesSilence } from '../../base/watching.ts';
 import { isBuiltInScenarioFile } from './find.ts';
 import { createSkipError } from './inapplicable.ts';
 import { MAX_TRIAL_MS } from './plan.ts';
@@ -65,13 +65,21 @@ export function fitToConnectionSystems(
   if (systems.length === 0) return scenario;
   if (scenario.name === 'idle') return outlastServerTimeout(scenario, systems);
   if (scenario.name === 'silent')
-    return systems.every(lacksKnownTimeout) ? withoutWarning(scenario) : scenario;
+    return systems.every(lacksKnownTimeout) ? withUntimedSilence(scenario) : scenario;
   if (WITH_OPTIONAL_TRAFFIC.includes(scenario.name)) return { ...scenario, hasOptionalTraffic: true };
   if (scenario.name === 'slow-download' && systems.every(downloadsWithoutSending))
     return { ...scenario, hasOptionalTraffic: true };
   if (systems.some(noticesSilence) || !WITH_OPTIONAL_SILENCE.includes(scenario.name)) return scenario;
   const phases = scenario.phases.map(withoutSilence);
-  return { ...scenario, phases: systems.every(lacksKnownTimeout) ? phases.map(withShortDelays) : phases };
+  // The end of a refused connection is no detection time.
+  const truth = goesOffline(phases[0]!)
+    ? scenario.truth
+    : { ...scenario.truth, partitioned: 'trust' as const };
+  return {
+    ...scenario,
+    truth,
+    phases: systems.every(lacksKnownTimeout) ? phases.map(withShortDelays) : phases,
+  };
 }
 
 /** A built-in server that sends data needs to hear nothing, unless the file states its limit. */
@@ -101,25 +109,29 @@ function outlastServerTimeout(
 }
 
 /** A system that promises no time is not late, as long as it acts before the silence ends. */
-function withoutWarning(scenario: Scenario): Scenario {
+function withUntimedSilence(scenario: Scenario): Scenario {
   return {
     ...scenario,
-    hint: 'No heartbeat was seen. Add one with a timeout, or leave an end that needs none out of `watchers`, which may be empty.',
+    hint: 'No timeout was seen. Add a heartbeat that has one, or leave an end that needs none out of `watchers`, which may be empty.',
     phases: scenario.phases.map((phase) => ({
       ...phase,
-      expect: phase.expect.filter(({ level }) => level === 'fail'),
+      for: MAX_UNTIMED_SILENCE_MS,
+      expect: [{ suspected: { nodes: 'all', by: 'all' }, level: 'fail' }],
     })),
   };
 }
 
 /** A page that goes offline needs no timeout to suspect its server, because the browser tells it. */
 function withoutSilence(phase: Phase): Phase {
-  const isTold = phase.faults.some(({ fault }) => fault === 'offline');
   return {
     ...phase,
     faults: phase.faults.map(toNoticeableFault),
-    expect: phase.expect.filter(({ suspected }) => isTold || !suspected),
+    expect: phase.expect.filter(({ suspected }) => goesOffline(phase) || !suspected),
   };
+}
+
+function goesOffline({ faults }: Phase): boolean {
+  return faults.some(({ fault }) => fault === 'offline');
 }
 
 function toNoticeableFault(spec: FaultSpec): FaultSpec {

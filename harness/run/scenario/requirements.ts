@@ -1,6 +1,6 @@
 /** Applies the keys with which a scenario asks for a kind of run, or for more clients. */
 
-import type { Ms, PatternConfiguration, Scenario, ScenarioBody } from '../../base/model.ts';
+import type { FaultSpec, Ms, PatternConfiguration, Scenario, ScenarioBody } from '../../base/model.ts';
 import { listCommandEnds } from '../../base/subject.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
 import { isBuiltInScenarioFile } from './find.ts';
@@ -10,6 +10,8 @@ import { MAX_TRIAL_MS } from './plan.ts';
 import { NeedsConnectionSystemError } from './subject-timing.ts';
 
 const TOO_LONG = 'it would take too long in real time';
+/** In each direction. Linux gives up on data that has not been acknowledged for about 15 minutes. */
+const MAX_DELAY_MS: Ms = 420_000;
 
 /** Whether a scenario aims its faults, sets a number of clients, or calls close(). */
 export function hasConnectionKeys({ chaos, clients, phases }: ScenarioBody): boolean {
@@ -42,21 +44,24 @@ export function rejectUnmetRequirements(
 }
 
 /**
- * Throws if the slow heartbeat of a connection system makes a built-in scenario too long.
+ * Throws if the slow heartbeat of a connection system makes a built-in scenario, or its delays, too long.
  * @param length of a trial, without its warm-up
  */
 export function rejectIfHeartbeatTooSlow(
-  { name, file, warmup }: Scenario,
+  { name, file, warmup, background, phases }: Scenario,
   length: Ms,
   patterns: readonly PatternConfiguration[],
 ): void {
-  if (warmup + length <= MAX_TRIAL_MS || patterns[0]?.kind !== 'connection' || !isBuiltInScenarioFile(file))
-    return;
-  throw createSkipError(
-    name,
-    'would take more than 24h with these settings',
-    'give the code a shorter interval and timeout in the test',
-  );
+  if (patterns[0]?.kind !== 'connection' || !isBuiltInScenarioFile(file)) return;
+  const remedy = 'give the code a shorter interval and timeout in the test';
+  if (warmup + length > MAX_TRIAL_MS)
+    throw createSkipError(name, 'would take more than 24h with these settings', remedy);
+  if ([...background, ...phases.flatMap(({ faults }) => faults)].some(outlastsTcp))
+    throw createSkipError(name, 'would delay packets until TCP gives up with these settings', remedy);
+}
+
+function outlastsTcp({ fault, delay, maxDelay = Infinity, jitter = 0 }: FaultSpec): boolean {
+  return fault === 'latency' && Math.min(Number(delay), Number(maxDelay)) + Number(jitter) > MAX_DELAY_MS;
 }
 
 /** Only the clients watch, because a server that was written for one need not tell them apart. */

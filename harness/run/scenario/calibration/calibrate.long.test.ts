@@ -13,7 +13,10 @@ test('a client alone is measured, observed and answered, and the output says so'
     'system: measured: the client pings every 25 s, and the timeout is 10 s',
   );
   expect(readLatestResult(cwd).skipped).toMatchObject([
-    { title: 'server-close', reason: 'it tests close() of the server, which is built in' },
+    {
+      title: 'server-close',
+      reason: 'it tests close() of the server, which is built in; export a `server` of your own',
+    },
   ]);
   expect(findWarning(cwd, 'observed-connections')).toBe(
     'up and down of the client are observed at the WebSocket',
@@ -36,14 +39,11 @@ test('the built-in server finds the answer that keeps the client connected', asy
   expect(findWarning(cwd, 'built-in-peer')).toContain('answers a ping with {}');
 });
 
-test('without a ping, flatline asks for a greeting and does not judge the timeout', async () => {
+test('without a ping, flatline asks for a greeting', async () => {
   const options = "interval: 2000, timeout: 1000, waitsFor: 'welcome'";
   const cwd = writeShortFile(withFeed(options));
-  const { exitCode } = await simulate(cwd, 'silent', 'server-restart');
-  expect(exitCode).toBe(0);
-  expect(readLatestResult(cwd).skipped).toMatchObject([
-    { title: 'silent', reason: 'no ping was seen, so the timeout is not judged' },
-  ]);
+  const { exitCode } = await simulate(cwd, 'silent');
+  expect(exitCode).toBe(1);
   expect(listWarnings(cwd).find(({ id }) => id === 'no-ping').advice).toContain('`greeting`');
 
   const greeted = writeShortFile(withFeed(options, "export const greeting = 'welcome';"));

@@ -2,6 +2,7 @@
  * Answers what the file of a connection system leaves open, by trials in virtual time: which ends call `up()`,
  * which answer keeps the connection alive, and what the settings are.
  */
+
 import { getMeasuredTimes } from '../../../base/connection-setup.ts';
 import type { MessageLabel } from '../../../base/event-log.ts';
 import type {
@@ -17,6 +18,7 @@ import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { MINUTE } from '../../../base/util/units.ts';
 import { isolateHeartbeat } from './isolate-heartbeat.ts';
 import { EXCHANGE_TIME_MS } from './link-activity.ts';
+import { isFirstMessageIgnored } from './login.ts';
 import { type HeartbeatReading, isHeardBy, listActingWatchers } from './read-heartbeat.ts';
 import { limitCalibrationTime } from './time-limit.ts';
 import { CalibrationTrials, type PlanCalibrationTrial, type TrialLengths } from './trials.ts';
@@ -72,7 +74,7 @@ async function answerQuestions(
     const { protocol } = attempt.setup;
     return {
       ...attempt.setup,
-      ...(protocol && { protocol: { ...protocol, expectsHeartbeats: sendsHeartbeats(attempt) } }),
+      ...(protocol && { protocol: completeProtocol(protocol, attempt) }),
       ...(lacksSettings && { measured: await shortenTimeout(trials, attempt) }),
     };
   } catch (error) {
@@ -84,6 +86,17 @@ async function answerQuestions(
   } finally {
     await trials?.close();
   }
+}
+
+function completeProtocol(protocol: PeerProtocol, attempt: Attempt): PeerProtocol {
+  const { setup, heartbeat, link } = attempt;
+  const isIgnored =
+    setup.builtInPeer === 'server' && heartbeat.kind === 'no-ping' && isFirstMessageIgnored(link);
+  return {
+    ...protocol,
+    expectsHeartbeats: sendsHeartbeats(attempt),
+    ...(isIgnored && { ignoresFirstMessage: true }),
+  };
 }
 
 function cannotSimulate(error: unknown): error is FlatlineError {

@@ -53,7 +53,7 @@ export function createBuiltInServer(
       sendHeartbeats(socket, script, (message) =>
         message === undefined ? socket.ping() : socket.send(message),
       );
-      if (!protocol.expectsHeartbeats) return;
+      if (!protocol.expectsHeartbeats && !isStated) return;
       watchSilence(socket, limit, () => {
         // A client need not ping while data arrives, unless its real server demands that.
         if (isStated || !hasSentData) drop(socket);
