@@ -17,8 +17,9 @@ export function getMeasuredTimes(measured: MeasuredHeartbeat): {
 } {
   switch (measured.kind) {
     case 'gives-up': {
-      const { interval, timeout, other } = measured;
-      const promise = other ? (other.interval + other.timeout) / MAX_PROMISES_OF_SLOWER_END : 0;
+      const { interval, other = measured, faultTimeout: timeout = measured.timeout } = measured;
+      const slowest = Math.max(interval + measured.timeout, other.interval + other.timeout);
+      const promise = slowest / MAX_PROMISES_OF_SLOWER_END;
       return {
         interval: Math.max(interval, Math.round(Number((promise - timeout).toPrecision(2)))),
         timeout,

@@ -253,6 +253,8 @@ export type MeasuredHeartbeat =
       readonly timeout: Ms;
       /** The silence after which it gives up. Set only if that is longer than the interval plus the timeout. */
       readonly silence?: Ms;
+      /** The shorter timeout by which faults are timed. Set if a slow link with other traffic needs one. */
+      readonly faultTimeout?: Ms;
       /** The end that has this timeout. Set if it only listens, or if the two ends differ. */
       readonly watcher?: ConnectionEndName;
       /** The other watcher, if it differs. Its timeout is no shorter. */

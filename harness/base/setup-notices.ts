@@ -77,7 +77,9 @@ export function createMeasuredNotice(measured: MeasuredHeartbeat): RoleNotice {
       silence === undefined ? '' : ` (it gives up after ${formatDurationSpaced(silence)} of silence)`;
     const parts = [describeWatcher({ ...measured, watcher }) + patience];
     if (other) parts.push(describeWatcher(other));
-    if (getMeasuredTimes(measured).interval !== interval)
+    if (measured.faultTimeout !== undefined)
+      parts.push(`a link that is nearly that slow ends the connection, so ${describeTiming(measured)}`);
+    else if (getMeasuredTimes(measured).interval !== interval)
       parts.push(`to suit both, ${describeTiming(measured)}`);
     return {
       id,

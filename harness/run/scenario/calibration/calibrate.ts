@@ -75,7 +75,9 @@ async function answerQuestions(
     return {
       ...attempt.setup,
       ...(protocol && { protocol: completeProtocol(protocol, attempt) }),
-      ...(lacksSettings && { measured: await shortenTimeout(trials, attempt) }),
+      ...(lacksSettings && {
+        measured: await shortenTimeout(trials, attempt, found.heartbeat.kind === 'ambiguous'),
+      }),
     };
   } catch (error) {
     if (!cannotSimulate(error)) throw error;
@@ -214,11 +216,13 @@ async function resolveAmbiguity(trials: Trials, attempt: Attempt): Promise<Attem
 
 /**
  * Code that counts missed answers, or checks now and then, outlasts a longer silence than delay. Scenarios add
- * delays up to the timeout, so it must be the shorter of the two.
+ * delays up to the timeout, so it must be the shorter of the two. After a sudden delay, TCP also holds a ping back
+ * behind other traffic. That is no property of the code, so it changes only the timing of faults.
  */
 async function shortenTimeout(
   trials: Trials,
   { setup, heartbeat, lostAfter }: Attempt,
+  hasOtherTraffic: boolean,
 ): Promise<MeasuredHeartbeat> {
   if (!('timeout' in heartbeat) || lostAfter !== undefined) return heartbeat;
   const interval = heartbeat.kind === 'gives-up' ? heartbeat.interval : heartbeat.silence;
@@ -234,7 +238,8 @@ async function shortenTimeout(
     timeout = shorter;
   }
   if (heartbeat.kind === 'ambiguous') return { ...heartbeat, timeout };
-  return timeout === heartbeat.timeout ? heartbeat : { ...heartbeat, timeout, silence };
+  if (timeout === heartbeat.timeout) return heartbeat;
+  return hasOtherTraffic ? { ...heartbeat, faultTimeout: timeout } : { ...heartbeat, timeout, silence };
 }
 
 /** A failure that may be due to flatline's guess would be a false alarm, so the run does not start. */

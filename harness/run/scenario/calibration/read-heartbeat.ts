@@ -67,7 +67,7 @@ function readUnstableLink(
   const rhythm = findOwnPings(rhythms, ends);
   const pace = rhythm ?? findFirstPing(link, ends, lostAfter);
   const acting = listActingWatchers(link, ends);
-  const hasKeptSilentLink = rhythm?.beats.at(-1)!.upAt === link.lastUpAt && link.silentMessages.length > 0;
+  const hasKeptSilentLink = rhythm?.beats.at(-1)?.upAt === link.lastUpAt && link.silentMessages.length > 0;
   if (!pace || (acting.length === 0 && hasKeptSilentLink)) return describeMissingTimeout(link, pace, ends);
   const { sender, interval } = pace;
   const early = acting.filter(
@@ -87,12 +87,13 @@ export function isHeardBy({ sender, kind }: Rhythm, watcher: ConnectionEndName):
 function isOnlyTraffic({ beats }: Rhythm, link: LinkActivity): boolean {
   const known = new Set(beats);
   const forms = new Set(beats.map(({ form }) => form));
+  const answerTimes = new Set(beats.map(({ answeredAt }) => answeredAt));
   const others = [
     ...link.healthyMessages.filter((message) => message.at > link.silentFrom / 2 && !known.has(message)),
     ...link.silentMessages,
   ];
   // The answer to the last beat may have been cut off.
-  return others.every(({ form, at }) => forms.has(form) && at > beats.at(-1)!.at);
+  return others.every(({ form, at }) => answerTimes.has(at) || (forms.has(form) && at > beats.at(-1)!.at));
 }
 
 /** What a server sends without an answer is pushed data, unless an end is seen to wait for it. */
