@@ -131,7 +131,7 @@ async function findProtocol(trials: Trials, setup: ConnectionSetup, file: string
   const { protocol } = setup;
   if (!protocol) return measure(trials, setup);
   const greetings: PeerProtocol['greeting'][] =
-    protocol.greeting === 'exported' ? ['exported'] : ['none', 'empty-object'];
+    protocol.greeting === 'exported' || setup.transport ? [protocol.greeting] : ['none', 'empty-object'];
   const answers = protocol.answer === 'exported' ? (['exported'] as const) : GUESSED_ANSWERS;
   const attempts: Attempt[] = [];
   for (const greeting of greetings) {
@@ -243,14 +243,24 @@ async function shortenTimeout(
 }
 
 /** A failure that may be due to flatline's guess would be a false alarm, so the run does not start. */
-function createUnknownProtocolError({ setup, heartbeat, lostAfter }: Attempt, file: string): FlatlineError {
+function createUnknownProtocolError(attempt: Attempt, file: string): FlatlineError {
+  const { setup, heartbeat, lostAfter } = attempt;
   const peer = setup.builtInPeer!;
   const own = peer === 'server' ? 'client' : 'server';
   const ends = `the ${own} ends a healthy connection to the built-in ${peer} after ${formatDurationSpaced(lostAfter!)}`;
+  if (setup.protocol!.heartbeatInterval !== undefined && (setup.transport || !hasSent(attempt, undefined)))
+    return new FlatlineError('invalid-file', `${ends}, although it gets your \`heartbeat\``, {
+      where: file,
+      fix: 'give `heartbeat` the `message` and `interval` of your real server; a page sees no ping frames, and an EventSource no comments. If both are right, export that `server`, and the scenario idle shows why',
+    });
+  const sender =
+    peer === 'server'
+      ? "export them, as in: export const heartbeat = { message: 'ping', interval: '30s' }; omit `message` for ping frames"
+      : 'export a `client` that sends them';
   if (heartbeat.kind === 'no-ping')
     return new FlatlineError('invalid-file', `no ping seen, and ${ends}`, {
       where: file,
-      fix: `if it waits for a first message, export that as \`greeting\`; if it waits for heartbeats, export a \`${peer}\` that sends them`,
+      fix: `if it waits for a first message, export that as \`greeting\`; if it waits for heartbeats, ${sender}`,
     });
   return new FlatlineError('invalid-file', `${ends}, with each answer to its ping that flatline knows`, {
     where: file,
