@@ -16,12 +16,19 @@ import type {
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { MINUTE } from '../../../base/util/units.ts';
+import { appendOpening } from '../../cluster/connection/opening.ts';
+import { waitsForCloseEvent } from './close-wait.ts';
 import { isolateHeartbeat } from './isolate-heartbeat.ts';
 import { EXCHANGE_TIME_MS } from './link-activity.ts';
 import { isFirstMessageIgnored } from './login.ts';
 import { type HeartbeatReading, isHeardBy, listActingWatchers } from './read-heartbeat.ts';
 import { limitCalibrationTime } from './time-limit.ts';
-import { CalibrationTrials, type PlanCalibrationTrial, type TrialLengths } from './trials.ts';
+import {
+  CalibrationTrials,
+  type PlanCalibrationTrial,
+  type TrialLengths,
+  type TrialReading,
+} from './trials.ts';
 
 /** Only shows whether the ends connect. */
 const BRIEF: TrialLengths = { healthy: 1, silent: 1 };
@@ -43,9 +50,9 @@ const MAX_PROMISES_OF_SILENCE = 4.5;
 
 const GUESSED_ANSWERS: readonly GuessedAnswer[] = ['text-pong', 'binary-pong', 'empty-object'];
 
-type Trials = Pick<CalibrationTrials, 'read' | 'toleratesDelay'>;
+type Trials = Pick<CalibrationTrials, 'read' | 'toleratesDelay' | 'recordPhases'>;
 
-interface Attempt extends HeartbeatReading {
+interface Attempt extends TrialReading {
   readonly setup: ConnectionSetup;
 }
 
@@ -78,6 +85,7 @@ async function answerQuestions(
       ...(lacksSettings && {
         measured: await shortenTimeout(trials, attempt, found.heartbeat.kind === 'ambiguous'),
       }),
+      ...((await waitsForClose(trials, attempt)) && { waitsForClose: true }),
     };
   } catch (error) {
     if (!cannotSimulate(error)) throw error;
@@ -99,6 +107,12 @@ function completeProtocol(protocol: PeerProtocol, attempt: Attempt): PeerProtoco
     expectsHeartbeats: sendsHeartbeats(attempt),
     ...(isIgnored && { ignoresFirstMessage: true }),
   };
+}
+
+async function waitsForClose(trials: Trials, { setup, heartbeat, lostAfter }: Attempt): Promise<boolean> {
+  if (!('timeout' in heartbeat) || lostAfter !== undefined) return false;
+  const { interval, timeout } = getMeasuredTimes(heartbeat);
+  return await waitsForCloseEvent(setup, interval + timeout, (phases) => trials.recordPhases(setup, phases));
 }
 
 function cannotSimulate(error: unknown): error is FlatlineError {
@@ -244,26 +258,34 @@ async function shortenTimeout(
 
 /** A failure that may be due to flatline's guess would be a false alarm, so the run does not start. */
 function createUnknownProtocolError(attempt: Attempt, file: string): FlatlineError {
-  const { setup, heartbeat, lostAfter } = attempt;
+  const { setup, heartbeat, lostAfter, opening } = attempt;
   const peer = setup.builtInPeer!;
   const own = peer === 'server' ? 'client' : 'server';
   const ends = `the ${own} ends a healthy connection to the built-in ${peer} after ${formatDurationSpaced(lostAfter!)}`;
   if (setup.protocol!.heartbeatInterval !== undefined && (setup.transport || !hasSent(attempt, undefined)))
-    return new FlatlineError('invalid-file', `${ends}, although it gets your \`heartbeat\``, {
-      where: file,
-      fix: 'give `heartbeat` the `message` and `interval` of your real server; a page sees no ping frames, and an EventSource no comments. If both are right, export that `server`, and the scenario idle shows why',
-    });
+    return new FlatlineError(
+      'invalid-file',
+      appendOpening(`${ends}, although it gets your \`heartbeat\``, opening),
+      {
+        where: file,
+        fix: 'give `heartbeat` the `message` and `interval` of your real server; a page sees no ping frames, and an EventSource no comments. If both are right, export that `server`, and the scenario idle shows why',
+      },
+    );
   const sender =
     peer === 'server'
       ? "export them, as in: export const heartbeat = { message: 'ping', interval: '30s' }; omit `message` for ping frames"
       : 'export a `client` that sends them';
   if (heartbeat.kind === 'no-ping')
-    return new FlatlineError('invalid-file', `no ping seen, and ${ends}`, {
+    return new FlatlineError('invalid-file', appendOpening(`no ping seen, and ${ends}`, opening), {
       where: file,
       fix: `if it waits for a first message, export that as \`greeting\`; if it waits for heartbeats, ${sender}`,
     });
-  return new FlatlineError('invalid-file', `${ends}, with each answer to its ping that flatline knows`, {
-    where: file,
-    fix: `export the right one, as in: export const answer = (message) => '{"type":"ack"}'. If the connection then still ends, the scenario idle shows why`,
-  });
+  return new FlatlineError(
+    'invalid-file',
+    appendOpening(`${ends}, with each answer to its ping that flatline knows`, opening),
+    {
+      where: file,
+      fix: `export the right one, as in: export const answer = (message) => '{"type":"ack"}'. If the connection then still ends, the scenario idle shows why`,
+    },
+  );
 }

@@ -5,17 +5,18 @@
  */
 import type { EventLog } from '../../../base/event-log.ts';
 import type { ConnectionSetup, Ms } from '../../../base/model.ts';
-import type { ScenarioInput } from '../schema.ts';
+import type { CalibrationPhases } from './trials.ts';
 
 /** How long Chromium and ws wait for the answer to a close frame. */
 const CLOSING_TIMES_MS = { page: 60_000, node: 30_000 } as const;
 /** Separates what `close()` causes from what the close event causes. */
 const MARGIN_MS: Ms = 1000;
+/** Beside a longer silence, the wait is not worth a trial. A judgement call. */
+const MAX_PROMISE_MS: Ms = 600_000;
 /** The lengths of the phases, in intervals plus timeouts. */
 const PHASE_LENGTHS = { healthy: 1.13, untilClose: 2 } as const;
 
-type Phases = NonNullable<ScenarioInput['phases']>;
-type Simulate = (phases: Phases) => Promise<EventLog>;
+type Simulate = (phases: CalibrationPhases) => Promise<EventLog>;
 
 /** @param promise the silence after which the client should give up */
 export async function waitsForCloseEvent(
@@ -23,10 +24,10 @@ export async function waitsForCloseEvent(
   promise: Ms,
   simulate: Simulate,
 ): Promise<boolean> {
-  if (!observed?.includes('client') || transport === 'event-stream') return false;
+  if (!observed?.includes('client') || transport === 'event-stream' || promise > MAX_PROMISE_MS) return false;
   const closingTime = CLOSING_TIMES_MS[environment === 'browser' ? 'page' : 'node'];
   const healthy = PHASE_LENGTHS.healthy * promise;
-  const listPhases = (silence: Ms): Phases => [
+  const listPhases = (silence: Ms): CalibrationPhases => [
     { name: 'healthy', for: writeLength(healthy) },
     { name: 'silent', for: writeLength(silence), faults: [{ fault: 'partition', kind: 'drop' }] },
   ];
@@ -39,8 +40,11 @@ export async function waitsForCloseEvent(
   if (closedAt === undefined || closedAt < healthy || closedAt > healthy + untilClose) return false;
   const connectsWhileClosing = ({ events }: EventLog): boolean =>
     events.some(
-      ({ kind, at }) =>
-        kind === 'connect' && at > closedAt - MARGIN_MS && at < closedAt + closingTime - MARGIN_MS,
+      (event) =>
+        event.kind === 'connect' &&
+        event.peer !== event.node &&
+        event.at > closedAt - MARGIN_MS &&
+        event.at < closedAt + closingTime - MARGIN_MS,
     );
   if (connectsWhileClosing(unanswered)) return false;
 
