@@ -115,6 +115,8 @@ export type NetworkAction =
       readonly label?: MessageLabel;
       /** The start of the payload. Recorded only with `--keep-payloads`. */
       readonly payload?: string;
+      /** Tells a text "pong" from a "ping" of the same size. Only for the calibration, and never stored. */
+      readonly mentionsPong?: true;
     }
   /** The peer's messages up to this one have reached the node's kernel. For a datagram, only this one has. */
   | { readonly kind: 'delivered'; readonly message: number };

@@ -22,10 +22,12 @@ const createDirection = (): Direction => ({
 
 export class MessageTap {
   readonly #keepsPayloads: boolean;
+  readonly #marksPongs: boolean;
   readonly #labeller = new MessageLabeller();
   readonly #bySender = { client: createDirection(), server: createDirection() };
 
-  constructor(keepsPayloads: boolean) {
+  constructor(keepsPayloads: boolean, marksPongs = false) {
+    this.#marksPongs = marksPongs;
     this.#keepsPayloads = keepsPayloads;
   }
 
@@ -42,6 +44,7 @@ export class MessageTap {
       message: ++direction.messages,
       bytes: data.length,
       ...(label && { label }),
+      ...(this.#marksPongs && /pong/i.test(readPayload(payload)) && { mentionsPong: true }),
       ...(this.#keepsPayloads && { payload: readPayload(payload) }),
     };
   }

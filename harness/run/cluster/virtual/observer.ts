@@ -113,7 +113,9 @@ export class SimulationObserver implements DatagramObserver {
     const peer = this.#network.findHost(connection.remoteAddress)?.name ?? connection.remoteAddress;
     // The two ends of a connection have neighbouring IDs.
     const key = String(Math.floor(connection.id / 2));
-    const tap = this.#order && (this.#taps.get(key) ?? new MessageTap(this.#order.keepsPayloads));
+    const tap =
+      this.#order &&
+      (this.#taps.get(key) ?? new MessageTap(this.#order.keepsPayloads, this.#order.isNetworkOnly));
     if (tap && connection.isOutgoing) this.#taps.set(key, tap);
     else this.#taps.delete(key);
     const record = (action: NetworkAction, port?: number): void => {

@@ -230,8 +230,8 @@ async function resolveAmbiguity(trials: Trials, attempt: Attempt): Promise<Attem
 
 /**
  * Code that counts missed answers, or checks now and then, outlasts a longer silence than delay. Scenarios add
- * delays up to the timeout, so it must be the shorter of the two. After a sudden delay, TCP also holds a ping back
- * behind other traffic. That is no property of the code, so it changes only the timing of faults.
+ * delays up to the timeout, so it must be the shorter of the two. After a sudden delay, TCP also holds a
+ * ping back behind other traffic. That is no property of the code, so it changes only the timing of faults.
  */
 async function shortenTimeout(
   trials: Trials,
@@ -275,10 +275,11 @@ function createUnknownProtocolError(attempt: Attempt, file: string): FlatlineErr
     peer === 'server'
       ? "export them, as in: export const heartbeat = { message: 'ping', interval: '30s' }; omit `message` for ping frames"
       : 'export a `client` that sends them';
+  const reply = hasSent(attempt, undefined) ? 'if its first message needs a reply, export `answer`; ' : '';
   if (heartbeat.kind === 'no-ping')
     return new FlatlineError('invalid-file', appendOpening(`no ping seen, and ${ends}`, opening), {
       where: file,
-      fix: `if it waits for a first message, export that as \`greeting\`; if it waits for heartbeats, ${sender}`,
+      fix: `${reply}if it waits for a first message, export that as \`greeting\`; if it waits for heartbeats, ${sender}`,
     });
   return new FlatlineError(
     'invalid-file',

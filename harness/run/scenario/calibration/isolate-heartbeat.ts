@@ -3,7 +3,7 @@
  * same seed, so each repeats the first one until its link falls silent.
  */
 import type { ConnectionEndName, MeasuredHeartbeat, MeasuredWatcher, Ms } from '../../../base/model.ts';
-import { findMax } from '../../../base/stats/arrays.ts';
+import { findMax, lowerBound } from '../../../base/stats/arrays.ts';
 import { combineWatchers, describeAmbiguity } from './combine-watchers.ts';
 import {
   EXCHANGE_TIME_MS,
@@ -20,8 +20,10 @@ import { RHYTHM_KINDS, type Rhythm } from './rhythms.ts';
 const MAX_RHYTHMS = 5;
 /** Trials are cheapest if they silence one of the first beats. */
 const MAX_TRIED_BEATS = 8;
-/** An odd share of the healthy time, so that this silence meets every timer at another phase. */
-const OTHER_PHASE_SHARE = 0.1373;
+/** Bounds the search for a ping among the data that a watcher sends into the silence. */
+const MAX_TRIED_MESSAGES = 500;
+/** Odd shares of the healthy time, so that these silences meet every timer at other phases. */
+const OTHER_PHASE_SHARES = [0.1373, 0.0659] as const;
 
 /** Runs a trial whose link falls silent at `from`. */
 type SilenceTrial = (from: Ms, length: Ms) => Promise<LinkActivity>;
@@ -58,41 +60,59 @@ export async function isolateHeartbeat(
   const measured: MeasuredWatcher[] = [];
   for (const watcher of watchers) {
     const inquiry = { watcher, link, silenceFrom };
-    const found = (await findIdlePing(inquiry)) ?? (await chooseRhythm(inquiry, rhythms));
+    const found = (await findIdlePing(inquiry, rhythms)) ?? (await chooseRhythm(inquiry, rhythms));
     if (found) measured.push(found);
   }
   if (measured.length === watchers.length) return combineWatchers(measured);
-  await silenceFrom(OTHER_PHASE_SHARE * link.silentFrom);
+  await silenceFrom(OTHER_PHASE_SHARES[0] * link.silentFrom);
   return describeAmbiguity([link, ...trials.values()], watchers);
 }
 
 /** Finds a ping that the watcher sends only when it has heard nothing for a while. Pushed data hides it. */
-async function findIdlePing({ watcher, link, silenceFrom }: Inquiry): Promise<MeasuredWatcher | undefined> {
-  const { arrivals, givingUp } = link.ends[watcher];
-  const quietTimes = arrivals.slice(1).map((at, i) => at - arrivals[i]!);
-  const sent = link.silentMessages.filter(({ sender }) => sender === watcher);
-  const firsts = [...Map.groupBy(sent, ({ form }) => form).values()].map((alike) => alike[0]!);
-  const ping = firsts.slice(0, MAX_RHYTHMS).find(({ form, at }) => {
-    const earlier = link.healthyMessages.filter((message) => message.form === form);
-    const occasions = quietTimes.filter((quiet) => isAbout(quiet, at - givingUp!.heardAt));
-    return earlier.length === occasions.length && earlier.every(({ answeredAt }) => answeredAt !== undefined);
-  });
-  if (!ping) return undefined;
-  const interval = ping.at - givingUp!.heardAt;
-  const timeout = givingUp!.at - ping.at;
-  const second = await silenceFrom(OTHER_PHASE_SHARE * link.silentFrom);
-  const again = second.ends[watcher].givingUp;
-  const isRepeated =
-    again !== undefined &&
-    isAbout(again.at - again.heardAt, interval + timeout) &&
-    hasSentAt(second, watcher, again.heardAt + interval);
-  if (!isRepeated) return undefined;
+async function findIdlePing(
+  inquiry: Inquiry,
+  rhythms: readonly Rhythm[],
+): Promise<MeasuredWatcher | undefined> {
+  const { watcher, link, silenceFrom } = inquiry;
+  const { at, heardAt } = link.ends[watcher].givingUp!;
+  const silence = at - heardAt;
+  let delays = listPossibleIdleTimes(inquiry, rhythms);
+  for (const share of OTHER_PHASE_SHARES) {
+    if (delays.length === 0) return undefined;
+    const trial = await silenceFrom(share * link.silentFrom);
+    const again = trial.ends[watcher].givingUp;
+    if (!again || !isAbout(again.at - again.heardAt, silence)) return undefined;
+    delays = delays.filter((delay) => hasSentAt(trial, watcher, again.heardAt + delay));
+  }
+  const [delay] = delays;
+  if (delay === undefined) return undefined;
   return {
     watcher,
     sender: watcher,
-    interval: roundMeasuredTime(interval),
-    timeout: roundMeasuredTime(timeout),
+    interval: roundMeasuredTime(delay),
+    timeout: roundMeasuredTime(silence - delay),
   };
+}
+
+/** Returns how long the watcher had heard nothing at each of its lost messages, except those of a fixed pace. */
+function listPossibleIdleTimes({ watcher, link }: Inquiry, rhythms: readonly Rhythm[]): Ms[] {
+  const { arrivals, givingUp } = link.ends[watcher];
+  const measureIdleTime = (at: Ms): Ms => at - (arrivals[lowerBound(arrivals, at) - 1] ?? 0);
+  const paced = rhythms.filter(({ kind, beats }) => {
+    const usual = measureIdleTime(beats.at(-1)!.at);
+    const followsIdleTime =
+      usual > EXCHANGE_TIME_MS && beats.every(({ at }) => isAbout(measureIdleTime(at), usual));
+    return kind === 'unanswered' || !followsIdleTime;
+  });
+  const pacedForms = new Set(paced.flatMap(({ beats }) => beats.map(({ form }) => form)));
+  const longestIdleTime = findMax(arrivals.slice(1).map((at, i) => at - arrivals[i]!));
+  // A log with gaps does not show how long the watcher was idle.
+  const shortest = link.hasGaps ? 0 : longestIdleTime - EXCHANGE_TIME_MS;
+  return link.silentMessages
+    .filter(({ sender, form }) => sender === watcher && !pacedForms.has(form))
+    .slice(0, MAX_TRIED_MESSAGES)
+    .map(({ at }) => at - givingUp!.heardAt)
+    .filter((delay) => delay >= shortest);
 }
 
 /**

@@ -25,7 +25,7 @@ export interface CalibrationRecord {
 interface LinkMessage {
   readonly sender: ConnectionEndName;
   readonly at: Ms;
-  /** The sender, the label and the size, which tell messages apart without their content. */
+  /** Tells messages apart without their content, mainly by their label and size. */
   readonly form: string;
   readonly label: MessageLabel | undefined;
   /** When the client last came up. */
@@ -65,6 +65,8 @@ export interface LinkActivity {
   /** When the client last came up. */
   readonly lastUpAt: Ms;
   readonly hasPlannedCloses: boolean;
+  /** Whether the log has omitted events, as it does with many messages. */
+  readonly hasGaps: boolean;
   /** Whether any connection has crossed the link. */
   readonly hasConnected: boolean;
 }
@@ -95,6 +97,7 @@ export function readLinkActivity({ log, silentFrom, end, plannedCloses }: Calibr
     lostAfter: lostAt < silentFrom ? lostAt - findUpTime(lostAt) : undefined,
     lastUpAt: findUpTime(silentFrom),
     hasPlannedCloses: plannedCloses.length > 0,
+    hasGaps: select(events, 'omitted').length > 0,
     hasConnected: select(events, 'open').length > 0,
   };
 }
@@ -162,8 +165,9 @@ function listMessages(events: readonly TrialEvent[], silentFrom: Ms): LinkMessag
       if (at >= silentFrom) endedAt[role] = Math.min(endedAt[role], at);
       else if (role === 'client') upCount--;
     } else if (event.kind === 'sent' && !isHandshake(event)) {
-      const { label, bytes } = event;
-      const message = { sender: role, at, form: `${role} ${label} ${bytes}`, label, upAt, stretch };
+      const { label, bytes, mentionsPong } = event;
+      const form = [role, label, bytes, mentionsPong].join();
+      const message = { sender: role, at, form, label, upAt, stretch };
       if (upCount > 0) messages.push(message);
       // The first messages can precede the client's `up`.
       else if (label === undefined || label === 'ping') messages.push({ ...message, upAt: at });
