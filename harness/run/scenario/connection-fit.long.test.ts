@@ -64,10 +64,15 @@ test.each([
 });
 
 test.each([
-  ['is inconclusive if its first message gets no answer', "export const greeting = 'hello';", 2],
+  [
+    'is inconclusive if its first message gets no answer',
+    "export const greeting = 'hi', answer = () => {};",
+    2,
+  ],
+  ['is inconclusive if the answer is a guess', '', 2],
   ['fails once it is logged in', "export const answer = () => 'welcome';", 1],
 ])('a client without a heartbeat %s', async (_, more, expected) => {
-  const source = buildQuietClient({ onOpen: "socket.send('login');", more });
+  const source = buildQuietClient({ onOpen: "socket.send('login heart-beat:10');", more });
   const { exitCode, result } = await run(source, 'silent', '--inconclusive', 'fail');
   expect(exitCode).toBe(expected);
   expect(/Detection was not tested.*`answer`.*`watchers`/.test(formatRunHeadline(result))).toBe(

@@ -101,7 +101,7 @@ async function answerQuestions(
 function completeProtocol(protocol: PeerProtocol, attempt: Attempt): PeerProtocol {
   const { setup, heartbeat, link } = attempt;
   const isIgnored =
-    setup.builtInPeer === 'server' && heartbeat.kind === 'no-ping' && isFirstMessageIgnored(link);
+    setup.builtInPeer === 'server' && heartbeat.kind === 'no-ping' && isFirstMessageIgnored(link, protocol);
   return {
     ...protocol,
     expectsHeartbeats: sendsHeartbeats(attempt),
