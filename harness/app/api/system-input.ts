@@ -1,8 +1,15 @@
 /** Converts the systems that a caller passes to `run()` to the syntax of `--system`, and finds their rows. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { isAbsolute, relative } from 'node:path';
+import type { ESTree } from 'rolldown/utils';
 import type { Candidate } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
+import {
+  getPropertyName,
+  isIdentifier,
+  listSyntaxNodes,
+  parseSourceFile,
+} from '../../base/util/loading/syntax.ts';
 import { hasConnectionRole } from '../../catalogue/systems/connection/describe.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { getDefaultSettingValues, type System } from '../../catalogue/systems/model/define.ts';
@@ -25,8 +32,6 @@ export interface ResolvedSystemInput {
 
 const ERROR_LOCATION = 'run(), system';
 const TEST_FILE = /\.(test|spec)\.\w+$/;
-const IMPORT_OF_RUN = /\bimport\s*\{[^}]*\brun\b[^}]*\}\s*from\s*['"]flatline['"]/;
-const DEFAULT_EXPORT = /\bexport\s+default\b|\bas\s+default\b|\bmodule\.exports\s*=/;
 
 /** Resolves each system to its name or path. Throws for an object that another process could not load. */
 export function resolveSystemInputs(inputs: readonly SystemInput[]): Promise<ResolvedSystemInput[]> {
@@ -61,8 +66,21 @@ async function findSystemNameOrPath(system: System): Promise<string> {
 /** Whether a file can be imported for its system. To import the caller's script or test would run it again. */
 function isLoadableDefinition(file: string): boolean {
   if (!existsSync(file) || TEST_FILE.test(file)) return false;
-  const source = readFileSync(file, 'utf8');
-  return DEFAULT_EXPORT.test(source) && !IMPORT_OF_RUN.test(source);
+  const nodes = listSyntaxNodes(parseSourceFile(file));
+  return nodes.some(isDefaultExport) && !nodes.some(isImportOfRun);
+}
+
+function isDefaultExport(node: ESTree.Node): boolean {
+  if (node.type === 'ExportSpecifier') return isIdentifier(node.exported, 'default');
+  if (node.type === 'AssignmentExpression') return getPropertyName(node.left) === 'exports';
+  return node.type === 'ExportDefaultDeclaration';
+}
+
+function isImportOfRun(node: ESTree.Node): boolean {
+  if (node.type !== 'ImportDeclaration' || node.source.value !== 'flatline') return false;
+  return node.specifiers.some(
+    (specifier) => specifier.type === 'ImportSpecifier' && isIdentifier(specifier.imported, 'run'),
+  );
 }
 
 function toRelativeSpec(file: string): string {

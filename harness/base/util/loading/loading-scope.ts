@@ -17,6 +17,7 @@ class LoadingScope {
   /** The directory through which the processes of the run share bundles. Only its owner can read it. */
   folder: string | undefined;
   readonly values = new Map<string, Promise<unknown>>();
+  readonly loggedWarnings = new Set<string>();
   readonly log: Logger;
 
   constructor(log: Logger) {

@@ -27,6 +27,7 @@ export interface ConnectionReaderOrder {
 export type ConnectionReaderAnswer = ReadingOutcome & {
   readonly secrets: readonly string[];
   readonly reachedAddresses: readonly string[];
+  readonly firstWrittenPath: string | undefined;
   /** The message of the first refusal. */
   readonly refusal: string | undefined;
 };
@@ -65,6 +66,7 @@ const reachedAddresses = new Set<string>();
 /** A page replaces the global. */
 const abortAfter = AbortSignal.timeout.bind(AbortSignal);
 let refusal: Error | undefined;
+let firstWrittenPath: string | undefined;
 let isImported = false;
 
 function answer(outcome: ReadingOutcome): void {
@@ -72,6 +74,7 @@ function answer(outcome: ReadingOutcome): void {
     ...outcome,
     secrets: takeNewSecrets(),
     reachedAddresses: [...reachedAddresses],
+    firstWrittenPath,
     refusal: refusal?.message,
   };
   process.send?.(message);
@@ -92,7 +95,10 @@ function applySideEffectPolicy(purpose: LoadingPurpose): void {
       report: (address) => reachedAddresses.add(address),
       getTestedPort: () => undefined,
     });
-  else refuseSideEffects(noteRefusal);
+  else
+    refuseSideEffects(noteRefusal, (path) => {
+      firstWrittenPath ??= path;
+    });
 }
 
 function reportFailure(failure: unknown): void {

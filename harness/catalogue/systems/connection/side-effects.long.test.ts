@@ -3,9 +3,11 @@ import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { flatline } from '../../../dev/testing/cli.ts';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
+import { buildAddressEnvironment } from '../../../run/cluster/connection/command/address-channel.ts';
 import { loadSystem } from '../model/load.ts';
 
 const SETTINGS = 'export const settings = { interval: 5000, timeout: 5000 };';
@@ -74,7 +76,8 @@ test('a simulation redacts variables, and warns of SQLite but not of the vm cont
       }`,
   });
   const { stdout, stderr } = await flatline([...RUN, '--simulate', '--out', 'runs'], { cwd });
-  expect(stderr).toMatch(/warning: .* writes files/);
+  expect(stderr).toMatch(/warning: .* writes files \(.*app\.mjs:6\)/);
+  expect(stderr).not.toContain('its import writes');
   const stored = readdirSync(join(cwd, 'runs'), { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => readFileSync(join(entry.parentPath, entry.name), 'utf8'));
@@ -82,4 +85,42 @@ test('a simulation redacts variables, and warns of SQLite but not of the vm cont
   expect(['to ••• ••• enabled', 'madeup4711', 'uses vm.'].filter((part) => text.includes(part))).toEqual([
     'to ••• ••• enabled',
   ]);
+});
+
+test.each([
+  ["writeFileSync(path, '');", '', /its import writes real files, such as .*app\.db/],
+  ['new DatabaseSync(path);', '', /its import writes real files, such as .*app\.db/],
+  ['', "writeFileSync(path, '');", /writes files \(.*app\.mjs:4\)/],
+])('--list warns of %j in the import and %j in the client', async (atImport, inClient, expected) => {
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, {
+    'app.mjs': `import { DatabaseSync } from 'node:sqlite'; import { writeFileSync } from 'node:fs';
+      const path = import.meta.dirname + '/app.db'; ${atImport}
+      export function client({ host, port, up }) {
+        ${inClient}
+        const socket = new WebSocket('ws://' + host + ':' + port);
+        socket.onopen = () => { up(socket); setInterval(() => socket.send('ping'), 5000); };
+      }
+      ${SETTINGS}
+      ${atImport && 'export function server({ port, up }) { up(port); }'}`,
+  });
+  const listed = await flatline([...RUN, '--list'], { cwd });
+  expect(listed).toMatchObject({ exitCode: 0, stderr: expect.stringMatching(expected) });
+});
+
+test('a live command with rules for its addresses names those outside the test', async () => {
+  const [tested, outside] = await Promise.all(
+    [0, 1].map(async () => {
+      const server = createServer((socket) => socket.end()).listen(0, '127.0.0.1');
+      onTestFinished(() => void server.close());
+      await once(server, 'listening');
+      return server.address().port;
+    }),
+  );
+  const given = { host: '127.0.0.1', port: tested };
+  const env = buildAddressEnvironment({ part: 'bystander', given, isHardCoded: false, isIsolated: true });
+  const program = `for (const port of [${tested}, ${outside}]) require('node:net').connect(port, '127.0.0.1');`;
+  const { stderr } = await execa(process.execPath, ['-e', program], { env });
+  expect(stderr).toMatch(new RegExp(`outside-address.*:${outside}`));
+  expect(stderr).not.toContain(`:${tested}`);
 });

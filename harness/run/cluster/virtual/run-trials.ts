@@ -18,13 +18,11 @@ import {
   TrialDriver,
 } from '../trial-driver.ts';
 import { runTrialsInRounds } from '../trials.ts';
+import { logEarlyWarnings } from './early-warnings.ts';
 import { VirtualTrialPool } from './pool.ts';
 
 /** The name and origin under which the simulation of programs appears as the engine in results. */
 const VIRTUAL_ENGINE_INFO = { name: 'a model of TCP and UDP', origin: 'virtual time' } as const;
-
-/** Many nodes often do the same. A judgement call. */
-const MAX_EARLY_WARNINGS = 10;
 
 /** @param adoptPool takes over a local pool, to run further trials in its children and to close it */
 export async function runVirtualTrials(
@@ -60,14 +58,6 @@ async function runAll(
     driver.fail(asDiskFullError(error, runFolder) ?? asFlatlineError(error, runFolder));
   let simulatedTime: Ms = 0;
   progress.advancing?.(() => simulatedTime);
-
-  // A user may want to stop a program that writes files, so its warning cannot wait for the report.
-  const warned = new Set<string>();
-  const warnOnce = (warning: string): void => {
-    if (warned.has(warning) || warned.size >= MAX_EARLY_WARNINGS) return;
-    warned.add(warning);
-    progress.log?.(`warning: ${warning}`);
-  };
 
   const runOne = async (planned: RequestedScenario, plan: TrialPlan): Promise<void> => {
     // A system's model is a detector, which needs no child process.
@@ -114,7 +104,7 @@ async function runAll(
     // The journals of a child that was killed do not say how far the trial got.
     if (!hasTrialEnded(folder)) return rmSync(folder, { recursive: true, force: true });
     const collected = driver.collect(planned, plan, trial)!;
-    for (const warning of collected.end.simulationWarnings ?? []) warnOnce(warning);
+    logEarlyWarnings(collected.end.simulationWarnings ?? [], (line) => progress.log?.(line));
     planned.record(collected);
   };
 

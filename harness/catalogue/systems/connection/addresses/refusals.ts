@@ -2,13 +2,17 @@
 import childProcess from 'node:child_process';
 import { syncBuiltinESMExports } from 'node:module';
 import { setBundleHost } from '../../../../base/util/loading/import-bundle.ts';
+import { type DatabaseClass, type FsBinding, watchDatabaseClass, watchFileWrites } from './file-writes.ts';
 import { guardNameLookups } from './guards.ts';
 import { watchOutsideAddresses } from './outside.ts';
 import { meansThisMachine } from './rules.ts';
 import { wrapMethod } from './wrap-method.ts';
 
-/** @param onRefusal gets an error that says what the program has tried, even if the program catches it */
-export function refuseSideEffects(onRefusal: (error: Error) => void): void {
+/**
+ * @param onRefusal gets an error that says what the program has tried, even if the program catches it
+ * @param onWrite gets each path that the program changes, which is allowed
+ */
+export function refuseSideEffects(onRefusal: (error: Error) => void, onWrite: (path: string) => void): void {
   const refuse = (what: string): Error => {
     const error = new Error(`it uses ${what} while it is imported, which only a live run allows`);
     onRefusal(error);
@@ -22,12 +26,22 @@ export function refuseSideEffects(onRefusal: (error: Error) => void): void {
       return true;
     },
   }));
-  refuseChildProcesses(refuse);
+  const isLoaderWorking = watchLoader();
+  refuseChildProcesses(refuse, isLoaderWorking);
+  reportWrites((path) => {
+    if (!isLoaderWorking()) onWrite(path);
+  });
   syncBuiltinESMExports();
 }
 
-/** The compiler is a child process too, but flatline's own. */
-function refuseChildProcesses(refuse: (what: string) => Error): void {
+function reportWrites(onWrite: (path: string) => void): void {
+  watchFileWrites((process as unknown as { binding(name: 'fs'): FsBinding }).binding('fs'), onWrite);
+  const sqlite = process.getBuiltinModule('node:sqlite') as { DatabaseSync: DatabaseClass } | undefined;
+  if (sqlite) sqlite.DatabaseSync = watchDatabaseClass(sqlite.DatabaseSync, onWrite);
+}
+
+/** The loader starts the compiler and writes bundles. Returns a function that tells whether it is at work. */
+function watchLoader(): () => boolean {
   let loaderDepth = 0;
   const instances = new WeakMap();
   setBundleHost({
@@ -42,8 +56,12 @@ function refuseChildProcesses(refuse: (what: string) => Error): void {
     getInstances: () => instances,
     onEvaluate: () => undefined,
   });
+  return () => loaderDepth > 0;
+}
+
+function refuseChildProcesses(refuse: (what: string) => Error, isLoaderWorking: () => boolean): void {
   const guard = (_values: unknown[], start: () => unknown): unknown => {
-    if (loaderDepth === 0) throw refuse('a child process');
+    if (!isLoaderWorking()) throw refuse('a child process');
     return start();
   };
   wrapMethod(childProcess.ChildProcess.prototype, 'spawn', guard);
