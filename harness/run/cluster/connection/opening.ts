@@ -1,5 +1,4 @@
 /** How a client's first connection began and ended, for the errors about the set-up. */
-import { appendQuote } from './role-errors.ts';
 
 const MAX_SHOWN_STEPS = 6;
 
@@ -25,7 +24,7 @@ export function appendOpening(headline: string, steps: readonly OpeningStep[]): 
   if (lines.length === 0) return headline;
   const shown =
     lines.length > MAX_SHOWN_STEPS ? [...lines.slice(0, MAX_SHOWN_STEPS - 1), '…', lines.at(-1)] : lines;
-  return appendQuote(headline, ["the client's first requests:", ...shown].join('\n'));
+  return [headline, "the client's first requests:", ...shown].join('\n    ');
 }
 
 function describeStep(step: OpeningStep): string | undefined {

@@ -1,0 +1,3 @@
+import { defineSetupErrorTests } from '../../../dev/testing/across-tiers/setup-errors.ts';
+
+defineSetupErrorTests('long');
