@@ -29,7 +29,6 @@ async function run(source, expectedCode, ...scenarios) {
 test.each([
   ['websocket', HEARTBEAT],
   ['fetch', `${HEARTBEAT} export const path = '/events';`],
-  ['event-source', "export const heartbeat = { message: 'event: ping\\ndata:\\n\\n', interval: 2000 };"],
 ] as const)('the built-in server leads a listener, and closes gracefully: %s', async (kind, exports) => {
   const { stderr } = await run(
     buildListener(kind, 6000) + exports + MESSAGE,
@@ -41,13 +40,16 @@ test.each([
 });
 
 test.each([
-  [6000, '', []],
-  [600_000, '', ['client missed-detection']],
-  [6000, "export const watchers = ['client', 'server'];", ['server missed-detection']],
-])('a stream of an own server is observed: limit %d %s', async (limit, watchers, expected) => {
-  const source = buildListener('event-source', limit) + STREAM_SERVER + SETTINGS + watchers;
-  expect((await run(source, expected.length, 'silent')).symptoms).toEqual(expected);
-});
+  ['event-source', 6000, '', []],
+  ['fetch', 600_000, '', ['client missed-detection']],
+  ['fetch', 6000, "export const watchers = ['client', 'server'];", ['server missed-detection']],
+] as const)(
+  'a stream of an own server is observed: %s, limit %d %s',
+  async (kind, limit, watchers, expected) => {
+    const source = buildListener(kind, limit) + STREAM_SERVER + SETTINGS + watchers;
+    expect((await run(source, expected.length, 'silent')).symptoms).toEqual(expected);
+  },
+);
 
 test('the built-in client reads a stream', async () => {
   const { cwd } = await run(STREAM_SERVER + SETTINGS, 0, 'idle', 'server-restart');

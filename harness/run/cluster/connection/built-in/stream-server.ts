@@ -57,7 +57,7 @@ function asksForStream({ headers, url }: IncomingMessage, path: string | undefin
 }
 
 /** A message that ends with an empty line is an event already. Any other becomes the data of one. */
-export function formatEvent(message: string | Buffer): string {
+function formatEvent(message: string | Buffer): string {
   const text = message.toString();
   return EVENT_END.test(text) ? text : `data: ${text.replace(/\r\n|\r|\n/g, '\ndata: ')}\n\n`;
 }
