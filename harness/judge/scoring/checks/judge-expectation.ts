@@ -31,8 +31,10 @@ export function judgeExpectation(
   end?: ConnectionEndName,
 ): RuleOutcome {
   const outcome = judgeOpinions(expectation, trial, pairs, opinions, end);
-  const isMiss = outcome.kind === 'violated' && expectation.opinion === 'suspect';
-  return isMiss && mayAwaitLogin(trial.plan.pattern) ? notJudged('awaits-login') : outcome;
+  // Even a pass, as by TCP keepalive, says nothing about a heartbeat that has not started.
+  const isDetection =
+    outcome.kind !== 'not-judged' && expectation.opinion === 'suspect' && expectation.level === 'fail';
+  return isDetection && mayAwaitLogin(trial.plan.pattern) ? notJudged('awaits-login') : outcome;
 }
 
 function judgeOpinions(

@@ -43,7 +43,9 @@ test('without a ping, flatline asks for a greeting', async () => {
   const options = "interval: 2000, timeout: 1000, waitsFor: 'welcome'";
   const cwd = writeShortFile(withFeed(options));
   const { exitCode } = await simulate(cwd, 'silent');
-  expect(exitCode).toBe(1);
+  // The WebSocket of Node.js turns TCP keepalive on.
+  expect(findWarning(cwd, 'kernel-timeout')).toContain('TCP keepalive');
+  expect(exitCode).toBe(0);
   expect(listWarnings(cwd).find(({ id }) => id === 'no-ping').advice).toContain('`greeting`');
 
   const greeted = writeShortFile(withFeed(options, "export const greeting = 'welcome';"));
