@@ -31,3 +31,11 @@ test.each([
 ])('%j declares a browser: %s', (source, expected) => {
   expect(declaresBrowserEnvironment(writeFile(source))).toBe(expected);
 });
+
+test.each([
+  "export { default } from './feed.js';",
+  "import feed from './feed.js';\nexport default feed;",
+  "module.exports = require('./feed.cjs');",
+])('%j may pass on a connection system, and is read in another process', (source) => {
+  expect(looksLikeConnectionFile(writeFile(source))).toBe(true);
+});
