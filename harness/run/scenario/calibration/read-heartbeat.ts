@@ -85,15 +85,18 @@ export function isHeardBy({ sender, kind }: Rhythm, watcher: ConnectionEndName):
 
 /** Early messages, such as a subscription, have no bearing on the silence. */
 function isOnlyTraffic({ beats }: Rhythm, link: LinkActivity): boolean {
-  const known = new Set(beats);
+  const beatTimes = new Set(beats.map(({ at }) => at));
   const forms = new Set(beats.map(({ form }) => form));
   const answerTimes = new Set(beats.map(({ answeredAt }) => answeredAt));
-  const others = [
-    ...link.healthyMessages.filter((message) => message.at > link.silentFrom / 2 && !known.has(message)),
+  const recent = [
+    ...link.healthyMessages.filter(({ at }) => at > link.silentFrom / 2),
     ...link.silentMessages,
   ];
   // The answer to the last beat may have been cut off.
-  return others.every(({ form, at }) => answerTimes.has(at) || (forms.has(form) && at > beats.at(-1)!.at));
+  return recent.every(
+    ({ form, at }) =>
+      answerTimes.has(at) || (forms.has(form) && (beatTimes.has(at) || at > beats.at(-1)!.at)),
+  );
 }
 
 /** What a server sends without an answer is pushed data, unless an end is seen to wait for it. */
