@@ -30,7 +30,8 @@ function drawEnds(seed: number): { ends: Ends; truths: string[] } {
   const truths = senders.map((sender) => {
     const interval = pick(5000, 10_000, 17_000, 25_000, 30_000);
     const timeout = pick(2000, 3000, 4500, 20_000);
-    const [every, within] = [interval, timeout].map((time) => formatDurationSpaced(time));
+    const every = formatDurationSpaced(interval);
+    const within = formatDurationSpaced(timeout);
     if (senders.length === 1 && pick(true, false)) {
       const listener = sender === 'server' ? 'client' : 'server';
       ends[sender] = { sends: pick('beat', 'ping', 'frame'), interval };
