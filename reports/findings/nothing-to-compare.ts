@@ -140,7 +140,12 @@ function describeUntimedSweep(
         text: `No configuration detected most of the silent failures${where}.`,
         more: 'With truth: { partitioned: suspect }, every dropout must be detected. Put brief ones into a scenario without it.',
       };
-    default:
+    case 'all ruled out':
+    case 'crashes discarded':
+    case 'crashes unobserved':
+    case 'live peers suspected':
+    case 'live peers unobserved':
+    case 'none noticed':
       return undefined;
   }
 }

@@ -38,7 +38,7 @@ export interface UnpromptedMessage extends LinkMessage {
   readonly answeredAt: Ms | undefined;
 }
 
-export interface GivingUp {
+interface GivingUp {
   readonly at: Ms;
   /** When data last arrived. */
   readonly heardAt: Ms;

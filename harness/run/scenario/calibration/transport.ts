@@ -59,7 +59,11 @@ async function calibrateIfStream(
         throw error;
       }
     };
-    return findStreamEnds(system, connects).finally(() => pool?.close());
+    try {
+      return await findStreamEnds(system, connects);
+    } finally {
+      await pool?.close();
+    }
   });
   if (!ends) return undefined;
   const { watchers } = ends;
