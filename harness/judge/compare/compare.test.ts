@@ -354,6 +354,16 @@ describe('a baseline from an earlier version', () => {
     });
   });
 
+  test('gives no verdict on a scenario whose times the new side has measured differently', () => {
+    const timed = (scored) => ({
+      timing: { warmup: 0, rewarm: 0, scored },
+      content: { phases: `${scored}` },
+    });
+    const measured = (scored) => side('0.7.0', 40, { ...timed(scored), hasMeasuredSettings: true });
+    expect(verdictsOf(side('0.6.0', 20, timed(1)), measured(2))).toEqual(['inconclusive', 'inconclusive']);
+    expect(verdictsOf(side('0.6.0', 20, timed(1)), measured(1))).toEqual(['worse', 'worse']);
+  });
+
   test('credits no program with the messages that its scenario no longer sends', () => {
     const [before, after] = [side('0.5.0', 20), side('0.6.0', 20)].map(({ scenarios }) => scenarios[0]);
     const findFor = (newer) => findCorrectionFavouringNewSide('bytes_sent', before, newer);

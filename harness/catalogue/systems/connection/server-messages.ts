@@ -66,6 +66,8 @@ function passesOn(client: unknown, name: string): boolean {
   });
   const passed = nodes.flatMap((node): ESTree.Node[] => {
     if (node.type === 'Property') return [node.value];
+    if (node.type === 'MemberExpression') return [node.object];
+    if (node.type === 'SpreadElement') return [node.argument];
     return 'arguments' in node ? node.arguments : [];
   });
   return (
