@@ -38,7 +38,10 @@ export async function createWorstPhaseSearch({
   const phasesWithDeadline = scenario.phases
     .filter(({ expect }) => expect.some(({ suspected, trusted }) => (suspected ?? trusted)!.within))
     .map(({ name }) => name);
-  const deadlines = expectations.filter(({ rule, phase }) => !rule && phasesWithDeadline.includes(phase));
+  // The recovery limit of a built-in scenario bounds a backoff, and would make each try take minutes.
+  const deadlines = expectations
+    .filter(({ rule, phase }) => !rule && phasesWithDeadline.includes(phase))
+    .filter(({ opinion }) => opinion === 'suspect' || scenario.recoveryLimit === undefined);
   if (deadlines.length === 0) return undefined;
 
   const scorer = await TrialScorer.create({ candidates, expectations, phases: [], falseAlarmsPerTest: 0 });
@@ -57,21 +60,30 @@ export async function createWorstPhaseSearch({
       return { variant: undefined };
     const { label } = plan.pattern!;
     const own = deadlines.filter(({ configuration = label }) => configuration === label);
+    const simulate = (variant: TrialPlan): Promise<RecordedTrial | undefined> =>
+      simulator.simulateTrial(variant).catch(() => undefined);
     let worst = judge(trial);
     let failed: TrialPlan | undefined;
     let worstDetections: LinkDetection[] | undefined;
     for (const [faultAt, ofFault] of Map.groupBy(own, (deadline) => findFaultTime(deadline, plan))) {
-      if (faultAt === undefined) continue;
+      if (faultAt === undefined || hasReconnectedBefore(faultAt, trial)) continue;
       const until = Math.max(...ofFault.map((deadline) => deadline.until));
       const headStarts = await listHeadStarts(plan, faultAt, simulator);
       const slowest = await searchSlowestPhase(headStarts, async (headStart) => {
-        const tried = await simulator.simulateTrial({ ...plan, headStart }).catch(() => undefined);
+        const shifted = { ...plan, headStart };
+        const tried = await simulate({ ...shifted, end: until });
         if (!tried) {
-          failed ??= { ...plan, headStart };
+          failed ??= shifted;
           return [];
         }
-        const judged = judge(tried);
-        if (isWorse(judged, worst)) worst = judged;
+        // Only a try that misses a further deadline needs the rest of the scenario.
+        const missesMore = judge(tried).violated.some(
+          (check) => ofFault.includes(check) && !worst.violated.includes(check),
+        );
+        const whole = missesMore ? await simulate(shifted) : undefined;
+        const judged = whole && judge(whole);
+        if (judged && isWorse(judged, worst)) worst = judged;
+        if (missesMore && !whole) failed ??= shifted;
         return measureDetections(tried, faultAt, until);
       });
       if (slowest.length > 0 && ofFault.some(({ opinion }) => opinion === 'suspect'))
@@ -84,6 +96,16 @@ export async function createWorstPhaseSearch({
       worstDetections: worstDetections?.filter(({ time }) => Number.isFinite(time)),
     };
   };
+}
+
+/** A new connection starts a new heartbeat, which no head start can aim. */
+function hasReconnectedBefore(time: Ms, { plan, observations }: RecordedTrial): boolean {
+  return (
+    plan.pattern?.kind === 'connection' &&
+    observations.some(({ opinions: [changes = []] }) =>
+      changes.some(({ state, at }) => state !== 'trust' && at < time),
+    )
+  );
 }
 
 /** Whether a trial misses a further deadline, and can replace the other without hiding a failure. */
