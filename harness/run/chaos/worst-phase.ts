@@ -39,7 +39,7 @@ export async function createWorstPhaseSearch({
     .filter(({ expect }) => expect.some(({ suspected, trusted }) => (suspected ?? trusted)!.within))
     .map(({ name }) => name);
   // The recovery limit of a built-in scenario bounds a backoff, and would make each try take minutes.
-  const deadlines = expectations
+  const deadlines: Expectation[] = expectations
     .filter(({ rule, phase }) => !rule && phasesWithDeadline.includes(phase))
     .filter(({ opinion }) => opinion === 'suspect' || scenario.recoveryLimit === undefined);
   if (deadlines.length === 0) return undefined;
