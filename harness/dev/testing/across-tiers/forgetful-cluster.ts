@@ -9,10 +9,7 @@ import { createTestFolder } from '../projects.ts';
 
 const problem = await checkSandboxSupport();
 
-/**
- * Counts ticks instead of time, so that a stall of the host makes it forget nobody. The ticks are few, because a
- * busy host delays each, and both nodes must forget before the partition heals.
- */
+/** Counts ticks instead of time, so that a stall of the host makes it forget nobody. */
 const FORGETFUL_NODE = `import { createSocket } from 'node:dgram';
 const missedTicks = new Map(process.argv.slice(2).map((peer) => [peer, undefined]));
 const socket = createSocket('udp4');
@@ -25,11 +22,11 @@ setInterval(() => {
   for (const [peer, ticks] of missedTicks) {
     socket.send('.', 7000, peer);
     if (ticks !== undefined) missedTicks.set(peer, ticks + 1);
-    if (ticks !== 6) continue;
+    if (ticks !== 30) continue;
     console.log(peer, 'is down');
     missedTicks.delete(peer);
   }
-}, 250);
+}, 50);
 `;
 
 const DEFINITION = `import { defineSystem, logLines, setting } from 'flatline';
@@ -82,7 +79,7 @@ export function defineLostContactTest(mode: 'simulated' | 'live'): void {
     const { diagnosis, timeline, checks, level } = json.failures!.find(
       ({ symptom }) => symptom.kind === 'no-recovery',
     )!;
-    expect(diagnosis?.rule, JSON.stringify(timeline)).toBe('no-further-contact');
+    expect(diagnosis?.rule).toBe('no-further-contact');
     expect([level, checks[0]!.causes]).toEqual(['fail', ['cluster:no-further-contact']]);
     expect([timeline.mode, timeline.columns]).toEqual([mode, ['n1', 'n2']]);
     expect(timeline.rows.map(({ text }) => text)).toEqual(
