@@ -1,23 +1,50 @@
-/** The detection times and the overhead of a connection system. */
+/** The times to detect and to reconnect, and the overhead of a connection system. */
+
 import type { Ms } from '../../harness/base/model.ts';
 import type { TruthSpan } from '../../harness/base/result/timeline.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
-import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
+import { findMax, findMin, sumBy } from '../../harness/base/stats/arrays.ts';
 import { formatDurationSpaced } from '../../harness/base/util/format-time.ts';
+import { pluralize } from '../../harness/base/util/text.ts';
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
 import {
   buildTable,
   defineNumberColumn,
   defineTextColumn,
+  type LabelledValue,
   type ReportBlock,
   type TableBlock,
 } from '../model.ts';
 import { buildSystemOverheadTable } from './system-overhead.ts';
 
-/** States the detection times of the first scenario that has any, and the overhead. */
+/** States the detection times of the first scenario that has any, the longest reconnect and the overhead. */
 export function buildConnectionMeasurementBlocks(result: Result): ReportBlock[] {
+  const facts = [...listDetectionFacts(result), ...listReconnectFacts(result)];
+  const overhead = buildConnectionOverheadTable(result);
+  return facts.length > 0 ? [{ kind: 'facts', facts }, ...overhead] : overhead;
+}
+
+function listReconnectFacts(result: Result): [label: string, value: string][] {
+  const measured = listValidScenarios(result).flatMap(({ title, rows }) =>
+    rows.flatMap(({ label, reconnects }) =>
+      reconnects ? { ...reconnects, place: rows.length > 1 ? `${title} › ${label}` : title } : [],
+    ),
+  );
+  const [slowest] = measured.toSorted((a, b) => b.longest - a.longest);
+  if (!slowest) return [];
+  const total = sumBy(measured, ({ count }) => count);
+  const time = formatDurationSpaced(slowest.longest);
+  return [
+    [
+      'longest time to reconnect',
+      `${time} in ${slowest.place} (${pluralize(total, 'reconnect')} in the run)`,
+    ],
+  ];
+}
+
+function listDetectionFacts(result: Result): LabelledValue[] {
   const [first] = listDetections(result);
-  if (!first) return buildConnectionOverheadTable(result);
+  if (!first) return [];
   const { scenario, times, isWorstCase } = first;
   const places = [
     ...(result.scenarios.length > 1 ? [scenario.title] : []),
@@ -25,10 +52,7 @@ export function buildConnectionMeasurementBlocks(result: Result): ReportBlock[] 
   ];
   const statistic = isWorstCase ? 'worst detection time' : 'detection time';
   const label = places.length > 0 ? `${statistic} in ${places.join(', ')}` : statistic;
-  return [
-    { kind: 'facts', facts: [[label, formatDetectionTimes(times)]] },
-    ...buildConnectionOverheadTable(result),
-  ];
+  return [[label, formatDetectionTimes(times)]];
 }
 
 /** More watchers would not fit on a line. */
@@ -57,6 +81,7 @@ export function buildDetectionTimeTable(result: Result): TableBlock[] {
   const notes = ['The time from the first fault of the first trial until each side gave its connection up.'];
   if (detections.some(({ isWorstCase }) => isWorstCase))
     notes.push('At the worst phase, the fault begins just after a sign of life.');
+  for (const [label, value] of listReconnectFacts(result)) notes.push(`The ${label} was ${value}.`);
   const names = defineTextColumn<ScenarioDetections>('scenario', ({ scenario, isWorstCase }) =>
     isWorstCase ? `${scenario.title} (worst phase)` : scenario.title,
   );

@@ -1,7 +1,7 @@
-/** Extracts the data that is compared only for connection systems: checks, and detection times in partitions. */
+/** Extracts the data that is compared only for connection systems: checks, and times to detect and to reconnect. */
 import type { Ms } from '../../base/model.ts';
 import type { CheckResult } from '../../base/result/checks.ts';
-import type { Row } from '../../base/result/row.ts';
+import type { ReconnectTimes, Row } from '../../base/result/row.ts';
 import type { ScenarioResult } from '../../base/result.ts';
 
 export interface ConnectionOutcomes {
@@ -11,6 +11,7 @@ export interface ConnectionOutcomes {
   /** The names of the rules that held. Absent in baselines of flatline 0.4. */
   readonly heldRules?: readonly string[];
   readonly detections: readonly PartitionDetection[];
+  readonly reconnects?: ReconnectTimes;
 }
 
 /** The time from the start of a partition until the connection was given up. */
@@ -48,7 +49,12 @@ export function extractConnectionOutcomes(scenario: ScenarioResult, row: Row): C
   const isBounded = row.partitionsByTrial && typeof low === 'number' && typeof high === 'number';
   if (median !== null && (partitions > 1 || detections.length === 0))
     detections.push({ time: median, partitions, ...(isBounded && { bounds: { low, high } }) });
-  return { checks, ...(heldRules.length > 0 && { heldRules }), detections };
+  return {
+    checks,
+    ...(heldRules.length > 0 && { heldRules }),
+    detections,
+    ...(row.reconnects && { reconnects: row.reconnects }),
+  };
 }
 
 /**

@@ -7,6 +7,7 @@ import type { LinkTimeline } from '../../base/result/timeline.ts';
 import type { ScenarioResult } from '../../base/result.ts';
 import { DEFAULT_TEST_COMPARE_OPTIONS } from '../../dev/testing/comparisons.ts';
 import { SAMPLE_RUN_RESULT } from '../../dev/testing/results.ts';
+import { summarizeReconnects } from '../scoring/real-systems/reconnects.ts';
 import { baselineToComparisonSide, readBaseline, updateBaseline } from './baseline.ts';
 import { compareSides } from './compare.ts';
 import { type ComparisonSide, resultToComparisonSide } from './result.ts';
@@ -18,6 +19,7 @@ interface Outcome {
   /** The detection time of each end. An end without one never detects the partition. */
   readonly server?: number;
   readonly client?: number;
+  readonly reconnects?: readonly number[];
   readonly check?: CheckVerdict;
   readonly level?: 'fail' | 'warn';
   readonly median?: {
@@ -47,7 +49,7 @@ function buildLink(from: string, to: string, detectionTime: number | undefined):
 function buildSide(outcomes: readonly Outcome[], overrides: Partial<ScenarioResult> = {}): ComparisonSide {
   const sample = SAMPLE_RUN_RESULT.scenarios[0]!;
   const scenarios = outcomes.map(
-    ({ server, client, check = 'pass', level = 'fail', median }, i): ScenarioResult => ({
+    ({ server, client, check = 'pass', level = 'fail', median, reconnects }, i): ScenarioResult => ({
       ...sample,
       title: `silent-${i}`,
       cluster: 'real',
@@ -73,6 +75,7 @@ function buildSide(outcomes: readonly Outcome[], overrides: Partial<ScenarioResu
           trials: { falsePositives: [[0]], suspected: [[0]], detection: [[]], outcomes: [''] },
           label: 'heartbeat',
           partitionsByTrial: [],
+          reconnects: reconnects && summarizeReconnects(reconnects),
           metrics: median ? { unreachable_time_p50: median } : {},
         },
       ],
@@ -207,5 +210,19 @@ test.each([
   const changed = buildSide([{}], { interval, content: { phases: 'other' } });
   expect(() => compareSides(buildSide([{}]), changed, DEFAULT_TEST_COMPARE_OPTIONS)).toThrow(
     expect.objectContaining({ code: 'not-comparable', fix: expect.stringContaining(`:${setting}=1s|2s`) }),
+  );
+});
+
+test.each([
+  [[3000, 3000, 3000, 3000, 3000, 3000], 'worse'],
+  [[300, 300, 300, 300, 300, 300], 'better'],
+  [[1300, 1300, 1300, 1300, 1300, 1300], 'no difference'],
+  [[900, 3000, 3000, 3000, 3000, 3000], 'inconclusive'],
+  [[3000], undefined],
+])('reconnects of %j ms after those of about 1 s are %s', (reconnects, verdict) => {
+  const before = buildSide([{ reconnects: [800, 900, 1000, 1000, 1100, 1200] }]);
+  const { scenarios } = compareSides(before, buildSide([{ reconnects }]), DEFAULT_TEST_COMPARE_OPTIONS);
+  expect(scenarios[0].rows[0].metrics.find(({ metric }) => metric === 'reconnect_time_p50')?.verdict).toBe(
+    verdict,
   );
 });
