@@ -117,9 +117,21 @@ export type NetworkAction =
       readonly payload?: string;
       /** Tells a text "pong" from a "ping" of the same size. Only for the calibration, and never stored. */
       readonly mentionsPong?: true;
+      /** Only on its way from a live link to the summary, and never stored. */
+      readonly content?: WriteContent;
     }
   /** The peer's messages up to this one have reached the node's kernel. For a datagram, only this one has. */
   | { readonly kind: 'delivered'; readonly message: number };
+
+/** What the summary needs to know of a write. */
+export interface WriteContent {
+  /** The size of each message of the application that begins in the write. */
+  readonly sizes: readonly number[];
+  /** False for TLS and HTTP, whose own writes cannot be told from those of the application. */
+  readonly isCountable: boolean;
+  /** The code of a WebSocket's close frame. */
+  readonly closeCode?: number | undefined;
+}
 
 export type KernelTimeLimit = 'keepalive' | 'retransmission' | 'unknown';
 
@@ -164,6 +176,8 @@ export type NodeEvent = { readonly node: NodeId } & (
       readonly intervals?: number;
       /** The timers that fire once, after more than `LONG_TIMER_MS`. Only virtual time counts them. */
       readonly longTimers?: number;
+      /** The other timers, for each line that has set one so far. Only a simulated trial with many faults has it. */
+      readonly timersByLine?: readonly number[];
       /** The shortest delay of TCP keepalive on the node's connections. Only virtual time shows it. */
       readonly keepalive?: Ms;
       /** How often the node's latest process has called `up()`. */
@@ -238,6 +252,27 @@ interface SilentDrop {
   readonly connection: number;
 }
 
+/** What a client sent in the first `length` of a connection, without heartbeats. Only the summary has these events. */
+interface OpeningMessages {
+  readonly kind: 'opening-messages';
+  readonly node: NodeId;
+  readonly peer: NodeId;
+  readonly connection: number;
+  readonly length: Ms;
+  readonly messages: number;
+  readonly bytes: number;
+}
+
+/** A server that was being deployed may have told a client to stay away. Only the summary has these events. */
+interface Goodbye {
+  readonly kind: 'goodbye';
+  readonly node: NodeId;
+  readonly peer: NodeId;
+  readonly connection: number;
+  /** Absent if the goodbye was a message. */
+  readonly closeCode?: number;
+}
+
 /**
  * The messages that a node of a cluster sent to a peer, or received from it, from the first to the last. No
  * fault begins or ends within a period, and neither node starts, exits, or changes its role or its opinion of
@@ -265,6 +300,8 @@ export type TrialEvent = (
   | OmittedEvents
   | QuietPeriod
   | PossibleHeartbeat
+  | OpeningMessages
+  | Goodbye
   | SilentDrop
 ) & {
   readonly at: Ms;

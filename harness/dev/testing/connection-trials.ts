@@ -158,6 +158,7 @@ export interface LiteralCounts {
   readonly timers?: number;
   readonly intervals?: number;
   readonly longTimers?: number;
+  readonly timersByLine?: readonly number[];
   readonly keepalive?: Ms;
   readonly upCalls?: number;
   readonly messages?: number;

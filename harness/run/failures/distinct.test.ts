@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hasSameCause, sortFailures } from './distinct.ts';
+import { addShrunkFailure, hasSameCause, sortFailures } from './distinct.ts';
 
 type Identity = Parameters<typeof hasSameCause>[0];
 
@@ -70,4 +70,18 @@ test('the most serious failure comes first, and one on a slow link after all oth
   expect(sortFailures(failures).map(({ scenario }) => scenario)).toEqual(
     failures.map(({ scenario }) => scenario).reverse(),
   );
+});
+
+test('a shrunk failure takes the place of a warning with its cause, whose command would not fail', () => {
+  const describe = (scenario: string, level: string) => ({
+    ...diagnosed,
+    scenario,
+    level,
+    reproduce: scenario,
+    checks: [{ scenario }],
+  });
+  const merged = addShrunkFailure([describe('stall', 'warn')], { ...describe('steps', 'fail'), shrunk: 0 });
+  expect(merged).toMatchObject([
+    { level: 'fail', reproduce: 'steps', checks: [{ scenario: 'steps' }, { scenario: 'stall' }] },
+  ]);
 });

@@ -41,6 +41,11 @@ function nameSymptom({ symptom, crashReason }: FailureIdentity): string {
   return symptom.kind === 'defect' ? symptom.defect : symptom.kind;
 }
 
+/** The trial and the `reproduce` command of a warning do not fail, so it cannot stand for a failed check. */
+export function canStandFor(failure: Pick<Failure, 'level'>, check: Pick<Failure, 'level'>): boolean {
+  return failure.level === 'fail' || check.level === 'warn';
+}
+
 export function withChecks(
   failure: Failure,
   checks: readonly FailedCheckReference[],
@@ -71,9 +76,19 @@ export function addFailure(known: readonly Failure[], failure: Failure): Failure
   const index = known.findIndex((other) => hasSameCause(other, failure));
   const same = known[index];
   if (!same) return known.length < MAX_FAILURES ? [...known, failure] : [...known];
-  const [shown, other] =
-    same.level === 'warn' && failure.level === 'fail' ? [failure, same] : [same, failure];
+  const [shown, other] = canStandFor(same, failure) ? [same, failure] : [failure, same];
   return known.with(index, withChecks(shown, other.checks, other.level));
+}
+
+/** A search has already found a shrunk failure to be distinct from all others, apart from warnings. */
+export function addShrunkFailure(known: readonly Failure[], failure: Failure): Failure[] {
+  const index = known.findIndex(
+    (other) => other.shrunk === undefined && !canStandFor(other, failure) && hasSameCause(other, failure),
+  );
+  const warning = known[index];
+  return warning
+    ? known.with(index, withChecks(failure, warning.checks, warning.level))
+    : [...known, failure];
 }
 
 const SYMPTOMS_BY_SEVERITY: readonly Symptom['kind'][] = [

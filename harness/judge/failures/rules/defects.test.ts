@@ -50,7 +50,7 @@ describe('attempts', () => {
         rule: 'no-backoff',
         cause: 'Failed attempts are retried at once.',
         evidence: 'The client set the timer of app.mjs:1 at 1.005 s, and it connected after 5 ms.',
-        fix: 'Wait longer after each failed attempt, and reset the delay only when a connection has worked.',
+        fix: 'Wait longer after each failed attempt, up to a limit and with a random factor. Reset the delay when a connection has worked.',
       },
       events: ['timer-set at 1005', 'connect at 1010'],
       call: { site: 1 },

@@ -528,7 +528,11 @@ describe('no-timer', () => {
     });
   });
 
-  test('is not diagnosed while any timer is pending', () => {
+  test('is diagnosed beside a timer from before the first connection', () => {
+    expect(diagnose([client.setInterval(-100, 9, 60_000)]).diagnosis.rule).toBe('no-timer');
+  });
+
+  test('is not diagnosed while a timer of the connection is pending', () => {
     expect(diagnose([unrelatedTimer])).toBeUndefined();
   });
 });
@@ -575,6 +579,13 @@ describe('unanswered-heartbeats', () => {
   ];
   const heartbeats = sendHeartbeatsAt([3000, 6000, 9000]);
 
+  test('is diagnosed beside an unrelated timer', () => {
+    expect(diagnose([...heartbeats, unrelatedTimer])).toMatchObject({
+      diagnosis: { rule: 'unanswered-heartbeats' },
+      call: { site: 1 },
+    });
+  });
+
   test('counts the heartbeats, and names their timer', () => {
     expect(diagnose([...heartbeats, client.send(2500)])).toEqual({
       diagnosis: {
@@ -592,7 +603,10 @@ describe('unanswered-heartbeats', () => {
   test.each<Case>([
     ['there were two heartbeats', sendHeartbeatsAt([3000, 6000])],
     ['the heartbeats were on another connection', sendHeartbeatsAt([3000, 6000, 9000], 2)],
-    ['a timer of another line is pending', [...heartbeats, unrelatedTimer]],
+    [
+      'another timer closes the connection later',
+      [...heartbeats, unrelatedTimer, client.destroy(60_000, { inTimer: 9 })],
+    ],
   ])('is not diagnosed if %s', (_, events) => {
     expect(diagnose(events)).toBeUndefined();
   });

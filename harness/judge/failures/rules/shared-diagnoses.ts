@@ -26,3 +26,9 @@ export const NO_HEARTBEATS = {
   cause: 'The heartbeats stopped.',
   fix: 'Start the heartbeat timer for every connection, and set it again after each heartbeat.',
 } as const;
+
+export const STALE_TIMER: DiagnosisWithoutEvidence = {
+  rule: 'stale-timer',
+  cause: 'A timer outlived its connection.',
+  fix: 'Clear the timer when its connection closes.',
+};

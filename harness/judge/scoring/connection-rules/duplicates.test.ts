@@ -308,3 +308,33 @@ describe('a pool may grow while answers are late', () => {
     expect(judgeLiteralTrial('one-connection', trial)).toBe(expected);
   });
 });
+
+describe('a second connection that the server drops', () => {
+  const dropAt = (at: number) => [
+    { at, kind: 'dropped-in-silence', node: 'server', peer: 'client', connection: 2 } as const,
+    ...disconnectAt(at + 1, 2),
+  ];
+  const DROPPED =
+    'violated: the client kept 2 connections open for 10 s after it had reconnected, until the server dropped the silent one, and had 1 before the faults';
+  const events = dropAt(31_000);
+  const faults = [impairAt({ delay: 900 }, 18_000, 19_000), resetAt(20_000)];
+
+  test.each<[string, LiteralConnectionTrial, string]>([
+    ['after 10 s', reopen(TWICE, { events }), DROPPED],
+    ['sooner', reopen(TWICE, { events: dropAt(30_999) }), 'held'],
+    ['of a pool, after late answers', reopen(TWICE, { events, faults }), 'held'],
+    [
+      'of a WebSocket, after late answers',
+      reopen(TWICE, { events, faults, system: { setup: { observed: ['client'] } } }),
+      DROPPED,
+    ],
+    ['after a handover', reopen([20_500, 30_000], { events: dropAt(45_000) }), 'held'],
+    [
+      'after an upgrade, as at the start',
+      reopen(TWICE, { events: [...events, ...connectAt(500, 9), ...disconnectAt(15_000, 9)] }),
+      'held',
+    ],
+  ])('%s', (_, trial, expected) => {
+    expect(judgeLiteralTrial('one-connection', trial)).toBe(expected);
+  });
+});

@@ -2,6 +2,7 @@
 import { findMiddleboxTraits, getMaxAddedDelay, isSilentFate, targetsLinks } from '../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
+import { requireConnectionSystem } from '../../../base/subject.ts';
 import {
   combineOccasions,
   notJudged,
@@ -81,7 +82,7 @@ function judgeClient(history: ConnectionHistory, client: NodeId): RuleOutcome {
 }
 
 /**
- * Finds a duplicate after a call or an event that is gone at the end, but only because the server has dropped
+ * Finds a duplicate that is gone at the end, but only because the server has dropped
  * the silent one. The client must have called `up()` for each, which sets them apart from idle HTTP connections.
  */
 function findDroppedDuplicate(history: ConnectionHistory, client: NodeId): RuleViolation | undefined {
@@ -104,11 +105,33 @@ function findDroppedDuplicate(history: ConnectionHistory, client: NodeId): RuleV
         lasting.map(({ beganAt }) => beganAt),
       ) !== undefined;
     const mayBePool = !traffic.isIdle(newest.beganAt) || hasOtherReason(history, newest, lasting[0]!);
-    if (!prompt || (!isPrompted && mayBePool)) continue;
-    const description = `${nameNode(client)} kept ${lasting.length} connections open for ${formatLength(at - from)} after ${prompt}, until the server dropped the silent one, and had ${before} before the faults`;
+    if (!isPrompted && mayBePool) continue;
+    if (!prompt && !isDoubleReconnect(history, client, lasting, at)) continue;
+    const description = `${nameNode(client)} kept ${lasting.length} connections open for ${formatLength(at - from)} after ${prompt ?? 'it had reconnected'}, until the server dropped the silent one, and had ${before} before the faults`;
     return history.reportDefect('duplicate-connection', client, { from, until: at }, description);
   }
   return undefined;
+}
+
+/**
+ * Whether one loss has led to all the sockets, and they have stayed until a time. A handover begins beside a
+ * connection that has served for long, and a transport upgrade has also happened at the start.
+ */
+function isDoubleReconnect(
+  history: ConnectionHistory,
+  client: NodeId,
+  sockets: readonly SocketLife[],
+  until: Ms,
+): boolean {
+  const { firstFaultAt, promise } = history;
+  const [previous, newest] = sockets.slice(-2) as [SocketLife, SocketLife];
+  const reportedAtStart = history.list('up', client).filter(({ at }) => at < firstFaultAt).length;
+  return (
+    until - newest.openedAt >= MIN_LASTING_MS &&
+    history.isRenewed(previous) &&
+    newest.beganAt - previous.openedAt <= promise &&
+    sockets.length > reportedAtStart
+  );
 }
 
 /** Whether a client has reported a socket as up and not as down, and no fault of a link can have hidden its close. */
@@ -164,6 +187,8 @@ function hasOtherReason(history: ConnectionHistory, socket: SocketLife, first: S
     .some(({ node, connection }) => node !== 'server' && connection === socket.connection);
   const isLateSecond =
     isReportedApart && firstFaultAt < MIN_LASTING_MS && socket.beganAt - first.openedAt > firstFaultAt;
+  // Late answers make no client open a further WebSocket or event stream.
+  if (isReportedApart && reportsStreams(history)) return isLateSecond;
   const isOnDemand = faults.some(
     (fault) =>
       fault.from <= socket.beganAt &&
@@ -171,6 +196,12 @@ function hasOtherReason(history: ConnectionHistory, socket: SocketLife, first: S
       delaysAnswers(history, fault),
   );
   return isLateSecond || isOnDemand;
+}
+
+/** Whether each connection that comes up is known to be a WebSocket or an event stream. */
+function reportsStreams({ trial }: ConnectionHistory): boolean {
+  const { builtInPeer, observed = [] } = requireConnectionSystem(trial.plan.pattern).setup ?? {};
+  return builtInPeer === 'server' || observed.includes('client');
 }
 
 /** Whether a request can still be waiting for its answer when the next one is due. */

@@ -499,3 +499,37 @@ describe('symptoms', () => {
     });
   });
 });
+
+describe('timers by line', () => {
+  function countByLine(getLines: (at: number) => number[]): LiteralConnectionTrial {
+    const trial = reconnect();
+    const events = trial.events.map((event) => {
+      if (event.kind !== 'counts' || event.node !== 'client') return event;
+      const timersByLine = getLines(event.at);
+      return { ...event, timersByLine, timers: timersByLine.reduce((a, b) => a + b) };
+    });
+    return { ...trial, events };
+  }
+  const countRequests = (at: number): number => Math.min(60, at / 1000);
+  const countLeaked = (at: number): number => (at > 10_000 ? 5 : 1);
+  const LEAKED = 'violated: the client had 5 pending timers of one line after 4 reconnects, and 1 before';
+
+  testCases([
+    [
+      'a leak beside the time limits of requests',
+      countByLine((at) => [countRequests(at), countLeaked(at)]),
+      LEAKED,
+    ],
+    [
+      'those time limits alone',
+      countByLine((at) => [countRequests(at), 1]),
+      'not judged: timers-grow-while-calm',
+    ],
+    [
+      'a leak after many timers at the start',
+      countByLine((at) => [at < 3000 ? 20 : 0, countLeaked(at)]),
+      LEAKED,
+    ],
+    ['timers that move to another line', countByLine((at) => (at > 10_000 ? [0, 9] : [9])), 'held'],
+  ]);
+});

@@ -13,6 +13,7 @@ import { getTestedSystem } from '../connection/tested-system.ts';
 import type { VirtualNode } from './cluster.ts';
 import { VirtualRole } from './connection-role.ts';
 import type { VirtualMachine } from './machine.ts';
+import { isWorthCountingByLine, PendingByLine } from './pending-by-line.ts';
 import type { RunawayGuard } from './runaway-guard.ts';
 import type { ProgramSimulation } from './simulation.ts';
 import { buildTrafficRecords } from './traffic-records.ts';
@@ -34,6 +35,7 @@ export class VirtualEnd implements VirtualNode {
   onSilentPeerDropped: (() => void) | undefined;
   readonly #simulation: ProgramSimulation;
   readonly #guard: RunawayGuard;
+  readonly #pendingByLine: PendingByLine | undefined;
   #role: VirtualRole | undefined;
   /** The journal of an incarnation that is shutting down. */
   #closing: JournalWriter | undefined;
@@ -52,6 +54,8 @@ export class VirtualEnd implements VirtualNode {
       network,
       onFailure: (error) => simulation.fail(error),
     });
+    const isBuiltIn = getTestedSystem(plan).setup?.builtInPeer === this.recorder.role;
+    if (!isBuiltIn && isWorthCountingByLine(plan)) this.#pendingByLine = new PendingByLine(this.machine.host);
   }
 
   /** Starts the first incarnation. For the server, resolves when it listens. */
@@ -97,6 +101,7 @@ export class VirtualEnd implements VirtualNode {
   }
 
   callClose(grace: Ms): Promise<void> {
+    if (!this.canClose()) return this.crash(grace);
     const role = this.#role!;
     return this.#stop(grace, () => role.callClose());
   }
@@ -167,11 +172,13 @@ export class VirtualEnd implements VirtualNode {
   recordCounts(): void {
     const { writes: messages, payloadBytes: bytes } = this.machine.host.traffic;
     const sends = this.#role?.countSends();
+    const timersByLine = this.#pendingByLine?.count(this.machine.listPendingTimers());
     const keepalive = this.machine.host.findShortestKeepAliveDelay();
     this.#simulation.observer.recordNodeEvent({
       kind: 'counts',
       node: this.recorder.node,
       ...this.machine.countPendingTimers(),
+      ...(timersByLine && { timersByLine }),
       ...(keepalive !== undefined && { keepalive }),
       upCalls: this.#role?.upCalls ?? 0,
       ...(sends && { sends }),

@@ -5,7 +5,13 @@ import { roundToMicroseconds } from '../../../base/util/units.ts';
 import type { PendingTimer, StrayDatagrams } from '../../../trace/trace.ts';
 import type { HostTraffic, VirtualHost } from './network/host.ts';
 import { type ProcessObserver, VirtualProcess, type VirtualProcessOptions } from './runtime/process.ts';
-import { countPendingTimers, listOneShotTimers, type TimerCounts } from './runtime/timers.ts';
+import {
+  countPendingTimers,
+  type ListedTimer,
+  listOneShotTimers,
+  listPendingTimers,
+  type TimerCounts,
+} from './runtime/timers.ts';
 
 type LaunchOptions = Omit<VirtualProcessOptions, 'host' | 'seed' | 'scheduler' | 'observer'>;
 
@@ -54,6 +60,10 @@ export class VirtualMachine {
       intervals: sumBy(counts, ({ intervals }) => intervals),
       longTimers: sumBy(counts, ({ longTimers }) => longTimers),
     };
+  }
+
+  listPendingTimers(): ListedTimer[] {
+    return [...this.#processes.keys()].flatMap(listPendingTimers);
   }
 
   /** Returns the oldest of the pending timers that fire once. */

@@ -24,6 +24,12 @@ export interface OneShotTimer {
   readonly delay: Ms;
 }
 
+export interface ListedTimer {
+  readonly timer: object;
+  readonly delay: Ms;
+  readonly repeats: boolean;
+}
+
 interface TimerState {
   /** By their duration, as a string. */
   readonly lists: Map<PropertyKey, TimerList>;
@@ -89,17 +95,26 @@ export function countPendingTimers(owner: VirtualProcess): TimerCounts {
   return counts;
 }
 
-/** Lists the pending timers that fire once. Valid between turns. */
-export function listOneShotTimers(owner: VirtualProcess): OneShotTimer[] {
-  const timers: OneShotTimer[] = [];
+/** Valid between turns. */
+export function listPendingTimers(owner: VirtualProcess): ListedTimer[] {
+  const timers: ListedTimer[] = [];
   for (const list of states.get(owner).lists.values()) {
     for (let timer = list._idleNext; timer !== list; timer = timer._idleNext) {
-      if (Reflect.get(timer, '_repeat') || isBrowserTimer(timer)) continue;
-      const startedAt = Number(Reflect.get(timer, '_idleStart'));
-      timers.push({ age: owner.monotonicTime - startedAt, delay: list.msecs });
+      if (isBrowserTimer(timer)) continue;
+      timers.push({ timer, delay: list.msecs, repeats: Boolean(Reflect.get(timer, '_repeat')) });
     }
   }
   return timers;
+}
+
+/** Lists the pending timers that fire once. Valid between turns. */
+export function listOneShotTimers(owner: VirtualProcess): OneShotTimer[] {
+  return listPendingTimers(owner)
+    .filter(({ repeats }) => !repeats)
+    .map(({ timer, delay }) => ({
+      age: owner.monotonicTime - Number(Reflect.get(timer, '_idleStart')),
+      delay,
+    }));
 }
 
 export function runDueTimers(owner: VirtualProcess): void {

@@ -1,0 +1,81 @@
+/** Diagnoses an attempt to connect that came too soon, in step with others, or after close(). */
+import type { EventOfKind, TrialEvent } from '../../../base/event-log.ts';
+import type { Symptom } from '../../../base/result/failure.ts';
+import { formatLength, nameConnection, nameNode, nameNodeFirst } from '../../scoring/trial-wording.ts';
+import { referToAttempt } from './drop.ts';
+import { explainEventAfterClose } from './prompts.ts';
+import { formatTime, NO_FINDING, nameTimer, type RuleContext, type RuleFinding } from './rule.ts';
+
+const MAX_STORM_DELAY_MS = 20;
+
+const BACKOFF_FIX =
+  'Wait longer after each failed attempt, up to a limit and with a random factor. Reset the delay when a connection has worked.';
+
+const ATTEMPT_DIAGNOSES = {
+  'attempt-storm': { rule: 'no-backoff', cause: 'Failed attempts are retried at once.', fix: BACKOFF_FIX },
+  'attempts-in-step': {
+    rule: 'no-jitter',
+    cause: 'The delay of a retry has no jitter.',
+    fix: 'Multiply the delay by a random factor between 0.5 and 1.5.',
+  },
+  'attempt-after-close': {
+    rule: 'retry-after-close',
+    cause: 'close() does not stop the retries.',
+    fix: 'Let close() clear the timer of the next attempt, and set a flag that keeps a new one from being set.',
+  },
+} as const;
+
+type AttemptDefect = keyof typeof ATTEMPT_DIAGNOSES;
+
+export function explainAttempt(
+  context: RuleContext,
+  defect: AttemptDefect,
+  { node, since, at }: Symptom,
+): RuleFinding | undefined {
+  const { index } = context;
+  // The first attempt of a storm may follow a longer delay than the others.
+  const attempts = index.list('connect', node, { after: at - index.sameMoment, until: Infinity });
+  const attempt = attempts[defect === 'attempt-storm' ? 2 : 0];
+  if (!attempt) return undefined;
+  const prompted = defect === 'attempt-after-close' && explainEventAfterClose(context, attempt);
+  if (prompted) return prompted;
+  const timer = index.getTriggeringTimer(attempt);
+  if (!timer) return explainDirectAttempt(context, defect, attempt);
+  const events: TrialEvent[] = [timer.set, attempt];
+  const call = { site: timer.set.site };
+  // With a longer delay, the storm comes from many retries at once.
+  if (defect === 'attempt-storm' && timer.set.delay > MAX_STORM_DELAY_MS) return { events, call };
+  const set = `${nameNodeFirst(node)} set ${nameTimer(timer)} at ${formatTime(context, timer.set)}`;
+  const evidence =
+    defect === 'attempt-after-close'
+      ? `${set}, ${timer.set.at < since ? 'before' : 'after'} close() was called. It fired, and connected.`
+      : `${set}, and it connected after ${formatLength(timer.set.delay)}.`;
+  return { diagnosis: { ...ATTEMPT_DIAGNOSES[defect], evidence }, events, call };
+}
+
+/** Applies if a client connected in the moment in which its last socket ended, as in a handler of `close`. */
+function explainDirectAttempt(
+  context: RuleContext,
+  defect: AttemptDefect,
+  attempt: EventOfKind<'connect'>,
+): RuleFinding | undefined {
+  const { index } = context;
+  const { node, at, connection } = attempt;
+  const ended = index
+    .list('closed', node, { after: at - MAX_STORM_DELAY_MS, until: at })
+    .findLast((closed) => closed.connection !== connection);
+  if (!ended || !index.canSeeTimers(node)) return undefined;
+  return {
+    diagnosis: {
+      ...ATTEMPT_DIAGNOSES[defect],
+      evidence: `When ${nameConnection(ended.connection)} ended at ${formatTime(context, ended)}, ${nameNode(node)} began ${nameConnection(connection)} at once, without a timer.`,
+      fix:
+        defect === 'attempt-after-close'
+          ? 'Let close() remove the handler that connects again, or set a flag that the handler checks.'
+          : BACKOFF_FIX,
+    },
+    events: [ended, attempt],
+    call: referToAttempt(context, attempt),
+    former: NO_FINDING,
+  };
+}
