@@ -68,6 +68,7 @@ export interface MiddleboxTraits {
 const MIDDLEBOX_ACTIONS: Readonly<Record<MiddleboxAction['does'], MiddleboxTraits>> = {
   close: { fate: 'close', endsOpen: true, endsNew: true, sparesBusy: false, cutsMessage: false },
   hang: { fate: 'hang', endsOpen: true, endsNew: true, sparesBusy: false, cutsMessage: false },
+  'bad-gateway': { fate: 'close', endsOpen: false, endsNew: true, sparesBusy: false, cutsMessage: false },
   forget: { fate: 'forget', endsOpen: true, endsNew: false, sparesBusy: false, cutsMessage: false },
   expire: { fate: 'forget', endsOpen: false, endsNew: false, sparesBusy: true, cutsMessage: false },
   'close-idle': { fate: 'close', endsOpen: false, endsNew: false, sparesBusy: true, cutsMessage: false },
@@ -161,9 +162,19 @@ export function countSentMessages(effect: FaultEffect, length: Ms): number {
   return effect.burst + (effect.perSecond > 0 ? Math.ceil((effect.perSecond * length) / 1000) : 0);
 }
 
-/** Returns the node whose own close() an effect calls, or undefined for other effects. */
+/** Returns the node whose own close() an effect tests, or undefined for other effects. */
 export function getClosedNode(effect: FaultEffect): NodeId | undefined {
-  return effect.kind === 'down' && effect.callsClose ? effect.node : undefined;
+  return effect.kind === 'down' && effect.callsClose === true ? effect.node : undefined;
+}
+
+/** Whether an effect stops the server as a deployment does: by its close() if it has one, or else by SIGTERM. */
+export function deploysServer(effect: FaultEffect): boolean {
+  return effect.kind === 'down' && effect.node === 'server' && effect.callsClose === 'if-returned';
+}
+
+/** Whether an effect answers new connections with an HTTP error. */
+export function answersWithHttpError(effect: FaultEffect): boolean {
+  return targetsLinks(effect) && effect.impairment.middlebox?.does === 'bad-gateway';
 }
 
 /** Returns the node of which an effect calls a function and keeps the process, or undefined for other effects. */
@@ -271,7 +282,8 @@ export function getLossProbability({
 }: LinkImpairment): number {
   // This fails to compile if `LinkImpairment` gains a field that is not considered here.
   others satisfies Record<string, never>;
-  const isTakenOver = middlebox && getMiddleboxTraits(middlebox).endsNew;
+  const traits = middlebox && getMiddleboxTraits(middlebox);
+  const isTakenOver = traits?.endsOpen && traits.endsNew;
   return cut === 'drop' || cut === 'refuse' || reset || isTakenOver ? 1 : loss;
 }
 

@@ -417,6 +417,8 @@ export interface LinkImpairment {
 export type MiddleboxAction =
   /** Takes over open and new connections. `close` sends a FIN, and `hang` only acknowledges data. */
   | { readonly does: 'close' | 'hang' }
+  /** Answers new connections with 502, or refuses them if the link has carried no plain HTTP. */
+  | { readonly does: 'bad-gateway' }
   /** Drops all further packets of the connections that are open. */
   | { readonly does: 'forget' }
   /** Forgets each connection that has carried no packet for `idle`. */
@@ -471,7 +473,8 @@ export type FaultEffect =
       readonly exact?: true;
       readonly silent?: true;
       readonly grace?: Ms;
-      readonly callsClose?: true;
+      /** With `if-returned`, a node without that function gets SIGTERM, and close() itself is not under test. */
+      readonly callsClose?: true | 'if-returned';
       /** Set if the node's directory is emptied before the restart. */
       readonly losesState?: true;
     }
@@ -851,6 +854,7 @@ export const CONNECTION_RULE_NAMES = [
   'stays-closed',
   'clean-shutdown',
   'send-settles',
+  'session-restored',
   'idle-traffic',
   'retry-jitter',
 ] as const;

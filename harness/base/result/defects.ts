@@ -16,6 +16,8 @@ export const DEFECT_TEXTS = {
   'attempts-in-step': 'comes back with all others',
   'attempt-after-close': 'connects after close()',
   'alive-after-close': 'has not exited',
+  'fewer-opening-messages': 'has sent less than at first',
+  'more-opening-messages': 'has sent more than at first',
   'unsettled-send': 'send() is still pending',
 };
 

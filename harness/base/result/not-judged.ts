@@ -73,6 +73,10 @@ const REASON_TEXTS = {
     remedy: 'needs a trial with fewer connections',
   },
   'still-closing': { why: 'the trial ended while the process may still have been closing' },
+  'openings-unseen': {
+    why: 'the opening messages of the first and a later connection could not be counted',
+    remedy: 'needs WebSocket or TCP without TLS, and connections that open without a fault',
+  },
   'application-traffic': { why: "the application's traffic may explain what the ends did" },
   'fresh-suspicion': { why: 'a suspicion began shortly before the trial ended' },
   'ends-too-soon': { why: 'the trial ends too soon after its faults' },

@@ -19,6 +19,7 @@ type MiddleboxActionShapes = {
 const middleboxActions: MiddleboxActionShapes = {
   close: {},
   hang: {},
+  'bad-gateway': {},
   forget: {},
   expire: { idle: time },
   'close-idle': { idle: time.positive() },
@@ -49,7 +50,7 @@ const kinds: Readonly<Record<FaultEffect['kind'], z.ZodRawShape>> = {
     exact: z.literal(true).optional(),
     silent: z.literal(true).optional(),
     grace: time.optional(),
-    callsClose: z.literal(true).optional(),
+    callsClose: z.literal([true, 'if-returned']).optional(),
     losesState: z.literal(true).optional(),
   },
   paused: { node, asleep: z.literal(true).optional() },

@@ -1,4 +1,5 @@
 /** The registry of built-in faults. To add a fault, import it and list it under its name. */
+import badGateway from './bad-gateway.ts';
 import bandwidth from './bandwidth.ts';
 import burstLoss from './burst-loss.ts';
 import busy from './busy.ts';
@@ -47,6 +48,7 @@ export const faults = {
   reset,
   close,
   hang,
+  'bad-gateway': badGateway,
   forget,
   truncate,
   duplicate,

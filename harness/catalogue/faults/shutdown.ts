@@ -20,10 +20,10 @@ export default defineFault({
         'Grace period before SIGKILL. Docker uses 10s, Kubernetes 30s and systemd 90s. Only a real system can use this time to leave the cluster or hand over leadership. For other nodes, a shutdown is the same as a crash.',
       ),
     by: z
-      .enum(['signal', 'close'])
+      .enum(['signal', 'close', 'close-or-signal'])
       .optional()
       .describe(
-        '`close` sends no signal, and calls the function that the `client` or `server` of a connection system has returned (default: signal).',
+        '`close` sends no signal, and calls the function that the `client` or `server` of a connection system has returned. `close-or-signal` sends SIGTERM if there is no such function (default: signal).',
       ),
   },
   effects: ({ exact, grace, by }, context) =>
@@ -33,5 +33,6 @@ export default defineFault({
       ...(exact && { exact: true as const }),
       grace,
       ...(by === 'close' && { callsClose: true as const }),
+      ...(by === 'close-or-signal' && { callsClose: 'if-returned' as const }),
     }),
 });

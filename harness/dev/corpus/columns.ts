@@ -16,6 +16,8 @@ export const CHECKS_BY_COLUMN: Readonly<Record<string, readonly string[]>> = {
     'send-settles',
     'reconnect',
     'server-restart',
+    'deployment',
+    'session-restored',
     'long-outage',
     'accept-and-close',
     'fifty-reconnects',

@@ -53,6 +53,13 @@ const SEND_WITH_PROMISE = `let last;
   }
   socket.once('data', () => up(socket, sendMessage));`;
 
+/** What the fixes of both diagnoses of `session-restored` say: register once, and send on each connection. */
+const DECLARE_TOPICS: SourceEdit = ['let retry;', "let retry;\n const topics = ['news'];"];
+const SUBSCRIBE: SourceEdit = [
+  ON_CLOSE,
+  `${ON_CLOSE}\n socket.once('data', () => { for (const topic of topics) socket.write(topic); });`,
+];
+
 export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
   {
     name: 'unsettled-send',
@@ -74,6 +81,24 @@ export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
     diagnosis: 'send-outlives-connection',
     line: undefined,
     isLive: true,
+  },
+  {
+    name: 'subscribes-once',
+    rule: 'session-restored',
+    scenario: 'deployment',
+    sharedEdits: [SUBSCRIBE, DECLARE_TOPICS],
+    edits: [['of topics)', 'of topics.splice(0))']],
+    diagnosis: 'session-not-restored',
+    line: 'socket.write(topic)',
+  },
+  {
+    name: 'subscribes-ever-more',
+    rule: 'session-restored',
+    scenario: withFault({ ...RESET, every: '2s', times: 3 }, '7s'),
+    sharedEdits: [SUBSCRIBE, DECLARE_TOPICS],
+    edits: [[ON_CLOSE, `${ON_CLOSE}\n topics.push('news');`]],
+    diagnosis: 'session-accumulates',
+    line: 'socket.write(topic)',
   },
   {
     name: 'crash',

@@ -6,15 +6,27 @@ import { getMiddleboxTraits, type MiddleboxTraits } from '../../base/effects.ts'
 import type { ConnectionEnding, ConnectionFate, MiddleboxAction, Ms } from '../../base/model.ts';
 import { IdleTimeout, type IdleTimeoutNetwork } from './idle-timeout.ts';
 
+const BAD_GATEWAY_RESPONSE = Buffer.from(
+  'HTTP/1.1 502 Bad Gateway\r\nContent-Type: text/html\r\nContent-Length: 20\r\nConnection: close\r\n\r\n<h1>Bad Gateway</h1>',
+);
+
 /** The network in which a middlebox acts. */
 export interface MiddleboxNetwork<Connection> extends IdleTimeoutNetwork<Connection> {
   endOpenConnections(fate: ConnectionFate): void;
+  /** Whether a client has sent a request in plain HTTP/1. */
+  hasCarriedHttp(): boolean;
 }
 
 /** What an end hands to the link. A `signal` has no new data, such as an ACK, a FIN or a keepalive probe. */
 export type Transmission = 'opening' | 'message' | 'signal';
 
+/** What a proxy without a backend does to a new connection. */
+type GatewayDecision =
+  /** The connection is accepted, and its first data gets this response and a FIN. */
+  { readonly kind: 'respond'; readonly response: Buffer } | { readonly kind: 'refuse' };
+
 export type MiddleboxDecision =
+  | GatewayDecision
   /** The transmission is lost, and its connection has this fate from now on. */
   | { readonly kind: 'end'; readonly fate: Exclude<ConnectionFate, 'reset'> }
   /** Half of the message arrives, and then all open connections end. */
@@ -29,6 +41,7 @@ interface ActionBehaviour<Connection, Sender> {
 }
 
 interface RunningAction<Connection, Sender> {
+  readonly action: MiddleboxAction;
   readonly traits: MiddleboxTraits;
   readonly behaviour: ActionBehaviour<Connection, Sender>;
 }
@@ -48,7 +61,7 @@ export class MiddleboxMachine<Connection extends object, Sender> {
    */
   start(action: MiddleboxAction, senders: readonly Sender[]): () => void {
     const traits = getMiddleboxTraits(action);
-    const running = { traits, behaviour: this.#createBehaviour(action, senders) };
+    const running = { action, traits, behaviour: this.#createBehaviour(action, senders) };
     this.#running.add(running);
     if (traits.endsOpen) this.#network.endOpenConnections(traits.fate);
     return () => {
@@ -56,9 +69,19 @@ export class MiddleboxMachine<Connection extends object, Sender> {
     };
   }
 
-  /** Lists the fates that the running actions give to a new connection. */
+  /** Lists the fates that the running actions give to open and new connections alike. */
   listFatesOfNewConnection(): ConnectionFate[] {
-    return [...this.#running].filter(({ traits }) => traits.endsNew).map(({ traits }) => traits.fate);
+    return [...this.#running]
+      .filter(({ traits }) => traits.endsOpen && traits.endsNew)
+      .map(({ traits }) => traits.fate);
+  }
+
+  /** Returns undefined unless a proxy without a backend takes the new connections. */
+  findGatewayDecision(): GatewayDecision | undefined {
+    if (![...this.#running].some(({ action }) => action.does === 'bad-gateway')) return undefined;
+    return this.#network.hasCarriedHttp()
+      ? { kind: 'respond', response: BAD_GATEWAY_RESPONSE }
+      : { kind: 'refuse' };
   }
 
   /**
@@ -79,6 +102,11 @@ export class MiddleboxMachine<Connection extends object, Sender> {
       case 'close':
       case 'hang':
         return { decide: () => ({ kind: 'end', fate: action.does }) };
+      case 'bad-gateway':
+        return {
+          decide: (_connection, _sender, transmission) =>
+            transmission === 'opening' ? this.findGatewayDecision() : undefined,
+        };
       case 'forget':
         return { decide: () => undefined };
       case 'expire':

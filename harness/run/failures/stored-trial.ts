@@ -66,7 +66,8 @@ function withNote(timeline: SequenceTimeline, note: string): SequenceTimeline {
 function isSameTrial(a: RecordedTrial, b: RecordedTrial): boolean {
   const describeEvent = (event: TrialEvent): unknown =>
     event.kind === 'counts' ? [event.timers, event.messages] : event.kind;
-  const isInAllVersions = ({ kind }: TrialEvent): boolean => kind !== 'beat' && kind !== 'dropped-in-silence';
+  const isInAllVersions = ({ kind }: TrialEvent): boolean =>
+    kind !== 'beat' && kind !== 'opening-messages' && kind !== 'dropped-in-silence';
   const describe = ({ end, product, observations, traffic }: RecordedTrial): unknown => [
     end.how,
     // A trace from flatline 0.4.0 has no events.

@@ -16,7 +16,7 @@ const MAX_DELAY_MS: Ms = 420_000;
 /** Whether a scenario aims its faults, sets a number of clients, or calls close(). */
 export function hasConnectionKeys({ chaos, clients, phases }: ScenarioBody): boolean {
   const callsClose = phases.some(({ faults }) =>
-    faults.some((spec) => spec.fault === 'shutdown' && spec['by'] === 'close'),
+    faults.some((spec) => spec.fault === 'shutdown' && (spec['by'] ?? 'signal') !== 'signal'),
   );
   return chaos?.aim !== undefined || clients !== undefined || callsClose;
 }

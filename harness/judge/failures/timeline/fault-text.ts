@@ -38,7 +38,7 @@ export function describeFault({ name, effect }: LoggedFault, { mode, gaps }: Eve
     case 'impairment':
       return describeImpairment(name, effect.impairment, describeDirection(effect.links));
     case 'down': {
-      if (effect.callsClose)
+      if (effect.callsClose === true)
         return { start: isLiveCommand ? 'gets SIGTERM' : 'application calls close()', end: 'restarts' };
       const how = effect.silent ? 'loses power, and its sockets stay silent' : 'crashes';
       return { start: effect.grace === undefined ? how : 'is told to shut down', end: 'restarts' };
@@ -105,6 +105,8 @@ function describeMiddlebox(action: MiddleboxAction): FaultText {
       return { start: 'connections are closed with a FIN', end: 'new connections work' };
     case 'hang':
       return { start: 'connections get no more answers', end: 'new connections work' };
+    case 'bad-gateway':
+      return { start: 'proxy has no backend', end: 'proxy forwards again' };
     case 'forget':
       return { start: 'open connections go silent for good', end: undefined };
     case 'expire':

@@ -249,6 +249,8 @@ export class RowBuilder {
       case 'listen-called':
       case 'quiet':
       case 'beat':
+      case 'opening-messages':
+      case 'goodbye':
       case 'dropped-in-silence':
       case 'write':
       case 'counts':

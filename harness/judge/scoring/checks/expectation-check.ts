@@ -22,13 +22,14 @@ export function checkStatedExpectation(counted: CountedExpectation, row: string)
 /** At least one trial must have been judged. */
 export function buildJudgedCheck(counted: CountedExpectation, row: string): CheckResult {
   const { rule, opinion } = counted.expectation;
-  const { held, judged, firstViolation } = counted.totals;
+  const { held, judged, firstViolation, firstDefiniteViolation } = counted.totals;
   const identity = identifyCheck(counted, row);
   const count = `held in ${held} of ${judged} trials${rule ? ' that exercised it' : ''}`;
   if (!firstViolation) return { ...identity, verdict: 'pass', why: count };
-  const { trial, violation, cause } = firstViolation;
+  const { trial, violation, cause, canBePolicy } = firstDefiniteViolation ?? firstViolation;
   return {
     ...identity,
+    ...(canBePolicy && { level: 'warn' }),
     verdict: 'fail',
     why: `${count}; in trial ${trial}, ${violation}`,
     ...(!rule && { violation: { expected: opinion, ...(cause && { cause }) } }),

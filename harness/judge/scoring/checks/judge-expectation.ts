@@ -12,6 +12,7 @@ import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { ObserverPeerPair } from '../pairs.ts';
 import { type DescribedViolation, describeConnectionViolation } from '../real-systems/drops.ts';
 import { listExcusedAbsences } from '../real-systems/excused-losses.ts';
+import { markIfAfterGoodbye } from '../real-systems/goodbye.ts';
 import { isRecoveryUnproven } from '../real-systems/logged-trust.ts';
 import { findStruckNode, judgeStruckNodeDetection } from '../real-systems/struck-node.ts';
 import { judgeRule } from '../rules/index.ts';
@@ -60,7 +61,7 @@ function judgeOpinions(
   const described = describeViolation({ ...expectation, nodes }, trial, pairs, opinions);
   if (!described) return isRecoveryUnproven(expectation, trial) ? notJudged('no-logged-trust') : RULE_HELD;
   const { description, ...details } = described;
-  return { kind: 'violated', violation: description, ...details };
+  return markIfAfterGoodbye({ kind: 'violated', violation: description, ...details }, trial);
 }
 
 function attachOpinions(

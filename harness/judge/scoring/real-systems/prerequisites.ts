@@ -25,6 +25,7 @@ const BASED_ON_IDLE = [
   'offline',
   'reset-mid-ping',
   'server-restart',
+  'deployment',
   'long-outage',
   'no-answer',
   'slow-handshake',

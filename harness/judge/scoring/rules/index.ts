@@ -11,6 +11,7 @@ import {
   NO_DEAD_CONNECTION_RULE,
 } from '../connection-rules/losses.ts';
 import { SEND_SETTLES_RULE } from '../connection-rules/sends.ts';
+import { SESSION_RESTORED_RULE } from '../connection-rules/session.ts';
 import { CLEAN_SHUTDOWN_RULE, STAYS_CLOSED_RULE } from '../connection-rules/shutdown.ts';
 import { IDLE_TRAFFIC_RULE } from '../connection-rules/traffic.ts';
 import { LEADER_ELECTED_RULE } from '../leadership/leader-elected.ts';
@@ -34,6 +35,7 @@ const RULES: { readonly [Rule in TrialRule as Rule['name']]: RuleDefinition<Rule
   'stays-closed': STAYS_CLOSED_RULE,
   'clean-shutdown': CLEAN_SHUTDOWN_RULE,
   'send-settles': SEND_SETTLES_RULE,
+  'session-restored': SESSION_RESTORED_RULE,
   'idle-traffic': IDLE_TRAFFIC_RULE,
   'retry-jitter': RETRY_JITTER_RULE,
   'leader-elected': LEADER_ELECTED_RULE,

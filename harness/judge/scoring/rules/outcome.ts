@@ -11,6 +11,8 @@ export interface ViolatedOutcome extends Pick<ExpectationViolation, 'cause'> {
   readonly violation: string;
   /** Absent if no single node is to blame at a certain time. */
   readonly symptom?: Symptom;
+  /** Set if the subject may have acted on purpose. A check with only such violations warns. */
+  readonly canBePolicy?: true;
 }
 
 /** A violation by one node at a certain time. */

@@ -59,6 +59,7 @@ test('each rule states its name and a demand', () => {
 test('idle traffic and jitter only warn, and every other rule fails', () => {
   const others = plan([CONNECTION_SYSTEM]).filter(({ level }) => level !== 'fail');
   expect(others.map(({ rule, level }) => [rule.name, level])).toEqual([
+    ['session-restored', 'warn'],
     ['idle-traffic', 'warn'],
     ['retry-jitter', 'warn'],
   ]);

@@ -11,6 +11,8 @@ export interface OutcomeTotals {
   judged: number;
   held: number;
   firstViolation: InTrial<ViolatedOutcome> | undefined;
+  /** The first violation that cannot be policy. */
+  firstDefiniteViolation: InTrial<ViolatedOutcome> | undefined;
   firstOpenSuspicion: InTrial<RuleNotJudged> | undefined;
   /** The first outcome with each reason. Joined tallies can repeat a reason. */
   readonly notJudged: RuleNotJudged[];
@@ -18,7 +20,14 @@ export interface OutcomeTotals {
 
 export class OutcomeTally extends CompositeTally<OutcomeTotals> {
   constructor() {
-    super({ judged: 0, held: 0, firstViolation: undefined, firstOpenSuspicion: undefined, notJudged: [] });
+    super({
+      judged: 0,
+      held: 0,
+      firstViolation: undefined,
+      firstDefiniteViolation: undefined,
+      firstOpenSuspicion: undefined,
+      notJudged: [],
+    });
   }
 
   add(outcome: RuleOutcome, trial: number): void {
@@ -31,6 +40,7 @@ export class OutcomeTally extends CompositeTally<OutcomeTotals> {
       case 'violated':
         all.judged++;
         all.firstViolation ??= { ...outcome, trial };
+        if (!outcome.canBePolicy) all.firstDefiniteViolation ??= { ...outcome, trial };
         return;
       case 'not-judged':
         if (outcome.openSuspicion !== undefined) all.firstOpenSuspicion ??= { ...outcome, trial };

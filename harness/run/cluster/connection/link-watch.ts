@@ -2,6 +2,7 @@
 import type { NetworkAction } from '../../../base/event-log.ts';
 import type { Ms } from '../../../base/model.ts';
 import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
+import { ContentReader } from '../event-log/content-reader.ts';
 import { MessageTap } from '../event-log/message-tap.ts';
 import { readHostTime } from './host-time.ts';
 
@@ -41,6 +42,7 @@ export class LinkWatch {
   }
 
   watchEndpoint(role: ConnectionRole): EndpointWatch {
+    const reader = new ContentReader();
     let deliveredBytes = 0;
     let isClosed = false;
     const record = (action: NetworkAction | undefined, port?: number, at: Ms = readHostTime()): void => {
@@ -55,7 +57,7 @@ export class LinkWatch {
     return {
       onConnect: (port, at) => record({ kind: 'connect' }, port, at),
       onOpen: (port, at) => record({ kind: 'open' }, port, at),
-      onSent: (data) => record(this.#tap.recordWrite(role, data)),
+      onSent: (data) => record({ ...this.#tap.recordWrite(role, data), content: reader.read(data) }),
       onDelivered: (bytes) => {
         deliveredBytes += bytes;
         record(this.#tap.recordArrival(role === 'client' ? 'server' : 'client', deliveredBytes));

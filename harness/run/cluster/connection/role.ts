@@ -216,6 +216,7 @@ export class RoleProcess {
 
   /** Calls the role's own close(), kills the role if it still runs after `grace`, and resolves at its exit. */
   async callClose(grace: Ms): Promise<void> {
+    if (!this.#counters.canClose) return this.stop(grace);
     this.#isClosing = true;
     this.#send({ kind: 'call-close' });
     const timer = setTimeout(() => this.kill(), grace);

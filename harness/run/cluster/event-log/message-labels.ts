@@ -130,7 +130,11 @@ export class MessageLabeller {
   }
 }
 
-function readHead(write: Buffer): string {
+export function isHttpRequest(write: Buffer): boolean {
+  return HTTP_REQUEST.test(readHead(write));
+}
+
+export function readHead(write: Buffer): string {
   return write.toString('latin1', 0, MAX_HEAD_BYTES);
 }
 

@@ -31,7 +31,7 @@ export class MessageTap {
     this.#keepsPayloads = keepsPayloads;
   }
 
-  recordWrite(sender: ConnectionSide, data: Uint8Array): NetworkAction {
+  recordWrite(sender: ConnectionSide, data: Uint8Array): Extract<NetworkAction, { kind: 'sent' }> {
     const direction = this.#bySender[sender];
     direction.sentBytes += data.length;
     direction.undeliveredEnds.push(direction.sentBytes);

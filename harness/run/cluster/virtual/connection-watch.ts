@@ -1,5 +1,6 @@
 /** Turns what happens to one end of a simulated TCP connection into events. */
-import type { NetworkAction } from '../../../base/event-log.ts';
+import type { NetworkAction, WriteContent } from '../../../base/event-log.ts';
+import { ContentReader } from '../event-log/content-reader.ts';
 import type { MessageTap } from '../event-log/message-tap.ts';
 import type { ProgramProbe } from '../event-log/program-probe.ts';
 import type { TcpConnection } from './network/tcp.ts';
@@ -16,6 +17,7 @@ type Recorder = (action: NetworkAction, clientPort?: number) => void;
 interface DataListener {
   onArrival(): void;
   onWrite(): void;
+  onContent(content: WriteContent): void;
   onShutdown(): void;
 }
 
@@ -26,6 +28,7 @@ export class ConnectionWatch implements SocketObserver {
   readonly #record: Recorder;
   readonly #listener: DataListener;
   readonly #clientPort: number;
+  readonly #reader = new ContentReader();
   #receivedBytes = 0;
   /** The kinds of event that happen once, and have happened. */
   readonly #recorded = new Set<NetworkAction['kind']>();
@@ -71,6 +74,7 @@ export class ConnectionWatch implements SocketObserver {
     const sender = this.#connection.isOutgoing ? 'client' : 'server';
     if (this.#full) this.#record(this.#full.tap.recordWrite(sender, data));
     else this.#listener.onWrite();
+    this.#listener.onContent(this.#reader.read(data));
   }
 
   onShutdown(): void {

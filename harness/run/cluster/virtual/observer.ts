@@ -1,5 +1,5 @@
 /** Records the event log of a trial in virtual time. Observing changes nothing that a program can see. */
-import type { NetworkAction, NodeEvent, ObservedAction } from '../../../base/event-log.ts';
+import type { NetworkAction, NodeEvent, ObservedAction, WriteContent } from '../../../base/event-log.ts';
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { writeEventLog, writeSummaryEvents } from '../../../trace/event-log/file.ts';
 import { testsConnectionSystem } from '../connection/tested-system.ts';
@@ -129,7 +129,14 @@ export class SimulationObserver implements DatagramObserver {
       this.recorder.addSignal(node, key, this.#now);
     };
     const onShutdown = (): void => this.recorder.addSignal(node, key, this.#now);
-    return new ConnectionWatch(connection, tap && { tap, probe }, record, { onArrival, onWrite, onShutdown });
+    const onContent = (content: WriteContent): void =>
+      this.recorder.addContent(node, peer, key, this.#now, content);
+    return new ConnectionWatch(connection, tap && { tap, probe }, record, {
+      onArrival,
+      onWrite,
+      onContent,
+      onShutdown,
+    });
   }
 
   #recordDatagram(action: NetworkAction, node: NodeId, peer: NodeId): void {

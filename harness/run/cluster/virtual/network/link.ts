@@ -8,6 +8,7 @@ import {
   dropsEverything,
   withoutBandwidthLimit,
 } from '../../../../catalogue/faults/combine.ts';
+import { isHttpRequest } from '../../event-log/message-labels.ts';
 import { PacketQueue } from '../../packet-queue.ts';
 import { addRoundedDelay, type EventQueue } from '../../simulated/event-queue.ts';
 import { NetworkEvent, type NetworkEventHeap } from './event-heap.ts';
@@ -58,6 +59,8 @@ export class VirtualLink extends NetworkEvent {
   /** When the link last stopped holding packets back, or Infinity while it holds them. */
   heldUntil: Ms = 0;
   interceptor: PacketInterceptor | undefined;
+  /** Whether a connection has begun with a request in plain HTTP/1. */
+  hasCarriedHttp = false;
   readonly #events: NetworkEventHeap;
   readonly #baseDelay: Ms;
   readonly #jitterRandom: Rng;
@@ -106,6 +109,8 @@ export class VirtualLink extends NetworkEvent {
   send(packet: VirtualPacket): void {
     if (!this.from.isPowered) return;
     this.from.countPacket(this.to, packet);
+    if (packet.data && isTcpPacket(packet) && packet.sequence === 0)
+      this.hasCarriedHttp ||= isHttpRequest(packet.data);
     const { cut, reset, rate } = this.#impairment;
     if (dropsEverything(this.#impairment)) return;
     if (

@@ -5,7 +5,7 @@ import { MiddleboxMachine, type Transmission, takeFirstHalf } from '../../middle
 import { addRoundedDelay } from '../../simulated/event-queue.ts';
 import type { VirtualHost } from './host.ts';
 import type { PacketInterceptor, VirtualLink } from './link.ts';
-import { getOppositeEndId, type TcpPacket } from './packet.ts';
+import { buildResetReply, getOppositeEndId, type TcpPacket } from './packet.ts';
 import type { TcpConnection } from './tcp.ts';
 import { RECEIVE_BUFFER_BYTES } from './tcp-receiver.ts';
 
@@ -18,6 +18,8 @@ type LastingFate = 'close' | 'hang' | 'forget';
 /** What the middlebox knows of a connection. One that it has reset is gone at both ends. */
 interface TrackedConnection {
   fate: LastingFate | undefined;
+  /** What its first data gets, while it hangs. */
+  response?: Buffer;
 }
 
 export class Middlebox implements PacketInterceptor {
@@ -32,6 +34,10 @@ export class Middlebox implements PacketInterceptor {
       this.#takeOver(ends, 'close');
     },
     endOpenConnections: (fate) => this.#endOpenConnections(fate),
+    hasCarriedHttp: () => {
+      const link = this.#hosts[0].getLinkTo(this.#hosts[1]);
+      return link.hasCarriedHttp || link.reverse.hasCarriedHttp;
+    },
   });
   readonly #connectionsByNumber = new Map<number, TrackedConnection>();
   /** The sequence number of the FIN that each end was sent, by the ID of the end. */
@@ -59,10 +65,19 @@ export class Middlebox implements PacketInterceptor {
       if (decision?.kind === 'end') connection.fate = decision.fate;
       else if (decision?.kind === 'truncate') {
         if (packet.data) this.#truncate(packet, packet.data, link, decision.ending);
+      } else if (decision?.kind === 'respond') {
+        connection.fate = 'hang';
+        connection.response = decision.response;
+      } else if (decision?.kind === 'refuse') {
+        this.#send(link.reverse, buildResetReply(packet));
+        return true;
       } else decision satisfies undefined;
     }
-    const { fate } = connection;
-    if (fate === 'close' || fate === 'hang') this.#answer(packet, link, fate);
+    const { fate, response } = connection;
+    if (fate === 'hang' && response && packet.data) {
+      connection.fate = 'close';
+      this.#respond(packet, link, response);
+    } else if (fate === 'close' || fate === 'hang') this.#answer(packet, link, fate);
     return fate !== undefined;
   }
 
@@ -116,20 +131,34 @@ export class Middlebox implements PacketInterceptor {
 
   /** Answers in place of the peer, as a kernel does whose program discards all input. */
   #answer(packet: TcpPacket, link: VirtualLink, fate: 'close' | 'hang'): void {
-    const { kind, sequence, data, ack: expected } = packet;
+    const { kind, ack: expected } = packet;
     if (kind === 'reset') return;
     const endId = getOppositeEndId(packet.endId);
     const isFirstFin = fate === 'close' && kind !== 'syn' && !this.#finSequences.has(endId);
     if (isFirstFin) this.#finSequences.set(endId, expected);
     if (kind === 'ack' && !isFirstFin) return;
     const lacksFin = this.#finSequences.get(endId) === expected;
+    const answerKind = kind === 'syn' ? 'syn-ack' : lacksFin ? 'fin' : 'ack';
+    this.#send(link.reverse, { ...this.#buildAck(packet), kind: answerKind });
+  }
+
+  #respond(request: TcpPacket, link: VirtualLink, data: Buffer): void {
+    const ack = this.#buildAck(request);
+    const finSequence = ack.sequence + data.length;
+    this.#finSequences.set(ack.endId, finSequence);
+    this.#send(link.reverse, { ...ack, kind: 'data', data, length: TCP_HEADERS + data.length });
+    this.#send(link.reverse, { ...ack, kind: 'fin', sequence: finSequence });
+  }
+
+  #buildAck(packet: TcpPacket): TcpPacket {
+    const { kind, sequence, data, ack: expected } = packet;
     const ack = sequence + (data?.length ?? 0) + Number(kind === 'fin');
-    this.#send(link.reverse, {
-      kind: kind === 'syn' ? 'syn-ack' : lacksFin ? 'fin' : 'ack',
+    return {
+      kind: 'ack',
       length: TCP_HEADERS,
       fromPort: packet.toPort,
       toPort: packet.fromPort,
-      endId,
+      endId: getOppositeEndId(packet.endId),
       sequence: expected,
       data: undefined,
       ack,
@@ -137,7 +166,7 @@ export class Middlebox implements PacketInterceptor {
       selectiveAcks: [],
       sentAt: this.#now,
       echo: packet.sentAt,
-    });
+    };
   }
 
   #send(link: VirtualLink, packet: TcpPacket): void {

@@ -1,0 +1,9 @@
+import { describe } from 'vitest';
+import { DEPLOYMENT_CASES, defineDeploymentTests } from '../../dev/testing/across-tiers/deployment.ts';
+import { checkSandboxSupport } from '../cluster/real/sandbox-problem.ts';
+
+const lacksNamespaces = (await checkSandboxSupport()) !== undefined;
+const NAMES = Object.keys(DEPLOYMENT_CASES);
+
+describe('Toxiproxy', () => defineDeploymentTests([], NAMES));
+describe.skipIf(lacksNamespaces)('kernel', () => defineDeploymentTests(['--kernel-network'], NAMES));

@@ -1,0 +1,14 @@
+description: The server closes gracefully, a proxy answers 502 for a while, and a new server starts.
+hint: Does the client reconnect after a clean close, such as the code 1001? Does it try again after an HTTP error?
+warmup: 1.25 interval
+phases:
+  - name: deploying
+    for: 2 promise
+    faults:
+      - { fault: bad-gateway }
+      - { fault: shutdown, node: server, by: close-or-signal, exact: true, grace: 0.25 promise }
+  - name: recovery
+    for: 5.5 promise
+    expect:
+      # The recovery limit of the system replaces this time, if it is declared or the run is simulated.
+      - trusted: { nodes: all, within: 5 promise }
