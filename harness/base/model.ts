@@ -857,6 +857,9 @@ export const CONNECTION_RULE_NAMES = [
   'session-restored',
   'idle-traffic',
   'retry-jitter',
+  'backoff-capped',
+  'backoff-resets',
+  'connect-deadline',
 ] as const;
 
 /** A rule on what the programs of a connection system do. It holds in every scenario. */

@@ -26,8 +26,8 @@ export const CHECKS_BY_COLUMN: Readonly<Record<string, readonly string[]>> = {
     'no-collateral-damage',
     'heartbeats-continue',
   ],
-  handshake: ['no-answer', 'slow-handshake', 'handshake-steps', 'reconnect-steps'],
-  backoff: ['no-storm', 'retry-jitter'],
+  handshake: ['no-answer', 'slow-handshake', 'handshake-steps', 'reconnect-steps', 'connect-deadline'],
+  backoff: ['no-storm', 'retry-jitter', 'two-hour-outage', 'backoff-capped', 'backoff-resets'],
   leaks: ['no-leak', 'one-connection'],
   'close()': ['client-close', 'server-close', 'close-steps', 'stays-closed', 'clean-shutdown'],
 };

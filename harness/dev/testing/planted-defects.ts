@@ -60,6 +60,17 @@ const SUBSCRIBE: SourceEdit = [
   `${ON_CLOSE}\n socket.once('data', () => { for (const topic of topics) socket.write(topic); });`,
 ];
 
+/** The cap and the reset are what the diagnoses advise, so the healthy subject tests their fixes. */
+const CAPPED_DELAY = 'Math.min(60_000, 1000 * 2 ** attempts++)';
+const RESET_BACKOFF = "socket.once('data', () => (attempts = 0));";
+const WITH_BACKOFF: readonly SourceEdit[] = [
+  ['let retry;', 'let retry;\n let attempts = 0;'],
+  [RETRY, `retry = setTimeout(open, ${CAPPED_DELAY} * (0.5 + Math.random()));`],
+  [ON_CLOSE, `${ON_CLOSE}\n ${RESET_BACKOFF}`],
+];
+const HANDSHAKE_DEADLINE = `const limit = setTimeout(() => socket.destroy(), 10_000);
+  for (const event of ['data', 'close']) socket.once(event, () => clearTimeout(limit));`;
+
 export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
   {
     name: 'unsettled-send',
@@ -260,6 +271,36 @@ export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
     edits: [[RETRY, 'retry = setTimeout(open, 1);']],
     diagnosis: 'no-backoff',
     line: 'setTimeout(open, 1)',
+  },
+  {
+    name: 'uncapped-backoff',
+    rule: 'backoff-capped',
+    scenario: 'two-hour-outage',
+    sharedEdits: WITH_BACKOFF,
+    edits: [[CAPPED_DELAY, '1000 * 1.5 ** attempts++']],
+    diagnosis: 'backoff-too-long',
+    line: 'retry = setTimeout(',
+  },
+  {
+    name: 'kept-backoff',
+    rule: 'backoff-resets',
+    scenario: 'two-hour-outage',
+    sharedEdits: WITH_BACKOFF,
+    edits: [[RESET_BACKOFF, '']],
+    diagnosis: 'backoff-not-reset',
+    line: 'retry = setTimeout(',
+  },
+  {
+    name: 'no-connect-deadline',
+    rule: 'connect-deadline',
+    scenario: 'two-hour-outage',
+    sharedEdits: [
+      ['  startHeartbeat(socket, settings);', "socket.once('data', () => startHeartbeat(socket, settings));"],
+      [ON_CLOSE, `${ON_CLOSE}\n ${HANDSHAKE_DEADLINE}`],
+    ],
+    edits: [[HANDSHAKE_DEADLINE, '']],
+    diagnosis: 'attempt-hangs',
+    line: 'socket = connect(',
   },
   {
     name: 'fixed-delay',

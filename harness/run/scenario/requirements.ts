@@ -1,5 +1,6 @@
 /** Applies the keys with which a scenario asks for a kind of run, or for more clients. */
 
+import { BACKOFF_SCENARIO } from '../../base/backoff.ts';
 import type { FaultSpec, Ms, PatternConfiguration, Scenario, ScenarioBody } from '../../base/model.ts';
 import { listCommandEnds } from '../../base/subject.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
@@ -36,9 +37,11 @@ export function rejectUnmetRequirements(
     );
   }
   if (capabilities.cluster === 'simulated' || capabilities.virtualTime || !body.simulatedOnly) return;
-  if (context.isNamed) return;
+  const canRunLive = source.name !== BACKOFF_SCENARIO || !isBuiltInScenarioFile(source.file);
+  if (context.isNamed && canRunLive) return;
   const hasCommands = systems?.patterns.some((pattern) => listCommandEnds(pattern).length > 0);
-  const reason = `${TOO_LONG}; ${hasCommands ? 'name it to run it anyway' : 'use --simulate'}`;
+  const remedyForCommands = canRunLive ? 'name it to run it anyway' : 'name long-outage instead';
+  const reason = `${TOO_LONG}; ${hasCommands ? remedyForCommands : 'use --simulate'}`;
   const message = `${source.name} is left out of a live run: ${reason}`;
   throw new InapplicableScenarioError({ code: 'unsupported', message, where }, reason);
 }

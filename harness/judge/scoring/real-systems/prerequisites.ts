@@ -27,6 +27,7 @@ const BASED_ON_IDLE = [
   'server-restart',
   'deployment',
   'long-outage',
+  'two-hour-outage',
   'no-answer',
   'slow-handshake',
   'reset-backlog',

@@ -1,7 +1,10 @@
 /** The registry of all rules. `RULE_NAMES` has their order. */
+
 import type { TrialRule } from '../../../base/model.ts';
 import { DETECTION_RULE, RECOVERY_RULE, STABILITY_RULE } from '../checks/chaos-rules.ts';
 import { NO_STORM_RULE, RETRY_JITTER_RULE } from '../connection-rules/attempts.ts';
+import { BACKOFF_CAPPED_RULE, BACKOFF_RESETS_RULE } from '../connection-rules/backoff.ts';
+import { CONNECT_DEADLINE_RULE } from '../connection-rules/connect-deadline.ts';
 import { ONE_CONNECTION_RULE } from '../connection-rules/duplicates.ts';
 import { HEARTBEATS_CONTINUE_RULE } from '../connection-rules/heartbeats.ts';
 import { NO_LEAK_RULE } from '../connection-rules/leaks.ts';
@@ -38,6 +41,9 @@ const RULES: { readonly [Rule in TrialRule as Rule['name']]: RuleDefinition<Rule
   'session-restored': SESSION_RESTORED_RULE,
   'idle-traffic': IDLE_TRAFFIC_RULE,
   'retry-jitter': RETRY_JITTER_RULE,
+  'backoff-capped': BACKOFF_CAPPED_RULE,
+  'backoff-resets': BACKOFF_RESETS_RULE,
+  'connect-deadline': CONNECT_DEADLINE_RULE,
   'leader-elected': LEADER_ELECTED_RULE,
   'single-leader': SINGLE_LEADER_RULE,
   'single-owner': SINGLE_OWNER_RULE,

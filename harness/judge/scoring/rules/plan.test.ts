@@ -56,11 +56,14 @@ test('each rule states its name and a demand', () => {
   expect(texts).toContain('no-crash: no end throws or exits');
 });
 
-test('idle traffic and jitter only warn, and every other rule fails', () => {
+test('the rules on what can be policy only warn, and every other rule fails', () => {
   const others = plan([CONNECTION_SYSTEM]).filter(({ level }) => level !== 'fail');
   expect(others.map(({ rule, level }) => [rule.name, level])).toEqual([
     ['session-restored', 'warn'],
     ['idle-traffic', 'warn'],
     ['retry-jitter', 'warn'],
+    ['backoff-capped', 'warn'],
+    ['backoff-resets', 'warn'],
+    ['connect-deadline', 'warn'],
   ]);
 });

@@ -1,4 +1,5 @@
 /** Ends a trial whose programs have run away, because simulating them further would take too long. */
+import { BACKOFF_SCENARIO } from '../../../base/backoff.ts';
 import { getSendingNode } from '../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import { getStormLimit, STORM_WINDOW_MS } from '../../../base/storm.ts';
@@ -14,6 +15,8 @@ const MAX_SOCKETS = 500;
 const MAX_STORM_WINDOWS = 3;
 /** For the long scenarios that are only simulated. Enough for a day of heartbeats every 500 ms. */
 const MAX_MESSAGES = 400_000;
+/** A delay that grows to minutes leaves room for far fewer attempts in two hours. A judgement call. */
+const MAX_OUTAGE_RETRIES = 500;
 /** Affects only the speed, and how far timers can exceed their limit. */
 const MIN_LOOKUPS_PER_TIMER_COUNT = 2000;
 
@@ -23,6 +26,7 @@ export class RunawayGuard {
   /** An application may open a connection for each message. */
   readonly #hasTraffic: boolean;
   readonly #attempts = new Map<NodeId, Ms[]>();
+  readonly #outageRetries = new Map<NodeId, number>();
   readonly #leakWatches = new Map<NodeId, AttemptLeakWatch>();
 
   constructor(simulation: ProgramSimulation) {
@@ -62,6 +66,17 @@ export class RunawayGuard {
     else if (attempts.length > this.#maxAttempts + MAX_SOCKETS)
       simulation.endEarly({ kind: 'attempts', node, count: attempts.length });
     else this.#checkLeakedTimers(machine, sockets);
+    this.#countOutageRetry(node);
+  }
+
+  #countOutageRetry(node: NodeId): void {
+    const { scenario, phases } = this.#simulation.plan;
+    if (scenario.name !== BACKOFF_SCENARIO || this.#simulation.now() < phases.at(-1)!.from) return;
+    // A user's scenario of the same name may still have something to check.
+    if (scenario.phases.at(-1)!.expect.length > 0) return;
+    const count = (this.#outageRetries.get(node) ?? 0) + 1;
+    this.#outageRetries.set(node, count);
+    if (count >= MAX_OUTAGE_RETRIES) this.#simulation.endEarly({ kind: 'retries', count });
   }
 
   #checkLeakedTimers(machine: VirtualMachine, sockets: number): void {

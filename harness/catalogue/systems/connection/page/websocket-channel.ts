@@ -1,5 +1,7 @@
 /** The side of a WebSocket that the browser runs outside of the page: its TCP socket, frames and time limits. */
+
 import type { Socket } from 'node:net';
+import { MAX_BROWSER_HANDSHAKE_MS } from '../../../../base/backoff.ts';
 import type { Ms } from '../../../../base/model.ts';
 import { setBrowserTimer } from './browser-timer.ts';
 import { connectLikeChromium, OFFLINE_FAILURE_DELAY_MS } from './connect.ts';
@@ -7,8 +9,7 @@ import type { PageContext } from './context.ts';
 import { type HandshakeRequest, shakeHands } from './websocket-handshake.ts';
 import { createFrameReader, createFrameWriter, type FrameWriter } from './ws-frames.ts';
 
-/** Both limits were measured in Chromium 156, against a peer that never answers. */
-const MAX_HANDSHAKE_TIME_MS: Ms = 240_000;
+/** Measured in Chromium 156, against a peer that never answers. */
 const MAX_CLOSING_TIME_MS: Ms = 60_000;
 /** Chromium's wait for the server to close the TCP connection, once both have sent a close frame. */
 const MAX_TCP_CLOSE_WAIT_MS: Ms = 2000;
@@ -72,7 +73,7 @@ export class WebSocketChannel {
 
   #connect(socket: Socket, request: HandshakeRequest): void {
     this.#socket = socket;
-    this.#limitTime(MAX_HANDSHAKE_TIME_MS);
+    this.#limitTime(MAX_BROWSER_HANDSHAKE_MS);
     socket.on('error', () => this.#finish());
     socket.on('close', () => this.#finish());
     shakeHands(socket, request, {
