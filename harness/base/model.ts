@@ -948,6 +948,8 @@ export interface WithSourceLocation {
 export interface ScenarioChecks {
   readonly thresholds: readonly (Threshold & WithSourceLocation)[];
   readonly expectations: readonly (Expectation & WithSourceLocation)[];
+  /** The IDs of the warnings that become failed checks. */
+  readonly failingWarnings?: readonly string[];
 }
 
 // Section 5: the plans of trials, and the scenarios of a run.

@@ -122,6 +122,8 @@ export interface RunOptions {
   readonly workers?: string | undefined;
   /** Failures that are known, such as `frozen/recovery/client`. They only warn, and leave `passed` true. */
   readonly knownFailures?: readonly string[] | undefined;
+  /** Warnings that make `passed` false, such as `retry-jitter`, or `all`. */
+  readonly failOnWarnings?: readonly string[] | undefined;
   /** Thresholds to check in addition to the scenarios' own. */
   readonly thresholds?: ScenarioInput['thresholds'] | undefined;
   /**

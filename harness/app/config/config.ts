@@ -63,6 +63,7 @@ export const projectSchema = z
     observe: runOptionDefinitions.observe.project,
     jobs: runOptionDefinitions.jobs.project,
     knownFailures: runOptionDefinitions.knownFailures.project,
+    failOnWarnings: runOptionDefinitions.failOnWarnings.project,
     thresholds: thresholdsSchema,
   })
   .refine(({ scenarios, suite, traces }) => scenarios ?? suite ?? traces, {

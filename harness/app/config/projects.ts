@@ -2,6 +2,7 @@
  * Finds the scenarios and traces to run, either from the projects in the config file or from the names that
  * the user gives.
  */
+
 import { existsSync, globSync } from 'node:fs';
 import { basename, isAbsolute, relative, resolve, sep } from 'node:path';
 import type { ClusterKind, HeartbeatOrigin, Ms } from '../../base/model.ts';
@@ -29,6 +30,7 @@ import type { ProjectContext, ScenarioOverrides } from '../../run/scenario/overr
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { resolveTracePaths } from '../../trace/find.ts';
 import type { LoadedConfig, ProjectConfig } from './config.ts';
+import { rejectUnknownWarnings } from './fail-on-warnings.ts';
 import { rejectUnknownScenarioNames, scenarioExists } from './known-failures.ts';
 import { findShrunkOverrides } from './shrunk-overrides.ts';
 
@@ -387,6 +389,7 @@ async function resolveProjectRefs(config: LoadedConfig, project: ProjectConfig):
     })),
   );
   await rejectUnknownScenarioNames(project.knownFailures ?? [], refs, place('knownFailures'));
+  await rejectUnknownWarnings(project.failOnWarnings ?? [], refs, place('failOnWarnings'));
   return refs;
 }
 

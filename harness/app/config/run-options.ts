@@ -221,6 +221,16 @@ export const runOptionDefinitions = {
       'Failures that are known, each as the cause that a failure prints, `scenario/check/end`, `scenario/check`, a scenario or a rule. They only warn, so the run fails only on new failures.',
     ),
   },
+  failOnWarnings: {
+    flag: [
+      '--fail-on-warnings <names>',
+      'comma-separated warnings that fail the run, each as a rule, a scenario or scenario/check, or all. Can be repeated',
+    ],
+    ...forCodeAndProject(
+      z.array(nonEmptyString),
+      'Warnings that fail the run, each as a rule, a scenario or `scenario/check`, or `all`.',
+    ),
+  },
   jobs: {
     flag: [
       '-j, --jobs <number>',
