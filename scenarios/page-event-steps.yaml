@@ -1,4 +1,4 @@
-description: A page gets the events online and visibilitychange while it is connected, at each step of a reconnect, and after close().
+description: A page gets the events online and visibilitychange at each step of a heartbeat and of a reconnect, and after close().
 hint: Does a listener connect although a socket or a retry exists? Does close() remove the listeners?
 warmup: 0.1 interval
 chaos: { aim: event }

@@ -26,6 +26,8 @@ export interface Progress {
    * summed over all trials.
    */
   advancing?(reached: () => Ms): void;
+  /** Called when a search has tried a variant of a trial, such as a fault at one more step. */
+  triedVariant?(): void;
   /** Called after each trial of a search that runs for a time. */
   searching?(state: SearchProgress): void;
   /** Called when such a search first sees a configuration violate a rule. */

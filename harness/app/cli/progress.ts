@@ -77,6 +77,7 @@ export function createProgressDisplay(
     ended: (trial, how, why) => current.ended(trial, how, why),
     cutShort: (scenario, stop, reproduceCommand) => current.cutShort?.(scenario, stop, reproduceCommand),
     advancing: (reached) => current.advancing?.(reached),
+    triedVariant: () => current.triedVariant?.(),
     searching: (state) => current.searching?.(state),
     found: (violation) => current.found?.(violation),
     judged: (ended) => {
@@ -296,6 +297,7 @@ function createSimulationProgress(
   const isTimed = scenarios.some(({ timed }) => timed);
   let start: Ms = 0;
   let completed = 0;
+  let variants = 0;
   let reached: () => Ms = () => 0;
   let started = false;
   let timer: NodeJS.Timeout | undefined;
@@ -304,7 +306,9 @@ function createSimulationProgress(
     const passed = reached();
     const speed = Math.round(passed / Math.max(1, performance.now() - start));
     const trials = count > 1 ? `, ${completed} of ${count} trials` : '';
-    return `simulated ${formatDuration(passed)} of ${formatDuration(total)} including warm-up${trials}, ${speed}× real time`;
+    // The simulated time stands still during a search, which makes the speed meaningless.
+    const searched = variants > 0 ? `${pluralize(variants, 'variant')} tried` : `${speed}× real time`;
+    return `simulated ${formatDuration(passed)} of ${formatDuration(total)} including warm-up${trials}, ${searched}`;
   };
   const update = (): void => {
     const line = isTimed ? describeSearches([...searches.values()]) : describeSimulation();
@@ -339,6 +343,9 @@ function createSimulationProgress(
       reached = () => before + now();
       start ||= performance.now();
       timer ??= setInterval(update, interactive ? UPDATE_INTERVAL_MS.terminal : UPDATE_INTERVAL_MS.lines);
+    },
+    triedVariant: () => {
+      variants++;
     },
     searching: (state) => searches.set(state.scenario, state),
     found: ({ scenario, seed, trial, row, rule, why }) => {

@@ -1,8 +1,8 @@
 /**
- * Tries a fault at each step of an exchange. A simulation repeats exactly until the first fault that differs,
- * so the times of the steps can come from the event log of a trial without that fault.
+ * Tries a fault at each step of an exchange, and races its timers. A simulation repeats exactly until the first
+ * fault that differs, so the times can come from the event log of a trial without that fault.
  */
-import type { EventLog, TrialEvent } from '../../base/event-log.ts';
+import type { EventLog } from '../../base/event-log.ts';
 import type {
   AimTarget,
   ChaosFault,
@@ -21,29 +21,10 @@ import type { FailingVariantSearch } from '../cluster/trials.ts';
 import type { KnownCauseFinder } from '../failures/known-step-causes.ts';
 import { type Aim, type Exchange, getAim, getAimWindow } from '../scenario/chaos/aims.ts';
 import { CallAim, isCallTarget, type Offer } from '../scenario/chaos/call-aims.ts';
+import { AFTERMATH_MS, type ExchangeSteps, findSteps, listExchange, NO_STEPS } from './exchange.ts';
 import { StepFindings } from './step-findings.ts';
+import { generateTimerRaces } from './timer-races.ts';
 import { createViolationFinder, type KnownRuleTest } from './violations.ts';
-
-// The following numbers are judgement calls.
-/** An exchange with more steps keeps its first and its last ones. */
-const MAX_STEPS = 16;
-const MAX_MESSAGES = 4;
-/** The first requests on a new connection follow its `up()` within this time. */
-const AFTERMATH_MS: Ms = 6;
-/** Events that are closer, such as those of one callback, are one step. */
-const MIN_STEP_MS: Ms = 0.02;
-/** One heartbeat exchange lies within this share of an interval. */
-const INTERVAL_SHARE = 0.95;
-
-const STEP_KINDS: ReadonlySet<TrialEvent['kind']> = new Set([
-  'connect',
-  'open',
-  'sent',
-  'delivered',
-  'closed',
-  'up',
-  'down',
-]);
 
 const NOT_REPLAYED = {
   message: 'no step was judged, because the trial could not be replayed',
@@ -96,6 +77,27 @@ export async function createStepSearch(
       );
       return logged?.log;
     };
+    const findFailingRace = async (
+      exchange: Exchange,
+      log: EventLog,
+      steps: readonly Ms[],
+    ): Promise<TrialPlan | undefined> => {
+      const logWith = async (hold: ChaosFault): Promise<EventLog | undefined> => {
+        const held = planner.planWith(plan.trialIndex, [...exchange.prelude, hold]);
+        return (await simulator.replayWithEventLog(cutPlan(held, hold.at + hold.for!), false))?.log;
+      };
+      const events = listExchange(exchange, log, plan);
+      const races = generateTimerRaces({ exchange, promise: getPromise(plan), log, events, steps, logWith });
+      for await (const { at, delaying } of races) {
+        for (const rival of exchange.listRivals(at)) {
+          const tried = await tryFaults([...exchange.prelude, ...delaying, ...rival]);
+          if (tried.kind === 'fails-anew') return tried.variant;
+        }
+      }
+      return undefined;
+    };
+    const readSteps = (exchange: Exchange, log: EventLog | undefined): ExchangeSteps =>
+      log ? findSteps(listExchange(exchange, log, plan), log) : NO_STEPS;
 
     if (isCallTarget(target)) {
       const callAim = new CallAim(target, plan);
@@ -109,16 +111,18 @@ export async function createStepSearch(
       }
       const exchangeLog = callAim.hasSteps ? await logExchange(callAim) : undefined;
       if (callAim.hasSteps && !exchangeLog) findings.addWarning({ id: 'unreached-steps', ...NOT_REPLAYED });
-      for (const faults of listCallVariants(callAim, exchangeLog, plan, offers)) {
+      const { pauses, longestPause } = readSteps(callAim, exchangeLog);
+      for (const faults of callAim.listVariants(pauses, longestPause, offers)) {
         const tried = await tryFaults(faults);
         if (tried.kind === 'fails-anew') return findings.conclude(tried.variant);
       }
-      return findings.conclude();
+      return findings.conclude(exchangeLog && (await findFailingRace(callAim, exchangeLog, pauses)));
     }
     if ((await judge(plan, trial)) === 'fails-anew') return findings.conclude(plan);
     const aim = getAim(target, plan);
     const log = await logExchange(aim);
-    const faults = log ? listAimedFaults(aim, log, plan) : [];
+    const steps = readSteps(aim, log);
+    const faults = listAimedFaults(aim, steps);
     const gap = describeUnreachedSteps(target, aim, log, plan);
     if (gap && findViolations(trial).length === 0) findings.addWarning({ id: 'unreached-steps', ...gap });
     for (const fault of faults) {
@@ -128,7 +132,7 @@ export async function createStepSearch(
       if (fault.fault === 'reset' && retriesDuring(fault, aim.client, tried.struck))
         faults.push({ ...fault, fault: 'partition', kind: 'refuse' });
     }
-    return findings.conclude();
+    return findings.conclude(log && (await findFailingRace(aim, log, steps.pauses)));
   };
 }
 
@@ -167,13 +171,17 @@ function describeUnreachedSteps(
 }
 
 /** Recording the whole event log is slow, so its trial ends with the exchange. Counts from the warm-up. */
-function findEndOfExchange({ client, from, reconnects }: Exchange, { plan, product }: RecordedTrial): Ms {
+function findEndOfExchange(
+  { client, from, reconnects, racesDeadlines }: Exchange,
+  { plan, product }: RecordedTrial,
+): Ms {
   const { warmup } = plan.scenario;
   const promise = getPromise(plan);
   const up = product?.events?.find(
     (event) => event.kind === 'up' && event.node === client && event.at > warmup + from,
   );
-  const end = reconnects ? (up?.at ?? Infinity) - warmup + 2 * AFTERMATH_MS : from + 2 * promise;
+  const aftermath = 2 * (racesDeadlines ? promise : AFTERMATH_MS);
+  const end = reconnects ? (up?.at ?? Infinity) - warmup + aftermath : from + 2 * promise;
   return Math.min(end, getAimWindow(promise));
 }
 
@@ -195,19 +203,6 @@ function retriesDuring(fault: ChaosFault, client: NodeId, { plan, product }: Rec
   );
 }
 
-/** Returns the middle of each pause between two events, counted from the end of the warm-up. */
-function listSteps(events: readonly TrialEvent[], { warmup }: EventLog): { at: Ms; pause: Ms }[] {
-  return events.flatMap(({ at }, i) => {
-    const next = events[i + 1]?.at ?? at + 2;
-    const pause = next - at;
-    return pause < MIN_STEP_MS ? [] : { at: roundToMicroseconds((at + next) / 2 - warmup), pause };
-  });
-}
-
-function limitSteps(steps: readonly Ms[]): Ms[] {
-  return steps.toSpliced(MAX_STEPS / 4, Math.max(0, steps.length - MAX_STEPS));
-}
-
 function listOffers({ client }: CallAim, { plan, product }: RecordedTrial): Offer[] {
   return (product?.events ?? []).flatMap((event) =>
     event.kind === 'offered' && event.node === client
@@ -216,52 +211,10 @@ function listOffers({ client }: CallAim, { plan, product }: RecordedTrial): Offe
   );
 }
 
-/** @param log undefined if there are no steps to aim at */
-function listCallVariants(
-  aim: CallAim,
-  log: EventLog | undefined,
-  plan: TrialPlan,
-  offers: readonly Offer[],
-): ChaosFault[][] {
-  const steps = log ? listSteps(listExchange(aim, log, plan), log) : [];
-  const [longest] = steps.toSorted((a, b) => b.pause - a.pause);
-  return aim.listVariants(limitSteps(steps.map(({ at }) => at)), longest?.at, offers);
-}
-
 /** Returns one fault between each two events of the exchange, and one inside each of its first messages. */
-function listAimedFaults(aim: Aim, log: EventLog, plan: TrialPlan): ChaosFault[] {
-  const events = listExchange(aim, log, plan);
-  const toFaultTime = (time: Ms): Ms => roundToMicroseconds(time - log.warmup);
-  const steps = listSteps(events, log).map(({ at }) => at);
-  const messages = [...new Set(events.filter(({ kind }) => kind === 'sent').map(({ at }) => at))];
-  // On a dead link, the time before the first unanswered heartbeat is a step too.
-  if (!aim.reconnects && aim.prelude.length > 0) steps.unshift(aim.from + MIN_STEP_MS);
-  const kept = limitSteps(steps);
+function listAimedFaults(aim: Aim, { pauses, messages }: ExchangeSteps): ChaosFault[] {
   return [
-    ...(aim.startsAtEnd ? kept.toReversed() : kept).map(aim.strike),
-    ...messages
-      .slice(0, MAX_MESSAGES)
-      .flatMap((at) => aim.strikeInMessage(toFaultTime(at - MIN_STEP_MS)) ?? []),
+    ...(aim.startsAtEnd ? pauses.toReversed() : pauses).map(aim.strike),
+    ...messages.flatMap((at) => aim.strikeInMessage(at) ?? []),
   ];
-}
-
-/** A reconnect lasts from the loss of the connection until both ends have reported the next one. */
-function listExchange({ client, from, reconnects }: Exchange, log: EventLog, plan: TrialPlan): TrialEvent[] {
-  const start = log.warmup + from;
-  const events = log.events.filter(
-    (event) =>
-      event.at >= start &&
-      STEP_KINDS.has(event.kind) &&
-      'node' in event &&
-      (event.node === client || ('peer' in event && event.peer === client)),
-  );
-  if (!reconnects) {
-    const first = events.find(({ kind }) => kind === 'sent')?.at ?? start;
-    const { interval } = requireConnectionSystem(plan.pattern).heartbeat;
-    return events.filter(({ at }) => at >= first && at < first + INTERVAL_SHARE * interval);
-  }
-  const ofClient = events.filter((event) => 'node' in event && event.node === client);
-  const loss = ofClient.find(({ kind }) => kind === 'down' || kind === 'connect' || kind === 'closed');
-  const up = ofClient.find(({ kind, at }) => kind === 'up' && at > (loss?.at ?? start));
-  return events.filter(({ at }) => at >= (loss?.at ?? Infinity) && at <= (up?.at ?? Infinity) + AFTERMATH_MS);
 }

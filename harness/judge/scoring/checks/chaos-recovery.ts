@@ -106,7 +106,7 @@ function describeLoss(trial: RecordedTrial, link: Link, at: Ms): Symptom {
     : { kind: 'missed-detection', ...place, since: silencedAt };
 }
 
-function followsPeer({ plan, product }: RecordedTrial, { from, to }: Link, lostAt: Ms): boolean {
+export function followsPeer({ plan, product }: RecordedTrial, { from, to }: Link, lostAt: Ms): boolean {
   const { timeout } = requireConnectionSystem(plan.pattern);
   return (product?.drops ?? []).some(
     ({ node, peer, at }) => node === from && peer === to && lostAt - timeout < at && at < lostAt,

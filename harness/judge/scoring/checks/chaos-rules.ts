@@ -1,18 +1,19 @@
 /** The rules of a chaos search. Each covers the whole trial, and finds its own nodes and times. */
 
 import type { ChaosBounds, ChaosRule } from '../../../base/model.ts';
-import { getSubjectTraits, getWatchers, isRealSystem } from '../../../base/subject.ts';
+import { getSubjectTraits, getWatchers, isInVirtualTime, isRealSystem } from '../../../base/subject.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
 import { listScoredEnds } from '../../../base/watching.ts';
 import { findDutyAfterCalls, wasClosedByCall } from '../real-systems/calls.ts';
 import type { RuleDefinition, RuleInput, RuleSubject } from '../rules/definition.ts';
 import { notJudged, RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
 import { judgeChaosDetection } from './chaos-detection.ts';
+import { judgeRepeatedPageEvent } from './chaos-page-events.ts';
 import type { JudgedPair } from './chaos-pairs.ts';
 import { judgeChaosRecovery, judgeChaosStability } from './chaos-recovery.ts';
 
 interface ChaosRuleOptions extends Pick<RuleDefinition, 'opinion'> {
-  readonly demand: (bounds: ChaosBounds) => string;
+  readonly demand: (bounds: ChaosBounds, subject: RuleSubject) => string;
   readonly appliesTo: (subject: RuleSubject) => boolean;
   /** Judges a trial that ran to its end. `pairs` has only the observers that owe an opinion. */
   readonly judge: (input: RuleInput, bounds: ChaosBounds) => RuleOutcome;
@@ -39,11 +40,17 @@ export const RECOVERY_RULE: RuleDefinition<ChaosRule> = defineChaosRule({
 });
 
 export const STABILITY_RULE: RuleDefinition<ChaosRule> = defineChaosRule({
-  demand: () => 'a connection that opens after the last fault stays open',
-  // A page may replace its connection some time after an event.
+  demand: (_, { scenario }) =>
+    scenario.chaos?.aim === 'event'
+      ? 'a page event during a heartbeat ends no healthy connection'
+      : 'a connection that opens after the last fault stays open',
   appliesTo: ({ candidate, scenario }) =>
-    getSubjectTraits(candidate.pattern).reportsConnections && scenario.chaos?.aim !== 'event',
+    getSubjectTraits(candidate.pattern).reportsConnections &&
+    (scenario.chaos?.aim !== 'event' || isInVirtualTime(candidate.pattern)),
   judge: ({ trial, pairs, end }) => {
+    const afterEvent = judgeRepeatedPageEvent(trial, pairs);
+    // After any other event, a page may replace its connection.
+    if (afterEvent || trial.plan.scenario.chaos?.aim === 'event') return afterEvent ?? RULE_HELD;
     if (wasClosedByCall(trial)) return notJudged('excused-by-call');
     const outcome = judgeChaosStability(trial, pairs, end !== undefined);
     // A client may hide the loss of one connection, and so pass an aimed fault without a new `up()`.
@@ -66,7 +73,7 @@ function defineChaosRule({
     plan: (subject) => {
       const bounds = subject.chaosBounds?.get(subject.candidate.label);
       if (!bounds || subject.scenario.chaos?.aim === 'close' || !appliesTo(subject)) return undefined;
-      return { demand: demand(bounds), settings: { bounds } };
+      return { demand: demand(bounds, subject), settings: { bounds } };
     },
     judge: ({ bounds }, input) => {
       if (input.trial.end.end < input.until) return notJudged('ended-early');

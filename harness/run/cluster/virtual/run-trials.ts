@@ -17,7 +17,7 @@ import {
   type RequestedScenario,
   TrialDriver,
 } from '../trial-driver.ts';
-import { runTrialsInRounds } from '../trials.ts';
+import { runTrialsInRounds, type TrialSimulator } from '../trials.ts';
 import { logEarlyWarnings } from './early-warnings.ts';
 import { VirtualTrialPool } from './pool.ts';
 
@@ -58,6 +58,11 @@ async function runAll(
     driver.fail(asDiskFullError(error, runFolder) ?? asFlatlineError(error, runFolder));
   let simulatedTime: Ms = 0;
   progress.advancing?.(() => simulatedTime);
+  const simulator: TrialSimulator = {
+    simulateTrial: (plan) => pool.simulateTrial(plan).finally(() => progress.triedVariant?.()),
+    simulateWithMessages: (plan) => pool.simulateWithMessages(plan),
+    replayWithEventLog: (plan, keepsPayloads) => pool.replayWithEventLog(plan, keepsPayloads),
+  };
 
   const runOne = async (planned: RequestedScenario, plan: TrialPlan): Promise<void> => {
     // A system's model is a detector, which needs no child process.
@@ -76,7 +81,10 @@ async function runAll(
     let trial: RecordedTrial | undefined;
     if (outcome.how === 'complete' && planned.findFailingVariant) {
       trial = readLiveTrial(folder);
-      const { variant, steps, worstDetections, skipReason } = await planned.findFailingVariant(trial, pool);
+      const { variant, steps, worstDetections, skipReason } = await planned.findFailingVariant(
+        trial,
+        simulator,
+      );
       if (skipReason !== undefined) {
         outcome = { how: 'skipped', reason: skipReason };
         rmSync(folder, { recursive: true, force: true });

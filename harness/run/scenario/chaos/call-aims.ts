@@ -9,7 +9,7 @@ import { requireConnectionSystem } from '../../../base/subject.ts';
 import { MINUTE, roundToMicroseconds } from '../../../base/util/units.ts';
 import { noticesSilence } from '../../../base/watching.ts';
 import { formatLength } from '../../../judge/scoring/trial-wording.ts';
-import { buildLinkFault, type Exchange, getAimWindow, getSettlingTime } from './aims.ts';
+import { buildLinkFault, type Exchange, getAimWindow, getSettlingTime, type TimerRival } from './aims.ts';
 
 // The following numbers are judgement calls.
 const OUTAGE_PROMISES = 5;
@@ -24,6 +24,10 @@ const PROMPT_CALL_DELAY_MS: Ms = 0.002;
 /** By then a client has finished closing, and `stays-closed` counts its attempts. */
 const LATE_CALL_DELAY_MS: Ms = 2000;
 const INSTANT_MS: Ms = 1;
+/** The time between two control events, which is no simple share of an interval. */
+const CONTROL_GAP_PROMISES = 0.07;
+/** A connected page is away so briefly that it loses no request. */
+const FLICKER_MS: Ms = 0.002;
 /** More than the send buffer of a simulated socket takes. */
 const BACKLOG = { bytes: 1000, burst: 300 };
 /** No message is acknowledged in so short a time. */
@@ -84,6 +88,8 @@ export class CallAim implements Exchange {
   readonly client: NodeId;
   readonly from: Ms;
   readonly reconnects: boolean;
+  readonly rival: TimerRival;
+  readonly racesDeadlines: boolean;
   readonly #target: CallTarget;
   readonly #situation: Situation;
   readonly #promise: Ms;
@@ -96,13 +102,23 @@ export class CallAim implements Exchange {
     this.#situation = situation.fault === 'drop' && !noticesSilence(system) ? { fault: 'refuse' } : situation;
     this.#promise = heartbeat.interval + timeout;
     this.client = nodes.find(({ id }) => id !== 'server')!.id;
-    this.from = getSettlingTime(this.#promise);
     this.reconnects = this.#situation.fault !== undefined;
+    this.from = getSettlingTime(this.#promise) * (this.#isConnectedPage ? 2 : 1);
+    this.rival = target === 'event' ? 'application' : 'none';
+    this.racesDeadlines = target === 'event';
+  }
+
+  get prelude(): ChaosFault[] {
+    return this.#buildPrelude(Infinity);
+  }
+
+  listRivals(at: Ms): ChaosFault[][] {
+    return PAGE_PROMPTS.map((prompt) => [this.#buildPrompt(prompt, at)]);
   }
 
   /** Whether the prompts come within an exchange too, and not only after it. */
   get hasSteps(): boolean {
-    return this.#target === 'call' || (this.#target === 'event' && this.reconnects);
+    return this.#target === 'call' || (this.#target === 'event' && !this.#situation.closesFirst);
   }
 
   /** The faults of the trial from which the steps come. Its first prompt comes after the exchange. */
@@ -147,6 +163,10 @@ export class CallAim implements Exchange {
     ];
   }
 
+  get #isConnectedPage(): boolean {
+    return this.#target === 'event' && !this.reconnects && !this.#situation.closesFirst;
+  }
+
   get #meetsBacklog(): boolean {
     return this.#target === 'call' && !this.reconnects && !this.#situation.closesFirst;
   }
@@ -171,12 +191,25 @@ export class CallAim implements Exchange {
   #buildFaults(prompt: Prompt, at: Ms, delayAfterClose: Ms): ChaosFault[] {
     const { client } = this;
     const prelude = this.#buildPrelude(at);
-    if (!this.#situation.closesFirst) return [...prelude, buildPromptFault(client, prompt, at)];
+    if (!this.#situation.closesFirst) return [...prelude, this.#buildPrompt(prompt, at)];
     const promptAt = roundToMicroseconds(at + delayAfterClose);
     return [...prelude, buildClosingCall(client, at), buildPromptFault(client, prompt, promptAt)];
   }
 
+  #buildPrompt(prompt: Prompt, at: Ms): ChaosFault {
+    return buildPromptFault(this.client, prompt, at, this.#isConnectedPage ? FLICKER_MS : INSTANT_MS);
+  }
+
+  /** Each event first comes at a quiet moment, which shows whether the page replaces its connection on purpose. */
+  #buildControlEvents(): ChaosFault[] {
+    const first = getSettlingTime(this.#promise);
+    return PAGE_PROMPTS.map((prompt, i) =>
+      this.#buildPrompt(prompt, Math.round(first + i * CONTROL_GAP_PROMISES * this.#promise)),
+    );
+  }
+
   #buildPrelude(promptAt: Ms): ChaosFault[] {
+    if (this.#isConnectedPage) return this.#buildControlEvents();
     const { client, from } = this;
     const { fault } = this.#situation;
     if (fault === undefined) return [];
