@@ -948,7 +948,7 @@ export interface WithSourceLocation {
 export interface ScenarioChecks {
   readonly thresholds: readonly (Threshold & WithSourceLocation)[];
   readonly expectations: readonly (Expectation & WithSourceLocation)[];
-  /** The IDs of the warnings that become failed checks. */
+  /** The names of the checks, and the IDs of the other warnings, that fail instead of warning. */
   readonly failingWarnings?: readonly string[];
 }
 

@@ -18,7 +18,7 @@ const FILES = {
 test('a project fails on a warning, and so does the command that repeats it', async () => {
   const project = {
     name: 'strict',
-    system: './heartbeat.mjs',
+    system: './heartbeat.mjs:interval=10s,timeout=10s',
     scenarios: ['many-clients'],
     failOnWarnings: ['retry-jitter'],
   };
@@ -54,7 +54,7 @@ test.each(['retry-jiter', 'hasty/nothing', 'hasty/no-leak/client'])('%s is rejec
 test('a warning without a check can fail, and can be accepted', () => {
   const warnings = [{ id: 'kernel-timeout', message: 'late', advice: 'add a timeout' }];
   const scenario = { ...SAMPLE_RUN_RESULT.scenarios[0], invalid: [], checks: [], warnings };
-  expect(failOnListedWarnings(scenario, ['unfired-timer'])).toBe(scenario);
+  expect(failOnListedWarnings(scenario, ['unfired-timer'])).toEqual(scenario);
   expect(failOnListedWarnings(scenario, ['kernel-timeout'])).toMatchObject({
     checks: [{ name: 'kernel-timeout', level: 'fail', verdict: 'fail' }],
     warnings: [],

@@ -1,4 +1,4 @@
-/** Raises the warnings that a user lists to the level `fail`, before the run starts. */
+/** Resolves the warnings on which a user wants to fail against the scenarios of a run. */
 import type { PlannedScenario } from '../../base/model.ts';
 import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { PROGRAM_WARNING_IDS } from '../../base/result/program-warnings.ts';
@@ -28,7 +28,7 @@ export async function rejectUnknownWarnings(
 }
 
 /** @param listed the entries of the flag or of `run()`, which apply to all projects */
-export function raiseWarnings(
+export function planFailingWarnings(
   scenarios: readonly PlannedScenario[],
   config: LoadedConfig | undefined,
   listed: readonly string[],
@@ -39,32 +39,31 @@ export function raiseWarnings(
     if (entries.length === 0) return planned;
     for (const entry of entries.filter((other) => other.startsWith(`${planned.name}/`)))
       rejectUnknownParts(entry, planned.name, scenarios, WHERE);
-    return raiseInScenario(planned, entries);
+    return withFailingWarnings(planned, entries);
   });
 }
 
-function raiseInScenario(planned: PlannedScenario, entries: readonly string[]): PlannedScenario {
+/** Lists checks of either level, because scoring lowers a violation that can be policy to a warning. */
+function withFailingWarnings(planned: PlannedScenario, entries: readonly string[]): PlannedScenario {
   const { name, checks, again, scenario } = planned;
-  const used = new Set<string>();
-  const isListed = (check: string): boolean => {
-    const entry = [ALL, name, check, `${name}/${check}`].find((other) => entries.includes(other));
-    if (entry !== undefined) used.add(entry);
-    return entry !== undefined;
-  };
-  const raise = <Check extends { readonly level: 'fail' | 'warn' }>(
-    check: Check,
-    checkName: string,
-  ): Check => (check.level === 'warn' && isListed(checkName) ? { ...check, level: 'fail' } : check);
-  const raised = {
-    thresholds: checks.thresholds.map((check) => raise(check, nameThreshold(check))),
-    // A search would shrink the violation to a file that only warns when it is replayed.
-    expectations: checks.expectations.map((check) =>
-      scenario.chaos && check.rule ? check : raise(check, nameExpectation(check)),
-    ),
-    failingWarnings: PROGRAM_WARNING_IDS.filter(isListed),
-  };
-  if (used.size === 0) return planned;
+  // A search neither looks for the violations of a rule that warns, nor shrinks them.
+  const expectations = checks.expectations.filter(({ rule }) => !(scenario.chaos && rule));
+  const names = [
+    ...checks.thresholds.map(nameThreshold),
+    ...expectations.map(nameExpectation),
+    ...PROGRAM_WARNING_IDS,
+  ];
+  const matches = (entry: string, check: string): boolean =>
+    [ALL, name, check, `${name}/${check}`].includes(entry);
+  const used = [...new Set(entries)].filter((entry) => names.some((check) => matches(entry, check)));
+  if (used.length === 0) return planned;
+
+  const failingWarnings = names.filter((check) => used.some((entry) => matches(entry, check)));
   const isCommand = !again.startsWith('run(');
-  const flag = `--fail-on-warnings ${quoteShellArgument([...used].join(','))}`;
-  return { ...planned, checks: raised, again: isCommand ? `${again} ${flag}` : again };
+  const flag = `--fail-on-warnings ${quoteShellArgument(used.join(','))}`;
+  return {
+    ...planned,
+    checks: { ...checks, failingWarnings },
+    again: isCommand ? `${again} ${flag}` : again,
+  };
 }

@@ -222,7 +222,7 @@ test.each([
 ])('reconnects of %j ms after those of about 1 s are %s', (reconnects, verdict) => {
   const before = buildSide([{ reconnects: [800, 900, 1000, 1000, 1100, 1200] }]);
   const { scenarios } = compareSides(before, buildSide([{ reconnects }]), DEFAULT_TEST_COMPARE_OPTIONS);
-  expect(scenarios[0].rows[0].metrics.find(({ metric }) => metric === 'reconnect_time_p50')?.verdict).toBe(
-    verdict,
-  );
+  expect(
+    scenarios[0].rows[0].comparisons.find(({ metric }) => metric === 'reconnect_time_p50')?.verdict,
+  ).toBe(verdict);
 });

@@ -73,7 +73,7 @@ async function timeConfiguration(
  * Lists a check once if it is the same for all configurations, and otherwise once for each of them.
  * @param lists the checks of each configuration, which all come from one file and so have the same order
  */
-function mergeChecks<Check extends ScenarioChecks[keyof ScenarioChecks][number]>(
+function mergeChecks<Check extends ScenarioChecks['thresholds' | 'expectations'][number]>(
   lists: readonly (readonly Check[])[],
   patterns: readonly ConnectionSystemConfiguration[],
 ): Check[] {

@@ -34,7 +34,7 @@ export function addLikelyCausesToChecks(
       text,
       where,
       configuration = check.row,
-    }: ScenarioChecks[keyof ScenarioChecks][number]): boolean =>
+    }: ScenarioChecks['thresholds' | 'expectations'][number]): boolean =>
       text === check.condition && where === check.where && configuration === check.row;
     const threshold = thresholds.find(isSource);
     const expectation = expectations.find(isSource);

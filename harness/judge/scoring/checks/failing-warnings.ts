@@ -1,11 +1,11 @@
-/** Turns the warnings on which a project fails into checks. */
+/** Turns the warnings on which a project fails into failed checks. */
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ScenarioResult } from '../../../base/result.ts';
 
 export function failOnListedWarnings(scenario: ScenarioResult, ids: readonly string[] = []): ScenarioResult {
   const { warnings, rows, invalid } = scenario;
   const failing = warnings.filter(({ id }) => ids.includes(id));
-  if (failing.length === 0 || invalid.length > 0) return scenario;
+  if (ids.length === 0 || invalid.length > 0) return scenario;
   const checks = failing.map(
     ({ id, message, advice, candidate }): CheckResult => ({
       condition: `no warning ${id}`,
@@ -19,9 +19,13 @@ export function failOnListedWarnings(scenario: ScenarioResult, ids: readonly str
       why: `${message}; ${advice}`,
     }),
   );
+  const raised = scenario.checks.map(
+    (check): CheckResult =>
+      check.verdict === 'fail' && ids.includes(check.name ?? '') ? { ...check, level: 'fail' } : check,
+  );
   return {
     ...scenario,
-    checks: [...scenario.checks, ...checks],
+    checks: [...raised, ...checks],
     warnings: warnings.filter((warning) => !failing.includes(warning)),
   };
 }
