@@ -100,7 +100,7 @@ export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
     sharedEdits: [SUBSCRIBE, DECLARE_TOPICS],
     edits: [['of topics)', 'of topics.splice(0))']],
     diagnosis: 'session-not-restored',
-    line: 'socket.write(topic)',
+    line: 'socket = connect(',
   },
   {
     name: 'subscribes-ever-more',
@@ -109,7 +109,7 @@ export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
     sharedEdits: [SUBSCRIBE, DECLARE_TOPICS],
     edits: [[ON_CLOSE, `${ON_CLOSE}\n topics.push('news');`]],
     diagnosis: 'session-accumulates',
-    line: 'socket.write(topic)',
+    line: 'socket = connect(',
   },
   {
     name: 'crash',

@@ -27,6 +27,8 @@ function explainHttpError(
   const answered =
     gateway && index.list('open', attempt.node, { after: gateway.from, until: gateway.until })[0];
   if (!answered || answered.connection !== attempt.connection) return undefined;
+  // An EventSource retries by itself, so only an earlier attempt has a line.
+  const calls = index.list('connect', attempt.node).map((any) => referToAttempt(context, any));
   return {
     diagnosis: {
       rule: 'stops-after-http-error',
@@ -35,7 +37,7 @@ function explainHttpError(
       fix: 'Schedule the next attempt after a status of 5xx, as after a network error. An EventSource stays CLOSED after it, so create a new one.',
     },
     events: [attempt, closed],
-    call: referToAttempt(context, attempt),
+    call: calls.findLast((call) => context.locator.locate(call)) ?? { site: undefined },
   };
 }
 

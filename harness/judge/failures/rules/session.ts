@@ -1,10 +1,8 @@
 /** Diagnoses a client whose later connections open with other messages than its first. */
-import type { EventOfKind } from '../../../base/event-log.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import { nameConnection, nameNodeFirst } from '../../scoring/trial-wording.ts';
+import { referToAttempt } from './drop.ts';
 import { formatTime, type RuleContext, type RuleFinding } from './rule.ts';
-
-type Write = EventOfKind<'write'>;
 
 const DIAGNOSES = {
   fewer: {
@@ -19,36 +17,22 @@ const DIAGNOSES = {
   },
 } as const;
 
-/** @param symptom spans the opening of a later connection */
+/** The log has no line for a single message, so this names the one that opens the socket. */
 export function explainOpeningMessages(
   context: RuleContext,
-  { node, since, at }: Symptom,
+  { node, at }: Symptom,
   change: keyof typeof DIAGNOSES,
 ): RuleFinding | undefined {
   const { index } = context;
-  const ups = index.list('up', node, { after: -Infinity, until: at });
-  const [first] = ups;
-  const later = ups.at(-1);
-  if (!first || !later) return undefined;
-  // The writes of the handshake have another stack on each connection.
-  const listWrites = (up: EventOfKind<'up'>): Write[] =>
-    index
-      .list('write', node, { after: -Infinity, until: up.at + at - since })
-      .filter((write) => write.connection === up.connection && write.at >= up.at);
-  const [longer, shorter] = change === 'fewer' ? [first, later] : [later, first];
-  const surplus = findSurplusWrite(listWrites(longer), listWrites(shorter));
+  const later = index.list('up', node, { after: -Infinity, until: at }).at(-1);
+  const attempt = index.list('connect', node).find(({ connection }) => connection === later?.connection);
+  if (!later || !attempt) return undefined;
   return {
     diagnosis: {
       ...DIAGNOSES[change],
       evidence: `${nameNodeFirst(node)} sent ${change} messages at the start of ${nameConnection(later.connection)}, which came up at ${formatTime(context, later)}, than at the start of its first. Heartbeats are not counted.`,
     },
     events: [later],
-    call: { site: surplus?.site, skipsTransport: true },
+    call: referToAttempt(context, attempt),
   };
-}
-
-/** Returns a write whose call occurs more often in `writes` than in `others`. */
-function findSurplusWrite(writes: readonly Write[], others: readonly Write[]): Write | undefined {
-  const othersBySite = Map.groupBy(others, ({ site }) => site);
-  return writes.find(({ site }) => othersBySite.get(site)?.pop() === undefined);
 }

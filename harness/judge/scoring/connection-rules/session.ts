@@ -1,5 +1,5 @@
 /** The rule `session-restored`: a client opens its later connections with as many messages as its first. */
-import { getCalledNode, getPageCondition } from '../../../base/effects.ts';
+import { getCalledNode, getPageCondition, targetsLinks } from '../../../base/effects.ts';
 import type { EventOfKind } from '../../../base/event-log.ts';
 import type { NodeId } from '../../../base/model.ts';
 import { pluralize } from '../../../base/util/text.ts';
@@ -58,7 +58,12 @@ function isUpDuring({ connection, at, length }: Opening, up: EventOfKind<'up'>):
 }
 
 function isUndisturbed({ faults, end }: ConnectionHistory, { at, length }: Opening): boolean {
-  return at + length <= end && faults.every(({ from, until }) => until <= at || from >= at + length);
+  if (at + length > end) return false;
+  return faults.every(({ effect, from, until }) => {
+    // A reset spares the connections that open while it lasts.
+    const actsUntil = targetsLinks(effect) && effect.impairment.reset ? from : until;
+    return actsUntil <= at || from >= at + length;
+  });
 }
 
 /** The bytes must differ too, because the same data can be split into other writes. */

@@ -20,7 +20,7 @@ function buildSegment(sender, flags, offset, text = '') {
 function beginFlow() {
   const events = [];
   const watch = new LinkWatch(false, ({ role, action }) =>
-    events.push([role, ...Object.values(action)].join(' ')),
+    events.push([role, ...Object.values(action).filter((value) => typeof value !== 'object')].join(' ')),
   );
   const first = buildSegment('client', syn, 0);
   const { client, server } = new TcpFlow(first, watch).ends;
