@@ -12,6 +12,18 @@ export interface PlantedBug {
   readonly line: string | undefined;
   /** Set if the scenario takes too long in real time, or needs what the proxy cannot imitate. */
   readonly isSimulatedOnly?: true;
+  /** Absent if another bug gets the same advice. */
+  readonly repair?: Repair;
+}
+
+/** What a reader does who follows the `fix` of the diagnosis literally. */
+interface Repair {
+  /** The part of the fix that is followed. */
+  readonly advice: string;
+  /** Each replaces all its occurrences in the broken source. `undo` if the advice leads to the healthy one. */
+  readonly edits: readonly (readonly [broken: string, repaired: string])[] | 'undo';
+  /** Further built-in scenarios, in which a careless repair would fail. */
+  readonly alsoPasses?: readonly string[];
 }
 
 const SET_DEADLINE = 'const deadline = setTimeout(expire, interval + timeout);';
@@ -19,6 +31,9 @@ const SET_BEATS = "const beats = setInterval(() => send('beat'), interval);";
 const REFRESH = 'deadline.refresh();';
 const DESTROY = 'socket.destroy();';
 const RECONNECT = 'setTimeout(client, 200, context, options)';
+const RARE_HEARTBEATS = ['interval: 250', 'interval: 90_000'] as const;
+const USE_MONOTONIC_CLOCK = ['Date.now()', 'performance.now()'] as const;
+const SEND_MORE_OFTEN: Repair = { advice: 'such as every 30 s', edits: [['90_000', '30_000']] };
 const RECOVERED = { name: 'recovered', for: '4s', expect: [{ trusted: { nodes: 'all', within: '3s' } }] };
 const NO_FALSE_POSITIVES = { thresholds: { false_positives: '<= 0' } };
 
@@ -42,6 +57,10 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     ],
     rule: 'stale-timer',
     line: SET_DEADLINE,
+    repair: {
+      advice: 'Clear the timer when its connection closes',
+      edits: [['clearInterval(beats);', 'clearInterval(beats); clearTimeout(deadline);']],
+    },
   },
   {
     name: 'sending',
@@ -51,6 +70,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     ],
     rule: 'refreshed-by-sending',
     line: '// sending',
+    repair: { advice: 'only when data arrives', edits: [['hear(); // sending', '']] },
   },
   {
     name: 'socket-timeout',
@@ -60,6 +80,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     ],
     rule: 'refreshed-by-sending',
     line: 'socket.setTimeout(',
+    repair: { advice: 'a timer that only incoming data restarts', edits: 'undo' },
   },
   {
     name: 'other-peer',
@@ -71,6 +92,10 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     rule: 'refreshed-by-other-peer',
     line: 'each.refresh()',
     isSimulatedOnly: true,
+    repair: {
+      advice: 'which only its own data restarts',
+      edits: [['for (const each of all) each.refresh();', REFRESH]],
+    },
   },
   {
     name: 'no-timer',
@@ -81,6 +106,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     ],
     rule: 'no-timer',
     line: 'up(socket, send)',
+    repair: { advice: 'Set a deadline for every connection', edits: 'undo' },
   },
   {
     name: 'unanswered',
@@ -88,6 +114,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     edits: [[SET_DEADLINE, 'const deadline = { refresh() {} };']],
     rule: 'unanswered-heartbeats',
     line: SET_BEATS,
+    repair: { advice: 'Give up when nothing has arrived', edits: 'undo' },
   },
   {
     name: 'too-long',
@@ -95,6 +122,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     edits: [['interval + timeout);', '1000 * timeout);']],
     rule: 'timer-too-long',
     line: '1000 * timeout',
+    repair: { advice: 'Check the unit', edits: [['1000 * timeout', 'timeout']] },
   },
   {
     name: 'graceful',
@@ -102,6 +130,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     edits: [[DESTROY, 'clearInterval(beats), socket.end();']],
     rule: 'graceful-close',
     line: 'socket.end();',
+    repair: { advice: 'socket.destroy()', edits: [['socket.end();', DESTROY]] },
   },
   {
     name: 'no-effect',
@@ -109,6 +138,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     edits: [[DESTROY, "console.log('the peer is silent');"]],
     rule: 'deadline-without-effect',
     line: SET_DEADLINE,
+    repair: { advice: 'Destroy the socket when this timer fires', edits: 'undo' },
   },
   {
     name: 'unreported',
@@ -116,6 +146,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     edits: [["down(socket, 'closed');", "if (!isOverdue) down(socket, 'closed');"]],
     rule: 'close-not-reported',
     line: 'up(socket, send)',
+    repair: { advice: 'Report the lost connection on this path too', edits: 'undo' },
   },
   {
     name: 'left-open',
@@ -123,6 +154,10 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     edits: [[DESTROY, "socket.server ? down(socket, 'silent') : socket.destroy();"]],
     rule: 'socket-left-open',
     line: "down(socket, 'silent')",
+    repair: {
+      advice: 'Destroy the socket when you give',
+      edits: [["down(socket, 'silent')", "(down(socket, 'silent'), socket.destroy())"]],
+    },
   },
   {
     name: 'gives-up',
@@ -130,6 +165,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     edits: [[RECONNECT, `(globalThis.tries = (globalThis.tries ?? 0) + 1) < 3 && ${RECONNECT}`]],
     rule: 'no-further-attempt',
     line: undefined,
+    repair: { advice: 'lead to the next one', edits: 'undo' },
   },
   {
     name: 'backoff',
@@ -137,6 +173,13 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     edits: [['client, 200,', 'client, (globalThis.delay = 100 * (globalThis.delay ?? 2)),']],
     rule: 'backoff-too-long',
     line: 'globalThis.delay',
+    repair: {
+      advice: 'limit the backoff, and reset it',
+      edits: [
+        ['100 * (globalThis.delay ?? 2)', 'Math.min(1000, 100 * (globalThis.delay ?? 2))'],
+        [REFRESH, `${REFRESH} globalThis.delay = 2;`],
+      ],
+    },
   },
   {
     name: 'hanging-attempt',
@@ -150,6 +193,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     rule: 'attempt-hangs',
     line: 'connect(',
     isSimulatedOnly: true,
+    repair: { advice: 'Give the whole handshake a deadline', edits: 'undo' },
   },
   {
     name: 'before-input',
@@ -157,6 +201,10 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     edits: [['setImmediate(giveUp);', 'if (!socket.server) giveUp();']],
     rule: 'timer-before-input',
     line: SET_DEADLINE,
+    repair: {
+      advice: 'wait with setImmediate()',
+      edits: [['!socket.server) giveUp();', '!socket.server) setImmediate(giveUp);']],
+    },
   },
   {
     name: 'clock-back',
@@ -170,6 +218,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     ],
     rule: 'wall-clock',
     line: 'Date.now() - heardAt',
+    repair: { advice: 'performance.now()', edits: [USE_MONOTONIC_CLOCK] },
   },
   {
     name: 'clock-forward',
@@ -200,6 +249,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     rule: 'timer-overflow',
     line: '2 ** 31',
     isSimulatedOnly: true,
+    repair: { advice: 'Limit the delay to 2 ** 31 - 1', edits: [['2 ** 31', '2 ** 31 - 1']] },
   },
   {
     name: 'too-short',
@@ -208,6 +258,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     rule: 'timer-too-short',
     line: 'timeout / 10',
     isSimulatedOnly: true,
+    repair: { advice: 'Check the unit', edits: [['timeout / 10', 'timeout']] },
   },
   {
     name: 'seconds',
@@ -237,6 +288,10 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     ],
     rule: 'input-ignored',
     line: SET_DEADLINE,
+    repair: {
+      advice: 'clear or refresh this timer',
+      edits: [['function hear() {', `function hear() { ${REFRESH}`]],
+    },
   },
   {
     name: 'up-on-connect',
@@ -262,6 +317,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     ],
     rule: 'heartbeats-postponed',
     line: '// postpones',
+    repair: { advice: 'only when this end sends', edits: [['if (!socket.server) beats.refresh();', '']] },
   },
   {
     name: 'stopped',
@@ -274,6 +330,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     ],
     rule: 'no-heartbeats',
     line: "send('beat')",
+    repair: { advice: 'Start the heartbeat timer for every connection', edits: 'undo' },
   },
   {
     name: 'growing-interval',
@@ -286,6 +343,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     ],
     rule: 'timer-too-long',
     line: 'globalThis.factor',
+    repair: { advice: 'with the interval of the settings', edits: 'undo' },
   },
   {
     name: 'overwritten',
@@ -305,6 +363,14 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     rule: 'overwritten-timer',
     line: 'deadline = setTimeout(',
     isSimulatedOnly: true,
+    repair: {
+      advice: 'only if none is pending',
+      edits: [
+        ['deadline = setTimeout(', 'deadline ??= setTimeout('],
+        ['clearTimeout(deadline);', 'deadline = clearTimeout(deadline);'],
+      ],
+      alsoPasses: ['silent'],
+    },
   },
   {
     name: 'stale-state',
@@ -320,6 +386,10 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     rule: 'stale-state',
     line: '++missed',
     isSimulatedOnly: true,
+    repair: {
+      advice: 'for each new connection',
+      edits: [['let isOverdue = false;', 'let isOverdue = false; missed = 0;']],
+    },
   },
   {
     name: 'counted-traffic',
@@ -336,6 +406,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     rule: 'refreshed-by-sending',
     line: 'const beats',
     isSimulatedOnly: true,
+    repair: { advice: 'not in the code that sends', edits: [['(hear(), send(text))', 'send(text)']] },
   },
   {
     name: 'scheduled-by-clock',
@@ -348,6 +419,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     ],
     rule: 'wall-clock',
     line: 'const now = Date.now();',
+    repair: { advice: 'performance.now()', edits: [USE_MONOTONIC_CLOCK] },
   },
   {
     name: 'connect-timeout',
@@ -374,6 +446,10 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     rule: 'duplicate-retry',
     line: 'client, 1000',
     isSimulatedOnly: true,
+    repair: {
+      advice: 'Retry from one event only',
+      edits: [['setTimeout(client, 1000, context, options)', '{}']],
+    },
   },
   {
     name: 'grace',
@@ -441,5 +517,133 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     ],
     rule: undefined,
     line: '++count === 8',
+  },
+  {
+    name: 'reconnects-in-handler',
+    scenario: withFault({ fault: 'crash', node: 'server', exact: true }, '2s', {
+      background: [{ fault: 'latency', delay: '2ms' }],
+    }),
+    edits: [[RECONNECT, 'client(context, options)']],
+    rule: 'no-backoff',
+    line: 'connect(',
+    isSimulatedOnly: true,
+    repair: {
+      advice: 'up to a limit and with a random factor',
+      edits: [
+        [
+          '=> client(context, options)',
+          '=> setTimeout(client, Math.min(1000, 50 * 2 ** failures++) * (0.5 + Math.random()), context, options)',
+        ],
+        ['export const settings', 'let failures = 0;\nexport const settings'],
+        [REFRESH, `${REFRESH} failures = 0;`],
+      ],
+    },
+  },
+  {
+    name: 'maximum-age',
+    scenario: { stretch: false, warmup: '625ms', duration: '4s', ...NO_FALSE_POSITIVES },
+    edits: [[SET_BEATS, `${SET_BEATS}\n if (socket.server) setTimeout(() => socket.destroy(), 3100);`]],
+    rule: 'age-limit',
+    line: '3100',
+    isSimulatedOnly: true,
+    repair: {
+      advice: '{ planned: true }',
+      edits: [['socket.destroy(), 3100', "(down(socket, 'old', { planned: true }), socket.destroy()), 3100"]],
+    },
+  },
+  {
+    name: 'early-keepalive',
+    scenario: withFault({ fault: 'partition', kind: 'drop' }, '15s', {
+      truth: { partitioned: 'trust' },
+      ...NO_FALSE_POSITIVES,
+    }),
+    edits: [RARE_HEARTBEATS, [SET_BEATS, `${SET_BEATS} socket.setKeepAlive(true, 1000);`]],
+    rule: 'kernel-keepalive',
+    line: undefined,
+    isSimulatedOnly: true,
+    repair: { advice: 'Let keepalive start later', edits: [['true, 1000', 'true, 60_000']] },
+  },
+  {
+    name: 'idle-at-proxy',
+    scenario: 'idle-timeout',
+    edits: [RARE_HEARTBEATS],
+    rule: 'idle-close',
+    line: undefined,
+    isSimulatedOnly: true,
+    repair: SEND_MORE_OFTEN,
+  },
+  {
+    name: 'idle-at-nat',
+    scenario: withFault({ fault: 'forget', idle: '60s' }, '100s', NO_FALSE_POSITIVES),
+    edits: [RARE_HEARTBEATS],
+    rule: 'idle-expiry',
+    line: undefined,
+    isSimulatedOnly: true,
+    repair: SEND_MORE_OFTEN,
+  },
+  {
+    name: 'hasty-handshake',
+    scenario: withFault({ fault: 'reset', for: '1ms' }, '100ms', {
+      background: [{ fault: 'latency', delay: '125ms' }],
+    }),
+    edits: [
+      [
+        SET_BEATS,
+        `${SET_BEATS}\n const limit = setTimeout(() => socket.destroy(), 400);\n socket.once('data', () => clearTimeout(limit));`,
+      ],
+    ],
+    rule: 'handshake-limit-too-short',
+    line: 'const limit',
+    isSimulatedOnly: true,
+    repair: { advice: 'Allow the handshake several seconds', edits: [['400', '5000']] },
+  },
+  {
+    name: 'beats-on-first-socket',
+    scenario: { stretch: false, warmup: '3s', duration: '14s', faults: [{ fault: 'reset', for: '1ms' }] },
+    edits: [
+      [
+        SET_BEATS,
+        "globalThis.first ??= socket;\n const beats = setInterval(() => socket.server || (first.writable && first.write('beat')), interval);",
+      ],
+      [DESTROY, ';'],
+    ],
+    rule: 'heartbeat-without-effect',
+    line: 'const beats',
+    isSimulatedOnly: true,
+    repair: { advice: 'Let it use the current socket', edits: [['first.writ', 'socket.writ']] },
+  },
+  {
+    name: 'doubling-timers',
+    scenario: 'idle',
+    edits: [
+      [
+        'export function client(context, options) {',
+        'let poller;\nfunction poll() {\n poller = setInterval(poll, 100);\n}\nexport function client(context, options) {\n poll();',
+      ],
+    ],
+    rule: 'multiplying-timers',
+    line: 'setInterval(poll',
+    isSimulatedOnly: true,
+    repair: {
+      advice: 'clear the previous one before you set the next',
+      edits: [['poller = ', 'clearInterval(poller); poller = ']],
+    },
+  },
+  {
+    name: 'keeps-listening',
+    scenario: 'server-close',
+    edits: [
+      [
+        "'listening');",
+        "'listening');\n listener.on('connection', (socket) => (globalThis.last = socket));\n return () => { last.destroy(); };",
+      ],
+    ],
+    rule: 'listener-after-close',
+    line: 'listener.listen(',
+    isSimulatedOnly: true,
+    repair: {
+      advice: 'close the listener, and then the open connections',
+      edits: [['last.destroy();', 'listener.close(); last.destroy();']],
+    },
   },
 ];

@@ -13,15 +13,20 @@ const HEALTHY_PROJECT = { name: 'healthy', scenario: 'silent', edits: [] };
 /** A run shows at most 30 failures. */
 const PROJECTS_PER_RUN = 24;
 
-function writeProject(
-  cwd: string,
-  { name, scenario, edits }: Pick<PlantedBug, 'name' | 'scenario' | 'edits'>,
-) {
-  let source = HEALTHY;
+export function plantBug(healthySource: string, { name, edits }: Pick<PlantedBug, 'name' | 'edits'>): string {
+  let source = healthySource;
   for (const [healthy, broken] of edits) {
     expect(source, name).toContain(healthy);
     source = source.replace(healthy, () => broken);
   }
+  return source;
+}
+
+export function writeProject(
+  cwd: string,
+  { name, scenario }: Pick<PlantedBug, 'name' | 'scenario'>,
+  source: string,
+) {
   writeFileSync(join(cwd, `${name}.mjs`), source);
   const isBuiltIn = typeof scenario === 'string';
   if (!isBuiltIn) writeFileSync(join(cwd, `${name}.yaml`), JSON.stringify({ trials: 1, ...scenario }));
@@ -45,7 +50,9 @@ export function defineDiagnosisTests(mode: 'simulated' | 'live'): void {
     const subjects = [HEALTHY_PROJECT, ...bugs];
     for (let first = 0; first < subjects.length; first += PROJECTS_PER_RUN) {
       const cwd = mkdtempSync(join(root, 'run-'));
-      const projects = subjects.slice(first, first + PROJECTS_PER_RUN).map((bug) => writeProject(cwd, bug));
+      const projects = subjects
+        .slice(first, first + PROJECTS_PER_RUN)
+        .map((bug) => writeProject(cwd, bug, plantBug(HEALTHY, bug)));
       writeFileSync(join(cwd, 'flatline.config.mjs'), `export default ${JSON.stringify({ projects })};`);
       const flags = ['--config', 'flatline.config.mjs', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
       const { exitCode, stderr } = await flatline(

@@ -423,7 +423,7 @@ describe('overwritten-timer', () => {
         cause: 'A timer was replaced without being cleared.',
         evidence:
           'The client set the timer of app.mjs:1 at 3.000 s, and another one on that line while it was pending. Incoming data cleared only the later one.',
-        fix: 'Set the deadline only if none is pending, or clear the old one first.',
+        fix: 'Set the deadline only if none is pending. Replacing it with each ping would postpone it for ever.',
       },
       events: [
         'timer-set at 3000',

@@ -499,7 +499,7 @@ describe('no-timer', () => {
         rule: 'no-timer',
         cause: 'No timer was pending during the silence.',
         evidence: 'The client had no timer from 2.000 s on, so only data from its peer could have woken it.',
-        fix: 'Set a deadline for every connection, restart it when data arrives, and destroy the socket when it passes.',
+        fix: 'Set a deadline for every connection, restart it when data arrives, and destroy the socket when it passes. An idle connection then needs heartbeats.',
       },
       events: [],
       call: { site: CALL_SITES.up, isReport: true },

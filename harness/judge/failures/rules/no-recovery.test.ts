@@ -197,7 +197,7 @@ describe('no-further-attempt', () => {
         cause: 'The client made no further attempt to connect.',
         evidence:
           'After connection #1 closed at 3.000 s, the client did not try again in the remaining 9 s of the trial.',
-        fix: 'Make every end of a connection or an attempt lead to the next one. Look for a limit, an error code, a state or an await that keeps this one from it. A limit on attempts must start again with each connection; if it is intended, accept this failure. If this class leaves reconnecting to its owner, start that owner in client(). If the client connects only when it is used, export `connectOnDemand`.',
+        fix: 'Make every end of a connection or an attempt lead to the next one, and cap the delay. Look for a limit, an error code, a state or an await that keeps this one from it. A limit on attempts must start again with each connection; if it is intended, accept this failure. If this class leaves reconnecting to its owner, start that owner in client(). If the client connects only when it is used, export `connectOnDemand`.',
       },
       events: ['closed at 3000'],
       call: { site: CALL_SITES.connect, skipsTransport: true },

@@ -9,14 +9,14 @@ const PAGE_FIXES: Readonly<Partial<Record<Diagnosis['rule'], string>>> = {
   'socket-left-open': 'Call close() on the socket when you give the connection up.',
   'deadline-without-effect': `When this timer fires, give the socket up: ${GIVE_UP}.`,
   'unanswered-heartbeats': `Set a deadline, and restart it when a message arrives. When it passes, give the socket up: ${GIVE_UP}.`,
-  'no-timer': `Set a deadline for every connection, and restart it when a message arrives. When it passes, give the socket up: ${GIVE_UP}.`,
+  'no-timer': `Set a deadline for every connection, and restart it when a message arrives. When it passes, give the socket up: ${GIVE_UP}. An idle connection then needs heartbeats.`,
   'attempt-hangs': `A browser waits 4 minutes for a handshake. Set a timer with each new socket, and clear it in onopen. If it fires, give the socket up: ${GIVE_UP}.`,
   'timer-before-input':
     'When the timer fires, wait a moment with a second setTimeout(), and give up only if nothing has arrived by then.',
   'kernel-keepalive':
     'A page cannot change the keepalive of the browser. Connect again when the socket closes.',
   'no-further-attempt':
-    'Make every close event lead to the next attempt. Look for a limit, a close code, a state or an await that keeps this one from it. If this class leaves reconnecting to its owner, start that owner in client().',
+    'Make every close event lead to the next attempt, and cap the delay. Look for a limit, a close code, a state or an await that keeps this one from it. If this class leaves reconnecting to its owner, start that owner in client().',
 };
 
 export function adaptDiagnosisToPage(diagnosis: Diagnosis): Diagnosis {

@@ -102,7 +102,7 @@ function describeSecondSocket(
     rule: 'call-while-connected',
     cause: `${subject} opened a second socket beside the first.`,
     evidence,
-    fix: 'Do nothing while a socket is open or connecting, or close that socket first.',
+    fix: 'Do nothing while a socket is open or connecting, or remove its handlers and close it first.',
   };
 }
 
