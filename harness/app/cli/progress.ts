@@ -306,7 +306,7 @@ function createSimulationProgress(
     const passed = reached();
     const speed = Math.round(passed / Math.max(1, performance.now() - start));
     const trials = count > 1 ? `, ${completed} of ${count} trials` : '';
-    // The simulated time stands still during a search, which makes the speed meaningless.
+    // The simulated time leaves out the variants of a search, which makes the speed meaningless.
     const searched = variants > 0 ? `${pluralize(variants, 'variant')} tried` : `${speed}× real time`;
     return `simulated ${formatDuration(passed)} of ${formatDuration(total)} including warm-up${trials}, ${searched}`;
   };
