@@ -65,7 +65,7 @@ export const PLANTED_PAGE_BUGS: readonly PlantedBug[] = [
       ['retry = ', 'clearTimeout(retry); retry = '],
     ],
     rule: 'stale-handler',
-    line: 'socket.close()',
+    line: 'new WebSocket',
     repair: {
       advice: 'Remove the handlers of a socket',
       edits: [['socket.close();', `${REMOVE_HANDLERS} socket.close();`]],
@@ -158,7 +158,8 @@ export const PLANTED_PAGE_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'call-replaces-socket',
-    scenario: withFaults(CALL),
+    // It ends before the server drops the silent socket, after which both would come from retries.
+    scenario: { warmup: '20s', stretch: false, duration: '30s', faults: [CALL] },
     edits: [
       [GUARD, 'clearInterval(pings); socket.close(); down(socket);'],
       ['socket.onclose = reconnect;', 'socket.onclose = () => setTimeout(open, 1500);'],

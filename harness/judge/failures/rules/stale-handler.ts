@@ -1,7 +1,7 @@
 /** Diagnoses a client whose handlers still act on the end of a socket that it has replaced. */
 import { nameConnection, nameNodeFirst } from '../../scoring/trial-wording.ts';
 import { getConnection } from '../log-index.ts';
-import { type ClosingCall, listClosingCalls, referToCall } from './drop.ts';
+import { type ClosingCall, listClosingCalls, referToAttempt } from './drop.ts';
 import { formatTime, type RuleContext, type RuleFinding } from './rule.ts';
 
 /** @param call the first call that closed the current connection, which no timer of the program has made */
@@ -15,7 +15,8 @@ export function explainStaleHandler(context: RuleContext, call: ClosingCall): Ru
   const ended = index
     .list('closed', node, { after: at - index.sameMoment, until: at })
     .find(({ connection }) => replaced.has(connection));
-  if (!ended) return undefined;
+  const old = ended && index.list('connect', node).find(({ connection }) => connection === ended.connection);
+  if (!ended || !old) return undefined;
   return {
     diagnosis: {
       rule: 'stale-handler',
@@ -24,6 +25,7 @@ export function explainStaleHandler(context: RuleContext, call: ClosingCall): Ru
       fix: 'Remove the handlers of a socket when you give it up, or let them return unless it is the current one. In Node.js, keep a listener for `error`.',
     },
     events: [current, ended, call],
-    call: { ...referToCall(context, call), skipsTransport: true },
+    // The log does not show where a handler was added, which is usually where its socket was opened.
+    call: referToAttempt(context, old),
   };
 }
