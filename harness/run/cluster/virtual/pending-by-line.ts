@@ -5,6 +5,7 @@ import { isInSchedulerPackage } from '../../../base/scheduler-frames.ts';
 import { captureProgramCallSite } from '../event-log/call-stack.ts';
 import type { VirtualHost } from './network/host.ts';
 import { getCurrentProcess, runAsHarness } from './runtime/current.ts';
+import { internalTimers } from './runtime/internals.ts';
 import type { ListedTimer } from './runtime/timers.ts';
 
 // Looking up a line costs far more than setting a timer. The following limits are judgement calls.
@@ -62,9 +63,7 @@ export class PendingByLine {
 /** The constructor of Node's class `Timeout` assigns `_repeat`, whichever function has set the timer. */
 function installCreationHook(): void {
   isHookInstalled = true;
-  const sample = setTimeout(() => undefined);
-  clearTimeout(sample);
-  Object.defineProperty(Object.getPrototypeOf(sample), '_repeat', {
+  Object.defineProperty(internalTimers.Timeout.prototype, '_repeat', {
     get(this: { [REPEAT]?: unknown }) {
       return this[REPEAT];
     },

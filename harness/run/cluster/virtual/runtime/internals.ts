@@ -64,6 +64,7 @@ export interface TimerListQueue {
 type LinkedImmediate = NodeJS.Immediate & { readonly _idleNext: LinkedImmediate | null };
 
 export const internalTimers = requireInternal<{
+  readonly Timeout: { readonly prototype: object };
   readonly timerListMap: Record<string, TimerList>;
   readonly timerListQueue: TimerListQueue;
   readonly immediateQueue: { readonly head: LinkedImmediate | null };
