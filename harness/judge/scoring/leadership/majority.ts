@@ -31,7 +31,13 @@ export function findMajoritySpans(
   disturbances: readonly Disturbance[] = listDisturbances(trial),
 ): MajoritySpan[] {
   const all = trial.plan.nodes.map(({ id }) => id);
-  return findUndisturbedSpans(disturbances, trial.end.end, (effects) => findMajority(all, effects));
+  // The built-in systems need a quorum whatever their size.
+  const hasStandby = all.length === 2 && trial.plan.pattern?.file !== undefined;
+  return findUndisturbedSpans(
+    disturbances,
+    trial.end.end,
+    (effects) => findMajority(all, effects) ?? (hasStandby ? findSurvivor(all, effects) : undefined),
+  );
 }
 
 /** @param findGroup returns the nodes that some effects leave free to elect a leader, if there are any */
@@ -109,6 +115,13 @@ function findMajority(all: readonly NodeId[], effects: readonly FaultEffect[]): 
       running.every((other) => side.includes(other) || side.every((node) => areSeparated(node, other))) &&
       !effects.some((effect) => touches(effect, side)),
   );
+}
+
+/** Of a primary and its standby, the one that runs while the other is down or frozen stands for a majority. */
+function findSurvivor(pair: readonly NodeId[], effects: readonly FaultEffect[]): NodeId[] | undefined {
+  const stopped = effects.map((effect) => getCrashedNode(effect) ?? getStalledNode(effect));
+  const running = pair.filter((node) => !stopped.includes(node));
+  return running.length === 1 && !effects.some((effect) => touches(effect, running)) ? running : undefined;
 }
 
 function touches(effect: FaultEffect, nodes: readonly NodeId[]): boolean {
