@@ -10,12 +10,13 @@ test('the membership example passes the suite once it sends heartbeats to peers 
     suite: 'cluster',
     system: `${folder}/cluster.ts`,
     simulate: true,
+    trials: 1,
     jobs: 1,
     out: folder,
     reporters: [],
   });
   expect(json.scenarios.flatMap(({ invalid }) => invalid)).toEqual([]);
-  expect(json.scenarios).toHaveLength(14);
+  expect(json.scenarios).toHaveLength(16);
   const checks = json.scenarios.flatMap(({ checks }) => checks);
   expect(checks.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
 });

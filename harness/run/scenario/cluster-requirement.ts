@@ -51,10 +51,20 @@ export function rejectUnsuitableCluster(
     throw new NeedsRoleError(describe(reason, fix), `${reason}: \`run.store\``);
   }
   // If a scenario strikes other nodes too, a fixed node stands in for the leader.
-  if (systems.electing.length === 0 && specs.length > 0 && specs.every(strikes(LEADER_TARGET_NAME))) {
+  const builtInName = isBuiltInScenarioFile(source.file) ? source.name : undefined;
+  const isAboutLeader =
+    builtInName === 'slow-elections' || (specs.length > 0 && specs.every(strikes(LEADER_TARGET_NAME)));
+  if (systems.electing.length === 0 && isAboutLeader) {
     const reason = 'needs a system with a leader';
     const fix = 'add the lines that announce one to the definition, as in run: { leads: [/became leader/] }';
     throw new NeedsRoleError(describe(reason, fix), `${reason}: \`run.leads\``);
+  }
+  if (builtInName === 'coordinator-freeze' && !cluster.stores && systems.electing.length > 0) {
+    const reason = 'needs a system with a store or a fixed coordinator';
+    throw new NeedsRoleError(
+      describe(reason, 'run leader-freeze, because this system elects its leader'),
+      reason,
+    );
   }
 }
 

@@ -9,7 +9,14 @@ import {
 import { type RunOptions, run } from '../../index.ts';
 
 async function simulate(options: RunOptions): Promise<Result> {
-  const { json } = await run({ simulate: true, out: createTestFolder(), reporters: [], jobs: 1, ...options });
+  const { json } = await run({
+    simulate: true,
+    trials: 1,
+    out: createTestFolder(),
+    reporters: [],
+    jobs: 1,
+    ...options,
+  });
   expect(json.scenarios.flatMap(({ invalid }) => invalid)).toEqual([]);
   return json;
 }
@@ -33,8 +40,8 @@ test('the suite passes a correct cluster, and leaves time to judge its leadershi
       'healthy: lasting-isolation/detection@isolated: pass',
     ]),
   );
-  // The four scenarios about a store are left out.
-  expect([result.scenarios.length, result.skipped]).toEqual([18, undefined]);
+  // The six scenarios about a store or a coordinator are left out.
+  expect([result.scenarios.length, result.skipped]).toEqual([20, undefined]);
   for (const { name, heldRules = [] } of result.scenarios) {
     const held = heldRules.map((rule) => rule.name);
     expect(held, name).toEqual(expect.arrayContaining(['leader-elected', 'single-leader']));
@@ -77,6 +84,7 @@ test('a log that never matches is inconclusive, and invalid if `judges` promised
   const promised = buildOptions(`judges: 'all', ${blind}`);
   const { json } = await run({
     ...promised,
+    trials: 1,
     simulate: true,
     out: createTestFolder(),
     reporters: [],

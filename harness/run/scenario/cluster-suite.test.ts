@@ -7,7 +7,7 @@ import type { PlannedScenario } from '../../base/model.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { listUnconcernedSystems } from '../../judge/scoring/real-systems/watchers.ts';
 import { addTcpBackoff } from '../../judge/scoring/trust/calm.ts';
-import { SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
+import { REAL_SYSTEM_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { NeedsClusterError, NeedsRoleError } from './cluster-requirement.ts';
 import { findSuite } from './find.ts';
 import { loadScenario } from './load.ts';
@@ -57,7 +57,8 @@ test.for([200, 60_000])('with a timeout of %i ms, every scenario leaves time to 
     const { faultEvents, end, scenario } = (await plan(name, system)).planOf(0);
     const ends = faultEvents
       .filter(({ until }) => Number.isFinite(until))
-      .map((event) => addTcpBackoff(event, event.effect));
+      // A delay loses no packets, so TCP does not back off.
+      .map((event) => (event.fault === 'latency' ? event.until : addTcpBackoff(event, event.effect)));
     expect(scenario.warmup, name).toBeCloseTo(0.6 * allowance);
     expect(end - Math.max(scenario.warmup, ...ends), name).toBeGreaterThan(allowance);
     if (name !== 'lasting-isolation') continue;
@@ -97,7 +98,15 @@ test.for([
 
 test('scenarios and thresholds about a role need a system that has it', async () => {
   const system = writeSystem(MEMBERSHIP);
-  for (const name of ['leader-crash', 'store-outage', 'store-restart', 'store-clock-steps', 'owner-cut-off'])
+  for (const name of [
+    'leader-crash',
+    'slow-elections',
+    'slow-then-cut',
+    'store-outage',
+    'store-restart',
+    'store-clock-steps',
+    'owner-cut-off',
+  ])
     await expect(plan(name, system), name).rejects.toBeInstanceOf(NeedsRoleError);
   const listMetrics = async (file: string): Promise<string[]> =>
     (await plan('cluster-idle', file)).checks.thresholds.map(({ metric }) => metric);
@@ -111,6 +120,25 @@ test('faults on followers do not concern a system whose nodes monitor only their
   expect(listUnconcernedSystems(await plan('clock-steps', raft))).toEqual([]);
   expect(listUnconcernedSystems(await plan('leader-crash', raft))).toEqual([]);
   expect(listUnconcernedSystems(await plan('follower-crash', writeSystem(MEMBERSHIP)))).toEqual([]);
+});
+
+test('the frozen coordinator is the store or the first node, and an elected one has its own scenario', async () => {
+  const findFrozen = async (fields: string) =>
+    (await plan('coordinator-freeze', writeSystem(fields))).planOf(0).faultEvents[0]!.effect;
+  expect(await findFrozen(MEMBERSHIP)).toMatchObject({ node: 'n1' });
+  expect(await findFrozen(LEASE.replace('n1', 'n3'))).toMatchObject({ node: 'n3' });
+  await expect(findFrozen('members: 3, leads: [/elected/]')).rejects.toBeInstanceOf(NeedsRoleError);
+});
+
+test('only a built-in scenario in virtual time gets several trials by default', async () => {
+  const systems = { written: [writeSystem(LEASE)], folder: '.', where: '' };
+  const planned = [
+    await loadScenario('leader-freeze', SIMULATED_CAPABILITIES, { systems }),
+    await loadScenario('leader-freeze', SIMULATED_CAPABILITIES, { systems, trials: 2 }),
+    await loadScenario('leader-freeze', REAL_SYSTEM_CAPABILITIES, { systems }),
+    await loadScenario({ duration: '2 allowance' }, SIMULATED_CAPABILITIES, { systems }),
+  ];
+  expect(planned.map(({ trials }) => trials.length)).toEqual([3, 2, 1, 1]);
 });
 
 test('a scenario in allowances needs a cluster', async () => {

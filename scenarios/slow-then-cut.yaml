@@ -1,0 +1,22 @@
+description: The store's replies to the owner are slow, and then its requests are lost. This happens three times, with growing delays.
+hint: Does an owner count its lease from the moment when it sent the request? The reply can be late.
+truth: { partitioned: suspect }
+warmup: 0.6 allowance
+# A delay must exceed the owner's safety margin, but not its request timeout. Neither is known.
+phases:
+  - name: slow
+    for: 0.9 allowance
+    faults:
+      - { fault: latency, from: store, to: leader, ways: one, delay: 0.03 allowance, for: 0.5 allowance }
+      - { fault: partition, from: leader, to: store, ways: one, at: 0.15 allowance, for: 0.35 allowance }
+  - name: slower
+    for: 0.9 allowance
+    faults:
+      - { fault: latency, from: store, to: leader, ways: one, delay: 0.055 allowance, for: 0.5 allowance }
+      - { fault: partition, from: leader, to: store, ways: one, at: 0.15 allowance, for: 0.35 allowance }
+  - name: slowest
+    for: 0.9 allowance
+    faults:
+      - { fault: latency, from: store, to: leader, ways: one, delay: 0.08 allowance, for: 0.5 allowance }
+      - { fault: partition, from: leader, to: store, ways: one, at: 0.15 allowance, for: 0.35 allowance }
+  - { name: recovery, for: 1.3 allowance + 1s }
