@@ -319,3 +319,8 @@ function describeImpairment({ cut, loss, delay, rate }: LinkImpairment): string 
   if (loss !== undefined) return `losing ${formatPercent(loss)}`;
   return delay !== undefined || rate !== undefined ? 'slow' : undefined;
 }
+
+/** Whether an effect empties the directory of a node. */
+export function losesState(effect: FaultEffect): boolean {
+  return effect.kind === 'down' && effect.losesState === true;
+}

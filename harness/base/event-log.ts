@@ -162,8 +162,8 @@ export type NodeEvent = { readonly node: NodeId } & (
   /** `reason` is set if no fault has stopped the process, as in `exit code 1`. */
   | { readonly kind: 'exited'; readonly reason?: string }
   /** A node of a cluster has logged that `leader` leads, which can be the node itself. */
-  | { readonly kind: 'leads'; readonly leader: NodeId }
-  | { readonly kind: 'steps-down' }
+  | ({ readonly kind: 'leads'; readonly leader: NodeId } & LeadershipScope)
+  | ({ readonly kind: 'steps-down' } & LeadershipScope)
   /** A node of a cluster has logged a new opinion of a peer. */
   | { readonly kind: 'suspects' | 'trusts'; readonly peer: NodeId }
   /**
@@ -335,3 +335,10 @@ export function isSummaryEvent({ kind }: Pick<TrialEvent, 'kind'>): boolean {
 
 /** Longer than the usual time limits of libraries for connecting and closing. A judgement call. */
 export const LONG_TIMER_MS: Ms = 180_000;
+
+/** What the groups of a `leads` or `stepsDown` pattern captured. */
+export interface LeadershipScope {
+  /** One of several leases or roles. A step-down without a key gives up all of them. */
+  readonly key?: string;
+  readonly term?: string;
+}

@@ -867,7 +867,14 @@ export interface ConnectionRule {
   readonly name: (typeof CONNECTION_RULE_NAMES)[number];
 }
 
-const LEADERSHIP_RULE_NAMES = ['leader-elected', 'single-leader', 'single-owner'] as const;
+const LEADERSHIP_RULE_NAMES = [
+  'leader-elected',
+  'single-leader',
+  'single-owner',
+  'one-leader-per-term',
+  'majority-elected',
+  'leader-agreed',
+] as const;
 
 /** A rule on the leaders of a cluster that declares `leads`. It holds in every scenario. */
 export interface LeadershipRule {

@@ -45,6 +45,7 @@ export default defineSystem({
     suspicion: 'Member is now in state DOWN',
     suspect: [/"Member is now in state DOWN".*"hostAndPort":"(?<peer>[^"]+)"/],
     trust: [/"Member is in new state".*"hostAndPort":"(?<peer>[^"]+)"/],
+    promotions: [/"Member is in new state".*"newState":"PRIMARY"/],
   }),
   run: realMongodbSystem,
 });

@@ -29,6 +29,7 @@ import { formatConnectionFileWarnings } from '../../catalogue/systems/connection
 import { systems } from '../../catalogue/systems/index.ts';
 import { getDefaultSettingValues, type System } from '../../catalogue/systems/model/define.ts';
 import { hasModel } from '../../catalogue/systems/model/missing.ts';
+import { type LeadsGroup, listLeadsGroups } from '../../catalogue/systems/run/shared/leadership-scope.ts';
 import { findLikelyStore } from '../../catalogue/systems/run/shared/likely-store.ts';
 import { buildAllNodeProcesses } from '../../catalogue/systems/run/shared/processes.ts';
 import { resolveStartableSystemSpec } from '../../catalogue/systems/run/shared/startable.ts';
@@ -143,6 +144,7 @@ export interface ResolvedRealSystems {
     readonly label: string;
     readonly allowance: Ms | undefined;
     readonly hasModel: boolean;
+    readonly groups: readonly LeadsGroup[];
   }[];
   readonly members: number;
   /** The title of the system that needs the most nodes. */
@@ -199,6 +201,7 @@ export async function resolveRealSystems(
       .map(({ realSystem: { label, pattern }, slowest, configured: { system } }) => ({
         label,
         hasModel: hasModel(system),
+        groups: listLeadsGroups(system.run!),
         allowance: slowest > 0 ? computeSystemAllowance(slowest, pattern.heartbeat.interval) : undefined,
       })),
     // The models come first, so that a run that is killed early still has their trials.

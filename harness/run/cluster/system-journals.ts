@@ -4,13 +4,18 @@
  */
 
 import { join } from 'node:path';
-import type { NodeEvent } from '../../base/event-log.ts';
+import type { LeadershipScope, NodeEvent } from '../../base/event-log.ts';
 import type { Clock, Ms, OpinionState } from '../../base/model.ts';
 import { cleanProgramOutput } from '../../base/secrets/clean-text.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { escapeForTerminal } from '../../base/util/escape.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
-import type { Member, RealSystemDefinition } from '../../catalogue/systems/run/shared/define.ts';
+import type {
+  Member,
+  NodeProcessSpec,
+  RealSystemDefinition,
+} from '../../catalogue/systems/run/shared/define.ts';
+import { LeadershipScopeReader } from '../../catalogue/systems/run/shared/leadership-scope.ts';
 import { type LoggedOpinionChange, LogOpinionTracker } from '../../catalogue/systems/run/shared/opinions.ts';
 import {
   JOURNAL_OPINION_STATES,
@@ -18,8 +23,9 @@ import {
   JournalWriter,
   RECORD_KIND,
 } from '../../trace/journal.ts';
-import { LEADERSHIP_FLAGS } from '../../trace/leadership-log.ts';
+import { encodeLeadershipEvent, LEADERSHIP_FLAGS } from '../../trace/leadership-log.ts';
 import { appendLogPath } from './failure-text.ts';
+import { hasWrittenFiles } from './system-processes.ts';
 
 type NodeEventListener = (event: NodeEvent) => void;
 
@@ -28,11 +34,14 @@ export class SystemJournals {
   readonly #run: RealSystemDefinition;
   readonly #folder: string;
   readonly #opinions: LogOpinionTracker;
+  readonly #scopes: LeadershipScopeReader;
   readonly #onEvent: NodeEventListener | undefined;
   readonly #journals = new Map<number, JournalWriter>();
   /** The journals of the nodes that are shutting down, and can still own a lease. */
   readonly #leaving = new Map<number, JournalWriter>();
   readonly #incarnations = new Map<number, number>();
+  /** The text of each file that the definition provides, by path. */
+  readonly #givenFiles = new Map<string, string>();
   /**
    * For each observer, the peers that its log says it does not trust. This is kept in memory, because log
    * lines can arrive before the observer's journal is open.
@@ -50,8 +59,8 @@ export class SystemJournals {
   readonly #reported = new Map<number, Set<number>>();
   /** The announcements and step-downs from before the trial, with the nodes that logged them. */
   readonly #earlyLeadership: { readonly member: number; readonly record: JournalRecord }[] = [];
-  /** The nodes that have announced their own leadership and not given it up, from the first to the latest. */
-  readonly #claimants = new Set<number>();
+  /** The nodes that claim to lead, from the first to the latest, each with the keys that it holds. */
+  readonly #claimants = new Map<number, Set<string | undefined>>();
   #leadershipRecords = 0;
   #hasLostMonitoredNode = false;
   #leader: number | undefined;
@@ -64,6 +73,7 @@ export class SystemJournals {
     this.#members = members;
     this.#run = system.run!;
     this.#folder = folder;
+    this.#scopes = new LeadershipScopeReader(this.#run);
     this.#opinions = new LogOpinionTracker(system.log, system.run!, members);
   }
 
@@ -135,6 +145,13 @@ export class SystemJournals {
     this.#blindSince.delete(member);
     this.#opinions.forget(member);
     this.#openJournal(member);
+    const flag = Number(hasWrittenFiles(this.#members[member - 1]!, this.#givenFiles));
+    this.#journal(member, { kind: RECORD_KIND.restarted, flag, at: this.#now() });
+  }
+
+  /** Notes the files that a process is given, which are not state that its node has saved. */
+  noteGivenFiles({ folder }: Member, { files = {} }: NodeProcessSpec): void {
+    for (const [name, text] of Object.entries(files)) this.#givenFiles.set(join(folder, name), text);
   }
 
   /**
@@ -156,33 +173,59 @@ export class SystemJournals {
   }
 
   /** Records that a node is the leader, as discovered by a client or reported in the log of `observer`. */
-  leads(nodeNumber: number, observer: number = nodeNumber): void {
+  leads(nodeNumber: number, observer: number = nodeNumber, scope: LeadershipScope = {}): void {
     if (this.#opinions.isStore(nodeNumber)) return;
     // A node that is shutting down may still claim to be the leader, which matters only for a lease.
     const isLeaving = this.#leaving.has(observer);
     if (this.#clock && !this.#journals.has(observer) && !isLeaving) return;
-    this.#onEvent?.({ kind: 'leads', node: this.#getName(observer), leader: this.#getName(nodeNumber) });
-    this.#claimants.delete(observer);
-    if (nodeNumber === observer) this.#claimants.add(observer);
-    this.#recordLeadership(observer, { kind: RECORD_KIND.announced, peer: nodeNumber - 1 });
+    this.#onEvent?.({
+      kind: 'leads',
+      node: this.#getName(observer),
+      leader: this.#getName(nodeNumber),
+      ...scope,
+    });
+    if (nodeNumber === observer) this.#claim(observer, scope);
+    else this.#release(observer, scope);
+    this.#recordLeadership(observer, { kind: RECORD_KIND.announced, peer: nodeNumber - 1 }, scope);
     if (!isLeaving) this.#recordLeader(nodeNumber, observer);
   }
 
-  /** If the latest leader steps down, an earlier one that never did is the leader again. */
-  #stepDown(member: number): void {
-    if (this.#claimants.has(member)) this.#onEvent?.({ kind: 'steps-down', node: this.#getName(member) });
+  #claim(member: number, { key }: LeadershipScope): void {
+    const keys = this.#claimants.get(member) ?? new Set();
     this.#claimants.delete(member);
-    this.#recordLeadership(member, { kind: RECORD_KIND.steppedDown });
-    if (this.#leader !== member) return;
+    this.#claimants.set(member, keys.add(key));
+  }
+
+  /** Returns whether the node held the key, or without a key, anything. */
+  #release(member: number, { key }: LeadershipScope): boolean {
+    const keys = this.#claimants.get(member);
+    if (!keys || key === undefined) return this.#claimants.delete(member);
+    const wasHeld = keys.delete(key);
+    if (keys.size === 0) this.#claimants.delete(member);
+    return wasHeld;
+  }
+
+  /** If the latest leader steps down, an earlier one that never did is the leader again. */
+  #stepDown(member: number, scope: LeadershipScope = {}): void {
+    if (this.#release(member, scope))
+      this.#onEvent?.({ kind: 'steps-down', node: this.#getName(member), ...scope });
+    this.#recordLeadership(member, { kind: RECORD_KIND.steppedDown }, scope);
+    if (this.#leader !== member || this.#claimants.has(member)) return;
     this.#leader = undefined;
-    const remaining = [...this.#claimants].findLast((claimant) => !this.#leaving.has(claimant));
+    const remaining = [...this.#claimants.keys()].findLast((claimant) => !this.#leaving.has(claimant));
     if (remaining !== undefined) this.#recordLeader(remaining);
   }
 
-  #recordLeadership(member: number, fields: Pick<JournalRecord, 'kind' | 'peer'>): void {
-    const record: JournalRecord = { ...fields, seq: this.#leadershipRecords++, at: this.#now() };
-    if (this.#clock) (this.#journals.get(member) ?? this.#leaving.get(member))?.write(record);
-    else this.#earlyLeadership.push({ member, record });
+  #recordLeadership(
+    member: number,
+    fields: Pick<JournalRecord, 'kind' | 'peer'>,
+    scope: LeadershipScope,
+  ): void {
+    const event: JournalRecord = { ...fields, seq: this.#leadershipRecords++, at: this.#now() };
+    for (const record of encodeLeadershipEvent(event, scope)) {
+      if (this.#clock) (this.#journals.get(member) ?? this.#leaving.get(member))?.write(record);
+      else this.#earlyLeadership.push({ member, record });
+    }
   }
 
   #recordLeader(nodeNumber: number, observer: number = nodeNumber): void {
@@ -222,14 +265,17 @@ export class SystemJournals {
     // A store such as etcd logs elections of its own.
     if (this.#opinions.isStore(observer)) return;
     const isStepDown = this.#opinions.isStepDown(line);
-    if (isStepDown) this.#stepDown(observer);
+    if (isStepDown) this.#stepDown(observer, this.#scopes.read('stepsDown', line));
     // A line such as "no longer leader" can match `leads` too, whereas "following n2" does name a leader.
     const leader = this.#opinions.leader(observer, line);
-    if (leader !== undefined && !(isStepDown && leader === observer)) this.leads(leader, observer);
+    if (leader !== undefined && !(isStepDown && leader === observer))
+      this.leads(leader, observer, this.#scopes.read('leads', line));
     const controller = this.#opinions.controller(observer, line);
     if (controller !== undefined) this.#recordController(controller, observer);
     this.#trackBlindPeriod(observer, line);
     this.#applyOpinions(observer, this.#opinions.hear(observer, line));
+    for (const [peer, changes] of this.#opinions.resolveEarlyTrust(observer, line))
+      this.#applyOpinions(peer, changes);
   }
 
   #applyOpinions(observer: number, changes: readonly LoggedOpinionChange[]): void {
@@ -253,8 +299,9 @@ export class SystemJournals {
     const journaledPeers = this.#reported.get(observer);
     if (!journaledPeers) return;
     for (const about of this.#opinions.reportedBy(observer)) {
-      if (!journaledPeers.has(about))
-        this.#journal(observer, { kind: RECORD_KIND.reported, peer: about - 1, at: this.#now() });
+      if (journaledPeers.has(about)) continue;
+      const flag = Number(this.#opinions.hasGreeted(observer, about));
+      this.#journal(observer, { kind: RECORD_KIND.reported, flag, peer: about - 1, at: this.#now() });
       journaledPeers.add(about);
     }
   }

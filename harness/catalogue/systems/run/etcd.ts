@@ -26,7 +26,8 @@ export const realEtcdSystem: RealSystemDefinition = {
   // etcd's log names nodes by id, and each node logs its own id at startup.
   idOf: (line) => /"local-member-id":"(\w+)"/.exec(line)?.[1],
   judges: 'leader',
-  leads: [/elected leader (?<peer>\w+)/, /changed leader from \w+ to (?<peer>\w+)/],
+  leads: [/(?:elected leader|changed leader from \w+ to) (?<peer>\w+)(?: at term (?<term>\d+))?/],
+  stepsDown: [/became follower at term/],
   client: {
     concurrent: true,
     usual: { name: 'etcdctl 3.6', patience: 5000 },

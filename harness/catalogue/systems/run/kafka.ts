@@ -58,7 +58,8 @@ export const realKafkaSystem: RealSystemDefinition = {
   // detection.
   slower: 5000,
   // Kafka has a leader for each partition. Failover is measured for the partition to which the client writes.
-  leads: [/Leader flatline-0 with topic id .* starts at leader epoch/],
+  leads: [/Leader flatline-0 with topic id .* starts at leader epoch (?<term>\d+)/],
+  stepsDown: [/Follower flatline-0 starts at leader epoch/],
   client: {
     concurrent: true,
     usual: { name: 'Kafka’s Java producer', patience: 30_000 },

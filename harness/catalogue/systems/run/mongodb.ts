@@ -36,10 +36,12 @@ export const realMongodbSystem: RealSystemDefinition = {
     await command(ask, to, { replSetInitiate: { _id: 'flatline', members, settings }, $db: 'admin' });
   },
   settle: 15_000,
+  // What a member logs about others is left out: it also reports a stale primary, and never takes that back.
   leads: [
-    /"Member is in new state".*"hostAndPort":"(?<peer>[^"]+)".*"newState":"PRIMARY"/,
+    /"Election succeeded, assuming primary role".*"term":(?<term>\d+)/,
     /"Transition to primary complete/,
   ],
+  stepsDown: [/"Replica set state transition".*"oldState":"PRIMARY"/],
   client: {
     concurrent: true,
     usual: { name: 'PyMongo 4.20', patience: 20_000 },

@@ -51,6 +51,7 @@ export const realPatroniSystem: RealSystemDefinition = {
     trust: [/Got response from (?<peer>\S+) /, /following a leader \((?<peer>[^)]+)\)/],
   }),
   leads: [/promoted self to leader/, /initialized a new cluster/, /, the leader with the lock/],
+  stepsDown: [/Demoting self \(/, /following a leader \(/],
   async form(nodes, _, ask) {
     const { address } = await findPrimary(nodes, ask);
     await query(ask, address, 'CREATE TABLE flatline (n int PRIMARY KEY)');

@@ -44,7 +44,8 @@ export const realRabbitmqSystem: RealSystemDefinition = {
   settle: 5000,
   // RabbitMQ has a leader for each quorum queue. Failover is measured for the queue to which the client
   // writes.
-  leads: [/queue 'flatline' in vhost '\/': candidate -> leader/],
+  leads: [/queue 'flatline' in vhost '\/': \w+ -> leader in term: (?<term>\d+)/],
+  stepsDown: [/queue 'flatline' in vhost '\/': leader -> (?!leader)/],
   /** The client uses STOMP, a text protocol that ships with RabbitMQ. */
   client: {
     concurrent: true,

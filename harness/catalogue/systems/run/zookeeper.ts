@@ -51,7 +51,9 @@ export const realZookeeperSystem: RealSystemDefinition = {
   settle: 3000,
   idOf: (line) => /Starting quorum peer, myid=(\d+)/.exec(line)?.[1],
   judges: 'both',
-  leads: [/Have quorum of supporters/],
+  // The epoch is the upper half of a zxid.
+  leads: [/Have quorum of supporters(?:.* zxid: (?<term>0x[\da-f]+)[\da-f]{8})?/],
+  stepsDown: [/Peer state changed: looking/],
   client: {
     concurrent: true,
     // Like ZooKeeper's own client, this client uses any node, and switches to another node after a failure.

@@ -1,5 +1,6 @@
 /** Finds the cause of a cluster's symptom in the event log. As for connections, each rule needs proof. */
 import type { Symptom } from '../../../base/result/failure.ts';
+import { diagnoseDisputedLeader, diagnoseMinorityElection, diagnoseSharedTerm } from './election-safety.ts';
 import { diagnoseNeedlessElection, diagnoseTwoLeaders } from './elections.ts';
 import { diagnoseExit } from './exit.ts';
 import { diagnoseMissingOwner, diagnoseTwoOwners } from './leases.ts';
@@ -27,7 +28,12 @@ function diagnoseBehaviour(context: ClusterContext, symptom: Symptom): ClusterFi
   if (symptom.kind === 'no-recovery') return diagnoseLastingSuspicion(context, symptom);
   if (symptom.kind === 'missed-detection') return diagnoseMissingSuspicion(context, symptom);
   if (symptom.kind !== 'defect') return diagnoseFalseSuspicion(context, symptom);
+  if (symptom.defect === 'forgotten-peer')
+    return { events: [context.history.findStart(symptom.node, symptom.at)] };
   const hasStore = context.stores.length > 0;
+  if (symptom.defect === 'shared-term') return diagnoseSharedTerm(context, symptom);
+  if (symptom.defect === 'minority-election') return diagnoseMinorityElection(context, symptom);
+  if (symptom.defect === 'disputed-leader') return diagnoseDisputedLeader(context, symptom);
   if (symptom.defect === 'needless-election') return diagnoseNeedlessElection(context, symptom);
   if (symptom.defect === 'no-leader')
     return hasStore ? diagnoseMissingOwner(context, symptom) : diagnoseMissingLeader(context, symptom);

@@ -13,6 +13,11 @@ const ERROR_LINES = [/^[\w.$]*(?:Error|Exception)\b|^panic:/, /error|fatal|panic
 /** The frames of a stack, and what Node.js prints after them. */
 const TRACE_LINE = /^\s*(?:at |Node\.js v\d)/;
 
+const DECLARE_EXIT =
+  'If a worker is meant to exit when it loses its lease, add `exitsOnSuspicion: true` next to its `command`: flatline then restarts it, as a supervisor would.';
+const HANDLED_ERROR =
+  'the error that the node’s last lines name, and carry on: in a cluster, peers and stores become unreachable and return.';
+
 /** Returns the first exit that no fault has caused. */
 export function findUnexpectedExit(index: EventLogIndex): EventOfKind<'exited'> | undefined {
   return index.list('exited').find(({ reason }) => reason !== undefined);
@@ -26,6 +31,11 @@ function findErrorLine(
     .list('log', node, { after: at - MAX_LAST_WORDS_MS, until: at + index.sameMoment })
     .filter(({ text }) => !TRACE_LINE.test(text));
   return ERROR_LINES.map((pattern) => lines.findLast(({ text }) => pattern.test(text))).find(Boolean);
+}
+
+function mayHaveLostLease({ history, stores }: ClusterContext, { node, at }: EventOfKind<'exited'>): boolean {
+  const startedAt = history.findStart(node, at)?.at ?? -Infinity;
+  return stores.length > 0 && history.findTerm(node, { from: startedAt, until: at }) !== undefined;
 }
 
 export function diagnoseExit(context: ClusterContext): ClusterFinding | undefined {
@@ -53,7 +63,9 @@ export function diagnoseExit(context: ClusterContext): ClusterFinding | undefine
       rule: 'process-exited',
       cause: error ? 'A node threw an error that nothing handled.' : 'A node’s process exited on its own.',
       evidence: `${node} ended with ${reason}, ${formatLength(at - change.at)} after the ${change === fault.began ? 'start' : 'end'} of a fault (${name}).${line ? ` It had logged: ${line.text}` : ''}`,
-      fix: 'Handle the error that the node’s last lines name, and carry on: in a cluster, peers and stores become unreachable and return.',
+      fix: mayHaveLostLease(context, exit)
+        ? `${DECLARE_EXIT} Otherwise, handle ${HANDLED_ERROR}`
+        : `Handle ${HANDLED_ERROR}`,
     },
     events: [change, error, line, exit],
     call,

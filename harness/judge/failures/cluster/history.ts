@@ -36,7 +36,11 @@ export class ClusterHistory {
   /** In the order of their beginnings. */
   readonly terms: readonly LoggedTerm[];
 
-  constructor(index: EventLogIndex, end: Ms) {
+  readonly #key: string | undefined;
+
+  /** @param key the only lease or role to look at, in a cluster that has several */
+  constructor(index: EventLogIndex, end: Ms, key?: string) {
+    this.#key = key;
     this.index = index;
     this.end = end;
     this.terms = this.#listTerms();
@@ -142,6 +146,19 @@ export class ClusterHistory {
     );
   }
 
+  /** Returns the latest line in which a node has named a leader. */
+  findAnnouncement(node: NodeId, at: Ms): EventOfKind<'leads'> | undefined {
+    return this.index
+      .list('leads', node, { after: -Infinity, until: at + this.index.sameMoment })
+      .findLast((event) => !this.#isOfOtherKey(event));
+  }
+
+  #isOfOtherKey(event: TrialEvent): boolean {
+    if (this.#key === undefined) return false;
+    if (event.kind === 'leads') return event.key !== this.#key;
+    return event.kind === 'steps-down' && event.key !== undefined && event.key !== this.#key;
+  }
+
   #listOpinions(node: NodeId, peer: NodeId): EventOfKind<'suspects' | 'trusts'>[] {
     return this.index.log.events.filter(
       (event): event is EventOfKind<'suspects' | 'trusts'> =>
@@ -166,6 +183,7 @@ export class ClusterHistory {
       open.delete(node);
     };
     for (const event of this.index.log.events) {
+      if (this.#isOfOtherKey(event)) continue;
       if (event.kind === 'leads' && event.leader === event.node)
         open.set(event.node, open.get(event.node) ?? event);
       else if (event.kind === 'leads' || event.kind === 'steps-down' || event.kind === 'exited')

@@ -3,8 +3,9 @@ import type { Ms } from '../../../base/model.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import { formatList } from '../../../base/util/text.ts';
 import { intersectSpans } from '../../../trace/timeline.ts';
-import type { RecordedTrial } from '../../../trace/trace.ts';
+import type { LeadershipLog, RecordedTrial } from '../../../trace/trace.ts';
 import { listLeaderChanges } from '../../scoring/leadership/elections.ts';
+import { addKeyToSymptom, splitByKey } from '../../scoring/leadership/keys.ts';
 import { findRunningTerms } from '../../scoring/leadership/owners.ts';
 import { getStores } from '../../scoring/leadership/store-access.ts';
 import { findOverlaps, findOwnTerms, listAnnouncedLeaders } from '../../scoring/leadership/terms.ts';
@@ -13,8 +14,11 @@ import { getActualScoredSpans } from '../../scoring/truth.ts';
 
 /** Returns the first overlap that reaches a limit. */
 export function findLongOverlap(trial: RecordedTrial, limit: Ms): Symptom | undefined {
-  const log = trial.product?.leadership;
-  if (log?.stepDowns !== 'logged') return undefined;
+  return findFirstOfAnyKey(trial, (log) => findLongOverlapOfKey(trial, log, limit));
+}
+
+function findLongOverlapOfKey(trial: RecordedTrial, log: LeadershipLog, limit: Ms): Symptom | undefined {
+  if (log.stepDowns !== 'logged') return undefined;
   const terms = getStores(trial).length > 0 ? findRunningTerms(trial, log) : findOwnTerms(trial, log);
   const overlap = intersectSpans(findOverlaps(terms), getActualScoredSpans(trial)).find(
     ({ from, until }) => until - from >= limit,
@@ -31,8 +35,10 @@ export function findLongOverlap(trial: RecordedTrial, limit: Ms): Symptom | unde
 
 /** Returns the first needless election. Its `peer` is the previous leader, which can be the same node. */
 export function findNeedlessElection(trial: RecordedTrial): Symptom | undefined {
-  const log = trial.product?.leadership;
-  if (!log) return undefined;
+  return findFirstOfAnyKey(trial, (log) => findNeedlessElectionOfKey(trial, log));
+}
+
+function findNeedlessElectionOfKey(trial: RecordedTrial, log: LeadershipLog): Symptom | undefined {
   const scored = getActualScoredSpans(trial);
   const election = listLeaderChanges(trial, log).find(
     ({ at, isNeedless }) =>
@@ -44,4 +50,16 @@ export function findNeedlessElection(trial: RecordedTrial): Symptom | undefined 
   const peer = listAnnouncedLeaders(earlier, at).at(-1) ?? node;
   const description = `${node} was elected at ${formatTrialTime(at, trial.plan.scenario)}, although no fault had struck the leader ${peer}`;
   return { kind: 'defect', defect: 'needless-election', description, node, peer, since: at, at };
+}
+
+function findFirstOfAnyKey(
+  { product }: RecordedTrial,
+  find: (log: LeadershipLog) => Symptom | undefined,
+): Symptom | undefined {
+  if (!product?.leadership) return undefined;
+  const symptoms = splitByKey(product.leadership).flatMap((log) => {
+    const symptom = find(log);
+    return symptom ? addKeyToSymptom(symptom, log.key) : [];
+  });
+  return symptoms.sort((a, b) => a.at - b.at)[0];
 }

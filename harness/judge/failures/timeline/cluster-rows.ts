@@ -1,8 +1,10 @@
 /** The rows that only the timeline of a cluster has: roles, periods of traffic, and the sides of a partition. */
+
 import { getPartitionedLinks, targetsLinks } from '../../../base/effects.ts';
 import type { EventOfKind, LoggedFault, TrafficPeriod, TrialEvent } from '../../../base/event-log.ts';
 import type { Link, Ms, NodeId } from '../../../base/model.ts';
 import { formatTruncatedList, pluralize } from '../../../base/util/text.ts';
+import { NamedLeaders } from '../../../trace/event-log/named-leaders.ts';
 import { formatLength } from '../../scoring/trial-wording.ts';
 import type { ClusterHistory } from '../cluster/history.ts';
 import type { EventDraft } from './draft.ts';
@@ -40,7 +42,7 @@ export class ClusterRows {
   /** By its first period: all that a node sends to a peer until the next fault begins or ends. */
   readonly #stretches = new Map<TrialEvent, Sending>();
   /** The leader that each node has named last, so that a repeated line gets no row. */
-  readonly #namedLeaders = new Map<NodeId, NodeId>();
+  readonly #namedLeaders = new NamedLeaders();
 
   constructor(cluster: ShownCluster) {
     this.#cluster = cluster;
@@ -59,9 +61,13 @@ export class ClusterRows {
   /** Must be called in the order of the log. */
   describe(event: TrialEvent): RowContent | undefined {
     const hasStore = this.#cluster.stores.length > 0;
-    if (event.kind === 'exited' || event.kind === 'steps-down') this.#namedLeaders.delete(event.node);
+    if (!this.#namedLeaders.add(event)) return undefined;
     if (event.kind === 'steps-down')
-      return { category: 'down', text: hasStore ? 'GIVES UP the lease' : 'STEPS DOWN', changesRole: true };
+      return {
+        category: 'down',
+        text: appendScope(hasStore ? 'GIVES UP the lease' : 'STEPS DOWN', event),
+        changesRole: true,
+      };
     if (event.kind === 'exited')
       return event.reason === undefined
         ? undefined
@@ -71,11 +77,14 @@ export class ClusterRows {
     return stretch && this.#describeStretch(stretch);
   }
 
-  #describeLeader({ node, leader }: EventOfKind<'leads'>, hasStore: boolean): RowContent | undefined {
-    if (this.#namedLeaders.get(node) === leader) return undefined;
-    this.#namedLeaders.set(node, leader);
-    if (leader !== node) return { category: 'log', text: `follows ${leader}` };
-    return { category: 'up', text: hasStore ? 'OWNS the lease' : 'LEADS', changesRole: true };
+  #describeLeader(event: EventOfKind<'leads'>, hasStore: boolean): RowContent {
+    const { node, leader } = event;
+    if (leader !== node) return { category: 'log', text: appendScope(`follows ${leader}`, event) };
+    return {
+      category: 'up',
+      text: appendScope(hasStore ? 'OWNS the lease' : 'LEADS', event),
+      changesRole: true,
+    };
   }
 
   #describeStretch({ node, peer, at, until, messages }: Sending): RowContent {
@@ -109,4 +118,9 @@ export function describePartition({ name, effect }: LoggedFault): FaultText | un
   const [smaller, larger] = senders.length <= receivers.length ? [senders, receivers] : [receivers, senders];
   const side = `${formatTruncatedList(smaller)} ${smaller.length === 1 ? 'is' : 'are'}`;
   return { start: `${side} cut off from ${formatTruncatedList(larger)}`, end: `${side} connected again` };
+}
+
+function appendScope(text: string, { key, term }: EventOfKind<'leads' | 'steps-down'>): string {
+  const parts = [key, term && `term ${term}`].filter(Boolean);
+  return parts.length === 0 ? text : `${text} (${parts.join(', ')})`;
 }

@@ -2,10 +2,12 @@
 import { getWallClockStep } from '../../../base/effects.ts';
 import { isChaosRule, type LeadershipRule, type Ms } from '../../../base/model.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
+import type { LeadsGroup } from '../../../catalogue/systems/run/shared/leadership-scope.ts';
 import type { LeadershipLog, RecordedTrial } from '../../../trace/trace.ts';
 import type { RuleDefinition, RulePlan, RuleSubject } from '../rules/definition.ts';
-import { notJudged, type RuleOutcome } from '../rules/outcome.ts';
+import { combineParts, notJudged, type RuleOutcome } from '../rules/outcome.ts';
 import { formatTrialTime } from '../trial-wording.ts';
+import { addKeyToSymptom, appendKey, splitByKey } from './keys.ts';
 import { FALLBACK_LIMIT_MS } from './limit.ts';
 
 export interface LeadershipInput {
@@ -13,20 +15,24 @@ export interface LeadershipInput {
   readonly trial: RecordedTrial;
   /** The trial with all its faults, as metrics and warnings see it. */
   readonly recorded: RecordedTrial;
+  /** The events of one key. */
   readonly log: LeadershipLog;
   readonly within: Ms;
-  /** False if the trial ended early. The rule then only says why it is not judged. */
+  /** False if the trial ended early. A rule can then be violated, but does not hold. */
   readonly isComplete: boolean;
 }
 
 interface LeadershipRuleOptions extends Pick<RuleDefinition<LeadershipRule>, 'scenario' | 'warn'> {
   /** What must hold, for each kind of cluster to which the rule applies. A `lease` has a store. */
   readonly demands: Partial<Record<'election' | 'lease', (limit: string) => string>>;
+  /** The group that a pattern in `leads` must have for the rule to apply. */
+  readonly needsGroup?: LeadsGroup;
   readonly judge: (input: LeadershipInput) => RuleOutcome;
 }
 
 export function defineLeadershipRule({
   demands,
+  needsGroup,
   judge,
   ...shared
 }: LeadershipRuleOptions): RuleDefinition<LeadershipRule> {
@@ -35,25 +41,46 @@ export function defineLeadershipRule({
     family: 'leadership',
     level: 'fail',
     shown: 'if-violated',
-    plan: (subject) => planLeadershipRule(demands, subject),
+    plan: (subject) => planLeadershipRule(demands, needsGroup, subject),
     judge: ({ within, holdsDuringClockSteps }, { trial: recorded, until }) => {
       const log = recorded.product?.leadership;
       if (!log) return notJudged('not-recorded');
       const trial = holdsDuringClockSteps ? omitClockSteps(recorded) : recorded;
       const isComplete = trial.end.how === 'complete' && trial.end.end >= until;
-      const outcome = judge({ trial, recorded, log, within, isComplete });
-      return isComplete || outcome.kind === 'not-judged' ? outcome : notJudged('ended-early');
+      const outcome = combineKeys(
+        splitByKey(log).map((own) =>
+          addKey(judge({ trial, recorded, log: own, within, isComplete }), own.key),
+        ),
+      );
+      return isComplete || outcome.kind !== 'held' ? outcome : notJudged('unfinished-trial');
     },
   };
+}
+
+function addKey(outcome: RuleOutcome, key: string | undefined): RuleOutcome {
+  if (outcome.kind !== 'violated' || !outcome.symptom) return outcome;
+  return {
+    ...outcome,
+    violation: appendKey(outcome.violation, key),
+    symptom: addKeyToSymptom(outcome.symptom, key),
+  };
+}
+
+/** Like `combineParts`, but keeps the details of the reason for not judging. */
+function combineKeys(outcomes: readonly RuleOutcome[]): RuleOutcome {
+  const combined = combineParts(outcomes);
+  if (combined.kind !== 'not-judged') return combined;
+  return outcomes.find((outcome) => outcome.kind === 'not-judged' && outcome.reason === combined.reason)!;
 }
 
 /** The limit is the allowance, and in a chaos search at least the detection bound. */
 function planLeadershipRule(
   demands: LeadershipRuleOptions['demands'],
+  needsGroup: LeadsGroup | undefined,
   { scenario, systems, candidate, earlierRules, isTimedForCluster }: RuleSubject,
 ): RulePlan<LeadershipRule> | undefined {
   const system = systems?.electing.find(({ label }) => label === candidate.label);
-  if (!system) return undefined;
+  if (!system || (needsGroup && !system.groups.includes(needsGroup))) return undefined;
   const formatDemand = demands['stores' in scenario.topology ? 'lease' : 'election'];
   if (!formatDemand) return undefined;
   const { allowance = FALLBACK_LIMIT_MS } = system;

@@ -9,6 +9,7 @@ import type { LeadershipLog, RecordedTrial } from '../../../trace/trace.ts';
 import { getActualScoredSpans } from '../truth.ts';
 import { listLeaderChanges } from './elections.ts';
 import { findElectorateSpans, findLeaderlessSpans } from './electorate.ts';
+import { splitByKey } from './keys.ts';
 import { findOwnerOverlap, findRunningTerms } from './owners.ts';
 import { getStores } from './store-access.ts';
 import { findOverlaps, findOwnTerms, findPossibleTerms } from './terms.ts';
@@ -53,6 +54,12 @@ export function hasUnexplainedSilence(leadership: LeadershipEvidence | undefined
 export function collectLeadershipEvidence(trial: RecordedTrial): LeadershipEvidence | undefined {
   const log = trial.product?.leadership;
   if (!log) return undefined;
+  return splitByKey(log)
+    .map((own) => collectKeyEvidence(trial, own))
+    .reduce<LeadershipEvidence | undefined>(mergeLeadershipEvidence, undefined);
+}
+
+function collectKeyEvidence(trial: RecordedTrial, log: LeadershipLog): LeadershipEvidence {
   const scored = getActualScoredSpans(trial);
   const hasStore = getStores(trial).length > 0;
   const isExact = log.stepDowns === 'logged';

@@ -230,8 +230,8 @@ describe('leader-elected with a store', () => {
 test.for([
   ['leader-elected', RAFT, 'no-calm-majority'],
   ['leader-elected', LEASE, 'no-calm-store'],
-  ['single-leader', RAFT, 'no-calm-cluster'],
-  ['single-owner', LEASE, 'owner-in-grace'],
+  ['single-leader', RAFT, 'unfinished-trial'],
+  ['single-owner', LEASE, 'unfinished-trial'],
 ] as const)('%s does not hold in an interrupted trial', ([name, system, reason]) => {
   const trial = buildTrial([], [], system);
   const interrupted: RecordedTrial = { ...trial, end: { ...trial.end, how: 'interrupted' } };

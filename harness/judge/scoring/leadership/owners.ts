@@ -30,6 +30,9 @@ const GRACE_IN_TAKEOVERS = 2;
 /** However quick the takeover, an owner may have to reconnect to its store. A judgement call. */
 const MIN_TAKEOVER_GRACE_MS: Ms = 5000;
 
+/** A pause that costs a lease also lasts a lease less one renewal, so this many of them cover the next one. */
+const GRACE_IN_PAUSES = 2;
+
 /** In a handover, the new owner's line can precede the old owner's by this much. Judgement calls. */
 const MAX_HANDOVER_MS = { virtual: 10, live: 100 } as const;
 
@@ -118,27 +121,38 @@ function isCleanShutdown(trial: RecordedTrial, stop: FaultEffect, rest: LeaderTe
 /** Returns the periods in which a node has just woken, and cannot yet know that its lease is gone. */
 function findGraceSpans(trial: RecordedTrial, log: LeadershipLog, node: NodeId): TimeSpan[] {
   const longest = GRACE_SHARE_OF_ALLOWANCE * getSystemAllowance(trial);
-  return trial.faultRecords
+  const freezes = trial.faultRecords
     .filter(({ faultEvent }) => getStalledNode(trial.plan.faultEvents[faultEvent]!.effect) === node)
-    .map((freeze) => {
-      const grace = Math.min(longest, deriveGraceFromTakeover(trial, log, freeze, node));
-      return { from: freeze.ended[0], until: freeze.ended[1] + grace };
-    });
+    .sort((a, b) => a.began[0] - b.began[0]);
+  const rivals = findOwnTerms(trial, log)
+    .filter((term) => term.node !== node)
+    .sort((a, b) => a.from - b.from);
+  const spans: TimeSpan[] = [];
+  for (const freeze of freezes) {
+    const [frozenAt] = freeze.began;
+    const [, wokenAt] = freeze.ended;
+    const length = wokenAt - frozenAt;
+    // A rival may ask for a lease that expired during the pause only after it.
+    const takeover = rivals.find(({ from }) => from > frozenAt)?.from ?? Number.POSITIVE_INFINITY;
+    const canHaveCostLease = takeover <= wokenAt + length;
+    const earned = canHaveCostLease
+      ? Math.min(longest, GRACE_IN_PAUSES * length, deriveGraceFromTakeover(trial, freeze, takeover))
+      : 0;
+    const interrupted = Math.min(longest, (spans.at(-1)?.until ?? 0) - frozenAt);
+    const grace = Math.max(earned, interrupted);
+    if (grace > 0) spans.push({ from: freeze.ended[0], until: wokenAt + grace });
+  }
+  return spans;
 }
 
-/** Returns Infinity if nobody took over, or if another fault may have hastened that or held the owner up. */
+/** Returns Infinity if another fault may have hastened the takeover, or held the owner up. */
 function deriveGraceFromTakeover(
   { faultRecords }: RecordedTrial,
-  { events }: LeadershipLog,
   freeze: ActualFaultTiming,
-  owner: NodeId,
+  takeover: Ms,
 ): Ms {
   const [frozenAt] = freeze.began;
-  const takeover = events.find(
-    ({ kind, node, at }) => kind === 'announced' && node !== owner && at > frozenAt,
-  );
-  if (!takeover) return Number.POSITIVE_INFINITY;
-  const grace = Math.max(MIN_TAKEOVER_GRACE_MS, GRACE_IN_TAKEOVERS * (takeover.at - frozenAt));
+  const grace = Math.max(MIN_TAKEOVER_GRACE_MS, GRACE_IN_TAKEOVERS * (takeover - frozenAt));
   const isDisturbed = faultRecords.some(
     (other) =>
       other !== freeze && other.began[0] < freeze.ended[1] + grace && other.ended[1] > frozenAt - grace,

@@ -19,10 +19,9 @@ export const SINGLE_LEADER_RULE: RuleDefinition<LeadershipRule> = defineLeadersh
  * Several leaders are a violation only within a connected majority, because Raft permits a stale leader outside
  * it. The rule holds only once the whole cluster has been connected for long enough.
  */
-function judgeSingleLeader({ trial, log, within, isComplete }: LeadershipInput): RuleOutcome {
+function judgeSingleLeader({ trial, log, within }: LeadershipInput): RuleOutcome {
   if (log.stepDowns === 'unknown') return notJudged('no-step-down-pattern');
   const unexercised = notCalmEnough('no-calm-cluster', within);
-  if (!isComplete) return unexercised;
   const isLong = ({ from, until }: TimeSpan): boolean => until - from > within;
   // A clock that stays wrong can delay an election, but does not keep two leaders from hearing each other.
   const disturbances = omitSteadyClockOffsets(listDisturbances(trial));

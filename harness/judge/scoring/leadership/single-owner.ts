@@ -13,12 +13,12 @@ export const SINGLE_OWNER_RULE: RuleDefinition<LeadershipRule> = defineLeadershi
   judge: judgeSingleOwner,
 });
 
-function judgeSingleOwner({ trial, recorded, log, isComplete }: LeadershipInput): RuleOutcome {
+function judgeSingleOwner({ trial, recorded, log }: LeadershipInput): RuleOutcome {
   if (log.stepDowns === 'unknown') return notJudged('no-step-down-pattern');
   if (log.events.every(({ kind }) => kind !== 'announced')) return notJudged('no-announcement');
-  const overlap = isComplete ? findOwnerOverlap(trial, log) : undefined;
-  if (overlap?.kind === 'none') return RULE_HELD;
-  if (overlap?.kind !== 'proven') {
+  const overlap = findOwnerOverlap(trial, log);
+  if (overlap.kind === 'none') return RULE_HELD;
+  if (overlap.kind !== 'proven') {
     // The reason must agree with the warning `doubtful-overlap`.
     const isDoubtful = findOwnerOverlap(recorded, log).kind === 'doubtful';
     return notJudged(isDoubtful ? 'doubtful-overlap' : 'owner-in-grace');

@@ -19,8 +19,8 @@ export function findOwnTerms(trial: RecordedTrial, { events }: LeadershipLog): L
     const own = events.filter((event) => event.node === node);
     const spans = own.flatMap((event, i): TimeSpan[] => {
       if (event.kind !== 'announced' || event.leader !== node) return [];
-      const until = Math.min(own[i + 1]?.at ?? trial.end.end, findNextCrash(trial, node, event.at));
-      return [{ from: event.at, until }];
+      const until = Math.min(own[i + 1]?.at ?? Infinity, trial.end.end, findNextCrash(trial, node, event.at));
+      return until < event.at ? [] : [{ from: event.at, until }];
     });
     terms.push(...mergeSpans(spans).map((span) => ({ ...span, node })));
   }
@@ -73,7 +73,7 @@ export function listAnnouncedLeaders(events: readonly LeadershipEvent[], until: 
 }
 
 /** Returns Infinity if the node does not go down again. */
-function findNextCrash({ nodes }: RecordedTrial, node: NodeId, after: Ms): Ms {
+export function findNextCrash({ nodes }: RecordedTrial, node: NodeId, after: Ms): Ms {
   const { lives } = nodes.find(({ id }) => id === node)!;
   return lives.find(({ crashed, until }) => crashed && until >= after)?.until ?? Number.POSITIVE_INFINITY;
 }

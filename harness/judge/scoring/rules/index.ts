@@ -17,7 +17,10 @@ import { SEND_SETTLES_RULE } from '../connection-rules/sends.ts';
 import { SESSION_RESTORED_RULE } from '../connection-rules/session.ts';
 import { CLEAN_SHUTDOWN_RULE, STAYS_CLOSED_RULE } from '../connection-rules/shutdown.ts';
 import { IDLE_TRAFFIC_RULE } from '../connection-rules/traffic.ts';
+import { LEADER_AGREED_RULE } from '../leadership/leader-agreed.ts';
 import { LEADER_ELECTED_RULE } from '../leadership/leader-elected.ts';
+import { MAJORITY_ELECTED_RULE } from '../leadership/majority-elected.ts';
+import { ONE_LEADER_PER_TERM_RULE } from '../leadership/one-leader-per-term.ts';
 import { SINGLE_LEADER_RULE } from '../leadership/single-leader.ts';
 import { SINGLE_OWNER_RULE } from '../leadership/single-owner.ts';
 import { SUSPICION_ENDS_RULE } from '../trust/rule.ts';
@@ -47,6 +50,9 @@ const RULES: { readonly [Rule in TrialRule as Rule['name']]: RuleDefinition<Rule
   'leader-elected': LEADER_ELECTED_RULE,
   'single-leader': SINGLE_LEADER_RULE,
   'single-owner': SINGLE_OWNER_RULE,
+  'one-leader-per-term': ONE_LEADER_PER_TERM_RULE,
+  'majority-elected': MAJORITY_ELECTED_RULE,
+  'leader-agreed': LEADER_AGREED_RULE,
   'suspicion-ends': SUSPICION_ENDS_RULE,
 };
 

@@ -13,6 +13,13 @@ const UNCODED_REASON_TEXTS = {
   'no-step-down-pattern': 'the definition has no `stepsDown` pattern',
   'doubtful-overlap': 'a stall of this machine could explain the overlap of two owners',
   'owner-in-grace': 'the trial ended before a former owner had to know that its lease was gone',
+  'unfinished-trial': 'the trial ended early',
+  'no-term': 'no log line had a `term`',
+  'early-minority-election':
+    'a node was elected without a majority, but less than the limit after it had one',
+  'no-lasting-minority': 'no node lacked a majority for as long as the limit',
+  'no-settled-views':
+    'no two connected nodes had named a leader for as long as the limit when the trial ended',
   'no-announcement': 'no log line matched a `leads` pattern',
   'no-calm-store': 'no candidate had the store free of faults',
   'no-calm-majority': 'no majority was free of faults',

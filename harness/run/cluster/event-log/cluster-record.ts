@@ -2,8 +2,10 @@
  * Keeps what the diagnoses of a cluster rest on: the changes of its nodes and faults, and its traffic as
  * periods. These stay complete when the rest of the log is thinned, so that they can prove an absence.
  */
+
 import type { TrafficPeriod, TrialEvent } from '../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
+import { NamedLeaders } from '../../../trace/event-log/named-leaders.ts';
 
 /** About 2 MB in a file. A judgement call. */
 const MAX_CLUSTER_EVENTS = 20_000;
@@ -30,8 +32,7 @@ export class ClusterRecord {
   /** By kind, node and peer. */
   readonly #openPeriods = new Map<string, TimedPeriod>();
 
-  /** The leader that each node has named last. Some systems repeat that line with every heartbeat. */
-  readonly #namedLeaders = new Map<NodeId, NodeId>();
+  readonly #namedLeaders = new NamedLeaders();
 
   /** The node that has opened each connection, until it closes its end. */
   readonly #openers = new Map<number | undefined, NodeId>();
@@ -71,9 +72,7 @@ export class ClusterRecord {
   }
 
   #addChange(event: TrialEvent): void {
-    if (event.kind === 'leads' && this.#namedLeaders.get(event.node) === event.leader) return;
-    if (event.kind === 'leads') this.#namedLeaders.set(event.node, event.leader);
-    if (event.kind === 'steps-down' || event.kind === 'exited') this.#namedLeaders.delete(event.node);
+    if (!this.#namedLeaders.add(event)) return;
     const nodes = listAffectedNodes(event);
     this.#closePeriods(({ node, peer }) => nodes.every((changed) => changed === node || changed === peer));
     this.#events.push(event);

@@ -33,7 +33,8 @@ export interface NodeProcessSpec {
   readonly ready: RegExp;
   /**
    * Set if the process exits when it loses its only peer. An exit then counts as a suspicion of that peer, and
-   * flatline starts the process again. The suspicion lasts until a line matches a `trust` pattern.
+   * flatline starts the process again. The suspicion lasts until a line matches a `trust` pattern. In a
+   * system with `store` or without `log`, the exit counts as a step-down instead.
    */
   readonly exitsOnSuspicion?: boolean;
 }
@@ -132,12 +133,13 @@ export interface RealSystemDefinition<Setting extends string = string> {
   readonly slower?: Ms;
   /**
    * Patterns for the log lines that announce a new leader. The leader is the group `peer` or, without that
-   * group, the node that wrote the line.
+   * group, the node that wrote the line. The group `term` captures its term, which no other node may win. The
+   * group `key` names one of several leases or roles, each of which is judged by itself.
    */
   readonly leads?: readonly RegExp[];
   /**
    * Patterns for the log lines with which the node that wrote them gives up leadership. With them, flatline
-   * can tell when several nodes lead at once. Needs `leads`.
+   * can tell when several nodes lead at once. A line without the group `key` gives up all keys. Needs `leads`.
    */
   readonly stepsDown?: readonly RegExp[];
   /**
