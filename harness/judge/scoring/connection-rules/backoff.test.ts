@@ -52,7 +52,8 @@ test.each([
   ['a fixed delay', [5], [5], /^held/],
   ['unlucky jitter', [0.1, 0.3, 1, 30], [1, 2, 4, 30], /^held/],
   ['a backoff that stays at a low cap', [1, 2, 4, 5], [5], /^violated/],
-  ['a kept backoff with full jitter', [0.5, 1, 2, 15], [20, 2, 25, 15], /^violated/],
+  ['a kept backoff with full jitter', [0.5, 1, 2, 4, 8, 15], [20, 2, 25, 15], /^violated/],
+  ['three short draws of a fixed delay with full jitter', [0.5, 1, 2, 15], [20, 2, 25, 15], /^held/],
   ['too few attempts', [25], [25], /no-second-outage/],
 ])('the reset is judged for %s', (_, first, second, outcome) => {
   expect(judgeLiteralTrial('backoff-resets', buildTrial(first, second))).toMatch(outcome);

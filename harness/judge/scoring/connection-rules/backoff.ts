@@ -2,13 +2,13 @@
 import { BACKOFF_SCENARIO } from '../../../base/backoff.ts';
 import { targetsLinks } from '../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
-import { findMax, findMin, sum } from '../../../base/stats/arrays.ts';
 import { getRecoveryLimit, requireConnectionSystem } from '../../../base/subject.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import { combineOccasions, notJudged, RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
 import { formatLength, nameNode } from '../trial-wording.ts';
 import { type ConnectionRuleDefinition, defineConnectionRule } from './define.ts';
 import type { ConnectionHistory } from './history.ts';
+import { FIRST_DELAYS, FRESH_DELAYS, hasKeptBackoff, LATER_DELAYS } from './kept-backoff.ts';
 
 // The following numbers are judgement calls.
 const MIN_LONG_OUTAGE_MS: Ms = 3_600_000;
@@ -18,13 +18,6 @@ const MIN_STABLE_MS: Ms = 300_000;
 const MIN_DELAY_MS: Ms = 10;
 /** Covers the round trip of a refusal, so that a cap may equal the recovery limit. */
 const MAX_REFUSAL_TIME_MS: Ms = 1000;
-const FIRST_DELAYS = 3;
-const LATER_DELAYS = 20;
-/** Jitter of ±50% spreads delays by a factor of 3. */
-const MAX_STEADY_SPREAD = 3.5;
-const MIN_STEADY_GROWTH = 2;
-/** Delays that are drawn from zero upwards often differ by less than this factor. */
-const MIN_JITTERED_GROWTH = 8;
 
 export const BACKOFF_CAPPED_RULE: ConnectionRuleDefinition = defineConnectionRule({
   demand: 'the delay between attempts stays within the recovery limit',
@@ -77,22 +70,13 @@ function judgeReset(history: ConnectionHistory, client: NodeId): RuleOutcome {
   const up = history.list('up', client).findLast(({ at }) => at < last.from);
   if (!up || up.at < first.until || last.from - up.at < MIN_STABLE_MS) return notJudged('no-second-outage');
 
-  const fresh = listDelays(history, client, first).slice(0, FIRST_DELAYS);
+  const fresh = listDelays(history, client, first).slice(0, FRESH_DELAYS);
   const later = listDelays(history, client, last).slice(0, LATER_DELAYS);
   if (fresh.length < FIRST_DELAYS || later.length < FIRST_DELAYS) return notJudged('no-second-outage');
   if ([...fresh, ...later].some((span) => hasOmissions(history, span))) return notJudged('events-omitted');
   if (!hasKeptBackoff(fresh.map(getLength), later.map(getLength))) return RULE_HELD;
   const description = `${nameNode(client)} waited ${formatLength(getLength(later[0]!))} to retry after ${formatLength(last.from - up.at)} of a stable connection, but only ${formatLength(getLength(fresh[0]!))} in its first outage`;
   return history.reportDefect('kept-retry-delay', client, later[0]!, description);
-}
-
-/** Whether the later delays start higher than jitter explains. */
-function hasKeptBackoff(fresh: readonly Ms[], later: readonly Ms[]): boolean {
-  const shortest = findMin(later);
-  const isSteady = later.length === LATER_DELAYS && findMax(later) <= MAX_STEADY_SPREAD * shortest;
-  // The third delay may already have reached a low cap.
-  if (isSteady) return shortest > (MIN_STEADY_GROWTH * (fresh[0]! + fresh[1]!)) / 2;
-  return sum(later.slice(0, FIRST_DELAYS)) > MIN_JITTERED_GROWTH * sum(fresh);
 }
 
 /** Returns the planned times, because a trial can end during its last outage. */
