@@ -50,7 +50,8 @@ export const STABILITY_RULE: RuleDefinition<ChaosRule> = defineChaosRule({
   judge: ({ trial, pairs, end }) => {
     const afterEvent = judgeRepeatedPageEvent(trial, pairs);
     // After any other event, a page may replace its connection.
-    if (afterEvent || trial.plan.scenario.chaos?.aim === 'event') return afterEvent ?? RULE_HELD;
+    if (afterEvent || trial.plan.scenario.chaos?.aim === 'event')
+      return afterEvent ?? notJudged('not-recorded');
     if (wasClosedByCall(trial)) return notJudged('excused-by-call');
     const outcome = judgeChaosStability(trial, pairs, end !== undefined);
     // A client may hide the loss of one connection, and so pass an aimed fault without a new `up()`.

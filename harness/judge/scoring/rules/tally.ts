@@ -120,7 +120,7 @@ function isShown(
     case 'held':
       return definition.shown !== 'if-violated' || isTimedForCluster === true;
     case 'not-judged': {
-      if (definition.shown === 'always') return true;
+      if (definition.shown === 'always') return findMainNotJudged(totals)?.reason !== 'not-recorded';
       // A scenario for clusters must not pass with an open suspicion, or without any evidence.
       const hasVerdict = stated.length > 0 || all.some(givesVerdict);
       return isTimedForCluster === true && (totals.firstOpenSuspicion !== undefined || !hasVerdict);

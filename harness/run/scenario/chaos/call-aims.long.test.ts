@@ -108,6 +108,11 @@ test.each(Object.keys(CORRECT))('the correct client "%s" passes', (name) => {
   }
 });
 
+test('stability has no verdict without the trial that fires events during a heartbeat', () => {
+  const { checks } = result.scenarios.find(({ project }) => project === 'page');
+  expect(checks.map(({ name }) => name)).toEqual(['recovery']);
+});
+
 function findFailure(index: number) {
   return result.failures.find(({ checks }) =>
     checks.some(({ scenario }) => scenario.startsWith(`broken-${index}.`)),
