@@ -1,6 +1,9 @@
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { flatline } from '../../dev/testing/cli.ts';
 import { createProject, simulate } from '../../dev/testing/heartbeat-runs.ts';
 import { SAMPLE_RUN_RESULT } from '../../dev/testing/results.ts';
+import { generateSmallLossyTrace, writeTestTrace } from '../../dev/testing/traces.ts';
 import { failOnListedWarnings } from '../../judge/scoring/checks/failing-warnings.ts';
 import { acceptKnownFailures } from '../../run/known-failures.ts';
 
@@ -36,4 +39,17 @@ test('a warning without a check can fail, and can be accepted', () => {
     warnings: [],
   });
   expect(acceptKnownFailures([scenario], [`${scenario.id}/kernel-timeout`])[0].warnings).toEqual([]);
+});
+
+test('a threshold that warns can fail a replayed trace', async () => {
+  const thresholds = { false_positives: { limit: '<= 0', level: 'warn' } };
+  const projects = [
+    { name: 'replay', traces: ['lossy.fltrace'], detectors: ['fixed:timeout=150ms'], thresholds },
+  ];
+  const cwd = createProject({ 'flatline.config.mjs': `export default ${JSON.stringify({ projects })};` });
+  writeTestTrace(join(cwd, 'lossy.fltrace'), generateSmallLossyTrace(3000));
+  const args = ['run', '--config', 'flatline.config.mjs', '--jobs', '1', '--reporter', 'json'];
+  const lenient = await flatline(args, { cwd });
+  const strict = await flatline([...args, '--fail-on-warnings', 'all'], { cwd });
+  expect([lenient.exitCode, strict.exitCode], strict.stderr).toEqual([0, 1]);
 });

@@ -1,10 +1,12 @@
 /** Resolves the warnings on which a user wants to fail against the scenarios of a run. */
+
 import type { PlannedScenario } from '../../base/model.ts';
 import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { PROGRAM_WARNING_IDS } from '../../base/result/program-warnings.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { isCauseEntry } from '../../judge/failures/cause-entry.ts';
 import { nameExpectation, nameThreshold } from '../../judge/scoring/checks/names.ts';
+import type { PlannedTraceReplay } from '../../run/recorded.ts';
 import type { LoadedConfig } from './config.ts';
 import { rejectUnknownParts, rejectUnknownScenarioNames, splitLists } from './known-failures.ts';
 
@@ -27,43 +29,57 @@ export async function rejectUnknownWarnings(
   await rejectUnknownScenarioNames(entries, scenarios, where);
 }
 
+interface PlannedWork {
+  readonly scenarios: readonly PlannedScenario[];
+  readonly traces: readonly PlannedTraceReplay[];
+}
+
 /** @param listed the entries of the flag or of `run()`, which apply to all projects */
 export function planFailingWarnings(
-  scenarios: readonly PlannedScenario[],
+  { scenarios, traces }: PlannedWork,
   config: LoadedConfig | undefined,
   listed: readonly string[],
-): PlannedScenario[] {
-  return scenarios.map((planned) => {
+): { scenarios: PlannedScenario[]; traces: PlannedTraceReplay[] } {
+  const listEntries = (planned: PlannedScenario | PlannedTraceReplay): string[] => {
     const project = config?.projects?.find(({ name }) => name === planned.project);
-    const entries = splitLists([...(project?.failOnWarnings ?? []), ...listed]);
-    if (entries.length === 0) return planned;
-    for (const entry of entries.filter((other) => other.startsWith(`${planned.name}/`)))
-      rejectUnknownParts(entry, planned.name, scenarios, WHERE);
-    return withFailingWarnings(planned, entries);
-  });
+    return splitLists([...(project?.failOnWarnings ?? []), ...listed]);
+  };
+  return {
+    scenarios: scenarios.map((planned) => {
+      const { name, checks } = planned;
+      const entries = listEntries(planned);
+      for (const entry of entries.filter((other) => other.startsWith(`${name}/`)))
+        rejectUnknownParts(entry, name, scenarios, WHERE);
+      const matched = matchEntries(planned, checks, entries);
+      if (!matched) return planned;
+      const { again, failingWarnings } = matched;
+      return { ...planned, again, checks: { ...checks, failingWarnings } };
+    }),
+    traces: traces.map((planned) => ({
+      ...planned,
+      ...matchEntries(planned, { thresholds: planned.thresholds, expectations: [] }, listEntries(planned)),
+    })),
+  };
 }
 
 /** Lists checks of either level, because scoring lowers a violation that can be policy to a warning. */
-function withFailingWarnings(planned: PlannedScenario, entries: readonly string[]): PlannedScenario {
-  const { name, checks, again, scenario } = planned;
-  // A search neither looks for the violations of a rule that warns, nor shrinks them.
-  const expectations = checks.expectations.filter(({ rule }) => !(scenario.chaos && rule));
+function matchEntries(
+  { name, again }: Pick<PlannedScenario, 'name' | 'again'>,
+  { thresholds, expectations }: PlannedScenario['checks'],
+  entries: readonly string[],
+): { failingWarnings: string[]; again: string } | undefined {
   const names = [
-    ...checks.thresholds.map(nameThreshold),
+    ...thresholds.map(nameThreshold),
     ...expectations.map(nameExpectation),
     ...PROGRAM_WARNING_IDS,
   ];
   const matches = (entry: string, check: string): boolean =>
     [ALL, name, check, `${name}/${check}`].includes(entry);
   const used = [...new Set(entries)].filter((entry) => names.some((check) => matches(entry, check)));
-  if (used.length === 0) return planned;
+  if (used.length === 0) return undefined;
 
   const failingWarnings = names.filter((check) => used.some((entry) => matches(entry, check)));
   const isCommand = !again.startsWith('run(');
   const flag = `--fail-on-warnings ${quoteShellArgument(used.join(','))}`;
-  return {
-    ...planned,
-    checks: { ...checks, failingWarnings },
-    again: isCommand ? `${again} ${flag}` : again,
-  };
+  return { failingWarnings, again: isCommand ? `${again} ${flag}` : again };
 }
