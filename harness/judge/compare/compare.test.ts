@@ -6,6 +6,7 @@ import { perCandidateMetrics } from '../scoring/metrics.ts';
 import { compareSides } from './compare.ts';
 import {
   findCorrectionFavouringNewSide,
+  findMetricCorrections,
   METRIC_CORRECTIONS,
   TRUTH_DEPENDENT_METRICS,
 } from './corrections.ts';
@@ -369,6 +370,13 @@ describe('a baseline from an earlier version', () => {
     const findFor = (newer) => findCorrectionFavouringNewSide('bytes_sent', before, newer);
     expect(findFor({ ...after, hasSpacedTraffic: true })).toMatchObject({ version: '0.6.0' });
     expect(findFor(after)).toBeUndefined();
+  });
+
+  test('blames no page for the events that its scenario has gained', () => {
+    const page = { ...side('0.7.0', 20).scenarios[0], name: 'page-event-steps', virtualTime: true };
+    expect(findMetricCorrections('false_positive_rate', { ...page, flatline: '0.6.0' }, page)).toMatchObject([
+      { where: 'page events' },
+    ]);
   });
 
   test('judges all other scenarios, and those whose faults both sides delivered', () => {
