@@ -117,7 +117,7 @@ function findMajority(all: readonly NodeId[], effects: readonly FaultEffect[]): 
   );
 }
 
-/** Of a primary and its standby, the one that runs while the other is down or frozen stands for a majority. */
+/** A primary or its standby that runs while the other is down or frozen stands for a majority. */
 function findSurvivor(pair: readonly NodeId[], effects: readonly FaultEffect[]): NodeId[] | undefined {
   const stopped = effects.map((effect) => getCrashedNode(effect) ?? getStalledNode(effect));
   const running = pair.filter((node) => !stopped.includes(node));
