@@ -1,7 +1,8 @@
 /** Describes the acknowledged writes that a real system lost in `run --system`. */
 import type { Ms } from '../harness/base/model.ts';
 import type { TrialWriteLoss } from '../harness/base/result/write-loss.ts';
-import type { Result } from '../harness/base/result.ts';
+import type { Result, ScenarioResult } from '../harness/base/result.ts';
+import { sumBy } from '../harness/base/stats/arrays.ts';
 import { formatDurationSpaced, formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { pluralize } from '../harness/base/util/text.ts';
 import { describeFaultKind, describeInjectedFault } from './failovers.ts';
@@ -46,6 +47,17 @@ export function formatSystemLossHeadline(
   );
 }
 
+/** Says how many writes were lost in the valid ones of these scenarios. Returns undefined if none was. */
+export function describeScenarioLosses(scenarios: readonly ScenarioResult[], where = ''): string | undefined {
+  const counts = scenarios
+    .filter(({ invalid }) => invalid.length === 0)
+    .flatMap(({ rows }) => rows.flatMap(({ metrics }) => metrics['writes_lost'] ?? []));
+  const lost = sumBy(counts, ({ value }) => value ?? 0);
+  if (lost === 0) return undefined;
+  const acknowledged = sumBy(counts, ({ n }) => n ?? 0);
+  return formatLossHeadline({ lost, acknowledged: acknowledged || undefined }, where, []);
+}
+
 export function describeTrialLoss({ loss: trialLoss, context = '', warmup }: LocatedLoss): LossDescription {
   const { trialNumber, acknowledged, lost, fault } = trialLoss;
   const trial = `Lost writes in trial ${trialNumber}${context}`;
@@ -80,7 +92,7 @@ export function collectRunLosses({
   findings,
   scenarios,
 }: Pick<Result, 'findings' | 'scenarios'>): LocatedLoss[] {
-  return findings
+  const ofFindings = findings
     .filter((finding) => finding.kind === 'writes failed')
     .flatMap(({ scenario, systems }) =>
       systems.flatMap(({ candidate, losses = [] }) => {
@@ -88,8 +100,18 @@ export function collectRunLosses({
         const warmup = scenarios.find(({ title }) => scenario === undefined || title === scenario)?.warmup;
         return losses.map((loss) => ({ loss, context, warmup }));
       }),
-    )
-    .sort((a, b) => b.loss.lost - a.loss.lost);
+    );
+  // Faults in unscored phases give no finding about downtime, but can lose writes too.
+  const unscored = scenarios
+    .filter(({ invalid }) => invalid.length === 0)
+    .flatMap(({ title, rows, warmup }) =>
+      rows.flatMap(({ label, figures, losses = [] }) => {
+        if (losses.length === 0 || figures.writes) return [];
+        const context = formatLossContext(title, rows.length > 1 ? label : undefined);
+        return losses.map((loss) => ({ loss, context, warmup }));
+      }),
+    );
+  return [...ofFindings, ...unscored].sort((a, b) => b.loss.lost - a.loss.lost);
 }
 
 /** Names a scenario and a system in parentheses. Returns an empty string if neither needs to be named. */

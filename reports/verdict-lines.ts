@@ -6,7 +6,7 @@ import { describeCheckReason, formatFailureTitle, getFailureVerdict } from './fa
 import type { DisplayedVerdict } from './model.ts';
 import { judgeScenario, VERDICT_TONES } from './scenario-verdicts.ts';
 
-/** Returns the headline of each failure, or else one line with the reason for the verdict. */
+/** Returns the lost writes and the headline of each failure, or else one line with the reason for the verdict. */
 export function formatVerdictLines(ended: EndedScenario): string[] {
   return listLines(ended).map(escapeToSingleLine);
 }
@@ -15,7 +15,7 @@ function listLines(ended: EndedScenario): string[] {
   const { title } = ended.scenario;
   if (ended.kind === 'skipped') return [`SKIPPED  ${title}: ${ended.scenario.reason}`];
   const { scenario, failures, policy } = ended;
-  const { verdict, check } = judgeScenario(scenario, policy);
+  const { verdict, check, loss } = judgeScenario(scenario, policy);
   const headlines = failures
     .filter(({ level }) => level === 'fail' || verdict === 'WARNING')
     .map((failure) => ({
@@ -26,7 +26,10 @@ function listLines(ended: EndedScenario): string[] {
   const describe = verdict === 'KNOWN' ? ({ condition }: CheckResult) => condition : describeCheckReason;
   const reason = check ? describe(check) : scenario.invalid[0];
   const own = { verdict, text: reason === undefined ? title : `${title}: ${reason.split('\n', 1)[0]}` };
-  const lines = headlines.some((headline) => headline.verdict === verdict) ? headlines : [own, ...headlines];
+  const losses = loss === undefined ? [] : [{ verdict: 'WARNING', text: `${title}: ${loss}` }];
+  const isStated =
+    headlines.some((headline) => headline.verdict === verdict) || (loss !== undefined && !check);
+  const lines = [...losses, ...(isStated ? [] : [own]), ...headlines];
   return lines.map((line) => `${line.verdict}  ${line.text}`);
 }
 

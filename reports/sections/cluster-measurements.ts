@@ -1,4 +1,4 @@
-/** The measurements that follow the verdicts on a cluster. */
+/** The measurements that accompany the verdicts on a cluster. */
 import type { Result } from '../../harness/base/result.ts';
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
 import { buildFailoverTables } from '../failovers.ts';
@@ -8,14 +8,10 @@ import { collectRunLosses, describeTrialLoss } from '../system-losses.ts';
 import { buildSystemOverheadTable } from './system-overhead.ts';
 
 export function buildClusterMeasurementBlocks(result: Result): ReportBlock[] {
-  return [
-    ...buildLostWriteBlocks(result),
-    ...buildFailoverTables(result),
-    ...buildClusterOverheadTable(result),
-  ];
+  return [...buildFailoverTables(result), ...buildClusterOverheadTable(result)];
 }
 
-/** Lost writes fail no rule, so they would otherwise hide behind a pass. */
+/** Lost writes are the worst that a run can find, so reports show them before the failures. */
 export function buildLostWriteBlocks(result: Result): ReportBlock[] {
   return buildLossBlocks(collectRunLosses(result).map(describeTrialLoss));
 }

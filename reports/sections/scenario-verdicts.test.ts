@@ -10,6 +10,7 @@ import {
   voidDependentPasses,
 } from '../../harness/judge/scoring/real-systems/prerequisites.ts';
 import { isPassFailRun } from '../scenario-verdicts.ts';
+import { formatVerdictLines } from '../verdict-lines.ts';
 import { buildRunReport } from './run.ts';
 
 const SAMPLE = SAMPLE_RESULT_WITH_CHECKS.scenarios[0]!;
@@ -69,6 +70,41 @@ test('in the suite for clusters, a rule that fails without faults voids the pass
     why: 'a pass proves nothing while cluster-idle fails',
   });
   expect(buildRunReport(buildRun(crash)).title).toBe('1 scenario: 1 passed.');
+});
+
+test('lost writes lead the report, and stand next to the verdict of their scenario', async () => {
+  const buildWithWrites = (title: string, lost: number, verdict: CheckResult['verdict']): ScenarioResult => {
+    const scenario = buildScenario(title, { verdict });
+    const row = scenario.rows[0]!;
+    const metrics = { ...row.metrics, writes_lost: { value: lost, n: 808 } };
+    return { ...scenario, isTimedForCluster: true, rows: [{ ...row, metrics }] };
+  };
+  const run = buildRun(
+    buildWithWrites('calm', 0, 'pass'),
+    buildWithWrites('late', 0, 'fail'),
+    buildWithWrites('split', 361, 'pass'),
+    buildWithWrites('crash', 2, 'fail'),
+  );
+  const files = await renderReportFiles(buildRunReport(run), ['terminal']);
+  expect(files['stdout']!.replaceAll(/\s+/g, ' ')).toContain(
+    [
+      '363 of 1616 acknowledged writes were lost in split and crash. 4 scenarios: 2 failed, 1 warned, 1 passed.',
+      'FAIL crash 2 of 808 acknowledged writes were lost. it was late Look at crash.',
+      'FAIL late it was late Look at late.',
+      'WARNING split 361 of 808 acknowledged writes were lost.',
+      'PASS calm',
+    ].join(' '),
+  );
+  expect(
+    run.scenarios.map((scenario) =>
+      formatVerdictLines({ kind: 'scored', scenario, failures: [], policy: run }),
+    ),
+  ).toEqual([
+    ['PASS  calm'],
+    ['FAIL  late: it was late'],
+    ['WARNING  split: 361 of 808 acknowledged writes were lost.'],
+    ['WARNING  crash: 2 of 808 acknowledged writes were lost.', 'FAIL  crash: it was late'],
+  ]);
 });
 
 test('failures come first with their reason and hint, and passes share a line', async () => {

@@ -66,6 +66,7 @@ test('the most serious failure comes first, and one on a slow link after all oth
     failure('gone', 'no-recovery'),
     failure('silent', 'missed-detection'),
     failure('crash', 'error'),
+    failure('split', 'defect', { symptom: { kind: 'defect', defect: 'several-leaders' } }),
   ];
   expect(sortFailures(failures).map(({ scenario }) => scenario)).toEqual(
     failures.map(({ scenario }) => scenario).reverse(),

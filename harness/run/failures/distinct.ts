@@ -1,5 +1,6 @@
 /** Tells failures apart by their causes. */
 import type { FailedCheckReference, Failure, Symptom } from '../../base/result/failure.ts';
+import { isSplitBrain } from '../../base/result/harm.ts';
 import type { Result } from '../../base/result.ts';
 import { normalizeCrashReason } from '../../judge/failures/cause-entry.ts';
 
@@ -104,7 +105,10 @@ export function sortFailures(failures: readonly Failure[]): Failure[] {
   const rank = ({ symptom, isOnSlowLink }: Failure): number =>
     isOnSlowLink ? SYMPTOMS_BY_SEVERITY.length : SYMPTOMS_BY_SEVERITY.indexOf(symptom.kind);
   return failures.toSorted(
-    (a, b) => Number(a.level === 'warn') - Number(b.level === 'warn') || rank(a) - rank(b),
+    (a, b) =>
+      Number(a.level === 'warn') - Number(b.level === 'warn') ||
+      Number(isSplitBrain(b)) - Number(isSplitBrain(a)) ||
+      rank(a) - rank(b),
   );
 }
 

@@ -19,14 +19,14 @@ export function renderScenarioGrid(result: Result): Html {
 
 /** A tile links to the scenario's first failure, or else to its measurements. */
 function renderTile(judged: ScenarioVerdict, result: Result): Html {
-  const { scenario, verdict } = judged;
+  const { scenario, verdict, loss } = judged;
   const [failure] = listFailuresOfScenario(result, scenario);
   const target = failure ? getFailureAnchor(result, failure) : getAnchorLookup(result.scenarios)(scenario);
   const reason = failure ? describeFailure(failure, judged) : describeReason(judged);
   const isUnjudged = verdict === 'PASS' && (scenario.checks.length === 0 || scenario.state !== 'complete');
   const label = isUnjudged ? (scenario.state === 'complete' ? 'no checks' : scenario.state) : verdict;
   const tone = isUnjudged ? 'unjudged' : VERDICT_TONES[verdict];
-  return html`<li class="tile-${tone}"><a href="#${target}">${scenario.title}</a> <span class="badge ${tone}">${label}</span><p>${scenario.description}</p>${reason !== undefined && html`<p class="reason">${renderInlineCode(reason)}</p>`}</li>`;
+  return html`<li class="tile-${tone}"><a href="#${target}">${scenario.title}</a> <span class="badge ${tone}">${label}</span><p>${scenario.description}</p>${loss !== undefined && html`<p class="reason">${loss}</p>`}${reason !== undefined && html`<p class="reason">${renderInlineCode(reason)}</p>`}</li>`;
 }
 
 /** The headline has the times of the scenario whose trial is shown, which may be another one. */

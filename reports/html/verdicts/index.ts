@@ -34,25 +34,25 @@ export async function renderVerdictPage({ result, facts, files }: Report<Result>
   const remarks = isChaos
     ? [...buildUnjudgedRuleBlocks(result), ...buildChaosRemarks(result)]
     : [...buildHeldRuleBlocks(result), ...buildScenarioRemarks(result), ...buildLiveCaveatBlocks(result)];
+  const losses = isSingleClusterRun(result) ? buildLostWriteBlocks(result) : [];
   const acceptance = buildCombinedAcceptanceSections(result).flatMap(({ blocks }) => blocks);
   return html`<a class="skip" href="#main:">Skip to the result</a>
 <header><b>flatline</b><span>${describeSubject(result)}</span><time datetime="${result.startedAt}">${result.startedAt.slice(0, 10)}</time></header>
 <main id="main:" class="verdicts"><h1>${renderWithUnbrokenNames(formatRunHeadline(result))}</h1>
-${renderFailures(result)}${await renderRemarks([...unexplained, ...acceptance])}
+${await renderRemarks(losses)}${renderFailures(result)}${await renderRemarks([...unexplained, ...acceptance])}
 ${await Promise.all(buildShrunkFailureSections(result).map(renderSection))}
 <section><h2>Scenarios</h2>${renderScenarioGrid(result)}</section>${await renderRemarks(remarks)}
 ${renderTableSection('Rules', isChaos ? [buildRuleTable(result)] : [])}
-${await renderMeasurements(result)}
+${renderMeasurements(result)}
 <section><h2>All metrics</h2>${await renderScenarioDetails(result)}
 <p class="fine">Every metric with its 95% CI is in <a href="${files.csv}">${files.csv}</a> and <a href="${files.json}">${files.json}</a>.</p></section>
 <footer><h2>This run</h2>${renderFactList(facts)}</footer>
 </main>`;
 }
 
-async function renderMeasurements(result: Result): Promise<Html> {
+function renderMeasurements(result: Result): Html {
   if (isSingleClusterRun(result))
-    return html`${await renderRemarks(buildLostWriteBlocks(result))}
-${renderTableSection('Results by kind of fault', buildFailoverTables(result))}
+    return html`${renderTableSection('Results by kind of fault', buildFailoverTables(result))}
 ${renderTableSection('Overhead', buildClusterOverheadTable(result))}`;
   return html`${renderTableSection('Detection time', isChaosRun(result) ? [] : buildDetectionTimeTable(result))}
 ${renderTableSection('Overhead', isSingleConnectionRun(result) ? buildConnectionOverheadTable(result) : [])}`;
