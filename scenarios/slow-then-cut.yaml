@@ -4,19 +4,35 @@ truth: { partitioned: suspect }
 warmup: 0.6 allowance
 # A delay must exceed the owner's safety margin, but not its request timeout. Neither is known.
 phases:
-  - name: slow
-    for: 0.9 allowance
+  # An owner may give its lease up while replies are slow, which must not count as a needless election.
+  - name: slow-1
+    for: 0.15 allowance
+    score: false
     faults:
-      - { fault: latency, from: store, to: leader, ways: one, delay: 0.03 allowance, for: 0.5 allowance }
-      - { fault: partition, from: leader, to: store, ways: one, at: 0.15 allowance, for: 0.35 allowance }
-  - name: slower
-    for: 0.9 allowance
+      - { fault: latency, from: store, to: leader, ways: one, delay: 0.03 allowance }
+  - name: cut-1
+    for: 0.75 allowance
     faults:
-      - { fault: latency, from: store, to: leader, ways: one, delay: 0.055 allowance, for: 0.5 allowance }
-      - { fault: partition, from: leader, to: store, ways: one, at: 0.15 allowance, for: 0.35 allowance }
-  - name: slowest
-    for: 0.9 allowance
+      - { fault: latency, from: store, to: leader, ways: one, delay: 0.03 allowance, for: 0.35 allowance }
+      - { fault: partition, from: leader, to: store, ways: one, for: 0.35 allowance }
+  - name: slow-2
+    for: 0.15 allowance
+    score: false
     faults:
-      - { fault: latency, from: store, to: leader, ways: one, delay: 0.08 allowance, for: 0.5 allowance }
-      - { fault: partition, from: leader, to: store, ways: one, at: 0.15 allowance, for: 0.35 allowance }
+      - { fault: latency, from: store, to: leader, ways: one, delay: 0.055 allowance }
+  - name: cut-2
+    for: 0.75 allowance
+    faults:
+      - { fault: latency, from: store, to: leader, ways: one, delay: 0.055 allowance, for: 0.35 allowance }
+      - { fault: partition, from: leader, to: store, ways: one, for: 0.35 allowance }
+  - name: slow-3
+    for: 0.15 allowance
+    score: false
+    faults:
+      - { fault: latency, from: store, to: leader, ways: one, delay: 0.08 allowance }
+  - name: cut-3
+    for: 0.75 allowance
+    faults:
+      - { fault: latency, from: store, to: leader, ways: one, delay: 0.08 allowance, for: 0.35 allowance }
+      - { fault: partition, from: leader, to: store, ways: one, for: 0.35 allowance }
   - { name: recovery, for: 1.3 allowance + 1s }

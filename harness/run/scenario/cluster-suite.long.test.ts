@@ -6,6 +6,7 @@ import {
   writeClusterDefinition,
   writeElectingClusterDefinition,
 } from '../../dev/testing/virtual-cluster/define.ts';
+import { writeLeaseDefinition } from '../../dev/testing/virtual-cluster/define-lease.ts';
 import { type RunOptions, run } from '../../index.ts';
 
 async function simulate(options: RunOptions): Promise<Result> {
@@ -52,6 +53,14 @@ test('an election that waits by the wall clock fails when the clocks step back',
   const system = writeElectingClusterDefinition('wall-clock', 'logged');
   const checks = listChecks(await simulate({ scenario: 'clock-steps', system }));
   expect(checks).toContain('wall-clock: clock-steps/leader-elected: fail');
+});
+
+test('a lease that counts from the reply fails when slow replies end in a cut', async () => {
+  const system = [writeLeaseDefinition('healthy'), writeLeaseDefinition('from-reply')];
+  const checks = listChecks(await simulate({ scenario: 'slow-then-cut', system }));
+  expect(checks.filter((check) => !check.endsWith('pass'))).toEqual([
+    'from-reply: slow-then-cut/single-owner: fail',
+  ]);
 });
 
 test('a cluster fails if it misses the struck node, unless nobody monitors that node', async () => {

@@ -11,6 +11,7 @@ export function writeLeaseDefinition(
     | 'waits-for-refusal'
     | 'never-retries'
     | 'forgets'
+    | 'from-reply'
     | 'wall-clock'
     | 'works-on',
 ): string {

@@ -3,7 +3,7 @@
  * an owner goes on until the store refuses it. With BUG=never-retries, a node asks only once. With EXITS=1, an
  * owner exits in place of stepping down. With BUG=forgets, a restarted store grants the lease at once. With
  * BUG=wall-clock, the store expires it by `Date`. On SIGTERM, an owner releases the lease and exits without a word,
- * but with BUG=works-on only after 4 s.
+ * but with BUG=works-on only after 4 s. With BUG=from-reply, an owner counts its lease from the reply.
  */
 import { createSocket } from 'node:dgram';
 
@@ -50,7 +50,9 @@ function runCandidate() {
   const ask = () => socket.send(String(performance.now()), PORT, STORE);
   const renewals = setInterval(ask, lease / RENEWALS_PER_LEASE);
   socket.on('message', (answer) => {
-    const remaining = Number(answer) + SAFE_SHARE * lease - performance.now();
+    const grantedAt =
+      bug === 'from-reply' && String(answer) !== 'refused' ? performance.now() : Number(answer);
+    const remaining = grantedAt + SAFE_SHARE * lease - performance.now();
     setOwner(remaining > 0);
     clearTimeout(expiry);
     if (isOwner && bug !== 'waits-for-refusal') expiry = setTimeout(setOwner, remaining, false);

@@ -15,6 +15,7 @@ test('a store must keep a lease through a restart and through a step of its cloc
   const { json } = await run({
     system: (['healthy', 'forgets', 'wall-clock'] as const).map(writeLeaseDefinition),
     scenario: ['store-restart', 'store-clock-steps'],
+    trials: 1,
     simulate: true,
     jobs: 1,
     out: createTestFolder(),
