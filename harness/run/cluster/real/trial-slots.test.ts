@@ -11,10 +11,12 @@ const BUILT_IN = {
 };
 const CUSTOM = { ...BUILT_IN, pattern: { ...BUILT_IN.pattern, file: '/mine.ts' } };
 
-test('only the trials of a custom system in a scenario in allowances share cores', () => {
+test('only the trials of a custom or light system in a scenario in allowances share cores', () => {
   const slots = new ClusterTrialSlots(undefined, HOST);
   expect(slots.countConcurrent(IN_ALLOWANCES, CUSTOM)).toBe(8);
   expect(slots.countConcurrent(IN_ALLOWANCES, BUILT_IN)).toBe(2);
+  const sentinel = { ...BUILT_IN, pattern: { ...BUILT_IN.pattern, name: 'redis-sentinel' } };
+  expect(slots.countConcurrent(IN_ALLOWANCES, sentinel)).toBe(4);
   expect(slots.countConcurrent({}, CUSTOM)).toBe(2);
 });
 

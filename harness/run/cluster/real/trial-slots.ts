@@ -8,6 +8,9 @@ const MAX_LIGHT_NODES_PER_CORE = 12;
 /** The memory to reserve for such a node, with its share of the sandbox. A judgement call. */
 const LIGHT_NODE_BYTES = 128 * 2 ** 20;
 
+/** The built-in systems whose trial, with its writers, needs well under half a core. */
+const HALF_CORE_SYSTEMS: ReadonlySet<string> = new Set(['redis-sentinel']);
+
 export interface TrialHost {
   readonly cores: number;
   readonly availableBytes: number;
@@ -18,7 +21,7 @@ type SlotPlan = Pick<TrialPlan, 'nodes' | 'pattern'>;
 
 /**
  * Without `jobs`, a trial gets a core, as a product such as Kafka needs. Trials share cores if a scenario
- * that is timed in allowances, and so mostly waits, runs the user's own system.
+ * that is timed in allowances, and so mostly waits, runs the user's own system or a light product.
  */
 export class ClusterTrialSlots {
   readonly #slots: Semaphore;
@@ -55,7 +58,10 @@ export class ClusterTrialSlots {
   }
 
   #countSlots({ isTimedForCluster }: SlotScenario, { nodes, pattern }: SlotPlan): number {
-    const isLight = isTimedForCluster && asClusterSystem(pattern)?.file !== undefined;
-    return isLight ? Math.min(nodes.length, this.#slotsPerJob) : this.#slotsPerJob;
+    const system = asClusterSystem(pattern);
+    if (!isTimedForCluster || !system) return this.#slotsPerJob;
+    if (system.file !== undefined) return Math.min(nodes.length, this.#slotsPerJob);
+    if (!HALF_CORE_SYSTEMS.has(system.name)) return this.#slotsPerJob;
+    return Math.min(MAX_LIGHT_NODES_PER_CORE / 2, this.#slotsPerJob);
   }
 }
