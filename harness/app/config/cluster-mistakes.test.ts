@@ -91,9 +91,9 @@ test.for([
   },
 );
 
-test('the suite refuses two nodes', async () => {
-  await expect(planProject("suite: 'cluster'", { run: 'members: 2' })).rejects.toThrow(
-    /needs 3 or more nodes.*mine has 2/,
+test('the suite refuses a single node', async () => {
+  await expect(planProject("suite: 'cluster'", { run: 'members: 1' })).rejects.toThrow(
+    /needs 2 or more nodes.*mine has 1/,
   );
 });
 

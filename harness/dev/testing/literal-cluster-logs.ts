@@ -87,7 +87,7 @@ export function buildClusterContext(cluster: LiteralCluster): ClusterContext {
       ? []
       : [{ kind: 'delivered', at, node: peer, peer: node, message }];
   });
-  return { history: buildHistory(cluster, [...changes, ...arrivals]), stores, needs };
+  return { history: buildHistory(cluster, [...changes, ...arrivals]), stores, needs, hasGreetings: false };
 }
 
 function listChanges({ effect, from, until, exitAt = from }: ClusterFault, fault: number): TrialEvent[] {

@@ -1,6 +1,6 @@
 /** The rules for starting the processes of a system's nodes, which live and simulated trials share. */
 
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { Ms } from '../../base/model.ts';
@@ -44,6 +44,18 @@ export function writeMissingFiles({ folder }: Member, { files = {} }: NodeProces
     mkdirSync(dirname(path), { recursive: true });
     if (!existsSync(path)) writeFileSync(path, text);
   }
+}
+
+/**
+ * Whether a node's directory has a file that the node has created or changed.
+ * @param given the text of each file that the definition provides, by path
+ */
+export function hasWrittenFiles({ folder }: Member, given: ReadonlyMap<string, string>): boolean {
+  if (!existsSync(folder)) return false;
+  return readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => join(parentPath, name))
+    .some((path) => !given.has(path) || readFileSync(path, 'utf8') !== given.get(path));
 }
 
 /** Empties a node's directory. The removal is retried, because a killed process may be finishing a write. */

@@ -9,7 +9,7 @@ import { InapplicableScenarioError } from './inapplicable.ts';
 import type { ParsedScenario } from './parse.ts';
 import { isTimedForCluster } from './relative-durations.ts';
 
-const MIN_NODES = 3;
+const MIN_NODES = 2;
 
 /** Says that a scenario has durations in allowances, and that the subject is no cluster. */
 export class NeedsClusterError extends InapplicableScenarioError {}
@@ -35,7 +35,7 @@ export function rejectUnsuitableCluster(
   if (tooSmall && isBuiltInScenarioFile(source.file))
     throw new FlatlineError(
       'unsupported',
-      `${source.name} needs ${MIN_NODES} or more nodes, so that a majority is left when one fails, but ${tooSmall.system.title} has ${tooSmall.system.run!.members}`,
+      `${source.name} needs ${MIN_NODES} or more nodes, so that one is left when another fails, but ${tooSmall.system.title} has ${tooSmall.system.run!.members}`,
       {
         where: tooSmall.written,
         fix: `set run.members to ${MIN_NODES} or more, or write a scenario of your own`,

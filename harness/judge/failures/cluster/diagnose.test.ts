@@ -135,6 +135,17 @@ describe.for(['simulated', 'live'] as const)('%s', (mode) => {
       });
     });
 
+    test('the close of a replaced connection changes the fix', () => {
+      const findFix = (connection: number): string | undefined =>
+        find([
+          talkDuring('n1', 'n3', 0),
+          { kind: 'connect', at: 9000, node: 'n3', peer: 'n1', connection: 2 },
+          { kind: 'closed', at: 13_000, node: 'n1', peer: 'n3', connection },
+        ])?.fix;
+      expect(findFix(1)).toContain('old connection');
+      expect(findFix(2)).not.toContain('old connection');
+    });
+
     test('a peer that returned late was not ignored', () => {
       const trust = logOpinion(80_000, 'n1', 'trusts', 'n3');
       expect(
@@ -179,6 +190,15 @@ describe.for(['simulated', 'live'] as const)('%s', (mode) => {
       expect(find(40_001, { faults: [freeze] })).toBe('own-pause-blamed');
       expect(find(42_000, { faults: [freeze] })).toBeUndefined();
       expect(find(40_001, { faults: [freeze, ISOLATION] })).toBeUndefined();
+    });
+
+    test('a peer that has dropped the frozen node was silent indeed', () => {
+      const events = [
+        talkDuring('n1', 'n3', 0, 12_000),
+        logOpinion(12_000, 'n3', 'suspects', 'n1'),
+        logOpinion(40_001, 'n1', 'suspects', 'n3'),
+      ];
+      expect(find(40_001, { faults: [freezeDuring('n1', 10_000, 40_000)], events })).toBeUndefined();
     });
 
     test('a step of the clock is blamed only if a replay needs it', () => {
@@ -245,6 +265,22 @@ describe.for(['simulated', 'live'] as const)('%s', (mode) => {
       expect(find([], talkDuring('n3', 'n1', 0, 10_000))?.rule).toBe('renewals-stopped');
     });
 
+    test('an owner that never renewed has not stopped', () => {
+      expect(find([], talkDuring('n3', 'n1', 0, 1000))).toBeUndefined();
+    });
+
+    test('an owner that gives up during the fault is only late', () => {
+      const stepDown: TrialEvent = { kind: 'steps-down', node: 'n3', at: 15_000 };
+      expect(find([ISOLATION], renewals, stepDown)?.cause).toContain('only after another node');
+    });
+
+    test('a grant can be on its way for as long as a fault delays it', () => {
+      const links = [{ from: 'n1', to: 'n2' }];
+      const effect = { kind: 'impairment', links, impairment: { delay: 5000 } } as const;
+      const faults = [{ effect, from: 5000, until: 10_000 }, cutDuring(['n2'], ['n1'], 10_000, 40_000)];
+      expect(find(faults, renewals)).toBeUndefined();
+    });
+
     test('a store can lose the lease in a restart', () => {
       expect(find([crashDuring('n1', 10_000, 13_000)], renewals)?.rule).toBe('lease-lost-in-restart');
       expect(find([crashDuring('n1', 2000, 3000)], renewals)?.rule).toBe('second-owner');
@@ -273,6 +309,14 @@ describe.for(['simulated', 'live'] as const)('%s', (mode) => {
       expect(find(crash, leadDuring('n3', 1000), talkDuring('n2', 'n1', 0, 3000))).toBe(
         'store-not-contacted',
       );
+    });
+
+    test('a candidate that asked once may be waiting, unless its connection has closed', () => {
+      const freeze = freezeDuring('n3', 10_000, 60_000);
+      const term = leadDuring('n3', 1000);
+      expect(find(freeze, term, sendEachSecond('n2', 'n1', 1000, 2000))).toBeUndefined();
+      expect(find(freeze, term, talkDuring('n2', 'n1', 1000, 2000))).toBeUndefined();
+      expect(find(freeze, term, pollDuring('n2', 'n1', 1000, 2000))).toBe('store-not-contacted');
     });
 
     test('the lease outlives an owner that has crashed or is cut off', () => {
@@ -315,6 +359,7 @@ describe.for(['simulated', 'live'] as const)('%s', (mode) => {
         /without a majority\.$/,
         /^Step down when no majority/,
       ],
+      ['a late step-down', ISOLATION, 16_000, /only after its successor/, /^To rule out/],
       [
         'a partition',
         ISOLATION,
@@ -336,6 +381,17 @@ describe.for(['simulated', 'live'] as const)('%s', (mode) => {
       });
       expect(diagnosis?.cause).toMatch(cause);
       expect(diagnosis?.fix).toMatch(fix);
+    });
+
+    test('a pair is not told to wait for a majority', () => {
+      const findInPair = (until?: Ms): Diagnosis | undefined =>
+        diagnose(buildDefect('several-leaders', 'n1', 'n2', 14_000, 15_000), {
+          size: 2,
+          faults: [cutDuring(['n1'], ['n2'], 10_000, 40_000)],
+          events: [leadDuring('n1', 1000, until), leadDuring('n2', 14_000), talkDuring('n1', 'n2', 0)],
+        });
+      expect(findInPair(40_600)).toBeUndefined();
+      expect(findInPair()?.fix).toMatch(/^Of two primaries/);
     });
 
     test('a minority can elect the second leader', () => {
@@ -381,11 +437,8 @@ describe.for(['simulated', 'live'] as const)('%s', (mode) => {
       expect(find(crashDuring('n3', 10_000, 40_000), ...round, election)).toBe('no-election');
     });
 
-    test('a majority that keeps talking needs the node only if its return brings a leader', () => {
-      const talk = talkDuring('n1', 'n2', 11_000);
-      expect(find(freeze, talk, election)).toBe('needs-absent-node');
-      expect(find(freeze, talk, leadDuring('n1', 50_000))).toBeUndefined();
-      expect(find(freeze, talk, leadDuring('n1', 35_000))).toBeUndefined();
+    test('the traffic of a majority does not show why its elections fail', () => {
+      expect(find(freeze, talkDuring('n1', 'n2', 11_000), election)).toBeUndefined();
     });
   });
 

@@ -7,6 +7,7 @@ import {
   type ClusterContext,
   type ClusterFinding,
   describeBarrier,
+  findAddedDelay,
   formatClusterTime,
   formatTraffic,
   listReachable,
@@ -23,6 +24,14 @@ const CHECK_QUORUM = 'when no majority has answered for an election timeout, as 
 const DURING_PARTITION: Advice = {
   cause: 'A leader does not step down without a majority.',
   fix: `Step down ${CHECK_QUORUM}. To rule out any overlap, step down before the others can start an election.`,
+};
+const TOO_LATE: Advice = {
+  cause: 'A leader without a majority steps down only after its successor is elected.',
+  fix: 'To rule out any overlap, step down before the others can start an election, counted from when the last answered heartbeat was sent.',
+};
+const IN_PAIR: Advice = {
+  cause: 'A primary does not step down when it hears its successor.',
+  fix: 'Of two primaries that hear each other, one must yield, such as the one with the older epoch.',
 };
 const AFTER_PARTITION: Advice = {
   cause: 'A leader does not step down without a majority, or when it hears its successor.',
@@ -41,6 +50,11 @@ export function diagnoseTwoLeaders(context: ClusterContext, rivals: Rivals): Clu
   );
 }
 
+/** A primary and its standby each lead without a majority by design. */
+function isPair({ history }: ClusterContext): boolean {
+  return history.index.log.nodes.length === 2;
+}
+
 function hasMajority(context: ClusterContext, node: NodeId, at: Ms): boolean {
   return 2 * listReachable(context, node, at).length > context.history.index.log.nodes.length;
 }
@@ -51,7 +65,8 @@ function explainMinorityElection(
 ): ClusterFinding | undefined {
   const { history } = context;
   const { node, from } = second;
-  const times = [from - MAX_VOTE_DELAY_MS, from];
+  if (isPair(context)) return undefined;
+  const times = [from - MAX_VOTE_DELAY_MS - findAddedDelay(context, node, from), from];
   if (times.some((at) => hasMajority(context, node, at) || listReachable(context, node, at).length === 0))
     return undefined;
   const side = listReachable(context, node, from);
@@ -80,17 +95,20 @@ function explainStaleLeader(context: ClusterContext, rivals: Rivals): ClusterFin
   const isDeaf = hasOutlasted && heard !== undefined && heard.messages >= MIN_CONTACT_MESSAGES;
   const isFrozen = stopsNode(barrier, first.node);
   // A frozen leader can do nothing, so only what it does afterwards can be a mistake.
-  if (isFrozen && !isDeaf) return undefined;
+  if ((isFrozen || isPair(context)) && !isDeaf) return undefined;
   const end = first.ended ? `until ${formatClusterTime(context, first.until)}` : 'until the end';
   const ignored = isDeaf
     ? ` After the fault, it got ${formatTraffic(context, heard)} from ${second.node}.`
     : '';
-  const advice = isFrozen ? AFTER_FREEZE : isDeaf ? AFTER_PARTITION : DURING_PARTITION;
+  const isLate = first.ended?.kind === 'steps-down' && first.until < barrier.until;
+  let advice = isLate ? TOO_LATE : DURING_PARTITION;
+  if (isDeaf) advice = isFrozen ? AFTER_FREEZE : AFTER_PARTITION;
+  if (isPair(context)) advice = IN_PAIR;
   return {
     diagnosis: {
       rule: 'no-step-down',
       cause: advice.cause,
-      evidence: `${describeBarrier(context, barrier, first.node, 'the majority')}. ${second.node} was elected at ${formatClusterTime(context, second.from)}, and ${first.node} led ${end}.${ignored}`,
+      evidence: `${describeBarrier(context, barrier, first.node, isPair(context) ? second.node : 'the majority')}. ${second.node} was elected at ${formatClusterTime(context, second.from)}, and ${first.node} led ${end}.${ignored}`,
       fix: advice.fix,
     },
     events: [first.began, barrier.began, second.began, first.ended],

@@ -11,20 +11,17 @@ import {
   type ClusterContext,
   type ClusterFinding,
   describeBarrier,
+  findAddedDelay,
   formatClusterTime,
   formatTraffic,
   MIN_CONTACT_MESSAGES,
 } from './rule.ts';
-import { describeSilence, findSilence, markSilence } from './silence.ts';
+import { describeSilence, findSilence, markSilence, type NodeSilence } from './silence.ts';
+import { canBeWaiting, hasPolledStore } from './store-traffic.ts';
 
 /** An answer of the store that was sent before a fault has been handled after this time. A judgement call. */
 const MAX_ANSWER_DELAY_MS: Ms = 1000;
 const MAX_NAMED_CANDIDATES = 3;
-
-const EXPIRY_UNNOTICED = {
-  rule: 'expiry-unnoticed',
-  cause: 'An owner does not learn that its lease has expired.',
-} as const;
 
 export function diagnoseTwoOwners(context: ClusterContext, rivals: Rivals): ClusterFinding | undefined {
   const { history, stores } = context;
@@ -68,7 +65,8 @@ function explainUngrantedLease(
 ): ClusterFinding | undefined {
   const { history, stores } = context;
   const answer = history.findArrived(stores, [second.node], spanUntil(second.from));
-  if (second.from - Math.max(answer?.last ?? -Infinity, barrier.from) < MAX_ANSWER_DELAY_MS) return undefined;
+  const longestDelay = MAX_ANSWER_DELAY_MS + findAddedDelay(context, second.node, second.from);
+  if (second.from - Math.max(answer?.last ?? -Infinity, barrier.from) < longestDelay) return undefined;
   return {
     diagnosis: {
       rule: 'lease-not-granted',
@@ -97,11 +95,15 @@ function explainCutOffOwner(context: ClusterContext, rivals: Rivals): ClusterFin
   const ignored = isDeaf
     ? ` After the fault, it still got ${formatTraffic(context, afterwards)} from the store.`
     : '';
+  const isLate = first.ended?.kind === 'steps-down' && first.until < barrier.until;
   const fix =
     'Give the lease up by the owner’s own monotonic clock, counted from when the last successful renewal was sent, and check that before acting.';
   return {
     diagnosis: {
-      ...EXPIRY_UNNOTICED,
+      rule: 'expiry-unnoticed',
+      cause: isLate
+        ? 'An owner gives its lease up only after another node has taken it.'
+        : 'An owner does not learn that its lease has expired.',
       evidence: `${describeBarrier(context, barrier, first.node, 'the store')}. ${describeTakeover(context, rivals)}${ignored}`,
       fix: isDeaf ? `${fix} Also give it up when a renewal finds another owner.` : fix,
     },
@@ -136,6 +138,8 @@ function explainStoppedRenewals(context: ClusterContext, rivals: Rivals): Cluste
   const span = { from: second.from, until: Math.min(overlap.until, calm.until) };
   const silence = findSilence(context, first.node, stores, span, second.from);
   if (silence?.since === undefined || silence.since > second.from) return undefined;
+  // A lock that lasts as long as a session needs no renewals.
+  if (!hasPolledStore(context, first.node, second.from)) return undefined;
   return {
     diagnosis: {
       rule: 'renewals-stopped',
@@ -207,6 +211,13 @@ function explainSilentCandidates(
   const onset = fault?.from ?? span.from;
   const silences = candidates.flatMap((node) => findSilence(context, node, stores, span, onset) ?? []);
   if (silences.length < candidates.length) return undefined;
+  const hasGivenUp = (silence: NodeSilence): boolean =>
+    hasPolledStore(context, silence.node, onset) || !canBeWaiting(context, silence, span.until);
+  if (!silences.every(hasGivenUp))
+    return {
+      events: [history.terms.findLast(({ from }) => from < span.from)?.began, fault?.began],
+      nodes: candidates,
+    };
   return {
     diagnosis: {
       rule: 'store-not-contacted',

@@ -143,10 +143,13 @@ function explainIgnoredPeer(
     : 'Trust a peer again when it is heard, or let it refute the suspicion.';
   // Datagrams and packets do not show which side has asked.
   const stillAsks = (history.findInitiated(node, peer, calm)?.messages ?? 0) >= MIN_CONTACT_MESSAGES;
-  const fix = stillAsks
+  const usualFix = stillAsks
     ? remedy
     : `The traffic does not show whether ${node} has stopped probing ${peer} or ignores what it hears. If it has stopped, go on after an error too. Otherwise: ${remedy}`;
-  const hasLoggedTrust = history.index.list('trusts').length > 0;
+  const fix = followsStaleClose(context, suspicion)
+    ? `${node} suspected ${peer} as an old connection closed, although a newer one was open. When a connection ends, remove its peer only if it is still that peer’s current connection.`
+    : usualFix;
+  const hasLoggedTrust = context.hasGreetings || history.index.list('trusts').length > 0;
   return {
     diagnosis: {
       rule: 'peer-ignored',
@@ -159,6 +162,21 @@ function explainIgnoredPeer(
     events: [suspicion, fault?.ended],
     marks: [{ at: heard.first, node, text: `hears ${peer} again` }],
   };
+}
+
+/** Whether a suspicion came with the end of a connection that the peer had already replaced. */
+function followsStaleClose(
+  { history: { index } }: ClusterContext,
+  { node, peer, at }: LastingSuspicion['suspicion'],
+): boolean {
+  const newest = index
+    .list('connect', peer, { after: -Infinity, until: at })
+    .findLast((event) => event.peer === node);
+  const closes = index.list('closed').filter((event) => event.at <= at + index.sameMoment);
+  if (!newest || closes.some(({ connection }) => connection === newest.connection)) return false;
+  return closes.some(
+    (event) => event.node === node && event.peer === peer && at - event.at <= index.sameMoment,
+  );
 }
 
 export function diagnoseMissingSuspicion(
@@ -228,7 +246,12 @@ export function diagnoseFalseSuspicion(
   const hadOtherFault = history
     .listFaultsAmong([node, peer])
     .some((fault) => fault !== freeze && fault.from < opinion.at && fault.until > freeze.from);
-  if (hadOtherFault) return acted;
+  // A peer that has dropped the frozen node, and stopped sending to it, was silent indeed.
+  const lastSentAt = history.findSent([peer], [node], spanUntil(freeze.until))?.last ?? -Infinity;
+  const wasDropped =
+    history.findOpinion(peer, node, freeze.until - 2 * index.sameMoment)?.kind === 'suspects' &&
+    lastSentAt < (freeze.from + freeze.until) / 2;
+  if (hadOtherFault || wasDropped) return acted;
   return {
     ...acted,
     diagnosis: {

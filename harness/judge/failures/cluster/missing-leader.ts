@@ -13,9 +13,7 @@ import {
   type ClusterFinding,
   describeBarrier,
   formatClusterTime,
-  formatTraffic,
   listReachable,
-  MAX_REACTION_MS,
   MIN_CONTACT_MESSAGES,
 } from './rule.ts';
 import { findSilence, markSilence, type NodeSilence } from './silence.ts';
@@ -44,8 +42,7 @@ export function diagnoseMissingLeader(context: ClusterContext, symptom: Symptom)
   const silences = side.flatMap(
     (member) => findSilence(context, member, listOthers(side, member), span, fault?.from ?? span.from) ?? [],
   );
-  if (silences.length < side.length)
-    return explainFormerLeader(context, vacancy) ?? explainNeededNode(context, vacancy);
+  if (silences.length < side.length) return explainFormerLeader(context, vacancy);
   return explainWaiting(context, vacancy, silences) ?? explainMissingElection(context, vacancy, silences);
 }
 
@@ -89,9 +86,9 @@ function explainMissingElection(
   return {
     diagnosis: {
       rule: 'no-election',
-      cause: 'No node starts another election.',
+      cause: 'The nodes of a majority without a leader send each other nothing.',
       evidence: describeSilentSide(context, vacancy, silences),
-      fix: 'Start an election whenever the leader has been silent for a timeout, and another one whenever an election has no winner or no answer.',
+      fix: 'Start an election whenever the leader has been silent for a timeout, and another one whenever an election has no winner or no answer. If their logs show elections, check that the nodes reconnect to each other.',
     },
     events: [fault?.began],
     nodes: side,
@@ -130,32 +127,6 @@ function explainWaiting(
     events: [barrier.began, barrier.ended, term.began],
     nodes: side,
     marks: silences.filter(({ since = span.from }) => since > span.from).flatMap(markSilence),
-  };
-}
-
-function explainNeededNode(context: ClusterContext, vacancy: Vacancy): ClusterFinding | undefined {
-  const { history } = context;
-  const { side, span, absence } = vacancy;
-  const term = findTermAfterReturn(vacancy);
-  if (!absence || !term) return undefined;
-  const { node, barrier } = absence;
-  const talk = history.findArrived(side, side, span);
-  if (!talk || talk.messages < MIN_CONTACT_MESSAGES || talk.last < (span.from + span.until) / 2)
-    return undefined;
-  const heard = history.findArrived([node], side, {
-    from: span.until,
-    until: term.from + history.index.sameMoment,
-  });
-  if (!heard || term.from - heard.first > MAX_REACTION_MS) return undefined;
-  return {
-    diagnosis: {
-      rule: 'needs-absent-node',
-      cause: 'A majority elects no leader until an absent node returns.',
-      evidence: `${describeBarrier(context, barrier, node, 'the majority')}. ${formatTruncatedList(side)} exchanged ${formatTraffic(context, talk)} without electing anyone. They heard ${node} again at ${formatClusterTime(context, heard.first)}, and ${term.node} was elected at ${formatClusterTime(context, term.from)}.`,
-      fix: 'Let more than half of all members suffice, counting the candidate’s own vote. Neither an error nor a missing answer of one node may spoil a round.',
-    },
-    events: [barrier.began, barrier.ended, term.began],
-    nodes: side,
   };
 }
 

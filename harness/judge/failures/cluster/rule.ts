@@ -1,6 +1,13 @@
 /** What the rules that diagnose a cluster get and return, and the words that they share. */
-import { getCrashedNode, getStalledNode, targetsNode } from '../../../base/effects.ts';
+import {
+  getCrashedNode,
+  getMaxAddedDelay,
+  getStalledNode,
+  targetsLinks,
+  targetsNode,
+} from '../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
+import { sum } from '../../../base/stats/arrays.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { formatTrialTime } from '../../scoring/trial-wording.ts';
 import type { FaultSpan } from '../log-index.ts';
@@ -21,6 +28,8 @@ export interface ClusterContext {
   /** Empty for a cluster that elects its leader by majority, or has none. */
   readonly stores: readonly NodeId[];
   readonly needs: RuleContext['needs'];
+  /** Whether a `trust` pattern has matched a line that ended no suspicion, and so left no event. */
+  readonly hasGreetings: boolean;
 }
 
 export interface ClusterFinding extends Pick<RuleFinding, 'headline' | 'diagnosis' | 'events'> {
@@ -35,6 +44,16 @@ export interface ClusterFinding extends Pick<RuleFinding, 'headline' | 'diagnosi
 /** Lists the nodes with which a node can have a dialogue, including itself unless it is stopped. */
 export function listReachable({ history }: ClusterContext, node: NodeId, at: Ms): NodeId[] {
   return history.index.log.nodes.filter((other) => !history.findBarrier(node, other, at));
+}
+
+/** Returns the longest delay that a fault can have added to a message which reaches a node at a time. */
+export function findAddedDelay({ history }: ClusterContext, node: NodeId, at: Ms): Ms {
+  const delays = history.index.faults.map(({ effect, from, until }) => {
+    if (!targetsLinks(effect) || !effect.links.some(({ to }) => to === node)) return 0;
+    const delay = getMaxAddedDelay(effect.impairment);
+    return from <= at && at <= until + delay ? delay : 0;
+  });
+  return sum(delays);
 }
 
 export function formatClusterTime({ history }: ClusterContext, at: Ms): string {

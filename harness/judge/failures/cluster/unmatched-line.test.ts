@@ -58,3 +58,9 @@ test.for([
   const { diagnosis, note } = find(symptom, logLine(12_000, 'n1', 'changed'))!;
   expect(diagnosis?.evidence ?? note).toMatch(new RegExp(`\`${name}\` pattern found no .* logged: changed$`));
 });
+
+test('`trust` is not doubted if it has matched without ending a suspicion', () => {
+  const context = buildClusterContext({ events: [logLine(12_000, 'n1', 'n2 is up')] });
+  const symptom: Symptom = { kind: 'no-recovery', ...PAIR };
+  expect(doubtPattern({ ...context, hasGreetings: true }, symptom, undefined)).toBeUndefined();
+});

@@ -30,6 +30,7 @@ export function doubtPattern(
   const { index } = context.history;
   const missing = findMissingEvent(context, symptom);
   if (!missing || index.list(missing.kind).length > 0) return finding;
+  if (missing.kind === 'trusts' && context.hasGreetings) return finding;
   const line = findUnmatchedLine(index, missing, symptom.at);
   if (!line) return finding;
 

@@ -20,7 +20,7 @@ export function buildNoLoggedTrustWarning(label: string): ResultWarning {
  * ends a suspicion, or is an opinion of a peer that was never suspected.
  */
 export function lacksLoggedTrust({ plan, product, observations }: RecordedTrial): boolean {
-  if (!asClusterSystem(plan.pattern)) return false;
+  if (!asClusterSystem(plan.pattern) || product?.greetings) return false;
   const suspectedLinks = new Set<string>();
   for (const { link, opinions } of observations) {
     const states = (opinions[0] ?? []).map(({ state }) => state);

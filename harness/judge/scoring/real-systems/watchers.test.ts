@@ -141,6 +141,12 @@ describe('crashes', () => {
     expect(score({ judges: ONE, product: { server: 'n1' }, crash: { node: 'n1' } })).toMatchObject(nothing);
   });
 
+  test('nobody replaces a registry, even if its workers listen too', () => {
+    const run = { judges: ONE, product: { reported: reports('n1', 'n2', 'n3') } };
+    expect(score({ ...run, crash: { node: 'n1' } })).toMatchObject({ unwatched: 1, crashes: [] });
+    expect(score({ ...run, crash: { node: 'n2' } }).crashes).toEqual(['censored']);
+  });
+
   test('a limit on crashes fails if only unwatched members crashed, which count as no missed crash', () => {
     const evidence = buildTestEvidence({ planned: 2, unwatched: 2 });
     expect(estimateUnobservedCrashes(evidence).value).toBe(0);

@@ -143,6 +143,20 @@ export function listUnconcernedSystems({ candidates, trials, planOf }: PlannedSc
     .map(({ label }) => label);
 }
 
+/**
+ * Returns the node whose role no other takes over: the only one that accepts connections, or a controller that
+ * nobody elects and that takes part in every logged opinion, such as a registry that uses UDP.
+ */
+export function findServer(trial: RecordedTrial): NodeId | undefined {
+  const { server, leaders = [], controllers = [], reported = [] } = trial.product ?? {};
+  if (server !== undefined || leaders.length > 0 || controllers.length > 0) return server;
+  const controller = findRoles(trial)?.controllers[0]?.node;
+  const isHub =
+    reported.some(({ to }) => to === controller) &&
+    reported.every(({ from, to }) => from === controller || to === controller);
+  return isHub ? controller : undefined;
+}
+
 function isMonitoredCrash(trial: RecordedTrial, node: NodeId, life: NodeIncarnation): boolean {
   if (!isJudgedByPeers(node, trial)) return false;
   const roles = findRoles(trial);
@@ -151,7 +165,7 @@ function isMonitoredCrash(trial: RecordedTrial, node: NodeId, life: NodeIncarnat
   if (wasHandedOver(trial, node, life)) return findFirstDetectingNode(trial, node, life) !== undefined;
   // A crashed controller can be replaced by another node, but a crashed server cannot be replaced by a
   // client.
-  const isUnwatchedServer = roles?.leaders.length === 0 && node === trial.product?.server;
+  const isUnwatchedServer = roles?.leaders.length === 0 && node === findServer(trial);
   return !isUnwatchedServer || findFirstDetectingNode(trial, node, life) !== undefined;
 }
 
@@ -194,7 +208,7 @@ function findResponsibleController(
   { until: crash }: NodeIncarnation,
 ): NodeId | undefined {
   const controller = holderAt(controllers, crash);
-  if (controller !== undefined && controller === trial.product?.server) return controller;
+  if (controller !== undefined && controller === findServer(trial)) return controller;
   const up = observationsAt(trial, node, crash).map(({ link }) => link.to);
   return up.find((observer) => observer === controller) ?? up[0];
 }

@@ -3,15 +3,16 @@ import type { NodeId } from '../../../base/model.ts';
 import { asClusterSystem } from '../../../base/subject.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { JudgedPair } from '../checks/chaos-pairs.ts';
+import { findServer } from '../real-systems/watchers.ts';
 
 /**
  * Whether the evidence leaves open who monitors the peer. A follower that monitors only its leader never
  * trusts a former leader again, and is right.
  */
 export function mayBeUnmonitored(trial: RecordedTrial, pairs: readonly JudgedPair[], peer: NodeId): boolean {
-  const { leaders = [], controllers = [], server } = trial.product ?? {};
+  const { leaders = [], controllers = [] } = trial.product ?? {};
   const { roles = [], stores = [] } = asClusterSystem(trial.plan.pattern) ?? {};
-  if (server !== undefined || stores.includes(peer)) return false;
+  if (findServer(trial) !== undefined || stores.includes(peer)) return false;
   if (roles.length > 0) return leaders.length === 0 && (roles.includes('leader') || controllers.length === 0);
   const isFormerLeader = leaders.at(-1)?.node !== peer && leaders.some(({ node }) => node === peer);
   return isFormerLeader && !monitorsFollowers(trial, pairs);

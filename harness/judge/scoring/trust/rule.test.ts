@@ -68,7 +68,7 @@ function judge({ faults = [], flips, roles = [], product, rule = RULE }: Setup):
   const trial = buildLiteralTrial(
     {
       faultEvents: faults,
-      pattern: buildTestClusterSystem({ roles }),
+      pattern: buildTestClusterSystem({ roles, file: 'mine.ts' }),
       nodes: NODES.map((id) => ({ id, offset: 0 })),
     },
     {
@@ -107,6 +107,20 @@ test('a restart of the observer ends its suspicion, but proves nothing just befo
     reason: 'ends-too-soon',
   });
 });
+
+test.for([
+  { wasFullMesh: true, restartedAt: 1600, kind: 'violated' },
+  { wasFullMesh: true, restartedAt: 2500, kind: 'not-judged' },
+  { wasFullMesh: false, restartedAt: 1600, kind: 'held' },
+])(
+  'a forgotten peer counts after an allowance, if all nodes had logged each other: %j',
+  ({ wasFullMesh, restartedAt, kind }) => {
+    const greetings = { wasFullMesh, forgotten: [{ node: 'n1', peer: 'n3', restartedAt, hadFiles: false }] };
+    expect(judge({ faults: [crash('n1', 1500, restartedAt)], flips: [], product: { greetings } }).kind).toBe(
+      kind,
+    );
+  },
+);
 
 describe('not judged', () => {
   test('while TCP may still be backing off, or if the suspicion is fresh', () => {

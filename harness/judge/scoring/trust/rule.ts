@@ -20,6 +20,7 @@ import type {
 import { notJudged, RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
 import { describeOutcomeReason } from '../rules/reasons.ts';
 import { type CalmPeriod, findCalmPeriod } from './calm.ts';
+import { judgeForgottenPeers } from './forgotten-peers.ts';
 import { mayBeUnmonitored } from './monitoring.ts';
 import { failsForLastingSuspicion } from './repeated.ts';
 import { listTrustSettings } from './settings.ts';
@@ -62,8 +63,8 @@ function planSuspicionEnds({
 }
 
 /**
- * Fails only for a suspicion that outlasts the allowance and never ends. One that ends late, or comes back, is
- * a false positive, which a threshold can limit.
+ * Fails for a forgotten peer, and for a suspicion that outlasts the allowance and never ends. One that ends late,
+ * or comes back, is a false positive, which a threshold can limit.
  */
 function judgeSuspicions(
   { allowance, lacksTrustPattern }: TrustRule,
@@ -88,6 +89,8 @@ function judgeSuspicions(
     .filter((suspicion) => findDeadline(suspicion) < trial.end.end)
     .sort((a, b) => a.from - b.from);
   if (overdue.length > 0) return describeViolation(trial, calm, overdue, findDeadline(overdue[0]!));
+  const forgotten = judgeForgottenPeers({ trial, pairs, until }, calm.connectedFrom + allowance);
+  if (forgotten) return forgotten;
 
   const isLongEnough = calm.connectedFrom + allowance < trial.end.end;
   if (certain.length > 0) return leaveOpen(isLongEnough ? 'fresh-suspicion' : 'ends-too-soon');

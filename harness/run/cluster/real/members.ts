@@ -253,6 +253,7 @@ export class SystemNodeManager {
   async #launch(member: Member, process: NodeProcessSpec, relaunches = 0): Promise<void> {
     const { command, environment, ready } = process;
     writeMissingFiles(member, process);
+    this.#journals.noteGivenFiles(member, process);
     const { programs, network, stop, say } = this.#setup;
     const path = programs.join(delimiter);
     const child = network.spawn(member.number, command, {

@@ -146,6 +146,7 @@ export class VirtualSystemNode implements VirtualNode {
     const { member, simulation, journals } = this.#options;
     const command = parseNodeCommand(spec.command, member.name, spec.environment);
     writeMissingFiles(member, spec);
+    journals.noteGivenFiles(member, spec);
     const file = resolveMainFile(command, member.folder);
     simulation.observer.recorder.hideSecretsOf(formatCommandWithVariables(spec));
     const tail = new OutputTail();

@@ -4,7 +4,7 @@ import { LogOpinionTracker } from './opinions.ts';
 
 const log = logLines({
   suspicion: 'lost',
-  suspect: [/^connection lost/],
+  suspect: [/^connection lost/, /^lost (?<peer>\w+)/],
   trust: [/^connected$/, /^connected to (?<peer>\w+)/],
 });
 
@@ -15,7 +15,8 @@ function createTracker(nodes: number): LogOpinionTracker {
     address: `10.0.0.${i + 1}`,
     folder: '',
   }));
-  return new LogOpinionTracker(log, { members: nodes, start: () => [] }, members);
+  const idOf = (line: string) => /^id (\w+)/.exec(line)?.[1];
+  return new LogOpinionTracker(log, { members: nodes, idOf, start: () => [] }, members);
 }
 
 test('a line without a name is about the other of two nodes', () => {
@@ -52,4 +53,24 @@ test.each([
   const tracker = createTracker(3);
   tracker.setServer(server);
   expect(() => tracker.hear(1, 'connection lost')).toThrow(expect.objectContaining({ code: 'invalid-file' }));
+});
+
+test('the id of a dead process counts only for an observer that has not named its successor', () => {
+  const tracker = createTracker(3);
+  tracker.hear(3, 'id old');
+  tracker.forget(3);
+  tracker.hear(3, 'id new');
+  tracker.hear(1, 'connected to new');
+  expect(tracker.hear(1, 'lost old')).toEqual([]);
+  expect(tracker.hear(2, 'lost old')).toEqual([{ about: 3, state: 'suspect' }]);
+  expect(tracker.hear(1, 'lost new')).toEqual([{ about: 3, state: 'suspect' }]);
+  expect(tracker.hear(1, 'connected to old')).toEqual([]);
+});
+
+test('a peer can trust an id before its node has logged it', () => {
+  const tracker = createTracker(3);
+  tracker.hear(1, 'lost n3');
+  expect(tracker.hear(1, 'connected to new')).toEqual([]);
+  tracker.hear(3, 'id new');
+  expect([...tracker.resolveEarlyTrust(3, 'id new')]).toEqual([[1, [{ about: 3, state: 'trust' }]]]);
 });

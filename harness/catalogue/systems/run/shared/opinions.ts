@@ -24,7 +24,13 @@ export class LogOpinionTracker {
   readonly #stores: ReadonlySet<number>;
   readonly #run: RealSystemDefinition;
   readonly #members: readonly Member[];
-  readonly #ids = new Map<string, number>();
+  /** For each id, its node, and the latest incarnation of the node that has logged it. */
+  readonly #ids = new Map<string, { readonly member: number; readonly incarnation: number }>();
+  readonly #incarnations = new Map<number, number>();
+  /** The newest incarnation of a peer that an observer has named by its id, keyed by the two node numbers. */
+  readonly #newestNamed = new Map<string, number>();
+  /** The pairs in which the observer's first opinion since its start was trust. */
+  readonly #greeted = new Set<string>();
   /**
    * The processes that each observer suspects on each peer node, keyed by the two node numbers. A node can
    * run several processes, such as a Redis server and a Sentinel.
@@ -33,6 +39,8 @@ export class LogOpinionTracker {
   /** Each observer's latest opinion that named no peer. Undefined once `setServer` has been called. */
   #postponed: Map<number, LoggedState> | undefined = new Map();
   #server: number | undefined;
+  /** The observers that trust an id which no node has logged as its own yet. */
+  readonly #earlyTrust = new Map<string, Set<number>>();
   /** Whether any node has logged a suspicion or a recovery of another node. */
   hasAny = false;
   /** The first peer name in a log line that matched no node of the cluster. */
@@ -53,7 +61,8 @@ export class LogOpinionTracker {
    */
   hear(observer: number, line: string): LoggedOpinionChange[] {
     const id = this.#run.idOf?.(line);
-    if (id !== undefined) this.#ids.set(id, observer);
+    if (id !== undefined)
+      this.#ids.set(id, { member: observer, incarnation: this.#incarnations.get(observer) ?? 0 });
     const renewed = this.#run.renews?.exec(line)?.groups;
     if (renewed) return this.#renew(observer, renewed['peer']!, renewed['port']!);
     return (this.#log?.read(line) ?? []).flatMap((event) => {
@@ -61,11 +70,30 @@ export class LogOpinionTracker {
       if (event.peer === UNNAMED_PEER && this.#log?.nameless)
         return this.hearOfOnlyPeer(observer, event.state);
       const about = this.memberOf(event.peer);
-      if (about === undefined) this.stranger ??= event.peer;
+      if (about === undefined) this.#hearOfStranger(observer, event.peer, event.state);
       if (about === undefined || about === observer) return [];
       this.#postponed?.delete(observer);
       return this.#update(observer, about, event.peer, event.state);
     });
+  }
+
+  #hearOfStranger(observer: number, peer: string, state: LoggedState): void {
+    this.stranger ??= peer;
+    if (state === 'suspect') this.#earlyTrust.get(peer)?.delete(observer);
+    else if (this.#run.idOf)
+      this.#earlyTrust.set(peer, (this.#earlyTrust.get(peer) ?? new Set<number>()).add(observer));
+  }
+
+  /**
+   * Peers can log a new id as up before its node has logged it. Call this with each line after `hear`.
+   * @returns the changes that such earlier lines cause, by observer
+   */
+  resolveEarlyTrust(member: number, line: string): Map<number, LoggedOpinionChange[]> {
+    const id = this.#earlyTrust.size > 0 ? this.#run.idOf?.(line) : undefined;
+    if (id === undefined) return new Map();
+    const observers = [...(this.#earlyTrust.get(id) ?? [])].filter((observer) => observer !== member);
+    this.#earlyTrust.delete(id);
+    return new Map(observers.map((observer) => [observer, this.#update(observer, member, id, 'trust')]));
   }
 
   /**
@@ -106,6 +134,13 @@ export class LogOpinionTracker {
     if (this.isStore(observer) || this.isStore(about)) return [];
     this.hasAny = true;
     const key = `${observer} ${about}`;
+    const incarnation = this.#ids.get(peer)?.incarnation;
+    if (incarnation !== undefined) {
+      // The id of a dead process can expire after its successor has joined.
+      if (incarnation < (this.#newestNamed.get(key) ?? 0)) return [];
+      this.#newestNamed.set(key, incarnation);
+    }
+    if (state === 'trust' && !this.#suspected.has(key)) this.#greeted.add(key);
     const suspected = this.#suspected.get(key) ?? new Set();
     this.#suspected.set(key, suspected);
     const wasSuspected = suspected.size > 0;
@@ -128,7 +163,14 @@ export class LogOpinionTracker {
 
   /** Clears an observer's suspicions, because a restarted node remembers nothing. */
   forget(observer: number): void {
-    for (const key of this.#suspected.keys()) if (key.startsWith(`${observer} `)) this.#suspected.delete(key);
+    this.#incarnations.set(observer, (this.#incarnations.get(observer) ?? 0) + 1);
+    for (const pairs of [this.#suspected, this.#newestNamed, this.#greeted])
+      for (const { number: about } of this.#members) pairs.delete(`${observer} ${about}`);
+  }
+
+  /** Whether the observer's first opinion of a peer, since it last started, was that the peer is up. */
+  hasGreeted(observer: number, about: number): boolean {
+    return this.#greeted.has(`${observer} ${about}`);
   }
 
   /** Returns the number of the new leader, if the line announces a leader. */
@@ -185,6 +227,6 @@ export class LogOpinionTracker {
   memberOf(peer: string): number | undefined {
     const words = peer.split(/[^\w.-]+/);
     const named = this.#members.find(({ address, name }) => words.includes(address) || words.includes(name));
-    return named?.number ?? this.#ids.get(peer);
+    return named?.number ?? this.#ids.get(peer)?.member;
   }
 }

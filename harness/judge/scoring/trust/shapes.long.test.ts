@@ -1,0 +1,41 @@
+/** Runs a registry with workers, and a primary with a standby, in virtual time. */
+import { expect, test } from 'vitest';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
+import { writeClusterDefinition } from '../../../dev/testing/virtual-cluster/define.ts';
+import { type RunOptions, run } from '../../../index.ts';
+
+function writeSystems(program: string, fields: string, bugs: readonly string[]): string[] {
+  const start = `start: (me, ...rest) => [{ ...member(me, ...rest), command: ['node', file('${program}'), me.name] }]`;
+  return bugs.map((bug) => writeClusterDefinition({ transport: 'udp', bug, run: `${start}, ${fields}` }));
+}
+
+async function listViolations(options: RunOptions): Promise<string[]> {
+  const out = createTestFolder();
+  const { json } = await run({ simulate: true, trials: 1, jobs: 1, out, reporters: [], ...options });
+  const { invalid, checks } = json.scenarios[0]!;
+  expect(invalid).toEqual([]);
+  return checks
+    .filter(({ verdict }) => verdict !== 'pass')
+    .map(({ row, name, level }) => `${row} ${name} ${level}`);
+}
+
+test('workers must return to a restarted registry, which may have restored them from a file', async () => {
+  const system = writeSystems('registry-member.js', "judges: 'one'", ['', 'registers-once', 'restores']);
+  const scenario = {
+    warmup: '1s',
+    duration: '10s',
+    faults: [{ fault: 'crash', node: 'n1', exact: true, at: '1s', for: '2s' }],
+  };
+  expect(await listViolations({ system, scenario })).toEqual([
+    'registers-once suspicion-ends fail',
+    'restores suspicion-ends warn',
+  ]);
+});
+
+test('a standby must take over from its primary', async () => {
+  const fields = 'members: 2, leads: [/^leading/], stepsDown: [/^following/]';
+  const system = writeSystems('electing-member.js', fields, ['', 'no-reelection']);
+  expect(await listViolations({ system, scenario: 'leader-crash' })).toEqual([
+    'no-reelection leader-elected fail',
+  ]);
+});
