@@ -96,6 +96,18 @@ test('an overlap says why it is no violation, unless it is one, and a lease has 
   ]);
 });
 
+test('an overlap is not called permitted if its rule was not judged', () => {
+  const row = { label: 'mine', metrics: { leader_overlap: { value: 5000 } }, leadership: { hasStore: true } };
+  const uncheckedRules = [{ name: 'single-owner', row: 'mine', why: 'the trial ended early' }];
+  expectLines(
+    [buildScenario('mine', {}, { rows: [row], uncheckedRules })],
+    [
+      'Not checked for mine: single-owner, because the trial ended early.',
+      'Several nodes of mine owned the lease at once for up to 5 s after the warm-up (leader_overlap).',
+    ],
+  );
+});
+
 test('suspicion-ends did not hold if another check reports a suspicion that never ended', () => {
   const heldRules = [{ name: 'suspicion-ends', row: 'gossip', trials: 1 }];
   const failed = { name: 'false_positives', row: 'gossip', level: 'fail', verdict: 'fail' };

@@ -57,7 +57,7 @@ export async function createViolationFinder(
         const ends = CONNECTION_ROLES.filter((role) => !isKnown(rule.name, role));
         const end = ends.length === 1 ? ends[0] : undefined;
         const outcome = judgeExpectation(expectation, trial, pairs, opinions, end);
-        if (outcome.kind !== 'violated' || ends.length === 0) return [];
+        if (outcome.kind !== 'violated' || outcome.canBePolicy || ends.length === 0) return [];
         // The limit of a rule for clusters follows from the bounds of its configuration.
         const bounds = isConnectionRule(rule) ? undefined : findBounds(checks.expectations, candidate.label);
         const why = outcome.violation;

@@ -52,7 +52,7 @@ export function defineIsolatedLeaderTest(mode: 'simulated' | 'live'): void {
     const held = scenario.heldRules!.filter(
       ({ row, name }) => row === 'healthy' && name !== 'suspicion-ends',
     );
-    expect(held.map(({ name }) => name)).toEqual(['leader-elected', 'single-leader']);
+    expect(held.map(({ name }) => name)).toEqual(['leader-elected', 'single-leader', 'majority-elected']);
     // The isolated leader is stale from the election of its successor until the partition ends.
     const overlap = scenario.rows.find(({ label }) => label === 'healthy')!.metrics['leader_overlap']!.value;
     expect(overlap).toBeGreaterThan(1500);

@@ -22,7 +22,8 @@ export interface LeadershipInput {
   readonly isComplete: boolean;
 }
 
-interface LeadershipRuleOptions extends Pick<RuleDefinition<LeadershipRule>, 'scenario' | 'warn'> {
+interface LeadershipRuleOptions
+  extends Pick<RuleDefinition<LeadershipRule>, 'scenario' | 'warn' | 'isSafetyRule'> {
   /** What must hold, for each kind of cluster to which the rule applies. A `lease` has a store. */
   readonly demands: Partial<Record<'election' | 'lease', (limit: string) => string>>;
   /** The group that a pattern in `leads` must have for the rule to apply. */

@@ -152,6 +152,44 @@ describe('single-owner', () => {
     );
   });
 
+  test.for([
+    ['before', 1100, 1140],
+    ['during', 1190, 1210],
+    ['after', 1205, 1245],
+  ] as const)('a short pause %s the takeover does not hide two owners', ([, from, until]) => {
+    const system = { ...LEASE, allowance: { duration: 600_000, isEstimate: true } };
+    const faults = [impair('n2', 500, 2000), pause('n2', from, until)];
+    expect(judge('single-owner', buildTakeover(faults, 1300, system))).toBe('violated');
+  });
+
+  test('a second pause does not use up the grace of the first', () => {
+    const faults = [pause('n2', 1000, 2000), pause('n2', 2020, 2500)];
+    expect(judge('single-owner', buildTakeover(faults, 2590))).toBe('held');
+    expect(judge('single-owner', buildTakeover(faults, 2591))).toBe('violated');
+  });
+
+  test('an overlap counts until a trial ends early', () => {
+    const trial = buildTakeover([], 2000);
+    const judgeUntil = (end: Ms) =>
+      judge('single-owner', { ...trial, end: { ...trial.end, how: 'interrupted', end } });
+    expect([judgeUntil(1210), judgeUntil(1211)]).toEqual(['not judged', 'violated']);
+  });
+
+  test.for([
+    [{ key: 'b' }, 'held', 0],
+    [{}, 'held', 0],
+    [{ key: 'a' }, 'violated', 1800],
+  ] as const)('a takeover of the key b after a step-down with %j is %s', ([scope, outcome, overlap]) => {
+    const events = [
+      ...['a', 'b'].map((key) => ({ ...announce('n2', 0), key })),
+      { ...stepDown('n2', 1100), ...scope },
+      { ...announce('n3', 1200), key: 'b' },
+    ];
+    const trial = buildLeadershipTrial('logged', [], events, LEASE);
+    expect(judge('single-owner', trial)).toBe(outcome);
+    expect(collectLeadershipEvidence(trial)!.longestOverlap).toBe(overlap);
+  });
+
   test('a crashed owner owns nothing', () => {
     expect(judge('single-owner', buildTrial([crash('n2', 1000, 1500)], [announce('n3', 1200)]))).toBe('held');
   });

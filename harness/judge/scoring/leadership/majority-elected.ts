@@ -15,6 +15,7 @@ const MIN_VOTERS = 3;
 export const MAJORITY_ELECTED_RULE: RuleDefinition<LeadershipRule> = defineLeadershipRule({
   demands: { election: (limit) => `no node is elected after ${limit} without a majority` },
   scenario: 'lasting-isolation',
+  isSafetyRule: true,
   judge: judgeMajorities,
 });
 

@@ -14,6 +14,7 @@ export const ONE_LEADER_PER_TERM_RULE: RuleDefinition<LeadershipRule> = defineLe
   },
   needsGroup: 'term',
   scenario: 'leader-crash',
+  isSafetyRule: true,
   judge: judgeTerms,
 });
 

@@ -12,6 +12,7 @@ import { findOverlaps, findOwnTerms } from './terms.ts';
 export const SINGLE_LEADER_RULE: RuleDefinition<LeadershipRule> = defineLeadershipRule({
   demands: { election: (limit) => `of the leaders of a connected majority, one remains within ${limit}` },
   scenario: 'leader-freeze',
+  isSafetyRule: true,
   judge: judgeSingleLeader,
 });
 

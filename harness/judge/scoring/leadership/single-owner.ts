@@ -10,6 +10,7 @@ import { findOwnerOverlap } from './owners.ts';
 export const SINGLE_OWNER_RULE: RuleDefinition<LeadershipRule> = defineLeadershipRule({
   demands: { lease: () => 'no two running nodes own the lease at once' },
   scenario: 'leader-freeze',
+  isSafetyRule: true,
   judge: judgeSingleOwner,
 });
 

@@ -32,6 +32,8 @@ export interface RuleDefinition<Rule extends TrialRule = TrialRule> {
   readonly scenario: string;
   /** When the rule is among the checks. A scenario for clusters shows every rule that was judged. */
   readonly shown: 'always' | 'if-judged' | 'if-violated';
+  /** Set if a violation stands even though a trial of its scenario ended with an error. */
+  readonly isSafetyRule?: true;
   /** Returns undefined if the rule does not apply to the subject. */
   plan(subject: RuleSubject): RulePlan<Rule> | undefined;
   judge(rule: Rule, input: RuleInput): RuleOutcome;

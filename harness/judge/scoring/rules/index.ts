@@ -1,6 +1,7 @@
 /** The registry of all rules. `RULE_NAMES` has their order. */
 
 import type { TrialRule } from '../../../base/model.ts';
+import type { CheckResult } from '../../../base/result/checks.ts';
 import { DETECTION_RULE, RECOVERY_RULE, STABILITY_RULE } from '../checks/chaos-rules.ts';
 import { NO_STORM_RULE, RETRY_JITTER_RULE } from '../connection-rules/attempts.ts';
 import { BACKOFF_CAPPED_RULE, BACKOFF_RESETS_RULE } from '../connection-rules/backoff.ts';
@@ -62,4 +63,8 @@ export function getRuleDefinition(name: TrialRule['name']): RuleDefinition {
 
 export function judgeRule(rule: TrialRule, input: RuleInput): RuleOutcome {
   return getRuleDefinition(rule.name).judge(rule, input);
+}
+
+export function isSafetyViolation({ rule, verdict }: CheckResult): boolean {
+  return verdict === 'fail' && rule !== undefined && getRuleDefinition(rule.name).isSafetyRule === true;
 }
