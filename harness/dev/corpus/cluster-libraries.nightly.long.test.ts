@@ -23,8 +23,8 @@ async function search(library: string): Promise<Result> {
 
 test.for([
   { library: 'democracy', violated: ['recovery'], held: ['leader-elected', 'single-leader'] },
-  { library: 'node-discover', violated: ['single-leader'], held: ['leader-elected'] },
-  { library: 'liferaft', violated: [], held: ['leader-elected', 'single-leader'] },
+  { library: 'node-discover', violated: ['single-leader'], held: ['leader-elected', 'majority-elected'] },
+  { library: 'liferaft', violated: [], held: ['leader-elected', 'single-leader', 'majority-elected'] },
 ])(
   '$library violates $violated',
   { timeout: MAX_RELEASES_RUN_TIME_MS },
