@@ -110,7 +110,13 @@ test('a list of known failures can be one text, and a rule that held is stale wh
     "scenarios: ['leader-crash', 'follower-crash'], knownFailures: ['leader-elected, follower-crash/single-leader']",
   );
   const heldRules = ['leader-elected', 'single-leader'].map((name) => ({ name, row: 'mine', trials: 1 }));
-  const passed = { state: 'complete', trialCount: { completed: 1, planned: 1 }, checks: [], heldRules };
+  const passed = {
+    state: 'complete',
+    trialCount: { completed: 1, planned: 1 },
+    checks: [],
+    warnings: [],
+    heldRules,
+  };
   const listFixed = (changes = {}): string[] => {
     const results = scenarios.map(({ id, name }) => ({ ...passed, id, title: name, ...changes }));
     return acceptKnownFailures(results, knownFailures).flatMap(listFixedKnownFailures);
