@@ -3,7 +3,12 @@ import type { TrialWriteLoss } from '../harness/base/result/write-loss.ts';
 import { renderFailoverSection } from './html/run/failover.ts';
 import { renderLostWritesSection } from './html/run/lost-writes.ts';
 import { buildLossBlocks } from './lost-writes.ts';
-import { describeTrialLoss, formatLostWriteCount, formatSystemLossHeadline } from './system-losses.ts';
+import {
+  collectRunLosses,
+  describeTrialLoss,
+  formatLostWriteCount,
+  formatSystemLossHeadline,
+} from './system-losses.ts';
 
 const outage = { time: 5200, end: 'healed', forgotten: 0 } as const;
 const crash = {
@@ -95,12 +100,17 @@ test('only the three largest losses are described in full', () => {
   ]);
 });
 
+test('a loss in an unscored phase is listed, although it has no finding', () => {
+  const scenarios = [{ title: 'reboot', invalid: [], rows: [{ figures: {}, losses: [wipe] }] }];
+  expect(collectRunLosses({ findings: [], scenarios })).toEqual([{ loss: wipe, context: ' (reboot)' }]);
+});
+
 async function renderLoss(loss: TrialWriteLoss): Promise<string> {
   const result = {
     findings: [{ kind: 'writes failed', scenario: 'b', systems: [{ candidate: 'redis', losses: [loss] }] }],
     scenarios: [
-      { title: 'a', warmup: 1000 },
-      { title: 'b', warmup: 2000 },
+      { title: 'a', warmup: 1000, invalid: [], rows: [] },
+      { title: 'b', warmup: 2000, invalid: [], rows: [] },
     ],
   };
   return (await renderLostWritesSection({ result } as never))!.text;
