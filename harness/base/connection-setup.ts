@@ -42,6 +42,8 @@ export function getServerTimeout({ serverTimeout }: PeerProtocol, interval: Ms, 
   return serverTimeout ?? 2 * interval + timeout;
 }
 
+export const PEER_EXPORTS = ['greeting', 'answer', 'path', 'heartbeat', 'message'] as const;
+
 /** Returns the names of the exports that a built-in peer needs from the user's file. */
 export function listPeerExports(protocol: PeerProtocol): string[] {
   const isUsed = {
@@ -51,7 +53,7 @@ export function listPeerExports(protocol: PeerProtocol): string[] {
     heartbeat: protocol.heartbeatInterval !== undefined,
     message: protocol.hasMessage,
   };
-  return Object.entries(isUsed).flatMap(([name, used]) => (used ? name : []));
+  return PEER_EXPORTS.filter((name) => isUsed[name]);
 }
 
 /** The reason for which the scenarios that call offered functions are skipped. */

@@ -1,4 +1,4 @@
-/** Bundles a user's file with Rolldown. Only the compiler's process loads this. */
+/** Bundles a user's file with Rolldown. No process that runs a trial loads this. */
 import { existsSync, realpathSync } from 'node:fs';
 import type { SourceMapPayload } from 'node:module';
 import { dirname, resolve } from 'node:path';

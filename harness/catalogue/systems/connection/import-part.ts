@@ -57,7 +57,11 @@ async function importPeerBundle(
   return getConnectionExports(await importBundle(toPeerRequest(file, names)));
 }
 
-function toPeerRequest(file: string, names: readonly string[]): BundleRequest {
+export function toPartRequest(file: string, part: keyof typeof PART_BUNDLES): BundleRequest {
+  return { file, ...PART_BUNDLES[part] };
+}
+
+export function toPeerRequest(file: string, names: readonly string[]): BundleRequest {
   return { file, target: 'node', selection: { kind: 'only', names } };
 }
 
@@ -75,8 +79,7 @@ async function importPart(
 ): Promise<Readonly<Record<string, unknown>>> {
   if (part === 'whole') return getConnectionExports(await importWholeFile(file));
   if (part === 'page') pageFile = file;
-  const request = { file, ...PART_BUNDLES[part] };
-  return getConnectionExports(await importBundle(request));
+  return getConnectionExports(await importBundle(toPartRequest(file, part)));
 }
 
 /** Compiles the part that the reader does not import itself, so that the roles need not. */

@@ -3,16 +3,19 @@
  * start timers or exit while it loads, so flatline does not import it into its own process.
  */
 import { readFileSync } from 'node:fs';
+import { flushCompileCache } from 'node:module';
 import { Worker } from 'node:worker_threads';
 import { listPeerExports } from '../../../base/connection-setup.ts';
 import { getKillOwnGroupSource, signalProcessGroup } from '../../../base/platform/signals.ts';
 import { watchProgramSecrets } from '../../../base/secrets/program-secrets.ts';
 import { STUB_ADVICE } from '../../../base/side-effects.ts';
 import type { LoadingPurpose } from '../../../base/util/loading/loading-scope.ts';
+import { resolveOwnImportsDirectly } from '../../../base/util/own-imports.ts';
 import { watchConnectingImports } from './addresses/connecting-imports.ts';
 import { watchOutsideAddresses } from './addresses/outside.ts';
 import { isolateIfEndIsMissing, mayExport } from './addresses/reading.ts';
 import { refuseSideEffects } from './addresses/refusals.ts';
+import { compileBrowserParts } from './browser-parts.ts';
 import { type ConnectionFileDescription, describeConnectionFile, hasConnectionRole } from './describe.ts';
 import { assertEnvironmentDeclared, declaresBrowserEnvironment } from './environment.ts';
 import { compilePeerPart, importConnectionPart, listMissingVariables } from './import-part.ts';
@@ -114,7 +117,8 @@ function reportFailure(failure: unknown): void {
 async function importAllExports(file: string): Promise<Readonly<Record<string, unknown>>> {
   if (!declaresBrowserEnvironment(file)) return importConnectionPart(file, 'whole');
   const server = mayExport(file, 'server') ? await importServer(file) : undefined;
-  const { openPage } = await import('./page/open-page.ts');
+  const restoreResolution = resolveOwnImportsDirectly();
+  const { openPage } = await import('./page/open-page.ts').finally(restoreResolution);
   await openPage({ file, server: undefined });
   return { ...(await importConnectionPart(file, 'page')), server };
 }
@@ -132,8 +136,11 @@ async function importServer(file: string): Promise<unknown> {
 
 async function describeFile({ file, purpose }: ConnectionReaderOrder): Promise<void> {
   assertFileFinished(file);
+  if (declaresBrowserEnvironment(file)) await compileBrowserParts(file);
   applySideEffectPolicy(purpose);
   await isolateIfEndIsMissing(file);
+  // Node.js would save the compiled code only at an exit, and this process is killed.
+  flushCompileCache();
   const assertImportsIdle = watchConnectingImports();
   const exports = await importAllExports(file);
   isImported = true;
