@@ -43,11 +43,11 @@ const AFTER_FREEZE: Advice = {
 };
 
 export function diagnoseTwoLeaders(context: ClusterContext, rivals: Rivals): ClusterFinding | undefined {
-  return (
-    explainMinorityElection(context, rivals) ??
-    explainStaleLeader(context, rivals) ??
-    explainIgnoredRival(context, rivals)
-  );
+  const inMinority = explainMinorityElection(context, rivals);
+  if (inMinority && !isPair(context)) return inMinority;
+  const finding = explainStaleLeader(context, rivals) ?? explainIgnoredRival(context, rivals);
+  if (!inMinority) return finding;
+  return { events: inMinority.events, ...finding, formerRule: 'elected-without-majority' };
 }
 
 /** A primary and its standby each lead without a majority by design. */
@@ -65,7 +65,6 @@ function explainMinorityElection(
 ): ClusterFinding | undefined {
   const { history } = context;
   const { node, from } = second;
-  if (isPair(context)) return undefined;
   const times = [from - MAX_VOTE_DELAY_MS - findAddedDelay(context, node, from), from];
   if (times.some((at) => hasMajority(context, node, at) || listReachable(context, node, at).length === 0))
     return undefined;

@@ -139,7 +139,10 @@ function explainStoppedRenewals(context: ClusterContext, rivals: Rivals): Cluste
   const silence = findSilence(context, first.node, stores, span, second.from);
   if (silence?.since === undefined || silence.since > second.from) return undefined;
   // A lock that lasts as long as a session needs no renewals.
-  if (!hasPolledStore(context, first.node, second.from)) return undefined;
+  if (!hasPolledStore(context, first.node, second.from)) {
+    const finding = explainSecondGrant(context, rivals) ?? { events: [first.began, second.began] };
+    return { ...finding, formerRule: 'renewals-stopped' };
+  }
   return {
     diagnosis: {
       rule: 'renewals-stopped',
@@ -217,6 +220,7 @@ function explainSilentCandidates(
     return {
       events: [history.terms.findLast(({ from }) => from < span.from)?.began, fault?.began],
       nodes: candidates,
+      formerRule: 'store-not-contacted',
     };
   return {
     diagnosis: {

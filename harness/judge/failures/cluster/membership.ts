@@ -251,7 +251,8 @@ export function diagnoseFalseSuspicion(
   const wasDropped =
     history.findOpinion(peer, node, freeze.until - 2 * index.sameMoment)?.kind === 'suspects' &&
     lastSentAt < (freeze.from + freeze.until) / 2;
-  if (hadOtherFault || wasDropped) return acted;
+  if (hadOtherFault) return acted;
+  if (wasDropped) return { ...acted, formerRule: 'own-pause-blamed' };
   return {
     ...acted,
     diagnosis: {

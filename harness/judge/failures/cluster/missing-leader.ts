@@ -42,7 +42,11 @@ export function diagnoseMissingLeader(context: ClusterContext, symptom: Symptom)
   const silences = side.flatMap(
     (member) => findSilence(context, member, listOthers(side, member), span, fault?.from ?? span.from) ?? [],
   );
-  if (silences.length < side.length) return explainFormerLeader(context, vacancy);
+  if (silences.length < side.length) {
+    const finding = explainFormerLeader(context, vacancy);
+    if (finding || !findTermAfterReturn(vacancy)) return finding;
+    return { events: [], formerRule: 'needs-absent-node' };
+  }
   return explainWaiting(context, vacancy, silences) ?? explainMissingElection(context, vacancy, silences);
 }
 

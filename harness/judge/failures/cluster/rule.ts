@@ -7,6 +7,7 @@ import {
   targetsNode,
 } from '../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
+import type { DiagnosisRule } from '../../../base/result/failure.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { formatTrialTime } from '../../scoring/trial-wording.ts';
@@ -34,6 +35,8 @@ export interface ClusterContext {
 
 export interface ClusterFinding extends Pick<RuleFinding, 'headline' | 'diagnosis' | 'events'> {
   readonly call?: RuleFinding['call'];
+  /** The cause that flatline 0.6.0 stated without enough proof, which its known failures name. */
+  readonly formerRule?: DiagnosisRule;
   /** What tells one exit from another. */
   readonly crashReason?: string;
   /** The nodes that the timeline must show, besides those of the symptom and the events. */
