@@ -3,11 +3,11 @@ import { getWallClockStep } from '../../../base/effects.ts';
 import { isChaosRule, type LeadershipRule, type Ms } from '../../../base/model.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import type { LeadsGroup } from '../../../catalogue/systems/run/shared/leadership-scope.ts';
-import type { LeadershipLog, RecordedTrial } from '../../../trace/trace.ts';
+import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { RuleDefinition, RulePlan, RuleSubject } from '../rules/definition.ts';
 import { combineParts, notJudged, type RuleOutcome } from '../rules/outcome.ts';
 import { formatTrialTime } from '../trial-wording.ts';
-import { addKeyToSymptom, appendKey, splitByKey } from './keys.ts';
+import { addKeyToSymptom, appendKey, type KeyLog, splitByKey } from './keys.ts';
 import { FALLBACK_LIMIT_MS } from './limit.ts';
 
 export interface LeadershipInput {
@@ -16,7 +16,7 @@ export interface LeadershipInput {
   /** The trial with all its faults, as metrics and warnings see it. */
   readonly recorded: RecordedTrial;
   /** The events of one key. */
-  readonly log: LeadershipLog;
+  readonly log: KeyLog;
   readonly within: Ms;
   /** False if the trial ended early. A rule can then be violated, but does not hold. */
   readonly isComplete: boolean;
@@ -67,9 +67,10 @@ function addKey(outcome: RuleOutcome, key: string | undefined): RuleOutcome {
   };
 }
 
-/** Like `combineParts`, but keeps the details of the reason for not judging. */
+/** Like `combineParts`, but prefers a violation that fails, and keeps the details of a reason. */
 function combineKeys(outcomes: readonly RuleOutcome[]): RuleOutcome {
-  const combined = combineParts(outcomes);
+  const failure = outcomes.find((outcome) => outcome.kind === 'violated' && !outcome.canBePolicy);
+  const combined = failure ?? combineParts(outcomes);
   if (combined.kind !== 'not-judged') return combined;
   return outcomes.find((outcome) => outcome.kind === 'not-judged' && outcome.reason === combined.reason)!;
 }

@@ -76,3 +76,25 @@ describe('leader-agreed', () => {
     expect(judge('leader-agreed', faults, [...events, ...later])).toBe(outcome);
   });
 });
+
+test('leader-agreed blames no winner for its silence if only followers announce a leader', () => {
+  const before = [announce('n2', 0, 'n1'), announce('n3', 0, 'n1'), announce('n1', 1200, 'n2')];
+  expect(judge('leader-agreed', [], [...before, announce('n3', 1200, 'n2')])).toBe('held');
+  expect(judge('leader-agreed', [], before)).toBe('violated');
+});
+
+test('a further key needs an owner only from its first announcement', () => {
+  const late = { ...announce('n2', 1000), key: 'b' };
+  const both = [{ ...announce('n1', 0), key: 'a' }, late];
+  expect(judge('leader-elected', [], both)).toBe('held');
+  expect(judge('leader-elected', [], [...both, stepDown('n2', 1500)])).toBe('violated');
+  expect(judge('leader-elected', [], [late])).toBe('violated');
+});
+
+test('a warning about one key hides no failure of another', () => {
+  const events = [
+    { ...announce('n3', 1500), key: 'a' },
+    { ...win('n3', 1600, '2'), key: 'b' },
+  ];
+  expect(judge('majority-elected', [impair('n3', 1000, 2000)], events)).toBe('violated');
+});

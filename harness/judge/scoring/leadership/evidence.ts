@@ -5,11 +5,11 @@ import { asClusterSystem } from '../../../base/subject.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
 import { isLogUnmatched } from '../../../trace/judged-pairs.ts';
 import { intersectSpans, mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
-import type { LeadershipLog, RecordedTrial } from '../../../trace/trace.ts';
+import type { RecordedTrial } from '../../../trace/trace.ts';
 import { getActualScoredSpans } from '../truth.ts';
 import { listLeaderChanges } from './elections.ts';
 import { findElectorateSpans, findLeaderlessSpans } from './electorate.ts';
-import { splitByKey } from './keys.ts';
+import { type KeyLog, splitByKey } from './keys.ts';
 import { findOwnerOverlap, findRunningTerms } from './owners.ts';
 import { getStores } from './store-access.ts';
 import { findOverlaps, findOwnTerms, findPossibleTerms } from './terms.ts';
@@ -59,7 +59,7 @@ export function collectLeadershipEvidence(trial: RecordedTrial): LeadershipEvide
     .reduce<LeadershipEvidence | undefined>(mergeLeadershipEvidence, undefined);
 }
 
-function collectKeyEvidence(trial: RecordedTrial, log: LeadershipLog): LeadershipEvidence {
+function collectKeyEvidence(trial: RecordedTrial, log: KeyLog): LeadershipEvidence {
   const scored = getActualScoredSpans(trial);
   const hasStore = getStores(trial).length > 0;
   const isExact = log.stepDowns === 'logged';
@@ -112,9 +112,9 @@ export function summarizeElections(leadership: LeadershipEvidence): NonNullable<
   };
 }
 
-function findFailedElections(trial: RecordedTrial, log: LeadershipLog): TimeSpan[] {
+function findFailedElections(trial: RecordedTrial, log: KeyLog): TimeSpan[] {
   const terms = findPossibleTerms(trial, log, Number.POSITIVE_INFINITY);
-  return findElectorateSpans(trial).flatMap((electorate) =>
+  return findElectorateSpans(trial, log.existsFrom).flatMap((electorate) =>
     findLeaderlessSpans(electorate, terms).filter(({ until }) => until === electorate.until),
   );
 }

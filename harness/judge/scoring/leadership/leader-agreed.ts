@@ -22,8 +22,10 @@ function judgeAgreement({ trial, log, within, isComplete }: LeadershipInput): Ru
   const { end } = trial.end;
   const calm = findElectorateSpans(trial).find(({ from, until }) => until >= end && end - from > within);
   if (!calm) return notJudged('no-settled-views');
+  const { changes, standing } = listAnnouncements(trial, log);
+  const current = changes.some(isOwnClaim) ? standing : omitSilentWinners(standing);
   // Without logged step-downs, a node may have withdrawn its own claim.
-  const views = listAnnouncements(trial, log).standing.filter(
+  const views = current.filter(
     (view) => calm.nodes.includes(view.node) && (log.stepDowns === 'logged' || !isOwnClaim(view)),
   );
   if (views.length > 1 && views.every(({ leader }) => leader === views[0]!.leader)) return RULE_HELD;
@@ -49,6 +51,11 @@ function judgeAgreement({ trial, log, within, isComplete }: LeadershipInput): Ru
       at: since + within,
     },
   };
+}
+
+/** If only followers announce a leader, the last line of the winner still names its predecessor. */
+function omitSilentWinners(views: readonly Announcement[]): Announcement[] {
+  return views.filter((view) => !views.some(({ leader, at }) => leader === view.node && at >= view.at));
 }
 
 function describeView(view: Announcement): string {

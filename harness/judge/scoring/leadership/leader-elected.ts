@@ -36,7 +36,7 @@ function judgeElection({ trial, log, within, isComplete }: LeadershipInput): Rul
   if (!isComplete) return unexercised;
   const terms = findPossibleTerms(trial, log, within);
   let isExercised = false;
-  for (const majority of findElectorateSpans(trial)) {
+  for (const majority of findElectorateSpans(trial, log.existsFrom)) {
     const gaps = findLeaderlessSpans(majority, terms);
     const gap = gaps.find(({ from, until }) => until - from > within);
     if (gap) return describeMissingLeader(trial, log, { ...gap, nodes: majority.nodes }, within);
