@@ -39,8 +39,8 @@ export interface MessageToChild {
 }
 
 export type MessageFromChild =
-  /** The self-test has passed. */
-  | { readonly kind: 'ready' }
+  /** The self-test has passed, `startTime` after the process began. */
+  | { readonly kind: 'ready'; readonly startTime: Ms }
   /** The child is not stuck, and has simulated the trial up to `reached`. */
   | { readonly kind: 'progress'; readonly reached: Ms }
   | {
@@ -48,6 +48,8 @@ export type MessageFromChild =
       readonly outcome: VirtualTrialOutcome;
       /** A child is spent if its memory has grown, or if a program has left something behind. */
       readonly isSpent: boolean;
+      /** Names what a program has changed in Node.js for good. */
+      readonly lastingChange?: string | undefined;
       /** The files that programs loaded in this trial, and in no earlier one of this child. */
       readonly loadedFiles: readonly string[];
     };

@@ -9,7 +9,7 @@ import { INDEPENDENT_CHILD_OPTIONS } from '../../../base/platform/signals.ts';
 import { cleanProgramOutput } from '../../../base/secrets/clean-text.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { childProcessScriptPath } from '../../../base/util/host.ts';
-import type { OrphanProcessReaper } from '../live/reaper.ts';
+import type { ProcessWatcher } from '../live/reaper.ts';
 import {
   CHANNEL_DESCRIPTOR,
   type MessageFromChild,
@@ -17,6 +17,7 @@ import {
   type TrialOrder,
   type VirtualTrialOutcome,
 } from './channel.ts';
+import { logRestartCost } from './early-warnings.ts';
 import { getPreloadVariables, type PreloadMode } from './preloads.ts';
 
 /** Long enough for the children of all cores to load at once on a busy machine. A judgement call. */
@@ -27,16 +28,6 @@ const MAX_ERROR_OUTPUT_CHARACTERS = 2000;
 /** The options of this process that decide how modules are found and loaded, and those of the profiler. */
 const INHERITED_OPTION =
   /^--(conditions=|(no-)?experimental-(strip|transform)-types|preserve-symlinks|cpu-prof($|-dir=|-interval=))/;
-
-/**
- * Each simulated process evaluates its modules again, which voids the code that V8 has optimised for the last
- * one. These options make V8 optimise only what stays hot, and keep the bytecode that the next process needs.
- */
-const SHORT_LIVED_CODE_OPTIONS = [
-  '--invocation-count-for-maglev=2000',
-  '--invocation-count-for-turbofan=30000',
-  '--no-flush-bytecode',
-];
 
 /** The children keep all cores busy, so helper threads would only add to the cost of collecting garbage. */
 const SERIAL_GC_OPTION = '--single-threaded-gc';
@@ -60,12 +51,13 @@ export class SimulationChild {
   readonly #child: ChildProcess;
   readonly #channel: Duplex;
   #onMessage: (message: MessageFromChild) => void = () => undefined;
+  #startTime: Ms = 0;
   #exitReason = '';
   #errorOutput = '';
 
-  constructor(reaper: OrphanProcessReaper, preloads: PreloadMode, nodeOptions: readonly string[] = []) {
+  constructor(reaper: ProcessWatcher, preloads: PreloadMode, nodeOptions: readonly string[] = []) {
     const inherited = process.execArgv.filter((option) => INHERITED_OPTION.test(option));
-    const options = [...inherited, ...SHORT_LIVED_CODE_OPTIONS, SERIAL_GC_OPTION, ...nodeOptions];
+    const options = [...inherited, SERIAL_GC_OPTION, ...nodeOptions];
     const script = childProcessScriptPath('child', import.meta.url);
     this.#child = spawn(process.execPath, [...options, '--expose-internals', '--no-warnings', script], {
       stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
@@ -111,7 +103,8 @@ export class SimulationChild {
 
   /** Resolves when the self-test has passed. */
   async waitUntilReady(): Promise<void> {
-    await this.#waitForAnswer(MAX_START_TIME_MS, () => undefined);
+    const answer = await this.#waitForAnswer(MAX_START_TIME_MS, () => undefined);
+    if (answer.kind === 'ready') this.#startTime = answer.startTime;
   }
 
   /** @param maxSilence the real time for which a program may keep the child from reporting progress */
@@ -125,6 +118,7 @@ export class SimulationChild {
     const answer = await this.#waitForAnswer(maxSilence, onProgress);
     if (answer.kind !== 'ended') throw new Error(`unexpected message from the simulation: ${answer.kind}`);
     this.isSpent ||= answer.isSpent;
+    if (answer.lastingChange !== undefined) logRestartCost(answer.lastingChange, this.#startTime);
     this.loadedFiles.push(...answer.loadedFiles);
     return answer.outcome;
   }

@@ -3,7 +3,7 @@
  * trials. The children end when nobody holds the reserve any more.
  */
 import { statSync } from 'node:fs';
-import type { OrphanProcessReaper } from '../live/reaper.ts';
+import type { OrphanProcessReaper, ProcessWatcher } from '../live/reaper.ts';
 import type { SimulationChild } from './child-handle.ts';
 
 interface IdleChild {
@@ -12,10 +12,17 @@ interface IdleChild {
   readonly changeTimes: ReadonlyMap<string, number | undefined>;
 }
 
+interface StartingChild {
+  readonly child: SimulationChild;
+  /** Resolves when the child is ready or has exited. */
+  readonly settled: Promise<void>;
+}
+
 export class ChildReserve {
   static #current: ChildReserve | undefined;
   readonly #idle: IdleChild[] = [];
   #reaper: Promise<OrphanProcessReaper> | undefined;
+  #starting: StartingChild | undefined;
   #holders = 0;
 
   /** Starts no process. The caller must `release` the reserve. */
@@ -23,6 +30,27 @@ export class ChildReserve {
     ChildReserve.#current ??= new ChildReserve();
     ChildReserve.#current.#holders++;
     return ChildReserve.#current;
+  }
+
+  /**
+   * Starts a child for the next pool, unless the reserve has one. If it fails, that pool starts another and
+   * reports the problem.
+   * @param onReady called when the child has loaded, and no longer keeps a core busy
+   */
+  static async prestartChild(onReady: () => void): Promise<void> {
+    const { SimulationChild } = await import('./child-handle.ts');
+    const { hasUserPreloads } = await import('./preloads.ts');
+    const reserve = ChildReserve.#current;
+    if (!reserve || reserve.#starting || reserve.#idle.length > 0) return;
+    if (hasUserPreloads(process.env['NODE_OPTIONS'])) return;
+    // The child need not wait for the reaper: until it runs a program, it ends with its pipe.
+    const reaper = reserve.getReaper().catch(() => undefined);
+    const watcher: ProcessWatcher = {
+      watch: (pid) => void reaper.then((started) => started?.watch(pid)),
+      forget: (pid) => void reaper.then((started) => started?.forget(pid)),
+    };
+    const child = new SimulationChild(watcher, 'skipped');
+    reserve.#starting = { child, settled: child.waitUntilReady().then(onReady, () => undefined) };
   }
 
   /** Returns the reaper that must watch the children of this reserve. */
@@ -38,6 +66,12 @@ export class ChildReserve {
 
   /** Returns a child that behaves as a new one would, and ends those that do not. */
   async take(): Promise<SimulationChild | undefined> {
+    const starting = this.#starting;
+    this.#starting = undefined;
+    if (starting) {
+      await starting.settled;
+      this.keep(starting.child);
+    }
     for (let idle = this.#idle.pop(); idle; idle = this.#idle.pop()) {
       if (isReusable(idle)) return idle.child;
       await idle.child.end();
@@ -49,6 +83,7 @@ export class ChildReserve {
     this.#holders--;
     if (this.#holders > 0) return;
     ChildReserve.#current = undefined;
+    await this.#starting?.child.kill();
     await Promise.all(this.#idle.splice(0).map(({ child }) => child.end()));
     const reaper = await this.#reaper?.catch(() => undefined);
     await reaper?.close();

@@ -6,6 +6,7 @@ import { readSync, writeSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import type { Ms } from '../../../base/model.ts';
 import { asFlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
+import { resolveOwnImportsDirectly } from '../../../base/util/own-imports.ts';
 import {
   CHANNEL_DESCRIPTOR,
   type MessageFromChild,
@@ -18,6 +19,17 @@ const STDERR = 2;
 const NEWLINE = 0x0a;
 const READ_BYTES = 4096;
 const PROGRESS_PERIOD_MS: Ms = 100;
+
+/**
+ * Each simulated process evaluates its modules again, which voids the code that V8 has optimised for the last
+ * one. These options make V8 optimise only what stays hot, and keep the bytecode that the next process needs.
+ * They are set after the first trial, because V8 then rejects the code that Node.js has compiled in advance.
+ */
+const SHORT_LIVED_CODE_OPTIONS = [
+  '--invocation-count-for-maglev=2000',
+  '--invocation-count-for-turbofan=30000',
+  '--no-flush-bytecode',
+];
 
 // The patches replace these functions with those of the current program.
 const readRealClock = performance.now.bind(performance);
@@ -59,12 +71,15 @@ async function serve(): Promise<void> {
   restoreNodeOptions();
   const pnpRuntime = findPnpRuntime(process.env['NODE_OPTIONS']);
   if (pnpRuntime !== undefined) (await import('./plug-n-play.ts')).installPlugAndPlay(pnpRuntime);
+  const restoreResolution = resolveOwnImportsDirectly();
   await import('./runtime/install.ts');
-  const { shouldReplaceChild } = await import('./runtime/health.ts');
+  const { setFlagsFromString } = await import('./runtime/internals.ts');
+  const { getLastingChange, shouldReplaceChild } = await import('./runtime/health.ts');
   const { takeLoadedFiles } = await import('./runtime/loaded-files.ts');
   const { setSharedBundleFolder } = await import('../../../base/util/loading/import-bundle.ts');
   const { runSelfTest } = await import('./runtime/self-test.ts');
   const { runVirtualTrial } = await import('./trial.ts');
+  restoreResolution();
   const exitInTurn = (outcome: VirtualTrialOutcome): never => {
     tell({ kind: 'ended', outcome, isSpent: true, loadedFiles: takeLoadedFiles() });
     // The exit may wait for the watchdog's interrupt to return, but the pool kills a child that is spent.
@@ -73,7 +88,8 @@ async function serve(): Promise<void> {
   await runSelfTest();
   // Node.js would save the compiled code only at an exit, and this process may be killed.
   flushCompileCache();
-  tell({ kind: 'ready' });
+  tell({ kind: 'ready', startTime: Math.round(readRealClock()) });
+  const pendingOptions = [...SHORT_LIVED_CODE_OPTIONS];
   for (let message = readOrder(); message; message = readOrder()) {
     const { order, cwd } = message;
     changeDirectory(cwd);
@@ -85,7 +101,14 @@ async function serve(): Promise<void> {
         error: asFlatlineError(error, folder).details,
       }),
     );
-    tell({ kind: 'ended', outcome, isSpent: shouldReplaceChild(), loadedFiles: takeLoadedFiles() });
+    tell({
+      kind: 'ended',
+      outcome,
+      isSpent: shouldReplaceChild(),
+      lastingChange: getLastingChange(),
+      loadedFiles: takeLoadedFiles(),
+    });
+    for (const option of pendingOptions.splice(0)) setFlagsFromString(option);
   }
 }
 

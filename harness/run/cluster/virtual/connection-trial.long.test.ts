@@ -108,12 +108,13 @@ test('TCP hides the loss, reordering and duplication of packets', async () => {
   expect(readScenarios().map(hasFailed), stderr).toEqual([false, true]);
 });
 
-test('a warning of the runtime reaches the result', async () => {
+test('a warning of the runtime reaches the result, and the cost of a new process is named once', async () => {
   const cwd = createProject({
-    'shares.mjs': `${HEARTBEAT}\nReflect.defineProperty(globalThis, 'shared', { value: 1 });`,
+    'shares.mjs': `${HEARTBEAT}\nconsole.count();`,
   });
-  const { readScenarios } = await simulate(cwd, ['idle', 'silent'], './shares.mjs');
-  const warning = { id: 'inexact-simulation', message: expect.stringContaining('constant global shared') };
+  const { readScenarios, stderr } = await simulate(cwd, ['idle', 'silent'], './shares.mjs');
+  expect(stderr.match(/console.count .*shares.mjs.* needs a new process, which takes \d/g)).toHaveLength(1);
+  const warning = { id: 'inexact-simulation', message: expect.stringContaining('uses console.count') };
   for (const { warnings } of readScenarios())
     expect(warnings).toContainEqual(expect.objectContaining(warning));
 });

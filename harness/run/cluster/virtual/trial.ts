@@ -1,6 +1,7 @@
 /** Runs one trial in the child process, with the runner for its kind of system. */
 
 import { isPageSystem } from '../../../base/subject.ts';
+import { resolveOwnImportsDirectly } from '../../../base/util/own-imports.ts';
 import { readTrialPlan } from '../../../trace/live-trial.ts';
 import { preparePages } from '../connection/role-page.ts';
 import { shareBuiltInServer } from '../connection/role-peer.ts';
@@ -8,6 +9,7 @@ import { testsConnectionSystem } from '../connection/tested-system.ts';
 import { installAddressRouting } from './address-routing.ts';
 import type { TrialOrder, VirtualTrialOutcome } from './channel.ts';
 import { runVirtualConnectionTrial } from './connection-trial.ts';
+import { clearPerformanceTimeline } from './runtime/unsimulated.ts';
 import { ProgramSimulation, type SimulationHost } from './simulation.ts';
 import { runVirtualSystemTrial } from './system-trial.ts';
 
@@ -18,9 +20,12 @@ export async function runVirtualTrial(
 ): Promise<VirtualTrialOutcome> {
   const plan = readTrialPlan(folder);
   const { pattern } = plan;
+  const restoreResolution = resolveOwnImportsDirectly();
   if (isPageSystem(pattern)) await preparePages();
   if (pattern?.kind === 'connection' && pattern.setup) installAddressRouting();
   if (pattern?.kind === 'connection' && pattern.setup?.builtInPeer === 'server') await shareBuiltInServer();
+  restoreResolution();
+  clearPerformanceTimeline();
   const simulation = new ProgramSimulation(plan, folder, host, eventLog);
   const runner = testsConnectionSystem(plan) ? runVirtualConnectionTrial : runVirtualSystemTrial;
   return simulation.run(runner);

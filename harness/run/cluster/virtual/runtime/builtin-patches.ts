@@ -7,7 +7,7 @@
  */
 import { syncBuiltinESMExports } from 'node:module';
 import { addContextSwitch, ProcessLocal } from './current.ts';
-import { markChildSpent } from './health.ts';
+import { noteLastingChange } from './health.ts';
 import { requireInternal } from './internals.ts';
 import { isReplacedByPage } from './page-globals.ts';
 import type { VirtualProcess } from './process.ts';
@@ -38,6 +38,7 @@ export interface BuiltinPatch {
 }
 
 const ownPatches = new ProcessLocal<BuiltinPatch[]>(() => []);
+const watchedTargets = new Set<unknown>();
 let watched: WatchedObject[] | undefined;
 let sharedPatches: BuiltinPatch[] = [];
 let isLoadingModules = false;
@@ -58,7 +59,12 @@ function listWatchedObjects(): WatchedObject[] {
     add(id, module);
     for (const name of WATCHED_CLASSES.split(' ')) add(`${id}.${name}`, module[name]);
   }
+  for (const target of labels.keys()) watchedTargets.add(target);
   return [...labels].map(([target, label]) => ({ label, target, expected: new Map() }));
+}
+
+export function isWatchedBuiltin(target: unknown): target is object {
+  return watchedTargets.has(target);
 }
 
 /** Takes the present properties for those of Node.js and the harness. */
@@ -133,15 +139,17 @@ function toggle(patch: BuiltinPatch): void {
   patch.other = Reflect.getOwnPropertyDescriptor(target, key);
   const isDone = other ? Reflect.defineProperty(target, key, other) : Reflect.deleteProperty(target, key);
   if (isDone) recordExpected(patch, other);
-  else markChildSpent();
+  else noteLastingChange(`a patch of ${formatPatchName(patch)}`);
+}
+
+function formatPatchName({ object, key }: BuiltinPatch): string {
+  return typeof key === 'symbol' ? `${object.label}[${String(key)}]` : `${object.label}.${key}`;
 }
 
 function share(patch: BuiltinPatch, witness: VirtualProcess): void {
-  const { object, key, other } = patch;
-  const name = typeof key === 'symbol' ? `${object.label}[${String(key)}]` : `${object.label}.${key}`;
   sharedPatches.push(patch);
   witness.warnings.add(
-    `a program ${other ? 'replaces' : 'adds'} ${name}, which in virtual time affects all nodes`,
+    `a program ${patch.other ? 'replaces' : 'adds'} ${formatPatchName(patch)}, which in virtual time affects all nodes`,
   );
 }
 

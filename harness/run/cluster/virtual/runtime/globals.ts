@@ -1,7 +1,8 @@
 /** Keeps the globals that a process creates from all other processes. */
 import { addContextSwitch, defineLocalProperty, ProcessLocal } from './current.ts';
-import { markChildSpent } from './health.ts';
+import { noteLastingChange } from './health.ts';
 import type { VirtualProcess } from './process.ts';
+import { keepPropertiesRemovable } from './removable-properties.ts';
 import { switchProperty } from './settings.ts';
 
 /** Node.js keeps a value that is assigned to one of these behind its getter, where no search can see it. */
@@ -48,7 +49,7 @@ function watchDefinitions(): void {
     const watched = new Proxy(Reflect.get(holder, name), {
       apply(define, self, values): unknown {
         hasDefinedGlobal ||= values[0] === globalThis;
-        return Reflect.apply(define, self, values);
+        return Reflect.apply(define, self, keepPropertiesRemovable(name, values));
       },
     });
     Reflect.set(holder, name, watched);
@@ -97,7 +98,7 @@ function removeGlobal(
   owner.warnings.add(
     `${owner.host.name} defines the constant global ${String(key)}, which all nodes then share`,
   );
-  markChildSpent();
+  noteLastingChange(`the constant global ${String(key)}`);
 }
 
 /** Call this before `installSettings`, which takes over the globals that cannot be deleted. */

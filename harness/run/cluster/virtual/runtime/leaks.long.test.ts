@@ -29,6 +29,7 @@ const SETTINGS: Change[] = [
   assign('process.title', "'mine'"),
   assign('globalThis.performance', "'mine'"),
   assign("globalThis[Symbol.for('undici.globalDispatcher.1')]", "'mine'"),
+  ["Object.defineProperty(globalThis, 'fixed', { value: 1, configurable: false })", 'globalThis.fixed', '1'],
   call('net.setDefaultAutoSelectFamily', 'false'),
   call('net.setDefaultAutoSelectFamilyAttemptTimeout', '777'),
   call('dns.setDefaultResultOrder', "'ipv6first'"),
@@ -51,6 +52,8 @@ const PATCHES: Change[] = [
   assign('Object.prototype.mine2', '1'),
   ["Object.defineProperty(globalThis, 'navigator', { value: 'mine' })", 'navigator', 'mine'],
   ["Object.defineProperty(globalThis, 'WebSocket', { value: 'mine' })", "WebSocket === 'mine'", 'true'],
+  ["Object.defineProperty(os, 'queue', { get: () => 1 })", 'os.queue', '1'],
+  ['Object.defineProperties(Math, { TAU: { value: 6 } })', 'Math.TAU', '6'],
   ['delete globalThis.fetch', 'typeof fetch', 'undefined'],
 ];
 
@@ -139,8 +142,10 @@ describe('a change of Node.js', () => {
 
   test('a later patch causes a warning', () => {
     expect(results.latePatches.warnings.map((text) => /^a program (.*), /.exec(text)?.[1]).sort()).toEqual([
+      'adds Math.TAU',
       'adds Object.prototype.mine2',
       'adds http.mine',
+      'adds os.queue',
       'adds process.mine',
       'adds process[Symbol(mine)]',
       'replaces globalThis.WebSocket',

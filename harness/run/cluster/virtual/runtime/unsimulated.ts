@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { captureCallSite, isInternalUseOfVm, locateProgram } from './call-site.ts';
 import { getCurrentProcess, ProcessLocal } from './current.ts';
-import { markChildSpent } from './health.ts';
+import { noteLastingChange } from './health.ts';
 import { requireInternal } from './internals.ts';
 import type { VirtualProcess } from './process.ts';
 import { type NativeMethod, replaceMember } from './sockets/replace-member.ts';
@@ -19,8 +19,9 @@ interface Difference {
 export const REAL_CLOCK: Difference = { effect: 'reads the real clock', outlastsTrial: false };
 const REAL_TIMELINE: Difference = {
   effect: 'reads the real clock, and shares its entries among all nodes',
-  outlastsTrial: true,
+  outlastsTrial: false,
 };
+const OBSERVED_TIMELINE: Difference = { effect: REAL_TIMELINE.effect, outlastsTrial: true };
 const REAL_CONTEXT: Difference = {
   effect: 'has the real Date and Math.random in its context',
   outlastsTrial: false,
@@ -47,9 +48,9 @@ const FUNCTIONS: readonly [difference: Difference, paths: readonly string[]][] =
       'perf_hooks.performance.getEntriesByType',
       'perf_hooks.performance.mark',
       'perf_hooks.performance.measure',
-      'perf_hooks.PerformanceObserver.prototype.observe',
     ],
   ],
+  [OBSERVED_TIMELINE, ['perf_hooks.PerformanceObserver.prototype.observe']],
   // The other functions that run code in a context call this method.
   [REAL_CONTEXT, ['vm.createContext', 'vm.Script.prototype.runInContext']],
   [
@@ -83,10 +84,9 @@ export function warnOfUse(owner: VirtualProcess, name: string, { effect, outlast
   const where = locateProgram(captureCallSite());
   if (where?.startsWith(DEFINITION_LOADER)) return;
   warned.add(name);
-  if (outlastsTrial) markChildSpent();
-  owner.warnings.add(
-    `${owner.host.name} uses ${name}${where ? ` (${where})` : ''}, which in virtual time ${effect}`,
-  );
+  const use = where ? `${name} (${where})` : name;
+  if (outlastsTrial) noteLastingChange(use);
+  owner.warnings.add(`${owner.host.name} uses ${use}, which in virtual time ${effect}`);
 }
 
 function watchFunction(path: string, difference: Difference): void {
@@ -109,6 +109,13 @@ function watchFunction(path: string, difference: Difference): void {
         },
       }),
   );
+}
+
+/** Removes the entries that the programs of earlier trials have left. */
+export function clearPerformanceTimeline(): void {
+  performance.clearMarks();
+  performance.clearMeasures();
+  performance.clearResourceTimings();
 }
 
 export function installUnsimulatedWarnings(): void {
