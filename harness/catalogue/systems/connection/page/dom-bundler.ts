@@ -12,6 +12,8 @@ const ENTRY_SOURCE = `
   export { default as EventTarget } from './event/EventTarget.js';
   export * as PropertySymbol from './PropertySymbol.js';
 `;
+/** Deleting a property that is not the newest makes V8 store an object as a hash table. */
+const HASH_TABLE_FIELD = '#isHashTable = (this.a = this.b = 0, delete this.a, delete this.b);';
 
 const build = await rolldown({
   input: entry,
@@ -31,6 +33,14 @@ const build = await rolldown({
       transform: {
         filter: { id: /PublicSuffixList\.js$/ },
         handler: (code) => code.replace(/new Set\(\[[^\]]*\]\)/g, 'new Set()'),
+      },
+    },
+    {
+      // V8 would create a hidden class for each of a window's hundreds of properties, which doubled its cost.
+      name: 'store-window-as-hash-table',
+      transform: {
+        filter: { id: /BrowserWindow\.js$/ },
+        handler: (code) => code.replace(/class BrowserWindow extends \w+ \{/, `$& ${HASH_TABLE_FIELD}`),
       },
     },
   ],
