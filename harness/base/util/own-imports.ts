@@ -7,10 +7,10 @@ import nodeModule from 'node:module';
 const ROOT_URL = new URL('../../../', import.meta.url).href;
 const EXTENSION = import.meta.url.endsWith('.ts') ? '.ts' : '.js';
 const FORMAT = EXTENSION === '.ts' ? 'module-typescript' : 'module';
-/** Matches a path from the root. The test subjects in `harness/dev/` must load as a user's files do. */
-const OWN_PATH = /^(?:harness\/(?!dev\/)|reports\/|detectors\/|packages\/)/;
+/** Matches a path from the root. Templates and the test subjects in `harness/dev/` load as a user's files do. */
+const OWN_PATH = /^(?:harness\/(?!dev\/|app\/cli\/templates\/)|reports\/|scenarios\/|detectors\/|packages\/)/;
 
-function isOwnFile(url: string): boolean {
+export function isOwnFile(url: string): boolean {
   return url.startsWith(ROOT_URL) && OWN_PATH.test(url.slice(ROOT_URL.length));
 }
 

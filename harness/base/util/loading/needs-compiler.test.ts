@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
+import { packageRoot } from '../host.ts';
 import { needsCompilerLater } from './needs-compiler.ts';
 import { inspectProjectSources } from './project-sources.ts';
 
@@ -16,4 +17,9 @@ test.each([
   const folder = createTestFolder();
   writeTestFiles(folder, { 'main.mjs': source });
   expect(await needsCompilerLater(inspectProjectSources(join(folder, 'main.mjs')))).toBe(expected);
+});
+
+test("flatline's own code is not inspected", () => {
+  const scenario = join(packageRoot(), 'scenarios/wan-spikes.ts');
+  expect(inspectProjectSources(scenario).files).toEqual([scenario]);
 });

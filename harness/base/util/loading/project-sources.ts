@@ -1,7 +1,9 @@
 /** Inspects a user's file and the files that it imports by relative paths, without running them. */
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import type { ESTree } from 'rolldown/utils';
+import { isOwnFile } from '../own-imports.ts';
 import { OPTIONS_EXPORT } from './bundle.ts';
 import { listEnvReads, needsViteFeatures } from './import-meta.ts';
 import {
@@ -38,6 +40,8 @@ export function inspectProjectSources(entry: string): ProjectSources {
   let declaresOptions = false;
   let dependsOnBuild = false;
   for (const file of files) {
+    // A built-in scenario imports all of flatline, which needs no compiler and takes many seconds to parse.
+    if (isOwnFile(pathToFileURL(file).href)) continue;
     const source = NATIVE_SCRIPT.test(file) ? readFileSync(file, 'utf8') : '';
     const program = WORTH_PARSING.test(source) ? parseSource(source) : undefined;
     const nodes = listSyntaxNodes(program);
