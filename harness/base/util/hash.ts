@@ -9,11 +9,14 @@ export function hashJson(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex');
 }
 
+let sourceHash: string | undefined;
+
 /**
  * Returns a hash of all flatline code that can affect results. Unlike the version number, the hash differs
  * between two development builds of the same version.
  */
 export function hashFlatlineSource(): string {
+  if (sourceHash !== undefined) return sourceHash;
   const hasher = createHash('sha256');
   for (const folder of flatlineSourceFolders()) {
     for (const name of readdirSync(folder, { recursive: true }).map(String).sort()) {
@@ -21,7 +24,8 @@ export function hashFlatlineSource(): string {
       hasher.update(name).update(readFileSync(join(folder, name)));
     }
   }
-  return hasher.digest('hex');
+  sourceHash = hasher.digest('hex');
+  return sourceHash;
 }
 
 export function hashFile(path: string): string {

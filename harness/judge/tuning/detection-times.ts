@@ -187,7 +187,7 @@ const MIN_RANGE_FRACTION = 1e-6;
  * The cumulative distribution function of a mixture, as the total weight up to each of evenly spaced times.
  */
 class Distribution {
-  readonly #step: Ms;
+  #step: Ms = Number.NaN;
   /**
    * The jump of the cumulative distribution function at each step. The function is a sum of ramps, and each
    * ramp adds a jump at one step and a slope (`#slopes`) from there on.
@@ -196,15 +196,19 @@ class Distribution {
   readonly #slopes = new Float64Array(STEPS + 1);
   readonly within = new Float64Array(STEPS + 1);
 
-  constructor(mixture: readonly MixturePart[], range: Ms) {
+  /** Replaces the function with that of a mixture, from 0 to `range`. */
+  tabulate(mixture: readonly MixturePart[], range: Ms): void {
+    const jumps = this.#jumps.fill(0);
+    const slopes = this.#slopes.fill(0);
+    const { within } = this;
     this.#step = range / STEPS;
     for (const part of mixture) this.#add(part);
     let now = 0;
     let slope = 0;
     for (let i = 0; i <= STEPS; i++) {
-      now += slope + this.#jumps[i]!;
-      slope += this.#slopes[i]!;
-      this.within[i] = now;
+      now += slope + jumps[i]!;
+      slope += slopes[i]!;
+      within[i] = now;
     }
   }
 
@@ -253,6 +257,9 @@ class Distribution {
   }
 }
 
+/** One table serves all configurations, because allocating it takes longer than filling it. */
+const distribution = new Distribution();
+
 function sumWeights(mixture: readonly MixturePart[]): number {
   let totalWeight = 0;
   for (const { components } of mixture) for (const weight of components.weights) totalWeight += weight;
@@ -293,7 +300,7 @@ export function computeDetectionQuantiles(
   // 1.
   const targetWeight = (probability: number): number => totalWeight * Math.min(probability, 1 - 1e-12);
   for (let range = 1.2 * guess; range < MAX_DETECTION_TIME_MS; range *= 4) {
-    const distribution = new Distribution(mixture, range);
+    distribution.tabulate(mixture, range);
     const end = distribution.timeOf(targetWeight(last));
     // Grow a range that is too short. Shrink a range that is much too long, because its steps are too coarse.
     if (end === undefined) continue;
@@ -303,10 +310,11 @@ export function computeDetectionQuantiles(
       range = end / 3.5;
       continue;
     }
-    return probabilities.map((probability) => {
-      const time = distribution.timeOf(targetWeight(probability))!;
-      return isTooCoarse(time) ? computeDetectionQuantiles(mixture, [probability], time)[0]! : time;
-    });
+    // All times are read first, because refining one overwrites the table.
+    const times = probabilities.map((probability) => distribution.timeOf(targetWeight(probability))!);
+    return times.map((time, i) =>
+      isTooCoarse(time) ? computeDetectionQuantiles(mixture, [probabilities[i]!], time)[0]! : time,
+    );
   }
   // The last quantile is infinite, but the lower quantiles may still be finite.
   const rest = probabilities.slice(0, -1);

@@ -7,6 +7,7 @@ import {
   kishEffectiveSampleSize,
   UNBOUNDED_INTERVAL,
 } from '../../base/stats/intervals.ts';
+import { memoizeWeak } from '../../base/stats/memoize.ts';
 import { computeMeanFalsePositiveDuration, computeQueryAccuracy } from '../../base/stats/mistakes.ts';
 import {
   estimateClusterRobustError,
@@ -127,6 +128,10 @@ function computeAccuracyMetrics(
   };
 }
 
+const getQuantileIds = memoizeWeak((shares: readonly number[]) =>
+  shares.map((quantile) => formatAggregateId({ quantile })),
+);
+
 /**
  * Builds the stored detection times. JSON has neither NaN (nothing measured) nor Infinity (never detected),
  * so both become null.
@@ -138,9 +143,7 @@ function buildDetectionMetrics(
   worst: Ms,
 ): ReplayedDetectionTimes {
   const finiteOrNull = (value: Ms): Ms | null => (Number.isFinite(value) ? value : null);
-  const named = shares.map(
-    (share, i) => [formatAggregateId({ quantile: share }), finiteOrNull(quantiles[i]!)] as const,
-  );
+  const named = getQuantileIds(shares).map((id, i) => [id, finiteOrNull(quantiles[i]!)] as const);
   const quantilesById = Object.fromEntries(named) as Pick<ReplayedDetectionTimes, 'p50' | 'p90' | 'p99'>;
   return { mean: finiteOrNull(mean), ...quantilesById, worst: finiteOrNull(worst) };
 }

@@ -6,7 +6,7 @@
 import { detectorWrappers } from '../../../../detectors/wrappers/index.ts';
 import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model.ts';
-import { findMax } from '../../../base/stats/arrays.ts';
+import { findMax, partitionPoint } from '../../../base/stats/arrays.ts';
 import { listDurationParams } from '../../../base/util/params.ts';
 import { smokeTestDetector } from '../../candidates/create.ts';
 import { formatDetectorParamValues, isIntegerParameter, roundToThreeDigits } from '../grid.ts';
@@ -61,10 +61,12 @@ export class ParamRanges {
   readonly margin: ParamAxis | undefined;
   readonly #definition: DetectorDefinition;
   readonly #interval: Ms;
+  readonly #isBuiltIn: boolean;
 
   constructor(definition: DetectorDefinition, subject: SearchSubject, interval: Ms) {
     this.#definition = definition;
     this.#interval = interval;
+    this.#isBuiltIn = subject.file === undefined;
     const free = listFreeAxes(definition, subject, interval);
     this.start = this.#chooseStart(subject.params, free);
     const margin = this.#chooseMargin(free);
@@ -85,7 +87,10 @@ export class ParamRanges {
     const { param, values } = this.margin;
     const isValid = (value: unknown): boolean => this.#isValid({ ...shape, [param]: value });
     const ends = [values[0], values.at(-1)];
-    const valid = ends.every(isValid) ? values : ends.some(isValid) ? values.filter(isValid) : [];
+    const validEnds = ends.filter(isValid);
+    let valid: readonly unknown[] = [];
+    if (validEnds.length === ends.length) valid = values;
+    else if (validEnds.length > 0) valid = this.#keepValid(values, isValid, validEnds[0]);
     return {
       param,
       length: valid.length,
@@ -172,8 +177,25 @@ export class ParamRanges {
     const high = Math.max(1, ...positive) * MARGIN_WIDENING;
     const widened = new Set(given);
     for (let value = low; value < high; value *= MARGIN_STEP_RATIO) widened.add(this.round(param, value));
-    const valid = [...widened].filter((value) => this.#isValid({ ...this.start, [param]: value }));
-    return { param, values: valid.sort((a, b) => a - b) };
+    const sorted = [...widened].sort((a, b) => a - b);
+    const isValid = (value: unknown): boolean => this.#isValid({ ...this.start, [param]: value });
+    return { param, values: this.#keepValid(sorted, isValid, given.find(isValid)) };
+  }
+
+  /**
+   * Filters thousands of sorted margins. A built-in detector accepts one unbroken range, whose ends are found by
+   * bisection. A user's schema may have holes, so each value is tried.
+   */
+  #keepValid(
+    values: readonly unknown[],
+    isValid: (value: unknown) => boolean,
+    knownValid: unknown,
+  ): unknown[] {
+    const inside = values.indexOf(knownValid);
+    if (!this.#isBuiltIn || inside < 0) return values.filter(isValid);
+    const from = partitionPoint(inside, (i) => !isValid(values[i]));
+    const count = partitionPoint(values.length - from, (i) => isValid(values[from + i]));
+    return values.slice(from, from + count);
   }
 }
 

@@ -93,7 +93,11 @@ export class SettingReplayer {
     let count = 1;
     while (count < recording.rounds.length && countTuningCrashes(takeRounds(count)) < SAMPLE_CRASHES)
       count *= 2;
-    return new SettingReplayer(this.#definition, takeRounds(count), this.#Finder);
+    return this.withRecording(takeRounds(count));
+  }
+
+  withRecording(recording: TuningRecording): SettingReplayer {
+    return new SettingReplayer(this.#definition, recording, this.#Finder);
   }
 
   /** Returns the family with which one replay measures the whole curve, if there is one. */

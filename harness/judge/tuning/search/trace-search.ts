@@ -41,7 +41,8 @@ export async function runTraceSearch(
   if (countTuningCrashes(recording) === 0)
     return task.goals.map(() => ({ marginParam: undefined, settings: [] }));
   const whole = await openSearchSpace(task, recording);
-  const leading = await openSearchSpace(task, takeLeadingRounds(recording, task.shapeHeartbeats));
+  const leadingRounds = takeLeadingRounds(recording, task.shapeHeartbeats);
+  const leading: SearchSpace = { ...whole, replayer: whole.replayer.withRecording(leadingRounds) };
   const answers: TraceSearchAnswer[] = [];
   let start = task.start ?? whole.ranges.start;
   let best: MeasuredSetting | undefined;
