@@ -19,12 +19,8 @@ export interface ObservedCrash {
 
 type ObserverOutcome = Pick<CrashOutcome, 'kind' | 'time' | 'observerEnded'>;
 
-const OUTCOMES_BY_LETTER = {
-  d: { kind: 'detected' },
-  m: { kind: 'missed' },
-  c: { kind: 'censored' },
-  o: { kind: 'censored', observerEnded: true },
-} as const;
+/** The letter `o` marks a crash whose observer ended first. */
+const KINDS_BY_LETTER = { d: 'detected', m: 'missed', c: 'censored', o: 'censored' } as const;
 
 /** Decodes the crash outcomes that a row stores, keyed by trial index and crash name. */
 export function decodeObservedCrashes(
@@ -35,8 +31,10 @@ export function decodeObservedCrashes(
   const crashesByKey = new Map<string, { trial: number; views: ObserverOutcome[] }>();
   for (const [trial, keys] of buildCrashKeys(crashes).entries()) {
     for (const [i, key] of keys.entries()) {
-      const letter = rowTrials!.outcomes[trial]![i] as keyof typeof OUTCOMES_BY_LETTER;
-      const view = { ...OUTCOMES_BY_LETTER[letter], time: rowTrials!.detection[trial]![i]! };
+      const letter = rowTrials!.outcomes[trial]![i] as keyof typeof KINDS_BY_LETTER;
+      const kind = KINDS_BY_LETTER[letter];
+      const time = rowTrials!.detection[trial]![i]!;
+      const view: ObserverOutcome = letter === 'o' ? { kind, observerEnded: true, time } : { kind, time };
       const crash = crashesByKey.get(key);
       if (crash) crash.views.push(view);
       else crashesByKey.set(key, { trial, views: [view] });

@@ -3,7 +3,6 @@
  * observer's outcome is called a *view*.
  */
 import { sum } from '../../../base/stats/arrays.ts';
-import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import {
   type CrashOutcome,
   type DetectionCurveStep,
@@ -55,18 +54,21 @@ export function getDetectionCurve(
   events: EventDetectionStats,
   by: 'times' | 'first' | 'last' = 'times',
 ): readonly DetectionCurveStep[] {
-  const curves = getCurveCache(events);
-  curves[by] ??= kaplanMeierFromFrequencies(
-    events[by],
-    by === 'times' ? computeEffectiveSampleSize(events) / events.views : 1,
-  );
-  return curves[by];
+  const times = events[by];
+  const weight = by === 'times' ? computeEffectiveSampleSize(events) / events.views : 1;
+  if (latestCurve?.times !== times || latestCurve.weight !== weight)
+    latestCurve = { times, weight, steps: kaplanMeierFromFrequencies(times, weight) };
+  return latestCurve.steps;
 }
 
-/** A cache of the detection curves, because several quantiles need the same curve. */
-const getCurveCache = memoizeWeak(
-  (_: EventDetectionStats): { [by in 'times' | 'first' | 'last']?: readonly DetectionCurveStep[] } => ({}),
-);
+interface CachedCurve {
+  readonly times: DetectionTimesByOutcome;
+  readonly weight: number;
+  readonly steps: readonly DetectionCurveStep[];
+}
+
+/** Consecutive metrics need the same curve. Earlier curves are not kept, because each takes up to a megabyte. */
+let latestCurve: CachedCurve | undefined;
 
 /**
  * Returns the effective sample size (Kish): the number of independent detection times that would be as
