@@ -68,6 +68,6 @@ test('the manual says what each fault of a middlebox does in a live run', () => 
   const undocumented = names
     .filter((name) => listExampleEffects(name).every(findMiddleboxTraits))
     .filter((name) => !firstCells.some((cell) => cell.includes(`\`${name}\``)));
-  const fix = `add it to the tables of faults for Toxiproxy and the kernel network in ${CONNECTIONS_PAGE}`;
+  const fix = `add it to the table of faults for Toxiproxy and the kernel network in ${CONNECTIONS_PAGE}`;
   expect(undocumented, fix).toEqual([]);
 });

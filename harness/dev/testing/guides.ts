@@ -31,7 +31,7 @@ export function readGuideText(guide: string): string {
 
 /**
  * Returns the example files of a guide by name. An example file is a code block whose first line is a comment
- * with a file name.
+ * with a file name, or a file in `testdata/guides/<guide>/` that the guide links to.
  */
 export function extractGuideExampleFiles(guide: string): Record<string, string> {
   const blocks = readGuideText(guide).matchAll(
@@ -40,7 +40,13 @@ export function extractGuideExampleFiles(guide: string): Record<string, string> 
   // A script keeps its first line, so that its line numbers are those that a reader gets.
   const toText = (file: string, content: string): string =>
     /\.m?js$/.test(file) ? `// ${file}\n${content}` : content;
-  return Object.fromEntries([...blocks].map(([, file, content]) => [file!, toText(file!, content!)]));
+  const links = readGuideText(guide).matchAll(
+    /\]\(\.\.\/(harness\/dev\/testdata\/guides\/[\w-]+\/([^)]+))\)/g,
+  );
+  return Object.fromEntries([
+    ...[...blocks].map(([, file, content]) => [file!, toText(file!, content!)] as const),
+    ...[...links].map(([, path, file]) => [file!, readGuideText(path!)] as const),
+  ]);
 }
 
 /** Returns the example files that a guide borrows from another, with a link such as [`feed.mjs`](debug.md). */

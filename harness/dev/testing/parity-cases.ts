@@ -19,7 +19,7 @@ type ParityExpectation =
   | { readonly kind: 'same'; readonly outcome: ParityOutcome }
   | {
       readonly kind: 'differs';
-      /** What a network does and the proxy does not. It is a row of the table in `docs/connections.md`. */
+      /** What a network does and the proxy does not. It has a row in `docs/reference/connections.md`. */
       readonly reason: string;
       readonly simulated: ParityOutcome;
       readonly live: ParityOutcome;
