@@ -6,9 +6,9 @@ import { writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { spawnFlatline } from '../../dev/testing/cli.ts';
-import { createGuideProject } from '../../dev/testing/guides.ts';
 import { buildLiveScenarioYaml } from '../../dev/testing/live-runs.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
+import { createPythonClusterProject } from '../../dev/testing/python-cluster.ts';
 import { TOXIPROXY_VERSION } from './live/toxiproxy/install.ts';
 import { which } from './programs.ts';
 import { checkSandboxSupport } from './real/sandbox-problem.ts';
@@ -68,6 +68,6 @@ test.skipIf(await checkSandboxSupport()).each([
   await expectInterrupted(
     ['run', 'crash', '--system', './members.ts'],
     { PATH },
-    createGuideProject('docs/custom-systems.md'),
+    createPythonClusterProject(),
   );
 });

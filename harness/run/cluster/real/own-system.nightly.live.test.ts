@@ -1,7 +1,4 @@
-/**
- * Runs the guide's example of a user-defined system as a reader would, but without a sandbox: the nodes are
- * processes on loopback.
- */
+/** Runs a user-defined system without a sandbox: the nodes are processes on loopback. */
 import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
@@ -10,13 +7,13 @@ import { loadSystem } from '../../../catalogue/systems/model/load.ts';
 import type { Member } from '../../../catalogue/systems/run/shared/define.ts';
 import { LogOpinionTracker } from '../../../catalogue/systems/run/shared/opinions.ts';
 import { buildNodeProcesses } from '../../../catalogue/systems/run/shared/processes.ts';
-import { createGuideProject } from '../../../dev/testing/guides.ts';
+import { createPythonClusterProject } from '../../../dev/testing/python-cluster.ts';
 import { which } from '../programs.ts';
 
 test.skipIf(process.platform !== 'linux' || !(await which('python3')))(
-  'docs/custom-systems.md: members of its example notice a crash, and a restart',
+  'the Python members of a custom system notice a crash, and a restart',
   async () => {
-    const folder = createGuideProject('docs/custom-systems.md');
+    const folder = createPythonClusterProject();
     const { system } = await loadSystem('./members.ts', folder);
     const all = [1, 2, 3].map((number): Member => {
       return { number, name: `n${number}`, address: `127.7.0.${number}`, folder };
