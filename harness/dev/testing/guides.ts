@@ -15,8 +15,8 @@ function listMarkdownFiles(directory: string, recursive = false): string[] {
 export const GUIDE_PATHS: readonly string[] = [
   'README.md',
   ...listMarkdownFiles('docs'),
-  ...listMarkdownFiles('docs/reference').filter((page) => !isForwardingPage(readGuideText(page))),
-];
+  ...listMarkdownFiles('docs/reference'),
+].filter((page) => !isForwardingPage(readGuideText(page)));
 
 /** Every Markdown file of the documentation, including the tutorial, the decisions and the evidence. */
 export const ALL_MARKDOWN_PATHS: readonly string[] = [
