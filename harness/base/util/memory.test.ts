@@ -31,34 +31,21 @@ test('a heap that fills up is an error, and garbage is none', async () => {
   expect(await fill(2)).toBe('done');
 });
 
-test('garbage is collected once memory exceeds 150 MB, and then after every 200 MB', async () => {
+test('garbage is collected once memory exceeds 200 MB, and then after every 200 MB', async () => {
   // Untouched buffers count as used, but take no memory.
   const code = `
-    let collections = 0;
-    globalThis.gc = (options) => { if (!options) collections++; };
     const { collectGarbageIfGrown } = await import(${JSON.stringify(module)});
+    let collections = 0;
+    const v8 = process.getBuiltinModule('node:v8');
+    const { setFlagsFromString } = v8;
+    v8.setFlagsFromString = (flags) => { collections++; setFlagsFromString(flags); };
+    process.getBuiltinModule('node:module').syncBuiltinESMExports();
     globalThis.kept = [];
-    for (const megabytes of [100, 130, 150, 80]) {
+    for (const megabytes of [150, 80, 150, 80]) {
       kept.push(new ArrayBuffer(megabytes * 2 ** 20));
       collectGarbageIfGrown();
       console.log(collections);
     }`;
   const { stdout } = await execaNode('-e', [code]);
   expect(stdout.split('\n')).toEqual(['0', '1', '1', '2']);
-});
-
-test('young garbage is collected at 16 MB', async () => {
-  const code = `
-    const { collectGarbageIfGrown } = await import(${JSON.stringify(module)});
-    const { getHeapSpaceStatistics } = await import('node:v8');
-    let peak = 0;
-    for (let i = 0; i < 1000; i++) {
-      globalThis.latest = new Array(10_000).fill(i);
-      collectGarbageIfGrown();
-      const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space');
-      peak = Math.max(peak, young.space_used_size);
-    }
-    console.log(String(peak / 2 ** 20));`;
-  const { stdout } = await execaNode({ nodeOptions: ['--min-semi-space-size=64'] })('-e', [code]);
-  expect(Number(stdout)).toBeCloseTo(16, 0);
 });

@@ -5,11 +5,11 @@
  */
 
 import { totalmem } from 'node:os';
-import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { isWindows } from '../platform/operating-system.ts';
 import { quoteShellArgument } from '../platform/quoting.ts';
 import { FlatlineError, REDUCE_WORKLOAD_HINT } from './errors.ts';
-import { getGarbageCollector } from './garbage-collector.ts';
 import { flatlineCommandPrefix } from './host.ts';
 
 /**
@@ -32,19 +32,13 @@ const MAX_GROWTH_BYTES = 200 * 2 ** 20;
  * Growth forces no collection below this memory use, because each collection also discards optimized code. A
  * judgement call: a higher limit makes runs slightly faster, and larger.
  */
-const MIN_COLLECTED_HEAP_BYTES = 150 * 2 ** 20;
-
-/**
- * The young generation is collected at this size. V8 would fill both of its halves to 64 MB, but pages that are
- * never written take no memory. Worker threads have halves of this size too.
- */
-const MAX_YOUNG_OBJECT_BYTES = 16 * 2 ** 20;
+const MIN_COLLECTED_HEAP_BYTES = 200 * 2 ** 20;
 /** The bytes that were in use after the last forced garbage collection. */
 let bytesAfterLastGc = 0;
 
 /**
  * Throws if the heap is nearly full. Forces a garbage collection if memory use is high or has grown a lot,
- * and otherwise takes a few microseconds.
+ * and otherwise takes about a microsecond.
  * @param extraBytes bytes that the caller is about to allocate. If positive, V8's young generation counts as
  * used too, because all its objects may survive.
  */
@@ -65,15 +59,12 @@ export function assertHeapAvailable(extraBytes = 0): void {
 export function collectGarbageIfGrown(): void {
   const grownBytes = Math.min(2 * bytesAfterLastGc, bytesAfterLastGc + MAX_GROWTH_BYTES);
   if (usedBytes() >= Math.max(MIN_COLLECTED_HEAP_BYTES, grownBytes)) collectGarbage();
-  else if (measureYoungObjectBytes() > MAX_YOUNG_OBJECT_BYTES) getGarbageCollector()({ type: 'minor' });
-}
-
-function measureYoungObjectBytes(): number {
-  return getHeapSpaceStatistics().find(({ space_name: name }) => name === 'new_space')?.space_used_size ?? 0;
 }
 
 function collectGarbage(): void {
-  getGarbageCollector()();
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc') as () => void;
+  collect();
   bytesAfterLastGc = usedBytes();
 }
 
