@@ -66,7 +66,7 @@ test('a client may give up its old connection when it wakes from a freeze', () =
 
 test('the ws example of the guide passes every scenario', () => {
   const verdicts = Object.values(getProjectVerdicts(result, 'ws'));
-  expect(verdicts, describeProjectChecks(result, 'ws')).toEqual(Array(23).fill('pass'));
+  expect(verdicts, describeProjectChecks(result, 'ws')).toEqual(Array(24).fill('pass'));
 });
 
 test('the socket.io example of the guide detects silence, and drops a slow upload', () => {

@@ -30,7 +30,16 @@ export const CURRENT_COMMANDS: readonly CurrentRelease[] = [
     packages: MQTT_STUB_PACKAGES,
     command: { name: 'paho-mqtt', version: '2.2.0' },
     setup: 'The client, with a keepalive of 2 s. The broker is a stub.',
-    causes: [],
+    causes: [
+      {
+        checks: ['slow-upload'],
+        kind: 'unconfirmed',
+        explanation:
+          'While data arrives, the client repeats an unanswered ping instead of giving up. It times that with two ' +
+          'slightly different deadlines. If it wakes between them, it skips the ping and then drops the ' +
+          'connection, so only some runs fail.',
+      },
+    ],
   },
   {
     name: 'gorilla-websocket',

@@ -177,6 +177,14 @@ export const CURRENT_RELEASES: readonly CurrentRelease[] = [
           'By default, nothing limits the wait for the WebSocket handshake. The option `longPollFallbackMs` sets ' +
           'a time after which the client tries long polling; we did not run it.',
       },
+      {
+        checks: ['clean-shutdown'],
+        kind: 'bug',
+        explanation:
+          'After a join has timed out, the channel sends a request to leave. Neither `leave()` nor ' +
+          '`disconnect()` clears its timer, which delays the exit of the process by up to 10 s.',
+        script: 'bugs/phoenix-timer-after-disconnect.js',
+      },
     ],
   },
   {

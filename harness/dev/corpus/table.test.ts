@@ -82,7 +82,7 @@ test('a cell passes only if everything in its column was judged', () => {
 test('a section gives the cause of each failure, and the script of a bug', () => {
   const verdicts = { sleep: 'warn', 'slow-upload': 'fail', 'slow-download': 'pass', 'stays-closed': 'fail' };
   const folder = '../harness/dev/testdata/libraries';
-  expect(render(verdicts, ['server-close'])).toContain(`## @acme/chat
+  expect(render(verdicts, ['hidden', 'server-close'])).toContain(`## @acme/chat
 
 Defaults. File: [\`chat.js\`](${folder}/current/chat.js). Packages: \`@acme/chat@1.2.3\`, \`ws@8.0.0\`.
 

@@ -20,14 +20,15 @@ export interface TestedRelease {
 
 /** The folder of the connection systems, as a link from docs/. */
 const SUBJECTS_LINK = '../harness/dev/testdata/libraries';
+const CHECKS_WITH_COLUMN: readonly string[] = Object.values(CHECKS_BY_COLUMN).flat();
 const KINDS_FROM_WORST: readonly FailureCause['kind'][] = ['bug', 'unconfirmed', 'design'];
 
 /** Returns the reasons why a result must not be published. */
 export function listPublishingProblems({ release, verdicts }: TestedRelease): string[] {
   if (Object.keys(verdicts).length === 0) return [`${release.name}: no scenario ran`];
-  const checksWithColumn = Object.values(CHECKS_BY_COLUMN).flat();
   return Object.entries(verdicts).flatMap(([check, verdict]) => {
-    if (!checksWithColumn.includes(check)) return [`${release.name}: add ${check} to a column in columns.ts`];
+    if (!CHECKS_WITH_COLUMN.includes(check))
+      return [`${release.name}: add ${check} to a column in columns.ts`];
     if (!CONCLUSIVE_VERDICTS.includes(verdict))
       return [`${release.name}: the result of ${check} is "${verdict}"; run it alone to see why`];
     const hasCause = release.causes.some(({ checks }) => checks.includes(check));
@@ -125,7 +126,9 @@ function renderSection(tested: TestedRelease): string {
   const items = listObservedCauses(tested).map(renderCause);
   const warned = listChecksWith('warn', tested);
   if (warned.length > 0) items.push(`- **Warned:** ${formatNames(warned)}.`);
-  if (tested.skipped.length > 0) items.push(`- **Skipped:** ${formatNames(tested.skipped)}.`);
+  // The scenarios for pages and for offered functions apply to no release, and have no column.
+  const skipped = tested.skipped.filter((name) => CHECKS_WITH_COLUMN.includes(name));
+  if (skipped.length > 0) items.push(`- **Skipped:** ${formatNames(skipped)}.`);
   for (const { name, why } of tested.notJudged)
     items.push(`- **Not judged:** ${inlineCode(name)}, because ${why}.`);
   const intro = `${setup} File: ${linkToFile(file)}. Packages: ${formatNames(versions)}.`;

@@ -7,10 +7,22 @@ import * as Y from 'yjs';
 export const settings = { interval: 15000, timeout: 15000 };
 export const watchers = ['client'];
 
+const SYNC = 0;
+const AWARENESS = 1;
+const SYNC_STEP_1 = 0;
+const EMPTY_SYNC_STEP_2 = Uint8Array.of(SYNC, 1, 2, 0, 0);
+
 export async function server({ host, port }) {
   const stub = new WebSocketServer({ host, port });
-  // Like the real server, it sends awareness updates back.
-  stub.on('connection', (socket) => socket.on('error', () => {}).on('message', (data) => data[0] === 1 && socket.send(data)));
+  // Like the real server, it sends awareness updates back, and completes the sync, which resets the backoff.
+  stub.on('connection', (socket) => {
+    socket.on('error', () => {});
+    socket.on('message', (data) => {
+      const [type, step] = data;
+      if (type === AWARENESS) socket.send(data);
+      if (type === SYNC && step === SYNC_STEP_1) socket.send(EMPTY_SYNC_STEP_2);
+    });
+  });
   await once(stub, 'listening');
 }
 
