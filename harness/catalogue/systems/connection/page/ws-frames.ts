@@ -5,6 +5,12 @@
 import type { Socket } from 'node:net';
 import * as ws from 'ws';
 
+/**
+ * The mask of the examples in RFC 6455. Random masks only protect proxies from hostile pages. The pool of `ws`
+ * would outlive a trial, and a call of `crypto` makes a turn in virtual time wait for the real event loop.
+ */
+const FRAME_MASK = Uint8Array.of(0x37, 0xfa, 0x21, 0x3d);
+
 interface FrameReader {
   readonly writable: boolean;
   write(chunk: Buffer): void;
@@ -36,8 +42,5 @@ export function createFrameReader(): FrameReader {
 }
 
 export function createFrameWriter(socket: Socket): FrameWriter {
-  // By default, `ws` draws masks from a pool that would outlive a trial.
-  return new (ws as unknown as FrameClasses).Sender(socket, {}, (mask) =>
-    crypto.getRandomValues(mask as Buffer<ArrayBuffer>),
-  );
+  return new (ws as unknown as FrameClasses).Sender(socket, {}, (mask) => mask.set(FRAME_MASK));
 }

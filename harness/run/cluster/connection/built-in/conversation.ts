@@ -33,8 +33,8 @@ export function converse(socket: WebSocket, { protocol, exports }: PeerScript): 
 export function guessAnswer(message: Buffer, style: GuessedAnswer): Buffer | undefined {
   // Latin-1 keeps every byte as it is.
   const text = message.toString('latin1');
+  if (text.search(PING) < 0 && !OTHER_HEARTBEAT.test(text)) return undefined;
   const ping = Array.from(text.matchAll(PING)).at(-1);
-  if (!ping && !OTHER_HEARTBEAT.test(text)) return undefined;
   if (style === 'empty-object') return Buffer.from('{}');
   if (!ping) return Buffer.from(text.replace(OTHER_HEARTBEAT, 'pong'), 'latin1');
   const pong = ping[0].replace('i', 'o').replace('I', 'O');
