@@ -12,16 +12,18 @@ const REFERENCED_IMMEDIATES = 1;
 const BINDING_ENTRY = /^Internal Binding (\w+)$/;
 /**
  * The native modules that have no background work, or none that this file cannot see. After any other one is
- * loaded, such as that of SQLite or of a future Node.js, every turn waits for the real event loop.
+ * loaded, such as one of a future Node.js, every turn waits for the real event loop.
  */
 const KNOWN_BINDINGS = new Set(
   `async_context_frame async_wrap blob block_list buffer builtins cares_wrap cjs_lexer config constants
   contextify credentials crypto diagnostics_channel encoding_binding errors fs fs_dir fs_event_wrap heap_utils
   http2 http_parser icu inspector internal_only_v8 js_stream locks messaging mksnapshot module_wrap modules
   options os performance permission pipe_wrap process_methods process_wrap profiler report serdes signal_wrap
-  spawn_sync stream_pipe stream_wrap string_decoder symbols task_queue tcp_wrap timers tls_wrap trace_events
-  tty_wrap types udp_wrap url url_pattern util uv v8 wasm_web_api worker zlib`.split(/\s+/),
+  spawn_sync sqlite stream_pipe stream_wrap string_decoder symbols task_queue tcp_wrap timers tls_wrap
+  trace_events tty_wrap types udp_wrap url url_pattern util uv v8 wasm_web_api worker zlib`.split(/\s+/),
 );
+/** SQLite makes backups in the background. flatline itself loads its binding, so only its module tells. */
+const SQLITE_ENTRY = 'NativeModule sqlite';
 
 let hasStartedWork = false;
 let isAlwaysPossible = false;
@@ -36,7 +38,9 @@ export function noteBackgroundWork(): void {
 export function mayHaveBackgroundWork(): boolean {
   const { moduleLoadList } = realProcess;
   for (; checkedModules < moduleLoadList.length; checkedModules++) {
-    const binding = BINDING_ENTRY.exec(moduleLoadList[checkedModules]!)?.[1];
+    const entry = moduleLoadList[checkedModules]!;
+    if (entry === SQLITE_ENTRY) isAlwaysPossible = true;
+    const binding = BINDING_ENTRY.exec(entry)?.[1];
     if (binding !== undefined && !KNOWN_BINDINGS.has(binding)) isAlwaysPossible = true;
   }
   const hadStarted = hasStartedWork;
