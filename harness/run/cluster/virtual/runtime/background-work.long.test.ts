@@ -46,6 +46,16 @@ const GLOBALS = {
 };
 
 const results = await simulatePrograms({
+  timers: {
+    files: {
+      'a.mjs': `
+        const countLoops = () => performance.nodeTiming.uvMetricsInfo.loopCount;
+        const before = countLoops();
+        for (let delay = 1; delay < 100; delay++) setTimeout(() => {}, delay);
+        setTimeout(() => console.log(countLoops() - before < 50 ? 'skipped' : 'waited'), 100);`,
+    },
+    nodes: { a: 'a.mjs' },
+  },
   globals: {
     files: {
       'a.mjs': `
@@ -70,6 +80,10 @@ const results = await simulatePrograms({
     },
     nodes: { a: 'a.mjs' },
   },
+});
+
+test('turns without background work skip the real event loop', () => {
+  expect(results.timers.log).toContain('100 a: skipped');
 });
 
 test('work outside of JavaScript takes no virtual time', () => {
