@@ -42,7 +42,7 @@ test('a healthy heartbeat passes every scenario, and each bug fails its own', as
 
   const flags = ['--config', 'suite.config.mjs', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
   // `live-aims.nightly.live.test.ts` has the scenarios that aim their faults.
-  const args = ['run', '--grep', '(?<!-steps)$', ...flags];
+  const args = ['run', '--grep-invert', 'steps$', ...flags];
   const { exitCode, stderr } = await spawnFlatline(args, { cwd });
 
   expect(exitCode, stderr).toBe(1);

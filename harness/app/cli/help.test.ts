@@ -49,3 +49,21 @@ test.each([
   expect(lines).toHaveLength(count);
   for (const line of lines) expect(line).toMatch(/^ {2}[a-z]+ {2,}[A-Z].{10,64}[^.?]$/);
 });
+
+/** Returns each flag of a help text with its group, as in `Results: --json`. */
+function listGroupedFlags(help: string): string[] {
+  return help.split('\n\n').flatMap((section) => {
+    const flags = section.match(/(?<=^ {2}(?:-[\w-]+, )*)--[\w-]+(?: [<[]\S+)?/gm) ?? [];
+    return flags.map((flag) => `${section.split('\n')[0]} ${flag}`);
+  });
+}
+
+test('run -h fits on one screen, and has its flags in the groups of --help', async () => {
+  const short = await flatline(['run', 'crash', '-h']);
+  const whole = await flatline(['run', '--help']);
+  expect(short.exitCode).toBe(0);
+  expect(short.stdout.split('\n').length).toBeLessThan(40);
+  expect(listGroupedFlags(short.stdout)).toContain('What to test: --system <spec...>');
+  expect(listGroupedFlags(whole.stdout)).toEqual(expect.arrayContaining(listGroupedFlags(short.stdout)));
+  expect(listGroupedFlags(whole.stdout)).toContain('How to run: --shard <part>');
+});

@@ -70,6 +70,8 @@ export interface ScenarioSelection {
   readonly systems?: ScenarioOverrides['systems'];
   /** Keeps only the scenarios whose title, such as `project › scenario`, matches this pattern. */
   readonly grep?: RegExp | undefined;
+  /** Omits the scenarios whose title matches this pattern. */
+  readonly grepInvert?: RegExp | undefined;
 }
 
 /**
@@ -80,7 +82,7 @@ export async function resolveScenarioRefs(
   given: ScenarioSelection,
 ): Promise<ScenarioRef[]> {
   const wanted = { ...given, named: given.named.flatMap(expandScenarioGlob) };
-  const { named, suite, grep } = wanted;
+  const { named, suite } = wanted;
   const suiteDefinition = suite === undefined ? undefined : await findSuite(suite);
   const inSuite = suiteDefinition?.scenarios ?? [];
   const baseRefs =
@@ -94,18 +96,29 @@ export async function resolveScenarioRefs(
   );
   const adapted = await Promise.all(marked.map((ref) => adaptShrunkRef(ref, wanted)));
   const refs = (await Promise.all(adapted.map((ref) => expandIntervals(ref, wanted.interval)))).flat();
-  // Also match each title without its heartbeat interval, so that `--grep "crash$"` selects the scenario at
-  // every interval.
-  const titlesOf = (ref: ScenarioRef): string[] => [
-    formatScenarioRefTitle(ref),
-    formatScenarioRefTitle({ ...ref, intervals: undefined }),
-  ];
-  const matching = grep ? refs.filter((ref) => titlesOf(ref).some((title) => grep.test(title))) : refs;
-  if (matching.length > 0) return matching.map((ref) => attachShortForm(ref, matching));
-  throw new FlatlineError('unknown-name', `no scenario matches ${grep}`, {
-    where: 'flag --grep',
-    fix: `choose from: ${formatTruncatedList(refs.map(formatScenarioRefTitle))}`,
+  const matching = filterByTitle(refs, wanted);
+  return matching.map((ref) => attachShortForm(ref, matching));
+}
+
+/** Throws if no scenario is left. */
+function filterByTitle(refs: ScenarioRef[], { grep, grepInvert }: ScenarioSelection): ScenarioRef[] {
+  const included = grep ? refs.filter((ref) => matchesTitle(ref, grep)) : refs;
+  if (included.length === 0)
+    throw new FlatlineError('unknown-name', `no scenario matches ${grep}`, {
+      where: 'flag --grep',
+      fix: `choose from: ${formatTruncatedList(refs.map(formatScenarioRefTitle))}`,
+    });
+  const remaining = grepInvert ? included.filter((ref) => !matchesTitle(ref, grepInvert)) : included;
+  if (remaining.length > 0) return remaining;
+  throw new FlatlineError('conflicting-options', `${grepInvert} omits every selected scenario`, {
+    where: 'flag --grep-invert',
+    fix: `keep at least one of: ${formatTruncatedList(included.map(formatScenarioRefTitle))}`,
   });
+}
+
+/** Also tries the title without its heartbeat interval, so that `crash$` matches at every interval. */
+function matchesTitle(ref: ScenarioRef, pattern: RegExp): boolean {
+  return [ref, { ...ref, intervals: undefined }].some((form) => pattern.test(formatScenarioRefTitle(form)));
 }
 
 /** Makes a suite's short form cross-check the first selected scenario, because `--grep` may drop any. */

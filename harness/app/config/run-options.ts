@@ -92,14 +92,14 @@ export const runOptionDefinitions = {
   system: {
     flag: [
       '--system <spec...>',
-      "real systems to start, such as redis-sentinel, or 'etcd:election-timeout=1s|2s' to compare several values (see flatline list systems)",
+      "your own file, such as ./heartbeat.mjs, or real systems to start, such as redis-sentinel. 'etcd:election-timeout=1s|2s' compares several values (see flatline list systems)",
     ],
     code: z.union([systemInputSchema, z.array(systemInputSchema).min(1)]),
     project: z
       .union([nonEmptyString, z.array(nonEmptyString).min(1)])
       .optional()
       .describe(
-        'Real systems to start and compare, such as `redis-sentinel`, or `etcd:election-timeout=1s|2s` for several values. Only a file of your own can be combined with `cluster`.',
+        'Your own file, or real systems to start and compare, such as `redis-sentinel`, or `etcd:election-timeout=1s|2s` for several values. Only a file of your own can be combined with `cluster`.',
       ),
   },
   settings: {

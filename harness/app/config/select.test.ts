@@ -34,6 +34,8 @@ describe('selects', () => {
     [{ named: ['a'] }, ['virtual › a', 'real › a']],
     [{ named: ['a', 'b'], projects: ['virtual'] }, ['virtual › a', 'virtual › b']],
     [{ grep: /l › [ab]$/ }, ['virtual › a', 'virtual › b', 'real › a']],
+    [{ grepInvert: /real|crash$/ }, ['virtual › a', 'virtual › b']],
+    [{ grep: /› a$/, grepInvert: /real/ }, ['virtual › a']],
     [{ named: ['a'], grep: /real/ }, ['real › a']],
   ])('what matches %j', async (wanted, expected) => {
     expect(await titles(createTestProjectFolder(), wanted)).toEqual(expected);
@@ -84,6 +86,7 @@ test.each<[Partial<ScenarioSelection>, object]>([
   ],
   [{ named: ['aa'] }, { message: including('did you mean "a"?'), fix: including('a, b, crash') }],
   [{ projects: ['virtual'], suite: 'systems' }, { where: 'flag --suite' }],
+  [{ grepInvert: /./ }, { where: 'flag --grep-invert', fix: including('virtual › a, ') }],
   [{ grep: /zzz/ }, { where: 'flag --grep', fix: including('virtual › a, ') }],
 ])('rejects a selection that matches nothing: %j', async (wanted, error) => {
   await expect(titles(createTestProjectFolder(), wanted)).rejects.toThrow(

@@ -27,7 +27,7 @@ const INAPPLICABLE = /^(hidden|page-|offline|call-|close-|(client|server)-close)
 
 /** Runs the suite `connection` without the scenarios in `leftOut`. */
 export async function expectHealthyPassesSuite(leftOut: readonly string[]): Promise<void> {
-  const args = ['--suite', 'connection', '--grep', `^(?!(${leftOut.join('|')})$)`];
+  const args = ['--suite', 'connection', '--grep-invert', `^(${leftOut.join('|')})$`];
   const system = './heartbeat.mjs:interval=5s,timeout=5s';
   const { exitCode, stderr, readScenarios } = await simulate(createProject({}), args, system);
   expect(exitCode, stderr).toBe(0);
