@@ -14,7 +14,7 @@ export function markCutChecksInconclusive(
 ): CheckResult[] {
   if (cutTimes.length === 0) return [...checks];
   const time = formatDurationSpaced(findMin(cutTimes));
-  const why = `the trial ended after ${time}, at the simulation’s limit on messages; use a longer interval`;
+  const why = `the trial ended after ${time}, at the simulation’s limit on messages; send fewer in the test, or leave the scenario out with --grep-invert`;
   return checks.map((check) =>
     check.verdict === 'fail' ? check : { ...check, verdict: 'inconclusive', why },
   );
