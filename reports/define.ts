@@ -22,6 +22,8 @@ export interface RenderOptions {
   readonly verbose?: boolean;
   /** Leave out timelines and source excerpts (default: false). */
   readonly quiet?: boolean;
+  /** Whether the output goes to a terminal, and not to a pipe or a CI log (default: false). */
+  readonly interactive?: boolean;
   /** The maximum line length in characters, or Infinity. */
   readonly width: number;
   /**

@@ -20,6 +20,23 @@ export interface Report<R = unknown> {
   readonly result: R;
   /** CPU time and memory of the detectors, if they were measured. */
   readonly measured?: MeasuredOverhead;
+  /** Builds what the terminal needs to end with the title. Only the report of a run has it. */
+  buildEnding?(): ReportEnding;
+}
+
+export interface ReportEnding {
+  /** The colour of the title. Absent if the run succeeded, and had no checks. */
+  readonly verdict: DisplayedVerdict | undefined;
+  /** One line for each failure, the worst last. A log ends with these lines and the title. */
+  readonly recap: readonly string[];
+  /** What an interactive terminal shows in place of the sections. */
+  readonly screen: ReportScreen;
+}
+
+export interface ReportScreen {
+  /** The most important block is last, because the first may scroll away. */
+  readonly aboveTitle: readonly ReportBlock[];
+  readonly belowTitle: readonly ReportBlock[];
 }
 
 /** The name of the report’s file in each format. */
@@ -49,6 +66,8 @@ export interface TextBlock {
   readonly text: string;
   /** How to style the text: as a verdict, or as an `aside` that is less important than the text around it. */
   readonly tone?: DisplayedVerdict | 'aside';
+  /** Marks a detail, which the terminal shows only with `--verbose`. */
+  readonly more?: true;
 }
 
 export function createTextBlock(content: string, tone?: TextBlock['tone']): TextBlock {
@@ -65,6 +84,8 @@ interface Facts {
   readonly facts: readonly LabelledValue[];
   /** Set if the facts are the evidence for a verdict in the line above them. */
   readonly verdict?: DisplayedVerdict;
+  /** Marks a detail, which the terminal shows only with `--verbose`. */
+  readonly more?: true;
 }
 
 export type LabelledValue = readonly [name: string, value: string | TableCell];

@@ -45,6 +45,18 @@ export function describeLiveRepeat(
   return { text: `${describeAgreement(finding, nameOf)}${where}.`, more: details.join(' ') };
 }
 
+/** Sums up a live run that gives no cause for concern. Returns undefined for any other. */
+export function summarizeAgreeingRepeat(finding: LiveRepeatFinding): string | undefined {
+  const { scenarios, planned, settings: configurations } = finding;
+  const agreeing = filterByAgreement(finding, 'compatible').length;
+  const open = filterByAgreement(finding, 'too short', 'no interval').length;
+  if (scenarios < planned || agreeing + open < Math.max(1, configurations.length)) return undefined;
+  const start = `Live (${formatRepeatLinkTime(finding, 'live')}):`;
+  return open === 0
+    ? `${start} all false-positive rates agree with the simulation.`
+    : `${start} no rate contradicts the simulation; too short to confirm ${open} of ${configurations.length}.`;
+}
+
 /**
  * Removes the prefix `simulated, ` from the title of a scenario group, for text that is about both the
  * simulated and the live run.

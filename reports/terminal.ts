@@ -1,13 +1,14 @@
 import { styleText } from 'node:util';
 import stringWidth from 'string-width';
 import { sumBy } from '../harness/base/stats/arrays.ts';
-import { escapeForTerminal } from '../harness/base/util/escape.ts';
+import { escapeForTerminal, escapeToSingleLine } from '../harness/base/util/escape.ts';
 import { wrapText } from '../harness/base/util/text.ts';
 import { defineReporter } from './define.ts';
 import {
   compactTable,
   type LabelledValue,
   type ReportBlock,
+  type ReportEnding,
   type TableBlock,
   type TableCell,
   type TableColumn,
@@ -18,16 +19,20 @@ import {
 /** Prints a report as plain text, without charts and without the blocks that other formats show collapsed. */
 export default defineReporter({
   description: 'tables on standard output',
-  render({ title, facts, sections }, { color, width, verbose, quiet }) {
+  render({ title, facts, sections, buildEnding }, { color, width, verbose, quiet, interactive }) {
     const style: Style = (tone, text) =>
       color && tone !== undefined ? styleText(TONE_STYLES[tone], text, { validateStream: false }) : text;
     const isBrief = !verbose && sections.some(({ more }) => more);
     const maxWidth = isBrief ? Math.min(width, BRIEF_WIDTH) : width;
     const drawingWidth = Number.isFinite(width) ? Math.min(width, MAX_DRAWING_WIDTH) : MAX_TEXT_WIDTH;
+    const ending = buildEnding?.();
+    if (ending && interactive && !verbose)
+      return { stdout: renderScreen(title, ending, style, width, quiet ? 'omit' : drawingWidth) };
     const lines = sections.flatMap(({ heading, blocks, more }) => {
       if (isBrief && more) return [];
       const margin = heading === undefined ? 0 : 2;
-      const body = fitDrawings(blocks, quiet ? 'omit' : drawingWidth - margin).flatMap((block) => [
+      const shown = blocks.filter((block) => verbose || !('more' in block));
+      const body = fitDrawings(shown, quiet ? 'omit' : drawingWidth - margin).flatMap((block) => [
         ...renderBlock(block, style, maxWidth - margin),
         '',
       ]);
@@ -38,15 +43,40 @@ export default defineReporter({
     const verdict = below?.kind === 'facts' ? below.verdict : undefined;
     // If the title states a check's verdict, never wrap it, so that a search of the CI log finds the whole
     // line.
-    const head = wrapText(
+    const titleLines = wrapText(
       escapeForTerminal(title),
       isBrief && !verdict ? maxWidth : escapeForTerminal(title).length,
-    ).map((line) => style(verdict ?? 'heading', line));
+    );
+    const head = titleLines.map((line) => style(ending?.verdict ?? verdict ?? 'heading', line));
     const gap = below === undefined || below.kind === 'table' ? [''] : [];
     const output = [...head, ...gap, ...lines, ...(isBrief ? [] : renderFacts(facts))];
+    if (ending && lines.length > 0)
+      output.push('', ...ending.recap.map((line) => style('fail', `✗ ${escapeToSingleLine(line)}`)), ...head);
     return { stdout: joinLines(output) };
   },
 });
+
+function renderScreen(
+  title: string,
+  { verdict, screen }: ReportEnding,
+  style: Style,
+  width: number,
+  drawingWidth: number | 'omit',
+): string {
+  const render = (blocks: readonly ReportBlock[]): string[] =>
+    fitDrawings(blocks, drawingWidth).flatMap((block) => {
+      if ('more' in block) return [];
+      const lines = renderBlock(block, style, width);
+      return block.kind === 'details' || block.kind === 'table' ? ['', ...lines] : lines;
+    });
+  const titleLines = wrapText(escapeForTerminal(title), Math.min(width, MAX_TEXT_WIDTH));
+  return joinLines([
+    ...render(screen.aboveTitle),
+    ...(screen.belowTitle.length > 0 ? [''] : []),
+    ...titleLines.map((line) => style('heading', style(verdict, line))),
+    ...render(screen.belowTitle),
+  ]);
+}
 
 /** Renders one block without colours, for a file or an annotation. */
 export function renderPlainText(block: ReportBlock): string {

@@ -13,7 +13,8 @@ export function formatVerdictLines(ended: EndedScenario): string[] {
 
 function listLines(ended: EndedScenario): string[] {
   const { title } = ended.scenario;
-  if (ended.kind === 'skipped') return [`SKIPPED  ${title}: ${ended.scenario.reason}`];
+  // The report gives each reason once, with all its scenarios.
+  if (ended.kind === 'skipped') return [`SKIPPED  ${title}`];
   const { scenario, failures, policy } = ended;
   const { verdict, check, loss } = judgeScenario(scenario, policy);
   const headlines = failures

@@ -49,11 +49,12 @@ describe('a program with one failure', () => {
     const [{ verdicts, stderr, stdout, exitCode }] = runs;
     expect(verdicts).toEqual([
       'PASS  idle',
-      expect.stringMatching(/^SKIPPED {2}client-close: client\(\) returns no function/),
+      'SKIPPED  client-close',
       expect.stringMatching(HEADLINE),
       'PASS  jitter',
-      expect.stringMatching(/^SKIPPED {2}close-steps: /),
+      'SKIPPED  close-steps',
     ]);
+    expect(stderr).toMatch(/ (\d+) of \1 trials.*\nscoring/);
     expect(stderr.indexOf(verdicts.at(-1))).toBeLessThan(stderr.indexOf('\nscoring'));
     expect(stdout).toContain(verdicts[2]);
     expect(exitCode).toBe(1);

@@ -82,15 +82,18 @@ export function listViolationFacts(result: Result, failure: Failure): LabelledVa
       (check) => check.scenario === scenario.id && check.row === row && check.condition === condition,
     ),
   );
-  const others = result.scenarios.filter(
-    ({ id }) => id !== scenario.id && failure.checks.some((check) => check.scenario === id),
-  );
   // An endless suspicion only invalidates a threshold. Another check says which connection was missing.
   const telling = own.filter(({ endless }) => !endless);
   const descriptions = new Set((telling.length > 0 ? telling : own).map(describeViolation));
   const facts = [...descriptions].map((text, i): LabelledValue => [i === 0 ? 'check' : '', text]);
-  if (others.length > 0) facts.push(['also in', formatList(others.map(({ title }) => title))]);
-  return facts;
+  return [...facts, ...listOtherScenarioFacts(result, failure)];
+}
+
+export function listOtherScenarioFacts({ scenarios }: Result, failure: Failure): LabelledValue[] {
+  const others = scenarios.filter(
+    ({ id }) => id !== failure.scenario && failure.checks.some((check) => check.scenario === id),
+  );
+  return others.length > 0 ? [['also in', formatList(others.map(({ title }) => title))]] : [];
 }
 
 /** The reason of a rule can describe another failure of the same search, so only its counts are shown. */

@@ -50,6 +50,9 @@ describe('the terminal', () => {
       '  note       Not shown: client2.',
       '  reproduce  flatline run silent',
       '  explain    flatline explain r1',
+      '',
+      '✗ silent: the client missed a dead server  (src/client.js:10:5)',
+      '1 scenario: 1 failed.',
     ]);
   });
 
@@ -105,9 +108,9 @@ describe('the terminal', () => {
     const scenario = buildConnectionScenario('silent', {});
     const rows = [...scenario.rows, { ...scenario.rows[0]!, label: 'other' }];
     const text = await render(buildRunWithFailures([SAMPLE_FAILURE], [{ ...scenario, rows }]), 'terminal');
-    expect(text.match(/^FAIL.*/gm)).toEqual([
-      `FAIL  silent › ${SAMPLE_FAILURE.row}: the client missed a dead server  (src/client.js:10:5)`,
-    ]);
+    const headline = `FAIL  silent › ${SAMPLE_FAILURE.row}: the client missed a dead server  (src/client.js:10:5)`;
+    expect(text.match(/^FAIL.*/gm)).toEqual([headline, headline]);
+    expect(text.split('\n').at(-1)).toBe(headline);
     expect(text).not.toContain('silent.yaml');
   });
 });

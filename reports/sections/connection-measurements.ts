@@ -15,6 +15,7 @@ import {
   type ReportBlock,
   type TableBlock,
 } from '../model.ts';
+import { formatByteRate } from '../quantities.ts';
 import { buildSystemOverheadTable } from './system-overhead.ts';
 
 /** States the detection times of the first scenario that has any, the longest reconnect and the overhead. */
@@ -22,6 +23,25 @@ export function buildConnectionMeasurementBlocks(result: Result): ReportBlock[] 
   const facts = [...listDetectionFacts(result), ...listReconnectFacts(result)];
   const overhead = buildConnectionOverheadTable(result);
   return facts.length > 0 ? [{ kind: 'facts', facts }, ...overhead] : overhead;
+}
+
+/** States the same in one line each, with only the traffic as overhead. */
+export function buildBriefConnectionMeasurements(result: Result): ReportBlock {
+  const facts = [...listDetectionFacts(result), ...listReconnectFacts(result), ...listTrafficFacts(result)];
+  return { kind: 'facts', facts };
+}
+
+function listTrafficFacts(result: Result): LabelledValue[] {
+  const healthy = findHealthyScenario(result);
+  const scenario = healthy ?? listValidScenarios(result)[0];
+  const traffic = scenario && groupScenarios([scenario])[0]?.configurations[0]?.traffic;
+  if (!traffic) return [];
+  const rate = `${formatByteRate(traffic.wireBytes)} on the wire in ${scenario.title}`;
+  return [['overhead per node', healthy ? rate : `${rate}, including faults`]];
+}
+
+function findHealthyScenario(result: Result): ScenarioResult | undefined {
+  return listValidScenarios(result).find(({ links }) => links.every(({ faults }) => faults.length === 0));
 }
 
 function listReconnectFacts(result: Result): [label: string, value: string][] {
@@ -90,9 +110,8 @@ export function buildDetectionTimeTable(result: Result): TableBlock[] {
 
 /** Shows the overhead in one scenario. One without faults is preferred, because faults change the traffic. */
 export function buildConnectionOverheadTable(result: Result): TableBlock[] {
-  const valid = listValidScenarios(result);
-  const healthy = valid.find(({ links }) => links.every(({ faults }) => faults.length === 0));
-  const scenario = healthy ?? valid[0];
+  const healthy = findHealthyScenario(result);
+  const scenario = healthy ?? listValidScenarios(result)[0];
   if (!scenario) return [];
   const configurations = groupScenarios([scenario]).flatMap((group) => group.configurations);
   const source = result.scenarios.length > 1 ? [`Measured in the scenario ${scenario.title}.`] : [];

@@ -55,7 +55,7 @@ test('the terminal aligns the evidence below the title', async () => {
     '',
     'fixed 300ms passed all checks.',
   ]);
-  expect(lines.at(-1)).toBe('Checks: 1 failed, 1 passed');
+  expect(lines.slice(-3)).toEqual(['Checks: 1 failed, 1 passed', '', lines[0]]);
 });
 
 test.each([

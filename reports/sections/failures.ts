@@ -1,11 +1,13 @@
 /** Reports each distinct failure with its diagnosis, its timeline, its source line and its commands. */
-import type { Failure, TimelineRow } from '../../harness/base/result/failure.ts';
+import type { Diagnosis, Failure, SourceLocation, TimelineRow } from '../../harness/base/result/failure.ts';
 import type { Result } from '../../harness/base/result.ts';
 import {
+  formatFailureSubject,
   formatFailureTitle,
   getFailureVerdict,
   listDiagnosisFacts,
   listFailureCommands,
+  listOtherScenarioFacts,
   listShrinkFacts,
   listViolationFacts,
 } from '../failures/describe.ts';
@@ -38,10 +40,61 @@ function addTitle(result: Result, failure: Failure, blocks: readonly ReportBlock
   return { kind: 'details', verdict: getFailureVerdict(failure), summary, open: true, blocks };
 }
 
-function buildSummaryBody(result: Result, failure: Failure): ReportBlock[] {
+/**
+ * Builds the failures of one level for a screen, the worst last. A diagnosis takes the place of the timeline,
+ * except in a run of one scenario, such as the one that reproduces a failure.
+ */
+export function buildScreenFailureBlocks(result: Result, level: Failure['level']): ReportBlock[] {
+  const failures = (result.failures ?? []).filter((failure) => failure.level === level);
+  return failures.toReversed().flatMap((failure) => {
+    if (!failure.diagnosis || result.scenarios.length === 1) return buildFailureBlock(result, failure);
+    return level === 'warn'
+      ? buildBriefWarning(result, failure, failure.diagnosis)
+      : buildBriefFailure(result, failure);
+  });
+}
+
+/** Takes two lines, because nearly every client gets some warnings. Most fixes are longer than that. */
+function buildBriefWarning(result: Result, failure: Failure, { cause }: Diagnosis): ReportBlock[] {
+  const title = `${formatFailureSubject(result, failure)}: ${cause}`;
+  const command = buildFailureExplainCommandLine(result, failure) ?? failure.reproduce;
+  return [
+    { kind: 'list', items: [{ text: `WARN  ${title}`, tone: 'warning' }] },
+    { kind: 'code', lines: [{ text: `for the fix: ${command}`, tone: 'aside' }] },
+  ];
+}
+
+function buildBriefFailure(result: Result, failure: Failure): ReportBlock {
+  const { location } = failure;
+  const facts = [
+    ...listDiagnosisFacts(result, failure),
+    ...listOtherScenarioFacts(result, failure),
+    ...listShrinkFacts(result, failure),
+  ];
+  // The title names the location, so the excerpt needs no heading.
+  const excerpt = location
+    ? [createDrawingBlock((width) => drawExcerpt(keepFaultyLine(location), width).slice(1))]
+    : [];
+  return addTitle(result, failure, [
+    { kind: 'facts', verdict: 'fail', facts },
+    ...excerpt,
+    { kind: 'facts', verdict: 'fail', facts: listCommandsWithExplain(result, failure) },
+  ]);
+}
+
+function keepFaultyLine(location: SourceLocation): SourceLocation {
+  return { ...location, excerpt: location.excerpt.filter(({ line }) => line === location.line) };
+}
+
+function listCommandsWithExplain(result: Result, failure: Failure): LabelledValue[] {
   const commands = listFailureCommands(result, failure);
   const explain = buildFailureExplainCommandLine(result, failure);
   if (explain !== undefined) commands.push(['explain', { text: explain, code: true }]);
+  return commands;
+}
+
+function buildSummaryBody(result: Result, failure: Failure): ReportBlock[] {
+  const commands = listCommandsWithExplain(result, failure);
   if (failure.level === 'fail') return buildBodyWithTimeline(result, failure, isKeyRow, commands);
   const diagnosis = listDiagnosisFacts(result, failure, 'brief');
   return [

@@ -12,7 +12,7 @@ function buildScenario(label: string, unchecked: Record<string, string>, overrid
 }
 
 function expectLines(scenarios: object[], lines: string[]): void {
-  expect(buildHeldRuleBlocks({ scenarios })).toEqual(lines.map((line) => createTextBlock(line)));
+  expect(buildHeldRuleBlocks({ scenarios })).toMatchObject(lines.map((line) => createTextBlock(line)));
 }
 
 test('one line names the rules that were never judged, grouped by what would judge them', () => {

@@ -92,7 +92,6 @@ test('lost writes lead the report, and stand next to the verdict of their scenar
       'FAIL crash 2 of 808 acknowledged writes were lost. it was late Look at crash.',
       'FAIL late it was late Look at late.',
       'WARNING split 361 of 808 acknowledged writes were lost.',
-      'PASS calm',
     ].join(' '),
   );
   expect(
@@ -107,7 +106,7 @@ test('lost writes lead the report, and stand next to the verdict of their scenar
   ]);
 });
 
-test('failures come first with their reason and hint, and passes share a line', async () => {
+test('failures come first with their reason and hint, and again at the end', async () => {
   const run = buildRun(
     IDLE,
     buildScenario('stall', { verdict: 'pass' }, { level: 'warn' }),
@@ -132,7 +131,6 @@ test('failures come first with their reason and hint, and passes share a line', 
     '  KNOWN    slow    missed <= 0: 1',
     '  WARNING  stall   it was late',
     '                   Look at stall.',
-    '  PASS             idle, fixed',
     '',
     'detection time in idle  observer 300 ms',
     '',
@@ -141,6 +139,10 @@ test('failures come first with their reason and hint, and passes share a line', 
     'Skipped sends: it cannot send',
     '',
     'reproduce  flatline run silent',
+    '',
+    '✗ busy: the host was busy',
+    '✗ silent: it was late',
+    '7 scenarios: 1 failed, 1 invalid, 1 known to fail, 1 warned, 2 passed, 1 skipped.',
   ]);
 });
 
@@ -171,14 +173,13 @@ test('if idle fails, no other scenario of the suite passes or keeps its hint', a
   expect(files['junit.xml']!.match(/<skipped message="[^"]*"/g)).toEqual([
     '<skipped message="INCONCLUSIVE: a pass proves nothing while idle fails"',
   ]);
-  expect(files['stdout']!.split('\n').slice(0, 7)).toEqual([
+  expect(files['stdout']!.split('\n').slice(0, 6)).toEqual([
     '4 scenarios: 2 failed, 1 inconclusive, 1 passed.',
     '  FAIL          idle    it was late',
     '                        Look at idle.',
     '  FAIL          jitter  it was late',
     '                        Fix idle first.',
     '  INCONCLUSIVE  silent  a pass proves nothing while idle fails',
-    '  PASS                  mine',
   ]);
 });
 
@@ -213,14 +214,14 @@ test('a project that all scenarios share is not repeated, and warnings follow th
 
   expect(await render(inProject('idle', 'chat'), { ...inProject('silent', 'chat'), warnings })).toEqual([
     '2 scenarios: 2 passed.',
-    '  PASS  idle, silent',
-    '',
     'detection time in idle  observer 300 ms',
     '',
     'Warning: in silent, 1 trial had to be repeated; look.',
+    '',
+    '2 scenarios: 2 passed.',
   ]);
   expect(await render(inProject('idle', 'chat'), inProject('idle', 'feed'))).toContain(
-    '  PASS  chat › idle, feed › idle',
+    'detection time in chat › idle  observer 300 ms',
   );
 });
 

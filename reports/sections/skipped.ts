@@ -1,17 +1,29 @@
 /** Lists the scenarios that a run skipped. */
-import type { Result } from '../../harness/base/result.ts';
+import { SKIP_REASON_SEPARATOR } from '../../harness/base/result/skip-reasons.ts';
+import type { Result, SkippedScenario } from '../../harness/base/result.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { createTextBlock, type ReportBlock } from '../model.ts';
 import { listSkips } from '../skipped.ts';
+import { MAX_LISTED_NAMES } from '../text.ts';
 
-/** Builds one line for each reason, with the scenarios that were skipped for it. */
-export function buildSkippedScenarioBlocks(result: Result): ReportBlock[] {
+/**
+ * Builds one line for each reason, with the scenarios that were skipped for it.
+ * @param length `brief` only counts the scenarios, unless they are few
+ */
+export function buildSkippedScenarioBlocks(result: Result, length: 'full' | 'brief' = 'full'): ReportBlock[] {
   const skipped = listSkips(result);
   if (skipped.length === 0) return [];
-  const items = [...Map.groupBy(skipped, ({ reason }) => reason)].map(([reason, scenarios]) => {
+  const entries = length === 'full' ? skipped : skipped.flatMap(splitByReason);
+  const items = [...Map.groupBy(entries, ({ reason }) => reason)].map(([reason, scenarios]) => {
     if (scenarios[0]!.notRun)
       return createTextBlock(`Did not run ${pluralize(scenarios.length, 'scenario')}: ${reason}`);
+    if (length === 'brief' && skipped.length > MAX_LISTED_NAMES)
+      return createTextBlock(`Skipped ${scenarios.length}: ${reason}`);
     return createTextBlock(`Skipped ${scenarios.map(({ title }) => title).join(', ')}: ${reason}`);
   });
   return [{ kind: 'list', items }];
+}
+
+function splitByReason(scenario: SkippedScenario): SkippedScenario[] {
+  return scenario.reason.split(SKIP_REASON_SEPARATOR).map((reason) => ({ ...scenario, reason }));
 }

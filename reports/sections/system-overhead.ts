@@ -22,6 +22,8 @@ export function buildSystemOverheadTable(configurations: readonly ConfigurationS
   const hasClient = measured.some(({ rows }) =>
     rows.some(({ row }) => row.figures.writes || typeof row.metrics['writes_lost']?.value === 'number'),
   );
+  // A table leaves out a column without values.
+  const missing = measured.some(({ processes }) => processes) ? NOT_MEASURED : '';
   const table = buildTable<ConfigurationSummary>(
     measured,
     [
@@ -31,12 +33,12 @@ export function buildSystemOverheadTable(configurations: readonly ConfigurationS
       defineNumberColumn('msg/s', ({ traffic }) => (traffic ? formatRoundedNumber(traffic.messages) : '–')),
       defineNumberColumn(
         'CPU',
-        ({ processes }) => (processes ? `${formatRoundedNumber(100 * processes.cpuShare)}%` : NOT_MEASURED),
+        ({ processes }) => (processes ? `${formatRoundedNumber(100 * processes.cpuShare)}%` : missing),
         'Mean CPU utilization of a node, as a share of one core.',
       ),
       defineNumberColumn(
         'peak memory',
-        ({ processes }) => (processes ? `${formatRoundedNumber(processes.megabytes)} MB` : NOT_MEASURED),
+        ({ processes }) => (processes ? `${formatRoundedNumber(processes.megabytes)} MB` : missing),
         'Peak resident memory of any node.',
       ),
     ],

@@ -11,9 +11,7 @@ test('a pass comes with the detection times and the overhead', async () => {
   const source = HEARTBEAT.replace('timeout: 500', 'timeout: 2000');
   const { exitCode, report, stderr } = await reportScenario('live', DETECTS, './heartbeat.mjs', source);
   expect(exitCode, stderr).toBe(0);
-  expect(report).toMatch(
-    /^1 scenario: 1 passed. PASS mine detection time \w+ [\d.]+ s, \w+ [\d.]+ s overhead/,
-  );
+  expect(report).toMatch(/^1 scenario: 1 passed. detection time \w+ [\d.]+ s, \w+ [\d.]+ s overhead/);
   expect(report).toMatch(/\d B\/s .* \d+ MB/);
   expect(stderr).not.toContain('--settings');
 });

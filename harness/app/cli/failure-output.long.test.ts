@@ -77,8 +77,8 @@ test('the page has the entry that accepts all failures', () => {
 });
 
 test('the overhead of simulated programs has traffic, but no CPU time or memory', () => {
-  expect(printed).toMatch(/^it +\d+ B\/s +[\d.]+ B\/s +[\d.]+ +not measured +not measured$/m);
-  expect(readReport('report.html')).toContain('<td data-head="peak memory">not measured</td>');
+  expect(printed).toMatch(/^it +\d+ B\/s +[\d.]+ B\/s +[\d.]+$/m);
+  expect(readReport('report.html')).not.toContain('<td data-head="peak memory">');
 });
 
 test('explain shows a trial that passed, and adds it to the JSON', async () => {

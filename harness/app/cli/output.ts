@@ -190,6 +190,7 @@ function renderOptions({ stdout: { isTTY, columns }, env, verbose, quiet }: Term
   return {
     color: isColorForced || (isTTY === true && !NO_COLOR && !CI),
     width: (isTTY && columns) || Number.POSITIVE_INFINITY,
+    interactive: isTTY === true && !CI,
     verbose,
     quiet,
     ...(GITHUB_STEP_SUMMARY && {

@@ -3,6 +3,7 @@
  * elsewhere.
  */
 
+import { styleText } from 'node:util';
 import { Listr, ListrLogger, type ListrTask, ProcessOutput } from 'listr2';
 import { describeFindings } from '../../../reports/findings.ts';
 import { formatVerdictLines, getVerdictTone } from '../../../reports/verdict-lines.ts';
@@ -17,6 +18,7 @@ import {
 } from '../../base/model.ts';
 import {
   describeTrialForProgress,
+  type EndedScenario,
   type Progress,
   type SearchProgress,
   silentProgress,
@@ -25,7 +27,7 @@ import {
 import { sum } from '../../base/stats/arrays.ts';
 import { KERNEL_NETWORK_ENGINE } from '../../base/subject.ts';
 import { escapeToSingleLine } from '../../base/util/escape.ts';
-import { formatDuration, formatDurationCoarse } from '../../base/util/format-time.ts';
+import { formatDuration, formatDurationCoarse, formatDurationSpaced } from '../../base/util/format-time.ts';
 import { pluralize, wrapText } from '../../base/util/text.ts';
 import { isSimulatedShortForm } from '../../judge/scoring/summary.ts';
 import type { TracedScenarioRun } from '../../trace/trace.ts';
@@ -65,6 +67,7 @@ export function createProgressDisplay(
   };
   const first = (['simulated', 'live', 'real'] as const).find((cluster) => scenariosOn(cluster).length > 0);
   let current = displays[traces.length > 0 ? 'recorded' : (first ?? 'live')];
+  const hasOneProject = new Set(scenarios.map(({ project }) => project)).size === 1;
   return {
     log: (line) => current.log(line),
     working: terminal.working,
@@ -80,16 +83,12 @@ export function createProgressDisplay(
     triedVariant: () => current.triedVariant?.(),
     searching: (state) => current.searching?.(state),
     found: (violation) => current.found?.(violation),
-    judged: (ended) => {
-      if (current.judged) current.judged(ended);
-      else for (const line of formatVerdictLines(ended)) current.log(line);
-    },
+    judged: (ended) => current.judged?.(hasOneProject ? omitProject(ended) : ended),
     answered: (result) => {
       void current.close();
       const [answer] = describeFindings(result);
-      const paragraphs = [[answer?.text, answer?.more], [describeLiveRepeats(scenariosOn('live'))]];
-      for (const texts of paragraphs)
-        current.log(['', ...texts.flatMap((text) => wrapText(text ?? '', WIDTH))].join('\n'));
+      const paragraphs = [answer?.text ?? '', describeLiveRepeats(scenariosOn('live'))];
+      for (const text of paragraphs) current.log(['', ...wrapText(text, WIDTH)].join('\n'));
       current.log('');
     },
     judging: () => current.judging(),
@@ -98,6 +97,16 @@ export function createProgressDisplay(
 }
 
 const WIDTH = 80;
+
+function omitProject<Ended extends EndedScenario>(ended: Ended): Ended {
+  const { project, title } = ended.scenario;
+  return { ...ended, scenario: { ...ended.scenario, title: title.replace(`${project} › `, '') } };
+}
+
+function hasFailed(ended: EndedScenario): boolean {
+  const tone = getVerdictTone(ended);
+  return tone === 'fail' || tone === 'invalid';
+}
 
 /**
  * Returns the message that is shown after the simulated results. It says that the remaining live trials only
@@ -130,6 +139,7 @@ function createLiveLog(scenarios: readonly PlannedScenario[], { log }: Terminal)
         ]),
     ),
   );
+  const skipped = new Set<string>();
   let started = false;
   return {
     log,
@@ -144,7 +154,16 @@ function createLiveLog(scenarios: readonly PlannedScenario[], { log }: Terminal)
       const parts = [formatDuration(trial.length), faults.get(formatTrialTitle(trial))].filter(Boolean);
       log(`▸ ${formatTrialTitle(trial)}: ${parts.join(', ')}`);
     },
-    ended: (trial, how, why) => log(formatTrialOutcome(trial, how, why)),
+    ended: (trial, how, why) => {
+      if (how === 'skipped') skipped.add(trial.scenario);
+      log(formatTrialOutcome(trial, how, why));
+    },
+    judged: (ended) => {
+      const isLogged =
+        ended.kind === 'skipped' &&
+        scenarios.some(({ id, title }) => id === ended.scenario.id && skipped.has(title));
+      if (!isLogged) for (const line of formatVerdictLines(ended)) log(line);
+    },
     cutShort: (scenario, stop, reproduceCommand) => log(formatEarlyStop(scenario, stop, reproduceCommand)),
     judging: () => log('scoring'),
     close: async () => undefined,
@@ -154,7 +173,7 @@ function createLiveLog(scenarios: readonly PlannedScenario[], { log }: Terminal)
 /** Creates a self-updating list with one line per trial, which shows the active fault and the time left. */
 function createLiveTaskList(
   scenarios: readonly PlannedScenario[],
-  { stderr, log }: Terminal,
+  { stderr, log, verbose }: Terminal,
 ): ProgressDisplay {
   const rows = new Map<string, ReturnType<typeof createTrialRow>>();
   for (const planned of scenarios) {
@@ -178,6 +197,7 @@ function createLiveTaskList(
       renderer: 'default',
       rendererOptions: {
         collapseErrors: false,
+        clearOutput: !verbose,
         logger: new ListrLogger({ processOutput: new ProcessOutput(stream, stream) }),
       },
     },
@@ -192,7 +212,7 @@ function createLiveTaskList(
     recording: (folder, engine, cluster) => {
       if (running) return;
       log(formatEngine(engine, cluster));
-      log(`recording to ${escapeToSingleLine(folder)}`);
+      if (verbose) log(`recording to ${escapeToSingleLine(folder)}`);
       running = list.run();
     },
     begun: (trial) => rows.get(formatTrialTitle(trial))?.start(),
@@ -214,7 +234,7 @@ function createLiveTaskList(
     },
     judged: (ended) => {
       const row = verdicts.get(ended.scenario.id);
-      row?.start(formatVerdictLines(ended).join('\n'));
+      if (verbose || hasFailed(ended)) row?.start(formatVerdictLines(ended).join('\n'));
       row?.end(getVerdictTone(ended));
     },
     close: async () => {
@@ -289,10 +309,13 @@ const UPDATE_INTERVAL_MS = { terminal: 200, lines: 5000 } as const;
  */
 function createSimulationProgress(
   scenarios: readonly PlannedScenario[],
-  { stderr, log }: Terminal,
+  { stderr, log, verbose, env }: Terminal,
   interactive: boolean,
 ): ProgressDisplay {
-  const count = sum(scenarios.map(({ trials }) => trials.length));
+  // On a screen, only failures outlast the progress line.
+  const keepsLines = !interactive || verbose;
+  const completedByTitle = new Map<string, number>();
+  let count = sum(scenarios.map(({ trials }) => trials.length));
   const total = sum(scenarios.map(sumTrialLengths));
   const isTimed = scenarios.some(({ timed }) => timed);
   let start: Ms = 0;
@@ -308,7 +331,7 @@ function createSimulationProgress(
     const trials = count > 1 ? `, ${completed} of ${count} trials` : '';
     // The simulated time leaves out the variants of a search, which makes the speed meaningless.
     const searched = variants > 0 ? `${pluralize(variants, 'variant')} tried` : `${speed}× real time`;
-    return `simulated ${formatDuration(passed)} of ${formatDuration(total)} including warm-up${trials}, ${searched}`;
+    return `simulated ${formatDurationSpaced(passed)} of ${formatDurationSpaced(total)} including warm-up${trials}, ${searched}`;
   };
   const update = (): void => {
     const line = isTimed ? describeSearches([...searches.values()]) : describeSimulation();
@@ -319,25 +342,39 @@ function createSimulationProgress(
     if (!timer) return;
     clearInterval(timer);
     timer = undefined;
-    update();
-    if (interactive) stderr.write('\n');
+    if (keepsLines) update();
+    if (interactive) stderr.write(keepsLines ? '\n' : '\r\x1b[K');
   };
   const logAbove = (line: string): void => {
     if (interactive && timer) stderr.write('\r\x1b[K');
     log(line);
   };
+  /** A scenario that was skipped or ended early leaves trials that will never run. */
+  const dropRemainingTrials = ({ scenario }: EndedScenario): void => {
+    const planned = scenarios.find(({ id }) => id === scenario.id);
+    if (planned) count -= planned.trials.length - (completedByTitle.get(planned.title) ?? 0);
+  };
   return {
     log: logAbove,
     recording: (folder) => {
-      if (!started) log(`recording to ${escapeToSingleLine(folder)}`);
+      if (!started && keepsLines) log(`recording to ${escapeToSingleLine(folder)}`);
       started = true;
     },
     begun: () => undefined,
     ended: (trial, how, why) => {
       completed++;
-      if (how === 'failed') log(formatTrialOutcome(trial, how, why));
+      completedByTitle.set(trial.scenario, (completedByTitle.get(trial.scenario) ?? 0) + 1);
+      if (how === 'failed') logAbove(formatTrialOutcome(trial, how, why));
     },
-    cutShort: (scenario, early, reproduceCommand) => log(formatEarlyStop(scenario, early, reproduceCommand)),
+    judged: (ended) => {
+      dropRemainingTrials(ended);
+      if (!keepsLines && !hasFailed(ended)) return;
+      const isRed = interactive && !env['NO_COLOR'] && hasFailed(ended);
+      for (const line of formatVerdictLines(ended))
+        logAbove(isRed ? styleText('red', line, { validateStream: false }) : line);
+    },
+    cutShort: (scenario, early, reproduceCommand) =>
+      logAbove(formatEarlyStop(scenario, early, reproduceCommand)),
     advancing: (now) => {
       const before = reached();
       reached = () => before + now();
@@ -357,7 +394,7 @@ function createSimulationProgress(
     },
     judging: () => {
       stop();
-      log('scoring');
+      if (keepsLines) log('scoring');
     },
     close: async () => stop(),
   };

@@ -42,7 +42,7 @@ test('a sweep says that it was simulated, and its progress counts the length of 
     "run silent --system './heartbeat.mjs:timeout=1s|5s' --simulate --jobs 1 --reporter terminal",
   );
   expect(stdout).toMatch(/^Simulated run\. .* passed all checks\.\nDetection of a silent failure: /);
-  expect(stderr).toMatch(/^simulated (\S+) of \1 including warm-up, 2 of 2 trials/m);
+  expect(stderr).toMatch(/^simulated (\S+ \S+) of \1 including warm-up, 2 of 2 trials/m);
 });
 
 test('a failure is simulated again by its reproduce command, and by --last-failed', async () => {

@@ -20,7 +20,7 @@ export async function simulate(source: string, args: readonly string[], cwd = cr
   writeTestFiles(cwd, { 'it.mjs': source });
   const command = ['run', ...args, '--system', './it.mjs', ...FLAGS];
   const { exitCode, stdout } = await flatline(command, { cwd });
-  const entries = /\nto accept all {2}--known-failures "?([^\s"]+)"?$/.exec(stdout)?.[1];
+  const entries = /\nto accept all {2}--known-failures "?([^\s"]+)"?$/m.exec(stdout)?.[1];
   return { exitCode, stdout, entries, result: readLatestResult(cwd) };
 }
 

@@ -1,0 +1,106 @@
+/** Arranges a run for a terminal, which is read from its last line: the verdict, and the worst above it. */
+import type { MeasuredOverhead } from '../../harness/base/measured.ts';
+import { findUnsuccessfulScenarios } from '../../harness/base/result/outcome.ts';
+import type { Result } from '../../harness/base/result.ts';
+import { isChaosRun } from '../chaos.ts';
+import { formatFailureTitle } from '../failures/describe.ts';
+import { findHeadlineFailure } from '../findings.ts';
+import type { DisplayedVerdict, ReportBlock, ReportEnding, ReportScreen } from '../model.ts';
+import { isSingleClusterRun, isSingleConnectionRun } from '../run-kind.ts';
+import { isPassFailRun, listScenarioVerdicts, VERDICT_TONES } from '../scenario-verdicts.ts';
+import { buildSummaryParts } from './answer.ts';
+import { buildChaosRemarks, buildRuleTable, buildUnexplainedRuleBlocks } from './chaos.ts';
+import { buildClusterMeasurementBlocks, buildLostWriteBlocks } from './cluster-measurements.ts';
+import { buildBriefConnectionMeasurements } from './connection-measurements.ts';
+import { buildFailedCheckBlocks } from './failed-checks.ts';
+import { buildScreenFailureBlocks } from './failures.ts';
+import { buildHeldRuleBlocks } from './held-rules.ts';
+import { buildCombinedAcceptanceSections, buildKnownFailureRemarks } from './known-failures.ts';
+import { buildLiveCaveatBlocks } from './live-caveats.ts';
+import {
+  buildReliabilityBlocks,
+  buildUnexplainedVerdictBlocks,
+  describeReason,
+  listUnexplainedVerdicts,
+  omitSharedProject,
+} from './scenario-verdicts.ts';
+import { buildShrunkFailureSections } from './shrunk.ts';
+import { buildSkippedScenarioBlocks } from './skipped.ts';
+
+export function buildRunEnding(result: Result, measured: MeasuredOverhead | undefined): ReportEnding {
+  return { verdict: judgeRun(result), recap: listRecapLines(result), screen: buildScreen(result, measured) };
+}
+
+function judgeRun(result: Result): DisplayedVerdict | undefined {
+  if (result.state === 'interrupted') return 'warning';
+  if (result.state === 'failed' || findUnsuccessfulScenarios(result).length > 0) return 'fail';
+  const [worst] = listScenarioVerdicts(result);
+  if (worst && worst.verdict !== 'PASS') return VERDICT_TONES[worst.verdict];
+  return result.scenarios.some(({ checks }) => checks.length > 0) ? 'pass' : undefined;
+}
+
+/** Leaves out what the headline states: the error of a run, and the first failure of a comparison. */
+function listRecapLines(run: Result): string[] {
+  if (run.state === 'failed') return [];
+  const result = omitSharedProject(run);
+  const inHeadline = isChaosRun(run) || isPassFailRun(run) ? undefined : findHeadlineFailure(run);
+  const failures = (run.failures ?? []).filter(
+    (failure) => failure.level === 'fail' && failure !== inHeadline,
+  );
+  const unexplained = (isPassFailRun(run) ? listUnexplainedVerdicts(result) : []).filter(
+    ({ verdict }) => verdict === 'FAIL' || verdict === 'INVALID',
+  );
+  return [
+    ...failures.map((failure) => formatFailureTitle(result, failure)),
+    ...unexplained.map((judged) => `${judged.scenario.title}: ${describeReason(judged).split('\n', 1)[0]}`),
+  ].toReversed();
+}
+
+function buildScreen(result: Result, measured: MeasuredOverhead | undefined): ReportScreen {
+  if (isChaosRun(result)) return { aboveTitle: buildSearchBlocks(result), belowTitle: [] };
+  if (isPassFailRun(result))
+    return { aboveTitle: buildSuiteBlocks(omitSharedProject(result)), belowTitle: [] };
+  const { answer, failed, findings, context } = buildSummaryParts(result, measured, 'brief');
+  const checks = buildFailedCheckBlocks(result, failed, false);
+  return { aboveTitle: [...context, ...findings, ...buildProblemBlocks(result, checks)], belowTitle: answer };
+}
+
+function buildSearchBlocks(result: Result): ReportBlock[] {
+  return [
+    ...buildSkippedScenarioBlocks(result, 'brief'),
+    buildRuleTable(result),
+    ...buildHeldRuleBlocks(result),
+    ...buildLiveCaveatBlocks(result),
+    ...buildChaosRemarks(result, 'brief'),
+    ...buildProblemBlocks(result, buildUnexplainedRuleBlocks(result)),
+  ];
+}
+
+function buildSuiteBlocks(result: Result): ReportBlock[] {
+  return [
+    ...(isSingleClusterRun(result) ? buildClusterMeasurementBlocks(result) : []),
+    ...buildSkippedScenarioBlocks(result, 'brief'),
+    ...buildHeldRuleBlocks(result),
+    ...buildLiveCaveatBlocks(result),
+    ...buildKnownFailureRemarks(result),
+    ...buildReliabilityBlocks(result),
+    ...buildProblemBlocks(result, buildUnexplainedVerdictBlocks(result)),
+    ...buildLostWriteBlocks(result).toReversed(),
+    ...(isSingleConnectionRun(result) ? [buildBriefConnectionMeasurements(result)] : []),
+  ];
+}
+
+/** @param unexplained the blocks of the checks that no failure explains, the worst first */
+function buildProblemBlocks(result: Result, unexplained: readonly ReportBlock[]): ReportBlock[] {
+  const failures = buildScreenFailureBlocks(result, 'fail');
+  const recap = listRecapLines(result).map((line) => ({ text: `✗ ${line}`, tone: 'fail' as const }));
+  const acceptance = buildCombinedAcceptanceSections(result).flatMap(({ blocks }) => blocks);
+  return [
+    ...buildScreenFailureBlocks(result, 'warn'),
+    ...unexplained.toReversed(),
+    ...buildShrunkFailureSections(result).flatMap(({ blocks }) => blocks),
+    ...failures,
+    ...(failures.length + unexplained.length > 1 ? acceptance : []),
+    ...(recap.length > 1 ? [{ kind: 'list' as const, items: recap }] : []),
+  ];
+}
