@@ -45,17 +45,13 @@ export function describeIntervalSweep(
   finding: IntervalSweepFinding,
   run: ResultWithFindings,
 ): { readonly text: string; readonly more: string; readonly command?: string } {
-  const { steps } = finding;
-  const allGroups = groupScenarios(run.scenarios);
-  const groups = steps.map((step) => allGroups.find(({ title }) => title === step.group)!);
-  const context: Context = { finding, groups, headlineTraffic: chooseSweepTraffic(finding, allGroups) };
+  const context = createContext(finding, run);
   const featured = findHeadlineStep(finding);
   const next = suggestLongerRun(context, run);
   const sentences = [
     describeEvidence(featured, context),
     describeOtherIntervals(featured, context),
-    describeTrafficLimit(context),
-    ...describeUndecidableIntervals(context),
+    ...listCaveats(context),
     next?.text,
   ];
   return {
@@ -63,6 +59,24 @@ export function describeIntervalSweep(
     more: sentences.filter(Boolean).join(' '),
     ...(next?.command !== undefined && { command: next.command }),
   };
+}
+
+/** Says what qualifies the result of a sweep, for a report that shows the evidence as figures. */
+export function describeSweepCaveats(finding: IntervalSweepFinding, run: ResultWithFindings): string {
+  const context = createContext(finding, run);
+  const featured = findHeadlineStep(finding);
+  const cheaper = featured.best?.isDominated ? describeOtherIntervals(featured, context) : '';
+  return [cheaper, ...listCaveats(context), suggestLongerRun(context, run)?.text].filter(Boolean).join(' ');
+}
+
+function createContext(finding: IntervalSweepFinding, run: ResultWithFindings): Context {
+  const allGroups = groupScenarios(run.scenarios);
+  const groups = finding.steps.map((step) => allGroups.find(({ title }) => title === step.group)!);
+  return { finding, groups, headlineTraffic: chooseSweepTraffic(finding, allGroups) };
+}
+
+function listCaveats(context: Context): string[] {
+  return [describeTrafficLimit(context), ...describeUndecidableIntervals(context)];
 }
 
 /**

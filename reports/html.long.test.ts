@@ -66,6 +66,25 @@ describeInChromium((openPage) => {
     expect(problems).toEqual([]);
   });
 
+  test('shows the winner of a sweep as figures, and switches the interval without JavaScript', async () => {
+    const intervals = [50, 100];
+    const scenarios = intervals.map((interval) => ({
+      ...valid.scenarios[0]!,
+      id: `crash.${interval}`,
+      interval,
+      sweep: { intervals, written: 100 },
+      rows: [rowWith(fixed, [210, 290], interval === 50 ? 0 : 70), rowWith(patient, [2900, 3000], 0)],
+    }));
+    const html = await htmlOf(withFindings({ ...valid, scenarios }));
+    const { page } = await openPage(html, 'light', { scripts: false });
+    const winners = page.locator('.chosen:visible, .trades .winner th:visible');
+    expect(await page.locator('.stats').innerText()).toMatch(/patient 3s.*in 5 link-hours/s);
+    expect(await winners.allInnerTexts()).toEqual(['patient 3s', 'patient 3s']);
+    await page.getByRole('radio', { name: '50 ms' }).check();
+    expect(await winners.allInnerTexts()).toEqual(['fixed 300ms', 'fixed 300ms']);
+    expect(await page.locator('.chart-row figcaption:visible').innerText()).toMatch(/every 50\sms/);
+  });
+
   test('names no winner if the run is invalid', async () => {
     const { page, problems } = await open(SAMPLE_RUN_RESULT);
     expect(await page.locator('h1').innerText()).toBe(

@@ -25,3 +25,8 @@ export function formatRowText(row: TimelineRow, columns: readonly NodeId[]): str
   const isAmbiguous = touched.length > 1 && touched.length < columns.length;
   return `[${isAmbiguous ? `${formatList(touched)}: ` : ''}${row.text}]`;
 }
+
+/** Also shows each row between two shown rows. It takes no more room than saying that it was skipped. */
+export function fillSingleRowGaps(shown: readonly boolean[]): boolean[] {
+  return shown.map((isShown, i) => isShown || (shown[i - 1] === true && shown[i + 1] === true));
+}

@@ -4,7 +4,7 @@ import type { SequenceTimeline, TimelineRow } from '../../harness/base/result/fa
 import { findMax, sum } from '../../harness/base/stats/arrays.ts';
 import { escapeToSingleLine } from '../../harness/base/util/escape.ts';
 import type { CodeLine } from '../model.ts';
-import { findRowColumn, formatRowText, formatRowTime } from './rows.ts';
+import { fillSingleRowGaps, findRowColumn, formatRowText, formatRowTime } from './rows.ts';
 
 const TIME_HEADING = 'time, s';
 const EVIDENCE_MARK = '> ';
@@ -39,9 +39,8 @@ export function drawTextTimeline(
   isShown: (row: TimelineRow, index: number) => boolean,
   width: number,
 ): CodeLine[] {
-  const chosen = rows.map(isShown);
-  // A single row takes no more room than the line that would say that it was skipped.
-  const shown = [...rows.entries()].filter(([i]) => chosen[i] || (chosen[i - 1] && chosen[i + 1]));
+  const chosen = fillSingleRowGaps(rows.map(isShown));
+  const shown = [...rows.entries()].filter(([i]) => chosen[i]);
   if (shown.length === 0) return [];
   const timeWidth = findMax([TIME_HEADING.length, ...shown.map(([, { at }]) => formatRowTime(at).length)]);
   const margin = (mark: string, time: string): string => mark + time.padStart(timeWidth) + GAP;

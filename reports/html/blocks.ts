@@ -38,6 +38,11 @@ export function renderWithUnbrokenNames(text: string): Html[] {
     .map((part, i) => (i % 2 === 1 ? html`<span class="word">${part}</span>` : html`${part}`));
 }
 
+/** Keeps a time on one line with its unit. */
+export function bindUnitsToNumbers(text: string): string {
+  return text.replaceAll(/(?<=\d) (?=m?s\b)/g, '\u00a0');
+}
+
 export async function renderSection({ heading, id, more, blocks }: ReportSection): Promise<Html> {
   if (more)
     return html`<section${idAttribute(id)} class="more"><details><summary><h2>${heading}</h2></summary>

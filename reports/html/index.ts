@@ -6,6 +6,7 @@ import { renderSectionsPage } from './blocks.ts';
 import { renderHtmlDocument } from './document.ts';
 import { failuresCss } from './failures/style.ts';
 import { formatRunPageTitle, renderRunPage } from './run/index.ts';
+import { buildIntervalVisibilityCss } from './run/interval-switch.ts';
 import { clusterSizeInputScript } from './run/overhead/nodes.ts';
 import { runPageCss } from './run/style.ts';
 import { renderVerdictPage } from './verdicts/index.ts';
@@ -24,7 +25,7 @@ async function renderPage(report: Report): Promise<string> {
   const title = formatRunPageTitle(result);
   if (isVerdictRun(result))
     return renderHtmlDocument(title, await renderVerdictPage(report), failuresCss + verdictPageCss);
-  const css = result.failures ? runPageCss + failuresCss : runPageCss;
+  const css = runPageCss + buildIntervalVisibilityCss(result) + (result.failures ? failuresCss : '');
   return renderHtmlDocument(title, await renderRunPage(report), css, clusterSizeInputScript);
 }
 

@@ -11,14 +11,15 @@ const failureCss = `
 .badge{display:inline-block;padding:0 7px;border-radius:4px;font-size:12px;line-height:20px;font-weight:700;letter-spacing:.04em;text-transform:uppercase;vertical-align:.14em;color:var(--paper);background:var(--soft);white-space:nowrap}
 .badge.fail,.badge.invalid{background:var(--red)}.badge.warning,.badge.inconclusive{background:var(--amber)}.badge.pass{background:var(--green)}
 section.failures{padding-top:20px}
-.failures nav{margin:0 0 16px}.failures nav ol{margin:0;padding-left:22px;color:var(--soft);overflow-wrap:anywhere}
+.failures nav{margin:0 0 16px}.failures nav ol{margin:0;padding:0;list-style:none;color:var(--soft);overflow-wrap:anywhere}
+.failures nav li+li{margin-top:4px}.failures nav .badge{min-width:84px;margin-right:4px;text-align:center}
 section.failures>details.failure{margin:0 0 12px;padding:0;border:1px solid var(--line);border-radius:10px}
 .failure>summary{padding:14px 20px}.failure h2{display:inline;font-size:20px;margin-left:4px}
 .failure summary .subject{font-size:inherit}.failure summary .badge{font-size:12px;color:var(--paper)}
 .failure>.body{display:grid;grid-template-columns:minmax(0,5fr) minmax(0,6fr);gap:20px 32px;margin:0;padding:0 20px 20px;align-items:start;scroll-margin-top:96px}
 .body>.timeline,.body>.facts,.body:not(:has(.source))>.diagnosis{grid-column:1/-1}.body>.facts{margin:0}
 .body>.facts div{grid-template-columns:90px minmax(0,1fr)}
-.diagnosis{overflow-wrap:anywhere;max-width:50em}.diagnosis p+p{margin-top:8px}.diagnosis strong{color:var(--red)}
+.diagnosis{overflow-wrap:anywhere;max-width:50em}.diagnosis p+p{margin-top:8px}.diagnosis p:last-child>code{display:block;margin-top:2px;padding:6px 10px}.diagnosis strong{color:var(--red)}
 .source{background:var(--strip);border-radius:6px;overflow:hidden;font:12.5px/1.6 ${MONOSPACE}}
 .source figcaption{padding:6px 12px;font-weight:600;overflow-wrap:anywhere}
 .source pre{width:auto;min-width:0;padding:4px 0 6px;border-top:1px solid var(--line);border-radius:0;font:inherit;white-space:pre-wrap;overflow-wrap:anywhere;tab-size:2}
@@ -84,7 +85,7 @@ const responsiveCss = `
 .mirrored .skipped label{grid-column:4;justify-self:center}}
 @media (max-width:859px){.failure>.body{grid-template-columns:minmax(0,1fr)}.sequence{--gap:84px}}
 @media (max-width:680px){section.failures>details.failure{border-width:1px 0 0;border-radius:0}.failure>summary{padding:12px 0}.failure>.body{padding:0 0 16px;gap:14px}.failure h2{font-size:17px}
-.diagnosis{font-size:15px}.body>.source{order:1}.body>.facts{order:2}.body>.facts div{grid-template-columns:minmax(0,1fr)}
+.diagnosis{font-size:15px}.body>.facts div{grid-template-columns:minmax(0,1fr)}
 .sequence{--pad:15px;--gap:42px;--x:10px 54px 0 calc(2*var(--pad) + (var(--n) - 1)*var(--gap)) minmax(0,1fr);font-size:13px}
 .heads .time{visibility:hidden}.sequence .time{padding-right:2px;font-size:11px}.heads b{font-size:10.5px}.rows:has(.bracket) li.is-evidence::after{width:5px}}
 @media print{section.failures,.sequence{break-inside:auto}.sequence .top{position:static}}

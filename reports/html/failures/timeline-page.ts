@@ -14,7 +14,7 @@ export function renderTimelinePage(
 ): string {
   const body = html`<header><b>flatline</b><span>run ${run.id}</span></header>
 <main class="verdicts"><h1>${title}</h1>
-${shown.kind === 'failures' ? renderFailures(run, shown.failures) : renderTrial(run, shown)}</main>`;
+${shown.kind === 'failures' ? renderFailures(run, shown.failures, 'context') : renderTrial(run, shown)}</main>`;
   return renderHtmlDocument(`${title} · flatline`, body, failuresCss + verdictPageCss);
 }
 

@@ -30,11 +30,8 @@ import {
   SELECTABLE_BUDGET_FACTORS,
 } from './budget.ts';
 
-/**
- * Renders the radio buttons. If there is only one scenario group, its best configuration is named beside
- * them.
- */
-export function renderBudgetSelector(groups: readonly ScenarioGroup[]): Html {
+/** Renders the radio buttons, with other content beside them. */
+export function renderBudgetSelector(groups: readonly ScenarioGroup[], beside: Html | false): Html {
   const groupBudgets = [...new Set(groups.map(resolveFalsePositiveBudget))];
   const isShared = groupBudgets.length === 1;
   const labels = isShared
@@ -49,7 +46,7 @@ export function renderBudgetSelector(groups: readonly ScenarioGroup[]): Html {
   });
   const unit = isShared ? 'false positives per link-hour' : 'of each chart’s own budget';
   return html`<div class="budget"><div role="radiogroup" aria-label="Budget, ${unit}"><b>Budget</b><span class="buttons">${buttons}</span><span class="unit">${unit}</span></div>
-${groups.length === 1 && renderBudgetStatement(groups[0]!)}</div>`;
+${beside}</div>`;
 }
 
 /**

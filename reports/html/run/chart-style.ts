@@ -9,6 +9,7 @@ main:has(.charts) h1.long{font-size:clamp(20px,2.2vw,26px)}
 main:has(.charts) .lead{font-size:16px;line-height:1.45;margin-top:8px;max-width:none}
 main:has(.charts) .stats{margin-top:18px}main:has(.charts) .passed{margin-top:8px}main:has(.charts) .checks{padding-top:28px}
 main:has(.charts) .answer>pre{margin-top:8px;padding:5px 0}
+main:has(.charts) .stats.sweep{margin-top:12px}
 .conditions{margin-top:8px;max-width:none;font-size:14px;line-height:1.4;color:var(--soft);overflow-wrap:anywhere}
 .answer+.charts,.passed+.charts{padding-top:16px}.checks+.charts{padding-top:40px}
 `;
@@ -16,7 +17,9 @@ main:has(.charts) .answer>pre{margin-top:8px;padding:5px 0}
 const budgetSelectorCss = `
 .budget{display:flex;flex-wrap:wrap;align-items:center;gap:6px 24px;font-size:14px}
 .budget>div{display:flex;flex-wrap:wrap;align-items:center;gap:4px 10px}.budget .unit{color:var(--soft);font-size:13px}
-.buttons{display:inline-flex;border:1px solid var(--mute);border-radius:6px;overflow:hidden}
+section>[data-interval]>:where(h3:not(.group),pre){margin-top:24px}section>[data-interval]>p{margin-top:8px}
+.budget>[data-interval]{flex:1 1 20em}
+.buttons{display:inline-flex;flex-wrap:wrap;border:1px solid var(--mute);border-radius:6px;overflow:hidden}
 .buttons label{position:relative;padding:3px 13px;cursor:pointer}.buttons label+label{border-left:1px solid var(--line)}
 .buttons input{position:absolute;inset:0;width:100%;height:100%;margin:0;opacity:0;cursor:pointer}
 .buttons label:has(:checked){background:var(--text);color:var(--paper)}
@@ -51,10 +54,12 @@ const scenarioPanelsCss = `
 `;
 
 const smallScreenCss = `
-@media (max-width:1040px){.chart-row{grid-template-columns:minmax(0,1fr)}.chart-row figure{max-width:760px}.chart-row figure+figure{max-width:460px}
+@media (max-width:1040px){.chart-row{grid-template-columns:minmax(0,1fr)}.chart-row figure{max-width:760px}.chart-row>*+figure{max-width:460px}
 .alone .full{display:none}.alone .main{display:block}}
+@media (max-width:680px){.stats.sweep{grid-template-columns:repeat(3,minmax(0,1fr));gap:0 10px}.sweep>div{display:grid;grid-row:span 2;grid-template:subgrid/minmax(0,1fr)}
+.sweep dt{font-size:12px;line-height:1.3;overflow-wrap:anywhere}.sweep dd{font-size:20px}.sweep small{display:block;font-size:12px}}
 @media (max-width:640px){header span{font-size:13px}.chart-row h2,.chart-row h3{font-size:16px}.charts .main,.charts .side{display:none}.charts .phone{display:block}.chart-row figure{max-width:460px}
-.buttons label{padding:9px 16px}.chart-key>.x-title{float:none;display:block;text-align:right}
+.budget .budget-choice{min-height:0}.buttons label{padding:9px 16px}.chart-key>.x-title{float:none;display:block;text-align:right}
 .scenario-panels{grid-template-columns:repeat(auto-fill,minmax(164px,1fr));gap:16px 12px}.scenario-panels:not(.few) figure{max-width:260px}}
 `;
 

@@ -61,7 +61,7 @@ const OVERLAPS = `[...document.querySelectorAll('.charts svg')].flatMap((svg) =>
 const AXE = readFileSync(fileURLToPath(import.meta.resolve('axe-core/axe.min.js')), 'utf8');
 
 function labelsOf(page: Page, figure: number): Promise<string[]> {
-  return page.locator('.chart-row figure').nth(figure).locator('text:visible').allTextContents();
+  return page.locator('.chart-row figure:visible').nth(figure).locator('text:visible').allTextContents();
 }
 
 test('the frontier is a figure too, and says what it needs', { timeout: 120_000 }, async () => {
@@ -85,13 +85,20 @@ describeInChromium((openPage) => {
       await page.evaluate(
         'for (const details of document.querySelectorAll(".charts details")) details.open = true',
       );
+      const intervals = await page.getByLabel('Heartbeat interval', { exact: true }).getByRole('radio').all();
       for (const width of [320, 390, 768, 1280]) {
         await page.setViewportSize({ width, height: 900 });
-        expect(await page.locator('.chart-row figure').first().locator('svg:visible').count()).toBe(1);
+        expect(await page.locator('.chart-row figure:visible').first().locator('svg:visible').count()).toBe(
+          1,
+        );
         expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width);
         for (const index of [0, 1, 2, 3]) {
           await page.evaluate(`document.getElementById('budget:${index}').click()`);
           expect(await page.evaluate(OVERLAPS), `${width} px, budget ${index}`).toEqual([]);
+          for (const interval of intervals) {
+            await interval.dispatchEvent('click');
+            expect(await page.evaluate(OVERLAPS), `${width} px, budget ${index}`).toEqual([]);
+          }
         }
       }
       expect(problems).toEqual([]);
@@ -101,7 +108,7 @@ describeInChromium((openPage) => {
   test('the charts follow the headline, and fit the first screen with their panels', async () => {
     const { page } = await openPage(await pageOf('sweep'));
     await page.setViewportSize({ width: 1280, height: 900 });
-    expect((await page.locator('h2').allInnerTexts()).slice(0, 2)).toEqual([
+    expect((await page.locator('h2:visible').allInnerTexts()).slice(0, 2)).toEqual([
       'Detection time against false positives',
       'Detection time against traffic',
     ]);
@@ -120,7 +127,7 @@ describeInChromium((openPage) => {
   test('arrow keys switch the budget without JavaScript, and the headline stays', async () => {
     const { page } = await openPage(await pageOf('sweep'), 'light', { scripts: false });
     const headline = await page.locator('h1').innerText();
-    const statement = page.locator('.budget .budget-choice');
+    const statement = page.locator('.budget .budget-choice:visible');
     const budgetLabel = page.locator('.chart-row text:visible', { hasText: /^budget$/ });
     const before = (await budgetLabel.boundingBox())!.y;
     expect(await statement.innerText()).toContain('Fastest within budget: fixed 680ms');

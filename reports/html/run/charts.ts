@@ -15,7 +15,6 @@ import {
 } from '../../charts/tradeoff/data.ts';
 import { hasZeroYValue } from '../../charts/tradeoff/frame.ts';
 import type { TradeoffData } from '../../charts/tradeoff/model.ts';
-import { formatHeartbeatInterval } from '../../quantities.ts';
 import { type Html, html } from '../markup.ts';
 import { listSelectableBudgets } from './budget.ts';
 import { renderBudgetSelector, renderBudgetStatement } from './budget-selector.ts';
@@ -26,6 +25,7 @@ import {
   renderTradeoffChartFigure,
   renderTrafficChartFigure,
 } from './chart-figures.ts';
+import { renderAtInterval, renderIntervalSwitch } from './interval-switch.ts';
 import type { DisplayedScenarioGroup, RunPageContext } from './page.ts';
 import { renderScenarioPanels } from './scenario-panels.ts';
 
@@ -43,21 +43,36 @@ export async function renderChartsSection(page: RunPageContext): Promise<Html> {
   const chartedGroups = groups.slice(0, MAX_CHARTED_GROUPS);
   const parts = await Promise.all(
     chartedGroups.map(async (group, index) => {
-      const sweep = findIntervalSweeps(page.result.scenarios).find(
-        ({ main }) => main.scenarios === group.scenarios,
-      );
+      const sweep = findSweep(group, page);
       const charts = await renderGroupCharts(group, sweep, index === 0, page);
       if (groups.length === 1) return charts;
       const title = sweep?.title ?? group.title;
-      const statement = renderBudgetStatement(group);
+      const statement = html`<div class="budget">${renderChoice(group, page)}</div>`;
       return index < MAX_OPEN_GROUPS
         ? html`<h2 class="group">${title}</h2>${statement}${charts}`
         : html`<details><summary><b>${title}</b></summary>${statement}${charts}</details>`;
     }),
   );
   const omitted = groups.length - chartedGroups.length;
-  return html`<section class="charts" id="charts:" aria-label="Trade-off">${renderBudgetSelector(chartedGroups)}
+  return html`<section class="charts" id="charts:" aria-label="Trade-off">${renderBudgetSelector(chartedGroups, groups.length === 1 && renderChoice(groups[0]!, page))}
 ${parts}${omitted > 0 && html`<p class="aside">Charts are omitted for ${omitted} more. The tables below have their values.</p>`}</section>`;
+}
+
+function findSweep(
+  group: DisplayedScenarioGroup,
+  { result }: RunPageContext,
+): HeartbeatIntervalSweep | undefined {
+  return findIntervalSweeps(result.scenarios).find(({ main }) => main.scenarios === group.scenarios);
+}
+
+/** Names the best configuration. In a sweep, that follows the buttons that select the interval. */
+function renderChoice(group: DisplayedScenarioGroup, page: RunPageContext): Html {
+  const sweep = findSweep(group, page);
+  if (!sweep) return renderBudgetStatement(group);
+  const statements = sweep.groups.map((other) =>
+    renderAtInterval(other, page.result, renderBudgetStatement(other)),
+  );
+  return html`${renderIntervalSwitch(sweep, page.result)}${statements}`;
 }
 
 /** Whether a group has more to show than the numbers that its headline states. */
@@ -77,6 +92,8 @@ function isUndetectedSystemRun({ scenarios, configurations }: DisplayedScenarioG
   );
 }
 
+type FigureLayout = Parameters<typeof renderTradeoffChartFigure>[2];
+
 async function renderGroupCharts(
   group: DisplayedScenarioGroup,
   sweep: HeartbeatIntervalSweep | undefined,
@@ -86,14 +103,16 @@ async function renderGroupCharts(
   const level = page.mainGroups.length === 1 ? 2 : 3;
   const data = buildTradeoffData(group, listSelectableBudgets(resolveFalsePositiveBudget(group)));
   const sideFigure = await renderSideFigure(group, sweep, data, level);
-  const main = await renderTradeoffChartFigure(group, data, { level, isAlone: sideFigure === undefined });
+  const layout: FigureLayout = { level, isAlone: sideFigure === undefined };
+  const main = renderAtInterval(group, page.result, await renderTradeoffChartFigure(group, data, layout));
+  const others = sweep && (await renderOtherIntervals(sweep, layout, page));
   const panels = await renderScenarioPanels(group, data, page);
   const shownPanels =
     isFirst || panels.text === ''
       ? panels
       : html`<details><summary>${pluralize(group.scenarios.length, 'scenario')}</summary>${panels}</details>`;
-  return html`<div class="chart-row${sideFigure === undefined && ' alone'}">${main}${sideFigure}</div>
-${shownPanels}${sweep && (await renderOtherIntervals(sweep))}`;
+  return html`<div class="chart-row${sideFigure === undefined && ' alone'}">${main}${others}${sideFigure}</div>
+${renderAtInterval(group, page.result, shownPanels)}`;
 }
 
 /**
@@ -117,13 +136,17 @@ function renderSideFigure(
   return needsLanes ? renderDetectorLanesFigure(group, data, level) : undefined;
 }
 
-async function renderOtherIntervals({ groups, main }: HeartbeatIntervalSweep): Promise<Html> {
-  const others = groups.filter((group) => group !== main).slice(0, MAX_CHARTED_GROUPS);
-  const details = others.map(async (group) => {
+function renderOtherIntervals(
+  { groups, main }: HeartbeatIntervalSweep,
+  layout: FigureLayout,
+  { result }: RunPageContext,
+): Promise<Html[]> {
+  const others = groups.filter((group) => group !== main);
+  const omitted = html`<p class="aside">This interval has no chart. The tables below have its values.</p>`;
+  const figures = others.map(async (group, index) => {
+    if (index >= MAX_CHARTED_GROUPS) return renderAtInterval(group, result, omitted);
     const data = buildTradeoffData(group, listSelectableBudgets(resolveFalsePositiveBudget(group)));
-    const figure = await renderTradeoffChartFigure(group, data, { level: 3, isAlone: false });
-    const interval = formatHeartbeatInterval(group.scenarios[0]!.interval);
-    return html`<details><summary>The trade-off with a heartbeat every ${interval}</summary>${renderBudgetStatement(group)}<div class="chart-row">${figure}</div></details>`;
+    return renderAtInterval(group, result, await renderTradeoffChartFigure(group, data, layout));
   });
-  return html`${await Promise.all(details)}`;
+  return Promise.all(figures);
 }

@@ -12,7 +12,7 @@ import {
   type RunPageContext,
   renderForEachGroup,
 } from './page.ts';
-import { renderResponsiveTable } from './stacked.ts';
+import { renderCompactTable, renderResponsiveTable } from './stacked.ts';
 
 export function renderConfigurationsSection(page: RunPageContext): Html {
   const { groups } = page;
@@ -32,5 +32,7 @@ export function chooseConfigurationsHeading(page: RunPageContext): string {
 
 /** Renders the tables of a group without their titles, because the group's heading replaces them. */
 function renderGroupTables(group: DisplayedScenarioGroup): Html {
-  return html`${buildConfigurationTables(group, 'below').map(({ title: _, ...table }) => renderResponsiveTable(table))}`;
+  const comparesDetectors = group.cluster !== 'real' && group.configurations.every(({ cluster }) => !cluster);
+  const renderTable = comparesDetectors ? renderCompactTable : renderResponsiveTable;
+  return html`${buildConfigurationTables(group, 'below').map(({ title: _, ...table }) => renderTable(table))}`;
 }

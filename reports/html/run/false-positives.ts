@@ -20,6 +20,7 @@ import {
   type TimelineSegment,
 } from '../../incident/picture.ts';
 import { describeIncident, formatTimelineTitle } from '../../incident/words.ts';
+import { getRowWarmup } from '../../row-warmup.ts';
 import { type Html, html } from '../markup.ts';
 import { renderFoldedContent } from './contents.ts';
 import type { RunPageContext } from './page.ts';
@@ -47,7 +48,7 @@ export function renderFalsePositivesSection(page: RunPageContext): Html {
   const omittedCount =
     eventsByConfiguration.length - new Set(shown.map(({ setting: configuration }) => configuration)).size;
   const command = buildExplainCommandLine(page.result, eventsByConfiguration[0]![0]!.setting.label);
-  const content = html`<p class="say">Shown for ${omittedCount > 0 ? pluralize(eventsByConfiguration.length - omittedCount, 'configuration') : 'each configuration'}.${command && html` To explain another false positive, run this command with a different <code>-d</code>, <code>--peer</code> or <code>--at</code>: <code>${command}</code>`}</p>
+  const content = html`<p class="say">Times count from the end of the warm-up. Shown for ${omittedCount > 0 ? pluralize(eventsByConfiguration.length - omittedCount, 'configuration') : 'each configuration'}.${command && html` To explain another false positive, run this command with a different <code>-d</code>, <code>--peer</code> or <code>--at</code>: <code>${command}</code>`}</p>
 ${shown.map((falsePositive) => renderFalsePositive(falsePositive, page))}`;
   return html`<section class="mistakes" aria-labelledby="mistakes:">${renderFoldedContent('mistakes:', 'Longest false positives', content)}</section>`;
 }
@@ -83,7 +84,8 @@ function renderFalsePositive(
   const { lasted, incident } = longest;
   const number = getTrialNumberInResult(scenario, longest.trial);
   const trial = `${configuration.modelOf === undefined ? '' : 'simulated '}trial ${number}`;
-  const clock = createIncidentTimeFormatter(undefined, incident.interval, trial);
+  const warmup = getRowWarmup(scenario, configuration.label);
+  const clock = createIncidentTimeFormatter(undefined, incident.interval, { name: trial, warmup });
   const explanation = describeIncident(
     incident,
     { title: configuration.name, param: '', today: '' },
