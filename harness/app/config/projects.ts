@@ -110,7 +110,7 @@ function filterByTitle(refs: ScenarioRef[], { grep, grepInvert }: ScenarioSelect
     });
   const remaining = grepInvert ? included.filter((ref) => !matchesTitle(ref, grepInvert)) : included;
   if (remaining.length > 0) return remaining;
-  throw new FlatlineError('conflicting-options', `${grepInvert} omits every selected scenario`, {
+  throw new FlatlineError('unknown-name', `${grepInvert} omits every selected scenario`, {
     where: 'flag --grep-invert',
     fix: `keep at least one of: ${formatTruncatedList(included.map(formatScenarioRefTitle))}`,
   });
