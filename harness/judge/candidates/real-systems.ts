@@ -230,23 +230,25 @@ async function resolveRealSystem(
 ) {
   const { system: written, version } = resolveStartableSystemSpec(text);
   const current = await loadSystemWithCurrentValues(written, settings, { folder, reading });
-  const { name, system, today: currentValues, settingsFile, values: given } = current;
+  const { name, system, today: currentValues, settingsFile, values: given, strings } = current;
   const isBuiltIn = systems[name] === system;
   const file = isBuiltIn ? undefined : resolve(folder, written.replace(/:[^:=]+=.*$/, ''));
   const names = [...new Set([...(settingsFile?.set ?? []), ...Object.keys(given)])];
   const values = Object.fromEntries(names.map((setting) => [setting, currentValues[setting]!]));
-  const writtenParams: WrittenParams = Object.fromEntries(
+  const writtenNumbers = Object.fromEntries(
     Object.entries(values).map(([setting, value]) => [setting, formatLabelValue(system, setting, value)]),
   );
+  const writtenParams: WrittenParams = { ...writtenNumbers, ...strings };
   const label = formatConfigurationLabel(version === undefined ? name : `${name}@${version}`, writtenParams);
   const configured = { written, system, values: currentValues };
   const common = { configured, title: system.title, warnings: listSettingsFileNotices(settingsFile) };
   if (system.connection) {
-    const identity = { label, name, file: file!, params: values, writtenParams, mode };
+    const params = { ...values, ...strings };
+    const identity = { label, name, file: file!, params, writtenParams, mode };
     const described = buildConnectionPattern(identity, system.connection, currentValues);
     rejectTooManyLiveClients(described);
     const pattern = (await calibrator?.(described, text)) ?? described;
-    const realSystem = { label, detector: name, params: values, pattern } satisfies Candidate;
+    const realSystem = { label, detector: name, params, pattern } satisfies Candidate;
     const members = 1 + system.connection.clients;
     // A periodic check can take a second period to find that a reply is missing.
     const slowest = 2 * (pattern.heartbeat.interval + pattern.timeout);

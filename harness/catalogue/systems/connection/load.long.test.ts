@@ -5,7 +5,9 @@ import { expect, test } from 'vitest';
 import { flatline } from '../../../dev/testing/cli.ts';
 import { findSurvivingProcesses, listDescendantProcesses } from '../../../dev/testing/processes.ts';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
+import { resolveRealSystems } from '../../../judge/candidates/real-systems.ts';
 import { selectRole } from '../../../run/cluster/connection/role-definition.ts';
+import { getTestedSystem } from '../../../run/cluster/connection/tested-system.ts';
 import { getDefaultSettingValues } from '../model/define.ts';
 import { loadSystem } from '../model/load.ts';
 import { hasModel } from '../model/missing.ts';
@@ -38,6 +40,7 @@ test('loads settings, server and client as a system without a model', async () =
     watchers: ['server', 'client'],
     clients: 1,
     roles: { server: role, client: role },
+    stringSettings: ['path'],
   });
 });
 
@@ -122,6 +125,15 @@ test('overrides durations, numbers and booleans', async () => {
   await expect(parseSystemSpec('./chat.mjs:careful=2', folder)).rejects.toMatchObject({
     code: 'invalid-value',
   });
+});
+
+test('a sweep of strings reaches the roles as written', async () => {
+  const written = ['./chat.mjs:path=007|/me@1:2?a=b,retries=5'];
+  const { candidates } = await resolveRealSystems({ written, folder: writeSystem(), where: 'flag --system' });
+  expect(candidates[0].label).toBe('chat retries=5 path=007');
+  const exports = { settings: { interval: 2000, timeout: 500, path: '/chat' } };
+  const roles = candidates.map((row) => selectRole(exports, { ...getTestedSystem(row), role: 'client' }));
+  expect(roles.map(({ settings }) => settings.path)).toEqual(['007', '/me@1:2?a=b']);
 });
 
 test('runs the module in another process, which then ends', async () => {

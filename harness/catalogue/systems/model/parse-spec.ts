@@ -9,6 +9,15 @@ import { parseAndValidateValue } from '../settings/check.ts';
 import { resolveSettingName, type SettingValues, type System } from './define.ts';
 import { loadSystem } from './load.ts';
 
+interface ParsedSystemSpec {
+  readonly name: string;
+  readonly system: System;
+  readonly values: SettingValues;
+  /** The settings that are strings, which only a connection system has. */
+  readonly strings: Readonly<Record<string, string>>;
+  readonly repeated: string[];
+}
+
 /**
  * Parses a `--system` value and loads the system. If a setting is given more than once, under any of its
  * names, the last value wins and the setting is listed in `repeated`.
@@ -17,10 +26,17 @@ export async function parseSystemSpec(
   spec: string,
   folder: string,
   where = 'flag --system',
-): Promise<{ name: string; system: System; values: SettingValues; repeated: string[] }> {
+): Promise<ParsedSystemSpec> {
   const [, systemName = '', assignments] = /^((?:[A-Za-z]:[\\/])?[^=]*?)(?::([^:=]+=.*))?$/.exec(spec) ?? [];
   const { name, system } = await loadSystem(systemName, folder);
-  const values = parseAssignments(assignments ?? []).map(({ name: settingName, value = '' }) => {
+  const { textual = [], numeric = [] } = Object.groupBy(parseAssignments(assignments ?? []), (assignment) =>
+    system.connection?.stringSettings?.includes(assignment.name) ? 'textual' : 'numeric',
+  );
+  const strings = textual.map(({ name: key, value }) => {
+    if (value !== undefined) return [key, value] as const;
+    throw new FlatlineError('missing-value', `${key} has no value`, { where, fix: `write ${key}=VALUE` });
+  });
+  const values = numeric.map(({ name: settingName, value = '' }) => {
     const key = resolveSettingName(system, settingName);
     if (key === undefined) throw unknownSettingError(system, settingName, where);
     // A settings file may omit the unit, but on the command line a bare number is ambiguous.
@@ -31,9 +47,9 @@ export async function parseSystemSpec(
       });
     return [key, parseAndValidateValue(system, key, value, { code: 'invalid-value', where })] as const;
   });
-  const keys = values.map(([key]) => key);
+  const keys = [...values, ...strings].map(([key]) => key);
   const repeated = [...new Set(keys.filter((key, i) => keys.indexOf(key) < i))];
-  return { name, system, values: Object.fromEntries(values), repeated };
+  return { name, system, values: Object.fromEntries(values), strings: Object.fromEntries(strings), repeated };
 }
 
 function unknownSettingError(
@@ -41,10 +57,12 @@ function unknownSettingError(
   name: string,
   where: string,
 ): FlatlineError {
-  const otherwise = connection ? `; or give ${name} a number or a boolean in the file's settings` : '';
+  const otherwise = connection
+    ? `; or give ${name} a number, a string or a boolean in the file's settings`
+    : '';
   return new FlatlineError('unknown-name', `${name} is not a setting of ${title}`, {
     where,
-    fix: `use ${Object.keys(settings).join(', ')}${otherwise}`,
+    fix: `use ${[...Object.keys(settings), ...(connection?.stringSettings ?? [])].join(', ')}${otherwise}`,
   });
 }
 

@@ -56,7 +56,7 @@ export async function loadSystemWithCurrentValues(
   settings: string | undefined,
   { folder = process.cwd(), where = 'flag --system', reading }: CurrentSettingsOptions = {},
 ) {
-  const { name, system: baseSystem, values } = await parseSystemSpec(written, folder, where);
+  const { name, system: baseSystem, values, strings } = await parseSystemSpec(written, folder, where);
   const { ignoreUnread, useDefaults } = reading ?? {};
   const source = settings === undefined ? undefined : parseSettingsArgument(settings);
   const file = source && {
@@ -80,5 +80,5 @@ export async function loadSystemWithCurrentValues(
       notes: [...buildInitialValuesNote(system, file.text), ...fileSettings.notes],
       ...(Object.keys(values).length > 0 && { given: Object.keys(values) }),
     };
-  return { name, system, values, today, file, settingsFile };
+  return { name, system, values, strings, today, file, settingsFile };
 }

@@ -9,7 +9,8 @@ export interface VersionedSystemSpec {
   readonly version?: string;
 }
 
-const VERSION = /@(?<version>\d[\w.]*)(?=:|$)/;
+/** An `@` after a `=` is part of a setting's value. */
+const VERSION = /(?<!=.*)@(?<version>\d[\w.]*)(?=:|$)/;
 
 /**
  * Splits off the version, and resolves the name to the variant that can be started: `kafka` becomes
