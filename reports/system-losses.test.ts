@@ -70,7 +70,7 @@ test('results of earlier versions have only the count', () => {
 
 test('a loss has its trial, fault, share, cause and mitigation', () => {
   expect(describeTrialLoss({ loss: wipe, warmup: 3000 })).toEqual({
-    title: 'Lost writes in trial 2: n1 crashed at 4.00 s',
+    title: 'Lost writes in trial 2: n1 crashed at 1.00 s',
     lost: 83,
     facts: [
       ['Share', '83 of 830 acknowledged writes (10%)'],
@@ -78,7 +78,6 @@ test('a loss has its trial, fault, share, cause and mitigation', () => {
       ['Acknowledged', 'from 3.90 s before until 0.02 s before the fault'],
       ['Cause', 'The leader n1 restarted empty before any other node took over.'],
       ['Mitigation', 'Set appendonly yes.'],
-      ['Fault time', '4.00 s into the trial, including its warm-up of 3 s'],
     ],
   });
 });
@@ -126,8 +125,8 @@ test('the page marks a bar of lost writes only if it begins before the picture d
   expect(await renderLoss(partition)).not.toContain('◀');
 });
 
-test('the page names the warm-up of the scenario that lost the writes', async () => {
-  expect(await renderLoss(wipe)).toContain('including its warm-up of 2 s');
+test('the page counts from the warm-up of the scenario that lost the writes', async () => {
+  expect(await renderLoss(wipe)).toContain('n1 crashed at 2.00 s');
 });
 
 test('the page draws the fault that lost the most writes, and marks the harmless one as another', async () => {

@@ -3,10 +3,11 @@ import type { Ms } from '../harness/base/model.ts';
 import type { TrialWriteLoss } from '../harness/base/result/write-loss.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import { sumBy } from '../harness/base/stats/arrays.ts';
-import { formatDurationSpaced, formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
+import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { pluralize } from '../harness/base/util/text.ts';
 import { describeFaultKind, describeInjectedFault } from './failovers.ts';
 import { buildLossFacts, formatLossHeadline, formatLostShare, type LossDescription } from './lost-writes.ts';
+import { getRowWarmup } from './row-warmup.ts';
 
 /** The write counts of one system. Results of earlier versions have only `lost`. */
 interface SystemWriteCounts {
@@ -58,7 +59,11 @@ export function describeScenarioLosses(scenarios: readonly ScenarioResult[], whe
   return formatLossHeadline({ lost, acknowledged: acknowledged || undefined }, where, []);
 }
 
-export function describeTrialLoss({ loss: trialLoss, context = '', warmup }: LocatedLoss): LossDescription {
+export function describeTrialLoss({
+  loss: trialLoss,
+  context = '',
+  warmup = 0,
+}: LocatedLoss): LossDescription {
   const { trialNumber, acknowledged, lost, fault } = trialLoss;
   const trial = `Lost writes in trial ${trialNumber}${context}`;
   const share = ['Share', formatLostShare(lost, acknowledged)] as const;
@@ -67,14 +72,8 @@ export function describeTrialLoss({ loss: trialLoss, context = '', warmup }: Loc
     return { title: trial, lost, facts: [share, cause] };
   }
   const { failover, loss } = fault;
-  const time = formatMeasuredSeconds(failover.at);
+  const time = formatMeasuredSeconds(failover.at - warmup);
   const facts = [share, ...buildLossFacts(loss, { leader: failover.node })];
-  // `at` in a scenario file counts from the end of the warm-up, so readers expect a smaller time.
-  if (warmup)
-    facts.push([
-      'Fault time',
-      `${time} into the trial, including its warm-up of ${formatDurationSpaced(warmup)}`,
-    ]);
   return { title: `${trial}: ${describeInjectedFault(failover)} at ${time}`, lost, facts };
 }
 
@@ -83,7 +82,7 @@ export interface LocatedLoss {
   readonly loss: TrialWriteLoss;
   /** Names the scenario and the system, if the run has several. */
   readonly context?: string;
-  /** The length of the scenario's warm-up. */
+  /** The scenario's warm-up, from whose end the time of the fault counts. */
   readonly warmup?: Ms | undefined;
 }
 
@@ -97,7 +96,8 @@ export function collectRunLosses({
     .flatMap(({ scenario, systems }) =>
       systems.flatMap(({ candidate, losses = [] }) => {
         const context = formatLossContext(scenario, systems.length > 1 ? candidate : undefined);
-        const warmup = scenarios.find(({ title }) => scenario === undefined || title === scenario)?.warmup;
+        const result = scenarios.find(({ title }) => scenario === undefined || title === scenario);
+        const warmup = result && getRowWarmup(result, candidate);
         return losses.map((loss) => ({ loss, context, warmup }));
       }),
     );
@@ -108,7 +108,7 @@ export function collectRunLosses({
       rows.flatMap(({ label, figures, losses = [] }) => {
         if (losses.length === 0 || figures.writes) return [];
         const context = formatLossContext(title, rows.length > 1 ? label : undefined);
-        return losses.map((loss) => ({ loss, context, warmup }));
+        return losses.map((loss) => ({ loss, context, warmup: getRowWarmup({ rows, warmup }, label) }));
       }),
     );
   return [...ofFindings, ...unscored].sort((a, b) => b.loss.lost - a.loss.lost);

@@ -3,7 +3,7 @@ import type { Ms } from '../../harness/base/model.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { formatIsoInTimeZone } from '../../harness/base/util/units.ts';
 
-/** Formats an incident's times as wall-clock times, or as offsets from the start of the trace or trial. */
+/** Formats an incident's times as wall-clock times, or as offsets into the trace or trial. */
 export interface IncidentTimeFormatter {
   /** Formats a time for use in a sentence, as in `on 24 December at 03:12:05 UTC`. */
   on(at: Ms): string;
@@ -13,21 +13,28 @@ export interface IncidentTimeFormatter {
   readonly isRun: boolean;
 }
 
+export interface IncidentTrial {
+  /** Such as `trial 2`. */
+  readonly name: string;
+  /** Times count from its end, as in scenario files and timelines. */
+  readonly warmup: Ms;
+}
+
 /**
  * Creates the time formatter for the event that `flatline explain` describes.
  * @param startedAt the start of the trace in ms since 1970; if undefined, times are shown as offsets
- * @param trial the name of the trial in a run, such as `trial 2`
  */
 export function createIncidentTimeFormatter(
   startedAt: number | undefined,
   interval: Ms,
-  trial?: string,
+  trial?: IncidentTrial,
   timeZone = 'UTC',
 ): IncidentTimeFormatter {
   const digits = interval < 1000 ? 2 : 0;
   if (startedAt === undefined) {
-    const since = (at: Ms): string => formatMeasuredSeconds(at, { decimals: Math.max(1, digits) });
-    const start = trial ?? 'the trace';
+    const origin = trial?.warmup ?? 0;
+    const since = (at: Ms): string => formatMeasuredSeconds(at - origin, { decimals: Math.max(1, digits) });
+    const start = trial?.name ?? 'the trace';
     return {
       on: (at) => `at ${since(at)} in ${start}`,
       short: since,

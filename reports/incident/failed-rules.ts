@@ -11,7 +11,6 @@ export function renderFailedRules({ failedRules = [], incident }: Explanation): 
       ({ scenario, label, condition, why }) =>
         `Failed rule: in ${scenario}, ${label} violated "${condition}": ${why}.`,
     ),
-    'The times of a rule count from the end of the warm-up, like `at` in a scenario file.',
     ...(incident ? ['The run also had the following event, which need not be related.'] : []),
   ];
   return paragraphs.flatMap((text) => [...wrapText(text, WIDTH), '']);

@@ -8,7 +8,7 @@ import type { Explanation } from '../../harness/judge/explain/explain.ts';
 import { isLocalTimeText } from '../../harness/judge/explain/instant.ts';
 import { formatDamageNotes } from '../../harness/trace/damage.ts';
 import { formatModelHeartbeatsNotice } from '../../harness/trace/model-heartbeats.ts';
-import { createIncidentTimeFormatter, type IncidentTimeFormatter } from './clock.ts';
+import { createIncidentTimeFormatter, type IncidentTimeFormatter, type IncidentTrial } from './clock.ts';
 import { describeReplayedData, renderAlternativesComparison } from './comparison.ts';
 import { renderFailedRules } from './failed-rules.ts';
 import { renderRecordingGapNotice } from './gap.ts';
@@ -254,7 +254,7 @@ function renderExplanationBody(explanation: Explanation): string[] {
   const clock = createIncidentTimeFormatter(
     startedAt,
     incident.interval,
-    formatExplainedTrial(explanation),
+    describeExplainedTrial(explanation),
     timeZone,
   );
   const [headline = '', ...reasons] =
@@ -294,9 +294,14 @@ function renderExplanationBody(explanation: Explanation): string[] {
     .split('\n');
 }
 
-function formatExplainedTrial({ trial, trialNumber, modelOf }: Explanation): string | undefined {
+function describeExplainedTrial({
+  trial,
+  trialNumber,
+  modelOf,
+  warmup = 0,
+}: Explanation): IncidentTrial | undefined {
   if (trial === undefined) return undefined;
-  return `${modelOf === undefined ? '' : 'simulated '}trial ${trialNumber ?? trial + 1}`;
+  return { name: `${modelOf === undefined ? '' : 'simulated '}trial ${trialNumber ?? trial + 1}`, warmup };
 }
 
 /** Says that the gaps are shorter than the arrival times suggest, and how long the peer was really silent. */
@@ -312,11 +317,8 @@ function describeWatchPauses({ watchPauses, incident, outcomes }: Explanation): 
   return sentences;
 }
 
-/** Says where the times count from, if the reader may compare them with those of a fault or a rule. */
-function describeTimeOrigin({ warmup, incident, failedRules }: Explanation): string[] {
-  const namesFault = incident !== undefined && 'until' in incident.cause;
-  if (!warmup || !(namesFault || failedRules)) return [];
-  return [`These times include the trial's warm-up of ${formatDurationCoarse(warmup)}.`];
+function describeTimeOrigin({ warmup }: Explanation): string[] {
+  return warmup ? [`Times count from the end of the warm-up of ${formatDurationCoarse(warmup)}.`] : [];
 }
 
 function renderParagraph(text: string): string[] {

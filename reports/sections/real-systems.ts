@@ -6,6 +6,7 @@ import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import type { FindingStatement } from '../findings/statement.ts';
 import { buildLossBlocks } from '../lost-writes.ts';
 import { createTextBlock, type ReportBlock } from '../model.ts';
+import { getRowWarmup } from '../row-warmup.ts';
 import {
   buildDetectionFacts,
   buildWriteDowntimeFacts,
@@ -35,7 +36,7 @@ export function buildRealSystemBlocks(
           row && explainSampleSizeDifference(writes, row),
         );
         const losses = (writes.losses ?? []).map((loss) =>
-          describeTrialLoss({ loss, warmup: scenario?.warmup }),
+          describeTrialLoss({ loss, warmup: scenario && getRowWarmup(scenario, writes.candidate) }),
         );
         return [block, ...buildLossBlocks(losses)];
       });

@@ -87,7 +87,7 @@ test('missed crashes are not reported as noticed in time', async () => {
   expect(stdout.replace(/\s+/g, ' ')).toContain('Missed crashes (not detected before the restart): 3.');
 });
 
-test('a failed rule of a chaos search comes first, and both kinds of time have their origin', async () => {
+test('a failed rule of a chaos search comes first, and times count from the end of the warm-up', async () => {
   const cwd = createProject();
   await flatline(['run', './rules.yaml', '--simulate', '-d', './grudge.ts', 'fixed:timeout=2s', ...FLAGS], {
     cwd,
@@ -95,7 +95,7 @@ test('a failed rule of a chaos search comes first, and both kinds of time have t
   const { stdout } = await flatline(['explain', 'latest'], { cwd });
   const text = stdout.replace(/\s+/g, ' ');
   expect(text).toMatch(/^Failed rule: in rules, grudge violated "recovery: .* the faults ended at 5s, but/);
-  expect(text).toMatch(/count from the end of the warm-up.* again at 10\.00 s.* warm-up of 5 s\./);
+  expect(text).toMatch(/ again at 5\.00 s.* from the end of the warm-up of 5 s\./);
   expect((await explain(cwd, '-d', 'fixed')).failedRules).toBeUndefined();
   expect((await explain(cwd, '--peer', 'n1')).failedRules).toBeUndefined();
 });
