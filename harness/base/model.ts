@@ -705,6 +705,8 @@ export interface Scenario extends ScenarioBody {
   readonly recoveryLimit?: Ms;
   /** The parts of a trial that the recovery limit has added. Absent if there are none. */
   readonly addedForRecovery?: readonly { readonly from: Ms; readonly until: Ms }[];
+  /** Set if a real system runs a built-in scenario, which advice must not ask the user to edit. */
+  readonly isBuiltIn?: true;
   /** Set if the scenario also runs for an end that cannot send its traffic. */
   readonly hasOptionalTraffic?: true;
   /** Set if `--network` replays a trace. */

@@ -88,7 +88,9 @@ function warnOfShortFault(
   return {
     id: 'unjudged-election',
     message: `${what} for ${formatDurationSpaced(waited)}, but the fault ended before the limit of ${limit}`,
-    advice: 'lengthen the fault, or set a shorter `truth.allowance`',
+    advice: scenario.isBuiltIn
+      ? 'to judge such a wait, write a scenario with a longer fault or a shorter `truth.allowance`'
+      : 'lengthen the fault, or set a shorter `truth.allowance`',
     candidate: row,
   };
 }

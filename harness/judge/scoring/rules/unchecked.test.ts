@@ -67,3 +67,8 @@ test('a stored rule without a reason keeps its remedy', () => {
   const rule = { name: 'no-leak', row: 'ws', why: 'no client reconnected', remedy: 'run fifty-reconnects' };
   expect(describeWhatWouldJudge(rule, ['fifty-reconnects'])).toBe('run fifty-reconnects');
 });
+
+test('a scenario that cannot run live is advised with --simulate', () => {
+  const rule = describeUncheckedRule({ name: 'backoff-capped' }, 'ws', notJudged('no-retry'));
+  expect(describeWhatWouldJudge(rule, ['idle'])).toBe('run two-hour-outage --simulate');
+});

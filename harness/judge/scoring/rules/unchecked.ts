@@ -1,4 +1,5 @@
 /** Says why a rule was not judged, and what would judge it. */
+import { BACKOFF_SCENARIO } from '../../../base/backoff.ts';
 import { type Invariant, RULE_NAMES } from '../../../base/model.ts';
 import type { UncheckedRule } from '../../../base/result/checks.ts';
 import { getReasonText } from '../../../base/result/not-judged.ts';
@@ -40,5 +41,6 @@ export function describeWhatWouldJudge(
   const scenario = findExercisingScenario(name);
   if (!needsScenario || scenario === undefined) return remedy;
   if (scenarioNames.includes(scenario)) return why;
-  return skippedNames.includes(scenario) ? `${scenario} was skipped` : remedy;
+  if (skippedNames.includes(scenario)) return `${scenario} was skipped`;
+  return scenario === BACKOFF_SCENARIO ? `run ${scenario} --simulate` : remedy;
 }
