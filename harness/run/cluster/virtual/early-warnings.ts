@@ -1,6 +1,7 @@
 /** A user may want to stop a program that writes files, so the warnings of a trial cannot wait for the report. */
 import type { Ms } from '../../../base/model.ts';
 import { cleanProgramOutput } from '../../../base/secrets/clean-text.ts';
+import { escapeToSingleLine } from '../../../base/util/escape.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { findLoadingScope } from '../../../base/util/loading/loading-scope.ts';
 
@@ -13,8 +14,9 @@ export function logRestartCost(lastingChange: string, startTime: Ms): void {
   const scope = findLoadingScope();
   if (!scope || scope.loggedWarnings.has(RESTART_WARNING_KEY)) return;
   scope.loggedWarnings.add(RESTART_WARNING_KEY);
+  const change = escapeToSingleLine(cleanProgramOutput(lastingChange));
   scope.log(
-    `warning: ${cleanProgramOutput(lastingChange)} cannot be undone, so each trial that uses it needs a new process, ` +
+    `warning: ${change} cannot be undone, so each trial that uses it needs a new process, ` +
       `which takes ${formatDurationSpaced(startTime)} to start. To save that time, replace its module through ` +
       '`alias` of the export `bundler`, or turn it off',
   );
@@ -26,6 +28,6 @@ export function logEarlyWarnings(warnings: readonly string[], log: (line: string
   for (const warning of warnings) {
     if (logged.has(warning) || logged.size >= MAX_EARLY_WARNINGS) continue;
     logged.add(warning);
-    log(`warning: ${warning}`);
+    log(`warning: ${escapeToSingleLine(warning)}`);
   }
 }
