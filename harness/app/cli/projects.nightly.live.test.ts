@@ -33,7 +33,7 @@ test('a project of each cluster makes one run and one result, in the order of th
   expect(both[0]!.engine.name).toMatch(/^toxiproxy/);
   // The simulated project runs first, because it finishes quickly.
   expect(stderr).toMatch(
-    /simulated 6s of 6s[\s\S]*network: toxiproxy[\s\S]*✓ real › a: complete[\s\S]*scoring/,
+    /simulated 6 s of 6 s[\s\S]*network: toxiproxy[\s\S]*✓ real › a: complete[\s\S]*scoring/,
   );
   expect(readdirSync(join(cwd, '.flatline', 'latest', 'traces')).sort()).toEqual([
     'real.a.fltrace',
