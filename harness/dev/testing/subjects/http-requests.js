@@ -31,7 +31,7 @@ export function client({ host, port, up, down }, { interval, timeout, longPollin
   function ask(path, limit) {
     return new Promise((resolve) => {
       const request = get({ host, port, path, agent }, (response) => {
-        response.on('error', () => {}).on('end', () => resolve(true));
+        response.on('error', () => {}).on('end', () => resolve(response.statusCode === 200));
         response.resume();
       });
       // After a stall, timers run before sockets are read.
