@@ -1,5 +1,5 @@
 description: The store, or the first node of a cluster without a leader, is frozen with its sockets open, and then continues.
-hint: Does a coordinator that wakes tell stale requests and connections from current ones? Do the other nodes return to it?
+hint: Do the other nodes notice its silence, and return to it? Does a coordinator that wakes tell stale connections from current ones?
 truth: { paused: suspect }
 warmup: 0.6 allowance
 phases:
@@ -8,4 +8,6 @@ phases:
     faults:
       # In a cluster, `observer` is the first store, or else n1.
       - { fault: pause, node: observer }
+    expect:
+      - suspected: { nodes: observer }
   - { name: recovery, for: 2.4 allowance }

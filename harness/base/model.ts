@@ -824,7 +824,7 @@ export interface Expectation {
   /** Set if the times are those of one configuration of a sweep: the label of that configuration. */
   readonly configuration?: string;
   /** Set if `nodes` holds a placeholder for the node that a fault on this target strikes in each trial. */
-  readonly movingTarget?: 'leader' | 'follower';
+  readonly movingTarget?: 'leader' | 'follower' | 'coordinator';
   /** Set for a rule, which takes its nodes and times from the faults of each trial. */
   readonly rule?: TrialRule;
   /** The key path of the expectation in the scenario file. */

@@ -100,7 +100,23 @@ export class SystemJournals {
     for (const { member, record } of this.#earlyLeadership) this.#journal(member, record);
     if (this.#leader !== undefined) this.#recordLeader(this.#leader);
     if (this.#controller !== undefined) this.#recordController(this.#controller);
-    if (server !== undefined) this.#journal(server, { kind: RECORD_KIND.serves, at: this.#now() });
+    const hub = server ?? this.#findLoggedHub();
+    if (hub !== undefined) this.#journal(hub, { kind: RECORD_KIND.serves, at: this.#now() });
+  }
+
+  /**
+   * Returns the node that has logged all others as up, if each of them has logged only that node. This finds
+   * a server whose clients listen too, as on a status port.
+   */
+  #findLoggedHub(): number | undefined {
+    if (this.#run.judges !== undefined || this.#run.leads?.length) return undefined;
+    const nodes = this.#members.map(({ number }) => number);
+    const isClientOf = (hub: number, node: number): boolean =>
+      this.#opinions.hasGreeted(hub, node) &&
+      this.#opinions.hasGreeted(node, hub) &&
+      [...this.#opinions.reportedBy(node)].every((peer) => peer === hub);
+    const hubs = nodes.filter((hub) => nodes.every((node) => node === hub || isClientOf(hub, node)));
+    return nodes.length > 2 ? hubs[0] : undefined;
   }
 
   /** Ends the trial. For each node whose failure detection is still suspended, records that period. */

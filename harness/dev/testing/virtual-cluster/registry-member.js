@@ -1,6 +1,7 @@
 /**
  * n1 is a registry whose entries expire, and the other nodes renew theirs over UDP. With BUG=registers-once, a
  * worker ignores that the registry does not know it. With BUG=restores, the registry keeps its entries in a file.
+ * With BUG=greets, a worker logs the registry as up, and only with BUG=monitors also as down.
  */
 import { createSocket } from 'node:dgram';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -35,7 +36,17 @@ function runRegistry() {
   });
 }
 
+function monitorRegistry() {
+  let timer;
+  socket.on('message', () => {
+    console.log('trusts n1');
+    clearTimeout(timer);
+    if (BUG === 'monitors') timer = setTimeout(() => console.log('suspects n1'), Number(TIMEOUT_MS));
+  });
+}
+
 function runWorker() {
+  if (BUG === 'greets' || BUG === 'monitors') monitorRegistry();
   let isKnown = false;
   socket.on('message', (message) => {
     isKnown = String(message) === 'ok' || BUG === 'registers-once';

@@ -169,6 +169,12 @@ describe.for(['simulated', 'live'] as const)('%s', (mode) => {
       );
     });
 
+    test('only nodes without any contact are told about `judges`', () => {
+      const events = [talkDuring('n1', 'n2', 0), talkDuring('n2', 'n3', 0)];
+      expect(diagnose(symptom, { faults: [ISOLATION], events })!.fix).toContain('judges');
+      expect(find([ISOLATION])!.fix).not.toContain('judges');
+    });
+
     test('a third node can vouch for the peer', () => {
       expect(find([cutDuring(['n3'], ['n1'], 10_000, 40_000)])).toBeUndefined();
     });

@@ -196,6 +196,16 @@ export function diagnoseMissingSuspicion(
   if (heard && heard.last > (fault.from + at) / 2) return undefined;
   const later = history.findNextOpinion(node, peer, at);
   const isLate = later?.kind === 'suspects' && later.at <= fault.until;
+  if (!isLate && areStrangers(context, node, peer))
+    return {
+      diagnosis: {
+        rule: 'silent-peer-trusted',
+        cause: 'The definition expects a node to monitor a peer with which it has no contact.',
+        evidence: `${node} and ${peer} sent each other nothing in the whole trial.`,
+        fix: "If that is intended, say who monitors whom with `run.judges`: 'one' if a server monitors its clients, 'leader' if they monitor it, or 'both'.",
+      },
+      events: [fault.began],
+    };
   const silentSince = Math.max(heard?.last ?? -Infinity, fault.from);
   const outcome = isLate
     ? `${node} suspected it only after ${formatLength(later.at - silentSince)}`
@@ -211,6 +221,11 @@ export function diagnoseMissingSuspicion(
     },
     events: [fault.began, isLate ? later : undefined],
   };
+}
+
+function areStrangers({ history }: ClusterContext, node: NodeId, peer: NodeId): boolean {
+  const pair = [node, peer];
+  return history.isComplete && !history.findSent(pair, pair, spanUntil(Infinity));
 }
 
 /** Whether a third node still heard the peer, and could pass that on. */

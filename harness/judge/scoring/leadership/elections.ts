@@ -27,8 +27,16 @@ export function listLeaderChanges(trial: RecordedTrial, log: LeadershipLog): Lea
     const lostAt = Math.min(election.at, term?.until ?? election.at);
     // A fault can outlast its end, in messages that it delayed and in retransmissions.
     const from = lostAt - getSystemAllowance(trial);
-    return { ...election, isNeedless: !wasLeaderStruck(trial, previous.leader, from, election.at) };
+    const isExcused =
+      isInUnscoredPhase(trial, lostAt) || wasLeaderStruck(trial, previous.leader, from, election.at);
+    return { ...election, isNeedless: !isExcused };
   });
+}
+
+/** A phase with `score: false` may cost the leader its role, even if the successor is elected after it. */
+function isInUnscoredPhase({ plan }: RecordedTrial, at: Ms): boolean {
+  if (at < plan.scenario.warmup) return false;
+  return plan.phases.some(({ score, from, until }) => !score && from <= at && at < until);
 }
 
 /**

@@ -317,6 +317,19 @@ describe('needless elections', () => {
     expect(collectLeadershipEvidence(buildTrial(faults, events, system))!.needlessElections).toBe(count);
   });
 
+  test.for([
+    [1901, 0],
+    [1900, 1],
+  ] as const)('a step-down at 1900 ms, with an unscored phase until %i ms', ([end, count]) => {
+    const trial = buildTrial([], TAKEOVER);
+    const phases = [
+      { name: 'slow', from: 1000, until: end, score: false },
+      { name: 'cut', from: end, until: 3000, score: true },
+    ];
+    const evidence = collectLeadershipEvidence({ ...trial, plan: { ...trial.plan, phases } });
+    expect(evidence!.needlessElections).toBe(count);
+  });
+
   test('if only followers name the leader, each new name counts once', () => {
     const events = [announce('n1', 0, 'n2'), announce('n1', 2000, 'n3'), announce('n2', 2100, 'n3')];
     const trial = buildLeadershipTrial('unknown', [], events, RAFT);

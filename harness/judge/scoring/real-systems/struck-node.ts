@@ -1,5 +1,5 @@
 /** Applies an expectation about `leader` or `follower` to the node that a fault on that target struck. */
-import { getCrashKind } from '../../../base/effects.ts';
+import { getCrashKind, getStalledNode } from '../../../base/effects.ts';
 import type { Expectation, FaultEvent, Ms, NodeId, Scenario } from '../../../base/model.ts';
 import { asClusterSystem } from '../../../base/subject.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
@@ -15,11 +15,15 @@ interface StruckNode {
   readonly at: Ms;
 }
 
-/** Returns the target of an expectation's `nodes`, if it is one that depends on who leads. */
+/**
+ * Returns the target of an expectation's `nodes`, if it is one that depends on who leads. The frozen coordinator
+ * counts too, because only the trial shows whether anybody monitors it.
+ */
 export function findMovingTarget(
   nodes: string | readonly string[],
-  { groups }: Pick<Scenario, 'groups'>,
+  { groups, name, isBuiltIn }: Pick<Scenario, 'groups' | 'name' | 'isBuiltIn'>,
 ): Expectation['movingTarget'] {
+  if (isBuiltIn && name === 'coordinator-freeze') return 'coordinator';
   const isMoving = nodes === LEADER_TARGET_NAME || nodes === FOLLOWER_TARGET_NAME;
   return isMoving && !(nodes in groups) ? nodes : undefined;
 }
@@ -32,7 +36,11 @@ export function findStruckNode(
   if (movingTarget === undefined) return undefined;
   const struck = faultRecords.flatMap(({ faultEvent, began: [at] }): StruckNode[] => {
     const event = plan.faultEvents[faultEvent]!;
-    const node = movingTarget === 'leader' ? event.leaderInsteadOf : event.follower?.insteadOf;
+    const node = {
+      leader: event.leaderInsteadOf,
+      follower: event.follower?.insteadOf,
+      coordinator: getStalledNode(event.effect),
+    }[movingTarget];
     return node !== undefined && event.from < from ? [{ node, event, at }] : [];
   });
   return struck.toSorted((a, b) => a.at - b.at).at(-1);

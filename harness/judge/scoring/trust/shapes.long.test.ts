@@ -32,6 +32,26 @@ test('workers must return to a restarted registry, which may have restored them 
   ]);
 });
 
+test('workers must suspect a frozen registry only if they monitor it', async () => {
+  const system = [
+    ...writeSystems('registry-member.js', "judges: 'both'", ['monitors', 'greets']),
+    ...writeSystems('registry-member.js', "judges: 'one'", ['']),
+  ];
+  expect(await listViolations({ system, scenario: 'coordinator-freeze' })).toEqual([
+    'greets detection@frozen fail',
+  ]);
+});
+
+test('workers that listen, but log only the registry, need not monitor each other by default', async () => {
+  const system = [
+    ...writeSystems('registry-member.js', '', ['monitors']),
+    ...writeSystems('registry-member.js', "judges: 'all'", ['greets']),
+  ];
+  expect(await listViolations({ system, scenario: 'follower-freeze' })).toEqual([
+    'greets detection@frozen fail',
+  ]);
+});
+
 test('a standby must take over from its primary', async () => {
   const fields = 'members: 2, leads: [/^leading/], stepsDown: [/^following/]';
   const system = writeSystems('electing-member.js', fields, ['', 'no-reelection']);
