@@ -18,9 +18,10 @@ export function rejectDifferentConnectionTiming(
   if (![a, b].every(({ rows }) => rows.some(({ connection }) => connection))) return;
   if (!changed.every((field) => TIMED_FIELDS.includes(field))) return;
   const setting = a.interval === b.interval ? 'timeout' : 'interval';
-  const [before, after] = [a, b].map((side) =>
-    setting === 'interval' ? formatDurationExact(side.interval) : describeTimeouts(side),
-  );
+  const describeSetting = (side: ComparisonSideScenario): string =>
+    setting === 'interval' ? formatDurationExact(side.interval) : describeTimeouts(side);
+  const before = describeSetting(a);
+  const after = describeSetting(b);
   const cause =
     before === after
       ? 'either the scenario changed, or the system’s timeout did, by which the scenario is timed'
