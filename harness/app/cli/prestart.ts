@@ -10,8 +10,11 @@ export async function prestartSimulation(
   jobs: number | undefined,
 ): Promise<void> {
   const hasSpareCore = (jobs ?? availableParallelism()) > 1;
-  if (hasSpareCore && systems.some((system) => CODE_FILE.test(system)))
-    await ChildReserve.prestartChild(loadLaterSteps);
+  if (!hasSpareCore || !systems.some((system) => CODE_FILE.test(system))) return;
+  const { SimulationChild } = await import('../../run/cluster/virtual/child-handle.ts');
+  const { hasUserPreloads } = await import('../../run/cluster/virtual/preloads.ts');
+  if (hasUserPreloads(process.env['NODE_OPTIONS'])) return;
+  ChildReserve.prestartChild((watcher) => new SimulationChild(watcher, 'skipped'), loadLaterSteps);
 }
 
 /** A module that cannot be loaded is reported by the step that needs it. */

@@ -37,19 +37,16 @@ export class ChildReserve {
    * reports the problem.
    * @param onReady called when the child has loaded, and no longer keeps a core busy
    */
-  static async prestartChild(onReady: () => void): Promise<void> {
-    const { SimulationChild } = await import('./child-handle.ts');
-    const { hasUserPreloads } = await import('./preloads.ts');
+  static prestartChild(start: (watcher: ProcessWatcher) => SimulationChild, onReady: () => void): void {
     const reserve = ChildReserve.#current;
     if (!reserve || reserve.#starting || reserve.#idle.length > 0) return;
-    if (hasUserPreloads(process.env['NODE_OPTIONS'])) return;
     // The child need not wait for the reaper: until it runs a program, it ends with its pipe.
     const reaper = reserve.getReaper().catch(() => undefined);
     const watcher: ProcessWatcher = {
       watch: (pid) => void reaper.then((started) => started?.watch(pid)),
       forget: (pid) => void reaper.then((started) => started?.forget(pid)),
     };
-    const child = new SimulationChild(watcher, 'skipped');
+    const child = start(watcher);
     reserve.#starting = { child, settled: child.waitUntilReady().then(onReady, () => undefined) };
   }
 
