@@ -26,5 +26,5 @@ export function client({ host, port, up, down }, { interval, timeout, maxAttempt
   redis.on('ready', () => up(redis));
   redis.on('close', () => down(redis));
   redis.on('error', () => {});
-  setInterval(() => redis.ping().catch(() => {}), interval);
+  setInterval(() => void redis.ping().catch(() => {}), interval);
 }
