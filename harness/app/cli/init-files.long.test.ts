@@ -58,7 +58,7 @@ test('creates a project that runs, with a workflow that works from end to end', 
   }
   const summarized = await shell('report', 1);
   expect(summarized).toContain('\n::notice title=flatline::');
-  expect(summarized).toContain('\u001b[1m');
+  expect(summarized).toContain('\u001b[32mfixed 500ms and my-detector');
   expect(summarized).not.toContain('::error');
   expect(summarized).toMatch(/^::warning title=No baseline::.*--project simulated --update-baseline/m);
   const result = JSON.parse(readFileSync(join(cwd, '.flatline/latest/result.json'), 'utf8')) as Result;
