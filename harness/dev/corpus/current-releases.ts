@@ -86,6 +86,7 @@ export const CURRENT_RELEASES: readonly CurrentRelease[] = [
           'clock-back',
           'reset-backlog',
           'reconnect',
+          'two-hour-outage',
           ...HANDSHAKE_SCENARIOS,
           'close-steps',
         ],
@@ -364,6 +365,13 @@ export const CURRENT_RELEASES: readonly CurrentRelease[] = [
         explanation: '`close()` does not cancel a pending reconnect, and the new connection stays open.',
         script: 'bugs/rhea-reconnects-after-close.js',
       },
+      {
+        checks: ['handshake-steps', 'reconnect-steps'],
+        kind: 'design',
+        explanation:
+          'If the server times out first and its close arrives, the client stays down. By default, ' +
+          '`non_fatal_errors` does not list `amqp:resource-limit-exceeded`.',
+      },
     ],
   },
   {
@@ -394,6 +402,7 @@ export const CURRENT_RELEASES: readonly CurrentRelease[] = [
           '`socketTimeout` is documented as a limit on the time without data in either direction. A client that ' +
           'keeps sending therefore does not notice a dead server.',
       },
+      UNCLEARED_RETRY_TIMER,
     ],
   },
   ...CURRENT_COMMANDS,
