@@ -5,6 +5,7 @@ import {
   SAMPLE_FAILURE,
 } from '../../harness/dev/testing/failures.ts';
 import { renderReportFiles } from '../../harness/dev/testing/reports.ts';
+import { BRIEF_FIXES } from '../failures/brief-fix.ts';
 import { buildRunReport } from './run.ts';
 
 async function renderScreen(run, options = {}) {
@@ -67,4 +68,39 @@ test.each([
   const lines = await renderScreen({ ...run, inconclusive: 'warn' }, { color: true });
   expect(lines.join()).toContain(words);
   expect(lines.at(-1)).toContain(`\x1b[${colour}m2 scenarios`);
+});
+
+const LONG_FIX = 'Do this. '.repeat(20);
+
+test.each([
+  ['stale-timer', 'Clear the timer.', 'Clear the timer.'],
+  ['stale-timer', LONG_FIX, 'for the fix: '],
+  ...Object.entries(BRIEF_FIXES).map(([rule, brief]) => [rule, LONG_FIX, brief]),
+])('a warning of %s takes two rows with its fix', async (rule, fix, shown) => {
+  const warning = { ...buildFailure('minor', 'warn'), diagnosis: { ...SAMPLE_FAILURE.diagnosis, rule, fix } };
+  const run = buildRunWithFailures([warning], [IDLE, buildConnectionScenario('minor', { level: 'warn' })]);
+  const rows = (await renderScreen(run)).slice(0, -1);
+  expect(rows).toEqual([expect.stringMatching(/^WARN/), expect.stringContaining(shown)]);
+  expect(rows[1].length).toBeLessThanOrEqual(100);
+});
+
+test.each([
+  ['complete', 'fail', 'fail'],
+  ['interrupted', 'fail', 'fail'],
+  ['interrupted', 'inconclusive', 'warning'],
+  ['complete', 'pass', 'warning'],
+])('an interrupted run whose %s scenario has the verdict %s ends as a %s', (state, verdict, tone) => {
+  const run = buildRunWithFailures([], [IDLE, { ...buildConnectionScenario('b', { verdict }), state }]);
+  expect(buildRunReport({ ...run, state: 'interrupted' }).buildEnding().verdict).toBe(tone);
+});
+
+test('the counts of skips add up to the tally, and every reason is named', async () => {
+  const reasons = ['a', 'a', 'a; and b', 'b; and a', 'b', 'b', 'b; and c'];
+  const skipped = reasons.map((reason, i) => ({ id: `s${i}`, name: `s${i}`, title: `s${i}`, reason }));
+  expect(await renderScreen({ ...buildRunWithFailures([], [IDLE]), skipped })).toEqual([
+    'Skipped 3: a',
+    'Skipped 4: b',
+    'Also because c',
+    '8 scenarios: 1 passed, 7 skipped.',
+  ]);
 });

@@ -7,7 +7,7 @@ import { formatFailureTitle } from '../failures/describe.ts';
 import { findHeadlineFailure } from '../findings.ts';
 import type { DisplayedVerdict, ReportBlock, ReportEnding, ReportScreen } from '../model.ts';
 import { isSingleClusterRun, isSingleConnectionRun } from '../run-kind.ts';
-import { isPassFailRun, listScenarioVerdicts, VERDICT_TONES } from '../scenario-verdicts.ts';
+import { isPassFailRun, judgeScenario, listScenarioVerdicts, VERDICT_TONES } from '../scenario-verdicts.ts';
 import { buildSummaryParts } from './answer.ts';
 import { buildChaosRemarks, buildRuleTable, buildUnexplainedRuleBlocks } from './chaos.ts';
 import { buildClusterMeasurementBlocks, buildLostWriteBlocks } from './cluster-measurements.ts';
@@ -32,11 +32,18 @@ export function buildRunEnding(result: Result, measured: MeasuredOverhead | unde
 }
 
 function judgeRun(result: Result): DisplayedVerdict | undefined {
-  if (result.state === 'interrupted') return 'warning';
+  if (result.state === 'interrupted') return hasFailedBeforeInterrupt(result) ? 'fail' : 'warning';
   if (result.state === 'failed' || findUnsuccessfulScenarios(result).length > 0) return 'fail';
   const [worst] = listScenarioVerdicts(result);
   if (worst && worst.verdict !== 'PASS') return VERDICT_TONES[worst.verdict];
   return result.scenarios.some(({ checks }) => checks.length > 0) ? 'pass' : undefined;
+}
+
+/** A scenario that was cut short is unsuccessful anyway, so it counts only with a violated check. */
+function hasFailedBeforeInterrupt(result: Result): boolean {
+  return findUnsuccessfulScenarios(result).some(
+    (scenario) => scenario.state !== 'interrupted' || judgeScenario(scenario, result).verdict === 'FAIL',
+  );
 }
 
 /** Leaves out what the headline states: the error of a run, and the first failure of a comparison. */

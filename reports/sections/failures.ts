@@ -1,6 +1,7 @@
 /** Reports each distinct failure with its diagnosis, its timeline, its source line and its commands. */
 import type { Diagnosis, Failure, SourceLocation, TimelineRow } from '../../harness/base/result/failure.ts';
 import type { Result } from '../../harness/base/result.ts';
+import { findBriefFix } from '../failures/brief-fix.ts';
 import {
   formatFailureSubject,
   formatFailureTitle,
@@ -54,13 +55,14 @@ export function buildScreenFailureBlocks(result: Result, level: Failure['level']
   });
 }
 
-/** Takes two lines, because nearly every client gets some warnings. Most fixes are longer than that. */
-function buildBriefWarning(result: Result, failure: Failure, { cause }: Diagnosis): ReportBlock[] {
-  const title = `${formatFailureSubject(result, failure)}: ${cause}`;
+/** Takes two lines, because nearly every client gets some warnings. */
+function buildBriefWarning(result: Result, failure: Failure, diagnosis: Diagnosis): ReportBlock[] {
+  const title = `${formatFailureSubject(result, failure)}: ${diagnosis.cause}`;
+  const fix = findBriefFix(diagnosis);
   const command = buildFailureExplainCommandLine(result, failure) ?? failure.reproduce;
   return [
     { kind: 'list', items: [{ text: `WARN  ${title}`, tone: 'warning' }] },
-    { kind: 'code', lines: [{ text: `for the fix: ${command}`, tone: 'aside' }] },
+    { kind: 'code', lines: [{ text: fix === undefined ? `for the fix: ${command}` : `    ${fix}` }] },
   ];
 }
 

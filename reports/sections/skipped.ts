@@ -18,10 +18,16 @@ export function buildSkippedScenarioBlocks(result: Result, length: 'full' | 'bri
     if (scenarios[0]!.notRun)
       return createTextBlock(`Did not run ${pluralize(scenarios.length, 'scenario')}: ${reason}`);
     if (length === 'brief' && skipped.length > MAX_LISTED_NAMES)
-      return createTextBlock(`Skipped ${scenarios.length}: ${reason}`);
+      return createTextBlock(formatSkipCount(skipped, reason));
     return createTextBlock(`Skipped ${scenarios.map(({ title }) => title).join(', ')}: ${reason}`);
   });
   return [{ kind: 'list', items }];
+}
+
+/** A scenario counts only for its first reason, so that the counts add up to that of the run's tally. */
+function formatSkipCount(skipped: readonly SkippedScenario[], reason: string): string {
+  const count = skipped.filter((scenario) => splitByReason(scenario)[0]!.reason === reason).length;
+  return count > 0 ? `Skipped ${count}: ${reason}` : `Also because ${reason}`;
 }
 
 function splitByReason(scenario: SkippedScenario): SkippedScenario[] {
