@@ -22,3 +22,13 @@ test.each([
     expect(description.endsWith('--simulate, which allows 5 min')).toBe(advises);
   },
 );
+
+test('a late drop has one time in the whole description', () => {
+  const pattern = { kind: 'connection', timeout: 1000, watchers: ['client'] };
+  const plan = { pattern, scenario: { warmup: 5000 }, phases: [{ name: 'idle', from: 5000 }] };
+  const product = { drops: [{ node: 'client', peer: 'server', at: 190_000, reason: '' }] };
+  const expectation = { opinion: 'trust', phase: 'idle', from: 10_000, until: 300_000 };
+  const link = { from: 'server', to: 'client' };
+  const { description } = describeConnectionViolation(expectation, { plan, product }, link, 190_000);
+  expect(description.match(/[\d.]+ (s|min)/g)).toEqual(['185.000 s', '185.000 s']);
+});
