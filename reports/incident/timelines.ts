@@ -47,7 +47,7 @@ function buildTrialBlocks({ timeline }: ExplainedTrial): ReportBlock[] {
     ...timeline.notes,
   ];
   return [
-    createTextBlock('Times count from the end of the warm-up.', 'aside'),
+    createTextBlock('Times count from the end of the warm-up, unlike those of --at.', 'aside'),
     createDrawingBlock((width) => drawTextTimeline(timeline, (_, index) => index < MAX_PRINTED_ROWS, width)),
     ...notes.map((note) => createTextBlock(note)),
   ];

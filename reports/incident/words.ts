@@ -1,8 +1,13 @@
 /** Builds the text of `flatline explain`: what happened in an incident from a trace, and why. */
 
 import type { Ms } from '../../harness/base/model.ts';
+import { quoteShellArgument } from '../../harness/base/platform/quoting.ts';
 import type { Incident } from '../../harness/base/result/incident.ts';
-import { formatDurationCoarse, formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
+import {
+  formatDurationCoarse,
+  formatDurationExact,
+  formatMeasuredSeconds,
+} from '../../harness/base/util/format-time.ts';
 import { pluralize, wrapText } from '../../harness/base/util/text.ts';
 import type { Explanation } from '../../harness/judge/explain/explain.ts';
 import { isLocalTimeText } from '../../harness/judge/explain/instant.ts';
@@ -274,6 +279,7 @@ function renderExplanationBody(explanation: Explanation): string[] {
     ...(incident.kind === 'close call' ? renderParagraph(preface) : []),
     ...wrapText(headline, WIDTH),
     ...where,
+    ...renderSelectingFlags(explanation),
     '',
     ...(details.length > 0 ? renderParagraph(details.join(' ')) : []),
     ...(incident.heartbeats.length > 0
@@ -315,6 +321,13 @@ function describeWatchPauses({ watchPauses, incident, outcomes }: Explanation): 
   sentences.push(`With those pauses, ${incident!.peer} was silent for ${formatMeasuredSeconds(wholeGap)}.`);
   if (outcomes.length > 0) sentences.push('The alternatives are judged on that whole gap.');
   return sentences;
+}
+
+/** The times of the text count within one trial, so `--at` would take them for other moments. */
+function renderSelectingFlags({ incident, offset }: Explanation): string[] {
+  if (offset === undefined) return [];
+  const flags = `--peer ${quoteShellArgument(incident!.peer)} --at ${formatDurationExact(offset)}`;
+  return [`Select with: ${flags} (includes warm-ups and earlier trials)`];
 }
 
 function describeTimeOrigin({ warmup }: Explanation): string[] {

@@ -122,6 +122,16 @@ test('what is no recording is left to others', () => {
   expect(findTracePaths(folder, '.flatline')).toEqual([folder]);
 });
 
+test('the flags that an incident prints select it again, after a warm-up and an earlier trial', async () => {
+  const cwd = createTestFolder();
+  const flags = ['--simulate', '--trials', '2', '-d', 'fixed:timeout=300ms', '--reporter', 'json'];
+  await flatline(['run', 'gc-pause', ...flags], { cwd });
+  const { stdout } = await flatline(['explain', 'latest'], { cwd });
+  expect(stdout).toMatch(/trial\s2/);
+  const printed = /--peer \S+ --at \S+/.exec(stdout)[0].split(' ');
+  expect((await flatline(['explain', 'latest', ...printed], { cwd })).stdout).toBe(stdout);
+});
+
 test('a run brings its own settings, and its report names the command for each false positive', async () => {
   const cwd = createTestFolder();
   const detectors = ['-d', 'fixed:timeout=300ms', 'phi', 'system:akka'];

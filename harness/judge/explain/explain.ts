@@ -52,6 +52,8 @@ export interface Explanation {
   readonly modelOf?: string;
   /** The warm-up of that trial, which the times of the incident include. */
   readonly warmup?: Ms;
+  /** The time of a run's suspicion as `--at` counts it: through all trials and their warm-ups. */
+  readonly offset?: Ms;
   /** The wall-clock time from which the times of the incident count, in ms since the epoch, if known. */
   readonly startedAt?: number;
   /** The time zone for `--at` and for the times in the report, if the user specified it. */

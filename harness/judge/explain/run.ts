@@ -129,8 +129,9 @@ async function searchRun(
 
 function explainRowEvent(row: SearchedRow, event: EventToExplain): Promise<Answer> {
   const { candidate, chapter, setting, interval, counts } = row;
+  const offset = Math.round(event.story.time(event.from));
   return withDetectorErrorContext(candidate, () =>
-    withRowFacts({ ...explainEvent({ event, chapter }, [chapter], setting, interval), counts }, row),
+    withRowFacts({ ...explainEvent({ event, chapter }, [chapter], setting, interval), counts, offset }, row),
   );
 }
 
