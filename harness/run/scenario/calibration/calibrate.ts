@@ -21,6 +21,7 @@ import { waitsForCloseEvent } from './close-wait.ts';
 import { isolateHeartbeat } from './isolate-heartbeat.ts';
 import { EXCHANGE_TIME_MS } from './link-activity.ts';
 import { isFirstMessageIgnored } from './login.ts';
+import { addProgramErrors } from './program-errors.ts';
 import { type HeartbeatReading, isHeardBy, listActingWatchers } from './read-heartbeat.ts';
 import { limitCalibrationTime } from './time-limit.ts';
 import {
@@ -175,7 +176,8 @@ async function findProtocol(trials: Trials, setup: ConnectionSetup, file: string
     protocol.answer === 'exported' || (setup.builtInPeer === 'client' && hasSent(first, 'ping'));
   const isOwnFault = isAnswerKnown && first.heartbeat.kind !== 'no-ping';
   if (first.lostAfter === undefined || isOwnFault) return first;
-  throw createUnknownProtocolError(first, file);
+  const thrown = attempts.map(({ errors }) => errors);
+  throw addProgramErrors(createUnknownProtocolError(first, file), thrown);
 }
 
 /** Whether the user's code has sent such a message. Those of an application have no label. */
