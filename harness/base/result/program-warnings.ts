@@ -6,6 +6,7 @@ export const PROGRAM_WARNING_IDS: readonly string[] = [
   'doubtful-overlap',
   'hidden-heartbeat-gap',
   'inexact-simulation',
+  'inferred-hub',
   'kernel-timeout',
   'navigation-ignored',
   'open-suspicion',

@@ -101,7 +101,8 @@ export class SystemJournals {
     if (this.#leader !== undefined) this.#recordLeader(this.#leader);
     if (this.#controller !== undefined) this.#recordController(this.#controller);
     const hub = server ?? this.#findLoggedHub();
-    if (hub !== undefined) this.#journal(hub, { kind: RECORD_KIND.serves, at: this.#now() });
+    if (hub !== undefined)
+      this.#journal(hub, { kind: RECORD_KIND.serves, flag: Number(server === undefined), at: this.#now() });
   }
 
   /**

@@ -14,6 +14,7 @@ import {
   type PlannedScenario,
   type TrialPlan,
 } from '../../../base/model.ts';
+import type { ResultWarning } from '../../../base/result.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { asClusterSystem, getSubjectTraits, getWatchers } from '../../../base/subject.ts';
@@ -155,6 +156,21 @@ export function findServer(trial: RecordedTrial): NodeId | undefined {
     reported.some(({ to }) => to === controller) &&
     reported.every(({ from, to }) => from === controller || to === controller);
   return isHub ? controller : undefined;
+}
+
+/** A mesh whose nodes only ever reach their seed logs the same lines as a hub with its agents. */
+export function warnOfInferredHub(trial: RecordedTrial): ResultWarning[] {
+  const { server, isServerFromLogs } = trial.product ?? {};
+  if (!isServerFromLogs || !findRoles(trial)) return [];
+  return [
+    {
+      id: 'inferred-hub',
+      message: 'the logs suggest a hub, so only pairs with that node were judged',
+      subjects: [server!],
+      advice:
+        "set `run.judges` to 'all' if every node must monitor every other, or else to 'one', 'leader' or 'both'",
+    },
+  ];
 }
 
 function isMonitoredCrash(trial: RecordedTrial, node: NodeId, life: NodeIncarnation): boolean {

@@ -1,5 +1,6 @@
 /** Runs a registry with workers, and a primary with a standby, in virtual time. */
 import { expect, test } from 'vitest';
+import { buildReliabilityNotes } from '../../../../reports/trust.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { writeClusterDefinition } from '../../../dev/testing/virtual-cluster/define.ts';
 import { type RunOptions, run } from '../../../index.ts';
@@ -50,6 +51,16 @@ test('workers that listen, but log only the registry, need not monitor each othe
   expect(await listViolations({ system, scenario: 'follower-freeze' })).toEqual([
     'greets detection@frozen fail',
   ]);
+});
+
+test.each([
+  ['', [expect.stringMatching(/: n1; set `run.judges`/)]],
+  ["judges: 'both'", []],
+])('a run names a hub once if only the logs show it: "%s"', async (fields, expected) => {
+  const system = writeSystems('registry-member.js', fields, ['monitors']);
+  const scenario = ['a', 'b'].map((name) => ({ name, warmup: '1s', duration: '2s' }));
+  const { json } = await run({ system, scenario, simulate: true, trials: 1, jobs: 1 });
+  expect(buildReliabilityNotes(json).filter((note) => note.includes('hub'))).toEqual(expected);
 });
 
 test('a standby must take over from its primary', async () => {
