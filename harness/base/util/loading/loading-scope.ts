@@ -19,9 +19,12 @@ class LoadingScope {
   readonly values = new Map<string, Promise<unknown>>();
   readonly loggedWarnings = new Set<string>();
   readonly log: Logger;
+  /** Logs a line that belongs to the progress display, and is hidden with it. */
+  logProgress: Logger;
 
   constructor(log: Logger) {
     this.log = log;
+    this.logProgress = log;
   }
 }
 
@@ -69,6 +72,11 @@ export function obtainBundleFolder(): string | undefined {
 export function getBundleVariables(): Record<string, string> {
   const folder = obtainBundleFolder();
   return folder === undefined ? {} : { [BUNDLE_FOLDER_VARIABLE]: folder };
+}
+
+export function setProgressLogger(log: Logger): void {
+  const scope = findLoadingScope();
+  if (scope) scope.logProgress = log;
 }
 
 /** Call this before a system is loaded. The first restriction of a scope stays. */

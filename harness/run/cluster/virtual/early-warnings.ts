@@ -15,7 +15,7 @@ export function logRestartCost(lastingChange: string, startTime: Ms): void {
   if (!scope || scope.loggedWarnings.has(RESTART_WARNING_KEY)) return;
   scope.loggedWarnings.add(RESTART_WARNING_KEY);
   const change = escapeToSingleLine(cleanProgramOutput(lastingChange));
-  scope.log(
+  scope.logProgress(
     `warning: ${change} cannot be undone, so each trial that uses it needs a new process, ` +
       `which takes ${formatDurationSpaced(startTime)} to start. To save that time, replace its module through ` +
       '`alias` of the export `bundler`, or turn it off',
