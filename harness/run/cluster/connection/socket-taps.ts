@@ -1,4 +1,5 @@
 /** Shows an observer the sockets of an end, and their bytes without TLS. */
+import { Buffer } from 'node:buffer';
 import { subscribe } from 'node:diagnostics_channel';
 import type { Server, Socket } from 'node:net';
 import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
@@ -45,6 +46,7 @@ export function watchSocketEnd(socket: Socket, end: (reason: string) => void): v
 }
 
 function toBuffer(chunk: unknown, encoding: unknown): Buffer {
+  if (Buffer.isBuffer(chunk)) return chunk;
   if (typeof chunk === 'string')
     return Buffer.from(chunk, typeof encoding === 'string' ? (encoding as BufferEncoding) : 'utf8');
   const { buffer, byteOffset, byteLength } = chunk as Uint8Array;

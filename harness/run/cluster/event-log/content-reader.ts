@@ -1,4 +1,5 @@
 /** Finds the messages of the application in what one end of a connection writes. It keeps no payloads. */
+import { Buffer } from 'node:buffer';
 import type { WriteContent } from '../../../base/event-log.ts';
 import { isHttpRequest, readHead, readWebSocketFrame } from './message-labels.ts';
 

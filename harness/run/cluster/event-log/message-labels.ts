@@ -1,6 +1,7 @@
 /**
  * Names the control frames of WebSocket and HTTP/2 in the bytes of a connection. It cannot see inside TLS.
  */
+import { Buffer } from 'node:buffer';
 import type { MessageLabel } from '../../../base/event-log.ts';
 
 const HTTP2_PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
@@ -32,6 +33,13 @@ const LABELS_BY_PRIORITY: readonly MessageLabel[] = [
   'WINDOW_UPDATE',
 ];
 
+/** The lengths of a WebSocket frame that stand for a longer field, and the size of that field. */
+const EXTENDED_LENGTH_BYTES = new Map([
+  [126, 2],
+  [127, 8],
+]);
+const NO_BYTES: Buffer = Buffer.alloc(0);
+
 export type ConnectionSide = 'client' | 'server';
 
 export interface LabelledWrite {
@@ -44,7 +52,7 @@ interface Frame {
   readonly headerBytes: number;
   readonly payloadBytes: number;
   readonly label: MessageLabel | undefined;
-  readonly mask?: Buffer;
+  readonly mask?: Buffer | undefined;
 }
 
 /** Returns undefined if the header is incomplete. */
@@ -53,7 +61,7 @@ type FrameReader = (bytes: Buffer) => Frame | undefined;
 /** Finds the frames in one direction of a connection, whose writes may end in the middle of a frame. */
 class FrameStream {
   /** The start of a header whose end has not been written yet. */
-  #partialHeader: Buffer = Buffer.alloc(0);
+  #partialHeader = NO_BYTES;
   #bytesToSkip = 0;
 
   read(write: Buffer, readFrame: FrameReader): LabelledWrite {
@@ -61,13 +69,15 @@ class FrameStream {
     const labels = new Set<MessageLabel | undefined>();
     let payload: Buffer | undefined;
     let offset = this.#bytesToSkip;
-    for (let frame = readFrame(bytes.subarray(offset)); frame; frame = readFrame(bytes.subarray(offset))) {
+    while (offset < bytes.length) {
+      const frame = readFrame(bytes.subarray(offset));
+      if (!frame) break;
       const start = offset + frame.headerBytes;
       offset = start + frame.payloadBytes;
       labels.add(frame.label);
       payload ??= unmask(bytes.subarray(start, Math.min(offset, start + MAX_HEAD_BYTES)), frame.mask);
     }
-    this.#partialHeader = Buffer.from(bytes.subarray(offset));
+    this.#partialHeader = offset < bytes.length ? Buffer.from(bytes.subarray(offset)) : NO_BYTES;
     this.#bytesToSkip = Math.max(0, offset - bytes.length);
     // A write that also has data is a message of the application, unless it has a frame of a heartbeat.
     const label = LABELS_BY_PRIORITY.find((candidate) => labels.has(candidate));
@@ -139,7 +149,10 @@ export function readHead(write: Buffer): string {
 }
 
 function unmask(payload: Buffer, mask: Buffer | undefined): Buffer {
-  return mask ? Buffer.from(payload.map((byte, i) => byte ^ mask[i % mask.length]!)) : payload;
+  if (!mask) return payload;
+  const unmasked = Buffer.allocUnsafe(payload.length);
+  for (let i = 0; i < payload.length; i++) unmasked[i] = payload[i]! ^ mask[i % mask.length]!;
+  return unmasked;
 }
 
 /** RFC 9113, section 4.1. */
@@ -158,7 +171,7 @@ function readHttp2Frame(bytes: Buffer): Frame | undefined {
 export function readWebSocketFrame(bytes: Buffer): Frame | undefined {
   if (bytes.length < 2) return undefined;
   const shortLength = bytes[1]! & 0x7f;
-  const lengthBytes = { 126: 2, 127: 8 }[shortLength] ?? 0;
+  const lengthBytes = EXTENDED_LENGTH_BYTES.get(shortLength) ?? 0;
   const maskBytes = bytes[1]! & 0x80 ? 4 : 0;
   const headerBytes = 2 + lengthBytes + maskBytes;
   if (bytes.length < headerBytes) return undefined;
@@ -167,6 +180,6 @@ export function readWebSocketFrame(bytes: Buffer): Frame | undefined {
     headerBytes,
     payloadBytes: longLength ?? (lengthBytes === 2 ? bytes.readUInt16BE(2) : shortLength),
     label: WEBSOCKET_LABELS[bytes[0]! & 0x0f],
-    ...(maskBytes > 0 && { mask: bytes.subarray(headerBytes - maskBytes, headerBytes) }),
+    mask: maskBytes > 0 ? bytes.subarray(headerBytes - maskBytes, headerBytes) : undefined,
   };
 }

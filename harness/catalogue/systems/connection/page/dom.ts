@@ -2,7 +2,7 @@
 import type { GlobalWindow } from 'happy-dom';
 import type { PageContext } from './context.ts';
 import type { DomLibrary } from './dom-library.ts';
-import { definePageAccessor, definePageGlobal } from './globals.ts';
+import { definePageAccessor, definePageGlobal, PROTECTED_GLOBALS } from './globals.ts';
 
 /** The domain is reserved for examples, so it belongs to nobody. */
 const PAGE_URL = 'https://app.example/';
@@ -23,8 +23,6 @@ const REPLACED_GLOBALS = new Set([
   'navigator',
   'sessionStorage',
 ]);
-/** Applications assign polyfills to these, which would break flatline's own code in the same process. */
-const PROTECTED_GLOBALS = ['Buffer', 'process'];
 /** The functions with which happy-dom schedules its own work, such as the callback of an observer. */
 const TIMER_FUNCTIONS = [
   'setTimeout',

@@ -1,5 +1,8 @@
 /** Defines the globals of the present page. In virtual time, no other process sees them. */
 
+/** Applications assign polyfills to these, which would break flatline's own code in the same process. */
+export const PROTECTED_GLOBALS: readonly string[] = ['Buffer', 'process'];
+
 type GlobalDefiner = (name: string, descriptor: PropertyDescriptor) => void;
 
 let define: GlobalDefiner = (name, descriptor) => Object.defineProperty(globalThis, name, descriptor);

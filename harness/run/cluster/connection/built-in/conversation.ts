@@ -1,4 +1,5 @@
 /** What a built-in peer says: its greeting, and its answers. */
+import { Buffer } from 'node:buffer';
 import type { WebSocket } from 'ws';
 import type { GuessedAnswer, PeerProtocol } from '../../../../base/model.ts';
 import type { ConnectionModule } from '../../../../catalogue/systems/connection/define.ts';

@@ -1,4 +1,5 @@
 /** The bytes of a TCP stream that the peer has not acknowledged. */
+import { Buffer } from 'node:buffer';
 
 const NO_BYTES: Buffer = Buffer.alloc(0);
 

@@ -71,7 +71,7 @@ export class TcpReceiver {
       count++;
     }
     this.#readBytes += bytes;
-    return Buffer.concat(this.#unread.splice(0, count), bytes);
+    return count === 1 ? this.#unread.shift()! : Buffer.concat(this.#unread.splice(0, count), bytes);
   }
 
   #append({ sequence, data }: TcpPacket): void {

@@ -65,6 +65,13 @@ export class ProcessLocal<T> {
   }
 }
 
+const localSetters = new WeakSet<object>();
+
+/** Whether an assignment to the property affects only the present process. */
+export function isLocalProperty({ set }: PropertyDescriptor): boolean {
+  return set !== undefined && localSetters.has(set);
+}
+
 /** Gives each process its own value of a property. The harness keeps the present value. */
 export function defineLocalProperty(
   target: object,
@@ -74,13 +81,15 @@ export function defineLocalProperty(
   const original = Object.getOwnPropertyDescriptor(target, key);
   const values = new ProcessLocal(create);
   let readForHarness = (): unknown => (original?.get ? original.get.call(target) : original?.value);
+  const set = (value: unknown): void => {
+    if (current) values.set(current, value);
+    else readForHarness = () => value;
+  };
+  localSetters.add(set);
   Object.defineProperty(target, key, {
     configurable: true,
     enumerable: original?.enumerable ?? false,
     get: () => (current ? values.get(current) : readForHarness()),
-    set(value: unknown) {
-      if (current) values.set(current, value);
-      else readForHarness = () => value;
-    },
+    set,
   });
 }

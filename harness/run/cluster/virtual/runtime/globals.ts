@@ -1,12 +1,31 @@
 /** Keeps the globals that a process creates from all other processes. */
 import { addContextSwitch, defineLocalProperty, ProcessLocal } from './current.ts';
 import { noteLastingChange } from './health.ts';
+import { installPageGlobals, noteRedefinedGlobals } from './page-globals.ts';
 import type { VirtualProcess } from './process.ts';
 import { keepPropertiesRemovable } from './removable-properties.ts';
 import { switchProperty } from './settings.ts';
 
-/** Node.js keeps a value that is assigned to one of these behind its getter, where no search can see it. */
-const ACCESSOR_GLOBALS = ['Buffer', 'crypto', 'navigator', 'performance'];
+/** The globals of Node.js of which each process has its own value. */
+const LOCAL_GLOBALS = [
+  // Node.js keeps a value that is assigned to one of these behind its getter, where no search can see it.
+  'Buffer',
+  'crypto',
+  'navigator',
+  'performance',
+  // A page replaces these, and would otherwise have to swap them at each turn.
+  'BroadcastChannel',
+  'CustomEvent',
+  'Event',
+  'EventTarget',
+  'MessageChannel',
+  'MessagePort',
+  'Navigator',
+  'clearInterval',
+  'clearTimeout',
+  'setInterval',
+  'setTimeout',
+];
 
 /** The globals in which undici keeps the connection pool of `fetch`. */
 export const DISPATCHER_KEYS: readonly symbol[] = [1, 2].map((version) =>
@@ -48,7 +67,10 @@ function watchDefinitions(): void {
   for (const [holder, name] of definers) {
     const watched = new Proxy(Reflect.get(holder, name), {
       apply(define, self, values): unknown {
-        hasDefinedGlobal ||= values[0] === globalThis;
+        if (values[0] === globalThis) {
+          hasDefinedGlobal = true;
+          noteRedefinedGlobals(name === 'defineProperty' ? [values[1]] : Object.keys(values[1] ?? {}));
+        }
         return Reflect.apply(define, self, keepPropertiesRemovable(name, values));
       },
     });
@@ -101,17 +123,20 @@ function removeGlobal(
   noteLastingChange(`the constant global ${String(key)}`);
 }
 
-/** Call this before `installSettings`, which takes over the globals that cannot be deleted. */
+/**
+ * Call this before `installSettings`, which takes over the globals that cannot be deleted, and before
+ * `installBuiltinPatches`, which must not find those of a page.
+ */
 export function installGlobals(): void {
   for (const key of DISPATCHER_KEYS) {
     Reflect.defineProperty(globalThis, key, { writable: true });
     switchProperty(globalThis, key, undefined);
   }
-  for (const key of ACCESSOR_GLOBALS) {
-    if (!Object.getOwnPropertyDescriptor(globalThis, key)?.set) continue;
+  for (const key of LOCAL_GLOBALS.filter((name) => name in globalThis)) {
     const initial: unknown = Reflect.get(globalThis, key);
     defineLocalProperty(globalThis, key, () => initial);
   }
+  installPageGlobals();
   watchDefinitions();
   addContextSwitch({ enter, leave });
 }

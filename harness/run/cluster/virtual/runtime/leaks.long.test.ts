@@ -28,6 +28,7 @@ const SETTINGS: Change[] = [
   assign('buffer.INSPECT_MAX_BYTES', '7'),
   assign('process.title', "'mine'"),
   assign('globalThis.performance', "'mine'"),
+  ["globalThis.setInterval = 'mine'", "setInterval === 'mine'", 'true'],
   assign("globalThis[Symbol.for('undici.globalDispatcher.1')]", "'mine'"),
   ["Object.defineProperty(globalThis, 'fixed', { value: 1, configurable: false })", 'globalThis.fixed', '1'],
   call('net.setDefaultAutoSelectFamily', 'false'),

@@ -1,14 +1,21 @@
 /**
  * Keeps the globals of a page from all other processes. A DOM has hundreds, too many to define at each turn. So
- * the new ones are in one object, from which `globalThis` inherits during the page's turns. Only the few that
- * replace a global of Node.js are swapped one by one.
+ * the new ones are in one object, from which `globalThis` inherits during the page's turns. Most of those that
+ * replace a global of Node.js are local to each process anyway. The rest are swapped one by one.
+ *
+ * Each switch makes V8 forget the getters of globals, so code that handles every message imports `Buffer`.
  */
-import { redirectPageGlobals } from '../../../../catalogue/systems/connection/page/globals.ts';
-import { addContextSwitch, getCurrentProcess, ProcessLocal } from './current.ts';
+import {
+  PROTECTED_GLOBALS,
+  redirectPageGlobals,
+} from '../../../../catalogue/systems/connection/page/globals.ts';
+import { addContextSwitch, getCurrentProcess, isLocalProperty, ProcessLocal } from './current.ts';
 import type { VirtualProcess } from './process.ts';
 
 interface PageGlobals {
   readonly added: object;
+  /** The globals of Node.js that have another meaning in the page. */
+  readonly originals: Map<PropertyKey, PropertyDescriptor>;
   /** The property that is not in place: that of Node.js during the page's turns, and otherwise the page's. */
   readonly replaced: Map<PropertyKey, PropertyDescriptor | undefined>;
 }
@@ -18,14 +25,28 @@ const { defineProperty } = Reflect;
 const globalPrototype = Object.getPrototypeOf(globalThis) as object;
 const pages = new ProcessLocal<PageGlobals | undefined>(() => undefined);
 
+function findCurrentPage(): PageGlobals | undefined {
+  const owner = getCurrentProcess();
+  return owner && pages.get(owner);
+}
+
 /** Whether the present process is a page that has its own version of this global of Node.js. */
 export function isReplacedByPage(key: PropertyKey): boolean {
-  const owner = getCurrentProcess();
-  return owner !== undefined && pages.get(owner)?.replaced.has(key) === true;
+  return findCurrentPage()?.replaced.has(key) === true;
+}
+
+/** Call this before the present process redefines globals. Those that a page has replaced stay its own. */
+export function noteRedefinedGlobals(keys: readonly PropertyKey[]): void {
+  const page = findCurrentPage();
+  if (!page) return;
+  for (const key of keys) {
+    const original = page.originals.get(key);
+    if (original && !page.replaced.has(key)) page.replaced.set(key, original);
+  }
 }
 
 function becomePage(owner: VirtualProcess): PageGlobals {
-  const page = { added: {}, replaced: new Map() };
+  const page = { added: {}, originals: new Map(), replaced: new Map() };
   pages.set(owner, page);
   Object.setPrototypeOf(globalPrototype, page.added);
   return page;
@@ -33,10 +54,30 @@ function becomePage(owner: VirtualProcess): PageGlobals {
 
 function defineGlobalOfPage(name: string, descriptor: PropertyDescriptor): void {
   const owner = getCurrentProcess()!;
-  const { added, replaced } = pages.get(owner) ?? becomePage(owner);
+  const { added, originals } = pages.get(owner) ?? becomePage(owner);
   const original = Reflect.getOwnPropertyDescriptor(globalThis, name);
-  if (original && !replaced.has(name)) replaced.set(name, original);
-  defineProperty(original ? globalThis : added, name, descriptor);
+  if (!original) {
+    defineProperty(added, name, descriptor);
+    return;
+  }
+  originals.set(name, original);
+  // `ignoreAssignmentsOfPages` has protected these already.
+  if (PROTECTED_GLOBALS.includes(name)) return;
+  if ('value' in descriptor && isLocalProperty(original)) {
+    Reflect.set(globalThis, name, descriptor.value);
+    return;
+  }
+  noteRedefinedGlobals([name]);
+  defineProperty(globalThis, name, descriptor);
+}
+
+function ignoreAssignmentsOfPages(name: string): void {
+  const assign = Reflect.getOwnPropertyDescriptor(globalThis, name)!.set!;
+  defineProperty(globalThis, name, {
+    set(value: unknown): void {
+      if (!findCurrentPage()) assign.call(globalThis, value);
+    },
+  });
 }
 
 function swapReplacedGlobals({ replaced }: PageGlobals): void {
@@ -47,9 +88,9 @@ function swapReplacedGlobals({ replaced }: PageGlobals): void {
   }
 }
 
-/** Call this before `installGlobals` and `installBuiltinPatches`, which must find the globals of Node.js. */
 export function installPageGlobals(): void {
   redirectPageGlobals(defineGlobalOfPage);
+  PROTECTED_GLOBALS.forEach(ignoreAssignmentsOfPages);
   addContextSwitch({
     enter(owner) {
       const page = pages.get(owner);

@@ -3,6 +3,7 @@
  * that JavaScript feeds, so TLS, HTTP/2 and the HTTP parser accept it. Node.js dictates the names of its
  * methods.
  */
+import { Buffer } from 'node:buffer';
 import type { TcpConnection } from '../../network/tcp.ts';
 import { internalBinding, requireInternal } from '../internals.ts';
 import { queueCloseCallbacks, queueIoCallback, queueNativeImmediate } from '../loop-phases.ts';
