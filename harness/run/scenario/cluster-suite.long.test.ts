@@ -8,6 +8,10 @@ import {
 } from '../../dev/testing/virtual-cluster/define.ts';
 import { writeLeaseDefinition } from '../../dev/testing/virtual-cluster/define-lease.ts';
 import { type RunOptions, run } from '../../index.ts';
+import { findSuite } from './find.ts';
+
+/** The scenarios that are left out for a cluster without a store or a fixed coordinator. */
+const NEEDS_STORE = /^(store-|coordinator-|owner-|slow-then-cut)/;
 
 async function simulate(options: RunOptions): Promise<Result> {
   const { json } = await run({
@@ -41,8 +45,11 @@ test('the suite passes a correct cluster, and leaves time to judge its leadershi
       'healthy: lasting-isolation/detection@isolated: pass',
     ]),
   );
-  // The six scenarios about a store or a coordinator are left out.
-  expect([result.scenarios.length, result.skipped]).toEqual([20, undefined]);
+  const { scenarios } = await findSuite('cluster');
+  expect(result.scenarios.map(({ name }) => name)).toEqual(
+    scenarios.filter((name) => !NEEDS_STORE.test(name)),
+  );
+  expect(result.skipped).toBeUndefined();
   for (const { name, heldRules = [] } of result.scenarios) {
     const held = heldRules.map((rule) => rule.name);
     expect(held, name).toEqual(expect.arrayContaining(['leader-elected', 'single-leader']));
