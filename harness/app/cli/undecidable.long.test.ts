@@ -25,8 +25,10 @@ function project(thresholds: object, more: object = {}): string {
   return cwd;
 }
 
-function simulate(cwd: string, args: readonly string[], env: Record<string, string> = {}) {
-  return flatline(['run', './crashes.yaml', '--simulate', '-o', 'out', ...args], { cwd, env });
+const RUN = ['run', './crashes.yaml', '--simulate', '-o', 'out'];
+
+function simulate(cwd: string, args: readonly string[]) {
+  return flatline([...RUN, '--reporter', 'terminal,json', ...args], { cwd });
 }
 
 const checksIn = (cwd: string) => readLatestResult(cwd).scenarios[0]!.checks;
@@ -54,7 +56,8 @@ describe('crashes that are shorter than the limit', () => {
   test('are named in JUnit and in the GitHub summary', async () => {
     const cwd = project(thresholds);
     const summary = join(cwd, 'summary.md');
-    await simulate(cwd, ['-d', BLIND], { CI: 'true', GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: summary });
+    const env = { CI: 'true', GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: summary };
+    await flatline([...RUN, '-d', BLIND], { cwd, env });
     const junit = readFileSync(join(cwd, 'out', 'latest', 'junit.xml'), 'utf8');
     expect(junit).toMatch(/<failure[^>]*32 of 32 crashes went undetected/);
     expect(junit).not.toContain('<skipped');

@@ -7,6 +7,8 @@ import { flatline, readLatestResult, SINGLE_JOB_FLAGS } from './cli.ts';
 import { createTestFolder } from './projects.ts';
 
 export const HEARTBEAT = readFileSync(new URL('subjects/heartbeat.js', import.meta.url), 'utf8');
+/** A slow heartbeat makes the phases that last minutes cheap to simulate. */
+export const SUITE_SETTINGS = 'interval=5s,timeout=5s';
 export const FLAGS = ['--simulate', '--out', 'out', '--reporter', 'json,csv'];
 
 export function createProject(files: Record<string, string | object>): string {
@@ -28,7 +30,7 @@ const INAPPLICABLE = /^(hidden|page-|offline|call-|close-|(client|server)-close)
 /** Runs the suite `connection` without the scenarios in `leftOut`. */
 export async function expectHealthyPassesSuite(leftOut: readonly string[]): Promise<void> {
   const args = ['--suite', 'connection', '--grep-invert', `^(${leftOut.join('|')})$`];
-  const system = './heartbeat.mjs:interval=5s,timeout=5s';
+  const system = `./heartbeat.mjs:${SUITE_SETTINGS}`;
   const { exitCode, stderr, readScenarios } = await simulate(createProject({}), args, system);
   expect(exitCode, stderr).toBe(0);
   const { scenarios } = await findSuite('connection');

@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
 import { installReleases, linkReleases } from '../corpus/packages.ts';
-import { readLatestResult } from './cli.ts';
+import { readLatestResult, SINGLE_JOB_FLAGS } from './cli.ts';
 import { createTestFolder } from './projects.ts';
 
 const NODE_PACKAGE = `node-linux-${process.arch}`;
@@ -17,10 +17,8 @@ async function simulate(node: string): Promise<string> {
   const flatline = ['--conditions=flatline-source', join(packageRoot(), 'harness/app/cli/bin.ts')];
   const flags = ['--system', './heartbeat.mjs:onlyPongsCount=false|true', '--simulate', '--out', 'out'];
   const reporters = ['--reporter', 'json', '--reporter', 'csv'];
-  const { exitCode, stderr } = await execa(node, [...flatline, 'run', ...SCENARIOS, ...flags, ...reporters], {
-    cwd,
-    reject: false,
-  });
+  const args = ['run', ...SCENARIOS, ...flags, ...reporters, ...SINGLE_JOB_FLAGS];
+  const { exitCode, stderr } = await execa(node, [...flatline, ...args], { cwd, reject: false });
   expect(exitCode, stderr).toBe(1);
   const { id, scenarios } = readLatestResult(cwd);
   const failed = scenarios.filter(({ checks }) => checks.some(({ verdict }) => verdict === 'fail'));

@@ -71,6 +71,9 @@ const WITH_BACKOFF: readonly SourceEdit[] = [
 const HANDSHAKE_DEADLINE = `const limit = setTimeout(() => socket.destroy(), 10_000);
   for (const event of ['data', 'close']) socket.once(event, () => clearTimeout(limit));`;
 
+/** Makes the phases that last minutes cheap to simulate. */
+const SLOW_HEARTBEAT: SourceEdit = ['interval: 500,', 'interval: 5000,'];
+
 export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
   {
     name: 'unsettled-send',
@@ -193,6 +196,7 @@ export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
     name: 'leaked-interval',
     rule: 'no-leak',
     scenario: 'fifty-reconnects',
+    sharedEdits: [SLOW_HEARTBEAT],
     edits: [['clearInterval(heartbeats);', '']],
     diagnosis: 'leaked-timer',
     line: 'const heartbeats',
@@ -215,6 +219,7 @@ export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
     name: 'reconnects-after-close',
     rule: 'stays-closed',
     scenario: 'close-steps',
+    sharedEdits: [SLOW_HEARTBEAT],
     edits: [['clearTimeout(retry);', '']],
     diagnosis: 'retry-after-close',
     line: RETRY,
@@ -260,6 +265,7 @@ export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
     name: 'doubling-connections',
     rule: 'one-connection',
     scenario: 'fifty-reconnects',
+    sharedEdits: [SLOW_HEARTBEAT],
     edits: [[ON_CLOSE, `${ON_CLOSE}\n socket.on('close', () => setTimeout(open, 400));`]],
     diagnosis: 'duplicate-retry',
     line: 'setTimeout(open, ',
@@ -306,6 +312,7 @@ export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
     name: 'fixed-delay',
     rule: 'retry-jitter',
     scenario: 'many-clients',
+    sharedEdits: [SLOW_HEARTBEAT],
     edits: [[RETRY, 'retry = setTimeout(open, 700);']],
     diagnosis: 'no-jitter',
     line: 'setTimeout(open, 700)',

@@ -19,8 +19,10 @@ async function compareEdit(edits, scenarios) {
     edited = edited.replace(before, () => after);
   }
   for (const [name, source] of Object.entries({ old: HEALTHY, new: edited })) {
-    writeTestFiles(cwd, { 'it.mjs': source, 'unchecked.yaml': UNCHECKED });
-    const flags = ['--system', './it.mjs', '--simulate', '--jobs', '1', '--name', name];
+    // Overwriting a loaded file would cost a new child process.
+    const file = `./${name}-code/it.mjs`;
+    writeTestFiles(cwd, { [file]: source, 'unchecked.yaml': UNCHECKED });
+    const flags = ['--system', file, '--simulate', '--jobs', '1', '--name', name];
     await flatline(['run', ...scenarios, ...flags, ...JSON_REPORTER_ONLY_FLAGS], { cwd });
   }
   const { exitCode, stdout } = await flatline(['compare', 'old', 'new', '--json'], { cwd });

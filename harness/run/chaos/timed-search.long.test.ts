@@ -30,7 +30,7 @@ test.each([
   const command = stderr.trim().split('\n').at(-1);
   expect(command).toMatch(/flatline run chaos --seed 7 --simulate --trials \d+ /);
   const again = command.slice(command.indexOf('run chaos')).split(' ');
-  expect((await spawnFlatline([...again, ...OUTPUT], { cwd })).exitCode).toBe(exitCode);
+  expect((await flatline([...again, ...OUTPUT], { cwd })).exitCode).toBe(exitCode);
   expect(readRun(cwd)).toEqual(timed);
 });
 

@@ -1,4 +1,5 @@
 /** Tests that all intervals of a sweep get the same faults, in every built-in scenario. */
+import { deepStrictEqual } from 'node:assert';
 import { fc, test as prop } from '@fast-check/vitest';
 import { expect, test } from 'vitest';
 import { getCrashedNode, getMinEffectDuration } from '../../base/effects.ts';
@@ -39,9 +40,16 @@ function expectSameFaults(planned: PlannedScenario, reference: PlannedScenario):
   };
   for (const plan of buildAllTrialPlans(planned)) {
     const { faultEvents, phases, links, nodes } = reference.planOf(plan.trialIndex);
-    expect(plan.links).toEqual(links);
-    expect(plan.nodes.map(({ id }) => id)).toEqual(nodes.map(({ id }) => id));
-    expect(plan.faultEvents.map(({ effect }) => effect)).toEqual(faultEvents.map(({ effect }) => effect));
+    // On thousands of links, Node.js compares much faster than Vitest.
+    deepStrictEqual(plan.links, links);
+    deepStrictEqual(
+      plan.nodes.map(({ id }) => id),
+      nodes.map(({ id }) => id),
+    );
+    deepStrictEqual(
+      plan.faultEvents.map(({ effect }) => effect),
+      faultEvents.map(({ effect }) => effect),
+    );
     plan.phases.forEach(({ until }, i) => {
       expectSameTime(until, phases[i]!.until);
     });
@@ -59,7 +67,7 @@ test.each(names)('%s keeps its topology and its faults from 50 ms to 1 s', async
   for (const planned of others) expectSameFaults(planned, first!);
   for (const planned of [first!, ...others]) {
     expect(planned.scenario.topology).toEqual(plain.scenario.topology);
-    expect(planned.planOf(0).links).toEqual(plain.planOf(0).links);
+    deepStrictEqual(planned.planOf(0).links, plain.planOf(0).links);
   }
 });
 

@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { hashJson } from '../../../base/util/hash.ts';
 import { flatline, readLatestResult, SINGLE_JOB_FLAGS } from '../cli.ts';
 import { HEALTHY_SOURCE, PLANTED_DEFECTS, type PlantedDefect } from '../planted-defects.ts';
 
@@ -24,15 +25,16 @@ function writeProjects(cwd: string, { name, scenario, edits, sharedEdits = [] }:
   const source = applyEdits(healthySource, edits);
   writeFileSync(join(cwd, `${name}.mjs`), source);
   const clients = source.includes('export const clients') ? 'export const clients = 2;' : '';
-  writeFileSync(join(cwd, `healthy-${name}.mjs`), healthySource + clients);
+  // Equal subjects share a file, because each file is read in a process of its own.
+  const healthyFile = `healthy-${hashJson(healthySource + clients)}.mjs`;
+  writeFileSync(join(cwd, healthyFile), healthySource + clients);
   const isBuiltIn = typeof scenario === 'string';
   if (!isBuiltIn) writeFileSync(join(cwd, `${name}.yaml`), JSON.stringify(scenario));
   const scenarios = [isBuiltIn ? scenario : `./${name}.yaml`];
-  return [name, `healthy-${name}`].map((project) => ({
-    name: project,
-    system: `./${project}.mjs`,
-    scenarios,
-  }));
+  return [
+    { name, system: `./${name}.mjs`, scenarios },
+    { name: `healthy-${name}`, system: `./${healthyFile}`, scenarios },
+  ];
 }
 
 export function definePlantedDefectTests(mode: 'simulated' | 'live'): void {

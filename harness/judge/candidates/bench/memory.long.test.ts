@@ -1,38 +1,50 @@
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
 import { expect, test } from 'vitest';
-import { measureBytesPerInstance } from './memory.ts';
 
-test('counts heap memory and array buffers', async () => {
-  const buffer = await measureBytesPerInstance(() => new Float64Array(1000), 500);
-  expect(buffer).toBeGreaterThan(7900);
-  expect(buffer).toBeLessThan(8800);
-  const list = await measureBytesPerInstance(() => new Array<number>(1000).fill(0.5), 500);
-  expect(list).toBeGreaterThan(7900);
-  expect(list).toBeLessThan(8800);
-});
-
-const eightKilobytes = (): number[] => new Array<number>(1000).fill(0.5);
-
-test.each([1, 2])('older memory that is freed during %i measurements is not subtracted', async (count) => {
-  const instances = 200;
-  const older = Array.from({ length: count }, () => Array.from({ length: instances }, eightKilobytes));
-  let made = 0;
-  const make = (): object => {
-    if (made++ % instances === 0) older.pop();
-    return eightKilobytes();
-  };
-  const bytes = await measureBytesPerInstance(make, instances);
+/**
+ * Runs the source of `measure` in a new thread, so it can use only its arguments. Collecting the garbage of the
+ * heap that all test files share would take seconds.
+ */
+async function expectEightKilobytes(measure, workerData = undefined) {
+  const source = `const { parentPort, workerData } = require('node:worker_threads');
+    import(${JSON.stringify(import.meta.resolve('./memory.ts'))})
+      .then(({ measureBytesPerInstance }) => (${measure})(measureBytesPerInstance, workerData))
+      .then((bytes) => parentPort.postMessage(bytes));`;
+  const thread = new Worker(source, { eval: true, workerData });
+  const [bytes] = await once(thread, 'message');
+  await thread.terminate();
   expect(bytes).toBeGreaterThan(7900);
   expect(bytes).toBeLessThan(8800);
+}
+
+test('counts heap memory and array buffers', async () => {
+  await expectEightKilobytes((measureBytes) => measureBytes(() => new Float64Array(1000), 500));
+  await expectEightKilobytes((measureBytes) => measureBytes(() => new Array(1000).fill(0.5), 500));
+});
+
+test.each([1, 2])('older memory that is freed during %i measurements is not subtracted', async (count) => {
+  await expectEightKilobytes((measureBytes, length) => {
+    const eightKilobytes = () => new Array(1000).fill(0.5);
+    const instances = 200;
+    const older = Array.from({ length }, () => Array.from({ length: instances }, eightKilobytes));
+    let made = 0;
+    const make = () => {
+      if (made++ % instances === 0) older.pop();
+      return eightKilobytes();
+    };
+    return measureBytes(make, instances);
+  }, count);
 });
 
 test('counts instances that something else keeps alive', async () => {
-  const registry: object[] = [];
-  const make = (): object => {
-    const instance = eightKilobytes();
-    registry.push(instance);
-    return instance;
-  };
-  const bytes = await measureBytesPerInstance(make, 500);
-  expect(bytes).toBeGreaterThan(7900);
-  expect(bytes).toBeLessThan(8800);
+  await expectEightKilobytes((measureBytes) => {
+    const registry = [];
+    const make = () => {
+      const instance = new Array(1000).fill(0.5);
+      registry.push(instance);
+      return instance;
+    };
+    return measureBytes(make, 500);
+  });
 });

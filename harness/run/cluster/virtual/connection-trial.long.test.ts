@@ -10,6 +10,7 @@ import {
   expectHealthyPassesSuite,
   FLAGS,
   HEARTBEAT,
+  SUITE_SETTINGS,
   simulate,
 } from '../../../dev/testing/heartbeat-runs.ts';
 
@@ -47,7 +48,7 @@ test('each planted bug fails its scenario', async () => {
   };
   const projects = Object.entries(scenarioByBug).map(([bug, scenario]) => ({
     name: bug.toLowerCase(),
-    system: `./${bug === 'sharesLastHeard' ? 'two-clients' : 'heartbeat'}.mjs:${bug}=true`,
+    system: `./${bug === 'sharesLastHeard' ? 'two-clients' : 'heartbeat'}.mjs:${SUITE_SETTINGS},${bug}=true`,
     scenarios: [scenario],
   }));
   const cwd = createProject({
