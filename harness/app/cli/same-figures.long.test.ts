@@ -9,3 +9,7 @@ import {
 const selections = await listSelectionsWithFigures();
 
 test.each(selections.filter((selection) => !isNightlySelection(selection)))('%s', expectSameFigures);
+
+// The nightly tests run this scenario with all models.
+test('systems-crash with three models', () =>
+  expectSameFigures('systems-crash', ['system:akka', 'system:cassandra', 'system:etcd']));

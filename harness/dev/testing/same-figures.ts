@@ -87,15 +87,16 @@ export async function listSelectionsWithFigures(): Promise<string[]> {
   ];
 }
 
-/** One selection of each kind: plain heartbeats, a cluster, and the models of systems. */
-const SAMPLED_SELECTIONS = ['lossy-link', 'one-crash', 'systems-crash'];
+/** One selection with plain heartbeats, and one with a cluster. */
+const SAMPLED_SELECTIONS = ['lossy-link', 'one-crash'];
 
 /** Returns whether only the nightly tests check a selection. */
 export function isNightlySelection(selection: string): boolean {
   return !SAMPLED_SELECTIONS.includes(selection);
 }
 
-export async function expectSameFigures(selection: string): Promise<void> {
+/** @param detectors replace those of the selection */
+export async function expectSameFigures(selection: string, detectors?: string[]): Promise<void> {
   const args = selection.split(' ');
   const cwd = createTestFolder();
   const { stdout } = await flatline(
@@ -103,6 +104,7 @@ export async function expectSameFigures(selection: string): Promise<void> {
       'run',
       ...args,
       ...(hasManyNodes(selection) ? ['-p', 'swim', 'ring'] : []),
+      ...(detectors ? ['-d', ...detectors] : []),
       '--no-config',
       '--reporter',
       'terminal,json,csv',
@@ -149,7 +151,14 @@ export async function expectSameFigures(selection: string): Promise<void> {
   if (scenario === '--suite') return;
   const limits = { false_positives: '<= 1', detection_time: 'p(50) < 1s' };
   const protocols = hasManyNodes(selection) ? { patterns: ['swim', 'ring'] } : {};
-  const { json } = await run({ scenario, ...protocols, ...SIMULATED, thresholds: limits, jobs: 1 });
+  const { json } = await run({
+    scenario,
+    ...(detectors && { detectors }),
+    ...protocols,
+    ...SIMULATED,
+    thresholds: limits,
+    jobs: 1,
+  });
   for (const { row, condition, measured } of json.scenarios[0]!.checks) {
     const own = csv.find(({ candidate }) => candidate === row)!;
     const figure = condition.startsWith('false') ? own.false_positives : own.detection_time_p50_ms;

@@ -10,6 +10,12 @@ import { createTestFolder, writeTestFiles } from '../projects.ts';
 
 const RUN = ['run', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
 
+/**
+ * Only the nightly tier runs these with the fast heartbeat of the example. Slower heartbeats pass them in
+ * `connection-rules/rules.long.test.ts`, `connection-suite.long.test.ts` and `stale-timers.long.test.ts`.
+ */
+export const SLOW_SCENARIOS_PATTERN = '(day|-steps)$';
+
 /** Runs `init --connection` in a CommonJS project, such as `npm init` creates. */
 async function createProject(): Promise<string> {
   const cwd = createTestFolder();

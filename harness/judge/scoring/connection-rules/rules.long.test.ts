@@ -61,6 +61,14 @@ test('an Express app that server() returns is not taken for its close()', async 
   ]);
 });
 
+test('a healthy sender passes the day', async () => {
+  const cwd = createTestFolder();
+  writeFileSync(join(cwd, 'healthy.mjs'), HEALTHY_SOURCE);
+  const args = ['run', 'day', '--system', './healthy.mjs:interval=60s', ...SIMULATE];
+  expect((await flatline(args, { cwd })).exitCode).toBe(0);
+  expect(listVerdicts(cwd, 'day')).toEqual(['pass']);
+});
+
 test('a sender that stops after an hour fails the day', async () => {
   const cwd = createTestFolder();
   writeFileSync(
