@@ -7,7 +7,7 @@ const NULL_DEVICE = /^(\/dev\/null|\\\\\.\\nul)$/;
 const TRANSIENT_DATABASE = /^$|^(?:file:)?:memory:|^file:.*[?&]mode=memory/;
 
 export type FsBinding = Record<string, ((...args: unknown[]) => unknown) | undefined>;
-export type DatabaseClass = new (...args: unknown[]) => object;
+type DatabaseClass = new (...args: unknown[]) => object;
 
 /** Returns the paths that a call with these arguments changes. */
 type ChangedPaths = (args: unknown[]) => unknown[];
@@ -44,8 +44,16 @@ export function watchFileWrites(binding: FsBinding, onWrite: (path: string) => v
   }
 }
 
+/** @param sqlite the module `node:sqlite` or its binding. Node.js 26 renames the class, and keeps an alias. */
+export function watchDatabases(sqlite: object, onWrite: (path: string) => void): void {
+  const names = ['Database', 'DatabaseSync'].filter((name) => name in sqlite);
+  if (names.length === 0) throw new Error('node:sqlite has no known class for databases');
+  const watched = watchDatabaseClass(Reflect.get(sqlite, names[0]!), onWrite);
+  for (const name of names) Object.defineProperty(sqlite, name, { value: watched });
+}
+
 /** SQLite writes in native code, so opening a database for writing counts as a write. */
-export function watchDatabaseClass(original: DatabaseClass, onWrite: (path: string) => void): DatabaseClass {
+function watchDatabaseClass(original: DatabaseClass, onWrite: (path: string) => void): DatabaseClass {
   return new Proxy(original, {
     construct(target, args, newTarget) {
       const [location = '', options] = args as [unknown, { readOnly?: boolean } | undefined];

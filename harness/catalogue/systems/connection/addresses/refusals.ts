@@ -2,7 +2,7 @@
 import childProcess from 'node:child_process';
 import { syncBuiltinESMExports } from 'node:module';
 import { setBundleHost } from '../../../../base/util/loading/import-bundle.ts';
-import { type DatabaseClass, type FsBinding, watchDatabaseClass, watchFileWrites } from './file-writes.ts';
+import { type FsBinding, watchDatabases, watchFileWrites } from './file-writes.ts';
 import { guardNameLookups } from './guards.ts';
 import { watchOutsideAddresses } from './outside.ts';
 import { meansThisMachine } from './rules.ts';
@@ -36,8 +36,8 @@ export function refuseSideEffects(onRefusal: (error: Error) => void, onWrite: (p
 
 function reportWrites(onWrite: (path: string) => void): void {
   watchFileWrites((process as unknown as { binding(name: 'fs'): FsBinding }).binding('fs'), onWrite);
-  const sqlite = process.getBuiltinModule('node:sqlite') as { DatabaseSync: DatabaseClass } | undefined;
-  if (sqlite) sqlite.DatabaseSync = watchDatabaseClass(sqlite.DatabaseSync, onWrite);
+  const sqlite = process.getBuiltinModule('node:sqlite') as object | undefined;
+  if (sqlite) watchDatabases(sqlite, onWrite);
 }
 
 /** The loader starts the compiler and writes bundles. Returns a function that tells whether it is at work. */

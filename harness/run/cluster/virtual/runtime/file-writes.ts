@@ -2,8 +2,7 @@
 import { isBuiltin } from 'node:module';
 import { resolve, sep } from 'node:path';
 import {
-  type DatabaseClass,
-  watchDatabaseClass,
+  watchDatabases,
   watchFileWrites,
 } from '../../../../catalogue/systems/connection/addresses/file-writes.ts';
 import { captureCallSite, locateProgram } from './call-site.ts';
@@ -11,7 +10,6 @@ import { getCurrentProcess } from './current.ts';
 import { fsBinding, internalBinding } from './internals.ts';
 import type { VirtualProcess } from './process.ts';
 import { refuse } from './refuse.ts';
-import { replaceMember } from './sockets/replace-member.ts';
 
 const OUTPUT_DEVICE = /^\/(dev\/(stdout|stderr|fd\/[12])|proc\/self\/fd\/[12])$/;
 
@@ -35,9 +33,6 @@ function noteWrite(path: string): void {
 }
 
 export function installFileWriteWarnings(): void {
-  if (isBuiltin('node:sqlite'))
-    replaceMember<DatabaseClass>(internalBinding<object>('sqlite'), 'DatabaseSync', (original) =>
-      watchDatabaseClass(original, noteWrite),
-    );
+  if (isBuiltin('node:sqlite')) watchDatabases(internalBinding<object>('sqlite'), noteWrite);
   watchFileWrites(fsBinding, noteWrite);
 }
