@@ -51,9 +51,11 @@ test('the ws example of the guide needs its handshake timeout to recover', async
     'heartbeat.js': source,
     'patient.js': source.replace(', { handshakeTimeout }', ''),
     // The client reconnects while the server is paused, and the server dies before its answer arrives.
+    // The trial must outlast the recovery limit of 5 minutes.
     'scenarios/chaos.yaml': `
       chaos: { kinds: [] }
-      duration: 140s
+      stretch: false
+      duration: 7m
       faults:
         - { fault: pause, node: server, at: 1s, for: 8s }
         - { fault: partition, from: server, to: client, ways: one, kind: drop, at: 8s, for: 4s }

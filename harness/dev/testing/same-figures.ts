@@ -123,10 +123,12 @@ export async function expectSameFigures(selection: string, detectors?: string[])
   const csv = (parse(read('metrics.csv'), { columns: true }) as CsvRow[]).filter(
     ({ phase, interval_ms }) => phase === '' && interval_ms === (featuredInterval ?? interval_ms),
   );
+  // A fitted detector has the same name at each interval, but other parameters.
+  const featured = groupScenarios(result.scenarios).filter(
+    ({ scenarios }) => featuredInterval === undefined || scenarios[0]!.interval === Number(featuredInterval),
+  );
   const labels = new Map(
-    groupScenarios(result.scenarios).flatMap(({ configurations }) =>
-      configurations.map(({ name, label }) => [name, label]),
-    ),
+    featured.flatMap(({ configurations }) => configurations.map(({ name, label }) => [name, label])),
   );
 
   expect(table.length).toBeGreaterThan(0);
