@@ -71,9 +71,10 @@ async function probeWindow() {
   port2.postMessage('soon');
   port1.start();
   print('channel', (await nextEvent(port1, 'message')).data);
-  // The server must not notice a global that the page redefines long after loading.
+  // The server must not notice a global that the page redefines or deletes long after loading.
   await new Promise((resolve) => setTimeout(resolve, 1));
-  Object.defineProperty(window, 'navigator', { value: navigator, configurable: true });
+  Object.defineProperty(window, 'setTimeout', { value: setTimeout });
+  Reflect.deleteProperty(window, 'BroadcastChannel');
   location.reload();
 }
 

@@ -29,7 +29,7 @@ export function leaveProcess(owner: VirtualProcess): void {
   for (const contextSwitch of contextSwitches) contextSwitch.leave(owner);
 }
 
-/** Runs flatline's own work in the middle of a turn. The guards let it pass, but the globals stay the program's. */
+/** Runs flatline's own work in the middle of a turn. The guards let it pass, but most globals stay the program's. */
 export function runAsHarness<T>(work: () => T): T {
   const interrupted = current;
   current = undefined;

@@ -132,7 +132,10 @@ export function installGlobals(): void {
     Reflect.defineProperty(globalThis, key, { writable: true });
     switchProperty(globalThis, key, undefined);
   }
-  for (const key of LOCAL_GLOBALS.filter((name) => name in globalThis)) {
+  for (const key of LOCAL_GLOBALS) {
+    const { set, writable } = Object.getOwnPropertyDescriptor(globalThis, key) ?? {};
+    // An assignment that fails in Node.js must fail here too.
+    if (!set && !writable) continue;
     const initial: unknown = Reflect.get(globalThis, key);
     defineLocalProperty(globalThis, key, () => initial);
   }

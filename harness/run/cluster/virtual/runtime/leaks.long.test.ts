@@ -110,6 +110,9 @@ const results = await simulatePrograms({
     console.log(event.timeStamp, format.format(), format.formatToParts()[0].value, format.format(0));
     setTimeout(() => console.log(event.timeStamp), 1000);
   }, 5000);`),
+  assignments: alone(`
+    Object.defineProperty(globalThis, 'setTimeout', { value: 1 });
+    console.log(['setTimeout', 'navigator', 'crypto'].map((name) => Reflect.set(globalThis, name, 2)).join());`),
   ordinary: alone(`setTimeout(async () => {
     for (const name of Object.getOwnPropertyNames(globalThis)) globalThis[name];
     for (const module of [${MODULES.split(' ')}]) ({ ...module });
@@ -158,6 +161,10 @@ describe('a change of Node.js', () => {
   test('none reaches a later simulation', () => {
     expect(results.after).toEqual({ ...results.before, warnings: [], shouldReplaceChild: false });
   });
+});
+
+test('as in Node.js, a redefined setTimeout can be assigned, but navigator and crypto cannot', () => {
+  expect(results.assignments.log[0]).toBe('0 a: true,false,false');
 });
 
 test('a subscriber of diagnostics_channel hears only its own process, until it unsubscribes', () => {

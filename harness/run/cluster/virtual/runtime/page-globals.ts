@@ -80,6 +80,11 @@ function ignoreAssignmentsOfPages(name: string): void {
   });
 }
 
+function noteDeletedGlobals({ originals, replaced }: PageGlobals): void {
+  for (const [key, original] of originals)
+    if (!Object.hasOwn(globalThis, key) && !replaced.has(key)) replaced.set(key, original);
+}
+
 function swapReplacedGlobals({ replaced }: PageGlobals): void {
   for (const [key, other] of replaced) {
     replaced.set(key, Reflect.getOwnPropertyDescriptor(globalThis, key));
@@ -102,6 +107,7 @@ export function installPageGlobals(): void {
       const page = pages.get(owner);
       if (!page) return;
       Object.setPrototypeOf(globalPrototype, Object.prototype);
+      noteDeletedGlobals(page);
       swapReplacedGlobals(page);
     },
   });

@@ -3,7 +3,7 @@
  * could not be removed after a turn, so they are made configurable. They stay read-only.
  */
 import { isWatchedBuiltin } from './builtin-patches.ts';
-import { getCurrentProcess } from './current.ts';
+import { getCurrentProcess, isLocalProperty } from './current.ts';
 
 /** Returns the arguments with which to make a program's call of `defineProperty` or `defineProperties`. */
 export function keepPropertiesRemovable(
@@ -23,8 +23,13 @@ export function keepPropertiesRemovable(
 
 function makeConfigurable(target: object, key: PropertyKey, descriptor: unknown): unknown {
   if (!isObject(descriptor)) return descriptor;
-  if (Reflect.getOwnPropertyDescriptor(target, key)?.configurable === false) return descriptor;
-  return Object.create(descriptor, { configurable: { value: true } });
+  const present = Reflect.getOwnPropertyDescriptor(target, key);
+  if (present?.configurable === false) return descriptor;
+  const overrides: PropertyDescriptorMap = { configurable: { value: true } };
+  // A local property stands for a writable one, which a new value would leave writable.
+  if (present && isLocalProperty(present) && 'value' in descriptor && !('writable' in descriptor))
+    overrides['writable'] = { value: true };
+  return Object.create(descriptor, overrides);
 }
 
 function isObject(value: unknown): value is object {
