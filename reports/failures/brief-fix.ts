@@ -17,10 +17,11 @@ export const BRIEF_FIXES: Readonly<Partial<Record<DiagnosisRule, string>>> = {
   'no-further-attempt':
     'Make every end of a connection or an attempt lead to the next one, and cap the delay.',
   'offline-ignored':
-    'Give the socket up on `offline`. On `online`, clear the retry timer, and connect if needed.',
+    'Give the socket up on `offline`, and connect if needed on `online`. Cancel a retry in both.',
   'session-not-restored':
     'Send the login and the subscriptions whenever a connection opens, unless the session resumes.',
-  'throttled-timer': 'Send heartbeats in answer to the server’s messages, or from a Worker’s timer.',
+  'throttled-timer':
+    'Ping in answer to the server or from a Worker’s timer, and count the timeout from the ping.',
   'timer-before-input': 'When it fires, wait a moment more, and give up only if nothing has arrived.',
 };
 

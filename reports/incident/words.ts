@@ -327,7 +327,7 @@ function describeWatchPauses({ watchPauses, incident, outcomes }: Explanation): 
 function renderSelectingFlags({ incident, offset }: Explanation): string[] {
   if (offset === undefined) return [];
   const flags = `--peer ${quoteShellArgument(incident!.peer)} --at ${formatDurationExact(offset)}`;
-  return [`Select with: ${flags} (includes warm-ups and earlier trials)`];
+  return [`To select, add: ${flags} (includes warm-ups and earlier trials)`];
 }
 
 function describeTimeOrigin({ warmup }: Explanation): string[] {

@@ -50,7 +50,7 @@ describe('the command after a failed check', () => {
     const { command, explanation } = await followHint('./lossy.yaml', './cut.yaml', ...detectors);
     expect(command).toContain('-d "fixed timeout=150ms" --scenario lossy ');
     expect(explanation).toMatch(
-      /^False positive: .* suspected n\d .* Scenario: lossy Select with: .* Cause: .* lost, which left/,
+      /^False positive: .* suspected n\d .* Scenario: lossy To select, add: .* Cause: .* lost, which left/,
     );
   });
 

@@ -165,7 +165,7 @@ export function warnOfInferredHub(trial: RecordedTrial): ResultWarning[] {
   return [
     {
       id: 'inferred-hub',
-      message: 'the logs suggest a hub, so only pairs with that node were judged',
+      message: 'the logs suggest a hub, so only pairs with that node had to detect crashes',
       subjects: [server!],
       advice:
         "set `run.judges` to 'all' if every node must monitor every other, or else to 'one', 'leader' or 'both'",
