@@ -1,0 +1,35 @@
+/**
+ * Keeps the heap of a long simulation small. Nearly all that it allocates is soon garbage, but V8 would grow the
+ * young generation to 128 MB, and let the old one reach four times its live size between two collections.
+ */
+import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+import type { Ms } from '../../base/model.ts';
+
+/** A larger one made `run crash --simulate 3h` no faster. */
+const MAX_YOUNG_GENERATION_BYTES = 30 * 2 ** 20;
+const CHECK_PERIOD_MS: Ms = 50;
+/** How much garbage the old generation may gather, relative to its live size. A judgement call. */
+const MAX_OLD_GROWTH_PERCENT = 50;
+
+/**
+ * Affects the whole process, and makes later imports miss the compile cache, so it is not for short runs or the
+ * API. Does nothing if the user has sized the young generation.
+ */
+export function limitHeapGrowth(): void {
+  const nodeOptions = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''];
+  if (nodeOptions.some((option) => /semi[-_]space/.test(option))) return;
+  let wasFull = false;
+  // The checks go on, because V8 shrinks the young generation during a pause, after which it must grow again.
+  setInterval(() => {
+    const isFull = measureYoungGeneration() >= MAX_YOUNG_GENERATION_BYTES;
+    if (isFull === wasFull) return;
+    wasFull = isFull;
+    // V8 reads its size limits only at the start of a process, but these options at each collection.
+    setFlagsFromString(`--semi-space-growth-factor=${isFull ? 1 : 2}`);
+    setFlagsFromString(`--heap-growing-percent=${MAX_OLD_GROWTH_PERCENT}`);
+  }, CHECK_PERIOD_MS).unref();
+}
+
+function measureYoungGeneration(): number {
+  return getHeapSpaceStatistics().find((space) => space.space_name === 'new_space')?.space_size ?? 0;
+}
