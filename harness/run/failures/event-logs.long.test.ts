@@ -1,5 +1,5 @@
 /** Tests what event logs hold, and how failures travel through searches, shards and replays. */
-import { readdirSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { HEALTHY, NEVER_GIVES_UP, simulate } from '../../dev/testing/event-log-runs.ts';
@@ -72,3 +72,21 @@ test('--keep deletes an old run although it has an event log', async () => {
   const { result } = await simulate(NEVER_GIVES_UP, ['silent', '--keep', '1'], cwd);
   expect(readdirSync(join(cwd, 'out', 'runs'))).toEqual([result.id]);
 });
+
+test.each([
+  { traffic: 'steady', from: 0, replayedIntervals: 101 },
+  { traffic: 'late', from: 110, replayedIntervals: 200 },
+])(
+  '$traffic high traffic is replayed for $replayedIntervals intervals',
+  async ({ from, replayedIntervals }) => {
+    const cwd = createTestFolder();
+    writeFileSync(join(cwd, 'long.yaml'), '{ warmup: 1s, duration: 199s, stretch: false }');
+    const source = HEALTHY.replace(/settings = {.*}/, 'settings = { interval: 1000, timeout: 1000 }').replace(
+      "send('hello');",
+      `send('hello'); setTimeout(() => setInterval(() => send('move'), 40), ${from * 1000});`,
+    );
+    const { result, readLog } = await simulate(source, ['./long.yaml'], cwd);
+    expect(result.failures[0].symptom).toMatchObject({ defect: 'high-traffic' });
+    expect(readLog().events.at(-1).at).toBe(replayedIntervals * 1000);
+  },
+);
