@@ -1,8 +1,8 @@
 /**
  * Measures the built package beside real sockets and beside earlier releases (`npm run bench`). Each figure is the
- * median of three runs, and the packages take turns. Arguments select groups, such as `messages`.
+ * median of three runs, or of `--runs`, and the packages take turns. Arguments select groups, such as `messages`.
  */
-import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { copyFileSync, cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -11,39 +11,15 @@ import { installReleases, linkReleases } from '../../corpus/packages.ts';
 import { extractGuideExampleFiles } from '../../testing/guides.ts';
 import { writeTestFiles } from '../../testing/projects.ts';
 import { printBenchmarkHeader, printGoal, printLine, printRow } from '../print.ts';
-import {
-  type Bench,
-  compareWithReleases,
-  getCpuSeconds,
-  getElapsedSeconds,
-  runWorkload,
-  takeTurns,
-  type Workload,
-} from './comparison.ts';
-import { measureConnectionSuite } from './connection-suite.ts';
+import { type Bench, compareWithReleases, compareWorkloads, runWorkload, takeTurns } from './comparison.ts';
+import { RELEASE_GOALS, WORKLOAD_GOALS } from './goals.ts';
 import { measureTcpPingPong, measureWsPingPong } from './loopback.ts';
 import { buildCurrentPackage } from './packages.ts';
 
-const PACKAGES = { ws: '8.23.4', 'socket.io': '4.8.4', 'socket.io-client': '4.8.4' };
+/** 0.6.0 takes happy-dom from the user's project. */
+const PACKAGES = { ws: '8.23.4', 'graceful-fs': '4.2.11', 'happy-dom': '21.0.4' };
 const TEMPLATE = new URL('../../../app/cli/templates/heartbeat.mjs', import.meta.url);
-const LAST_RELEASE = '22867707';
-/** The release that simulated detectors fastest. */
-const FASTEST_RELEASE = 'bb2cd8e0';
-
-const PROGRAM_FLAGS = '--simulate --jobs 1 --system ./heartbeat.mjs';
-const CHAOS: Workload = { command: `run chaos ${PROGRAM_FLAGS}`, recorded: { [LAST_RELEASE]: 11.6 } };
-const START_UP: Workload = { command: `run idle ${PROGRAM_FLAGS}`, recorded: { [LAST_RELEASE]: 1.61 } };
-const DETECTOR_RUNS: readonly Workload[] = [
-  { command: 'run crash -d phi --simulate 1m', recorded: { [FASTEST_RELEASE]: 1.17, [LAST_RELEASE]: 2.02 } },
-  {
-    command: 'run lossy-link -d fixed phi chen --simulate 10h',
-    recorded: { [FASTEST_RELEASE]: 4.49, [LAST_RELEASE]: 5.77 },
-  },
-];
-const STANDARD_SUITE: Workload = {
-  command: 'run --suite standard --simulate 10m',
-  recorded: { '8668bc38': 11 },
-};
+const BUSY_PROGRAMS = new URL('../../testdata/busy', import.meta.url);
 
 /** Each subject has the interval at which both ends together send four messages a second. */
 const MESSAGES_PER_HOUR = 4 * 3600;
@@ -52,29 +28,26 @@ const LONG_TRIAL_HOURS = 12;
 const PARALLEL_TRIALS = 400;
 
 const MAX_MESSAGE_COST_RATIO = 2;
-const MIN_CHAOS_SPEED_RATIO = 4;
-const MAX_START_UP_RATIO = 0.5;
 const MIN_TWO_CORE_SPEED_RATIO = 1.7;
-const MAX_STANDARD_SUITE_RATIO = 0.7;
-const MAX_MEMORY_RATIO = 1.3;
 
-const GROUPS: Readonly<Record<string, () => Promise<void>>> = {
-  messages: measureMessages,
-  chaos: measureChaos,
-  cores: measureCores,
-  suite: () => measureConnectionSuite(bench),
-  detectors: measureDetectors,
-  standard: measureStandardSuite,
-  memory: measureMemory,
-};
+const GROUPS: Record<string, () => Promise<void>> = { messages: measureMessages, cores: measureCores };
+for (const [name, goal] of Object.entries(RELEASE_GOALS))
+  GROUPS[name] = () => compareWithReleases(bench, goal);
+for (const [name, goal] of Object.entries(WORKLOAD_GOALS)) GROUPS[name] = () => compareWorkloads(bench, goal);
 
-const { positionals } = parseArgs({ allowPositionals: true });
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { runs: { type: 'string', default: '3' } },
+});
+const runs = Number(values.runs);
+if (!Number.isInteger(runs) || runs < 1)
+  throw new Error(`--runs needs a positive whole number, not "${values.runs}"`);
 const unknown = positionals.find((name) => !(name in GROUPS));
 if (unknown) throw new Error(`unknown group "${unknown}": choose from ${Object.keys(GROUPS).join(', ')}`);
 printBenchmarkHeader('built packages, with all processes of flatline run');
 const current = await buildCurrentPackage();
 const folder = mkdtempSync(join(tmpdir(), 'flatline-bench-'));
-const bench: Bench = { current, folder };
+const bench: Bench = { current, folder, runs };
 try {
   if (process.platform === 'linux') await measureAll();
   else printLine('skipped: measuring child processes needs Linux');
@@ -85,7 +58,14 @@ try {
 async function measureAll(): Promise<void> {
   linkReleases(await installReleases([PACKAGES]), PACKAGES, folder);
   writeTestFiles(folder, extractGuideExampleFiles('docs/connections.md'));
-  writeTestFiles(folder, { 'package.json': { type: 'module' } });
+  writeTestFiles(join(folder, 'readme'), extractGuideExampleFiles('README.md'));
+  writeTestFiles(folder, extractGuideExampleFiles('docs/applications.md'));
+  cpSync(BUSY_PROGRAMS, folder, { recursive: true });
+  writeTestFiles(folder, {
+    'package.json': { type: 'module' },
+    'chatty-node.js': "export { client } from './chatty.js';",
+    'graceful.ts': "import 'graceful-fs';\nexport { path, server } from './server.flatline.ts';",
+  });
   copyFileSync(TEMPLATE, join(folder, 'heartbeat.mjs'));
   for (const name of positionals.length > 0 ? positionals : Object.keys(GROUPS)) await GROUPS[name]!();
 }
@@ -108,7 +88,7 @@ async function measureMessages(): Promise<void> {
       const command = `run ./long.yaml --simulate --jobs 1 --system ${system}`;
       return (await runWorkload(bench, { command })).cpuSeconds;
     };
-    const [short, long, real] = await takeTurns([
+    const [short, long, real] = await takeTurns(bench, [
       () => runIdle(SHORT_TRIAL_HOURS),
       () => runIdle(LONG_TRIAL_HOURS),
       measureReal,
@@ -123,25 +103,15 @@ async function measureMessages(): Promise<void> {
   }
 }
 
-async function measureChaos(): Promise<void> {
-  const [chaosRatio] = await compareWithReleases(bench, '100 chaos trials, CPU time', CHAOS, getCpuSeconds);
-  printGoal(
-    `${MIN_CHAOS_SPEED_RATIO} times the trials per CPU second`,
-    1 / chaosRatio! >= MIN_CHAOS_SPEED_RATIO,
-  );
-  const [startUpRatio] = await compareWithReleases(bench, 'start-up, CPU time', START_UP, getCpuSeconds);
-  printGoal(`at most × ${MAX_START_UP_RATIO}`, startUpRatio! <= MAX_START_UP_RATIO);
-}
-
 async function measureCores(): Promise<void> {
   if (availableParallelism() < 2) return printLine('skipped: this machine has one core');
   const search = `run chaos --simulate --system ./heartbeat.mjs --trials ${PARALLEL_TRIALS}`;
   const [one, two] = await takeTurns(
+    bench,
     ['0', '0,1'].map(
       (cores) => async () =>
-        getElapsedSeconds(
-          await runWorkload(bench, { command: search }, ['taskset', '--cpu-list', cores, ...current]),
-        ),
+        (await runWorkload(bench, { command: search }, ['taskset', '--cpu-list', cores, ...current]))
+          .elapsedSeconds,
     ),
   );
   printRow(
@@ -150,31 +120,4 @@ async function measureCores(): Promise<void> {
     `${formatThreeDigits(one! / two!)} times as fast as on one (${formatThreeDigits(one!)} s)`,
   );
   printGoal(`at least ${MIN_TWO_CORE_SPEED_RATIO} times`, one! / two! >= MIN_TWO_CORE_SPEED_RATIO);
-}
-
-async function measureDetectors(): Promise<void> {
-  for (const workload of DETECTOR_RUNS) {
-    const ratios = await compareWithReleases(bench, workload.command, workload, getElapsedSeconds);
-    printGoal('no slower than either release', Math.max(...ratios) <= 1);
-  }
-}
-
-async function measureStandardSuite(): Promise<void> {
-  const [ratio] = await compareWithReleases(bench, STANDARD_SUITE.command, STANDARD_SUITE, getElapsedSeconds);
-  printGoal(`at most × ${MAX_STANDARD_SUITE_RATIO}`, ratio! <= MAX_STANDARD_SUITE_RATIO);
-}
-
-async function measureMemory(): Promise<void> {
-  const [short, long] = await takeTurns(
-    ['3h', '30h'].map(
-      (length) => async () =>
-        (await runWorkload(bench, { command: `run crash --simulate ${length}` })).peakMegabytes,
-    ),
-  );
-  printRow(
-    'run crash --simulate 30h, peak memory',
-    `${Math.round(long!)} MB`,
-    `× ${formatThreeDigits(long! / short!)} of 3h (${Math.round(short!)} MB)`,
-  );
-  printGoal(`at most × ${MAX_MEMORY_RATIO}`, long! <= MAX_MEMORY_RATIO * short!);
 }
