@@ -43,6 +43,8 @@ export interface Progress {
   judging(): void;
   /** Reports a step that takes time or changes the machine. */
   log(line: string): void;
+  /** Reports a step that matters only while it lasts, such as a replay (default: `log`). */
+  step?(line: string): void;
   /**
    * Reports a step that may take minutes, such as installing Toxiproxy, until `work` settles (default:
    * `log`).

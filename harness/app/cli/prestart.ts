@@ -22,7 +22,7 @@ function loadLaterSteps(): void {
   void Promise.allSettled([
     import('../../run/run.ts'),
     import('./output.ts'),
-    import('./progress.ts'),
+    import('./progress/index.ts'),
     import('../../../reports/terminal.ts'),
     import('../../../reports/html/index.ts'),
   ]);

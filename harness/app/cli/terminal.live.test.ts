@@ -83,7 +83,7 @@ test('Ctrl-C ends a simulation, however fast its results arrive', async () => {
   expect(completed).toBeLessThan(planned / 2);
 });
 
-// The `script` program gives the run a terminal, so the run draws its progress with listr2.
+// The `script` program gives the run a terminal, so the run draws its progress line.
 test.skipIf(process.platform !== 'linux' || !existsSync('/usr/bin/script'))(
   'Ctrl-C in a terminal saves the results so far',
   async () => {
@@ -97,12 +97,13 @@ test.skipIf(process.platform !== 'linux' || !existsSync('/usr/bin/script'))(
       timeout: 240_000,
       killSignal: 'SIGKILL',
       stdin: 'pipe',
-      env: { TERM: 'xterm' },
+      env: { TERM: 'xterm', CI: '' },
     });
     await expect.poll(() => existsSync(join(cwd, 'out'))).toBe(true);
     await waitForRecordedTime(cwd, 1500);
     run.stdin.write('\x03');
     const { exitCode, stdout } = await run;
+    expect(stdout).toMatch(/0 of 1 live trial done, 1 running; long: \d+ s left/);
     expect(stdout).toContain('This run was stopped early.');
     expect(exitCode).toBe(130);
     expect(readLatestResult(cwd).state).toBe('interrupted');

@@ -70,7 +70,7 @@ async function judgeViolations(
       const end = newEnds?.length === 1 && ends?.length === 2 ? newEnds[0]!.end : undefined;
       for (const requirement of splitRequirementByEnd(findSymptom, recorded, row, { ...ofCheck, end })) {
         if (planned.virtualTime && violations.length === countBefore)
-          progress.log(`replaying ${formatTrialName(plan)} of ${scenario.title}`);
+          (progress.step ?? progress.log)(`replaying ${formatTrialName(plan)} of ${scenario.title}`);
         const analysed = await analyst.analyse({ planned, plan, recorded, row, requirement });
         violations.push({
           check,

@@ -1,10 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { runEventSchema } from '../../../reports/jsonl.ts';
-import { flatline } from '../../dev/testing/cli.ts';
-import { createTestFolder } from '../../dev/testing/projects.ts';
-import { formatTrialOutcome, withJsonEventLines } from './progress.ts';
+import { runEventSchema } from '../../../../reports/jsonl.ts';
+import { flatline } from '../../../dev/testing/cli.ts';
+import { createTestFolder } from '../../../dev/testing/projects.ts';
+import { withJsonEventLines } from './index.ts';
+import { formatTrialOutcome } from './trial-text.ts';
 
 test('prints a line of JSON for each event, and keeps the usual display', () => {
   const shown: string[] = [];
