@@ -46,8 +46,29 @@ test('a screen ends with the verdict, below the worst failure', async () => {
   expect(lines.at(-1)).toBe('3 scenarios: 2 failed, 1 warned.');
 });
 
-test('a run of one scenario shows the timeline', async () => {
-  expect((await renderScreen(buildRunWithFailures([SAMPLE_FAILURE]))).join()).toContain('sends ping');
+test('a run of one scenario shows the timeline above the cause', async () => {
+  expect((await renderScreen(buildRunWithFailures([SAMPLE_FAILURE]))).join()).toMatch(
+    /sends ping.*cause.*fix.*reproduce/,
+  );
+});
+
+test('the scenarios of an accepted cause share one row', async () => {
+  const known = { level: 'warn', known: true };
+  const byCause = { ...known, knownCauses: ['client:stale-timer:feed.ts'] };
+  const run = buildRunWithFailures(
+    [],
+    [
+      buildConnectionScenario('a', byCause),
+      buildConnectionScenario('b', { ...known, knownCauses: ['client:no-backoff', ...byCause.knownCauses] }),
+      buildConnectionScenario('c', { ...known, name: 'recovery' }),
+    ],
+  );
+  expect(await renderScreen(run)).toEqual([
+    'KNOWN  a, b: client:stale-timer:feed.ts',
+    'KNOWN  b: client:no-backoff',
+    'KNOWN  c: recovery',
+    '3 scenarios: 3 known to fail.',
+  ]);
 });
 
 test('only --verbose lists the passes and the rules that held', async () => {
@@ -81,6 +102,7 @@ test.each([
   const run = buildRunWithFailures([warning], [IDLE, buildConnectionScenario('minor', { level: 'warn' })]);
   const rows = (await renderScreen(run)).slice(0, -1);
   expect(rows).toEqual([expect.stringMatching(/^WARN/), expect.stringContaining(shown)]);
+  expect(rows[0]).toContain(`${warning.location.file}:${warning.location.line}`);
   expect(rows[1].length).toBeLessThanOrEqual(100);
 });
 

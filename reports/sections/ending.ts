@@ -15,11 +15,15 @@ import { buildBriefConnectionMeasurements } from './connection-measurements.ts';
 import { buildFailedCheckBlocks } from './failed-checks.ts';
 import { buildScreenFailureBlocks } from './failures.ts';
 import { buildHeldRuleBlocks } from './held-rules.ts';
-import { buildCombinedAcceptanceSections, buildKnownFailureRemarks } from './known-failures.ts';
+import {
+  buildBriefKnownFailureBlock,
+  buildCombinedAcceptanceSections,
+  buildKnownFailureRemarks,
+} from './known-failures.ts';
 import { buildLiveCaveatBlocks } from './live-caveats.ts';
 import {
   buildReliabilityBlocks,
-  buildUnexplainedVerdictBlocks,
+  buildVerdictBlock,
   describeReason,
   listUnexplainedVerdicts,
   omitSharedProject,
@@ -84,14 +88,18 @@ function buildSearchBlocks(result: Result): ReportBlock[] {
 }
 
 function buildSuiteBlocks(result: Result): ReportBlock[] {
+  const { known = [], unexplained = [] } = Object.groupBy(listUnexplainedVerdicts(result), ({ verdict }) =>
+    verdict === 'KNOWN' ? 'known' : 'unexplained',
+  );
   return [
     ...(isSingleClusterRun(result) ? buildClusterMeasurementBlocks(result) : []),
     ...buildSkippedScenarioBlocks(result, 'brief'),
     ...buildHeldRuleBlocks(result),
     ...buildLiveCaveatBlocks(result),
+    buildBriefKnownFailureBlock(known),
     ...buildKnownFailureRemarks(result),
     ...buildReliabilityBlocks(result),
-    ...buildProblemBlocks(result, buildUnexplainedVerdictBlocks(result)),
+    ...buildProblemBlocks(result, unexplained.map(buildVerdictBlock)),
     ...buildLostWriteBlocks(result).toReversed(),
     ...(isSingleConnectionRun(result) ? [buildBriefConnectionMeasurements(result)] : []),
   ];

@@ -48,16 +48,24 @@ function addTitle(result: Result, failure: Failure, blocks: readonly ReportBlock
 export function buildScreenFailureBlocks(result: Result, level: Failure['level']): ReportBlock[] {
   const failures = (result.failures ?? []).filter((failure) => failure.level === level);
   return failures.toReversed().flatMap((failure) => {
-    if (!failure.diagnosis || result.scenarios.length === 1) return buildFailureBlock(result, failure);
+    if (!failure.diagnosis || result.scenarios.length === 1)
+      return addTitle(result, failure, moveDrawingsFirst(buildSummaryBody(result, failure)));
     return level === 'warn'
       ? buildBriefWarning(result, failure, failure.diagnosis)
       : buildBriefFailure(result, failure);
   });
 }
 
+/** A long timeline would otherwise push the cause and the fix off the screen. */
+function moveDrawingsFirst(blocks: readonly ReportBlock[]): ReportBlock[] {
+  return [...blocks.filter(({ kind }) => kind === 'code'), ...blocks.filter(({ kind }) => kind !== 'code')];
+}
+
 /** Takes two lines, because nearly every client gets some warnings. */
 function buildBriefWarning(result: Result, failure: Failure, diagnosis: Diagnosis): ReportBlock[] {
-  const title = `${formatFailureSubject(result, failure)}: ${diagnosis.cause}`;
+  const { location } = failure;
+  const place = location ? `  ${location.file}:${location.line}` : '';
+  const title = `${formatFailureSubject(result, failure)}: ${diagnosis.cause}${place}`;
   const fix = findBriefFix(diagnosis);
   const command = buildFailureExplainCommandLine(result, failure) ?? failure.reproduce;
   return [

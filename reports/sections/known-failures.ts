@@ -1,5 +1,5 @@
 /** Reports the scenarios that the user lists as known failures. */
-import type { Result } from '../../harness/base/result.ts';
+import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { listCombinedAcceptanceFacts } from '../failures/acceptance.ts';
 import {
   findKnownFailure,
@@ -7,6 +7,7 @@ import {
   listFixedKnownFailures,
 } from '../known-failures.ts';
 import { createTextBlock, type ReportBlock, type ReportSection } from '../model.ts';
+import type { ScenarioVerdict } from '../scenario-verdicts.ts';
 
 /** Builds a line for each known failure that still fails. */
 export function buildKnownFailureBlocks({ scenarios }: Result): ReportBlock[] {
@@ -16,6 +17,24 @@ export function buildKnownFailureBlocks({ scenarios }: Result): ReportBlock[] {
     const text = `Known failure: ${scenario.title} › ${check.row}: ${check.condition}: ${check.why}`;
     return createTextBlock(text, 'warning');
   });
+}
+
+/** Builds one line for each accepted cause or check, because the user has seen the details before. */
+export function buildBriefKnownFailureBlock(verdicts: readonly ScenarioVerdict[]): ReportBlock {
+  const entries = verdicts.flatMap(({ scenario }) =>
+    listAcceptedNames(scenario).map((name) => ({ name, title: scenario.title })),
+  );
+  const items = [...Map.groupBy(entries, ({ name }) => name)].map(([name, group]) =>
+    createTextBlock(`KNOWN  ${group.map(({ title }) => title).join(', ')}: ${name}`, 'warning'),
+  );
+  return { kind: 'list', items };
+}
+
+function listAcceptedNames({ checks }: ScenarioResult): string[] {
+  const accepted = checks.filter(({ known, verdict }) => known && verdict === 'fail');
+  return [
+    ...new Set(accepted.flatMap(({ knownCauses, name, condition }) => knownCauses ?? name ?? condition)),
+  ];
 }
 
 /** Says what accepted crashes leave untested, and which known failures the run did not need. */
