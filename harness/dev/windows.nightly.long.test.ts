@@ -40,9 +40,9 @@ describe.skipIf(!hasWine)(`under wine${hasWine ? '' : ', which is not installed'
   }
 
   async function expectExit(expected: number, directory: string, command: string): Promise<string> {
-    const { exitCode, output } = await project.run(directory, command.split(' '));
-    expect(exitCode, output).toBe(expected);
-    return output;
+    const { exitCode, stdout, stderr } = await project.run(directory, command.split(' '));
+    expect(exitCode, stdout + stderr).toBe(expected);
+    return stdout;
   }
 
   test('the example of the README finds its line', async () => {

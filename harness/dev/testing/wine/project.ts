@@ -17,8 +17,8 @@ const BIN = String.raw`${WINDOWS_MODULES}\flatline\dist\harness\app\cli\bin.js`;
 
 export interface WineRun {
   readonly exitCode: number | null;
-  /** Both standard streams. */
-  readonly output: string;
+  readonly stdout: string;
+  readonly stderr: string;
 }
 
 export class WineProject {
@@ -65,12 +65,13 @@ export class WineProject {
     const cwd = join(this.folder, directory);
     mkdirSync(cwd, { recursive: true });
     // Under wine 8, Node.js cannot write to a pipe of Linux.
-    const path = join(this.#prefix, 'output.txt');
-    const file = openSync(path, 'w');
-    const child = spawn('wine', [NODE, BIN, ...args], { cwd, env: this.#env, stdio: ['ignore', file, file] });
-    closeSync(file);
+    const stdoutPath = join(this.#prefix, 'stdout.txt');
+    const stderrPath = join(this.#prefix, 'stderr.txt');
+    const files = [openSync(stdoutPath, 'w'), openSync(stderrPath, 'w')];
+    const child = spawn('wine', [NODE, BIN, ...args], { cwd, env: this.#env, stdio: ['ignore', ...files] });
+    for (const file of files) closeSync(file);
     const [exitCode] = (await once(child, 'exit')) as [number | null];
-    return { exitCode, output: readFileSync(path, 'utf8') };
+    return { exitCode, stdout: readFileSync(stdoutPath, 'utf8'), stderr: readFileSync(stderrPath, 'utf8') };
   }
 
   /** Ends the processes of this prefix. */
