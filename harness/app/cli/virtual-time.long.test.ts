@@ -45,6 +45,16 @@ test('a sweep says that it was simulated, and its progress counts the length of 
   expect(stderr).toMatch(/^simulated (\S+ \S+) of \1 including warm-up, 2 of 2 trials/m);
 });
 
+test('the progress leaves out the time of a trial that turns out not to apply', async () => {
+  const { cli } = createProject({
+    'page.mjs': `export const settings = { interval: '1s', timeout: '3s' };
+export function client() { new WebSocket('ws://example.com'); }`,
+  });
+  const { stderr } = await cli('run idle client-close --system ./page.mjs --simulate --reporter json');
+  expect(stderr).toContain('SKIPPED  client-close');
+  expect(stderr).toMatch(/^simulated (\S+ \S+) of \1 including warm-up/m);
+});
+
 test('a failure is simulated again by its reproduce command, and by --last-failed', async () => {
   const { cwd, cli } = createProject();
   const rerun = async (command: string) => {

@@ -106,6 +106,8 @@ async function runAll(
       if (outcome.how === 'failed') throw FlatlineError.from(outcome.error);
       if (outcome.how !== 'skipped') return outcome.how;
       planned.skip?.(outcome.reason, plan);
+      // The progress leaves skipped trials out of its total too.
+      advanceTo(0);
       return 'not-begun';
     });
 
