@@ -13,6 +13,7 @@ const PASSING = 'fixed timeout=300ms';
 
 const rate: CheckResult = {
   condition: 'false_positive_rate < 5/h',
+  metric: 'false_positive_rate',
   kind: 'threshold',
   where: 'crash.yaml:8:24',
   level: 'fail',
@@ -74,7 +75,12 @@ test.each([
 
 test('a further failure repeats no command, and a false positive does not explain a slow detection', async () => {
   const { likely: _, ...plain } = rate;
-  const slow = { ...plain, condition: 'detection_time p(99) < 1s', why: '2 s in this run' };
+  const slow = {
+    ...plain,
+    condition: 'detection_time p(99) < 1s',
+    metric: 'detection_time',
+    why: '2 s in this run',
+  };
   expect(await printed(runWith(rate, slow))).toContain(
     '\n\nFAIL  crash › patient 3s: detection_time p(99) < 1s  (crash.yaml:8:24)\n  measured  2 s in this run\n\n',
   );

@@ -190,7 +190,7 @@ test.each<[Partial<CheckResult>, Partial<CheckResult>, string]>([
   [{ level: 'warn' }, {}, 'Look at reconnect.'],
   [{ verdict: 'pass' }, {}, 'Look at reconnect.'],
   [{ row: 'another configuration' }, {}, 'Look at reconnect.'],
-  [{ where: 'flatline.config.ts' }, {}, 'Look at reconnect.'],
+  [{ shared: true }, {}, 'Look at reconnect.'],
   [{}, { violation: { expected: 'trust' } }, 'Look at reconnect.'],
   [
     { verdict: 'pass' },

@@ -233,6 +233,7 @@ const [fixed, patient] = valid.rows.map(({ label }) => label);
 const failed: CheckResult = {
   condition: 'detection_time{detector:fixed} p(99) < 250ms',
   kind: 'threshold',
+  metric: 'detection_time',
   where: 'scenarios/crash.yaml:12:5',
   level: 'fail',
   row: fixed!,
@@ -245,17 +246,24 @@ const failed: CheckResult = {
 };
 
 const checks: readonly CheckResult[] = [
-  failed,
+  { ...failed, tags: { detector: 'fixed' } },
   {
     ...failed,
     condition: 'false_positive_rate < 500/h',
+    metric: 'false_positive_rate',
     where: 'scenarios/crash.yaml:13:5',
     verdict: 'inconclusive',
     why: 'at most 800/h, 95 % sure (7 seen in 1m)',
     measured: { unit: '1/h', limit: 500, confidence: 0.95, value: 420, low: 169, high: 800 },
     moreObservedTime: 3,
   },
-  { ...failed, condition: 'query_accuracy > 99.9%', where: 'a.ts, thresholds.query_accuracy', level: 'warn' },
+  {
+    ...failed,
+    condition: 'query_accuracy > 99.9%',
+    metric: 'query_accuracy',
+    where: 'a.ts, thresholds.query_accuracy',
+    level: 'warn',
+  },
   {
     condition: `n1 suspected by all within 2s of ${MARKUP_INJECTION_STRING},\u0000\r\n::error::%0A`,
     kind: 'expectation',
@@ -269,6 +277,7 @@ const checks: readonly CheckResult[] = [
   {
     ...failed,
     condition: 'missed <= 1',
+    metric: 'missed',
     row: patient!,
     verdict: 'pass',
     why: '1 of 12 crashes',

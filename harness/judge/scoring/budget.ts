@@ -49,8 +49,8 @@ const findRateLimits = memoizeWeak(({ checks }: ScenarioResult): readonly number
 ]);
 
 /** Returns whether the user wrote a check as a threshold on false positives or query accuracy. */
-export function isFalsePositiveCheck({ condition }: Pick<CheckResult, 'condition'>): boolean {
-  return /^(?:false_positive|query_accuracy)/.test(condition);
+export function isFalsePositiveCheck({ metric = '' }: Pick<CheckResult, 'metric'>): boolean {
+  return metric.startsWith('false_positive') || metric.startsWith('query_accuracy');
 }
 
 /**
@@ -58,6 +58,6 @@ export function isFalsePositiveCheck({ condition }: Pick<CheckResult, 'condition
  * false-positive budget. A threshold that applies only to some detectors or to one phase cannot serve as the
  * budget.
  */
-export function isFalsePositiveBudgetCheck({ condition, phase, measured }: CheckResult): boolean {
-  return /^false_positive_rate\s*</.test(condition) && phase === null && (measured?.limit ?? 0) > 0;
+export function isFalsePositiveBudgetCheck({ metric, tags, measured }: CheckResult): boolean {
+  return metric === 'false_positive_rate' && tags === undefined && (measured?.limit ?? 0) > 0;
 }

@@ -2,9 +2,11 @@
  * Tests the choice of the best configuration on hand-written results. `choice.long.test.ts` tests it on
  * random results, and `choice.nightly.long.test.ts` on simulated runs.
  */
+
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../base/result/checks.ts';
 import { HOUR } from '../../base/util/units.ts';
+import { parseCondition } from '../stored/check-fields.ts';
 import {
   chooseBestConfiguration,
   countRowTrials,
@@ -238,7 +240,8 @@ describe('if one setting may be quiet and the other is not', () => {
 
 describe('checks', () => {
   const slow = { mean: 200 };
-  const passed = (condition: string) => ({ condition, verdict: 'pass' }) as const;
+  const passed = (condition: string) =>
+    ({ condition, ...parseCondition(condition), verdict: 'pass' }) as const;
   const open = {
     condition: 'detection_time p(99) < 1s',
     verdict: 'inconclusive',
@@ -290,7 +293,7 @@ describe('scenarios that are too short by themselves', () => {
   });
 
   test('do not rule it out if a threshold limits its false positives in one of them', () => {
-    const limited = { checks: [{ condition: 'false_positive_rate < 20/h', verdict: 'pass' }] } as const;
+    const limited = { checks: [{ metric: 'false_positive_rate', verdict: 'pass' }] } as const;
     expect(choose({ fast: fast(2, [limited, { rate: UNSURE }]), slow: slow(0.5) })).toEqual(undecided);
   });
 

@@ -49,8 +49,10 @@ export function isRunTooShortToChoose({ verdict, observe }: FastestWithinBudget)
   return verdict === 'undecided' || (verdict === 'within budget' && observe !== undefined);
 }
 
-export function isTrafficCheck({ condition }: Pick<CheckResult, 'condition'>): boolean {
-  return /^(?:messages_|bytes_|wire_bytes_|peak_messages)/.test(condition);
+const TRAFFIC_METRICS = ['messages_sent', 'bytes_sent', 'wire_bytes_sent', 'peak_messages'];
+
+export function isTrafficCheck({ metric }: Pick<CheckResult, 'metric'>): boolean {
+  return metric !== undefined && TRAFFIC_METRICS.includes(metric);
 }
 
 /**

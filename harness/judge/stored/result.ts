@@ -1,10 +1,12 @@
 /** Reads the stored result of a run, including results that earlier versions wrote. */
+
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { RESULT_SCHEMA, type Result } from '../../base/result.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { TRIES_FILE } from '../../trace/outage/format.ts';
 import { DAMAGED_RUN_HINT, findResultFile, listResultSearchPaths } from '../../trace/run-folder.ts';
+import { backfillCheckFields } from './check-fields.ts';
 import { rejectNonRunOutput } from './other-output.ts';
 import { backfillDetectionP99 } from './p99.ts';
 import { recomputeOutdatedFigures } from './recounted.ts';
@@ -55,7 +57,8 @@ function parseResult(text: string, file: string): Result {
     );
   if (!Array.isArray(stored!.scenarios)) throw damagedResultError('`scenarios` is missing');
   try {
-    return recomputeOutdatedFigures(backfillDetectionP99(upgradeStoredResult(stored!) as Result));
+    const result = backfillDetectionP99(upgradeStoredResult(stored!) as Result);
+    return recomputeOutdatedFigures({ ...result, scenarios: result.scenarios.map(backfillCheckFields) });
   } catch (error) {
     throw damagedResultError(`the file is incomplete (${getErrorMessage(error)})`);
   }

@@ -126,6 +126,8 @@ describe('checking', () => {
       {
         condition: 'detection_time{phase:calm} p(50) < 1s @90%',
         name: 'detection_time@calm',
+        metric: 'detection_time',
+        tags: { phase: 'calm' },
         kind: 'threshold',
         where: thresholds[0]!.where,
         level: 'warn',
@@ -243,6 +245,7 @@ test('a detector that threw fails its thresholds and all expectations', () => {
       ...failed,
       condition: 'missed < 1',
       name: 'missed',
+      metric: 'missed',
       kind: 'threshold',
       where: 'crash.ts, thresholds.missed',
       level: 'fail',

@@ -11,6 +11,7 @@ export function failOnListedWarnings(scenario: ScenarioResult, ids: readonly str
       condition: `no warning ${id}`,
       name: id,
       kind: 'expectation',
+      shared: true,
       where: 'failOnWarnings',
       level: 'fail',
       row: candidate ?? rows[0]!.label,

@@ -1,11 +1,11 @@
 /** Keeps a run with `--network` from claiming more about false positives than its part of the recording shows. */
-import type { RecordingCoverage, Scenario, Threshold } from '../../../base/model.ts';
+import type { RecordingCoverage, Scenario } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { pluralize } from '../../../base/util/text.ts';
+import { isFalsePositiveCheck } from '../budget.ts';
 
-const FALSE_POSITIVE_METRIC = /^(?:false_positive|query_accuracy)/;
 export const RECORDING_REPEATED_WARNING = 'recording-repeated';
 
 /** @param trialCount the trials that were scored, which in a shard are fewer than the scenario has */
@@ -58,7 +58,6 @@ function listOmissions({ recording, chaos, trials }: Scenario, trialCount: numbe
 /** Makes a threshold on false positives inconclusive if what the replay left out could change its verdict. */
 export function limitChecksToRecording(
   checks: readonly CheckResult[],
-  thresholds: readonly Threshold[],
   scenario: Scenario,
   trialCount: number,
 ): CheckResult[] {
@@ -67,8 +66,7 @@ export function limitChecksToRecording(
   const [omission] = listOmissions(scenario, trialCount);
   const share = (1 - recording.unreached / recording.length) * (trialCount / scenario.trials);
   return checks.map((original): CheckResult => {
-    const metric = thresholds.find(({ text }) => text === original.condition)?.metric;
-    if (metric === undefined || !FALSE_POSITIVE_METRIC.test(metric)) return original;
+    if (!isFalsePositiveCheck(original)) return original;
     const { moreObservedTime, ...check } = original;
     if (!omission)
       return moreObservedTime ? { ...check, why: `${check.why}, which takes a longer recording` } : original;

@@ -152,9 +152,8 @@ function listSiblingsNamed(
  * Lists the violated checks of the scenario file. A threshold of the config file says nothing about a cause,
  * and neither does a rule that holds in every scenario, except in one for clusters, whose checks are rules.
  */
-function listViolations({ checks, file, isTimedForCluster }: ScenarioResult): CheckResult[] {
+function listViolations({ checks, isTimedForCluster }: ScenarioResult): CheckResult[] {
   return checks.filter(
-    ({ verdict, where, rule }) =>
-      verdict === 'fail' && (isTimedForCluster || !isInvariant(rule)) && where.startsWith(file),
+    ({ verdict, shared, rule }) => verdict === 'fail' && (isTimedForCluster || !isInvariant(rule)) && !shared,
   );
 }
