@@ -2,8 +2,9 @@
 import type { Ms } from '../harness/base/model.ts';
 import type { Estimate } from '../harness/base/stats/intervals.ts';
 import { formatDurationExact } from '../harness/base/util/format-time.ts';
-import { nounForCount, pluralize } from '../harness/base/util/text.ts';
-import { HOUR, MINUTE } from '../harness/base/util/units.ts';
+import { convertHourlyRate, RATE_UNITS, type RateUnit } from '../harness/base/util/rate.ts';
+import { pluralize } from '../harness/base/util/text.ts';
+import { HOUR } from '../harness/base/util/units.ts';
 
 /**
  * Formats a number with two significant digits, or as a whole number from 100 up: `0.25`, `9.9`, `62`,
@@ -56,39 +57,50 @@ export function formatHeartbeatInterval(interval: Ms): string {
   return formatDurationExact(interval).replace(/m?s$/, ' $&');
 }
 
-/** Formats the observed time, summed over links: `12 link-hours`, `7.4 link-minutes`. */
-export function formatObservedLinkTime(observedTime: Ms): string {
-  const [size, unit] = observedTime >= HOUR ? [HOUR, 'link-hour'] : [MINUTE, 'link-minute'];
-  const amount = formatRoundedNumber(observedTime / size);
-  return pluralize(amount, unit);
+/**
+ * Formats the observed time, summed over links: `12 link-hours`, `7.4 link-minutes`. A time that reaches the
+ * unit of the report's rates is given in that unit: `3 link-months`.
+ */
+export function formatObservedLinkTime(observedTime: Ms, rateUnit: RateUnit = 'hour'): string {
+  const units: RateUnit[] = RATE_UNITS[rateUnit].ms > HOUR ? [rateUnit, 'day', 'hour'] : ['hour'];
+  const unit = units.find((name) => observedTime >= RATE_UNITS[name].ms) ?? 'minute';
+  return pluralize(formatRoundedNumber(observedTime / RATE_UNITS[unit].ms), `link-${unit}`);
 }
 
-/** Formats a false-positive budget, as in `1 false positive per link-hour`. */
-export function formatFalsePositiveBudget(perHour: number): string {
-  return `${formatRoundedNumber(perHour)} ${nounForCount(perHour, 'false positive')} per link-hour`;
+/** Formats an hourly rate as a number of events per `unit`, without naming the unit. */
+export function formatRateValue(perHour: number, unit: RateUnit): string {
+  return formatRoundedNumber(convertHourlyRate(perHour, unit));
+}
+
+/** Formats a false-positive budget, as in `1 false positive per link-day`. */
+export function formatFalsePositiveBudget(perHour: number, unit: RateUnit = 'hour'): string {
+  return `${pluralize(formatRateValue(perHour, unit), 'false positive')} per link-${unit}`;
 }
 
 /**
- * Formats false positives per link-hour, as in `62`. If none occurred, shows the upper confidence bound
- * instead: `< 0.25`.
+ * Formats an hourly estimate as false positives per link and `unit`, as in `62`. If none occurred, shows the
+ * upper confidence bound instead: `< 0.25`.
  */
-export function formatFalsePositiveRate({ value, high }: Estimate): string {
+export function formatFalsePositiveRate({ value, high }: Estimate, unit: RateUnit = 'hour'): string {
   if (value === null) return '–';
-  if (value > 0) return formatRoundedNumber(value);
-  return typeof high === 'number' ? `< ${formatRoundedNumber(high)}` : 'none seen';
+  if (value > 0) return formatRateValue(value, unit);
+  return typeof high === 'number' ? `< ${formatRateValue(high, unit)}` : 'none seen';
 }
 
 /** Formats a false-positive rate with its 95% CI, as in `62 (57–67)`, or as `< 0.25` if none occurred. */
-export function formatRateWithConfidenceInterval(rate: Estimate): string {
-  const interval = formatRateConfidenceInterval(rate);
-  return `${formatFalsePositiveRate(rate)}${interval && ` (${interval})`}`;
+export function formatRateWithConfidenceInterval(rate: Estimate, unit: RateUnit = 'hour'): string {
+  const interval = formatRateConfidenceInterval(rate, unit);
+  return `${formatFalsePositiveRate(rate, unit)}${interval && ` (${interval})`}`;
 }
 
 /**
  * Formats the 95% CI of a rate, as in `57–67`. Returns an empty string if the rate is zero, or if the run is
  * too short for an interval.
  */
-export function formatRateConfidenceInterval({ value, low, high }: Estimate): string {
+export function formatRateConfidenceInterval(
+  { value, low, high }: Estimate,
+  unit: RateUnit = 'hour',
+): string {
   if (!value || typeof low !== 'number' || typeof high !== 'number') return '';
-  return `${formatRoundedNumber(low)}–${formatRoundedNumber(high)}`;
+  return `${formatRateValue(low, unit)}–${formatRateValue(high, unit)}`;
 }

@@ -11,6 +11,7 @@
  */
 import type { ScenarioFit } from './fit.ts';
 import type { WriteLossMitigations } from './loss-causes.ts';
+import type { RateUnit } from './util/rate.ts';
 
 // Section 1: time, nodes and links.
 
@@ -772,6 +773,8 @@ export interface ThresholdCondition {
   /** The limit, in the unit of the metric. */
   readonly value: number;
   readonly unit: MetricUnit;
+  /** The unit in which a limit on an hourly rate was written, unless it is an hour. */
+  readonly rateUnit?: RateUnit;
   /** The one-sided confidence needed to pass or fail. With less, the check is inconclusive. */
   readonly confidence: number;
 }
@@ -1060,6 +1063,8 @@ export interface ScenarioIdentity {
   readonly stretch?: ScenarioStretch;
   /** The false-positive budget per link-hour, if the run set one. */
   readonly budget?: number;
+  /** The unit in which reports show false-positive rates, unless it is an hour. Stored rates are per hour. */
+  readonly rateUnit?: RateUnit;
   /** Set if the run fitted its detectors to the budget. */
   readonly fit?: ScenarioFit;
   /** Set if the detectors have the values of a preset, such as `standard`, and could have been fitted. */
@@ -1097,6 +1102,7 @@ export function pickScenarioIdentity<C extends HeartbeatOrigin>({
   retimed,
   stretch,
   budget,
+  rateUnit,
   fit,
   usesPreset,
   isTimedForCluster,
@@ -1116,6 +1122,7 @@ export function pickScenarioIdentity<C extends HeartbeatOrigin>({
     ...(retimed && { retimed }),
     ...(stretch && { stretch }),
     ...(budget !== undefined && { budget }),
+    ...(rateUnit && { rateUnit }),
     ...(fit && { fit }),
     ...(usesPreset && { usesPreset }),
   };

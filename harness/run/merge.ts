@@ -15,8 +15,8 @@ import {
 import type { Result, ScenarioResult } from '../base/result.ts';
 import { sumBy } from '../base/stats/arrays.ts';
 import { asDiskFullError, FlatlineError } from '../base/util/errors.ts';
+import { formatRateExact } from '../base/util/rate.ts';
 import { nounForCount } from '../base/util/text.ts';
-import { formatRateExact } from '../base/util/units.ts';
 import type { ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
 import { createEarlyStopCheck } from '../judge/scoring/checks/early-stop.ts';
 import { ScenarioScorer, scoreRun } from '../judge/scoring/score.ts';
@@ -414,7 +414,11 @@ const SHARED_FIELDS: readonly (readonly [field: string, fieldOf: (scenario: Scen
   [
     ['seed', ({ seed }) => String(seed)],
     ['intervals', ({ sweep }) => (sweep ? formatIntervals(sweep.intervals) : 'no sweep')],
-    ['budget', ({ budget }) => (budget === undefined ? 'none' : formatRateExact(budget))],
+    [
+      'budget',
+      ({ budget, rateUnit = 'hour' }) =>
+        budget === undefined ? 'none' : formatRateExact({ perHour: budget, unit: rateUnit }),
+    ],
     ['number of trials', ({ trialCount }) => String(trialCount)],
     ['content', ({ wrote }) => wrote.scenario],
     ['detectors', ({ wrote }) => wrote.detectors],

@@ -4,7 +4,8 @@
  * schema for the config file. `--help` loads this file, so keep its imports light.
  */
 import * as z from 'zod';
-import { duration, positiveDuration, positiveRateSchema } from '../../base/util/units.ts';
+import { positiveRateSchema } from '../../base/util/rate.ts';
+import { duration, positiveDuration } from '../../base/util/units.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import type { DetectorInput } from '../../judge/candidates/resolve.ts';
 import { apiIntervalsSchema, fileIntervalsSchema } from '../../run/scenario/interval-option.ts';

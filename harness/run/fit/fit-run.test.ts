@@ -15,7 +15,14 @@ const paused = (length) =>
   withFault('paused', { fault: 'pause', node: 'senders', at: '5s', every: '20s', for: length });
 
 async function fitRun(named, detectors, options = {}, stop = new AbortController().signal) {
-  const selection = { cluster: 'simulated', fit: true, budget: 100, trials: 8, jobs: 1, ...options };
+  const selection = {
+    cluster: 'simulated',
+    fit: true,
+    trials: 8,
+    jobs: 1,
+    ...options,
+    budget: { perHour: options.budget ?? 100, unit: 'hour' },
+  };
   const { scenarios } = await planRun(undefined, {
     named,
     detectors: parseDetectorInputs(detectors, '.'),

@@ -10,6 +10,7 @@ import { escapeToSingleLine } from '../../base/util/escape.ts';
 import { decodeTextFile, readTextFile } from '../../base/util/files.ts';
 import { importDefaultExport } from '../../base/util/modules.ts';
 import { explainSchemaIssues } from '../../base/util/problems.ts';
+import { positiveRateSchema } from '../../base/util/rate.ts';
 import {
   combineProblemsIntoError,
   createModuleSource,
@@ -18,7 +19,6 @@ import {
   parseYamlSource,
 } from '../../base/util/source-file.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
-import { positiveRateSchema } from '../../base/util/units.ts';
 import { fileIntervalsSchema } from './interval-option.ts';
 import { RESERVED_SCENARIO_NAMES } from './reserved-names.ts';
 import type { ScenarioInput } from './schema.ts';

@@ -9,7 +9,8 @@ import { formatUnreadInputFlags } from '../../base/unread.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { hashJson } from '../../base/util/hash.ts';
 import { flatlineCommandPrefix } from '../../base/util/host.ts';
-import { formatRateExact, HOUR, MINUTE } from '../../base/util/units.ts';
+import { formatRateExact } from '../../base/util/rate.ts';
+import { HOUR, MINUTE } from '../../base/util/units.ts';
 import type { AdaptedScenario } from './adapt.ts';
 import type { FaultDefinitionsByName } from './fault-events.ts';
 import { formatIntervals, formatIntervalTitle } from './interval-option.ts';
@@ -45,7 +46,7 @@ export function identifyScenario(
     ...(isSweep && { sweep: { intervals, written: parsed.body.heartbeat.interval } }),
     ...(retimed && { retimed: minCrashLength === undefined ? {} : { minCrashLength } }),
     ...(stretch && { stretch }),
-    ...(budget !== undefined && { budget }),
+    ...(budget && { budget: budget.perHour }),
     again: describeRerun(request, scenario, seed, sweptInterval),
   };
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formatRateExact, parseRate, positiveRateSchema } from '../../base/util/units.ts';
+
 import {
   apiIntervalsSchema,
   fileIntervalsSchema,
@@ -47,17 +47,4 @@ test('a number is milliseconds in code, and an error in a file', () => {
 
 test('titles name an interval exactly', () => {
   expect([250, 1000, 1234].map(formatIntervalTitle)).toEqual(['every 250 ms', 'every 1 s', 'every 1.234 s']);
-});
-
-test.each(['10/h', '0.5/h', '1/d', '1/30d', '1/7h'])('the budget %s is written as it was read', (text) => {
-  expect(formatRateExact(positiveRateSchema.parse(text))).toBe(text);
-});
-
-test('a budget without a short form is still read back', () => {
-  const perHour = positiveRateSchema.parse('7/13d');
-  expect(parseRate(formatRateExact(perHour))).toBeCloseTo(perHour, 15);
-});
-
-test.each(['10', '0/h', '-1/h', '1/0h', '1/week', ''])('"%s" is no budget', (text) => {
-  expect(positiveRateSchema.safeParse(text).success).toBe(false);
 });

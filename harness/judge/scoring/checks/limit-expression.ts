@@ -6,9 +6,10 @@ import type {
   ThresholdMetricInfo,
   ThresholdOperator,
 } from '../../../base/model.ts';
+import { parseRate, RATE_EXAMPLES } from '../../../base/util/rate.ts';
 import { findClosestName } from '../../../base/util/suggest.ts';
 import { formatList } from '../../../base/util/text.ts';
-import { HOUR, parseDuration, parsePercent, parseRate } from '../../../base/util/units.ts';
+import { HOUR, parseDuration, parsePercent } from '../../../base/util/units.ts';
 
 interface ParseError {
   readonly message: string;
@@ -49,7 +50,15 @@ export function parseLimitExpression(
   if (isLimitParseError(value)) return value;
   const confidence = parseConfidence(part('confidence'));
   if (isLimitParseError(confidence)) return confidence;
-  return { ...(aggregate && { aggregate }), op, value, unit: metric.unit, confidence };
+  const rateUnit = metric.unit === '1/h' ? parseRate(part('value')!.text)!.unit : 'hour';
+  return {
+    ...(aggregate && { aggregate }),
+    op,
+    value,
+    unit: metric.unit,
+    ...(rateUnit !== 'hour' && { rateUnit }),
+    confidence,
+  };
 }
 
 export function isLimitParseError(parsed: unknown): parsed is ParseError {
@@ -143,7 +152,7 @@ interface UnitSyntax {
 }
 
 const DURATION_HINT = 'write a duration, such as 250ms or 1s (units: us, ms, s, m, h, d)';
-const RATE_HINT = 'write a rate, such as 0.5/h or 1/30d (units: /s, /m, /h, /d)';
+const RATE_HINT = `write a rate, such as ${RATE_EXAMPLES}`;
 const SIZE_HINT = 'write a size, such as 500B or 4kB (units: B, kB, MB)';
 
 /** The syntax of a limit in each unit: its parser, the hint for errors, and an example. */
@@ -151,8 +160,8 @@ const UNITS: Readonly<Record<MetricUnit, UnitSyntax>> = {
   ms: { read: parseDuration, fix: DURATION_HINT, example: '1s' },
   us: { read: (text) => scaled(parseDuration(text), 1000), fix: DURATION_HINT, example: '50us' },
   h: { read: parseHours, fix: DURATION_HINT, example: '1h' },
-  '1/h': { read: parseRate, fix: RATE_HINT, example: '0.5/h' },
-  '1/s': { read: (text) => scaled(parseRate(text), 1000 / HOUR), fix: RATE_HINT, example: '10/s' },
+  '1/h': { read: (text) => parseRate(text)?.perHour, fix: RATE_HINT, example: '0.5/h' },
+  '1/s': { read: (text) => scaled(parseRate(text)?.perHour, 1000 / HOUR), fix: RATE_HINT, example: '10/s' },
   share: { read: parsePercent, fix: 'write a percentage, such as 99.9%', example: '1%' },
   count: {
     read: (text) => (/^\d+$/.test(text) ? Number(text) : undefined),

@@ -53,11 +53,11 @@ describe('units', () => {
     ['h', '6m', 0.1],
     ['1/h', '0.5/h', 0.5],
     ['1/h', '12.25 / h', 12.25],
-    ['1/h', '2/s', 7200], // 2 × 3600
-    ['1/h', '2/m', 120], // 2 × 60
-    ['1/h', '12/d', 0.5], // 12 / 24
-    ['1/h', '36/30d', 0.05], // 36 / 720
-    ['1/h', '3/h30m', 2], // 3 / 1.5
+    ['1/h', '2/s', 7200, 'second'], // 2 × 3600
+    ['1/h', '2/m', 120, 'minute'], // 2 × 60
+    ['1/h', '12/d', 0.5, 'day'], // 12 / 24
+    ['1/h', '36/30d', 0.05, 'month'], // 36 / 720
+    ['1/h', '3/h30m', 2, 'minute'], // 3 / 1.5
     ['1/s', '10/s', 10],
     ['1/s', '30/m', 0.5], // 30 / 60
     ['1/s', '7200/h', 2], // 7200 / 3600
@@ -76,15 +76,21 @@ describe('units', () => {
     ['B/s', '500B/s', 500],
     ['B/s', '4kB/s', 4000],
     ['B/s', '1.5MB/s', 1_500_000],
-  ] as const)('a metric in %s reads %s as %d', (unit, written, value) => {
-    expect(parse(`< ${written}`, metric(unit))).toStrictEqual({ op: '<', value, unit, confidence: 0.95 });
+  ] as const)('a metric in %s reads %s as %d', (unit, written, value, rateUnit) => {
+    expect(parse(`< ${written}`, metric(unit))).toStrictEqual({
+      op: '<',
+      ...(rateUnit && { rateUnit }),
+      value,
+      unit,
+      confidence: 0.95,
+    });
   });
 
   test.each([
     ['ms', ['fast', '1/s', 'x1', '1x'], /\b\d+ms\b/],
     ['us', ['1kB'], /\b\d+ms\b/],
     ['h', ['5%'], /\b\d+ms\b/],
-    ['1/h', ['1h', '-1/h', '1/week', '1/0s', '1/', '1./h'], /\d\/h\b/],
+    ['1/h', ['1h', '-1/h', '1/fortnight', '1/0s', '1/', '1./h'], /\d\/h\b/],
     ['1/s', ['10s'], /\/s\b/],
     ['share', ['1s'], /\d%/],
     ['count', ['-1', '1.5', '3s'], /\b\d\b/],

@@ -14,6 +14,7 @@ import type { CheckVerdict } from '../../../base/result/checks.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { type ConfidenceBounds, normalQuantile } from '../../../base/stats/intervals.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
+import { formatRate } from '../../../base/util/rate.ts';
 import { formatPercentWithNines, formatThreeDigits, HOUR } from '../../../base/util/units.ts';
 
 /**
@@ -267,7 +268,7 @@ function roundUpToTwoDigits(value: number): number {
   return Number((Math.ceil(value / digit - 1e-9) * digit).toPrecision(3));
 }
 
-function formatValue(value: number, { unit }: Pick<ThresholdCondition, 'unit'>): string {
+function formatValue(value: number, { unit, rateUnit = 'hour' }: ThresholdCondition): string {
   switch (unit) {
     case 'ms':
       return formatDurationSpaced(value);
@@ -280,8 +281,9 @@ function formatValue(value: number, { unit }: Pick<ThresholdCondition, 'unit'>):
     case 'count':
       return String(value);
     case '1/h':
+      return formatRate(value, rateUnit);
     case '1/s':
-      return `${formatThreeDigits(value)}${unit.slice(1)}`;
+      return `${formatThreeDigits(value)}/s`;
     case 'B':
     case 'B/s':
     case 'MB':
