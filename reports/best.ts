@@ -12,7 +12,7 @@ import {
   formatFalsePositiveBudget,
   formatHeartbeatInterval,
   formatObservedLinkTime,
-  formatRoundedNumber,
+  formatRateValue,
 } from './quantities.ts';
 import { formatBestOfTried } from './ranking.ts';
 import { formatAbbreviatedList } from './text.ts';
@@ -24,7 +24,7 @@ export type WinnerFinding = Extract<
 >;
 
 /** The parts of a scenario group that are needed to describe a finding about it. */
-export type FindingGroup = Pick<ScenarioGroup, 'cluster' | 'scenarios' | 'configurations'>;
+export type FindingGroup = Pick<ScenarioGroup, 'cluster' | 'scenarios' | 'configurations' | 'rateUnit'>;
 
 /**
  * Formats the headline that names the best configuration.
@@ -41,7 +41,7 @@ export function formatWinnerHeadline(
   const who = formatAbbreviatedList(names);
   const where = finding.group === undefined ? '' : ` in ${finding.group}`;
   const conditions = formatRunConditions(finding, group);
-  const none = `no false positives in ${formatObservedLinkTime(observedTime)}`;
+  const none = `no false positives in ${formatObservedLinkTime(observedTime, group.rateUnit)}`;
   if (configurationCount === 1)
     return blind > 0
       ? `Only ${who} detected ${nameTimedFailure(group).many}${where}. It had ${none}${conditions}.`
@@ -64,7 +64,7 @@ export const FALSE_POSITIVE_THRESHOLDS_PHRASE = 'the thresholds on false positiv
 /** Says by which criterion the winner is the best, without claiming more than the run has shown. */
 function describeCriterion({ candidate, passedChecks }: WinnerFinding, group: FindingGroup): string {
   const best = group.configurations.find(({ label }) => label === candidate);
-  const budget = formatFalsePositiveBudget(resolveFalsePositiveBudget(group));
+  const budget = formatFalsePositiveBudget(resolveFalsePositiveBudget(group), group.rateUnit);
   const fasterOnePassed = group.configurations.some(
     (other) => best && other.mean !== null && other.mean < best.mean! && passesChecks(other),
   );
@@ -134,7 +134,7 @@ export function formatWinnerEvidence(finding: WinnerFinding, group: FindingGroup
   const isInHeadline = configurationCount === 1 || isUnprovenSoleWinner(finding, group);
   if (isInHeadline) return detection;
   const count = falsePositives > 0 ? pluralize(falsePositives, 'false positive') : 'no false positives';
-  return `${detection}, with ${count} in ${formatObservedLinkTime(observedTime)}`;
+  return `${detection}, with ${count} in ${formatObservedLinkTime(observedTime, group.rateUnit)}`;
 }
 
 /**
@@ -143,7 +143,7 @@ export function formatWinnerEvidence(finding: WinnerFinding, group: FindingGroup
  */
 export function describeRateUpperBound({ atMost = 0 }: WinnerFinding, group: FindingGroup): string {
   return atMost > resolveFalsePositiveBudget(group)
-    ? ` The true false-positive rate may be up to ${formatRoundedNumber(atMost)} per link-hour (95% confidence).`
+    ? ` The true false-positive rate may be up to ${formatRateValue(atMost, group.rateUnit)} per link-${group.rateUnit} (95% confidence).`
     : '';
 }
 

@@ -142,7 +142,7 @@ function formatHeadline(step: IntervalSweepStep, context: Context): string {
   const byThresholds = finding.byThresholds && step.verdict !== 'over budget';
   const criterion = byThresholds
     ? `that meets ${FALSE_POSITIVE_THRESHOLDS_PHRASE}`
-    : `with at most ${formatFalsePositiveBudget(budget)}`;
+    : `with at most ${formatFalsePositiveBudget(budget, groups[0]!.rateUnit)}`;
   const origin = groups[0]!.cluster;
   const name = findStepWinnerName(step, groups);
   const stepGroup = groups[finding.steps.indexOf(step)]!;
@@ -165,7 +165,7 @@ function formatHeadline(step: IntervalSweepStep, context: Context): string {
         return `No configuration can be chosen${where} ${heartbeat}: there are no valid results for ${formatAbbreviatedList(step.missing)}.`;
       return `This run is too short to find a configuration ${criterion}${hasInconclusiveCheck(step, groups) ? ', and that passes its checks' : ''}${where} (heartbeat every ${formatHeartbeatInterval(step.interval)}).`;
     case 'over budget':
-      return `No configuration meets the budget of ${formatFalsePositiveBudget(budget)}${where} ${heartbeat} (${origin}).`;
+      return `No configuration meets the budget of ${formatFalsePositiveBudget(budget, groups[0]!.rateUnit)}${where} ${heartbeat} (${origin}).`;
     case 'none eligible':
       return `No configuration can be chosen${where} ${heartbeat}: each one missed crashes or was ruled out.`;
   }
@@ -197,9 +197,9 @@ function describeEvidence(step: IntervalSweepStep, context: Context): string {
   const { best, verdict } = step;
   if (!best) return '';
   const name = findStepWinnerName(step, groups);
-  const exposure = formatObservedLinkTime(best.observedTime);
+  const exposure = formatObservedLinkTime(best.observedTime, groups[0]!.rateUnit);
   if (verdict === 'over budget')
-    return `The closest is ${name}, with ${formatFalsePositiveRate(best.perHour)} false positives per link-hour (95% CI ${formatRateConfidenceInterval(best.perHour) || 'unknown'}).`;
+    return `The closest is ${name}, with ${formatFalsePositiveRate(best.perHour, groups[0]!.rateUnit)} false positives per link-${groups[0]!.rateUnit} (95% CI ${formatRateConfidenceInterval(best.perHour, groups[0]!.rateUnit) || 'unknown'}).`;
   if (verdict === 'undecided')
     return `The fastest so far is ${name}, with ${best.falsePositives === 0 ? 'no false positives' : pluralize(best.falsePositives, 'false positive')} in ${exposure}.`;
   const tail = finding.statistic === 'p99' ? `, p99 ${formatMeasuredSeconds(best.p99)}` : '';

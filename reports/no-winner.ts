@@ -27,7 +27,7 @@ export function formatNoWinnerHeadline(
   const count = falsePositives.toLocaleString('en');
   if (configurationCount === 1) {
     const missed = unnoticed > 0 ? `${describeMissedCrashes(finding, noun)}, and ` : '';
-    const had = `had ${count} ${nounForCount(falsePositives, 'false positive')} in ${formatObservedLinkTime(observedTime)}`;
+    const had = `had ${count} ${nounForCount(falsePositives, 'false positive')} in ${formatObservedLinkTime(observedTime, group.rateUnit)}`;
     return `${who}${where} ${missed}${had}${formatRunConditions(finding, group)}.`;
   }
   if (falsePositives === 0)
@@ -48,7 +48,7 @@ function explainNoWinner(group: FindingGroup): string {
   const hasOtherFlaws = complete.some(
     (setting) => (setting.flaw !== undefined || !setting.isComparable) && !exceedsBudget(setting),
   );
-  return `Every configuration${which} ${hasOtherFlaws ? 'was ruled out or ' : ''}exceeds ${formatFalsePositiveBudget(resolveFalsePositiveBudget(group))}`;
+  return `Every configuration${which} ${hasOtherFlaws ? 'was ruled out or ' : ''}exceeds ${formatFalsePositiveBudget(resolveFalsePositiveBudget(group), group.rateUnit)}`;
 }
 
 /**

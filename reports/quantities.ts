@@ -2,9 +2,13 @@
 import type { Ms } from '../harness/base/model.ts';
 import type { Estimate } from '../harness/base/stats/intervals.ts';
 import { formatDurationExact } from '../harness/base/util/format-time.ts';
-import { convertHourlyRate, RATE_UNITS, type RateUnit } from '../harness/base/util/rate.ts';
+import {
+  chooseExposureUnit,
+  convertHourlyRate,
+  RATE_UNITS,
+  type RateUnit,
+} from '../harness/base/util/rate.ts';
 import { pluralize } from '../harness/base/util/text.ts';
-import { HOUR } from '../harness/base/util/units.ts';
 
 /**
  * Formats a number with two significant digits, or as a whole number from 100 up: `0.25`, `9.9`, `62`,
@@ -61,9 +65,8 @@ export function formatHeartbeatInterval(interval: Ms): string {
  * Formats the observed time, summed over links: `12 link-hours`, `7.4 link-minutes`. A time that reaches the
  * unit of the report's rates is given in that unit: `3 link-months`.
  */
-export function formatObservedLinkTime(observedTime: Ms, rateUnit: RateUnit = 'hour'): string {
-  const units: RateUnit[] = RATE_UNITS[rateUnit].ms > HOUR ? [rateUnit, 'day', 'hour'] : ['hour'];
-  const unit = units.find((name) => observedTime >= RATE_UNITS[name].ms) ?? 'minute';
+export function formatObservedLinkTime(observedTime: Ms, rateUnit: RateUnit): string {
+  const unit = chooseExposureUnit(observedTime, rateUnit);
   return pluralize(formatRoundedNumber(observedTime / RATE_UNITS[unit].ms), `link-${unit}`);
 }
 
@@ -73,7 +76,7 @@ export function formatRateValue(perHour: number, unit: RateUnit): string {
 }
 
 /** Formats a false-positive budget, as in `1 false positive per link-day`. */
-export function formatFalsePositiveBudget(perHour: number, unit: RateUnit = 'hour'): string {
+export function formatFalsePositiveBudget(perHour: number, unit: RateUnit): string {
   return `${pluralize(formatRateValue(perHour, unit), 'false positive')} per link-${unit}`;
 }
 
@@ -81,14 +84,14 @@ export function formatFalsePositiveBudget(perHour: number, unit: RateUnit = 'hou
  * Formats an hourly estimate as false positives per link and `unit`, as in `62`. If none occurred, shows the
  * upper confidence bound instead: `< 0.25`.
  */
-export function formatFalsePositiveRate({ value, high }: Estimate, unit: RateUnit = 'hour'): string {
+export function formatFalsePositiveRate({ value, high }: Estimate, unit: RateUnit): string {
   if (value === null) return '–';
   if (value > 0) return formatRateValue(value, unit);
   return typeof high === 'number' ? `< ${formatRateValue(high, unit)}` : 'none seen';
 }
 
 /** Formats a false-positive rate with its 95% CI, as in `62 (57–67)`, or as `< 0.25` if none occurred. */
-export function formatRateWithConfidenceInterval(rate: Estimate, unit: RateUnit = 'hour'): string {
+export function formatRateWithConfidenceInterval(rate: Estimate, unit: RateUnit): string {
   const interval = formatRateConfidenceInterval(rate, unit);
   return `${formatFalsePositiveRate(rate, unit)}${interval && ` (${interval})`}`;
 }
@@ -97,10 +100,14 @@ export function formatRateWithConfidenceInterval(rate: Estimate, unit: RateUnit 
  * Formats the 95% CI of a rate, as in `57–67`. Returns an empty string if the rate is zero, or if the run is
  * too short for an interval.
  */
-export function formatRateConfidenceInterval(
-  { value, low, high }: Estimate,
-  unit: RateUnit = 'hour',
-): string {
+export function formatRateConfidenceInterval({ value, low, high }: Estimate, unit: RateUnit): string {
   if (!value || typeof low !== 'number' || typeof high !== 'number') return '';
   return `${formatRateValue(low, unit)}–${formatRateValue(high, unit)}`;
+}
+
+/** Converts an hourly rate and its bounds to events per `unit`, for the axis of a chart. */
+export function convertHourlyEstimate(rate: Estimate, unit: RateUnit): Estimate {
+  const convert = (perHour: number | null): number | null => perHour && convertHourlyRate(perHour, unit);
+  const { value, low = null, high = null } = rate;
+  return { ...rate, value: convert(value), low: convert(low), high: convert(high) };
 }

@@ -15,7 +15,7 @@ import { formatObservedLinkTime } from './quantities.ts';
  */
 const MIN_RANKED_LINK_TIME_MS = 10 * MINUTE;
 
-export const RANKING_REQUIREMENT: string = `A ranking needs at least ${formatObservedLinkTime(MIN_RANKED_LINK_TIME_MS)}.`;
+export const RANKING_REQUIREMENT: string = `A ranking needs at least ${formatObservedLinkTime(MIN_RANKED_LINK_TIME_MS, 'hour')}.`;
 
 type RankedGroup = Pick<ScenarioGroup, 'configurations'>;
 
@@ -48,7 +48,7 @@ export function markIfTied(name: string, group: ScenarioGroup, budget: number): 
  * @param where names the group, as in ` in nightly`, or is empty
  */
 export function formatTooBriefToRank(group: RankedGroup, where: string): string {
-  const observed = formatObservedLinkTime(getLongestObservedTime(group));
+  const observed = formatObservedLinkTime(getLongestObservedTime(group), 'hour');
   return `Too little data to rank the configurations${where} (${observed}).`;
 }
 

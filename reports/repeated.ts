@@ -4,6 +4,7 @@ import type { Finding, LiveAgreement, LiveRepeatFigures } from '../harness/base/
 import { findMax } from '../harness/base/stats/arrays.ts';
 import type { Estimate } from '../harness/base/stats/intervals.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
+import type { RateUnit } from '../harness/base/util/rate.ts';
 import { pluralize } from '../harness/base/util/text.ts';
 import { LATE_TIMERS_CAUSE } from '../harness/judge/scoring/validity.ts';
 import { extractInvalidCause } from './findings/invalid.ts';
@@ -11,7 +12,7 @@ import {
   formatFalsePositiveRate,
   formatObservedLinkTime,
   formatRateConfidenceInterval,
-  formatRoundedNumber,
+  formatRateValue,
 } from './quantities.ts';
 import { formatAbbreviatedList } from './text.ts';
 
@@ -106,10 +107,11 @@ function describeUncompared(finding: LiveRepeatFinding, nameOf: NameLookup): str
  * for other configurations, also shows the first of those.
  */
 function describeRates(finding: LiveRepeatFinding, nameOf: NameLookup): string {
+  const { rateUnit = 'hour' } = finding;
   const best = finding.settings[0]!;
   const other = listDisagreeingConfigurations(finding).find((configuration) => configuration !== best);
   const rates = ({ candidate, live, simulated }: LiveRepeatConfiguration): string =>
-    `Per link-hour, ${nameOf(candidate)} had ${formatLabelledRate(live.perHour!, 'false positives live')} and ${formatLabelledRate(simulated.perHour!, 'simulated')}.`;
+    `Per link-${rateUnit}, ${nameOf(candidate)} had ${formatLabelledRate(live.perHour!, 'false positives live', rateUnit)} and ${formatLabelledRate(simulated.perHour!, 'simulated', rateUnit)}.`;
   const median = ({ typical }: LiveRepeatFigures): string =>
     typical === null ? 'unknown (missed crashes)' : formatMeasuredSeconds(typical);
   const hasCrashes = best.live.crashes !== 0 && best.simulated.crashes !== 0;
@@ -128,11 +130,12 @@ function describeRates(finding: LiveRepeatFinding, nameOf: NameLookup): string {
  * configurations, because a persistent suspicion shortens a configuration's observed time.
  */
 export function formatRepeatLinkTime(
-  { settings: configurations }: LiveRepeatFinding,
+  { settings: configurations, rateUnit = 'hour' }: LiveRepeatFinding,
   side: 'live' | 'simulated',
 ): string {
   return formatObservedLinkTime(
     findMax(configurations.map((configuration) => configuration[side].observedTime ?? 0)),
+    rateUnit,
   );
 }
 
@@ -145,13 +148,14 @@ export function formatRepeatDetectionTime({ typical, crashes }: LiveRepeatFigure
  * Formats a rate with its confidence bounds, as in `220 simulated (95% CI 212–229)` or `0 simulated (95%
  * upper bound 0.25)`.
  */
-function formatLabelledRate(rate: Estimate, label: string): string {
+function formatLabelledRate(rate: Estimate, label: string, rateUnit: RateUnit): string {
   if (rate.value === 0) {
-    const bound = typeof rate.high === 'number' ? ` (95% upper bound ${formatRoundedNumber(rate.high)})` : '';
+    const bound =
+      typeof rate.high === 'number' ? ` (95% upper bound ${formatRateValue(rate.high, rateUnit)})` : '';
     return `0 ${label}${bound}`;
   }
-  const interval = formatRateConfidenceInterval(rate);
-  return `${formatFalsePositiveRate(rate)} ${label}${interval && ` (95% CI ${interval})`}`;
+  const interval = formatRateConfidenceInterval(rate, rateUnit);
+  return `${formatFalsePositiveRate(rate, rateUnit)} ${label}${interval && ` (95% CI ${interval})`}`;
 }
 
 function describeTooShort(finding: LiveRepeatFinding, nameOf: NameLookup): string[] {

@@ -86,7 +86,7 @@ test('zero false positives come with their upper bound', () => {
     observedTime: 174_000,
     perHour: { value: 0, high: 62 },
   };
-  expect(buildDetectionFacts(figures as never)).toEqual([
+  expect(buildDetectionFacts(figures as never, 'hour')).toEqual([
     ['Detection time', 'p50 2.20 s, max 3.15 s (3 of 3 crashes detected)'],
     ['False positives', '0 in 2.9 link-minutes (95% upper bound: 62 per link-hour)'],
   ]);

@@ -8,10 +8,11 @@ import type { Finding } from '../harness/base/result/findings.ts';
 import type { Figures, Row } from '../harness/base/result/row.ts';
 import { findMax, findMin, sum } from '../harness/base/stats/arrays.ts';
 import { formatDurationSpaced, formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
+import type { RateUnit } from '../harness/base/util/rate.ts';
 import { pluralize } from '../harness/base/util/text.ts';
 import { computeMedianOutage } from '../harness/judge/scoring/real-systems/failovers.ts';
 import { describeFaultKind, findClientsWithLongerDowntime, formatSecondsRange } from './failovers.ts';
-import { formatObservedLinkTime, formatRoundedNumber } from './quantities.ts';
+import { formatObservedLinkTime, formatRateValue } from './quantities.ts';
 import { formatLostWriteCount } from './system-losses.ts';
 import { formatMedianDowntime } from './text.ts';
 import { formatDowntimes, getShownDowntimes, getShownDowntimesOfKind } from './write-downtime.ts';
@@ -85,10 +86,10 @@ function buildFailoverFacts(failover: MedianFailover, isOnlyKind: boolean): Labe
   return facts;
 }
 
-export function buildDetectionFacts(figures: Figures): LabelledSystemValue[] {
+export function buildDetectionFacts(figures: Figures, rateUnit: RateUnit): LabelledSystemValue[] {
   const facts: LabelledSystemValue[] = [];
   if (figures.crashes > 0) facts.push(['Detection time', formatDetectionTime(figures)]);
-  if (figures.observedTime > 0) facts.push(['False positives', formatFalsePositives(figures)]);
+  if (figures.observedTime > 0) facts.push(['False positives', formatFalsePositives(figures, rateUnit)]);
   return facts;
 }
 
@@ -99,10 +100,13 @@ function formatDetectionTime({ crashes, unnoticed, typical, slowest }: Figures):
   return `${median}max ${formatMeasuredSeconds(slowest)} (${proportion})`;
 }
 
-function formatFalsePositives({ falsePositives, observedTime, perHour }: Figures): string {
-  const count = `${falsePositives} in ${formatObservedLinkTime(observedTime)}`;
+function formatFalsePositives(
+  { falsePositives, observedTime, perHour }: Figures,
+  rateUnit: RateUnit,
+): string {
+  const count = `${falsePositives} in ${formatObservedLinkTime(observedTime, rateUnit)}`;
   if (falsePositives > 0 || typeof perHour.high !== 'number') return count;
-  return `${count} (95% upper bound: ${formatRoundedNumber(perHour.high)} per link-hour)`;
+  return `${count} (95% upper bound: ${formatRateValue(perHour.high, rateUnit)} per link-${rateUnit})`;
 }
 
 const CRASH_KINDS: readonly MedianFailover['kind'][] = ['killed', 'silent', 'stopped'];

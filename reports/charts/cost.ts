@@ -4,7 +4,7 @@ import type { MetricInfo, ScenarioResult } from '../../harness/base/result.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
 import type { BenchResult, BenchRow } from '../../harness/judge/candidates/bench/result.ts';
 import { hasSeveralRowIntervals } from '../../harness/judge/scoring/row-pattern.ts';
-import { formatValueWithUnit } from '../text.ts';
+import { formatValueWithUnit, toDisplayUnit } from '../text.ts';
 import { createShortNameLookup } from './names.ts';
 import { DEFAULT_CHART_WIDTH_PX, listLogAxisTicks, themeColour, VEGA_THEME_CONFIG } from './theme.ts';
 
@@ -93,7 +93,13 @@ interface Bar {
 
 function buildBar(name: string, value: number | null | undefined, unit: MetricUnit): Bar[] {
   if (value === null || value === undefined) return [];
-  return [{ name, value: unit === 'share' ? 100 * value : value, text: formatValueWithUnit(value, unit) }];
+  return [
+    {
+      name,
+      value: unit === 'share' ? 100 * value : value,
+      text: formatValueWithUnit(value, toDisplayUnit({ unit })),
+    },
+  ];
 }
 
 /**

@@ -3,6 +3,7 @@
  * configurations.
  */
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
+import type { RateUnit } from '../../harness/base/util/rate.ts';
 import { HOUR } from '../../harness/base/util/units.ts';
 import {
   type ComparisonQuantile,
@@ -22,6 +23,8 @@ export interface TuneChartData {
   readonly times: readonly [low: number, high: number];
   /** The range of the rate axis, in false positives per hour. Rates of 0 are excluded. */
   readonly rates: readonly [low: number, high: number];
+  /** The unit to which the chart converts all rates. */
+  readonly rateUnit: RateUnit;
 }
 
 /** A vertex of a detector's step curve of detection time against false-positive rate. */
@@ -65,6 +68,7 @@ export function computeTuneChartData(
     band: buildStepCurve(frontiers.frontier[quantile], quantile, scale),
     today: currentConfigurations,
     ...scale,
+    rateUnit: trace.rateUnit ?? 'hour',
   };
 }
 

@@ -3,6 +3,7 @@
  * current configurations.
  */
 import type { TopLevelSpec } from 'vega-lite';
+import { convertHourlyRate } from '../../harness/base/util/rate.ts';
 import type { TuneChartData } from './curve-data.ts';
 import { buildLabelLayers, type LabelRequest, type Point2D, placeLabels, samplePolyline } from './labels.ts';
 import { buildShadedStripLayer, createLogScale, encodeLogField } from './scale.ts';
@@ -30,11 +31,12 @@ export function buildTuneCurveChart(
 ): TopLevelSpec {
   const { width: length, height, layout } = computePanelLayout(1, DEFAULT_CHART_WIDTH_PX);
   const x = createLogScale([data.times[0] / 1000, data.times[1] / 1000], length, 0, 'low');
-  const y = createLogScale(data.rates, height, STRIP_HEIGHT_PX, 'low');
+  const convert = (perHour: number): number => convertHourlyRate(perHour, data.rateUnit);
+  const y = createLogScale([convert(data.rates[0]), convert(data.rates[1])], height, STRIP_HEIGHT_PX, 'low');
   const place = <T extends { readonly time: number; readonly rate: number }>(corner: T) => ({
     ...corner,
     time: corner.time / 1000,
-    rate: corner.rate === 0 ? y.beyond : corner.rate,
+    rate: corner.rate === 0 ? y.beyond : convert(corner.rate),
   });
   const pixel = ({ time, rate }: { readonly time: number; readonly rate: number }): Point2D => ({
     x: x.at(time),
@@ -47,6 +49,8 @@ export function buildTuneCurveChart(
     ...place(configuration),
     timeLow: configuration.timeLow / 1000,
     timeHigh: configuration.timeHigh / 1000,
+    rateLow: convert(configuration.rateLow),
+    rateHigh: convert(configuration.rateHigh),
   }));
   const isInside = ({ x: across, y: down }: Point2D): boolean =>
     across >= 0 && across <= length && down >= 0 && down <= height;
@@ -92,7 +96,7 @@ export function buildTuneCurveChart(
       {
         width: length,
         height,
-        title: buildSmallPanelTitle('False positives per link-hour'),
+        title: buildSmallPanelTitle(`False positives per link-${data.rateUnit}`),
         layer: [
           buildShadedStripLayer({ x: 0, x2: length, y: height - y.strip[1], y2: height }),
           {

@@ -5,6 +5,7 @@
 
 import type { Figures, Row } from '../../harness/base/result/row.ts';
 import type { PooledResult, ScenarioResult } from '../../harness/base/result.ts';
+import type { RateUnit } from '../../harness/base/util/rate.ts';
 import { splitLabelIntoNameAndParams } from '../../harness/judge/candidates/label.ts';
 import { SYSTEM_MODEL_PREFIX } from '../../harness/judge/candidates/lineups.ts';
 import { isConnectionSweep } from '../../harness/judge/scoring/real-systems/silent-failures.ts';
@@ -32,6 +33,7 @@ export interface FigurePanelData {
   readonly crashes?: number;
   /** The total time for which live peers were observed, in ms. */
   readonly observedTime: number;
+  readonly rateUnit: RateUnit;
   readonly settings: readonly PlottedConfiguration[];
   /** The group of scenarios that the panel shows. Absent for the traces of `flatline tune`. */
   readonly group?: ScenarioGroup;
@@ -90,6 +92,7 @@ function buildGroupPlot(
       group,
       crashes: Math.max(...configurations.map((configuration) => configuration.crashes)),
       observedTime: group.observedTime,
+      rateUnit: group.rateUnit,
       settings: configurations.map((configuration) => {
         const row =
           configuration.rows.length === 1
@@ -147,6 +150,7 @@ export function buildPerTracePlots(
     return {
       title: traces.length > 1 ? about.name : '',
       observedTime,
+      rateUnit: trace.rateUnit ?? 'hour',
       settings: [...inUse, ...best.filter(({ point }) => !currentPoints.includes(point))].map(
         ({ title, point }) => {
           const { detector, params } = point;

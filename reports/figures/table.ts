@@ -7,7 +7,7 @@ import { sumBy } from '../../harness/base/stats/arrays.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { wrapText } from '../../harness/base/util/text.ts';
 import { formatThreeDigits, HOUR } from '../../harness/base/util/units.ts';
-import { formatHeadingWithUnit, formatValueWithoutUnit } from '../text.ts';
+import { type DisplayUnit, formatHeadingWithUnit, formatValueWithoutUnit, toDisplayUnit } from '../text.ts';
 import { CRASH_NOUN, formatFailureCount, nameTimedFailure } from '../timed-failure.ts';
 import { escapeLatex, findNonLatinCharacter } from './latex.ts';
 import type { FigureSize } from './list.ts';
@@ -146,14 +146,15 @@ function buildTableRows(
 
 function buildColumn(
   measure: FigureMetric,
-  { settings: configurations }: FigurePanelData,
+  { settings: configurations, rateUnit }: FigurePanelData,
   lines: readonly TableRow[],
 ): Column {
+  const unit = toDisplayUnit({ unit: measure.unit, rateUnit });
   const cells = lines.map(({ label }) => {
     const configuration = configurations.find((configuration) => configuration.label === label);
-    return formatCell((configuration && measure.of(configuration)) ?? { value: null }, measure);
+    return formatCell((configuration && measure.of(configuration)) ?? { value: null }, unit);
   });
-  const { title, unit } = measure;
+  const { title } = measure;
   const head = wrapText(
     unit === 'share' ? `${title}, %` : formatHeadingWithUnit(title, unit),
     MAX_HEADING_CHARS,
@@ -175,7 +176,7 @@ function estimateWidth(text: string, size: number): number {
 }
 
 /** Formats an estimate as a cell. The unit is omitted, because the column heading has it. */
-function formatCell({ value, low, high }: Estimate, { unit }: FigureMetric): Cell {
+function formatCell({ value, low, high }: Estimate, unit: DisplayUnit): Cell {
   const show = (amount: number | null | undefined): string =>
     formatValueWithoutUnit(amount, unit).replace('%', '');
   const hasLow = typeof low === 'number' && value !== 0;

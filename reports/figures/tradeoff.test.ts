@@ -17,7 +17,9 @@ const settings: FigurePanelData['settings'] = ['chen', 'my-detector', 'phi'].map
     query_accuracy: { value: 0.75, low: 0.5, high: 0.875 },
   },
 }));
-const plots: FigurePanelData[] = [{ title: '', crashes: 10, observedTime: 3_600_000, settings }];
+const plots: FigurePanelData[] = [
+  { title: '', crashes: 10, rateUnit: 'hour', observedTime: 3_600_000, settings },
+];
 
 type Row = Record<string, number | string>;
 

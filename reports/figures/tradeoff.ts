@@ -2,14 +2,15 @@
 import { basename, extname } from 'node:path';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { FlatlineError } from '../../harness/base/util/errors.ts';
+import type { RateUnit } from '../../harness/base/util/rate.ts';
 import { didYouMean } from '../../harness/base/util/suggest.ts';
 import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/budget.ts';
 import { buildTradeoffData, chooseSharedDetectionStatistic } from '../charts/tradeoff/data.ts';
-import { FALSE_POSITIVE_AXIS_TITLE } from '../charts/tradeoff/index.ts';
 import type { TradeoffData, TradeoffPoint } from '../charts/tradeoff/model.ts';
 import { buildStandaloneTradeoffChart } from '../charts/tradeoff/sheet.ts';
+import { convertHourlyEstimate } from '../quantities.ts';
 import { formatHeadingWithUnit } from '../text.ts';
-import type { FigureMetric } from './measures.ts';
+import { FALSE_POSITIVE_RATE_METRIC, type FigureMetric } from './measures.ts';
 import type { FigurePanelData, PlottedConfiguration } from './plots.ts';
 
 /**
@@ -35,7 +36,7 @@ export function buildTradeoffFigure(
   const panels = plots.map((plot) => ({
     title: plot.title,
     xTitle: x?.title ?? `Detection time, ${plot.group ? chooseSharedDetectionStatistic(plot.group) : 'p99'}`,
-    yTitle: y ? formatAxisTitle(y) : FALSE_POSITIVE_AXIS_TITLE,
+    yTitle: formatAxisTitle(y ?? FALSE_POSITIVE_RATE_METRIC, plot.rateUnit),
     data: buildPanelData(plot, { x, y }, highlightedDetectors),
   }));
   if (panels.every(({ data }) => data.points.every((point) => point.x.value === null))) return undefined;
@@ -59,13 +60,13 @@ function assignAxes(measures: readonly FigureMetric[]): Axes {
 }
 
 function buildPanelData(
-  { group, settings: configurations }: FigurePanelData,
+  { group, settings: configurations, rateUnit }: FigurePanelData,
   axes: Axes,
   highlightedDetectors: readonly string[],
 ): TradeoffData {
   const chart = group
     ? buildTradeoffData(group, [resolveFalsePositiveBudget(group)])
-    : buildTraceData(configurations);
+    : buildTraceData(configurations, rateUnit);
   const configurationByLabel = new Map(
     configurations.map((configuration) => [configuration.label, configuration]),
   );
@@ -99,7 +100,7 @@ function buildPanelData(
  * Builds the chart data for a trace. `flatline tune` has targets instead of a false-positive budget, so the
  * chart has no budget line. Rings mark the configurations that are currently in use.
  */
-function buildTraceData(configurations: readonly PlottedConfiguration[]): TradeoffData {
+function buildTraceData(configurations: readonly PlottedConfiguration[], rateUnit: RateUnit): TradeoffData {
   const points = configurations.map((configuration): TradeoffPoint => {
     const p99 = configuration.metrics?.['detection_time_p99']?.value ?? null;
     return {
@@ -107,7 +108,7 @@ function buildTraceData(configurations: readonly PlottedConfiguration[]): Tradeo
       name: configuration.label,
       curve: configuration.title,
       x: { value: p99 === null ? null : p99 / 1000 },
-      y: configuration.figures.perHour,
+      y: convertHourlyEstimate(configuration.figures.perHour, rateUnit),
     };
   });
   const choices = configurations
@@ -154,9 +155,9 @@ function getAxisValue(measure: FigureMetric, configuration: PlottedConfiguration
   return { value: toAxisUnit(value), low: toAxisUnit(from), high: toAxisUnit(until) };
 }
 
-function formatAxisTitle({ title, unit, better }: FigureMetric): string {
+function formatAxisTitle({ title, unit, better }: FigureMetric, rateUnit: RateUnit): string {
   if (unit === 'ms') return `${title}, seconds`;
-  if (unit === '1/h') return `${title} per link-hour`;
+  if (unit === '1/h') return `${title} per link-${rateUnit}`;
   if (unit === 'share' && better === 'higher') return `1 − ${title.toLowerCase()}`;
   return formatHeadingWithUnit(title, unit);
 }

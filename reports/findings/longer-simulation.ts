@@ -64,10 +64,11 @@ export function explainWhyNoRunDecides(plan: Exclude<LongerSimulation, { kind: '
     case 'checks too close':
       return `${noRun} will decide the checks, because the measured values are too close to their limits.`;
     case 'too close to the budget': {
+      const { rateUnit } = plan.configurations[0]!;
       const rates = plan.configurations.map(
-        ({ name, perHour }) => `${formatRateWithConfidenceInterval(perHour)} for ${name}`,
+        ({ name, perHour }) => `${formatRateWithConfidenceInterval(perHour, rateUnit)} for ${name}`,
       );
-      return `No run of a practical length will decide, because the false positives per link-hour are too close to the budget: ${formatAbbreviatedList(rates)}.`;
+      return `No run of a practical length will decide, because the false positives per link-${rateUnit} are too close to the budget: ${formatAbbreviatedList(rates)}.`;
     }
   }
 }

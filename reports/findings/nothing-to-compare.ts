@@ -40,7 +40,9 @@ export function describeNothingToCompare(
   if (only && isSingleConnectionRun(compared) && (reason === 'no crashes' || reason === 'all ruled out')) {
     const count =
       only.falsePositives === 0 ? 'no false positives' : pluralize(only.falsePositives, 'false positive');
-    return { text: `${only.name} had ${count}${where} in ${formatObservedLinkTime(only.observedTime)}.` };
+    return {
+      text: `${only.name} had ${count}${where} in ${formatObservedLinkTime(only.observedTime, only.rateUnit)}.`,
+    };
   }
   const sweep = isConnectionSweep(compared) && describeUntimedSweep(reason, where);
   if (sweep) return sweep;

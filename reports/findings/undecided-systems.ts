@@ -65,7 +65,7 @@ function describeLeaderWithinBudget(
   const [leader] = remaining.filter(meetsBudget).sort((a, b) => a.mean! - b.mean!);
   if (!leader || reliesOnThresholds(leader)) return undefined;
   const where = group.title === undefined ? '' : ` in ${group.title}`;
-  const budget = formatFalsePositiveBudget(resolveFalsePositiveBudget(group));
+  const budget = formatFalsePositiveBudget(resolveFalsePositiveBudget(group), group.rateUnit);
   const merit = `the fastest known to have at most ${budget} (p50 ${formatMeasuredSeconds(leader.typical)})`;
   return formatProvisionalBest(group, where, leader.name, merit);
 }

@@ -1,6 +1,7 @@
 /** The tables of `flatline compare`: one table per configuration, with a line per metric. */
 import type { ComparisonVerdict } from '../../harness/base/result/checks.ts';
 import { formatDurationSpaced } from '../../harness/base/util/format-time.ts';
+import { formatRate } from '../../harness/base/util/rate.ts';
 import { formatPercent, formatPercentWithNines, formatThreeDigits } from '../../harness/base/util/units.ts';
 import {
   CHECK_METRIC,
@@ -145,7 +146,7 @@ function formatVerdict({ verdict, corrected, unjudged }: MetricComparison): stri
 }
 
 export function formatComparedValue(
-  { metric, unit }: Pick<MetricComparison, 'metric' | 'unit'>,
+  { metric, unit, rateUnit = 'hour' }: Pick<MetricComparison, 'metric' | 'unit' | 'rateUnit'>,
   value: number | null,
 ): string {
   if (isTrafficMetric(metric))
@@ -153,7 +154,7 @@ export function formatComparedValue(
   if (value === null) return '–';
   if (metric === CHECK_METRIC) return value === 0 ? 'met' : 'not met';
   if (unit === 'ms') return formatDurationSpaced(value);
-  if (unit === '1/h') return `${formatThreeDigits(value)}/h`;
+  if (unit === '1/h') return formatRate(value, rateUnit);
   if (unit === 'share') return value < 0.5 ? formatPercent(value) : formatPercentWithNines(value);
   return unit === 'B' ? `${formatThreeDigits(value)} B` : formatThreeDigits(value);
 }

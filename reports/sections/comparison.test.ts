@@ -84,7 +84,7 @@ test('explains rows that trade speed for false positives', async () => {
 test('shows the figures of a comparison with their interval and sample size', async () => {
   const text = await compareText(found);
   expect(text).toMatch(
-    /x y=1.*\n.*\n {2}false-positive rate +240\/h +720\/h +×3 +×3 … ×3 .* worse +120 false positives in 0.5 link-hours \(old\), 360 in 0.5 \(new\)/,
+    /x y=1.*\n.*\n {2}false-positive rate +240\/h +720\/h +×3 +×3 … ×3 .* worse +120 false positives in 30 link-minutes \(old\), 360 in 30 link-minutes \(new\)/,
   );
   expect(text).toMatch(/seed 42/);
 });

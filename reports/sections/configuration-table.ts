@@ -101,9 +101,9 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the H
         'How often a live peer was suspected.',
       ),
       defineNumberColumn(
-        'per link-hour (95%\u00a0CI)',
-        ({ perHour }) => (hasRates ? formatRateWithConfidenceInterval(perHour) : '–'),
-        'False positives per hour of one node monitoring another. If there were none, this is the 95% upper bound.',
+        `per link-${group.rateUnit} (95%\u00a0CI)`,
+        ({ perHour }) => (hasRates ? formatRateWithConfidenceInterval(perHour, group.rateUnit) : '–'),
+        `False positives per ${group.rateUnit} of one node monitoring another. If there were none, this is the 95% upper bound.`,
       ),
       defineNumberColumn(
         'known to all nodes',
@@ -175,7 +175,7 @@ function describeTableContext(group: ScenarioGroup, place: string, hasRates: boo
     ...describeHeartbeatSetup(group),
     ...(isConnectionSweep(group) ? describeConnectionSweep(group) : []),
     ...(hasRates && group.observedTime > 0
-      ? [`Observed: ${formatObservedLinkTime(group.observedTime)}.`]
+      ? [`Observed: ${formatObservedLinkTime(group.observedTime, group.rateUnit)}.`]
       : []),
   ];
 }

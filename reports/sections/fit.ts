@@ -84,7 +84,7 @@ function buildRankingTable(fitted: readonly FittedConfiguration[]): TableBlock {
       title: FITTED_SETTINGS_HEADING,
       settingOf: ({ label }) => label,
       notes: [
-        `Tuned to ${formatFalsePositiveBudget(budget)} on ${formatObservedLinkTime(observedTime)} of other, simulated trials. Means within 5% tie. If timeouts shrink by the distance to a cliff, false positives triple and exceed the budget.`,
+        `Tuned to ${formatFalsePositiveBudget(budget, fitted[0]!.configuration.rateUnit)} on ${formatObservedLinkTime(observedTime, fitted[0]!.configuration.rateUnit)} of other, simulated trials. Means within 5% tie. If timeouts shrink by the distance to a cliff, false positives triple and exceed the budget.`,
       ],
     },
   );

@@ -6,6 +6,7 @@
 import type { IntervalSweepStep } from '../../harness/base/result/findings.ts';
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
+import type { RateUnit } from '../../harness/base/util/rate.ts';
 import { formatList } from '../../harness/base/util/text.ts';
 import type { ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
 import {
@@ -42,6 +43,7 @@ export function buildIntervalFrontierTable(
     return stepGroup ? markIfTied(name, stepGroup, finding.budget) : name;
   };
   const featured = findHeadlineStep(finding);
+  const rateUnit = groups.find(({ title }) => title === featured.group)?.rateUnit ?? 'hour';
   const isUnranked = groups.some((other) => other.title === featured.group && isTooBriefToRank(other));
   const winner = featured.verdict === 'within budget' && !isUnranked ? featured : undefined;
   const { kind, bytesPerSecond } = chooseSweepTraffic(finding, groups);
@@ -66,8 +68,8 @@ export function buildIntervalFrontierTable(
         formatBest(({ p99 }) => (statistic === 'p99' ? formatMeasuredSeconds(p99) : '–')),
       ),
       defineNumberColumn(
-        'false positives /link-hour',
-        formatBest(({ perHour }) => formatRateWithConfidenceInterval(perHour)),
+        `false positives /link-${rateUnit}`,
+        formatBest(({ perHour }) => formatRateWithConfidenceInterval(perHour, rateUnit)),
       ),
       defineNumberColumn(
         'msg/s',
@@ -85,7 +87,7 @@ export function buildIntervalFrontierTable(
       notes: [
         ...buildVerdictNotes(finding, groups),
         [
-          describeObservedTime(steps),
+          describeObservedTime(steps, rateUnit),
           kind === 'datagram' &&
             'UDP traffic is calculated; on the wire, each heartbeat had its own TCP connection.',
           !byThresholds && describeLimitingScenarios(steps),
@@ -121,15 +123,15 @@ function buildVerdictNotes(finding: IntervalSweepFinding, groups: readonly Scena
  */
 const MAX_SIMILAR_TIME_RATIO = 1.25;
 
-function describeObservedTime(steps: readonly IntervalSweepStep[]): string {
+function describeObservedTime(steps: readonly IntervalSweepStep[], rateUnit: RateUnit): string {
   const { observedTime, traffic } = steps.find(({ best }) => best)!.best!;
   const times = steps.flatMap(({ best }) => best?.observedTime ?? []);
   const shortest = findMin(times);
   const longest = findMax(times);
   const exposure =
     longest <= MAX_SIMILAR_TIME_RATIO * shortest
-      ? `about ${formatObservedLinkTime(observedTime)}`
-      : `between ${formatObservedLinkTime(shortest)} and ${formatObservedLinkTime(longest)}`;
+      ? `about ${formatObservedLinkTime(observedTime, rateUnit)}`
+      : `between ${formatObservedLinkTime(shortest, rateUnit)} and ${formatObservedLinkTime(longest, rateUnit)}`;
   return `Traffic is per ${traffic?.per ?? 'link'}. Each row covers ${exposure}.`;
 }
 

@@ -5,6 +5,7 @@
 
 import type { LiveAgreement, LiveRepeatFigures } from '../../harness/base/result/findings.ts';
 import type { Result } from '../../harness/base/result.ts';
+import type { RateUnit } from '../../harness/base/util/rate.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
 import {
@@ -50,14 +51,18 @@ function buildRepeatTable(finding: LiveRepeatFinding, { scenarios }: Result): Ta
   const winners = (group ? findBestConfigurations(group) : []).map(({ label }) => label);
   const findName = (label: string): string =>
     group?.configurations.find((configuration) => configuration.label === label)?.name ?? label;
-  const quantity = finding.budget === undefined ? 'false positives' : 'false positives per link-hour';
+  const { rateUnit = 'hour' } = finding;
+  const quantity = finding.budget === undefined ? 'false positives' : `false positives per link-${rateUnit}`;
   return buildTable<LiveRepeatConfiguration>(
     finding.settings,
     [
       defineTextColumn('configuration', ({ candidate }) => findName(candidate)),
-      { ...defineNumberColumn(`live ${quantity}`, ({ live }) => buildRateCell(live)), small: '95% CI' },
       {
-        ...defineNumberColumn(`simulated ${quantity}`, ({ simulated }) => buildRateCell(simulated)),
+        ...defineNumberColumn(`live ${quantity}`, ({ live }) => buildRateCell(live, rateUnit)),
+        small: '95% CI',
+      },
+      {
+        ...defineNumberColumn(`simulated ${quantity}`, ({ simulated }) => buildRateCell(simulated, rateUnit)),
         small: '95% CI',
       },
       defineTextColumn('rates', ({ agreement }) =>
@@ -83,17 +88,17 @@ const AGREEMENT_CELLS: Readonly<Record<LiveAgreement, TableCell>> = {
   'no interval': { text: 'too little data' },
 };
 
-function buildRateCell({ perHour, falsePositives }: LiveRepeatFigures): TableCell {
+function buildRateCell({ perHour, falsePositives }: LiveRepeatFigures, rateUnit: RateUnit): TableCell {
   if (!perHour) return { text: falsePositives.toLocaleString('en') };
   return {
-    text: formatFalsePositiveRate(perHour),
-    small: perHour.value === 0 ? 'none seen' : formatRateConfidenceInterval(perHour) || 'no CI',
+    text: formatFalsePositiveRate(perHour, rateUnit),
+    small: perHour.value === 0 ? 'none seen' : formatRateConfidenceInterval(perHour, rateUnit) || 'no CI',
     tooltip: pluralize(falsePositives, 'false positive'),
   };
 }
 
 function buildTableNotes(finding: LiveRepeatFinding): string[] {
-  const { trials, budget, scenarios, settings: configurations } = finding;
+  const { trials, budget, rateUnit = 'hour', scenarios, settings: configurations } = finding;
   const describeSample = (side: 'live' | 'simulated'): string => {
     const runs = `${pluralize(trials[side], 'trial')} of ${pluralize(scenarios, 'scenario')}`;
     const { crashes } = configurations[0]![side];
@@ -108,7 +113,7 @@ function buildTableNotes(finding: LiveRepeatFinding): string[] {
     'Rates agree if their 95% CIs overlap. “<” marks the 95% upper bound of a rate with no false positives.',
     ...(isTooShort
       ? [
-          `“Live run too short” means that the live rate may still exceed the budget of ${formatFalsePositiveBudget(budget)}.`,
+          `“Live run too short” means that the live rate may still exceed the budget of ${formatFalsePositiveBudget(budget, rateUnit)}.`,
         ]
       : []),
   ];

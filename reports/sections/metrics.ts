@@ -5,6 +5,7 @@
 import type { Row } from '../../harness/base/result/row.ts';
 import type { MetricInfo } from '../../harness/base/result.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
+import type { RateUnit } from '../../harness/base/util/rate.ts';
 import {
   buildTable,
   type ColumnDefinition,
@@ -14,7 +15,7 @@ import {
   type TableBlock,
   type TableCell,
 } from '../model.ts';
-import { buildEstimateCell, formatHeadingWithUnit, formatValueWithoutUnit } from '../text.ts';
+import { buildEstimateCell, formatHeadingWithUnit, formatValueWithoutUnit, toDisplayUnit } from '../text.ts';
 
 /**
  * The metrics that come first in every output format. The other metrics follow in the order of the result.
@@ -33,6 +34,7 @@ const PRIMARY_METRICS = [
 export function buildMetricTable(
   metrics: readonly MetricInfo[],
   rows: readonly Row[],
+  rateUnit: RateUnit,
   rowOptions: { idOf?: (row: Row) => string; markOf?: (row: Row) => RowHighlight | undefined } = {},
 ): TableBlock {
   const rank = ({ id }: MetricInfo): number =>
@@ -44,11 +46,12 @@ export function buildMetricTable(
     const column = buildAnnotatedCells(
       rows.map((row) => row.metrics[id]),
       metric,
+      rateUnit,
     );
     notes.push(...column.notes);
     return {
-      head: formatHeadingWithUnit(label, unit),
-      definition,
+      head: formatHeadingWithUnit(label, toDisplayUnit({ unit, rateUnit })),
+      definition: unit === '1/h' ? `False positives per link-${rateUnit}.` : definition,
       minor: !PRIMARY_METRICS.includes(id),
       // A rate may be based on only a few events, so its confidence interval is shown beside it.
       ...(unit === '1/h' && { small: '95% CI' }),
@@ -97,6 +100,7 @@ const FOOTNOTE_MARKS = ['*', '†', '‡', '§'];
 function buildAnnotatedCells(
   estimates: readonly (Estimate | undefined)[],
   { label, unit }: MetricInfo,
+  rateUnit: RateUnit,
 ): { cells: TableCell[]; notes: string[] } {
   // Remove the text in parentheses from a note. It holds the values of a single cell, and would keep cells
   // from sharing one footnote.
@@ -108,7 +112,7 @@ function buildAnnotatedCells(
   return {
     cells: estimates.map((estimate) => {
       const note = getNote(estimate);
-      const { text, small = '' } = buildEstimateCell(estimate, unit);
+      const { text, small = '' } = buildEstimateCell(estimate, toDisplayUnit({ unit, rateUnit }));
       return { text, small, ...(note !== '' && !appliesToAll && { mark: getMark(note) }) };
     }),
     notes: notes.map((note) => `${label}: ${appliesToAll ? '' : `${getMark(note)} `}${note}`),

@@ -3,6 +3,7 @@
 import type { Row } from '../../harness/base/result/row.ts';
 import type { Result } from '../../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
+import type { RateUnit } from '../../harness/base/util/rate.ts';
 import type { FindingStatement } from '../findings/statement.ts';
 import { buildLossBlocks } from '../lost-writes.ts';
 import { createTextBlock, type ReportBlock } from '../model.ts';
@@ -23,6 +24,7 @@ export function buildRealSystemBlocks(
   { kind, about }: FindingStatement,
 ): ReportBlock[] {
   const scenario = scenarios.find(({ title }) => about === undefined || title === about);
+  const rateUnit = scenario?.rateUnit ?? 'hour';
   const findRow = (label: string): Row | undefined => scenario?.rows.find((row) => row.label === label);
   return findings.flatMap((finding): ReportBlock[] => {
     if (finding.kind !== kind) return [];
@@ -33,6 +35,7 @@ export function buildRealSystemBlocks(
           writes.candidate,
           buildWriteDowntimeFacts(writes),
           row,
+          rateUnit,
           row && explainSampleSizeDifference(writes, row),
         );
         const losses = (writes.losses ?? []).map((loss) =>
@@ -46,6 +49,7 @@ export function buildRealSystemBlocks(
           candidate,
           [['Detected by all', `p50 ${formatMeasuredSeconds(typical)}`]],
           findRow(candidate),
+          rateUnit,
         ),
       );
     return [];
@@ -72,9 +76,10 @@ function buildSystemBlock(
   label: string,
   systemFacts: readonly LabelledSystemValue[],
   row: Row | undefined,
+  rateUnit: RateUnit,
   note?: string,
 ): ReportBlock {
-  const facts = [...systemFacts, ...(row ? buildDetectionFacts(row.figures) : [])];
+  const facts = [...systemFacts, ...(row ? buildDetectionFacts(row.figures, rateUnit) : [])];
   return {
     kind: 'details',
     summary: label,

@@ -19,10 +19,10 @@ import {
   formatInconclusiveHeadline,
 } from './recording-length.ts';
 import {
-  BASIC_METRIC_COLUMNS,
   CURRENT_CONFIGURATION_MARKER,
   describeModelTimeScaling,
-  MAIN_METRIC_COLUMNS,
+  listBasicMetricColumns,
+  listMainMetricColumns,
 } from './settings.ts';
 import { buildTraceDetailsBlock, buildTradeoffCurvesBlock, describeTraceHeartbeats } from './trace.ts';
 
@@ -30,6 +30,7 @@ import { buildTraceDetailsBlock, buildTradeoffCurvesBlock, describeTraceHeartbea
 export function buildDetectorRecommendationReport(result: TuneResult): Report<TuneResult> {
   const { chosenOn, reportedOn, targets, rows, recommended, sensitivity, decision, needed } = result;
   const { recording: testTrace } = reportedOn;
+  const { rateUnit = 'hour' } = chosenOn;
   const frontiers = computeTraceParetoFronts(chosenOn);
   const order = orderDetectorsByProminence([frontiers]);
   const selectionTime = formatDuration(chosenOn.observedTime);
@@ -72,7 +73,7 @@ export function buildDetectorRecommendationReport(result: TuneResult): Report<Tu
           ...collectScalingWarnings(result).map((line) => createTextBlock(line, 'warning')),
           buildTable<TuneResultRow>(rows, [
             defineTextColumn('configuration', formatRowName),
-            ...MAIN_METRIC_COLUMNS,
+            ...listMainMetricColumns(rateUnit),
             defineNumberColumn(
               'observed',
               ({ point }) => formatDurationCoarse(point.observedTime),
@@ -108,7 +109,7 @@ export function buildDetectorRecommendationReport(result: TuneResult): Report<Tu
               blocks: [
                 buildTable<(typeof sensitivity)[number]>(sensitivity, [
                   defineTextColumn('change', ({ change }) => change),
-                  ...BASIC_METRIC_COLUMNS,
+                  ...listBasicMetricColumns(rateUnit),
                 ]),
               ],
             },

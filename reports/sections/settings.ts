@@ -1,7 +1,8 @@
 /** The metric columns for the configuration tables of `flatline tune`. */
-import type { MetricUnit, Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { formatDuration } from '../../harness/base/util/format-time.ts';
+import type { RateUnit } from '../../harness/base/util/rate.ts';
 import { formatThreeDigits } from '../../harness/base/util/units.ts';
 import { systems } from '../../harness/catalogue/systems/index.ts';
 import { getDefaultSettingValues, resolveSettingName } from '../../harness/catalogue/systems/model/define.ts';
@@ -9,7 +10,7 @@ import { SYSTEM_MODEL_PREFIX } from '../../harness/judge/candidates/lineups.ts';
 import { parseDetectorFlag } from '../../harness/judge/candidates/parse.ts';
 import type { ConfigurationReplayResult } from '../../harness/judge/tuning/result.ts';
 import { type ColumnDefinition, defineNumberColumn } from '../model.ts';
-import { buildEstimateCell } from '../text.ts';
+import { buildEstimateCell, type DisplayUnit } from '../text.ts';
 
 /**
  * Warns about each model of a system whose times were scaled to the trace's heartbeat interval. For example,
@@ -34,7 +35,7 @@ export type TuneMetricColumn = ColumnDefinition<{ readonly point: ConfigurationR
 
 function buildEstimateColumn(
   head: string,
-  unit: MetricUnit,
+  unit: DisplayUnit,
   definition: string,
   getEstimate: (point: ConfigurationReplayResult) => Estimate,
 ): TuneMetricColumn {
@@ -68,15 +69,6 @@ const falsePositiveCountColumn: TuneMetricColumn = defineNumberColumn(
   ({ point }) => formatFalsePositiveCount(point.falsePositives),
   'How often a live peer was suspected.',
 );
-export const falsePositiveRateColumn: TuneMetricColumn = {
-  ...buildEstimateColumn(
-    'per hour',
-    '1/h',
-    'False positives per link-hour. If there were none, < marks the upper bound.',
-    (point) => point.rate,
-  ),
-  small: '95% CI',
-};
 const accuracyColumn = buildEstimateColumn(
   'accuracy',
   'share',
@@ -93,20 +85,27 @@ export const falsePositiveDurationColumn = buildEstimateColumn(
   }),
 );
 
-export const BASIC_METRIC_COLUMNS: readonly TuneMetricColumn[] = [
-  detectionP50Column,
-  detectionP99Column,
-  falsePositiveCountColumn,
-  falsePositiveRateColumn,
-];
-export const MAIN_METRIC_COLUMNS: readonly TuneMetricColumn[] = [...BASIC_METRIC_COLUMNS, accuracyColumn];
+export function buildRateColumn(unit: RateUnit): TuneMetricColumn {
+  const definition = `False positives per link-${unit}. If there were none, < marks the upper bound.`;
+  return { ...buildEstimateColumn(`per ${unit}`, unit, definition, (point) => point.rate), small: '95% CI' };
+}
+
+export function listBasicMetricColumns(unit: RateUnit): TuneMetricColumn[] {
+  return [detectionP50Column, detectionP99Column, falsePositiveCountColumn, buildRateColumn(unit)];
+}
+
+export function listMainMetricColumns(unit: RateUnit): TuneMetricColumn[] {
+  return [...listBasicMetricColumns(unit), accuracyColumn];
+}
+
+/** The columns of a report without targets, whose rates are per hour. */
 export const ALL_METRIC_COLUMNS: readonly TuneMetricColumn[] = [
   detectionP50Column,
   detectionP99Column,
   meanDetectionColumn,
   worstPhaseColumn,
   falsePositiveCountColumn,
-  falsePositiveRateColumn,
+  buildRateColumn('hour'),
   accuracyColumn,
   falsePositiveDurationColumn,
 ];

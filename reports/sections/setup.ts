@@ -6,7 +6,7 @@ import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import { countTrialsPerSystem } from '../../harness/base/trial-number.ts';
 import { formatDurationSpaced } from '../../harness/base/util/format-time.ts';
 import { summarizeHeartbeatSetup } from '../heartbeat-setup.ts';
-import { formatValueWithUnit } from '../text.ts';
+import { formatValueWithUnit, toDisplayUnit } from '../text.ts';
 
 /**
  * Summarizes how a scenario ran, as in "simulated · 4 senders → 1 observer · push every 100 ms · oneshot · 27
@@ -60,9 +60,9 @@ export function formatScenarioOverhead(
     .flatMap(({ id, label, unit, scope }) => {
       const value = scope === 'scenario' ? scenario.metrics[id]?.value : undefined;
       if (!value || isReplaced(id)) return [];
-      const text = `${label} ${formatValueWithUnit(value, unit)}`;
+      const text = `${label} ${formatValueWithUnit(value, toDisplayUnit({ unit }))}`;
       return id === 'bytes_per_node' && wireBytes
-        ? [text, `on the wire ${formatValueWithUnit(wireBytes, unit)}`]
+        ? [text, `on the wire ${formatValueWithUnit(wireBytes, toDisplayUnit({ unit }))}`]
         : [text];
     })
     .join(' · ');

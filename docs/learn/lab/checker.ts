@@ -22,7 +22,7 @@ import { ScenarioScorer } from '../../../harness/judge/scoring/score.ts';
 import { SIMULATOR_ENGINE_INFO } from '../../../harness/run/cluster/simulated/trial.ts';
 import type { FindingStatement } from '../../../reports/findings/statement.ts';
 import { describeFindings } from '../../../reports/findings.ts';
-import { formatValueWithUnit } from '../../../reports/text.ts';
+import { formatValueWithUnit, toDisplayUnit } from '../../../reports/text.ts';
 import { buildReliabilityNotes } from '../../../reports/trust.ts';
 import {
   buildErrorFeedback,
@@ -124,7 +124,7 @@ async function scoreTrials(
       more: [
         ...(measured?.value == null
           ? []
-          : [`measured: ${formatValueWithUnit(measured.value, measured.unit)}`]),
+          : [`measured: ${formatValueWithUnit(measured.value, toDisplayUnit(measured))}`]),
         ...(verdict === 'inconclusive' ? ['inconclusive: too close to the threshold to be sure'] : []),
       ],
     })),

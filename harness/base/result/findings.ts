@@ -1,6 +1,7 @@
 /** The findings of a run: the conclusions that every report states, as they are stored in `result.json`. */
 
 import type { Ms } from '../model.ts';
+import type { RateUnit } from '../util/rate.ts';
 import type { MedianFailover, MedianWriteOutage } from './failovers.ts';
 import type { BudgetVerdict, Figures, PersistentSuspicions } from './row.ts';
 import type { TrialWriteLoss } from './write-loss.ts';
@@ -163,6 +164,8 @@ export type Finding =
       readonly trials: { readonly simulated: number; readonly live: number };
       /** The false-positive budget per link-hour. Absent in results from flatline 0.3.0 and earlier. */
       readonly budget?: number;
+      /** The unit in which reports show rates, unless it is an hour. Stored rates are per hour. */
+      readonly rateUnit?: RateUnit;
       /**
        * The simulated and the live results of each configuration, best configuration first. Only scenarios
        * with a valid, complete live repeat are included.

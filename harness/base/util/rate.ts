@@ -93,3 +93,9 @@ export const positiveRateSchema: z.ZodType<Rate, string> = z
     context.addIssue({ code: 'custom', message: `${EXPECTED_RATE}, not "${text}"` });
     return z.NEVER;
   });
+
+/** Chooses the unit for an observed time: that of the rates beside it, if the time is that long. */
+export function chooseExposureUnit(ms: number, rateUnit: RateUnit): RateUnit {
+  const units: RateUnit[] = RATE_UNITS[rateUnit].ms > HOUR ? [rateUnit, 'day', 'hour'] : ['hour'];
+  return units.find((unit) => ms >= RATE_UNITS[unit].ms) ?? 'minute';
+}

@@ -55,6 +55,7 @@ export function buildLiveRepeatFindings(
       ...(wasBusy && { busy: true }),
       trials: { simulated: findMaxTrialCount(scenarios), live: findMaxTrialCount(planned) },
       budget,
+      ...(group.rateUnit !== 'hour' && { rateUnit: group.rateUnit }),
       settings: winnersFirst.flatMap(({ label }) => {
         const simulated = findFigures(label, simulation?.configurations);
         const live = findFigures(label, repeated?.configurations);

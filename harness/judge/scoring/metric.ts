@@ -129,7 +129,7 @@ export type MetricComparisonKind =
   | 'sizes';
 
 /** The fields of a threshold that affect how its metric is measured. */
-export type ThresholdMeasurementOptions = Pick<Threshold, 'aggregate' | 'confidence'> &
+export type ThresholdMeasurementOptions = Pick<Threshold, 'aggregate' | 'confidence' | 'rateUnit'> &
   Partial<Pick<Threshold, 'tags'>>;
 
 interface RequiredSample {

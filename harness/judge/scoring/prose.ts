@@ -1,17 +1,12 @@
 /** Formats observed time for use in messages. */
 import type { Ms } from '../../base/model.ts';
+import { chooseExposureUnit, RATE_UNITS, type RateUnit } from '../../base/util/rate.ts';
 import { pluralize } from '../../base/util/text.ts';
-import { formatThreeDigits, HOUR, MINUTE } from '../../base/util/units.ts';
-
-const LINK_UNITS = [
-  [HOUR, 'hour'],
-  [MINUTE, 'minute'],
-  [1000, 'second'],
-] as const;
+import { formatThreeDigits, MINUTE } from '../../base/util/units.ts';
 
 /** Formats an observed time that is summed over links, as in "2.24 link-hours" or "1 link-minute". */
-export function formatLinkTime(observedTime: Ms): string {
-  const [size, unit] = LINK_UNITS.find(([unitMs]) => observedTime >= unitMs) ?? LINK_UNITS[2];
-  const amount = formatThreeDigits(observedTime / size);
+export function formatLinkTime(observedTime: Ms, rateUnit: RateUnit = 'hour'): string {
+  const unit = observedTime < MINUTE ? 'second' : chooseExposureUnit(observedTime, rateUnit);
+  const amount = formatThreeDigits(observedTime / RATE_UNITS[unit].ms);
   return pluralize(amount, `link-${unit}`);
 }

@@ -4,6 +4,7 @@
  * another trace, because the best of thousands of configurations always looks better than it is.
  */
 import { flatlineVersion, getMachineInfo } from '../../base/util/host.ts';
+import { planRateUnit } from '../scoring/rate-unit.ts';
 import { listSensitivityVariants, listSingleParameterChanges } from './changes.ts';
 import { summarizeReplayedTrace } from './curves.ts';
 import { type DecisionOption, decideKeepOrChange, MIN_TRACE_DURATIONS_FOR_CHANGE } from './decision.ts';
@@ -86,6 +87,7 @@ export async function recommendConfigurationForTargets(request: TargetTuneReques
     machine: getMachineInfo(),
     targets: targets.map(({ text }) => text),
     chosenOn: {
+      ...planRateUnit(undefined, targets),
       ...summarizeReplayedTrace(request, first, main.every, modelCaveats),
       curves: [...systems.map(({ table }) => buildSystemCurve(table.rows)), ...detectors.curves],
       today: rows.filter((row) => row.today || row === chosen?.setting).map(({ before }) => before),

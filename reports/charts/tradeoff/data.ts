@@ -5,6 +5,7 @@ import type { Figures } from '../../../harness/base/result/row.ts';
 import type { ScenarioResult } from '../../../harness/base/result.ts';
 import { findMax, findMin } from '../../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
+import { convertHourlyRate } from '../../../harness/base/util/rate.ts';
 import { pluralize } from '../../../harness/base/util/text.ts';
 import { splitLabelIntoNameAndParams } from '../../../harness/judge/candidates/label.ts';
 import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
@@ -32,6 +33,7 @@ import {
 } from '../../../harness/judge/scoring/within-budget.ts';
 import { chooseHeadlineTraffic } from '../../headline-traffic.ts';
 import {
+  convertHourlyEstimate,
   formatByteRate,
   formatFalsePositiveRate,
   formatHeartbeatInterval,
@@ -98,7 +100,7 @@ export function buildTradeoffData(group: ScenarioGroup, budgets: readonly number
     // When the reader selects another budget, only the ring around the best configuration moves. The
     // highlighted curve stays the same.
     views: budgets.map((budget) => ({ ...buildBudgetView(group, budget), highlighted })),
-    unobservable: `too rare to rule out in ${formatObservedLinkTime(group.observedTime)}`,
+    unobservable: `too rare to rule out in ${formatObservedLinkTime(group.observedTime, group.rateUnit)}`,
   };
 }
 
@@ -117,7 +119,7 @@ export function buildScenarioTradeoffData(
     const pooled =
       overall.points[group.configurations.findIndex(({ label }) => label === configuration.label)];
     if (!pooled) return [];
-    const point = buildPoint(configuration, pooled.curve, statistic);
+    const point = buildPoint({ ...configuration, rateUnit: group.rateUnit }, pooled.curve, statistic);
     return [{ ...point, name: pooled.name, ...(!hasDetectionTimes(scenarioGroup) && { x: pooled.x }) }];
   });
   return { points, views: overall.views };
@@ -153,12 +155,12 @@ function buildPoint(
   const flaw = describeFlaw(configuration);
   const isOffCurve =
     !configuration.isComparable || configuration.unnoticed > 0 || hasPersistentSuspicion(configuration);
-  const interval = formatRateConfidenceInterval(configuration.perHour);
+  const interval = formatRateConfidenceInterval(configuration.perHour, configuration.rateUnit);
   const values = [
     ...(hasDetectionTimes({ configurations: [configuration] })
       ? [`${statistic} ${time === null ? 'unknown' : formatMeasuredSeconds(time)}`]
       : []),
-    `${formatFalsePositiveRate(configuration.perHour)}/link-hour${interval && ` (${interval})`}`,
+    `${formatFalsePositiveRate(configuration.perHour, configuration.rateUnit)}/link-${configuration.rateUnit}${interval && ` (${interval})`}`,
     ...(flaw === undefined ? [] : [flaw]),
   ];
   return {
@@ -166,7 +168,7 @@ function buildPoint(
     name: configuration.name,
     curve,
     x: { value: time === null ? null : time / 1000 },
-    y: configuration.perHour,
+    y: convertHourlyEstimate(configuration.perHour, configuration.rateUnit),
     ...(flaw !== undefined && { flaw }),
     ...(isOffCurve && { isOffCurve }),
     description: `${configuration.name}: ${values.join(', ')}`,
@@ -259,7 +261,7 @@ function buildBudgetView(group: ScenarioGroup, budget: number): FalsePositiveBud
     return { id: choice.label, ...(index === 0 && { note }) };
   });
   return {
-    budget,
+    budget: convertHourlyRate(budget, group.rateUnit),
     choices,
     isUndecided,
     ...(tied.length > 0 && { isTie: true }),
@@ -340,7 +342,7 @@ export function buildTrafficTradeoffData(
       return { id, ...(value !== undefined && { note: formatByteRate(value) }) };
     }),
     hollow: group.configurations
-      .filter(({ perHour }) => (perHour.low ?? 0) > budget!)
+      .filter(({ perHour }) => convertHourlyRate(perHour.low ?? 0, group.rateUnit) > budget!)
       .map(({ label }) => label),
   }));
   return { points, views };

@@ -2,7 +2,7 @@
 import { type FitCurvePoint, findFittedSetting } from '../../../harness/base/fit.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import type { ConfigurationSummary } from '../../../harness/judge/scoring/summary.ts';
-import { formatRateWithConfidenceInterval } from '../../quantities.ts';
+import { convertHourlyEstimate, formatRateWithConfidenceInterval } from '../../quantities.ts';
 import type { TradeoffPoint } from './model.ts';
 
 export const FIT_CURVE_NOTE =
@@ -22,13 +22,13 @@ export function buildFitCurvePoints(
 ): TradeoffPoint[] {
   return listFitCurve(configuration).map(({ margin, mean, perHour }) => {
     const name = `${configuration.name} ${margin}`;
-    const rate = `${formatRateWithConfidenceInterval(perHour)}/link-hour`;
+    const rate = `${formatRateWithConfidenceInterval(perHour, configuration.rateUnit)}/link-${configuration.rateUnit}`;
     return {
       id: name,
       name,
       curve,
       x: { value: mean / 1000 },
-      y: perHour,
+      y: convertHourlyEstimate(perHour, configuration.rateUnit),
       isAuxiliary: true,
       description: `${name}, on the tuning trials: mean ${formatMeasuredSeconds(mean)}, ${rate}`,
     };

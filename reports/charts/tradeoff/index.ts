@@ -8,8 +8,6 @@ import { DEFAULT_CHART_WIDTH_PX } from '../theme.ts';
 import { buildTradeoffData, chooseSharedDetectionStatistic, hasDetectionTimes } from './data.ts';
 import { buildStandaloneTradeoffChart } from './sheet.ts';
 
-export const FALSE_POSITIVE_AXIS_TITLE = 'False positives per link-hour';
-
 /**
  * Builds a trade-off chart with one panel per scenario group. Returns undefined if no group has detection
  * times.
@@ -18,7 +16,7 @@ export function buildTradeoffChart(groups: readonly ScenarioGroup[]): object | u
   const panels = groups.filter(hasDetectionTimes).map((group) => ({
     title: group.title ?? '',
     xTitle: `Detection time, ${chooseSharedDetectionStatistic(group)}`,
-    yTitle: FALSE_POSITIVE_AXIS_TITLE,
+    yTitle: `False positives per link-${group.rateUnit}`,
     data: buildTradeoffData(group, [resolveFalsePositiveBudget(group)]),
   }));
   return panels.length > 0 ? buildStandaloneTradeoffChart(panels, DEFAULT_CHART_WIDTH_PX) : undefined;

@@ -18,7 +18,7 @@ import {
   isSystemMeasuredOverBudget,
 } from '../../charts/tradeoff/data.ts';
 import { ranInDifferentScenarios } from '../../findings/ruled-out.ts';
-import { formatFalsePositiveRate, formatRoundedNumber } from '../../quantities.ts';
+import { formatFalsePositiveRate, formatRateValue } from '../../quantities.ts';
 import { findTiedConfigurations, formatTooBriefToRank, isTooBriefToRank } from '../../ranking.ts';
 import { formatAbbreviatedList } from '../../text.ts';
 import { type Html, html } from '../markup.ts';
@@ -33,9 +33,10 @@ import {
 /** Renders the radio buttons, with other content beside them. */
 export function renderBudgetSelector(groups: readonly ScenarioGroup[], beside: Html | false): Html {
   const groupBudgets = [...new Set(groups.map(resolveFalsePositiveBudget))];
-  const isShared = groupBudgets.length === 1;
+  const { rateUnit } = groups[0]!;
+  const isShared = groupBudgets.length === 1 && groups.every((group) => group.rateUnit === rateUnit);
   const labels = isShared
-    ? listSelectableBudgets(groupBudgets[0]!).map(formatRoundedNumber)
+    ? listSelectableBudgets(groupBudgets[0]!).map((budget) => formatRateValue(budget, rateUnit))
     : SELECTABLE_BUDGET_FACTORS.map((factor) => `×${factor}`);
   // Fitted settings suit only the budget that they were tuned to.
   const isFitted = groups.some(({ scenarios }) => scenarios.some(({ fit }) => fit));
@@ -44,7 +45,7 @@ export function renderBudgetSelector(groups: readonly ScenarioGroup[], beside: H
     const state = index === DEFAULT_BUDGET_INDEX ? html`checked` : html`class="other"`;
     return html`<label><input type="radio" name="budget" id="${budgetRadioId(index)}" ${state}>${label}</label>`;
   });
-  const unit = isShared ? 'false positives per link-hour' : 'of each chart’s own budget';
+  const unit = isShared ? `false positives per link-${rateUnit}` : 'of each chart’s own budget';
   return html`<div class="budget"><div role="radiogroup" aria-label="Budget, ${unit}"><b>Budget</b><span class="buttons">${buttons}</span><span class="unit">${unit}</span></div>
 ${beside}</div>`;
 }
@@ -67,11 +68,13 @@ function renderBudgetChoice(group: ScenarioGroup, budget: number): Html {
   if (!configuration) return html`<b class="bad">Every configuration is ruled out.</b>`;
   const tied = findTiedConfigurations(group, budget);
   if (tied.length > 0) return renderTie(tied, budget);
-  const { name, perHour } = configuration;
+  const { name, perHour, rateUnit } = configuration;
   if (verdict === 'over budget') {
     const worst = describeWorstScenario(configuration, budget);
     const rate =
-      (perHour.low ?? 0) > budget || !worst ? `${formatFalsePositiveRate(perHour)} per link-hour` : worst;
+      (perHour.low ?? 0) > budget || !worst
+        ? `${formatFalsePositiveRate(perHour, rateUnit)} per link-${rateUnit}`
+        : worst;
     return group.configurations.length === 1
       ? html`<b class="bad">Over budget:</b> ${name} has ${rate}.`
       : html`<b class="bad">None is within budget.</b> The closest eligible configuration, ${name}, has ${rate}.`;
@@ -81,7 +84,7 @@ function renderBudgetChoice(group: ScenarioGroup, budget: number): Html {
       return html`<b>This run is too short to decide.</b>`;
     const isBoundOverBudget = typeof perHour.high === 'number' && perHour.high > budget;
     const reason = isBoundOverBudget
-      ? `may have up to ${formatRoundedNumber(perHour.high!)} per link-hour`
+      ? `may have up to ${formatRateValue(perHour.high!, rateUnit)} per link-${rateUnit}`
       : 'may be within budget';
     return html`<b>This run is too short to decide:</b> ${name} ${reason}.`;
   }
@@ -141,11 +144,12 @@ function explainFasterRival(group: ScenarioGroup, chosen: ConfigurationSummary, 
  * Describes the worst scenario that exceeds the budget with 95% confidence, as in "420 per link-hour in
  * gc-pause". Returns undefined if no scenario does.
  */
-function describeWorstScenario({ rows }: ConfigurationSummary, budget: number): string | undefined {
+function describeWorstScenario({ rows, rateUnit }: ConfigurationSummary, budget: number): string | undefined {
   const [worst] = rows
     .filter(({ row }) => (row.figures.perHour.low ?? 0) > budget)
     .sort((a, b) => b.row.figures.perHour.value! - a.row.figures.perHour.value!);
   return (
-    worst && `${formatFalsePositiveRate(worst.row.figures.perHour)} per link-hour in ${worst.scenario.name}`
+    worst &&
+    `${formatFalsePositiveRate(worst.row.figures.perHour, rateUnit)} per link-${rateUnit} in ${worst.scenario.name}`
   );
 }

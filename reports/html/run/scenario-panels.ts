@@ -119,8 +119,8 @@ function formatCaptions(
   const bound = findMax(data.points.map(({ y }) => y.high ?? 0));
   const measured =
     hasNoFalsePositives && bound > 0
-      ? `none seen: < ${formatRoundedNumber(bound)}/link-hour`
-      : formatObservedLinkTime(getScenarioObservedTime(scenario));
+      ? `none seen: < ${formatRoundedNumber(bound)}/link-${group.rateUnit}`
+      : formatObservedLinkTime(getScenarioObservedTime(scenario), group.rateUnit);
   const rates = lacksLivePeers(alone) ? 'detection only' : measured;
   if (!hasDetectionTimes(alone))
     return {

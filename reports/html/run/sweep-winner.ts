@@ -33,12 +33,13 @@ export function renderSweepWinner(finding: IntervalSweepFinding, { result, group
   const step = findHeadlineStep(finding);
   const { [statistic]: time, p50, crashes, perHour, observedTime, traffic } = step.best!;
   const { bytesPerSecond, qualifier } = chooseSweepTraffic(finding, groups);
-  const bounds = formatRateConfidenceInterval(perHour);
+  const { rateUnit } = groups.find(({ title }) => title === step.group)!;
+  const bounds = formatRateConfidenceInterval(perHour, rateUnit);
   const median = statistic !== 'p50' && html`, <span class="word">p50 ${formatMeasuredSeconds(p50)}</span>`;
   const caveats = describeSweepCaveats(finding, result);
   return html`<dl class="stats sweep">
 <div><dt>Detection time of ${findStepWinnerName(step, groups)}</dt><dd>${formatMeasuredSeconds(time)} <small>${statistic}${crashes > 0 && ` of ${formatFailureCount(crashes, CRASH_NOUN)}`}${median}</small></dd></div>
-<div><dt>False positives per link-hour</dt><dd>${formatFalsePositiveRate(perHour)} <small>${bounds !== '' && html`95% CI ${bounds} `}<span class="word">in ${formatObservedLinkTime(observedTime)}</span></small></dd></div>
+<div><dt>False positives per link-${rateUnit}</dt><dd>${formatFalsePositiveRate(perHour, rateUnit)} <small>${bounds !== '' && html`95% CI ${bounds} `}<span class="word">in ${formatObservedLinkTime(observedTime, rateUnit)}</span></small></dd></div>
 ${traffic && html`<div><dt>Traffic per ${traffic.per}</dt><dd>${formatByteRate(bytesPerSecond(traffic))} <small>${qualifier}</small></dd></div>`}
 </dl>${caveats !== '' && html`<p class="lead">${renderWithUnbrokenNames(caveats)}</p>`}`;
 }
