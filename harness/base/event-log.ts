@@ -176,7 +176,7 @@ export type NodeEvent = { readonly node: NodeId } & (
       readonly intervals?: number;
       /** The timers that fire once, after more than `LONG_TIMER_MS`. Only virtual time counts them. */
       readonly longTimers?: number;
-      /** The other timers, for each line that has set one so far. Only a simulated trial with many faults has it. */
+      /** The other timers, by their line, and again by its callers. Only a simulated trial with many faults has it. */
       readonly timersByLine?: readonly number[];
       /** The shortest delay of TCP keepalive on the node's connections. Only virtual time shows it. */
       readonly keepalive?: Ms;

@@ -90,10 +90,8 @@ test('stays in the generated file if its source was edited after the build', () 
   expect(locator.format({ site: 0 })).toMatch(/dist\/feed\.js:1$/);
 });
 
-test('names the library if it set the timer, but not a wrapper of timers', () => {
-  const files = { 'node_modules/mq/timers.js': 'exports.set = (run, delay) => setTimeout(run, delay);' };
-  const locator = createLocator(files, [
-    'node_modules/mq/timers.js:1',
+test('names the library if it set the timer, but not a package of timers', () => {
+  const locator = createLocator({}, [
     'node_modules/retimer/index.js:9',
     'node_modules/mq/ping.js:7',
     'app.js:2',
@@ -105,23 +103,6 @@ test('names the library if it set the timer, but not a wrapper of timers', () =>
 test('blames the code whose timer closed a socket, and not the transport below it', () => {
   const locator = createLocator({}, ['node_modules/ws/lib/websocket.js:480', 'app.js:64'], ['app.js:54']);
   expect(locator.format({ site: 0, decidedAt: 1 })).toMatch(/app\.js:64$/);
-});
-
-test.each([
-  ['function sleep(ms) {\n  return new Promise((resolve) => setTimeout(resolve, ms));', 2, 'caller.js'],
-  [
-    'const sleep = (ms: number): Promise<void> =>\n  new Promise((r) => {\n    setTimeout(r, ms);',
-    3,
-    'caller.js',
-  ],
-  ['function retry() {\n  return new Promise((resolve) => setTimeout(resolve, delay));', 2, 'wait.js'],
-  ['function watch(timeout) {\n  setTimeout(expire, timeout);', 2, 'wait.js'],
-])('the timer of %j at line %i is blamed on %s', (source, line, file) => {
-  const locator = createLocator({ 'wait.js': source, 'caller.js': 'go();' }, [
-    `wait.js:${line}`,
-    'caller.js:1',
-  ]);
-  expect(locator.locate({ site: 0 }).file).toContain(file);
 });
 
 test.each([

@@ -37,7 +37,7 @@ export class StepFindings {
   }
 
   addWarning(warning: ResultWarning): void {
-    this.#warnings.push(warning);
+    if (!this.#warnings.includes(warning)) this.#warnings.push(warning);
   }
 
   /**

@@ -31,6 +31,12 @@ const NOT_REPLAYED = {
   advice: 'keep the program from depending on anything outside the simulation, such as a file',
 };
 
+const TOO_MANY_TIMERS: ResultWarning = {
+  id: 'unreached-steps',
+  message: 'only the first timers of an exchange were raced, because it has too many',
+  advice: 'start only the code of the connection in the test',
+};
+
 type TriedVariant =
   | { readonly kind: 'fails-anew'; readonly variant: TrialPlan }
   | { readonly kind: 'goes-on'; readonly struck: RecordedTrial };
@@ -87,7 +93,15 @@ export async function createStepSearch(
         return (await simulator.replayWithEventLog(cutPlan(held, hold.at + hold.for!), false))?.log;
       };
       const events = listExchange(exchange, log, plan);
-      const races = generateTimerRaces({ exchange, promise: getPromise(plan), log, events, steps, logWith });
+      const races = generateTimerRaces({
+        exchange,
+        promise: getPromise(plan),
+        log,
+        events,
+        steps,
+        logWith,
+        onLimit: () => findings.addWarning(TOO_MANY_TIMERS),
+      });
       for await (const { at, delaying } of races) {
         for (const rival of exchange.listRivals(at)) {
           const tried = await tryFaults([...exchange.prelude, ...delaying, ...rival]);

@@ -1,7 +1,7 @@
 /** Reads from an event log when the timers of each line fire, and which answers keep them from firing. */
 import type { EventLog, EventOfKind, TrialEvent } from '../../base/event-log.ts';
 import type { Ms, NodeId } from '../../base/model.ts';
-import { isInSchedulerPackage } from '../../base/scheduler-frames.ts';
+import { listTimerLines } from '../../base/scheduler-frames.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
 
 /** These tell the firings of one line apart, as when a tick sends a ping and a later one gives up. */
@@ -17,11 +17,12 @@ export interface TimerFiring {
   readonly node: NodeId;
   readonly at: Ms;
   readonly delay: Ms;
-  /** Equal for the timers that one line has set, and that did the same when they fired. */
+  /** Equal for the timers that one line has set for the same callers, and that did the same when they fired. */
   readonly kind: string;
 }
 
 interface ProgramTimer {
+  /** The line with its callers, so that the timers of a helper stay apart. */
   readonly line: string;
   readonly delay: Ms;
 }
@@ -73,6 +74,5 @@ function describeTimer(
   log: EventLog,
 ): ProgramTimer | undefined {
   const frames = site === undefined ? [] : log.sites[site]!.frames;
-  const frame = frames.find((candidate) => !isInSchedulerPackage(candidate)) ?? frames[0];
-  return frame && { line: `${node} ${frame.file}:${frame.line}:${frame.column}`, delay };
+  return frames.length > 0 ? { line: [node, ...listTimerLines(frames)].join(' '), delay } : undefined;
 }

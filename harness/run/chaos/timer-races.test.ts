@@ -1,13 +1,19 @@
 import { expect, test } from 'vitest';
 import { findSteps } from './exchange.ts';
-import { generateTimerRaces } from './timer-races.ts';
+import { generateTimerRaces, MAX_RACED_TIMERS } from './timer-races.ts';
 
 const CLIENT = { node: 'client', peer: 'server', connection: 1 };
 const SERVER = { node: 'server', peer: 'client', connection: 1 };
 const OPEN = { ...CLIENT, at: 0, kind: 'open' };
 
 function toLog(events) {
-  const sites = [1, 2].map((line) => ({ frames: [{ file: 'feed.js', line, column: 1 }] }));
+  // All timers go through one helper.
+  const sites = Array.from({ length: 2 * MAX_RACED_TIMERS }, (_, line) => ({
+    frames: [
+      { file: 'later.js', line: 1, column: 1 },
+      { file: 'feed.js', line, column: 1 },
+    ],
+  }));
   return { warmup: 0, sites, events: events.toSorted((a, b) => a.at - b.at) };
 }
 
@@ -31,7 +37,7 @@ const FLOOD = Array.from({ length: 200 }, (_, i) => send(100 * (i + 1))).flat();
 const listMessages = (log) => log.events.filter((event) => 'message' in event);
 
 /** Returns the time of each race, with the start of its hold. */
-async function race(punctual, { late = [], steps = [], ...aim } = {}) {
+async function race(punctual, { late = [], steps = [], onLimit, ...aim } = {}) {
   const log = toLog(punctual);
   const exchange = {
     client: 'client',
@@ -49,6 +55,7 @@ async function race(punctual, { late = [], steps = [], ...aim } = {}) {
     events: listMessages(log),
     steps,
     logWith,
+    onLimit,
   });
   return Array.fromAsync(races, ({ at, delaying }) => [at, ...delaying.map((hold) => hold.at)]);
 }
@@ -99,3 +106,17 @@ test('the deadline of a handshake is raced by delaying the answer that clears it
     [600.01, 100.99],
   ]);
 });
+
+test.each([
+  [MAX_RACED_TIMERS, 0],
+  [MAX_RACED_TIMERS + 1, 1],
+])(
+  '%i callers of a helper are raced up to the limit, which is reported %i times',
+  async (count, expected) => {
+    const events = Array.from({ length: count }, (_, site) => send(60 + 10 * site, site)).flat();
+    let reports = 0;
+    const races = await race([OPEN, ...events], { onLimit: () => reports++ });
+    expect(races).toHaveLength(2 * MAX_RACED_TIMERS);
+    expect(reports).toBe(expected);
+  },
+);

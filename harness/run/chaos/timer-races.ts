@@ -15,6 +15,9 @@ const LEAD_MS: Ms = 3;
 const INSTANT_MS: Ms = 0.01;
 /** The deadline of a heartbeat fires within this many promises. A judgement call. */
 const DEADLINE_PROMISES = 3;
+// Each race and each late answer takes trials of its own. These limits per exchange are judgement calls.
+export const MAX_RACED_TIMERS = 30;
+const MAX_LATE_ANSWERS = 10;
 
 /** Times count from the end of the warm-up. */
 export interface TimerRace {
@@ -33,6 +36,8 @@ export interface RacedExchange {
   readonly steps: readonly Ms[];
   /** Logs the exchange with one more fault, until that ends. */
   logWith(hold: ChaosFault): Promise<EventLog | undefined>;
+  /** Called if the exchange has more timers than are raced. */
+  onLimit(): void;
 }
 
 export async function* generateTimerRaces(raced: RacedExchange): AsyncGenerator<TimerRace> {
@@ -42,11 +47,16 @@ export async function* generateTimerRaces(raced: RacedExchange): AsyncGenerator<
   const span = { from: events[0]!.at, until: events.at(-1)!.at };
   const window = getAimWindow(promise);
   const racedKinds = new Set<string>();
+  const limit = <Item>(items: readonly Item[], count: number): Item[] => {
+    if (items.length > count) raced.onLimit();
+    return items.slice(0, count);
+  };
   const listNewMoments = (firings: readonly TimerFiring[], source: EventLog, tried: readonly Ms[]): Ms[] => {
     const unraced = firings.filter((firing) => !racedKinds.has(firing.kind) && canRace(firing, exchange));
-    const byKind = Map.groupBy(unraced, ({ kind }) => kind);
-    for (const kind of byKind.keys()) racedKinds.add(kind);
-    const moments = [...byKind.values()].flatMap(([first]) => listMoments(first!, exchange, source, tried));
+    const firsts = [...Map.groupBy(unraced, ({ kind }) => kind).values()].map(([first]) => first!);
+    const chosen = limit(firsts, MAX_RACED_TIMERS - racedKinds.size);
+    for (const { kind } of chosen) racedKinds.add(kind);
+    const moments = chosen.flatMap((firing) => listMoments(firing, exchange, source, tried));
     return [...new Set(moments)].filter((at) => at < window);
   };
 
@@ -54,7 +64,7 @@ export async function* generateTimerRaces(raced: RacedExchange): AsyncGenerator<
   if (rival !== 'answer') for (const at of punctual) yield { at, delaying: [] };
   if (!racesDeadlines) return;
 
-  for (const sentAt of reconnects ? listAwaitedAnswers(log, span) : [span.from]) {
+  for (const sentAt of reconnects ? limit(listAwaitedAnswers(log, span), MAX_LATE_ANSWERS) : [span.from]) {
     const from = roundToMicroseconds(sentAt - INSTANT_MS - log.warmup);
     const until = reconnects ? window : from + DEADLINE_PROMISES * promise;
     const lateLog = await raced.logWith(buildHold(client, from, until));

@@ -45,6 +45,7 @@ const DUPLICATE =
   'violated: the client kept 2 connections open for 39 s after it had reconnected, and had 1 before the faults';
 const POOL = 'not judged: possible-pool';
 const LONG_CUT = [impairAt({ cut: 'drop' }, 20_000, 50_000)];
+const HELD_THEN_RESET = [impairAt({ cut: 'hold' }, 15_000, 20_000), resetAt(20_000)];
 const shareOneUpCall = (at: number): LiteralCounts => ({ upCalls: at > 20_500 ? 2 : 1 });
 const listPoolTimes = (size: number): number[] => [20_500, ...Array(size - 1).fill(21_000)];
 
@@ -83,6 +84,12 @@ test.each<[string, LiteralConnectionTrial, string]>([
     'a fault delayed the answers',
     reopen(TWICE, { faults: [impairAt({ cut: 'drop' }, 20_000, 20_400)] }),
     'not judged: possible-pool',
+  ],
+  ['a race held an answer back', reopen(TWICE, { faults: HELD_THEN_RESET }), DUPLICATE],
+  [
+    'a pool had begun to grow while an answer was held back',
+    reopen(TWICE, { faults: HELD_THEN_RESET, events: [...connectAt(17_000, 9), ...disconnectAt(20_000, 9)] }),
+    POOL,
   ],
   [
     'a refusal too short to delay an answer',

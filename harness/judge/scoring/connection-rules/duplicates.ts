@@ -182,9 +182,10 @@ function hasComeUpTwice(history: ConnectionHistory, client: NodeId, renewed: rea
  */
 function hasOtherReason(history: ConnectionHistory, socket: SocketLife, first: SocketLife): boolean {
   const { faults, firstFaultAt, promise } = history;
-  const isReportedApart = history
+  const up = history
     .list('up')
-    .some(({ node, connection }) => node !== 'server' && connection === socket.connection);
+    .find(({ node, connection }) => node !== 'server' && connection === socket.connection);
+  const isReportedApart = up !== undefined;
   const isLateSecond =
     isReportedApart && firstFaultAt < MIN_LASTING_MS && socket.beganAt - first.openedAt > firstFaultAt;
   // Late answers make no client open a further WebSocket or event stream.
@@ -193,9 +194,27 @@ function hasOtherReason(history: ConnectionHistory, socket: SocketLife, first: S
     (fault) =>
       fault.from <= socket.beganAt &&
       socket.beganAt <= fault.until + BACKLOG_PROMISES * promise &&
-      delaysAnswers(history, fault),
+      delaysAnswers(history, fault) &&
+      !(up && isHoldWithoutDemand(history, up.node, fault)),
   );
   return isLateSecond || isOnDemand;
+}
+
+/**
+ * Whether a fault held packets back, as a race does, and the client began no connection beside one that was
+ * waiting for them. A pool would have, so this client's later duplicates are no growth of a pool.
+ */
+function isHoldWithoutDemand(
+  history: ConnectionHistory,
+  client: NodeId,
+  { effect, from, until }: InjectedFault,
+): boolean {
+  if (!targetsLinks(effect) || effect.impairment.cut !== 'hold') return false;
+  const held = history.listSockets(client).filter(({ beganAt }) => beganAt <= until);
+  const attempts = history.list('connect', client).filter(({ at }) => at >= from);
+  return !attempts.some(({ at, connection }) =>
+    held.some((socket) => socket.connection !== connection && socket.beganAt <= at && at < socket.closedAt),
+  );
 }
 
 /** Whether each connection that comes up is known to be a WebSocket or an event stream. */

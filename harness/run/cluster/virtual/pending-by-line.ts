@@ -1,7 +1,10 @@
-/** Counts the pending timers of a machine by the line that set them, so that one line cannot hide another's leak. */
+/**
+ * Counts the pending timers of a machine by the line that set them, so that one line cannot hide another's leak.
+ * The line may be that of a helper, so its timers are also counted by their callers.
+ */
 import { LONG_TIMER_MS } from '../../../base/event-log.ts';
-import type { TrialPlan } from '../../../base/model.ts';
-import { isInSchedulerPackage } from '../../../base/scheduler-frames.ts';
+import type { Ms, TrialPlan } from '../../../base/model.ts';
+import { listTimerLines } from '../../../base/scheduler-frames.ts';
 import { captureProgramCallSite } from '../event-log/call-stack.ts';
 import type { VirtualHost } from './network/host.ts';
 import { getCurrentProcess, runAsHarness } from './runtime/current.ts';
@@ -12,6 +15,7 @@ import type { ListedTimer } from './runtime/timers.ts';
 const MIN_FAULTS = 20;
 const MAX_LOOKUPS = 20_000;
 const MAX_LINES = 100;
+const MAX_CALLERS = 200;
 
 const REPEAT = Symbol('repeat');
 const counters = new WeakMap<VirtualHost, PendingByLine>();
@@ -23,8 +27,10 @@ export function isWorthCountingByLine({ faultEvents }: TrialPlan): boolean {
 }
 
 export class PendingByLine {
-  readonly #indexByLine = new Map<string, number>();
-  readonly #indexByTimer = new WeakMap<object, number>();
+  readonly #lines = new Set<string>();
+  readonly #groupByCallers = new Map<string, string>();
+  readonly #indexByGroup = new Map<string, number>();
+  readonly #indexesByTimer = new WeakMap<object, readonly number[]>();
   #lookups = 0;
 
   constructor(host: VirtualHost) {
@@ -33,28 +39,40 @@ export class PendingByLine {
   }
 
   get #isOverLimit(): boolean {
-    return this.#lookups > MAX_LOOKUPS || this.#indexByLine.size > MAX_LINES;
+    return this.#lookups > MAX_LOOKUPS || this.#lines.size > MAX_LINES;
   }
 
   /** Must be called while the program sets the timer. */
-  addTimer(timer: object): void {
+  addTimer(timer: object, delay: Ms): void {
     if (this.#isOverLimit) return;
     this.#lookups++;
-    const frames = runAsHarness(captureProgramCallSite)?.frames ?? [];
-    const frame = frames.find((candidate) => !isInSchedulerPackage(candidate)) ?? frames[0];
-    const line = frame ? `${frame.file}:${frame.line}:${frame.column}` : 'unknown';
-    const index = this.#indexByLine.get(line) ?? this.#indexByLine.size;
-    this.#indexByLine.set(line, index);
-    this.#indexByTimer.set(timer, index);
+    const lines = listTimerLines(runAsHarness(captureProgramCallSite)?.frames ?? []);
+    const [line = 'unknown'] = lines;
+    const callers = lines.join(' ');
+    this.#lines.add(line);
+    // Callers that begin with the same delay count together, because one may take over the other's timers.
+    if (!this.#groupByCallers.has(callers) && this.#groupByCallers.size < MAX_CALLERS)
+      this.#groupByCallers.set(callers, `${line} ${delay}`);
+    const groups = [line, this.#groupByCallers.get(callers)].filter((group) => group !== undefined);
+    this.#indexesByTimer.set(
+      timer,
+      groups.map((group) => this.#getIndex(group)),
+    );
   }
 
-  /** Lines are in the order of their first timer. Returns undefined if not all were looked up. */
+  #getIndex(group: string): number {
+    const index = this.#indexByGroup.get(group) ?? this.#indexByGroup.size;
+    this.#indexByGroup.set(group, index);
+    return index;
+  }
+
+  /** Groups are in the order of their first timer. Returns undefined if not all were looked up. */
   count(pending: readonly ListedTimer[]): number[] | undefined {
     if (this.#isOverLimit) return undefined;
-    const counts = new Array<number>(this.#indexByLine.size).fill(0);
+    const counts = new Array<number>(this.#indexByGroup.size).fill(0);
     for (const { timer, delay, repeats } of pending) {
-      const index = this.#indexByTimer.get(timer);
-      if (index !== undefined && (repeats || delay <= LONG_TIMER_MS)) counts[index]!++;
+      if (!repeats && delay > LONG_TIMER_MS) continue;
+      for (const index of this.#indexesByTimer.get(timer) ?? []) counts[index]!++;
     }
     return counts;
   }
@@ -67,9 +85,9 @@ function installCreationHook(): void {
     get(this: { [REPEAT]?: unknown }) {
       return this[REPEAT];
     },
-    set(this: { [REPEAT]?: unknown }, period: unknown) {
+    set(this: { [REPEAT]?: unknown; readonly _idleTimeout: Ms }, period: unknown) {
       const owner = getCurrentProcess();
-      if (owner && this[REPEAT] === undefined) counters.get(owner.host)?.addTimer(this);
+      if (owner && this[REPEAT] === undefined) counters.get(owner.host)?.addTimer(this, this._idleTimeout);
       this[REPEAT] = period;
     },
   });

@@ -1,0 +1,51 @@
+/** Finds the causes by which the known failures of earlier versions name a failure, so that they keep matching. */
+import type { EventLog } from '../../base/event-log.ts';
+import type { Diagnosis } from '../../base/result/failure.ts';
+import { formatFrame } from '../../base/scheduler-frames.ts';
+import { SourceLocator } from './locate.ts';
+import type { RuleFinding } from './rules/rule.ts';
+import { findTimerHelpers, findTimerOnlyFiles } from './timer-helpers.ts';
+
+export interface FormerCause {
+  readonly diagnosis?: Pick<Diagnosis, 'rule'>;
+  readonly otherFiles?: readonly string[];
+}
+
+/**
+ * Until 0.7.0, the spelling of a timer helper decided whether it was skipped, and so the file and the diagnosis.
+ * Both outcomes are tried.
+ */
+export function listFormerCauses(
+  log: EventLog,
+  diagnose: (locator: SourceLocator) => RuleFinding | undefined,
+  current: RuleFinding | undefined,
+): FormerCause[] {
+  const helpers = findTimerHelpers(log);
+  const timerFiles = findTimerOnlyFiles(log);
+  const possible = log.sites.flatMap(({ frames }) => frames.filter(({ file }) => timerFiles.has(file)));
+  const alternatives = [new Set<string>(), new Set([...helpers, ...possible.map(formatFrame)])];
+  const locators = alternatives
+    .filter(({ size }) => size !== helpers.size)
+    .map((skipped) => new SourceLocator(log, skipped));
+  return [
+    ...nameCauses(current, new SourceLocator(log, helpers)),
+    ...locators.flatMap((locator) => nameCauses(diagnose(locator), locator)),
+  ];
+}
+
+/** Returns the cause of a finding, and the one that flatline 0.6.0 gave it. */
+function nameCauses(finding: RuleFinding | undefined, locator: SourceLocator): FormerCause[] {
+  if (!finding) return [{ otherFiles: [] }];
+  return [
+    nameCause(finding, locator),
+    nameCause(finding.former ?? finding, locator.toFormerLocator() ?? locator),
+  ];
+}
+
+function nameCause(
+  { diagnosis, call, otherCalls = [] }: NonNullable<RuleFinding['former']>,
+  locator: SourceLocator,
+): FormerCause {
+  const otherFiles = [call, ...otherCalls].flatMap((any) => locator.locate(any)?.file ?? []);
+  return { ...(diagnosis && { diagnosis }), otherFiles };
+}

@@ -1,0 +1,83 @@
+import { expect, test } from 'vitest';
+import { listFormerCauses } from './former-causes.ts';
+import { findTimerHelpers } from './timer-helpers.ts';
+
+/** Each event may have a `stack`, such as `app:1 app:20`, from its innermost frame. */
+function toLog(...written) {
+  const stacks = [...new Set(written.flat().flatMap(({ stack }) => stack ?? []))];
+  const toFrame = (place) => ({ file: place.split(':')[0], line: Number(place.split(':')[1]), column: 1 });
+  return {
+    sites: stacks.map((stack) => ({ frames: stack.split(' ').map(toFrame) })),
+    events: written
+      .flat()
+      .map(({ stack, ...event }) => ({ node: 'client', ...event, site: stack && stacks.indexOf(stack) })),
+  };
+}
+
+const set = (timer, delay, stack) => ({ kind: 'timer-set', timer, delay, stack });
+const clear = (timer, stack) => ({ kind: 'timer-cleared', timer, stack });
+const fire = (timer, stack) => [
+  { kind: 'timer-fired', timer },
+  { kind: 'write', stack, trigger: { kind: 'timer', timer } },
+];
+
+test.each([
+  [
+    'two timers that are pending together',
+    [set(1, 10, 'app:1 app:20'), set(2, 25, 'app:1 app:30')],
+    ['app:1:1'],
+  ],
+  [
+    'two sleeps that lead to different code',
+    [
+      set(1, 10, 'app:2 app:1 app:20'),
+      fire(1, 'app:21'),
+      set(2, 25, 'app:2 app:1 app:30'),
+      fire(2, 'app:31'),
+    ],
+    ['app:2:1', 'app:1:1'],
+  ],
+  [
+    'equal delays with different effects',
+    [set(1, 10, 'app:1 app:20'), set(2, 10, 'app:1 app:30'), fire(1, 'app:21'), fire(2, 'app:31')],
+    ['app:1:1'],
+  ],
+  [
+    'a single sleep from another file',
+    [set(1, 10, 'sleep:2 sleep:1 app:20'), fire(1, 'app:21')],
+    ['sleep:2:1', 'sleep:1:1'],
+  ],
+  ['a timer that runs the code of its own file', [set(1, 10, 'ping:1 app:20'), fire(1, 'app:40 ping:2')], []],
+  [
+    'a backoff that two handlers start',
+    [set(1, 10, 'app:1 app:20'), set(2, 25, 'app:1 app:30'), fire(1, 'app:5'), fire(2, 'app:5')],
+    [],
+  ],
+  ['a deadline that two handlers leak', [set(1, 10, 'app:1 app:20'), set(2, 10, 'app:1 app:30')], []],
+  [
+    'a deadline that replaces itself with another delay',
+    [
+      set(1, 10, 'app:2 app:20'),
+      clear(1, 'app:1 app:30'),
+      set(2, 25, 'app:2 app:30'),
+      set(3, 25, 'app:2 app:30'),
+    ],
+    [],
+  ],
+  [
+    'code that both ends share',
+    [set(1, 10, 'app:1 app:20'), { ...set(2, 25, 'app:1 app:30'), node: 'server' }],
+    [],
+  ],
+])('finds the helpers of %s', (_, events, helpers) => {
+  expect([...findTimerHelpers(toLog(...events))]).toEqual(helpers);
+});
+
+test.each([
+  ['is skipped', [set(1, 10, 'later:1 app:20'), set(2, 25, 'later:1 app:30')]],
+  ['is not recognised', [set(1, 10, 'later:1 app:20')]],
+])('if a helper %s, a known failure may name its file or that of its caller', (_, events) => {
+  const finding = { call: { site: 0 } };
+  const causes = listFormerCauses(toLog(...events), () => finding, finding);
+  expect(new Set(causes.flatMap(({ otherFiles }) => otherFiles))).toEqual(new Set(['later', 'app']));
+});
