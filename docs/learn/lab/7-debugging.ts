@@ -124,6 +124,8 @@ const EMPTY_SCOPE: SimulatedLabTrial['scope'] = {
   failovers: [],
   observedTime: 0,
   reachable: 0,
+  uptime: 0,
+  rewarming: 0,
 };
 
 const ROW_HEIGHT_PX = 66;

@@ -15,6 +15,8 @@ const times = (factor: number) => ({
   struck: 16 * factor,
   unscoredFaults: 17 * factor,
   allowed: 25 * factor,
+  uptime: 26 * factor,
+  rewarming: 27 * factor,
   unwatched: 21 * factor,
   persistent: { count: 17 * factor, endless: 18 * factor },
   readmissions: {

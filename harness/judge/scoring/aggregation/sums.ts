@@ -2,12 +2,14 @@
  * Defines a candidate's raw counts and times. Unlike ratios, these totals can be summed over trials,
  * scenarios and machines.
  */
+
 import type { Ms } from '../../../base/model.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
 import type { FalsePositiveCause } from '../observation.ts';
 import { type PeerReadmissionCounts, ZERO_READMISSION_COUNTS } from '../persistence.ts';
+import type { RewarmTimes } from '../rewarm.ts';
 
-export interface CandidateSums {
+export interface CandidateSums extends RewarmTimes {
   /** The number of crashes that were planned in scored time. */
   readonly planned: number;
   /**
@@ -71,6 +73,8 @@ export const ZERO_CANDIDATE_SUMS: CandidateSums = {
   blocks: 0,
   suspected: 0,
   allowed: 0,
+  uptime: 0,
+  rewarming: 0,
   reachable: 0,
   suspectedReachable: 0,
   struck: 0,
@@ -163,6 +167,8 @@ export function addCandidateSums(
     blocks: a.blocks + b.blocks,
     suspected: addTimes(a.suspected, b.suspected),
     allowed: addTimes(a.allowed, b.allowed),
+    uptime: addTimes(a.uptime, b.uptime),
+    rewarming: addTimes(a.rewarming, b.rewarming),
     reachable: addTimes(a.reachable, b.reachable),
     suspectedReachable: addTimes(a.suspectedReachable, b.suspectedReachable),
     struck: a.struck + b.struck,

@@ -1,0 +1,63 @@
+/** Accounts for the time that `rewarm` keeps from being scored. */
+import type { Ms, Threshold } from '../../base/model.ts';
+import type { ResultWarning } from '../../base/result.ts';
+import { findMax } from '../../base/stats/arrays.ts';
+import { formatPercent } from '../../base/util/units.ts';
+import { totalSpanDuration } from '../../trace/timeline.ts';
+import { judgeThreshold, type PredeterminedVerdict, type ThresholdEstimate } from './checks/verdict.ts';
+import { computeObservedTime, type PairScoringContext } from './observation.ts';
+
+// The following fractions are judgement calls.
+const MAX_UNREPORTED_FRACTION = 0.5;
+const MAX_FRACTION_FOR_PASS = 0.9;
+
+const REMEDY = 'to measure false positives, use a scenario with a shorter `rewarm` or fewer restarts';
+
+/** Times that are summed over all observer–peer pairs. */
+export interface RewarmTimes {
+  /** The time in scored phases in which both the peer and its observer were up. */
+  readonly uptime: Ms;
+  /** The part of `uptime` in which false positives did not count, because one of them had restarted. */
+  readonly rewarming: Ms;
+}
+
+export function measureRewarm(view: PairScoringContext): RewarmTimes {
+  const { truth, time, rewarm } = view;
+  const counted = totalSpanDuration(time!.alive);
+  const hasRestart = truth.lives.length > 1 || truth.observed.incarnation > 0;
+  if (!hasRestart || rewarm === 0) return { uptime: counted, rewarming: 0 };
+  const uptime = totalSpanDuration(computeObservedTime({ ...view, rewarm: 0 }).alive);
+  return { uptime, rewarming: uptime - counted };
+}
+
+/** @param rows the times of each configuration */
+export function warnOfRewarm(rows: readonly RewarmTimes[]): ResultWarning[] {
+  const fraction = findMax([0, ...rows.map(computeRemovedFraction)]);
+  if (fraction <= MAX_UNREPORTED_FRACTION) return [];
+  return [{ id: 'long-rewarm', message: describeRemovedTime(fraction), advice: REMEDY }];
+}
+
+/** Withholds the pass of a count of false positives that covers almost no time. A rate knows its exposure. */
+export function judgeRewarmedCount(
+  threshold: Threshold,
+  estimate: ThresholdEstimate,
+  times: RewarmTimes,
+): PredeterminedVerdict | undefined {
+  const fraction = computeRemovedFraction(times);
+  if (!threshold.metric.startsWith('false_positives') || fraction <= MAX_FRACTION_FOR_PASS) return undefined;
+  const { verdict, why } = judgeThreshold(threshold, estimate);
+  if (verdict !== 'pass') return undefined;
+  return {
+    verdict: 'inconclusive',
+    why: `${why}, but ${describeRemovedTime(fraction)}; ${REMEDY}`,
+    moreObservedTime: Number.POSITIVE_INFINITY,
+  };
+}
+
+function computeRemovedFraction({ uptime, rewarming }: RewarmTimes): number {
+  return uptime > 0 ? rewarming / uptime : 0;
+}
+
+function describeRemovedTime(fraction: number): string {
+  return `\`rewarm\` left ${formatPercent(fraction)} of the time in which peers were up unscored`;
+}
