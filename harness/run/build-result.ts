@@ -7,9 +7,9 @@ import type { FlatlineError } from '../base/util/errors.ts';
 import { deriveFindings } from '../judge/scoring/findings.ts';
 import { perCandidateMetrics } from '../judge/scoring/metrics.ts';
 import { scenarioMetrics } from '../judge/scoring/overhead/overhead.ts';
-import { redirectHints, voidDependentPasses } from '../judge/scoring/real-systems/prerequisites.ts';
 import { formatReportCommand, type RunManifest } from '../trace/run-folder.ts';
-import { acceptKnownFailures, listUnmatchedCauses } from './known-failures.ts';
+import { concludeRun, type KnownCauseJudge } from './conclude.ts';
+import { listUnmatchedCauses } from './known-failures.ts';
 import { filterScenariosByCluster, type RunRequest } from './request.ts';
 import { measureSimulationSpeed } from './simulation-speed.ts';
 
@@ -31,19 +31,19 @@ export function describeRunEnding(run: {
   return { tookMs, state: 'interrupted', ...(hasRepeats && { answered: true }) };
 }
 
-/** Builds the result of a run, including its findings. */
-export function buildResult(
+/** Concludes the scored scenarios, and builds the result of a run with its findings. */
+export async function buildResult(
   manifest: Omit<RunManifest, 'directory' | 'scenarios'>,
   { scenarios, pooled }: Pick<Result, 'scenarios' | 'pooled'>,
   ending: Ending,
   folder: string,
-): Result {
+  acceptKnownCauses: KnownCauseJudge,
+): Promise<Result> {
   const { id, flatline, startedAt, machine, shard, inconclusive, skipped, knownFailures } = manifest;
-  const accepted = acceptKnownFailures(scenarios, knownFailures);
-  const scores = { scenarios: voidDependentPasses(redirectHints(accepted)), pooled };
+  const scores = { scenarios: await concludeRun(scenarios, knownFailures, acceptKnownCauses), pooled };
   const findings = deriveFindings({ ...scores, ...ending, inconclusive, ...(shard && { shard }) });
   const isWholeRun = ending.state === 'complete' && !shard && !skipped?.some(({ notRun }) => notRun);
-  const unmatchedCauses = isWholeRun ? listUnmatchedCauses(accepted, knownFailures) : [];
+  const unmatchedCauses = isWholeRun ? listUnmatchedCauses(scores.scenarios, knownFailures) : [];
   return {
     schema: RESULT_SCHEMA,
     id,

@@ -8,6 +8,7 @@ import { silentProgress } from '../base/progress.ts';
 import { asFlatlineError } from '../base/util/errors.ts';
 import { deriveFindings } from '../judge/scoring/findings.ts';
 import { scoreRun } from '../judge/scoring/score.ts';
+import { acceptNoCause, concludeRun } from './conclude.ts';
 import { prepareToxiproxy } from './prepare.ts';
 import type { RunRequest } from './request.ts';
 import { filterScenariosByCluster } from './request.ts';
@@ -32,7 +33,8 @@ export async function reportPrimaryResults(
   scoreCache: ScoreCache,
   elapsedMs: () => Ms,
 ): Promise<void> {
-  const scores = await scoreRun(primary.scenarios, folder, scoreCache);
+  const { scenarios, pooled } = await scoreRun(primary.scenarios, folder, scoreCache);
+  const scores = { scenarios: await concludeRun(scenarios, primary.knownFailures, acceptNoCause), pooled };
   const tookMs = elapsedMs();
   const findings = deriveFindings({ ...scores, state: 'complete', inconclusive: primary.inconclusive });
   primary.progress.answered?.({ ...scores, findings, tookMs });

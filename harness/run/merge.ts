@@ -33,6 +33,7 @@ import type { RecordedTrial } from '../trace/trace.ts';
 import { buildResult } from './build-result.ts';
 import { mergeShrunkFailures } from './chaos/shrunk.ts';
 import { runTrialsInRounds } from './cluster/trials.ts';
+import type { KnownCauseJudge } from './conclude.ts';
 import { decideExitCode, findRunError } from './exit-code.ts';
 import { mergeFailures, repeatsShrunkFailure } from './failures/merge-failures.ts';
 import { mergeKnownCauses } from './failures/merge-known-causes.ts';
@@ -128,10 +129,9 @@ export async function mergeRuns({ folders, out, name, stop, say }: MergeRequest)
       run.folder,
       scoreCache,
     );
-    const accepted = scenarios.map((scenario) =>
-      mergeKnownCauses(scenario, merged.find(({ planned }) => planned.id === scenario.id)!.partResults),
-    );
-    const scored = [...accepted, ...traces.flatMap((trace) => findReplayResults(parts, trace))];
+    const acceptKnownCauses: KnownCauseJudge = (scenario) =>
+      mergeKnownCauses(scenario, merged.find(({ planned }) => planned.id === scenario.id)?.partResults ?? []);
+    const scored = [...scenarios, ...traces.flatMap((trace) => findReplayResults(parts, trace))];
     const shrunk = mergeShrunkFailures(
       parts.flatMap((part) => part.result?.shrunk ?? []),
       run.folder,
@@ -139,7 +139,13 @@ export async function mergeRuns({ folders, out, name, stop, say }: MergeRequest)
     );
     const failures = mergeFailures(parts, shrunk, run.folder);
     const result: Result = {
-      ...buildResult(manifest, { scenarios: scored, pooled }, mergeEndings(parts), run.folder),
+      ...(await buildResult(
+        manifest,
+        { scenarios: scored, pooled },
+        mergeEndings(parts),
+        run.folder,
+        acceptKnownCauses,
+      )),
       ...(shrunk.length > 0 && { shrunk }),
       ...(failures.length > 0 && { failures }),
     };
@@ -237,6 +243,7 @@ function withUniqueIds(merged: readonly MergedScenario[]): MergedScenario[] {
       ...scenario,
       manifest: { ...manifest, ...names },
       planned: { ...scenario.planned, ...names },
+      knownFailures: scenario.knownFailures.map((entry) => `${cluster}.${entry}`),
     };
   });
 }

@@ -2,6 +2,7 @@
  * Reads runs back from disk: scores runs that were killed before they wrote a result, and finds the runs to
  * merge.
  */
+
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
@@ -14,7 +15,7 @@ import { assertHeapAvailable } from '../base/util/memory.ts';
 import { isObjectDetector } from '../judge/candidates/kinds.ts';
 import { poolScenarios, type ScoredScenario } from '../judge/scoring/aggregation/pool.ts';
 import { loadSavedScenarioScore, saveScenarioScore } from '../judge/scoring/saved.ts';
-import { ScenarioScorer } from '../judge/scoring/score.ts';
+import { scoreScenario } from '../judge/scoring/score.ts';
 import { readStoredResult } from '../judge/stored/result.ts';
 import {
   findNewestRunId,
@@ -27,6 +28,8 @@ import {
 } from '../trace/run-folder.ts';
 import { ScenarioTraceReader, scenarioTracePath, traceExists } from '../trace/run-traces.ts';
 import { buildResult } from './build-result.ts';
+import { FailureInquiry } from './failures/inquiry.ts';
+import { listKnownCauses } from './known-failures.ts';
 import { omitSkippedRows } from './skipped-rows.ts';
 
 /** The message for a run that has no `result.json`. */
@@ -76,7 +79,21 @@ export async function recoverRun(
     tookMs: Math.round(findLastWriteTime(folder) - Date.parse(manifest.startedAt)),
     state: running || hasAllResults(manifest, scores.scenarios) ? 'complete' : 'interrupted',
   } as const;
-  return { result: buildResult(manifest, scores, ending, folder), folder };
+  const { knownFailures = [], inconclusive } = manifest;
+  // A run that is still in progress is read again and again, and replays its failures itself.
+  const withCauses = manifest.scenarios.filter(
+    ({ id }) => !running && listKnownCauses(knownFailures, id).length > 0,
+  );
+  const plans = loadRecordedScenarios(folder, withCauses);
+  const inquiry = FailureInquiry.forRecorded(plans, { knownFailures, inconclusive, out }, folder);
+  try {
+    return {
+      result: await buildResult(manifest, scores, ending, folder, inquiry.judgeCausesIn(plans)),
+      folder,
+    };
+  } finally {
+    await inquiry.close();
+  }
 }
 
 /**
@@ -119,18 +136,13 @@ async function scoreRecorded(
       });
   }
   const path = scenarioTracePath(folder, planned.id);
-  const scorer = await ScenarioScorer.create(planned);
-  const trace = new ScenarioTraceReader(path, running);
-  for (const trial of trace.trials()) {
+  const openTrials = (): ScenarioTraceReader => new ScenarioTraceReader(path, running);
+  const scored = await scoreScenario(planned, openTrials, undefined, () => {
     assertHeapAvailable();
-    scorer.add(trial);
     // Yield to the event loop, so that the progress display stays alive.
-    await turn();
-  }
-  if (scorer.trialCount === 0) return undefined;
-  const rereadTrials = () => new ScenarioTraceReader(path, running).trials();
-  const scored = await scorer.score(trace.run.engine, trace.earlyStop, rereadTrials);
-  if (!running) saveScenarioScore(folder, scored);
+    return turn();
+  });
+  if (scored && !running) saveScenarioScore(folder, scored);
   return scored;
 }
 

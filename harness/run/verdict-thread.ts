@@ -2,7 +2,6 @@
  * The entry point of the thread that judges live connection scenarios. On the main thread, that work would delay
  * the faults of the trials that are still running.
  */
-import { silentProgress } from '../base/progress.ts';
 import type { ScenarioManifest } from '../trace/run-folder.ts';
 import { type JudgedScenario, judgeEndedScenario } from './ended-scenario.ts';
 import { FailureInquiry } from './failures/inquiry.ts';
@@ -25,11 +24,7 @@ export default async function judgeRecordedScenario({
   const [recorded] = loadRecordedScenarios(folder, [scenario]);
   if (!recorded) return undefined;
   const planned = omitSkippedRows(recorded, scenario.skippedRows ?? []);
-  const stop = new AbortController().signal;
-  const inquiry = new FailureInquiry(
-    { ...options, scenarios: [planned], stop, progress: silentProgress },
-    folder,
-  );
+  const inquiry = FailureInquiry.forRecorded([planned], options, folder);
   try {
     return await judgeEndedScenario(planned, options.knownFailures, {
       folder,
