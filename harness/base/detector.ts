@@ -1,5 +1,6 @@
 /** The interfaces that detectors and wrappers implement, and the functions that define them. */
 import type * as z from 'zod';
+import { detectorClock } from './detector-clock.ts';
 import type { Ms } from './model.ts';
 import {
   buildParamSchema,
@@ -13,8 +14,8 @@ import {
 
 /**
  * Monitors one peer: takes each heartbeat and returns a deadline, the time at which it will suspect the peer
- * unless another heartbeat arrives. A detector must not use clocks, timers or randomness, so that the same
- * heartbeats give the same deadlines in live runs, simulations and replays.
+ * unless another heartbeat arrives. A detector must not use timers or randomness, and its clocks show the
+ * trial's time, so that the same heartbeats give the same deadlines in live runs, simulations and replays.
  */
 export interface Detector {
   /**
@@ -392,6 +393,7 @@ export class FamilyDetector implements Detector {
 function adaptLevelDetector(inner: LevelDetector, threshold: number): Detector {
   const horizon: Ms = 30 * 24 * 3_600_000;
   const level = (now: Ms): number => {
+    detectorClock.now = now;
     const suspicion = inner.suspicion(now);
     if (Number.isNaN(suspicion)) throw new RangeError(`the suspicion level at ${now} ms is not a number`);
     return suspicion;

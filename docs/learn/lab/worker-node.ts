@@ -6,6 +6,7 @@ import fixed from '../../../detectors/fixed.ts';
 import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
 import { type DetectorDefinition, withWrapperParams } from '../../../harness/base/detector.ts';
 import { getErrorMessage } from '../../../harness/base/util/errors.ts';
+import { supplyTrialClock } from '../../../harness/judge/candidates/clock/supply.ts';
 import { Replay } from '../../../harness/judge/candidates/replay.ts';
 
 let readerDetector: { readonly file: string; definition?: DetectorDefinition } | undefined;
@@ -13,7 +14,7 @@ let readerDetector: { readonly file: string; definition?: DetectorDefinition } |
 /** Loads the reader's detector, which `loadDetector` then returns instead of the fixed timeout. */
 export function registerReaderDetector(file: string, load: () => DetectorDefinition): void {
   readerDetector = { file };
-  readerDetector.definition = load();
+  readerDetector.definition = supplyTrialClock(load());
 }
 
 /** A stand-in that always reports 0 bytes, because no exercise checks a detector's memory. */
@@ -42,6 +43,13 @@ export function messageWithSourceLocation(thrown: unknown): string {
   return isInReaderCode
     ? `${getErrorMessage(thrown)} (${readerDetector!.file}:${line}:${column})`
     : getErrorMessage(thrown);
+}
+
+/** Formats the line of the reader's code that led to a call. */
+export function formatCallLocation(stack: string): string {
+  const { readerLines = 0 } = globalThis as { readerLines?: number };
+  const frame = [...stack.matchAll(/blob:\S*:(\d+):(\d+)/g)].find(([, line]) => Number(line) <= readerLines);
+  return frame && readerDetector ? ` at ${readerDetector.file}:${frame[1]}:${frame[2]}` : '';
 }
 
 /**

@@ -19,7 +19,7 @@ describe('detectors check', () => {
   });
 
   test.each([
-    ['clock.ts', /Date\.now\(\).*clock\.ts:\d+:\d+/],
+    ['timer.ts', /setTimeout\(\).*timer\.ts:\d+:\d+/],
     ['shared.ts', /✗/],
     ['falling.ts', /✗/],
     ['outage.ts', /✗.*outage/],

@@ -1,5 +1,5 @@
 /** Finds the user's own code in the stack of an error. */
-import { isAbsolute, sep } from 'node:path';
+import { isAbsolute, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** The layers of flatline that call a user's code. An installed package lies in `node_modules` anyway. */
@@ -36,4 +36,10 @@ export function findUserFrame(stack: string, entryFile: string): string | undefi
     isAbsolute(path) && !path.includes(`${sep}node_modules${sep}`) && !isInFlatline(path);
   const frame = parseErrorFrames(stack).find(({ path }) => path === entryFile || isOwn(path));
   return frame && `${frame.path}${frame.position}`;
+}
+
+/** Formats the user's line that led to a call, as in ` at mine.ts:3:7`. Empty if the stack has none. */
+export function formatCallLocation(stack: string): string {
+  const frame = findUserFrame(stack, '');
+  return frame === undefined ? '' : ` at ${relative('.', frame)}`;
 }

@@ -9,6 +9,7 @@ const NODE_ONLY_MODULES = [
   'harness/base/util/error-place.ts',
   'harness/base/util/memory.ts',
   'harness/base/util/package-manager.ts',
+  'harness/base/util/user-frame.ts',
   'harness/judge/candidates/bench/memory.ts',
   'harness/judge/candidates/load.ts',
 ].map((path) => join(packageRoot(), path));

@@ -1,6 +1,7 @@
 /** The contract that every detector must follow. Tests and `flatline detectors check` verify it. */
 import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model.ts';
+import { supplyTrialClock } from '../clock/supply.ts';
 import type { ContractClause, DetectorUnderTest } from './clause.ts';
 import { deadlineClauses } from './deadlines.ts';
 import { suspicionLevelClauses } from './levels.ts';
@@ -36,7 +37,7 @@ export function contractOf(
   { params = {}, interval = 1000, manyHeartbeats = 1_000_000 }: ContractOptions = {},
 ): { sentence: string; check: () => void }[] {
   const parsed = definition.params.parse(params) as Record<string, unknown>;
-  return buildContractChecks(definition, parsed, interval, manyHeartbeats);
+  return buildContractChecks(supplyTrialClock(definition), parsed, interval, manyHeartbeats);
 }
 
 /**

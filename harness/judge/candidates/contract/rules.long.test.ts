@@ -4,11 +4,11 @@ import { detectorWrappers } from '../../../../detectors/wrappers/index.ts';
 import { dropFamilyIfWrapped } from '../../../base/detector.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
 import { getDefaultSettingValues } from '../../../catalogue/systems/model/define.ts';
-import clock from '../../../dev/testing/broken/clock.ts';
 import falling from '../../../dev/testing/broken/falling.ts';
 import outage from '../../../dev/testing/broken/outage.ts';
 import shared from '../../../dev/testing/broken/shared.ts';
 import slower from '../../../dev/testing/broken/slower.ts';
+import timer from '../../../dev/testing/broken/timer.ts';
 import { loadDetector } from '../load.ts';
 import { resolveCandidatesByName } from '../resolve.ts';
 import { buildContractChecks, contractOf } from './index.ts';
@@ -62,11 +62,9 @@ function brokenClauses(definition: (typeof detectors)[string]): Record<string, s
 }
 
 describe('explains what is wrong with', () => {
-  test('a detector that reads the clock, with the place of the call', () => {
-    const broken = brokenClauses(clock);
-    expect(broken['does not read the clock or start timers']).toMatch(
-      /calls Date\.now\(\) at .*broken\/clock\.ts:\d+/,
-    );
+  test('a detector that sets a timer, with the place of the call', () => {
+    const broken = brokenClauses(timer);
+    expect(broken['uses no timers or real time']).toMatch(/calls setTimeout\(\) at .*broken\/timer\.ts:\d+/);
   });
 
   test('a detector that shares state between instances', () => {
@@ -105,6 +103,6 @@ describe('explains what is wrong with', () => {
 
 test('restores clocks and randomness after a check', () => {
   const before = [Date, Date.now, performance.now, Math.random, setTimeout];
-  brokenClauses(clock);
+  brokenClauses(timer);
   expect([Date, Date.now, performance.now, Math.random, setTimeout]).toEqual(before);
 });

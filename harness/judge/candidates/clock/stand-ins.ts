@@ -1,0 +1,130 @@
+/**
+ * Replaces the global clocks and timers during a call into a user's detector. Code can keep a reference to a
+ * stand-in, so outside such a call it behaves like the original.
+ */
+import { detectorClock } from '../../../base/detector-clock.ts';
+import type { Ms } from '../../../base/model.ts';
+
+/** The date at which each trial starts. It is not 0, which code often takes to mean "never". */
+export const TRIAL_EPOCH_MS: Ms = Date.UTC(2025, 0, 1);
+
+/** Learns what a detector does during a call. */
+export interface ClockListener {
+  onClockRead(): void;
+  onTimer(name: string): void;
+}
+
+function getGlobals() {
+  return { Date, now: performance.now, hrtime: process.hrtime, setTimeout, setInterval };
+}
+
+type Globals = ReturnType<typeof getGlobals>;
+
+function setGlobals(globals: Globals): void {
+  globalThis.Date = globals.Date;
+  performance.now = globals.now;
+  process.hrtime = globals.hrtime;
+  globalThis.setTimeout = globals.setTimeout;
+  globalThis.setInterval = globals.setInterval;
+}
+
+const originals = getGlobals();
+/** The globals that the stand-ins hide. In a user's test, they can be fakes. */
+let hidden = originals;
+/** Imports and calls can overlap. The last one to end restores the globals. */
+let installCount = 0;
+let isInCall = false;
+let listener: ClockListener | undefined;
+
+function readTrialTime(): Ms {
+  listener?.onClockRead();
+  return detectorClock.now;
+}
+
+function readDate(): Ms {
+  return isInCall ? TRIAL_EPOCH_MS + Math.floor(readTrialTime()) : originals.Date.now();
+}
+
+function TrialDate(...args: unknown[]): Date | string {
+  if (!new.target) return new originals.Date(readDate()).toString();
+  return Reflect.construct(originals.Date, args.length > 0 ? args : [readDate()], new.target);
+}
+TrialDate.prototype = Date.prototype;
+TrialDate.now = readDate;
+Object.setPrototypeOf(TrialDate, Date);
+
+function hrtime(since?: [number, number]): [number, number] {
+  if (!isInCall) return originals.hrtime(since);
+  const [startSeconds, startNanoseconds] = since ?? [0, 0];
+  const elapsed = Math.round(1e6 * (readTrialTime() - 1000 * startSeconds)) - startNanoseconds;
+  const seconds = Math.floor(elapsed / 1e9);
+  return [seconds, elapsed - 1e9 * seconds];
+}
+hrtime.bigint = (): bigint =>
+  isInCall ? BigInt(Math.round(1e6 * readTrialTime())) : originals.hrtime.bigint();
+
+/** A detector's timer would fire in real time, and keep the process alive, so it is cancelled at once. */
+function createCancelledTimer<Name extends 'setTimeout' | 'setInterval'>(name: Name): Globals[Name] {
+  return new Proxy(originals[name], {
+    apply(original, _, args) {
+      if (!isInCall) return Reflect.apply(original, globalThis, args);
+      listener?.onTimer(name);
+      const timer: NodeJS.Timeout = Reflect.apply(hidden[name], globalThis, args);
+      (name === 'setTimeout' ? clearTimeout : clearInterval)(timer);
+      return timer;
+    },
+  });
+}
+
+const standIns: Globals = {
+  Date: TrialDate as unknown as DateConstructor,
+  now: () => (isInCall ? readTrialTime() : originals.now.call(performance)),
+  hrtime,
+  setTimeout: createCancelledTimer('setTimeout'),
+  setInterval: createCancelledTimer('setInterval'),
+};
+
+function install(): void {
+  if (installCount++ > 0) return;
+  hidden = getGlobals();
+  setGlobals(standIns);
+}
+
+function uninstall(): void {
+  if (--installCount === 0) setGlobals(hidden);
+}
+
+/** Runs `call` while the clocks show the trial time `now`. */
+export function callAtTrialTime<T>(now: Ms, call: () => T): T {
+  const wasInCall = isInCall;
+  detectorClock.now = now;
+  install();
+  isInCall = true;
+  try {
+    return call();
+  } finally {
+    isInCall = wasInCall;
+    uninstall();
+  }
+}
+
+/** Reports the use of clocks and timers by the calls at trial time that `run` makes. */
+export function listenToClocks<T>(added: ClockListener, run: () => T): T {
+  const outer = listener;
+  listener = added;
+  try {
+    return run();
+  } finally {
+    listener = outer;
+  }
+}
+
+/** Runs an import, so that a module that saves a clock, as in `const now = Date.now`, gets the stand-in. */
+export async function importWithStandIns<T>(load: () => Promise<T>): Promise<T> {
+  install();
+  try {
+    return await load();
+  } finally {
+    uninstall();
+  }
+}

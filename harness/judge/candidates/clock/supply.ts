@@ -1,0 +1,168 @@
+/**
+ * Gives the trial's time to a user's detector that reads a clock. The instances of other detectors are not
+ * wrapped, so they lose no speed.
+ */
+import type { Detector, DetectorContext, DetectorDefinition, FamilyState } from '../../../base/detector.ts';
+import type { Ms } from '../../../base/model.ts';
+import { DAY } from '../../../base/util/units.ts';
+import { callAtTrialTime, listenToClocks, TRIAL_EPOCH_MS } from './stand-ins.ts';
+
+type Params = Record<string, unknown>;
+
+interface ClockUse {
+  readsClock: boolean;
+  /** The first timer that the detector set. */
+  timer?: { readonly name: string; readonly stack: string };
+}
+
+export interface ClockedDefinition extends DetectorDefinition {
+  /** Set for a user's detector. */
+  findClockUse?(params: Params, context: DetectorContext): Readonly<ClockUse>;
+}
+
+/**
+ * Returns a definition whose detectors see the trial's time.
+ * @param namesClock whether the source names a clock, which it may read too rarely for the probe to notice
+ */
+export function supplyTrialClock(definition: DetectorDefinition, namesClock = false): ClockedDefinition {
+  const uses = new Map<string, ClockUse>();
+  const findClockUse = (params: Params, context: DetectorContext): ClockUse => {
+    // Switches select code. Numbers rarely do, and a search tries thousands of them.
+    const key = Object.values(params)
+      .filter((value) => typeof value === 'string' || typeof value === 'boolean')
+      .join();
+    if (!uses.has(key)) uses.set(key, probeClockUse(definition, params, context));
+    return uses.get(key)!;
+  };
+  const needsClock = (params: Params, context: DetectorContext): boolean => {
+    if (namesClock) return true;
+    const { readsClock, timer } = findClockUse(params, context);
+    return readsClock || timer !== undefined;
+  };
+  const { family } = definition;
+  return {
+    ...definition,
+    findClockUse,
+    create: (params, context) =>
+      needsClock(params, context)
+        ? createClockedDetector(() => definition.create(params, context))
+        : definition.create(params, context),
+    ...(family && {
+      family: {
+        ...family,
+        create: (params, context) =>
+          needsClock(params, context)
+            ? createClockedState(() => family.create(params, context))
+            : family.create(params, context),
+      },
+    }),
+  };
+}
+
+/** Regular heartbeats, a lost one, and an outage. */
+const PROBE_SEQUENCE = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 13, 100, 101];
+
+function probeClockUse(definition: DetectorDefinition, params: Params, context: DetectorContext): ClockUse {
+  const use: ClockUse = { readsClock: false };
+  const onClockRead = (): void => {
+    use.readsClock = true;
+  };
+  const onTimer = (name: string): void => {
+    use.timer ??= { name, stack: new Error().stack ?? '' };
+  };
+  try {
+    listenToClocks({ onClockRead, onTimer }, () => {
+      const detector = callAtTrialTime(0, () => definition.create(params, context));
+      for (const seq of PROBE_SEQUENCE) {
+        const at = seq * context.interval;
+        callAtTrialTime(at, () => detector.heartbeat(at, seq, at));
+        callAtTrialTime(at, () => detector.suspicion?.(at));
+      }
+    });
+  } catch {
+    // An error is reported where the detector meets real input.
+  }
+  return use;
+}
+
+/** A detector or a family's state, which is called at trial time. */
+class ClockedInstance<T> {
+  inner: T;
+  /**
+   * Set until the first heartbeat if `create` read the clock. Monitoring starts with that heartbeat, whose time
+   * is not known in advance, so the instance is created again then.
+   */
+  #recreate: (() => T) | undefined;
+
+  constructor(create: () => T) {
+    const onClockRead = (): void => {
+      this.#recreate = create;
+    };
+    this.inner = listenToClocks({ onClockRead, onTimer: () => undefined }, () => callAtTrialTime(0, create));
+  }
+
+  callAt<R>(now: Ms, call: (inner: T) => R): R {
+    return callAtTrialTime(now, () => call(this.inner));
+  }
+
+  callForHeartbeat<R>(at: Ms, call: (inner: T) => R): R {
+    if (this.#recreate) this.inner = callAtTrialTime(at, this.#recreate);
+    this.#recreate = undefined;
+    return this.callAt(at, call);
+  }
+}
+
+type SharedMethods = Pick<Detector, 'overtaken' | 'suspicion'>;
+
+function wrapSharedMethods<T extends SharedMethods>(instance: ClockedInstance<T>): SharedMethods {
+  return {
+    ...(instance.inner.overtaken && {
+      overtaken: (at, seq, sentAt) => instance.callAt(at, (inner) => inner.overtaken!(at, seq, sentAt)),
+    }),
+    ...(instance.inner.suspicion && {
+      suspicion: (now) => instance.callAt(now, (inner) => inner.suspicion!(now)),
+    }),
+  };
+}
+
+function createClockedDetector(create: () => Detector): Detector {
+  const instance = new ClockedInstance(create);
+  // The smoke test explains a missing method.
+  if (typeof instance.inner?.heartbeat !== 'function') return instance.inner;
+  return {
+    heartbeat: (at, seq, sentAt) =>
+      instance.callForHeartbeat(at, (inner) => toTrialTime(inner.heartbeat(at, seq, sentAt), at)),
+    ...wrapSharedMethods(instance),
+    ...(instance.inner.stalled && {
+      stalled: (from, until) =>
+        instance.callAt(until, (inner) => toTrialTime(inner.stalled!(from, until), until)),
+    }),
+  };
+}
+
+function createClockedState(create: () => FamilyState): FamilyState {
+  const instance = new ClockedInstance(create);
+  const state = {
+    centre: 0,
+    spread: 0,
+    heartbeat(at: Ms, seq: number, sentAt: Ms): void {
+      instance.callForHeartbeat(at, (inner) => {
+        inner.heartbeat(at, seq, sentAt);
+        state.centre = toTrialTime(inner.centre, at);
+        state.spread = inner.spread;
+      });
+    },
+    ...wrapSharedMethods(instance),
+  };
+  return state;
+}
+
+/** A deadline this near to the supplied date is a date itself. A judgement call: no timeout is as long. */
+const MAX_DATE_DISTANCE_MS: Ms = 365 * DAY;
+
+/** Converts a deadline such as `Date.now() + timeout`. Any other value is returned as it is. */
+function toTrialTime(deadline: Ms, now: Ms): Ms {
+  const isDate =
+    typeof deadline === 'number' && Math.abs(deadline - now - TRIAL_EPOCH_MS) < MAX_DATE_DISTANCE_MS;
+  return isDate ? deadline - TRIAL_EPOCH_MS : deadline;
+}
