@@ -36,9 +36,19 @@ let installCount = 0;
 let isInCall = false;
 let listener: ClockListener | undefined;
 
+/**
+ * After this many reads at one time, each further read advances the clock by 1 µs, so that a busy wait ends. A
+ * judgement call: ten times the reads of a loop over the usual window of samples.
+ */
+const MAX_READS_AT_ONE_TIME = 10_000;
+const reads = { at: 0, count: 0 };
+
 function readTrialTime(): Ms {
   listener?.onClockRead();
-  return detectorClock.now;
+  const { now } = detectorClock;
+  reads.count = now === reads.at ? reads.count + 1 : 1;
+  reads.at = now;
+  return now + Math.max(0, reads.count - MAX_READS_AT_ONE_TIME) / 1000;
 }
 
 function readDate(): Ms {
@@ -98,6 +108,7 @@ function uninstall(): void {
 export function callAtTrialTime<T>(now: Ms, call: () => T): T {
   const wasInCall = isInCall;
   detectorClock.now = now;
+  reads.count = 0;
   install();
   isInCall = true;
   try {

@@ -120,3 +120,11 @@ test('a detector that reads the clock follows the contract', () => {
   const definition = defineDetector(suspectAfterThreeSeconds(() => Date.now()));
   for (const { check } of contractOf(definition, { manyHeartbeats: 1000 })) expect(check).not.toThrow();
 });
+
+test('a busy wait ends', async () => {
+  const definition = await loadFile(
+    '',
+    '() => { const end = Date.now() + 3; while (Date.now() < end); return Date.now(); }',
+  );
+  expect(definition.create({}, CONTEXT).heartbeat(50, 0, 0)).toBe(53);
+});
