@@ -137,9 +137,10 @@ describe('a rate', () => {
     expect(estimateRateFromBlocks(seconds([0], { suspected: [1000] })).high).toBeNull();
   });
 
-  test('from 7 blocks has no interval', () => {
+  test('from 7 blocks has only Markov’s lower bound', () => {
     expect(estimateRateFromBlocks(seconds(repeat(7, 2)))).toEqual({
-      ...NO_BOUNDS,
+      low: expect.closeTo(14 / 7000 / 20, 12),
+      high: null,
       value: 14 / 7000,
       count: 14,
       observedTime: 7000,

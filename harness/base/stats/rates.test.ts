@@ -56,7 +56,11 @@ test('clusters that are longer than a block are found all the same', () => {
 
 test('too few blocks give no interval, and a share of time has none either', () => {
   const few = [blocks([5, 0, 0, 3, 0, 0, 1].slice(0, MIN_BLOCKS_FOR_CI - 1))];
-  expect(estimateRateFromBlocks(few)).toMatchObject({ method: 'too few blocks', low: null, high: null });
+  expect(estimateRateFromBlocks(few)).toMatchObject({
+    method: 'too few blocks',
+    low: expect.closeTo(0.9 / 7 / 20, 12),
+    high: null,
+  });
   expect(suspectedTimeFractionBounds(few)).toEqual({ low: null, high: null });
 });
 

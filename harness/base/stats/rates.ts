@@ -145,7 +145,8 @@ function computeBlockRate(stretches: readonly TimeBlockSeries[]): RateEstimate {
     return { ...plain, observedTime: trusted, low: 0, high, method: 'unseen' };
   }
   const error = estimateClusterRobustError(computeResiduals(stretches, 'count', 'observedTime'));
-  if (!error) return { ...plain, clustering: null, ...UNBOUNDED_INTERVAL, method: 'too few blocks' };
+  if (!error)
+    return { ...plain, clustering: null, low: markovLowerBound(value), high: null, method: 'too few blocks' };
   const dispersion = error.variance / count;
   const clustered = dispersion > MAX_POISSON_DISPERSION;
   // Clustering is the dispersion (variance / mean), scaled up because the variance is itself uncertain. The
@@ -163,6 +164,14 @@ function computeBlockRate(stretches: readonly TimeBlockSeries[]): RateEstimate {
     high: (high * clustering) / observedTime,
     method: clustered ? 'clustered' : 'poisson',
   };
+}
+
+/**
+ * Returns a one-sided lower bound on a rate that holds however events cluster. By Markov's inequality, at most
+ * one run in twenty measures twenty times the true rate.
+ */
+export function markovLowerBound(measuredRate: number, confidence = 0.95): number {
+  return (1 - confidence) * measuredRate;
 }
 
 type SuspectedTimeField = 'suspected' | 'suspectedReachable';

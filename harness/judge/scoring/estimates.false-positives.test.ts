@@ -111,9 +111,10 @@ describe('the false positive rate', () => {
     expect(noteOf(30)).toMatch(/8\.0\W*$/);
   });
 
-  test('from 4 blocks has no interval, and its note says that it needs 8', () => {
+  test('from 4 blocks has only a lower bound, and its note says that it needs 8', () => {
     expect(estimateFalsePositiveRate(SHORT)).toEqual({
-      ...NO_BOUNDS,
+      low: expect.closeTo(7200 / 20),
+      high: null,
       value: 7200,
       n: 8,
       note: textWith(/\b8\b.*\b4\b/),
@@ -152,14 +153,14 @@ describe('the rate for a threshold at 90 % confidence', () => {
     expect(basis(3)).toMatch(/^(no|0 ).*2 link-hours$/);
   });
 
-  test('is inconclusive without observed time, or if clustering is unknown', () => {
+  test('is inconclusive without observed time, and has only a lower bound if clustering is unknown', () => {
     expect(estimateHourlyRateFromCount({ count: 0, observedTime: 0, clustering: 1 }, 0.9)).toEqual({
       value: null,
       settled: { verdict: 'inconclusive', why: ANY_TEXT },
     });
-    expect(estimateFalsePositiveRateForThreshold(SHORT, AT_90)).toEqual({
-      value: 7200,
-      settled: { verdict: 'inconclusive', why: textWith(/\b8\b/) },
+    expect(estimateFalsePositiveRateForThreshold(SHORT, AT_90).bounds(1)).toEqual({
+      low: expect.closeTo(7200 / 10),
+      high: null,
     });
   });
 

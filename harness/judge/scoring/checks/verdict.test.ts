@@ -60,7 +60,7 @@ test.each([
     over(3, 20, null),
     0.5,
     'inconclusive',
-    /^3 false positives, but too little observed time to tell whether they cluster$/,
+    /^3 in 20 link-hours, too short a time to tell whether they cluster; .* at least 0\.0075\/h/,
   ],
   [over(0, 0), 0.5, 'inconclusive', /^no live peer was observed/],
 ])('%o against %f/h: %s', (seen, limit, verdict, why) => {
@@ -118,7 +118,7 @@ test('takes clustering from the estimate of the rate', () => {
   expect(result.verdict).toBe('inconclusive');
   expect(verdictOn(rate(1.5), { ...estimate, clustering: 1 }).verdict).toBe('pass');
   expect(verdictOn(rate(1.5), estimateRateFromBlocks([hourly(counts.slice(0, 5))])).why).toMatch(
-    /too little observed time/,
+    /too short a time/,
   );
   // A detector that always suspects starts no new false positives, but it must not pass, because it never
   // trusts the peer.

@@ -38,6 +38,8 @@ export interface ThresholdEstimate extends Estimate {
    * distance of `low` and `high` from the value shrinks with the square root of the factor.
    */
   readonly bounds?: (factor: number) => ConfidenceBounds;
+  /** Set if a longer run would get its bounds by another method, so that these do not predict them. */
+  readonly hasFixedBounds?: true;
   /** The number of events that are needed to compute a confidence bound. Set only if the run has fewer. */
   readonly fewest?: number;
   /**
@@ -130,6 +132,7 @@ export function judgeThreshold(limit: ThresholdCondition, estimate: ThresholdEst
     boundTexts.length === 0
       ? `${measured.basis}, but there is too little data for a confidence interval`
       : `${measured.basis}; the true value is ${boundTexts.join(' and ')} ${confidence}`;
+  if (estimate.hasFixedBounds) return { verdict, low, high, why: `${summary}. Run it for longer` };
   const shortage = findEventShortage(estimate);
   const moreObservedTime =
     findDecidingFactor(limit, measured) ?? (shortage && roundUpToTwoDigits(shortage.fewest / shortage.n));
