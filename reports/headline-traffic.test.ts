@@ -45,11 +45,12 @@ test.each([
   expect(buildHeartbeatIntervalPoints(sweep, 1).map(({ bytesPerSecond }) => bytesPerSecond)).toEqual(points);
 });
 
-test('lists calculated traffic beside measured traffic', () => {
+test('totals use the transport of the headline', () => {
   const [group] = groupScenarios(buildSweep('oneshot', 'link').scenarios);
   expect(Object.fromEntries(buildTrafficFacts(group!))).toMatchObject({
-    'overhead per link': '10 msg/s, 5.0 kB/s on the wire (100 ms interval, oneshot)',
-    calculated: '920 B/s per link over UDP, 1.7 kB/s over one TCP connection',
+    'overhead per link': '10 msg/s, 920 B/s over UDP (calculated), every 100 ms',
+    'for 100 nodes': '91 kB/s as a star, 9.1 MB/s all-to-all (extrapolated)',
+    'by transport': 'UDP 920 B/s, persistent TCP 1.7 kB/s, oneshot TCP 5.0 kB/s',
   });
 });
 

@@ -1,4 +1,6 @@
 /** Formats false-positive rates, traffic, CPU time and memory for reports. */
+
+import { NEGLIGIBLE_CPU_TIME_NS } from '../harness/base/measured.ts';
 import type { Ms } from '../harness/base/model.ts';
 import type { Estimate } from '../harness/base/stats/intervals.ts';
 import { formatDurationExact } from '../harness/base/util/format-time.ts';
@@ -51,9 +53,16 @@ export function formatMessageRate(messagesPerSecond: number): string {
   return `${formatRoundedNumber(rounded)} msg/s`;
 }
 
-/** Formats a CPU time: `24 ns`, `1.3 ms`. */
+/**
+ * Formats the CPU time per heartbeat that a run measured, as `under 1 µs` or `10 µs to 100 µs`. The measurement
+ * is brief, and only its order of magnitude repeats.
+ */
 export function formatCpuTime(nanoseconds: number): string {
-  return formatWithScaledUnit(nanoseconds, ['ns', 'µs', 'ms', 's']);
+  const format = (time: number): string =>
+    formatWithScaledUnit(time, ['ns', 'µs', 'ms', 's']).replace('.0', '');
+  if (nanoseconds < NEGLIGIBLE_CPU_TIME_NS) return `under ${format(NEGLIGIBLE_CPU_TIME_NS)}`;
+  const magnitude = 10 ** Math.floor(Math.log10(nanoseconds));
+  return `${format(magnitude)} to ${format(10 * magnitude)}`;
 }
 
 /** Formats a heartbeat interval without rounding: `250 ms`, `1 s`. */

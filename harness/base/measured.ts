@@ -9,6 +9,9 @@ export const OVERHEAD_SCHEMA = 'flatline-overhead/1';
 export const OVERHEAD_JSON_FILE = 'overhead.json';
 export const OVERHEAD_CSV_FILE = 'overhead.csv';
 
+/** Below this CPU time per heartbeat, the state of the compiler decides: one detector measured 27 to 940 ns. */
+export const NEGLIGIBLE_CPU_TIME_NS = 1000;
+
 /** The contents of `overhead.json`. */
 export interface MeasuredOverhead {
   /** CPU time and memory of each configuration. */
@@ -21,7 +24,7 @@ export interface MeasuredOverhead {
 export interface DetectorOverhead {
   /** The label of the configuration's rows in the result. */
   readonly label: string;
-  /** The CPU time per heartbeat, in nanoseconds: the median of `n` timing rounds. */
+  /** The CPU time per heartbeat, in nanoseconds: the median of `n` rounds. Only its magnitude repeats. */
   readonly cpuPerHeartbeat?: Estimate;
   /**
    * The heap memory per monitored peer, in bytes: the mean of `n` instances. If the value is null, `note`

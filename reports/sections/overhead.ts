@@ -4,7 +4,7 @@
  */
 import type { MeasuredOverhead } from '../../harness/base/measured.ts';
 import type { Traffic } from '../../harness/base/result/row.ts';
-import { formatList } from '../../harness/base/util/text.ts';
+import type { WireTransport } from '../../harness/base/wire.ts';
 import {
   countClusterLinks,
   EXTRAPOLATED_CLUSTER_SIZE,
@@ -12,6 +12,7 @@ import {
 import { computeWireByteRate } from '../../harness/judge/scoring/overhead/deployed-traffic.ts';
 import { hasSeveralRowIntervals } from '../../harness/judge/scoring/row-pattern.ts';
 import type { ConfigurationSummary, ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
+import { chooseHeadlineTraffic } from '../headline-traffic.ts';
 import type { LabelledValue, ReportBlock } from '../model.ts';
 import {
   formatByteRate,
@@ -35,32 +36,34 @@ export function buildTrafficFacts(group: ScenarioGroup): LabelledValue[] {
   return configuration
     ? [
         ...buildLinkFacts(configuration.traffic!, group),
+        buildTransportFact(configuration.traffic!),
         ...buildNodeFacts(configuration),
-        buildDeployedFact(configuration.traffic!),
       ]
     : [];
 }
 
-function buildLinkFacts({ messages, wireBytes }: Traffic, { scenarios }: ScenarioGroup): LabelledValue[] {
-  const usedTransports = [...new Set(scenarios.map(({ transport }) => transport))];
-  const transports =
-    usedTransports.length > 1 ? `mean of ${formatList(usedTransports)}` : usedTransports.join();
+function buildLinkFacts(traffic: Traffic, { scenarios, configurations }: ScenarioGroup): LabelledValue[] {
+  const { bytesPerSecond, qualifier } = chooseHeadlineTraffic(configurations);
+  const perLink = bytesPerSecond(traffic);
   const interval = formatHeartbeatInterval(scenarios[0]!.interval);
-  const star = formatByteRate(wireBytes * countClusterLinks('star', EXTRAPOLATED_CLUSTER_SIZE));
-  const allToAll = formatByteRate(wireBytes * countClusterLinks('all-to-all', EXTRAPOLATED_CLUSTER_SIZE));
+  const star = formatByteRate(perLink * countClusterLinks('star', EXTRAPOLATED_CLUSTER_SIZE));
+  const allToAll = formatByteRate(perLink * countClusterLinks('all-to-all', EXTRAPOLATED_CLUSTER_SIZE));
   return [
     [
       'overhead per link',
-      `${formatMessageRate(messages)}, ${formatByteRate(wireBytes)} on the wire (${interval} interval, ${transports})`,
+      `${formatMessageRate(traffic.messages)}, ${formatByteRate(perLink)} ${qualifier}, every ${interval}`,
     ],
     [`for ${EXTRAPOLATED_CLUSTER_SIZE} nodes`, `${star} as a star, ${allToAll} all-to-all (extrapolated)`],
   ];
 }
 
-function buildDeployedFact(traffic: Traffic): LabelledValue {
-  const datagram = formatByteRate(computeWireByteRate(traffic, 'datagram'));
-  const stream = formatByteRate(computeWireByteRate(traffic, 'stream'));
-  return ['calculated', `${datagram} per link over UDP, ${stream} over one TCP connection`];
+function buildTransportFact(traffic: Traffic): LabelledValue {
+  const format = (transport: WireTransport): string =>
+    formatByteRate(computeWireByteRate(traffic, transport));
+  return [
+    'by transport',
+    `UDP ${format('datagram')}, persistent TCP ${format('stream')}, oneshot TCP ${format('oneshot')}`,
+  ];
 }
 
 /**
@@ -71,11 +74,16 @@ function buildNodeFacts({ rows }: ConfigurationSummary): LabelledValue[] {
   const perNode = rows.flatMap(({ row: { metrics, figures }, scenario }) => {
     const wireBytes = metrics['wire_bytes_sent']?.value ?? 0;
     const hasSeveralLinks = figures.traffic && Math.round(wireBytes / figures.traffic.wireBytes) > 1;
-    return hasSeveralLinks ? [{ wireBytes, topology: scenario.topology }] : [];
+    return hasSeveralLinks ? [{ wireBytes, topology: scenario.topology, transport: scenario.transport }] : [];
   });
   const [busiest] = perNode.toSorted((a, b) => b.wireBytes - a.wireBytes);
   return busiest
-    ? [['sent per node', `${formatByteRate(busiest.wireBytes)} on the wire (${busiest.topology})`]]
+    ? [
+        [
+          'wire_bytes_sent',
+          `${formatByteRate(busiest.wireBytes)} per node (${busiest.transport}, ${busiest.topology})`,
+        ],
+      ]
     : [];
 }
 

@@ -73,13 +73,13 @@ describe('the frontier', () => {
       'Best with a heartbeat every 100 ms: fixed 560ms, the best of these 5 configurations, as the fastest with at most 10 false positives per link-hour (simulated).',
     );
     expect(stdout).toMatch(/^250 ms +fixed 700ms +0\.57 s +< 6 +3\.9 +3[56]\d B\/s +1\.9 kB\/s$/m);
-    expect(stdout).toMatch(/^overhead per link +9\.4 msg\/s, 4\.6 kB\/s on the wire/m);
-    expect(stdout).toMatch(/^for 100 nodes +460 kB\/s as a star, 46 MB\/s all-to-all \(extrapolated\)$/m);
-    expect(stdout).toMatch(/^fixed 560ms +[\d.]+ [nµ]s CPU per heartbeat, [\d.]+ k?B of memory per peer$/m);
+    expect(stdout).toMatch(/^overhead per link +9\.4 msg\/s, 86\d B\/s over UDP/m);
+    expect(stdout).toMatch(/^for 100 nodes +85 kB\/s as a star, 8\.5 MB\/s all-to-all \(extrapolated\)$/m);
+    expect(stdout).toMatch(/^fixed 560ms +under 1 µs CPU per heartbeat, [\d.]+ k?B of memory per peer$/m);
     const markdown = readFileSync(join(cwd, 'out/latest/summary.md'), 'utf8');
     expect(markdown).toMatch(/^\| 250 ms \| fixed 700ms \| 0\.57 s \| .* \| 1\.9 kB\/s \|$/m);
     expect(markdown).toMatch(
-      /overhead per link: 9\.4 msg\/s.*\n.*460 kB\/s as a star.*\n.*per link over UDP.*\n.*CPU per heartbeat/,
+      /overhead per link: 9\.4 msg\/s.*\n.*85 kB\/s as a star.*\n.*persistent TCP.*\n.*CPU per heartbeat/,
     );
   });
 
@@ -323,7 +323,7 @@ test('the page opens at the recommended interval, and a node’s traffic stands 
     /^FAIL {2}mesh at 50 ms and 100 ms › .*: (messages|wire_bytes|bytes)_sent /,
   );
   // Each node sends on three links, at 2 kB/s each.
-  expect(stdout).toMatch(/^sent per node +(5\.9|6\.0) kB\/s on the wire/m);
+  expect(stdout).toMatch(/^wire_bytes_sent +(5\.9|6\.0) kB\/s per node/m);
   const page = readFileSync(join(cwd, 'out/latest/report.html'), 'utf8');
   expect(/a heartbeat every (\d+)\sms\. Lower left/.exec(page)[1]).toBe('250');
 });

@@ -31,8 +31,8 @@ import {
 export type DetectorCpuAndMemoryCost = Omit<DetectorOverhead, 'label'>;
 
 /**
- * The number of timing rounds from which the CPU time per heartbeat is computed. With six rounds, the fastest
- * and the slowest round form a 97% confidence interval for the median.
+ * The number of timing rounds from which the CPU time per heartbeat is computed. They share one state of the
+ * compiler, so their spread is no confidence interval.
  */
 const TIMING_ROUNDS = 6;
 const ROUND_TIME_MS: Ms = 1.5;
@@ -131,7 +131,13 @@ async function measureTimePerHeartbeat(
       break;
   }
   const rounds = medians.slice(-TIMING_ROUNDS);
-  return { value: median(rounds)!, low: findMin(rounds), high: findMax(rounds), n: TIMING_ROUNDS };
+  return {
+    value: median(rounds)!,
+    low: null,
+    high: null,
+    n: TIMING_ROUNDS,
+    note: 'only the order of magnitude repeats; use flatline bench',
+  };
 }
 
 /**

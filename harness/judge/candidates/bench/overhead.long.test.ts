@@ -29,7 +29,7 @@ function inFile(label: string, body: string, params: Candidate['params'] = {}): 
 }
 
 const burn = (microseconds: number): string =>
-  `for (const end = performance.now() + ${microseconds / 1000}; performance.now() < end; );`;
+  `for (const end = 1000 * process.uptime() + ${microseconds / 1000}; 1000 * process.uptime() < end; );`;
 
 async function measured(
   candidates: readonly Candidate[],
@@ -47,7 +47,7 @@ test('finds the CPU time and memory that were planted in a detector', async () =
   const { value, low, high, n } = found!.cpuPerHeartbeat!;
   expect(value).toBeGreaterThan(2000);
   expect(value).toBeLessThan(4000);
-  expect([low! <= value!, value! <= high!, n]).toEqual([true, true, 6]);
+  expect([low, high, n]).toEqual([null, null, 6]);
   // The detector stores 500 numbers of 8 bytes each, and the objects that hold them add some more.
   expect(found!.memoryPerPeer!.value).toBeGreaterThan(3000);
   expect(found!.memoryPerPeer!.value).toBeLessThan(5500);

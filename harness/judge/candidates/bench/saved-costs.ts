@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import { NEGLIGIBLE_CPU_TIME_NS } from '../../../base/measured.ts';
 import { userCacheFolder } from '../../../base/platform/user-folders.ts';
 import { ensureFolder, writeFilesAtomically } from '../../../base/util/files.ts';
 import { hashJson } from '../../../base/util/hash.ts';
@@ -49,7 +50,8 @@ export function readSavedCost(key: string): DetectorCpuAndMemoryCost | undefined
 }
 
 export function saveCost(key: string, cost: DetectorCpuAndMemoryCost): void {
-  if (cost.notMeasured !== undefined) return;
+  // Noise only adds time. A negligible time is therefore certain, and a longer one may be that of a busy host.
+  if ((cost.cpuPerHeartbeat?.value ?? Number.POSITIVE_INFINITY) >= NEGLIGIBLE_CPU_TIME_NS) return;
   try {
     ensureFolder(getFolder());
     writeFilesAtomically(getFolder(), { [getFileName(key)]: JSON.stringify(cost) });

@@ -5,7 +5,6 @@
 import type { DetectorOverhead, MeasuredOverhead } from '../../../../harness/base/measured.ts';
 import type { ScenarioResult } from '../../../../harness/base/result.ts';
 import { findMax, findMin } from '../../../../harness/base/stats/arrays.ts';
-import type { Estimate } from '../../../../harness/base/stats/intervals.ts';
 import { formatList } from '../../../../harness/base/util/text.ts';
 import { computeWireCost, type WireTransport } from '../../../../harness/base/wire.ts';
 import { formatIntervalsInUse } from '../../../heartbeat-setup.ts';
@@ -99,7 +98,7 @@ export function renderDetectorOverheadCard(
     },
   );
   const rows = detectors.flatMap(({ name, overheads }) => {
-    const cpu = overheads.flatMap(({ cpuPerHeartbeat }) => cpuPerHeartbeat ?? []);
+    const cpu = overheads.flatMap(({ cpuPerHeartbeat }) => cpuPerHeartbeat?.value ?? []);
     const memory = overheads.flatMap(({ memoryPerPeer }) => memoryPerPeer ?? []);
     if (cpu.length + memory.length === 0) return [];
     const bytes = memory.flatMap(({ value }) => value ?? []);
@@ -107,15 +106,15 @@ export function renderDetectorOverheadCard(
     return [
       [
         name,
-        renderEstimates(cpu, formatCpuTime),
-        renderEstimates(memory, formatByteSize),
+        cpu.length > 0 ? formatCpuTime(findMax(cpu)) : '–',
+        formatRange(bytes, formatByteSize),
         ...(shouldExtrapolate ? [observerMemory] : []),
       ],
     ];
   });
   const heads = ['detector', 'CPU per heartbeat', 'memory per peer'];
   const method =
-    'Measured in Node.js on this run’s host, excluding network I/O and parsing. A range covers all configurations of a detector.';
+    'Measured in Node.js on this run’s host, excluding network I/O and parsing. CPU time is that of the slowest configuration; flatline bench is more precise.';
   return renderCard(
     title,
     shouldExtrapolate ? [...heads, html`observer of ${renderSelectedNodeCount()} nodes`] : heads,
@@ -141,14 +140,6 @@ function describeMissingMeasurements(overheads: readonly DetectorOverhead[]): st
     ([reason, affected]) =>
       `${affected[0]!.what} for ${formatAbbreviatedList(affected.map(({ label }) => label))}: ${reason}.`,
   );
-}
-
-/** Renders the range of several estimates, or a single estimate with its 95% CI. */
-function renderEstimates(estimates: readonly Estimate[], format: (value: number) => string): Html {
-  const values = estimates.flatMap(({ value }) => value ?? []);
-  const { low, high } = estimates.length === 1 ? estimates[0]! : {};
-  const hasInterval = typeof low === 'number' && typeof high === 'number' && format(low) !== format(high);
-  return html`${formatRange(values, format)}${hasInterval && html`<small>CI ${formatRange([low, high], format)}</small>`}`;
 }
 
 /** Formats the range of the values, as in `24 ns`, `24–28 ns` or `900 B–11 kB`. */
