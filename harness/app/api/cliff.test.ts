@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { findTippingPoints } from './cliff.ts';
 
-const REQUEST = { simulate: true, step: 100, upTo: 3000, trials: 5 } as const;
+const REQUEST = { simulate: true, step: 100, interval: 100, upTo: 3000, trials: 5 } as const;
 
 test.each(['pause', 'delay'] as const)('finds the %s that a timeout does not survive', async (what) => {
   const tried: number[] = [];

@@ -11,7 +11,7 @@ import { runInterruptibly, type Terminal } from './terminal.ts';
 
 const HELP = `
 Examples:
-  flatline cliff pause -d fixed:timeout=1s phi --simulate
+  flatline cliff pause -d fixed:timeout=5s phi --interval 1s --simulate
   flatline cliff pause --system redis-sentinel:down-after-milliseconds=2000 \\
     --step 500ms --up-to 4s --trials 1`;
 
@@ -26,6 +26,7 @@ export function cliffCommand(terminal: Terminal) {
     .option(...runOptionDefinitions.detectors.flag)
     .addOption(new Option(...runOptionDefinitions.system.flag).conflicts(['detector', 'simulate']))
     .option('--simulate', 'simulate the trials instead of starting live processes')
+    .addOption(durationOption('--interval <time>', 'heartbeat interval', 100).conflicts('system'))
     .addOption(durationOption('--step <time>', 'precision of the result', 100))
     .addOption(durationOption('--up-to <time>', 'longest pause or delay to try', 10_000))
     .option(
@@ -37,22 +38,39 @@ export function cliffCommand(terminal: Terminal) {
     .option('--seed <number>', 'random seed (default: 42)', wholeNumberParser(0))
     .option('--json', 'print the result as JSON')
     .addHelpText('after', HELP)
-    .action(async (what, { detector: detectors, system, simulate, step, upTo, trials, seed, json }) => {
-      const { findTippingPoints } = await import('../api/cliff.ts');
-      const { log } = terminal;
-      await runInterruptibly({ env: terminal.env, log }, 'stopping', async (signal) => {
-        const trying = (length: number): void => log(`trying a ${what} of ${formatDuration(length)}`);
-        const request = { what, detectors, system, simulate, step, upTo, trials, seed, signal, trying };
-        const cliffs = await findTippingPoints({ ...request, ...(system && { log }) });
-        if (json) {
-          terminal.print(JSON.stringify({ what, step, upTo, trials, cliffs }));
-          return;
-        }
-        const lines = cliffs.map((cliff) => describeTippingPoint(what, cliff));
-        const basis = describeConfidence(what, trials);
-        terminal.print([...lines, '', basis, ''].join('\n'));
-      });
-    });
+    .action(
+      async (what, { detector: detectors, system, simulate, interval, step, upTo, trials, seed, json }) => {
+        const { findTippingPoints } = await import('../api/cliff.ts');
+        const { log } = terminal;
+        await runInterruptibly({ env: terminal.env, log }, 'stopping', async (signal) => {
+          const trying = (length: number): void => log(`trying a ${what} of ${formatDuration(length)}`);
+          const request = {
+            what,
+            detectors,
+            system,
+            simulate,
+            interval,
+            step,
+            upTo,
+            trials,
+            seed,
+            signal,
+            trying,
+          };
+          const cliffs = await findTippingPoints({ ...request, ...(system && { log }) });
+          if (json) {
+            terminal.print(
+              JSON.stringify({ what, ...(!system && { interval }), step, upTo, trials, cliffs }),
+            );
+            return;
+          }
+          const lines = cliffs.map((cliff) => describeTippingPoint(what, cliff));
+          const heading = system ? [] : [`With a heartbeat every ${formatDuration(interval)} (--interval):`];
+          const basis = describeConfidence(what, trials);
+          terminal.print([...heading, ...lines, '', basis, ''].join('\n'));
+        });
+      },
+    );
 }
 
 /** Creates an option that takes a duration. The help shows its default with a unit, as in "100ms". */
