@@ -6,7 +6,7 @@ import { docsPagePath, flatlineVersion } from '../../base/util/host.ts';
 import { wrapHelp } from './help.ts';
 import { warnIfSettingsRepeated, warnIfSystemFlagRepeated } from './repeated-settings.ts';
 import { createProcessTerminal, type Terminal } from './terminal.ts';
-import { commanderUsageError } from './usage-errors.ts';
+import { commanderUsageError, rejectFlagsAsValues } from './usage-errors.ts';
 
 const EXIT_CODES_HELP = `
 Exit codes:
@@ -196,6 +196,7 @@ export async function main(argv: readonly string[], terminal = createProcessTerm
       program.addCommand(inheritSettings(command, program) as never);
     // `-v` is an alias of `--version`, as in many other programs.
     const args = argv[0] === '-v' ? ['--version'] : [...argv];
+    rejectFlagsAsValues(program, args);
     await program.parseAsync(args, { from: 'user' });
     return terminal.exitCode;
   } catch (error) {

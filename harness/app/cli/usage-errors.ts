@@ -2,6 +2,7 @@
  * Converts Commander's usage errors, such as an unknown flag, into flatline errors with a code, a location
  * and a fix.
  */
+import type { EventEmitter } from 'node:events';
 import type { CommanderError, CommandUnknownOpts } from '@commander-js/extra-typings';
 import { type ErrorCode, type ErrorDetails, FlatlineError } from '../../base/util/errors.ts';
 
@@ -29,6 +30,14 @@ const MESSAGE_PATTERNS: readonly (readonly [text: RegExp, read: DetailsBuilder])
     (flags) => missingValueDetails(`${longName(flags!)} is required`),
   ],
   [/^missing required argument '(.+)'$/, (name) => missingValueDetails(`the argument <${name}> is required`)],
+  [
+    /^unknown option '--live'/,
+    () => ({
+      code: 'unknown-name',
+      message: 'unknown flag --live',
+      fix: 'remove it: a run is live unless you pass --simulate',
+    }),
+  ],
   [
     /^unknown (option|command) '(.*?)'(?:\n\(Did you mean (.+)\?\))?$/s,
     (kind, name, suggestion) => ({
@@ -90,4 +99,27 @@ function longName(flags: string): string {
 
 function fullName(command: CommandUnknownOpts): string {
   return command.parent ? `${fullName(command.parent)} ${command.name()}` : command.name();
+}
+
+/**
+ * Makes a flag without its value an error, where Commander would take the next flag as the value. A value that
+ * looks like a flag can still follow an equals sign.
+ */
+export function rejectFlagsAsValues(command: CommandUnknownOpts, argv: readonly string[]): void {
+  for (const child of command.commands) rejectFlagsAsValues(child, argv);
+  const flags = ['-h', '--help', ...command.options.flatMap(({ short, long }) => [short, long])];
+  for (const option of command.options.filter(({ required }) => required)) {
+    const name = longName(option.flags);
+    // Commander's own listener parses the value, and would report it as invalid first.
+    (command as unknown as EventEmitter).prependListener(`option:${option.name()}`, (value: string) => {
+      const isNextArgument = argv.some(
+        (arg, i) => [option.short, option.long].includes(arg) && argv[i + 1] === value,
+      );
+      if (!isNextArgument || !flags.includes(value.split('=')[0])) return;
+      throw new FlatlineError('missing-value', `${name} needs a value`, {
+        where: `flag ${name}`,
+        fix: `write ${option.flags.slice(option.flags.indexOf(name))} before ${value.split('=')[0]}`,
+      });
+    });
+  }
 }

@@ -85,10 +85,16 @@ function explainIssue(issue: z.core.$ZodIssue, schema: z.ZodType, input: unknown
   }
   if (issue.code === 'unrecognized_keys') {
     const known = listValidKeys(schema, path, input);
+    const suggestNested = (key: string): string => {
+      const parents = known.filter((parent) => listValidKeys(schema, [...path, parent], input).includes(key));
+      return parents.length === 0
+        ? ''
+        : `; did you mean ${parents.map((parent) => `"${parent}.${key}"`).join(' or ')}?`;
+    };
     return issue.keys.map((key) => ({
       path,
       key,
-      message: `unknown key "${key}"${didYouMean(key, known) || ` (known: ${known.join(', ')})`}`,
+      message: `unknown key "${key}"${suggestNested(key) || didYouMean(key, known) || ` (known: ${known.join(', ')})`}`,
     }));
   }
   if (issue.code === 'invalid_value') {

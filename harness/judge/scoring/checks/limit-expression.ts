@@ -96,6 +96,12 @@ function parseAggregate(
     if (quantile > 0 && quantile < 1) return { quantile };
     return { message: `p(${percentile[1]}) is not between p(0) and p(100)`, at, fix: 'write p(99)' };
   }
+  if (text === 'max' && takes('p'))
+    return {
+      message: `${name} cannot be limited by its max, which grows with the length of a run`,
+      at,
+      fix: 'write p(99) or p(99.9)',
+    };
   const fix = `write ${findClosestName(text, supported) ?? supported.join(' or ')}`;
   return { message: `unknown aggregate "${text}" for ${name}`, at, fix };
 }
