@@ -13,6 +13,7 @@ import type { Explanation } from '../../harness/judge/explain/explain.ts';
 import { isLocalTimeText } from '../../harness/judge/explain/instant.ts';
 import { formatDamageNotes } from '../../harness/trace/damage.ts';
 import { formatModelHeartbeatsNotice } from '../../harness/trace/model-heartbeats.ts';
+import { formatAbbreviatedList } from '../text.ts';
 import { createIncidentTimeFormatter, type IncidentTimeFormatter, type IncidentTrial } from './clock.ts';
 import { describeReplayedData, renderAlternativesComparison } from './comparison.ts';
 import { renderFailedRules } from './failed-rules.ts';
@@ -154,14 +155,15 @@ function explainFalsePositive(
   const length = formatDurationCoarse(silence ?? 0);
   if (allowed === null)
     return `The suspicion lasted ${length}. ${describeConcurrentFault(incident, clock)} The heartbeats cannot be shown, because ${configuration.title} makes its own decisions and does not report which messages it received.`;
-  const allows = `The effective timeout was ${formatDurationCoarse(allowed)}.`;
+  const otherParts = describeOtherPartsOfGap(incident);
+  const allows = `${otherParts}The effective timeout was ${formatDurationCoarse(allowed)}.`;
   const since =
     'until' in cause
       ? `for ${formatDurationCoarse(cause.until - cause.from)}, starting at ${clock.short(cause.from)}`
       : '';
   switch (cause.what) {
     case 'observer paused':
-      return `Cause: the observing process (${observer}) paused ${since}, and could not receive heartbeats. Neither ${peer} nor the network was at fault.${suggestHostCheck(observer, clock)}`;
+      return `Cause: the observing process (${observer}) paused ${since}, and could not receive heartbeats. ${otherParts ? allows : `Neither ${peer} nor the network was at fault.`}${suggestHostCheck(observer, clock)}`;
     case 'peer paused':
       return `Cause: ${peer} paused ${since}, and sent no heartbeats. ${allows}${suggestHostCheck(peer, clock)}`;
     case 'link cut':
@@ -182,6 +184,26 @@ function explainFalsePositive(
     case 'not trusted again':
       return `No heartbeat arrived for ${length}. ${allows} The cause is unknown, because the heartbeats have no sequence numbers or send times. ${peer} may have stalled or restarted, or the network may have lost packets.`;
   }
+}
+
+/** Names what lengthened the gap besides its main cause. Ends with a space unless it is empty. */
+function describeOtherPartsOfGap({ at, cause, heartbeats, peer, observer, silence }: Incident): string {
+  const subjects = {
+    'peer paused': `${peer} paused`,
+    'observer paused': `${observer} paused`,
+    'link cut': 'the link was partitioned',
+  };
+  const parts = (heartbeats.findLast((heartbeat) => heartbeat.at === at)?.met ?? [])
+    .filter(
+      ({ what, from }) => !('until' in cause && what === cause.what && Math.abs(at + from - cause.from) < 1),
+    )
+    .filter(({ from }) => from < (silence ?? Number.POSITIVE_INFINITY))
+    .map(({ what, from, until }) => `${subjects[what]} for ${formatDurationCoarse(until - from)}`);
+  if ('alsoLost' in cause)
+    parts.unshift(`${pluralize(cause.alsoLost, 'other heartbeat was', 'other heartbeats were')} lost`);
+  return parts.length === 0
+    ? ''
+    : `In the same ${formatDurationCoarse(silence ?? 0)} gap, ${formatAbbreviatedList(parts)}. `;
 }
 
 /**

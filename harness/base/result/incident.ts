@@ -52,7 +52,10 @@ export interface HeartbeatObstacle {
 
 /** The reason why a gap was so long, or why a crash was detected so late. */
 export type IncidentCause =
-  | HeartbeatObstacle
+  | (HeartbeatObstacle & {
+      /** The number of heartbeats in the same gap that were lost outside any pause or partition. */
+      readonly alsoLost?: number;
+    })
   /** `count` consecutive heartbeats were lost. */
   | { readonly what: 'lost'; readonly count: number }
   /**

@@ -283,8 +283,10 @@ function findGapCause(life: PeerIncarnationHistory, row: number, allowed: Ms, in
     next !== undefined &&
     overlap(longest) >= minOverlap &&
     length > MAX_NORMAL_GAP_INTERVALS * interval
-  )
-    return longest;
+  ) {
+    const alsoLost = countLostOutsideObstacles(life, row, interval);
+    return alsoLost > 0 ? { ...longest, alsoLost } : longest;
+  }
   if (next === undefined) return { what: ending ?? 'gone' };
   const count = countLostAfter(life, row);
   const by = roundToMicroseconds(length - interval);
@@ -357,4 +359,24 @@ function findLearnedGap(
     before: roundToMicroseconds(Math.max(0, before)),
     ...(Number.isFinite(memory) && { memory }),
   };
+}
+
+/** Counts the missing heartbeats after `row` that were due while the sender ran and the link was intact. */
+function countLostOutsideObstacles(life: PeerIncarnationHistory, row: number, interval: Ms): number {
+  const sentAt = life.sentAt[row]!;
+  const delay = life.at[row]! - sentAt;
+  const obstacles = findOverlappingDisruptions(life, sentAt, life.at[row + 1]!).filter(
+    ({ what }) => what !== 'observer paused',
+  );
+  const missing = countLostAfter(life, row);
+  let count = 0;
+  for (let i = 1; i <= missing; i++) {
+    const due = sentAt + i * interval;
+    // A partition also drops a heartbeat that is on its way.
+    const isExplained = obstacles.some(
+      ({ what, from, until }) => from <= due + (what === 'link cut' ? delay : 0) && due <= until,
+    );
+    if (!isExplained) count++;
+  }
+  return count;
 }
