@@ -23,7 +23,7 @@ import { buildOverheadCsvRows } from './overhead-csv.ts';
 /** Writes every metric with its confidence bounds as CSV, for spreadsheets and scripts. */
 export default defineReporter<Result | CurveResult | BenchResult>({
   description:
-    'metrics.csv: one row per scenario, configuration and phase; overhead.csv: traffic, CPU time and memory',
+    'metrics.csv: one row per scenario, configuration and phase, where an empty phase marks the total; overhead.csv: traffic, CPU time and memory',
   render: ({ result, files, measured }) => ({
     [files.csv]: toCsv(buildRows(result)),
     ...(measured &&
@@ -50,13 +50,10 @@ type CsvRow = Readonly<Record<string, string | number | null>>;
  * scenario. A skipped scenario has one row without metrics.
  */
 function buildRunRows(result: Result): CsvRow[] {
-  const withBounds = findMetricsWithBounds(result);
   const rows = result.scenarios.flatMap((scenario) =>
     scenario.rows.flatMap((row) => [
-      buildRunRow(result, withBounds, scenario, row, '', row.metrics),
-      ...row.phases.map(({ phase, metrics }) =>
-        buildRunRow(result, withBounds, scenario, row, phase, metrics),
-      ),
+      buildRunRow(result, scenario, row, '', row.metrics),
+      ...row.phases.map(({ phase, metrics }) => buildRunRow(result, scenario, row, phase, metrics)),
     ]),
   );
   // The first row defines the columns, so it cannot be that of a skipped scenario.
@@ -75,7 +72,6 @@ function buildRunRows(result: Result): CsvRow[] {
 
 function buildRunRow(
   result: Result,
-  withBounds: ReadonlySet<string>,
   scenario: ScenarioResult,
   row: Row,
   phase: string,
@@ -106,21 +102,10 @@ function buildRunRow(
     const estimate = scope === 'detector' ? metrics[id] : phase === '' ? scenario.metrics[id] : undefined;
     const name = unit === 'count' ? id : `${id}_${unit.replace('/', '_per_')}`;
     cells[name] = estimate?.value ?? null;
-    if (!withBounds.has(id)) continue;
     cells[`${name}_low`] = estimate?.low ?? null;
     cells[`${name}_high`] = estimate?.high ?? null;
   }
   return cells;
-}
-
-/** Returns the metrics that have confidence bounds in any row, because all rows need the same columns. */
-function findMetricsWithBounds({ scenarios }: Result): ReadonlySet<string> {
-  const estimates = scenarios
-    .flatMap((scenario) => [scenario, ...scenario.rows])
-    .flatMap(({ metrics }) => Object.entries(metrics));
-  return new Set(
-    estimates.flatMap(([id, { low, high }]) => (low === undefined && high === undefined ? [] : [id])),
-  );
 }
 
 /**

@@ -300,7 +300,8 @@ export function compactTable(table: TableBlock, fits: (table: TableBlock) => boo
     const constant = cells.every(({ text }) => text === cells[0]!.text);
     const repeats = candidates.slice(0, i).some((before) => equals(before.cells));
     if (isSmall || !column.minor || !(constant || repeats)) return true;
-    if (constant && !UNEVENTFUL_VALUE.test(cells[0]!.text)) constantValues.push(`${name}: ${cells[0]!.text}`);
+    if (constant && !UNEVENTFUL_VALUE.test(cells[0]!.text))
+      constantValues.push(`“${name}” is ${cells[0]!.text}`);
     return false;
   });
   const current = (): TableBlock => ({
@@ -313,7 +314,7 @@ export function compactTable(table: TableBlock, fits: (table: TableBlock) => boo
         return columns.length === 0 || columns.some((column) => kept.includes(column));
       }),
       ...(constantValues.length > 0
-        ? [`${table.rows.length === 1 ? 'also' : 'in every row'}: ${constantValues.join(' · ')}`]
+        ? [`${table.rows.length === 1 ? 'Also' : 'In every row'}, ${constantValues.join('; ')}.`]
         : []),
       ...(droppedNames.length > 0
         ? [`columns left out here for lack of space (see the HTML report): ${droppedNames.join(' · ')}`]

@@ -36,7 +36,7 @@ export default defineReporter({
         ...renderBlock(block, style, maxWidth - margin),
         '',
       ]);
-      if (heading === undefined || body.length === 0) return body;
+      if (heading === undefined || body.every((line) => line === '')) return body;
       return [style('heading', escapeForTerminal(heading)), ...indent(body)];
     });
     const below = sections[0]?.blocks[0];

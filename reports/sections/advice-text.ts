@@ -33,7 +33,17 @@ const NOTABLE_FALSE_POSITIVE_FACTOR = 2;
 
 /** Formats the decision as one sentence, as in "Change heartbeat-interval from 100 to 200." */
 export function formatRecommendationHeadline(
-  { decision, changes, calmer, today, length, needed, options, targets }: SystemRecommendationResult,
+  {
+    decision,
+    changes,
+    calmer,
+    today,
+    length,
+    needed,
+    options,
+    targets,
+    scenarioCount,
+  }: SystemRecommendationResult,
   system: System,
 ): string {
   const formatValue = (name: string, value: number): string => formatSystemSettingValue(system, name, value);
@@ -72,7 +82,7 @@ export function formatRecommendationHeadline(
       return `Change ${formatList(parts)}${costClause}.`;
     }
     case 'too little data':
-      return formatInconclusiveHeadline(length, needed);
+      return formatInconclusiveHeadline(length, needed, scenarioCount);
     case 'no setting': {
       const marginClause = options.some(({ barely }) => barely) ? ' with a safety margin' : '';
       return `No configuration of ${system.title} meets ${formatList(targets)}${marginClause}.`;

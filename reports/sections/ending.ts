@@ -80,7 +80,7 @@ function buildSearchBlocks(result: Result): ReportBlock[] {
   return [
     ...buildSkippedScenarioBlocks(result, 'brief'),
     buildRuleTable(result),
-    ...buildHeldRuleBlocks(result),
+    ...buildHeldRuleBlocks(result, 'brief'),
     ...buildLiveCaveatBlocks(result),
     ...buildChaosRemarks(result, 'brief'),
     ...buildProblemBlocks(result, buildUnexplainedRuleBlocks(result)),
@@ -94,7 +94,7 @@ function buildSuiteBlocks(result: Result): ReportBlock[] {
   return [
     ...(isSingleClusterRun(result) ? buildClusterMeasurementBlocks(result) : []),
     ...buildSkippedScenarioBlocks(result, 'brief'),
-    ...buildHeldRuleBlocks(result),
+    ...buildHeldRuleBlocks(result, 'brief'),
     ...buildLiveCaveatBlocks(result),
     buildBriefKnownFailureBlock(known),
     ...buildKnownFailureRemarks(result),

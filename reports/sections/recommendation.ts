@@ -160,7 +160,12 @@ function formatHeadline(result: TuneResult): string {
     case 'change':
       return change === undefined ? `Change to ${point!.spec}.` : `Change ${change}.`;
     case 'too little data':
-      return formatInconclusiveHeadline(length, needed, reportedOn.recording?.file);
+      return formatInconclusiveHeadline(
+        length,
+        needed,
+        result.chosenOn.scenarioCount,
+        reportedOn.recording?.file,
+      );
     case 'no setting': {
       const marginClause = rows.some(({ barely }) => barely) ? ' with a safety margin' : '';
       const inUse = rows.filter(({ today }) => today);

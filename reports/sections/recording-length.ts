@@ -23,6 +23,14 @@ function formatDays(time: Ms): string {
   return pluralize(roundUpToDays(time), 'day');
 }
 
+function countHoursPerScenario(needed: Ms, scenarioCount: number): number {
+  return Math.ceil(needed / scenarioCount / HOUR);
+}
+
+function formatSimulatedTime(needed: Ms, scenarioCount: number): string {
+  return `${countHoursPerScenario(needed, scenarioCount)} h${scenarioCount > 1 ? ' of each scenario' : ''}`;
+}
+
 /** Appended to inconclusive answers, to explain why the command printed a result but did not exit with 0. */
 export const INCONCLUSIVE_EXIT_CODE_NOTE = `(exit code ${EXIT_CODES.inconclusive})`;
 
@@ -33,11 +41,12 @@ export const INCONCLUSIVE_EXIT_CODE_NOTE = `(exit code ${EXIT_CODES.inconclusive
 export function formatInconclusiveHeadline(
   length: Ms,
   needed: Ms | undefined,
+  scenarioCount: number | undefined,
   traceName = 'the trace',
 ): string {
   return needed === undefined
     ? `Inconclusive ${INCONCLUSIVE_EXIT_CODE_NOTE}: the measured values are too close to the targets.`
-    : `Too little data ${INCONCLUSIVE_EXIT_CODE_NOTE}: ${traceName} covers ${formatDurationCoarse(length)}, and a recommendation needs ${formatDays(needed)}.`;
+    : `Too little data ${INCONCLUSIVE_EXIT_CODE_NOTE}: ${traceName} covers ${formatDurationCoarse(length)}, and a recommendation needs ${scenarioCount === undefined ? formatDays(needed) : formatSimulatedTime(needed, scenarioCount)}.`;
 }
 
 /** Labels that say where to run the two commands that record a trace, as in "on one host". */
@@ -76,7 +85,7 @@ export function buildLongerTraceInstructions(
   if (needed === undefined) return [createTextBlock('A longer trace would not help.')];
   if (log) return [createTextBlock(`If you still have older logs, pass them too, as in ${log.logs[0]}*.`)];
   if (scenarioCount !== undefined) {
-    const hours = Math.ceil(needed / scenarioCount / HOUR);
+    const hours = countHoursPerScenario(needed, scenarioCount);
     return [createTextBlock(`Repeat the run with --simulate ${hours}h, then run flatline tune again.`)];
   }
   if (about.watched)

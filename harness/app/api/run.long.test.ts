@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { inspect } from 'node:util';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { RunEvent } from '../../../reports/jsonl.ts';
 import { defineDetector } from '../../base/detector.ts';
@@ -46,6 +47,7 @@ test('compares detectors that are objects, settings of objects, names and files'
   ]);
   expect(fast!.detectionTime.p90).toBeLessThan(slow!.detectionTime.p90);
   expect(fast!.detectionTime.p90).toBeGreaterThan(150);
+  expect(inspect(fast!.detectionTime)).toContain(`p90: ${fast!.detectionTime.p90}`);
   expect(own!.json.title).toBe('EWMA moments');
   expect(fixed!.detectionTime.estimate('p50')).toMatchObject({ value: fixed!.detectionTime.p50, n: 96 });
   expect([fixed!.falsePositives, fixed!.missed, fixed!.accuracy]).toEqual([0, 0, 1]);
