@@ -96,7 +96,10 @@ export function collectValidFailovers({ scenarios }: Pick<Result, 'scenarios'>):
  */
 export function buildFailoverTables({ scenarios }: Pick<Result, 'scenarios'>): TableBlock[] {
   const valid = scenarios.filter(({ invalid }) => invalid.length === 0);
-  if (valid.some(({ rows }) => rows.some(({ partitionTimes }) => partitionTimes))) return [];
+  if (
+    valid.some(({ cluster, rows }) => cluster === 'real' && rows.some(({ partitionTimes }) => partitionTimes))
+  )
+    return [];
   const labels = [...new Set(valid.flatMap(({ rows }) => rows.map(({ label }) => label)))];
   const rows = labels.flatMap((label): FailoverRow[] => {
     const failoversIn = (scenario: ScenarioResult): readonly Failover[] =>

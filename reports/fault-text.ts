@@ -8,7 +8,9 @@ import { pluralize } from '../harness/base/util/text.ts';
 import { faults } from '../harness/catalogue/faults/index.ts';
 import { formatAbbreviatedList } from './text.ts';
 
-const BUILT_IN_FAULTS: Readonly<Record<string, { readonly params: ParamSchema }>> = faults;
+const BUILT_IN_FAULTS: Readonly<
+  Record<string, { readonly params: ParamSchema; readonly together: boolean }>
+> = faults;
 
 /** Returns the name of a fault. A custom fault is named after its file. */
 export function formatFaultName({ fault }: Pick<FaultSpec, 'fault'>): string {
@@ -22,8 +24,7 @@ export function describeScenarioFault(spec: FaultSpec): string {
     formatFaultName(spec),
     ...(params.length > 0 ? [`(${params.join(', ')})`] : []),
     ...describeTarget('of', spec.node),
-    ...describeTarget('from', spec.from === 'all' ? undefined : spec.from),
-    ...describeTarget('to', spec.to === 'all' ? undefined : spec.to),
+    ...describeLinks(spec),
     ...describeTime('for', spec.for),
     ...describeTime('every', spec.every),
     ...(spec.times === undefined ? [] : [`(up to ${pluralize(spec.times, 'time')})`]),
@@ -48,6 +49,18 @@ function listParams(spec: FaultSpec): string[] {
     .map(([name]) => [name, spec[name]]);
   const written = toScenarioParamSyntax(schema, Object.fromEntries(changed));
   return Object.entries(written).map(([name, value]) => `${name} ${value}`);
+}
+
+function describeLinks({ fault, from, to, ways }: FaultSpec): string[] {
+  if (from === undefined || to === undefined) return [];
+  if (from === 'all' && to === 'all') return ['on all links'];
+  const directed = [...describeTarget('from', from), ...describeTarget('to', to)];
+  // The default direction of a custom fault is not stored.
+  if (ways === undefined && !Object.hasOwn(BUILT_IN_FAULTS, fault)) return directed;
+  const isTwoWay = ways === undefined ? BUILT_IN_FAULTS[fault]!.together : ways === 'both';
+  return isTwoWay
+    ? [...describeTarget('between', from), ...describeTarget('and', to), '(both ways)']
+    : [...directed, '(one way)'];
 }
 
 function describeTarget(preposition: string, target: FaultSpec['node']): string[] {

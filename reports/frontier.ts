@@ -31,6 +31,7 @@ import {
   isTooBriefToRank,
 } from './ranking.ts';
 import { formatAbbreviatedList } from './text.ts';
+import { nameTimedFailure } from './timed-failure.ts';
 
 export type IntervalSweepFinding = Extract<Finding, { readonly kind: 'interval frontier' }>;
 
@@ -208,7 +209,7 @@ function describeEvidence(step: IntervalSweepStep, context: Context): string {
     ? `, using ${formatByteRate(bytesPerSecond(best.traffic))} per ${best.traffic.per} ${qualifier}`
     : '';
   const subject = listTiedNames(step, context).length > 0 ? name : 'It';
-  return `${subject} detected ${formatAllCrashesPhrase(best.crashes)} (p50 ${formatMeasuredSeconds(best.p50)}${tail})${cost}.`;
+  return `${subject} detected ${formatAllCrashesPhrase(best.crashes, nameTimedFailure(groups[0]!))} (p50 ${formatMeasuredSeconds(best.p50)}${tail})${cost}.`;
 }
 
 /**

@@ -1,4 +1,6 @@
 /** Names the failures from which the detection times of a group of scenarios come. */
+
+import { isTimedByPartitions } from '../harness/judge/scoring/partition-detection.ts';
 import { isConnectionSweep } from '../harness/judge/scoring/real-systems/silent-failures.ts';
 import type { ScenarioGroup } from '../harness/judge/scoring/summary.ts';
 
@@ -8,9 +10,11 @@ export interface FailureNoun {
 }
 
 export const CRASH_NOUN: FailureNoun = { one: 'crash', many: 'crashes' };
+const PARTITION_NOUN: FailureNoun = { one: 'partition', many: 'partitions' };
 const SILENT_FAILURE_NOUN: FailureNoun = { one: 'silent failure', many: 'silent failures' };
 
 export function nameTimedFailure(group: Pick<ScenarioGroup, 'scenarios'>): FailureNoun {
+  if (isTimedByPartitions(group)) return PARTITION_NOUN;
   return isConnectionSweep(group) ? SILENT_FAILURE_NOUN : CRASH_NOUN;
 }
 

@@ -8,6 +8,7 @@ import type { PooledResult, ScenarioResult } from '../../harness/base/result.ts'
 import type { RateUnit } from '../../harness/base/util/rate.ts';
 import { splitLabelIntoNameAndParams } from '../../harness/judge/candidates/label.ts';
 import { SYSTEM_MODEL_PREFIX } from '../../harness/judge/candidates/lineups.ts';
+import { isTimedByPartitions } from '../../harness/judge/scoring/partition-detection.ts';
 import { isConnectionSweep } from '../../harness/judge/scoring/real-systems/silent-failures.ts';
 import { buildTraceReplayRow } from '../../harness/judge/scoring/row.ts';
 import { groupScenarios, type ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
@@ -103,7 +104,9 @@ function buildGroupPlot(
           label: configuration.label,
           figures: configuration,
           ...(row && { metrics: row.metrics }),
-          ...(isConnectionSweep(group) && { metrics: replaceDetectionMetrics(row?.metrics, configuration) }),
+          ...((isConnectionSweep(group) || isTimedByPartitions(group)) && {
+            metrics: replaceDetectionMetrics(row?.metrics, configuration),
+          }),
           isChosen: winners.includes(configuration),
         };
       }),

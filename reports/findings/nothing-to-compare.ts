@@ -10,6 +10,7 @@ import { describeLeadership } from '../leadership.ts';
 import { formatObservedLinkTime } from '../quantities.ts';
 import { isSingleConnectionRun } from '../run-kind.ts';
 import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../text.ts';
+import { nameTimedFailure } from '../timed-failure.ts';
 import { describeRuledOut, findConfigurationName, findIncompleteConfigurations } from './ruled-out.ts';
 import type { FindingStatement } from './statement.ts';
 
@@ -72,7 +73,10 @@ export function describeNothingToCompare(
         more: 'To measure it, crash a node that other nodes monitor, such as the leader.',
       };
     case 'none noticed':
-      return { text: `No configuration detected a crash${where} (${crashes} injected).`, more };
+      return {
+        text: `No configuration detected a ${nameTimedFailure(compared).one}${where} (${crashes} injected).`,
+        more,
+      };
     case 'restarted first':
     case 'ended first': {
       const who =
@@ -110,7 +114,7 @@ export function describeNothingToCompare(
       };
     case 'all ruled out':
       return {
-        text: `Every configuration was ruled out${where}: each one failed a check, kept live peers suspected, or is on a cliff.`,
+        text: `Every configuration was ruled out${where}: each one violated a check (a warning counts too), kept live peers suspected, or is on a cliff.`,
         more: 'On a cliff, a small change in the timeout changes the false-positive count several-fold.',
       };
   }

@@ -44,7 +44,7 @@ export function describeUndecidedRun(
           : `${who} ${remaining[0]!.crashes > 0 ? `detected every ${nameTimedFailure(group).one}, with no` : 'had no'} false positives`;
   const text = `No winner yet${where}: ${state}.`;
   if (group.cluster === 'real') return describeUndecidedSystems(finding, group, text);
-  const tooShort = `The run is too short to tell which configuration detects crashes fastest with at most ${formatFalsePositiveBudget(resolveFalsePositiveBudget(group), group.rateUnit)}.`;
+  const tooShort = `The run is too short to tell which configuration detects ${nameTimedFailure(group).many} fastest with at most ${formatFalsePositiveBudget(resolveFalsePositiveBudget(group), group.rateUnit)}.`;
   if (next === 'simulate') {
     const plan = planSimulationOfLabels(group, candidates, observe);
     const { text: advice, command } = adviseLongerSimulation(plan, scenarios, candidates, result);

@@ -35,7 +35,7 @@ const found = compareSides(
 
 test('the headline counts worse, better and undecided comparisons', () => {
   expect(formatComparisonHeadline(found)).toMatch(
-    /^a → b: 1 worse, \d better, \d inconclusive(, \d unchanged)?$/,
+    /^a → b: 1 worse, \d better, \d inconclusive(, \d unchanged)?; worse: false-positive rate$/,
   );
 });
 

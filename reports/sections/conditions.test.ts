@@ -19,7 +19,7 @@ const SCENARIO: ScenarioResult = { ...OLD_SCENARIO, faults: FAULTS, transport: '
 
 test('names the faults, the transport and the parameters', () => {
   expect(describeRunConditions({ scenarios: [SCENARIO] })).toEqual([
-    'Faults: latency (delay 40ms) from n1; loss (rate 2%); crash of n2 and n3 for 3s every 20s on average; brownout.',
+    'Faults: latency (delay 40ms) from n1 to all (one way); loss (rate 2%) on all links; crash of n2 and n3 for 3s every 20s on average; brownout.',
     'Transport: a new TCP connection per heartbeat (oneshot).',
     'Parameters: fixed timeout=1s|2s.',
   ]);
@@ -36,10 +36,10 @@ test.each<[string, ScenarioResult[], string]>([
   expect(describeRunConditions({ scenarios })[0]).toBe(faults);
 });
 
-test('says nothing if the run compares nothing', () => {
-  expect(describeRunConditions({ scenarios: [{ ...SCENARIO, rows: SCENARIO.rows.slice(0, 1) }] })).toEqual(
-    [],
-  );
+test('names only the faults if the run compares nothing', () => {
+  expect(describeRunConditions({ scenarios: [{ ...SCENARIO, rows: SCENARIO.rows.slice(0, 1) }] })).toEqual([
+    expect.stringMatching(/^Faults: /),
+  ]);
 });
 
 test('the conditions come before the first table or chart', async () => {

@@ -29,13 +29,17 @@ export function buildConditionBlocks(result: Result): ReportBlock[] {
     : [];
 }
 
-/** Names the faults, the transport and the parameters. Returns nothing if the run compares nothing. */
+/** Names the faults, the transport and the parameters. A single detector or protocol gets only its faults. */
 export function describeRunConditions(result: Pick<Result, 'scenarios'>): string[] {
   const groups = groupScenarios(result.scenarios).filter(
     ({ configurations, scenarios }) =>
       configurations.filter(({ modelOf }) => modelOf === undefined).length > 1 ||
       scenarios.some(({ sweep }) => sweep !== undefined),
   );
+  if (groups.length === 0)
+    return describeFaults(
+      result.scenarios.filter(({ cluster, invalid }) => cluster !== 'real' && invalid.length === 0),
+    );
   const scenarios = groups.flatMap((group) => group.scenarios);
   const configurations = groups.flatMap((group) => group.configurations);
   return [

@@ -130,6 +130,6 @@ function formatCaptions(
         : `no ${noun.many}`,
     };
   const crashes = findMax(alone.configurations.map((configuration) => configuration.crashes));
-  const sample = crashes > 0 ? ` of ${formatFailureCount(crashes, noun)}` : '';
+  const sample = crashes > 0 ? ` of ${formatFailureCount(crashes, nameTimedFailure(alone))}` : '';
   return { rates, times: `${chooseScenarioDetectionStatistic(alone, group)}${sample}` };
 }

@@ -13,6 +13,7 @@ import {
   type DetectionTimesByOutcome,
   mergeDetectionTimes,
 } from '../../../base/stats/survival.ts';
+import { computeMissedPartitionFraction } from '../partition-detection.ts';
 
 /** The silent failures of one kind in a row. */
 interface SilentFailures extends Pick<Figures, 'crashes' | 'unnoticed'> {
@@ -22,9 +23,9 @@ interface SilentFailures extends Pick<Figures, 'crashes' | 'unnoticed'> {
 /** Whether the scenarios compare several configurations of connection systems. */
 export function isConnectionSweep({ scenarios }: { readonly scenarios: readonly ScenarioResult[] }): boolean {
   return scenarios.some(
-    ({ testsConnections, rows, skippedRows = [] }) =>
+    ({ cluster, testsConnections, rows, skippedRows = [] }) =>
       rows.length + skippedRows.length > 1 &&
-      (testsConnections ?? rows.some(({ partitionTimes }) => partitionTimes)),
+      (testsConnections ?? (cluster === 'real' && rows.some(({ partitionTimes }) => partitionTimes))),
   );
 }
 
@@ -44,16 +45,33 @@ export function timeBySilentFailures(row: Row, scenario: ScenarioResult): Row {
     ...(trials && { trials }),
     ...(typeof interval === 'number' && { interval }),
     detectionTimes: times,
-    figures: {
-      ...figures,
-      crashes: sum(failures.map((kind) => kind.crashes)),
-      unnoticed: sum(failures.map((kind) => kind.unnoticed)),
-      typical: computeMedianDetectionTime(times) ?? null,
-      p99: computeDetectionTimeQuantile(times, 0.99) ?? null,
-      slowest: times.detected.times.at(-1) ?? null,
-      mean: computeMeanDetectionTime(times) ?? null,
-      phases: [],
-    },
+    figures: { ...figures, ...computeDetectionFigures(failures, times) },
+  };
+}
+
+/** Returns the row of a detector or a protocol, with its partitions in place of its crashes. */
+export function timeByPartitions(row: Row): Row {
+  const { partitionTimes: times, metrics } = row;
+  if (!times) return row;
+  const crashes = metrics['unreachable_time_p50']?.n ?? 0;
+  const unnoticed = Math.ceil(crashes * computeMissedPartitionFraction(row)! - 1e-9) || 0;
+  const { trials: _trials, ...rest } = row;
+  return {
+    ...rest,
+    detectionTimes: times,
+    figures: { ...row.figures, ...computeDetectionFigures([{ times, crashes, unnoticed }], times) },
+  };
+}
+
+function computeDetectionFigures(failures: readonly SilentFailures[], times: DetectionTimesByOutcome) {
+  return {
+    crashes: sum(failures.map((kind) => kind.crashes)),
+    unnoticed: sum(failures.map((kind) => kind.unnoticed)),
+    typical: computeMedianDetectionTime(times) ?? null,
+    p99: computeDetectionTimeQuantile(times, 0.99) ?? null,
+    slowest: times.detected.times.at(-1) ?? null,
+    mean: computeMeanDetectionTime(times) ?? null,
+    phases: [],
   };
 }
 
