@@ -59,7 +59,8 @@ async function runAll(
   let simulatedTime: Ms = 0;
   progress.advancing?.(() => simulatedTime);
   const simulator: TrialSimulator = {
-    simulateTrial: (plan) => pool.simulateTrial(plan).finally(() => progress.triedVariant?.()),
+    simulateTrial: (plan, options) =>
+      pool.simulateTrial(plan, options).finally(() => progress.triedVariant?.()),
     simulateWithMessages: (plan) => pool.simulateWithMessages(plan),
     replayWithEventLog: (plan, keepsPayloads) => pool.replayWithEventLog(plan, keepsPayloads),
   };

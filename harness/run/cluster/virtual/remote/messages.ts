@@ -19,6 +19,7 @@ export interface ProgramJob {
   readonly folder: string;
   readonly plan: TrialPlan;
   readonly eventLog: EventLogOrder | undefined;
+  readonly endsWhenSettled: boolean | undefined;
 }
 
 /** All paths are those of the run's machine. */

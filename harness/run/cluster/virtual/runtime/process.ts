@@ -104,6 +104,8 @@ export class VirtualProcess {
    * What the program did that may make the simulation differ from a live run, as sentences for the report.
    */
   readonly warnings = new Set<string>();
+  /** How often the program has read any clock. */
+  clockReads = 0;
   /** The wall clock when the process started. */
   readonly timeOrigin: Ms;
   readonly #options: VirtualProcessOptions;
