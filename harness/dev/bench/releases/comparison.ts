@@ -28,18 +28,21 @@ const MEASURES = {
 
 type Measure = keyof typeof MEASURES;
 
-/** Holds a workload against the same one in earlier packages. */
-export interface ReleaseGoal extends Workload {
-  readonly measure: Measure;
-  /** By the commit of each package. */
-  readonly maxRatios: Readonly<Record<string, number>>;
-}
+type Limits = Readonly<Partial<Record<Measure, number>>>;
 
-/** Holds a workload against a lighter one in the same package. */
-export interface WorkloadGoal extends Workload {
-  readonly measure: Measure;
-  readonly peer: Workload & { readonly label: string };
-  readonly maxRatio: number;
+/** What a workload is held against: itself in the package of an earlier commit, or a lighter workload. */
+type Peer = { readonly label: string; readonly maxRatios: Limits } & (
+  | { readonly kind: 'package'; readonly commit: string }
+  | { readonly kind: 'workload'; readonly workload: Workload }
+);
+
+/** All limits of a goal are judged on the same runs. */
+export interface Goal extends Workload {
+  /** A short run that fills the caches of each package, with compiled code and the costs of detectors. */
+  readonly warmUp: Workload;
+  readonly peers: readonly Peer[];
+  /** In the units of the measures. */
+  readonly maxValues?: Limits;
 }
 
 export function runWorkload(
@@ -50,56 +53,71 @@ export function runWorkload(
   return measureProcessTree(command.split(' '), folder, launcher, exitCode);
 }
 
-export async function compareWithReleases(bench: Bench, goal: ReleaseGoal): Promise<void> {
-  const peers: Peer[] = [];
-  for (const [commit, maxRatio] of Object.entries(goal.maxRatios)) {
-    const launcher = await buildEarlierPackage(commit);
-    if (launcher) peers.push({ label: commit, maxRatio, run: () => runWorkload(bench, goal, launcher) });
-    else printLine(`not compared with ${commit}: this clone lacks the commit`);
+export async function measureGoal(bench: Bench, goal: Goal): Promise<void> {
+  await runWorkload(bench, goal.warmUp);
+  const peers = await preparePeers(bench, goal);
+  const [own, ...others] = await collectInTurns(bench, [() => runWorkload(bench, goal), ...peers.values()]);
+  const measures = Object.keys(MEASURES) as Measure[];
+  printRow(goal.command, measures.map((measure) => formatMedian(own!, measure)).join(', '));
+  for (const [measure, limit] of listLimits(goal.maxValues ?? {})) {
+    const { name, unit } = MEASURES[measure];
+    printGoal(`${name} at most ${limit} ${unit}`, findMedian(own!, measure) <= limit);
   }
-  // The first run of a package fills its caches of compiled code and detector costs.
-  await runWorkload(bench, goal);
-  for (const peer of peers) await peer.run();
-  await compare(bench, goal, peers);
+  for (const [i, { label, maxRatios }] of [...peers.keys()].entries()) {
+    for (const [measure, limit] of listLimits(maxRatios)) {
+      const ratio = findMedian(own!, measure) / findMedian(others[i]!, measure);
+      const measured = `× ${formatThreeDigits(ratio)} of ${label} (${formatMedian(others[i]!, measure)})`;
+      printGoal(`${measured}, at most × ${limit}`, ratio <= limit);
+    }
+  }
 }
 
-export function compareWorkloads(bench: Bench, goal: WorkloadGoal): Promise<void> {
-  const { peer, maxRatio } = goal;
-  return compare(bench, goal, [{ label: peer.label, maxRatio, run: () => runWorkload(bench, peer) }]);
+/** Returns how to run each peer that is available. */
+async function preparePeers(bench: Bench, goal: Goal): Promise<Map<Peer, () => Promise<ProcessTreeUsage>>> {
+  const runners = new Map<Peer, () => Promise<ProcessTreeUsage>>();
+  for (const peer of goal.peers) {
+    if (peer.kind === 'workload') {
+      runners.set(peer, () => runWorkload(bench, peer.workload));
+      continue;
+    }
+    const launcher = await buildEarlierPackage(peer.commit);
+    if (!launcher) {
+      printLine(`not compared with ${peer.label}: this clone lacks the commit ${peer.commit}`);
+      continue;
+    }
+    await runWorkload(bench, goal.warmUp, launcher);
+    runners.set(peer, () => runWorkload(bench, goal, launcher));
+  }
+  return runners;
 }
 
-interface Peer {
-  readonly label: string;
-  readonly maxRatio: number;
-  run(): Promise<ProcessTreeUsage>;
+function listLimits(limits: Limits): [Measure, number][] {
+  return Object.entries(limits) as [Measure, number][];
 }
 
-async function compare(
-  bench: Bench,
-  goal: ReleaseGoal | WorkloadGoal,
-  peers: readonly Peer[],
-): Promise<void> {
-  const { command, measure } = goal;
+function findMedian(runs: readonly ProcessTreeUsage[], measure: Measure): number {
+  return median(runs.map((usage) => usage[measure]))!;
+}
+
+function formatMedian(runs: readonly ProcessTreeUsage[], measure: Measure): string {
   const { name, unit } = MEASURES[measure];
-  const [own, ...others] = await takeTurns(bench, [
-    async () => (await runWorkload(bench, goal))[measure],
-    ...peers.map((peer) => async () => (await peer.run())[measure]),
-  ]);
-  printRow(command, `${name} ${formatThreeDigits(own!)} ${unit}`);
-  for (const [i, { label, maxRatio }] of peers.entries()) {
-    const ratio = own! / others[i]!;
-    const measured = `× ${formatThreeDigits(ratio)} of ${label} (${formatThreeDigits(others[i]!)} ${unit})`;
-    printGoal(`${measured}, at most × ${maxRatio}`, ratio <= maxRatio);
-  }
+  return `${name} ${formatThreeDigits(findMedian(runs, measure))} ${unit}`;
 }
 
 /** Returns the median of each measurement. */
 export async function takeTurns(
-  { runs }: Bench,
+  bench: Bench,
   measurements: readonly (() => Promise<number>)[],
 ): Promise<number[]> {
-  const values = measurements.map((): number[] => []);
+  return (await collectInTurns(bench, measurements)).map((samples) => median(samples)!);
+}
+
+async function collectInTurns<Value>(
+  { runs }: Bench,
+  measurements: readonly (() => Promise<Value>)[],
+): Promise<Value[][]> {
+  const values = measurements.map((): Value[] => []);
   for (let run = 0; run < runs; run++)
     for (const [i, measure] of measurements.entries()) values[i]!.push(await measure());
-  return values.map((samples) => median(samples)!);
+  return values;
 }

@@ -11,13 +11,12 @@ import { installReleases, linkReleases } from '../../corpus/packages.ts';
 import { extractGuideExampleFiles } from '../../testing/guides.ts';
 import { writeTestFiles } from '../../testing/projects.ts';
 import { printBenchmarkHeader, printGoal, printLine, printRow } from '../print.ts';
-import { type Bench, compareWithReleases, compareWorkloads, runWorkload, takeTurns } from './comparison.ts';
-import { RELEASE_GOALS, WORKLOAD_GOALS } from './goals.ts';
+import { type Bench, measureGoal, runWorkload, takeTurns } from './comparison.ts';
+import { GOALS } from './goals.ts';
 import { measureTcpPingPong, measureWsPingPong } from './loopback.ts';
 import { buildCurrentPackage } from './packages.ts';
 
-/** 0.6.0 takes happy-dom from the user's project. */
-const PACKAGES = { ws: '8.23.4', 'graceful-fs': '4.2.11', 'happy-dom': '21.0.4' };
+const PACKAGES = { ws: '8.23.4', 'graceful-fs': '4.2.11' };
 const TEMPLATE = new URL('../../../app/cli/templates/heartbeat.mjs', import.meta.url);
 const BUSY_PROGRAMS = new URL('../../testdata/busy', import.meta.url);
 
@@ -31,9 +30,7 @@ const MAX_MESSAGE_COST_RATIO = 2;
 const MIN_TWO_CORE_SPEED_RATIO = 1.7;
 
 const GROUPS: Record<string, () => Promise<void>> = { messages: measureMessages, cores: measureCores };
-for (const [name, goal] of Object.entries(RELEASE_GOALS))
-  GROUPS[name] = () => compareWithReleases(bench, goal);
-for (const [name, goal] of Object.entries(WORKLOAD_GOALS)) GROUPS[name] = () => compareWorkloads(bench, goal);
+for (const [name, goal] of Object.entries(GOALS)) GROUPS[name] = () => measureGoal(bench, goal);
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
