@@ -1,7 +1,8 @@
 /** One incarnation of the server or of a client of a connection system, in virtual time. */
 
+import { listPeerExports } from '../../../base/connection-setup.ts';
 import type { SendCounts } from '../../../base/event-log.ts';
-import type { ApplicationTraffic, Callee } from '../../../base/model.ts';
+import type { ApplicationTraffic, Callee, TrialPlan } from '../../../base/model.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import type { AddressRouting, ServerTraits } from '../../../catalogue/systems/connection/addresses/rules.ts';
 import type { PageConditions } from '../../../catalogue/systems/connection/page/state.ts';
@@ -89,6 +90,7 @@ export class VirtualRole {
       onConnect,
       onExit: (how) => this.#onHostExit(how),
     });
+    this.#host.runsUserCode = recorder.role === 'client' || !hasUnscriptedServer(plan);
     this.#host.handles.add(this.#keepAlive);
     this.#host.post(() => void this.#start().catch(onFailure));
   }
@@ -207,4 +209,10 @@ export class VirtualRole {
     else if (simulation.plan.scenario.clients !== undefined) simulation.skip(NOT_SEVERAL_CLIENTS);
     else simulation.fail(error);
   }
+}
+
+/** Whether the server is built in, and imports nothing from the user's file. */
+function hasUnscriptedServer(plan: TrialPlan): boolean {
+  const { setup } = getTestedSystem(plan);
+  return setup?.builtInPeer === 'server' && listPeerExports(setup.protocol!).length === 0;
 }

@@ -187,7 +187,7 @@ export function claimPatchesOfTurn(owner: VirtualProcess): void {
 function leave(owner: VirtualProcess): void {
   const patches = ownPatches.get(owner);
   const found = isLoadingModules ? findPatches() : [];
-  hasUnsearchedTurn = !isLoadingModules;
+  hasUnsearchedTurn = !isLoadingModules && (hasUnsearchedTurn || owner.runsUserCode);
   isLoadingModules = false;
   for (const patch of found)
     if (patch.object.expected.get(patch.key)?.configurable !== false) patches.push(patch);

@@ -7,8 +7,19 @@ export interface ContextSwitch {
   leave(owner: VirtualProcess): void;
 }
 
+/**
+ * A costly switch of state that flatline's own code does not read. The state stays in place after a turn, until
+ * the user's code runs in another process.
+ */
+interface LazyContextSwitch extends ContextSwitch {
+  /** Called after each turn. Returns whether the state cannot stay. */
+  mustLeave(owner: VirtualProcess): boolean;
+}
+
+const lazySwitches: LazyContextSwitch[] = [];
 const contextSwitches: ContextSwitch[] = [];
 let current: VirtualProcess | undefined;
+let resident: VirtualProcess | undefined;
 
 /** Returns the process whose turn it is, or undefined while the harness runs. */
 export function getCurrentProcess(): VirtualProcess | undefined {
@@ -19,13 +30,37 @@ export function addContextSwitch(contextSwitch: ContextSwitch): void {
   contextSwitches.push(contextSwitch);
 }
 
+export function addLazyContextSwitch(lazySwitch: LazyContextSwitch): void {
+  lazySwitches.push(lazySwitch);
+}
+
+/** Returns the process whose lazily switched state is in place. */
+export function getResidentProcess(): VirtualProcess | undefined {
+  return resident;
+}
+
+export function evictResidentProcess(): void {
+  const owner = resident;
+  resident = undefined;
+  if (owner) for (const lazySwitch of lazySwitches) lazySwitch.leave(owner);
+}
+
+/** The lazy switches come last, because a page may have deleted a global that the others use. */
 export function enterProcess(owner: VirtualProcess): void {
+  const becomesResident = owner !== resident && owner.runsUserCode;
+  if (becomesResident) evictResidentProcess();
   for (const contextSwitch of contextSwitches) contextSwitch.enter(owner);
+  if (becomesResident) {
+    for (const lazySwitch of lazySwitches) lazySwitch.enter(owner);
+    resident = owner;
+  }
   current = owner;
 }
 
 export function leaveProcess(owner: VirtualProcess): void {
   current = undefined;
+  if (owner === resident && lazySwitches.some((lazySwitch) => lazySwitch.mustLeave(owner)))
+    evictResidentProcess();
   for (const contextSwitch of contextSwitches) contextSwitch.leave(owner);
 }
 

@@ -8,6 +8,9 @@ const METHOD_PAIRS = [
   { attach: 'bindStore', detach: 'unbindStore' },
 ] as const;
 
+/** The channels on which flatline itself watches the sockets of a program. */
+const SOCKET_CHANNELS = [channel('net.client.socket'), channel('net.server.socket')];
+
 type MethodPair = (typeof METHOD_PAIRS)[number];
 type AnyChannel = Record<MethodPair[keyof MethodPair], (...args: unknown[]) => unknown>;
 type ChannelMethod = NativeMethod<AnyChannel, unknown[]>;
@@ -57,6 +60,8 @@ function recordAttachments(prototype: object, methods: MethodPair): void {
 }
 
 export function installDiagnosticsChannels(): void {
+  // A channel that lost its last subscriber after each turn would change its prototype twice, which is slow.
+  for (const watched of SOCKET_CHANNELS) watched.subscribe(() => undefined);
   const prototype = findActivePrototype();
   for (const methods of METHOD_PAIRS) recordAttachments(prototype, methods);
   addContextSwitch({

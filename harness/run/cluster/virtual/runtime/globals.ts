@@ -1,10 +1,10 @@
 /** Keeps the globals that a process creates from all other processes. */
-import { addContextSwitch, defineLocalProperty, ProcessLocal } from './current.ts';
+import { addLazyContextSwitch, defineLocalProperty, ProcessLocal } from './current.ts';
 import { noteLastingChange } from './health.ts';
 import { installPageGlobals, noteRedefinedGlobals } from './page-globals.ts';
 import type { VirtualProcess } from './process.ts';
 import { keepPropertiesRemovable } from './removable-properties.ts';
-import { switchProperty } from './settings.ts';
+import { claimProperty, switchProperty } from './settings.ts';
 
 /** The globals of Node.js of which each process has its own value. */
 const LOCAL_GLOBALS = [
@@ -36,7 +36,7 @@ export const DISPATCHER_KEYS: readonly symbol[] = [1, 2].map((version) =>
 const { defineProperty } = Reflect;
 const createdGlobals = new ProcessLocal(() => new Map<PropertyKey, PropertyDescriptor>());
 let sharedKeys = new Set<PropertyKey>();
-/** The result of `countVisibleGlobals` if the present process has created nothing in this turn. */
+/** The result of `countVisibleGlobals` if the resident process has created nothing since it entered. */
 let expectedCount = 0;
 let sharedCount = 0;
 /** Set when a program defines a global, which need not be enumerable. */
@@ -114,7 +114,7 @@ function removeGlobal(
   }
   sharedKeys.add(key);
   if (descriptor.writable) {
-    switchProperty(globalThis, key, undefined);
+    claimProperty(owner, globalThis, key);
     return;
   }
   owner.warnings.add(
@@ -123,10 +123,6 @@ function removeGlobal(
   noteLastingChange(`the constant global ${String(key)}`);
 }
 
-/**
- * Call this before `installSettings`, which takes over the globals that cannot be deleted, and before
- * `installBuiltinPatches`, which must not find those of a page.
- */
 export function installGlobals(): void {
   for (const key of DISPATCHER_KEYS) {
     Reflect.defineProperty(globalThis, key, { writable: true });
@@ -141,5 +137,6 @@ export function installGlobals(): void {
   }
   installPageGlobals();
   watchDefinitions();
-  addContextSwitch({ enter, leave });
+  // A defined global may be constant, of which its process must warn before it ends.
+  addLazyContextSwitch({ enter, leave, mustLeave: () => hasDefinedGlobal });
 }

@@ -28,6 +28,7 @@ const SETTINGS: Change[] = [
   assign('buffer.INSPECT_MAX_BYTES', '7'),
   assign('process.title', "'mine'"),
   assign('globalThis.performance', "'mine'"),
+  assign('globalThis.created', "'mine'"),
   ["globalThis.setInterval = 'mine'", "setInterval === 'mine'", 'true'],
   assign("globalThis[Symbol.for('undici.globalDispatcher.1')]", "'mine'"),
   ["Object.defineProperty(globalThis, 'fixed', { value: 1, configurable: false })", 'globalThis.fixed', '1'],
@@ -93,6 +94,10 @@ const results = await simulatePrograms({
   whileLoading: changeInOneNode(ALL, atOnce),
   lateSettings: changeInOneNode(SETTINGS, later),
   latePatches: changeInOneNode(PATCHES, later),
+  lateVariable: changeInOneNode(
+    [["vm.runInThisContext('var declared = 1')", 'globalThis.declared', '1']],
+    later,
+  ),
   after: changeInOneNode(ALL, never),
   subscribers: {
     ...alone(`
@@ -142,6 +147,11 @@ describe('a change of Node.js', () => {
     expect(readValues('lateSettings', 'a')).toEqual(SETTINGS.map(([, , changed]) => changed));
     expect(readValues('lateSettings', 'b')).toEqual(readValues('before', 'a').slice(0, SETTINGS.length));
     expect(results.lateSettings.warnings).toEqual([]);
+  });
+
+  test('so does a global variable, which cannot be deleted', () => {
+    expect(readValues('lateVariable', 'a')).toEqual(['1']);
+    expect(readValues('lateVariable', 'b')).toEqual(['undefined']);
   });
 
   test('a later patch causes a warning', () => {

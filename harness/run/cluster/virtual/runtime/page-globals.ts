@@ -1,6 +1,6 @@
 /**
  * Keeps the globals of a page from all other processes. A DOM has hundreds, too many to define at each turn. So
- * the new ones are in one object, from which `globalThis` inherits during the page's turns. Most of those that
+ * the new ones are in one object, from which `globalThis` inherits while the page is resident. Most of those that
  * replace a global of Node.js are local to each process anyway. The rest are swapped one by one.
  *
  * Each switch makes V8 forget the getters of globals, so code that handles every message imports `Buffer`.
@@ -9,15 +9,23 @@ import {
   PROTECTED_GLOBALS,
   redirectPageGlobals,
 } from '../../../../catalogue/systems/connection/page/globals.ts';
-import { addContextSwitch, getCurrentProcess, isLocalProperty, ProcessLocal } from './current.ts';
+import {
+  addLazyContextSwitch,
+  getCurrentProcess,
+  getResidentProcess,
+  isLocalProperty,
+  ProcessLocal,
+} from './current.ts';
 import type { VirtualProcess } from './process.ts';
 
 interface PageGlobals {
   readonly added: object;
   /** The globals of Node.js that have another meaning in the page. */
   readonly originals: Map<PropertyKey, PropertyDescriptor>;
-  /** The property that is not in place: that of Node.js during the page's turns, and otherwise the page's. */
+  /** The property that is not in place: that of Node.js while the page is resident, and otherwise the page's. */
   readonly replaced: Map<PropertyKey, PropertyDescriptor | undefined>;
+  /** Set once the page has redefined or deleted a global that flatline's own code may need. */
+  hasChangedLocalGlobal: boolean;
 }
 
 /** Unlike its replacement, the original does not count as creating a global. */
@@ -30,23 +38,28 @@ function findCurrentPage(): PageGlobals | undefined {
   return owner && pages.get(owner);
 }
 
-/** Whether the present process is a page that has its own version of this global of Node.js. */
+/** Whether the resident process is a page that has its own version of this global of Node.js. */
 export function isReplacedByPage(key: PropertyKey): boolean {
-  return findCurrentPage()?.replaced.has(key) === true;
+  const owner = getResidentProcess();
+  return owner !== undefined && pages.get(owner)?.originals.has(key) === true;
 }
 
 /** Call this before the present process redefines globals. Those that a page has replaced stay its own. */
 export function noteRedefinedGlobals(keys: readonly PropertyKey[]): void {
   const page = findCurrentPage();
   if (!page) return;
-  for (const key of keys) {
-    const original = page.originals.get(key);
-    if (original && !page.replaced.has(key)) page.replaced.set(key, original);
-  }
+  for (const key of keys) noteChangedGlobal(page, key);
+}
+
+function noteChangedGlobal(page: PageGlobals, key: PropertyKey): void {
+  const original = page.originals.get(key);
+  if (!original || page.replaced.has(key)) return;
+  page.replaced.set(key, original);
+  page.hasChangedLocalGlobal = true;
 }
 
 function becomePage(owner: VirtualProcess): PageGlobals {
-  const page = { added: {}, originals: new Map(), replaced: new Map() };
+  const page = { added: {}, originals: new Map(), replaced: new Map(), hasChangedLocalGlobal: false };
   pages.set(owner, page);
   Object.setPrototypeOf(globalPrototype, page.added);
   return page;
@@ -54,7 +67,7 @@ function becomePage(owner: VirtualProcess): PageGlobals {
 
 function defineGlobalOfPage(name: string, descriptor: PropertyDescriptor): void {
   const owner = getCurrentProcess()!;
-  const { added, originals } = pages.get(owner) ?? becomePage(owner);
+  const { added, originals, replaced } = pages.get(owner) ?? becomePage(owner);
   const original = Reflect.getOwnPropertyDescriptor(globalThis, name);
   if (!original) {
     defineProperty(added, name, descriptor);
@@ -67,7 +80,7 @@ function defineGlobalOfPage(name: string, descriptor: PropertyDescriptor): void 
     Reflect.set(globalThis, name, descriptor.value);
     return;
   }
-  noteRedefinedGlobals([name]);
+  if (!replaced.has(name)) replaced.set(name, original);
   defineProperty(globalThis, name, descriptor);
 }
 
@@ -80,9 +93,8 @@ function ignoreAssignmentsOfPages(name: string): void {
   });
 }
 
-function noteDeletedGlobals({ originals, replaced }: PageGlobals): void {
-  for (const [key, original] of originals)
-    if (!Object.hasOwn(globalThis, key) && !replaced.has(key)) replaced.set(key, original);
+function noteDeletedGlobals(page: PageGlobals): void {
+  for (const key of page.originals.keys()) if (!Object.hasOwn(globalThis, key)) noteChangedGlobal(page, key);
 }
 
 function swapReplacedGlobals({ replaced }: PageGlobals): void {
@@ -96,7 +108,7 @@ function swapReplacedGlobals({ replaced }: PageGlobals): void {
 export function installPageGlobals(): void {
   redirectPageGlobals(defineGlobalOfPage);
   PROTECTED_GLOBALS.forEach(ignoreAssignmentsOfPages);
-  addContextSwitch({
+  addLazyContextSwitch({
     enter(owner) {
       const page = pages.get(owner);
       if (!page) return;
@@ -107,8 +119,13 @@ export function installPageGlobals(): void {
       const page = pages.get(owner);
       if (!page) return;
       Object.setPrototypeOf(globalPrototype, Object.prototype);
-      noteDeletedGlobals(page);
       swapReplacedGlobals(page);
+    },
+    mustLeave(owner) {
+      const page = pages.get(owner);
+      if (!page) return false;
+      noteDeletedGlobals(page);
+      return page.hasChangedLocalGlobal;
     },
   });
 }

@@ -106,6 +106,8 @@ export class VirtualProcess {
   readonly warnings = new Set<string>();
   /** How often the program has read any clock. */
   clockReads = 0;
+  /** False if all its code is flatline's, which changes no global or built-in object, and reads none of a page. */
+  runsUserCode = true;
   /** The wall clock when the process started. */
   readonly timeOrigin: Ms;
   readonly #options: VirtualProcessOptions;

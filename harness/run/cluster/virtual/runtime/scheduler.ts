@@ -2,6 +2,7 @@
 import type { Ms } from '../../../../base/model.ts';
 import { type EventQueue, QueuedEvent } from '../../simulated/event-queue.ts';
 import { type BuiltinPatch, restoreBuiltins, watchBuiltins } from './builtin-patches.ts';
+import { evictResidentProcess } from './current.ts';
 import {
   releaseEventLoop,
   runSteps,
@@ -82,6 +83,7 @@ export class ProcessScheduler implements TurnScheduler {
     try {
       await runSteps(this.#simulate(isOver));
     } finally {
+      evictResidentProcess();
       releaseEventLoop();
       const [witness = this.#latest] = this.#alarms.keys();
       this.#sharedPatches = restoreBuiltins(witness);

@@ -24,11 +24,21 @@ const NO_CHANGES: readonly Change[] = [];
 const settings: Setting[] = [];
 const changesByProcess = new ProcessLocal<readonly Change[]>(() => NO_CHANGES);
 let harnessChanges = NO_CHANGES;
+/** The process whose values are in place. */
+let entered: VirtualProcess | undefined;
 let areAllInitial: (() => boolean) | undefined;
 
 export function switchProperty(target: object, key: PropertyKey, initial: unknown): void {
   settings.push({ target, key, initial });
   areAllInitial = undefined;
+}
+
+/** Takes the present value of a property for that of a process. Others start with undefined. */
+export function claimProperty(owner: VirtualProcess, target: object, key: PropertyKey): void {
+  switchProperty(target, key, undefined);
+  if (owner === entered) return;
+  changesByProcess.set(owner, [...changesByProcess.get(owner), [settings.at(-1)!, Reflect.get(target, key)]]);
+  Reflect.set(target, key, undefined);
 }
 
 export function isSwitchedProperty(target: object, key: PropertyKey): boolean {
@@ -69,7 +79,13 @@ function replaceChanges(present: readonly Change[], next: readonly Change[]): vo
   for (const [{ target, key }, value] of next) Reflect.set(target, key, value);
 }
 
+function enter(owner: VirtualProcess): void {
+  entered = owner;
+  replaceChanges(harnessChanges, changesByProcess.get(owner));
+}
+
 function leave(owner: VirtualProcess): void {
+  entered = undefined;
   const changes = findChanges();
   changesByProcess.set(owner, changes);
   replaceChanges(changes, harnessChanges);
@@ -79,5 +95,5 @@ export function installSettings(): void {
   for (const [target, keys] of [...ASSIGNED_PROPERTIES, ...listNodeSettings()])
     for (const key of keys)
       switchProperty(target, key, key === 'mainModule' ? undefined : Reflect.get(target, key));
-  addContextSwitch({ enter: (owner) => replaceChanges(harnessChanges, changesByProcess.get(owner)), leave });
+  addContextSwitch({ enter, leave });
 }
