@@ -272,11 +272,13 @@ function describeUndecidableIntervals(context: Context): string[] {
     const interval = formatHeartbeatInterval(step.interval);
     return plan.configurations.map((other) => ({ ...other, name: `${other.name} at ${interval}` }));
   });
-  return [...Map.groupBy(planned, ({ plan }) => plan.kind)].flatMap(([kind, entries]) => {
+  return [...Map.groupBy(planned, ({ plan }) => plan.kind)].flatMap(([, entries]) => {
+    const { plan } = entries[0]!;
+    const { kind } = plan;
     if (kind === 'decisive' || kind === 'settled') return [];
     if (kind === 'too close to the budget') return explainWhyNoRunDecides({ kind, configurations });
     const intervals = formatStepIntervals(entries.map(({ step }) => step));
-    return `The choice stays open at ${intervals}. ${explainWhyNoRunDecides({ kind })}`;
+    return `The choice stays open at ${intervals}. ${explainWhyNoRunDecides(plan)}`;
   });
 }
 

@@ -15,6 +15,7 @@ import { formatFailureSubject, getFailureScenario, getFailureVerdict } from './f
 import { listErrorsOfScenario } from './failures/explained.ts';
 import { formatFailureText } from './failures/plain-text.ts';
 import { formatRunHeadline } from './findings.ts';
+import { adviseOnUnprovenFit } from './fit-notes.ts';
 import { renderMarkdownReport } from './markdown.ts';
 
 /**
@@ -63,8 +64,9 @@ function buildWorkflowCommands(result: Result, pathOf = (file: string) => file):
     ),
   ];
   const tally = formatCheckTally(listReportedChecks(result).map(({ check }) => check));
-  const message = `${formatRunHeadline(result)}\n${tally}`;
-  const notice: Annotation[] = tally ? [{ kind: 'notice', title: 'flatline', message }] : [];
+  const details = [adviseOnUnprovenFit(result), tally].filter(Boolean);
+  const message = [formatRunHeadline(result), ...details].join('\n');
+  const notice: Annotation[] = details.length > 0 ? [{ kind: 'notice', title: 'flatline', message }] : [];
   return [
     ...limitAnnotations(annotations, 'error'),
     ...limitAnnotations(annotations, 'warning'),

@@ -13,9 +13,30 @@ export interface ScenarioFit {
   readonly tuning?: { readonly seed: number; readonly trials: number; readonly scenarios: number };
   /** The observed time of all tuning trials, summed over links and scenarios. */
   readonly observedTime: number;
+  /** How the scenario was made milder. Absent for a live cross-check. */
+  readonly milder?: MilderNetworks;
+  /** Set if the first half of a recording tuned the detectors, and the second half ranks them. */
+  readonly splitsRecording?: true;
+  /** The scenario's thresholds on metrics that cannot steer a fit. */
+  readonly unusedThresholds?: readonly string[];
   /** One entry for each row. */
   readonly settings: readonly FittedSetting[];
 }
+
+/** A milder form of a scenario: its recurring faults are ten times rarer, or begin after a quiet period. */
+export type MilderVariant = 'rarer faults' | 'quiet start';
+
+/** The milder forms of a scenario on which the budget must hold too. */
+export type MilderNetworks =
+  /** The user turned them off, or the links replay a recording, which has none. */
+  | { readonly kind: 'steady state' | 'recording' }
+  | {
+      readonly kind: 'derived';
+      /** Empty if the scenario has no recurring fault. */
+      readonly variants: readonly MilderVariant[];
+      /** The random faults that could not be made rarer. */
+      readonly unchangedFaults: readonly string[];
+    };
 
 /** The outcome of fitting one detector. */
 export interface FittedSetting {
@@ -27,14 +48,64 @@ export interface FittedSetting {
   readonly argument: string;
   /** What the search found. */
   readonly outcome: FitOutcome;
+  /** The false positives on each milder network, in trials that did not tune the setting. */
+  readonly heldOut?: readonly HeldOutRate[];
+}
+
+/** The false positives of a setting on one milder variant of all scenarios. */
+export interface HeldOutRate {
+  readonly variant: MilderVariant;
+  /** The observed time, summed over links and scenarios. */
+  readonly observedTime: number;
+  /** Null if the setting kept a live peer suspected, or had too many false positives to count. */
+  readonly perHour: FitRate | null;
+  /** Whether the pooled rate, or that of one scenario, exceeds the budget with 95% confidence. */
+  readonly isOverBudget: boolean;
+}
+
+/** False positives per link-hour, with their 95% confidence interval. */
+export interface FitRate {
+  readonly value: number;
+  readonly low: number | null;
+  readonly high: number | null;
 }
 
 /** Whether a detector was tuned, and met the budget on the tuning trials. */
 export type FitOutcome =
-  | ({ readonly kind: 'within budget' } & FitSurroundings)
-  /** In these scenarios, each setting that detects every crash exceeds the budget. */
-  | ({ readonly kind: 'over budget'; readonly scenarios: readonly string[] } & FitSurroundings)
+  | (BudgetOutcome & FitConstraints & FitSurroundings)
   | { readonly kind: 'not fitted'; readonly reason: NotFittedReason };
+
+/** What the tuning trials say about the budget of a fitted setting. */
+export type BudgetOutcome =
+  | { readonly kind: 'within budget' }
+  /** In these scenarios, each setting that detects every crash exceeds the budget. */
+  | { readonly kind: 'over budget'; readonly scenarios: readonly string[] }
+  | {
+      readonly kind: 'not proven';
+      /** The 95% upper bound of the false positives per link-hour, or null if there is none. */
+      readonly provenPerHour: number | null;
+      /** The command that would decide. Absent if no run can, as with a recording that is too short. */
+      readonly command?: string;
+      /** Set if gaps of a recording were too long for the tuning trials: their number. */
+      readonly skippedGaps?: number;
+    };
+
+/** What stood in the way of a faster setting. */
+export interface FitConstraints {
+  /** The variants that ruled out a faster setting, and the fraction by which that lengthened the mean. */
+  readonly decidedBy?: { readonly variants: readonly MilderVariant[]; readonly slowdown: number };
+  /** The thresholds that no setting within the budget meets. */
+  readonly unmetThresholds?: readonly UnmetThreshold[];
+}
+
+/** A threshold that the fit had to give up. */
+export interface UnmetThreshold {
+  /** The threshold, as written. */
+  readonly condition: string;
+  readonly scenario: string;
+  /** What rules out the settings that meet it. */
+  readonly obstacle: 'budget' | 'milder networks' | 'other thresholds' | 'no usable setting';
+}
 
 /** Why a detector ran as it was written. */
 export type NotFittedReason = 'no grid' | 'all parameters set' | 'model of a system' | 'no usable setting';
@@ -54,7 +125,7 @@ export interface FitCurvePoint {
   /** The mean detection time. */
   readonly mean: number;
   /** The false positives per link-hour, with their 95% confidence interval. */
-  readonly perHour: { readonly value: number; readonly low: number | null; readonly high: number | null };
+  readonly perHour: FitRate;
 }
 
 export function findFittedSetting(

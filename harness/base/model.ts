@@ -9,7 +9,7 @@
  *
  * This file imports nothing, so every other file can import it. docs/concepts.md defines the terms for users.
  */
-import type { ScenarioFit } from './fit.ts';
+import type { MilderNetworks, ScenarioFit } from './fit.ts';
 import type { WriteLossMitigations } from './loss-causes.ts';
 import type { RateUnit } from './util/rate.ts';
 
@@ -1192,14 +1192,33 @@ export interface PlannedScenario extends ScenarioIdentity, PlannedTrials {
 
 /** What fitting needs from the loader of a scenario. */
 export interface PendingFit {
-  /** Plans simulated trials of the scenario that share no random numbers with its own. */
-  planTuning(trials: number): Promise<PlannedScenario>;
-  /** Returns the command that runs the scenario with these arguments of `-d`, and does not fit them. */
-  describeRerun(detectors: readonly string[]): string;
-  /** Returns the command that fits the scenario again, together with others. */
-  describeRefit(others: readonly PendingFit[]): string;
+  readonly milder: MilderNetworks;
+  readonly hasRecurringFaults: boolean;
+  /** Whether the user has set the scenario's trials or its observed time. */
+  readonly hasGivenLength: boolean;
   /** The scenario as a command names it. */
   readonly argument: string;
+  /** Plans simulated trials of the scenario that share no random numbers with its own. */
+  planTuning(request: TuningRequest): Promise<PlannedScenario>;
+  /** Plans the scenario itself with more trials. */
+  planRanking(trials: number): Promise<PlannedScenario>;
+  describeCommand(changes: FitCommandChanges): string;
+}
+
+export interface TuningRequest {
+  readonly purpose: 'tuning' | 'held out';
+  readonly trials: number;
+  readonly hasRarerFaults?: true;
+}
+
+/** How a command differs from the one that fits a scenario. */
+export interface FitCommandChanges {
+  /** Further scenarios to name. */
+  readonly others?: readonly PendingFit[];
+  /** Arguments of `-d`, which then run without fitting. */
+  readonly detectors?: readonly string[] | undefined;
+  /** The time to simulate. */
+  readonly simulate?: Ms;
 }
 
 export interface TimedSearchPlan {

@@ -6,12 +6,12 @@ import { formatDuration } from '../../harness/base/util/format-time.ts';
 import { roundUpDuration } from '../../harness/base/util/units.ts';
 import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/budget.ts';
 import { RECORDING_REPEATED_WARNING } from '../../harness/judge/scoring/checks/recording-coverage.ts';
-import { MAX_SUGGESTED_RUN_MS } from '../../harness/judge/scoring/choice.ts';
 import {
   type LongerSimulation,
   planLongerSimulation,
 } from '../../harness/judge/scoring/longer-simulation.ts';
 import type { FindingGroup } from '../best.ts';
+import { findUnprovenOutcome } from '../fit-notes.ts';
 import { buildLongerRunCommand } from '../next-run.ts';
 import { formatRateWithConfidenceInterval } from '../quantities.ts';
 import { formatAbbreviatedList } from '../text.ts';
@@ -41,6 +41,10 @@ export function adviseLongerSimulation(
   labels: readonly string[],
   result: ResultWithFindings,
 ): LongerRunAdvice {
+  const ofFit = findUnprovenOutcome(scenarios)?.command;
+  if (ofFit !== undefined) return { text: 'Run longer to decide:', command: ofFit };
+  if (scenarios.some(({ fit }) => fit?.splitsRecording))
+    return { text: 'Only the second half of the recording ranks them, so record for longer to decide.' };
   if (plan.kind !== 'decisive') return { text: explainWhyNoRunDecides(plan) };
   if (scenarios.some(({ warnings }) => warnings.some(({ id }) => id === RECORDING_REPEATED_WARNING)))
     return { text: 'The run has used up its recording, so record for longer to decide.' };
@@ -55,14 +59,14 @@ export function adviseLongerSimulation(
 
 /** Returns an empty string if there is nothing left to decide. */
 export function explainWhyNoRunDecides(plan: Exclude<LongerSimulation, { kind: 'decisive' }>): string {
-  const noRun = `No run of up to ${formatDuration(roundUpDuration(MAX_SUGGESTED_RUN_MS))}`;
+  const noRun = (longest: Ms): string => `No run of up to ${formatDuration(roundUpDuration(longest))}`;
   switch (plan.kind) {
     case 'settled':
       return '';
     case 'budget too low':
-      return `${noRun} can show that a rate is within so low a budget. Raise the budget, or monitor more links.`;
+      return `${noRun(plan.longest)} can show that a rate is within so low a budget. Raise the budget, or monitor more links.`;
     case 'checks too close':
-      return `${noRun} will decide the checks, because the measured values are too close to their limits.`;
+      return `${noRun(plan.longest)} will decide the checks, because the measured values are too close to their limits.`;
     case 'too close to the budget': {
       const { rateUnit } = plan.configurations[0]!;
       const rates = plan.configurations.map(

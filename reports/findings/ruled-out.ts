@@ -19,6 +19,7 @@ function listReasonPhrases({ many }: FailureNoun): Readonly<Record<Reason['why']
     'not measured': 'had no measurable detection time (add trials)',
     'failed a check': 'failed a check',
     'persistent suspicion': 'kept live peers suspected',
+    'breaks on a milder network': 'exceeded the budget on a milder network',
     'on a cliff': 'proved too sensitive to a small change in the timeout',
     'live peers suspected': 'suspected live peers most of the time',
     incomplete: 'had no results in some scenarios',

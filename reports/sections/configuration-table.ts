@@ -282,6 +282,7 @@ function describeDisqualification(configuration: ConfigurationSummary): string {
   return {
     'failed a check': '',
     'persistent suspicion': 'a persistent suspicion',
+    'breaks on a milder network': 'a milder network',
     'on a cliff': 'a cliff',
   }[flaw];
 }

@@ -1,11 +1,6 @@
 /** What `run --fit` adds to a report: the settings to paste, and where each detector wins or ties. */
 
-import {
-  type FitOutcome,
-  type FittedSetting,
-  findFittedSetting,
-  type NotFittedReason,
-} from '../../harness/base/fit.ts';
+import { type FitOutcome, type FittedSetting, findFittedSetting } from '../../harness/base/fit.ts';
 import { quoteShellArgument } from '../../harness/base/platform/quoting.ts';
 import type { Row } from '../../harness/base/result/row.ts';
 import type { Result } from '../../harness/base/result.ts';
@@ -15,7 +10,6 @@ import {
   formatDurationSpaced,
   formatMeasuredSeconds,
 } from '../../harness/base/util/format-time.ts';
-import { formatList } from '../../harness/base/util/text.ts';
 import { roundUpDuration } from '../../harness/base/util/units.ts';
 import { findEligibleConfigurations, findHeadlineAnswer } from '../../harness/judge/scoring/answer.ts';
 import { estimateTimeToDecide, meetsBudget } from '../../harness/judge/scoring/choice.ts';
@@ -25,6 +19,7 @@ import {
   groupScenarios,
   type ScenarioGroup,
 } from '../../harness/judge/scoring/summary.ts';
+import { adviseOnUnprovenFit, findUnprovenOutcome, listFitNotes, listFitWarnings } from '../fit-notes.ts';
 import {
   buildTable,
   createTextBlock,
@@ -34,13 +29,9 @@ import {
   type TableBlock,
 } from '../model.ts';
 import { buildFitCommand } from '../next-run.ts';
-import { formatFalsePositiveBudget, formatObservedLinkTime } from '../quantities.ts';
 import { formatAbbreviatedList } from '../text.ts';
 
 export const FITTED_SETTINGS_HEADING = 'Fitted settings';
-
-const SAME_RECORDING_CAVEAT =
-  'Tuning and ranking replayed the same part of the recording, so the rates are optimistic. flatline tune --target tests on a part that it did not tune on.';
 
 interface FittedConfiguration extends FittedSetting {
   readonly configuration: ConfigurationSummary;
@@ -55,21 +46,16 @@ export function buildFitBlocks(group: ScenarioGroup, result: Pick<Result, 'poole
       return setting ? [{ ...setting, configuration }] : [];
     });
   if (fitted.length === 0) return [];
-  const caveats = [
-    ...describeOutcomes(fitted),
-    ...describeUnproven(fitted, group),
-    ...(group.scenarios.some(({ replaysTrace }) => replaysTrace) ? [SAME_RECORDING_CAVEAT] : []),
-  ];
+  const caveats = [...listFitWarnings(group), ...describeUnproven(fitted, group)];
   return [
-    buildRankingTable(fitted),
+    buildRankingTable(fitted, group),
     { kind: 'code', lines: fitted.map(({ argument }) => ({ text: `-d ${quoteShellArgument(argument)}` })) },
     ...caveats.map((caveat) => createTextBlock(caveat, 'warning')),
     ...buildLeaderTables(group, result),
   ];
 }
 
-function buildRankingTable(fitted: readonly FittedConfiguration[]): TableBlock {
-  const { budget, observedTime } = fitted[0]!.configuration.rows[0]!.scenario.fit!;
+function buildRankingTable(fitted: readonly FittedConfiguration[], group: ScenarioGroup): TableBlock {
   return buildTable<FittedConfiguration>(
     fitted,
     [
@@ -84,7 +70,8 @@ function buildRankingTable(fitted: readonly FittedConfiguration[]): TableBlock {
       title: FITTED_SETTINGS_HEADING,
       settingOf: ({ label }) => label,
       notes: [
-        `Tuned to ${formatFalsePositiveBudget(budget, fitted[0]!.configuration.rateUnit)} on ${formatObservedLinkTime(observedTime, fitted[0]!.configuration.rateUnit)} of other, simulated trials. Means within 5% tie. If timeouts shrink by the distance to a cliff, false positives triple and exceed the budget.`,
+        'Means within 5% tie. If timeouts shrink by the distance to a cliff, false positives triple and exceed the budget.',
+        ...listFitNotes(group),
       ],
     },
   );
@@ -96,7 +83,10 @@ function provesBudget(configuration: ConfigurationSummary): boolean | undefined 
     row,
     scenario: { ...scenario, budget: scenario.fit!.budget, checks: [] },
   }));
-  return meetsBudget({ ...configuration, rows });
+  if (configuration.flaw === 'breaks on a milder network') return false;
+  const isMet = meetsBudget({ ...configuration, rows });
+  const { outcome } = findFittedSetting(rows[0]!.scenario, configuration.label)!;
+  return isMet && outcome.kind === 'not proven' ? undefined : isMet;
 }
 
 function describeBudgetVerdict(isMet: boolean | undefined): string {
@@ -109,40 +99,22 @@ function formatCliffDistance(outcome: FitOutcome): string {
   return outcome.cliffDistance === null ? '> 50%' : `${Math.round(100 * outcome.cliffDistance)}%`;
 }
 
-const NOT_FITTED_REASONS: Readonly<Record<NotFittedReason, string>> = {
-  'no grid': 'the definition has no `grid` or `family`',
-  'all parameters set': 'you set every parameter that can be tuned',
-  'model of a system': 'a model keeps the settings of its system; use flatline tune --system',
-  'no usable setting': 'every setting that was tried missed a crash or kept a live peer suspected',
-};
-
-function describeOutcomes(fitted: readonly FittedConfiguration[]): string[] {
-  const describe = ({ outcome }: FittedConfiguration): string | undefined => {
-    switch (outcome.kind) {
-      case 'within budget':
-        return undefined;
-      case 'not fitted':
-        return `ran without fitting, because ${NOT_FITTED_REASONS[outcome.reason]}.`;
-      case 'over budget':
-        return `cannot both meet the budget and detect every crash: too many false positives remain in ${formatAbbreviatedList(outcome.scenarios)}. The fit keeps the fewest. Raise the budget, lengthen the crashes, or allow these suspicions with \`truth\`.`;
-    }
-  };
-  return [...Map.groupBy(fitted, describe)].flatMap(([predicate, affected]) =>
-    predicate === undefined
-      ? []
-      : `${formatList(affected.map(({ configuration }) => configuration.name))} ${predicate}`,
-  );
-}
-
 /** A headline that is undecided already says how long the run must be. */
 function describeUnproven(fitted: readonly FittedConfiguration[], group: ScenarioGroup): string[] {
-  if (findHeadlineAnswer(group)?.kind === 'too short to choose') return [];
+  const isUndecided = findHeadlineAnswer(group)?.kind === 'too short to choose';
+  if (isUndecided && findUnprovenOutcome(group.scenarios)?.skippedGaps === undefined) return [];
+  const advice = adviseOnUnprovenFit(group);
+  if (advice !== undefined) return [advice];
   const open = fitted
     .map(({ configuration }) => configuration)
     .filter((configuration) => provesBudget(configuration) === undefined);
   const time = findMax(open.map(estimateTimeToDecide));
   if (!(time > 0)) return [];
   const names = formatAbbreviatedList(open.map(({ name }) => name));
+  if (group.scenarios.some(({ fit }) => fit?.splitsRecording))
+    return [
+      `The second half of the recording does not prove the budget for ${names}. Record for longer, or let flatline tune --target find a slower setting that it proves.`,
+    ];
   return [
     `This run is too short to prove the budget for ${names}. That takes about --simulate ${formatDuration(roundUpDuration(time))}.`,
   ];

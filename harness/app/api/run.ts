@@ -59,6 +59,8 @@ export interface RunOptions {
    * stay fixed (default: false).
    */
   readonly fit?: boolean | undefined;
+  /** With `fit`: tune for the scenarios exactly as they are, and not also for milder networks (default: false). */
+  readonly steadyState?: boolean | undefined;
   /**
    * Real systems to start and compare. Each is a name such as `'redis-sentinel'`, a path, a sweep such as
    * `'etcd:election-timeout=1s|2s'`, or the imported default export of a file that calls `defineSystem()`

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline, readLatestResult } from '../../dev/testing/cli.ts';
@@ -114,7 +114,7 @@ test('says what it could not fit, meet or prove', async () => {
   expect((await run('lossy-link --budget 100/h -d fixed:timeout=1s')).text).toContain(
     'fixed 1s ran without fitting, because you set every parameter',
   );
-  expect((await run('lossy-link --budget 10/h -d fixed')).text).toMatch(
+  expect((await run('lossy-link --budget 10/h --trials 1 -d fixed')).text).toMatch(
     /too short to prove the budget for fixed\. That takes about --simulate \d+m/,
   );
   const protocol = await run('one-crash -p swim');
@@ -125,4 +125,115 @@ test('a cliff that stays within the budget rules no fitted setting out', async (
   const { result } = await runIn(createTestFolder(), ['gc-pause', ...SHORT, '--fit', '-d', 'fixed', 'chen']);
   expect(result.findings[0].candidates).toHaveLength(2);
   expect(result.scenarios.flatMap(({ warnings }) => warnings.map(({ id }) => id))).not.toContain('cliff');
+});
+
+test('a setting that breaks on a milder network does not win, unless the fit is for a steady state', async () => {
+  const cwd = createTestFolder();
+  const eager = 'phi:threshold=40,window=1000,minStd=1ms';
+  const args = [
+    'steady-loss',
+    '--fit',
+    '--simulate',
+    '10m',
+    '--budget',
+    '30/h',
+    '-d',
+    eager,
+    'fixed:timeout=2s',
+  ];
+  const robust = await runIn(cwd, args);
+  expect(robust.result.findings[0].candidates).toEqual(['fixed timeout=2s']);
+  expect(robust.text).toContain('exceeded the budget on held-out trials with faults after a quiet period');
+  expect([robust.exitCode, robust.result.scenarios.length, robust.result.pooled]).toEqual([0, 1, []]);
+
+  const steady = await runIn(cwd, [...args, '--steady-state']);
+  expect(steady.result.findings[0].candidates).toEqual(['phi threshold=40 window=1000 minStd=1ms']);
+  expect((await runIn(cwd, ['steady-loss', '--steady-state', '--simulate'])).exitCode).toBe(64);
+});
+
+test('two files that define the same name are two detectors', async () => {
+  const cwd = createTestFolder();
+  for (const [name, timeout] of Object.entries({ old: 300, new: 30_000 })) {
+    const scenario = {
+      detectors: ['./detector.mjs'],
+      duration: '5s',
+      faults: [{ fault: 'crash', node: 'senders', at: '2s' }],
+      thresholds: { 'undetected{detector:own}': '<= 0' },
+    };
+    mkdirSync(join(cwd, name));
+    writeFileSync(join(cwd, name, `${name}.json`), JSON.stringify(scenario));
+    writeFileSync(
+      join(cwd, name, 'detector.mjs'),
+      `import { defineDetector } from 'flatline';
+      export default defineDetector({ name: 'own', create: () => ({ heartbeat: (at) => at + ${timeout} }) });`,
+    );
+  }
+  const { result } = await runIn(cwd, [
+    'old/old.json',
+    'new/new.json',
+    '--simulate',
+    '--fit',
+    '--budget',
+    '9000/h',
+  ]);
+  expect(result.scenarios.map(({ checks: [{ row, verdict }] }) => [row, verdict])).toEqual([
+    ['./old/detector.mjs', 'pass'],
+    ['./new/detector.mjs', 'fail'],
+  ]);
+});
+
+/** Imports two hours of heartbeats, one a second. The first hour has delays of 300 ms, and the second of 600 ms. */
+async function recordTwoHours(cwd, lostRows = 0) {
+  const rows = Array.from({ length: 7200 }, (_, seq) => {
+    const delay = seq % 200 === 100 ? 300 * Math.ceil(seq / 3600) : 0;
+    return `${seq},${1000 * seq},${1000 * seq + 20 + delay}`;
+  });
+  writeFileSync(
+    join(cwd, 'link.csv'),
+    ['seq,sent_ms,arrived_ms', ...rows.toSpliced(1000, lostRows)].join('\n'),
+  );
+  await flatline('trace import link.csv --interval 1s --clocks shared -o link.fltrace'.split(' '), { cwd });
+  const scenario = { topology: { shape: 'star', senders: 1 }, heartbeat: { interval: '1s' }, duration: '5m' };
+  writeFileSync(join(cwd, 'calm.json'), JSON.stringify(scenario));
+  return ['calm.json', '--fit', '--network', 'link.fltrace', '--simulate', '-d', 'fixed'];
+}
+
+test('the first half of a recording tunes, and the second half ranks', async () => {
+  const cwd = createTestFolder();
+  const { result } = await runIn(cwd, [...(await recordTwoHours(cwd)), '--budget', '5/h']);
+  const [{ rows, fit }] = result.scenarios;
+  expect(rows[0].params.timeout).toBeCloseTo(1350, -2);
+  expect([rows[0].figures.falsePositives, fit.settings[0].outcome.kind]).toEqual([18, 'within budget']);
+  expect(fit.observedTime / 3_600_000).toBeCloseTo(1, 2);
+
+  const { exitCode, stderr } = await runIn(cwd, ['link.fltrace', '--fit', '--budget', '5/h', '-d', 'fixed']);
+  const tune = ['tune', 'link.fltrace', '--target', 'false_positive_rate < 5/h', '-d', 'fixed'];
+  expect([exitCode, stderr.replaceAll('"', '')]).toEqual([64, expect.stringContaining(tune.join(' '))]);
+  expect((await flatline(tune, { cwd })).stdout).toContain('fixed:timeout=');
+});
+
+test('a gap that tuning had to skip leaves the budget unproven', async () => {
+  const cwd = createTestFolder();
+  const { result } = await runIn(cwd, [...(await recordTwoHours(cwd, 400)), '--budget', '10/h']);
+  expect(result.scenarios[0].fit.settings[0].outcome).toMatchObject({ kind: 'not proven', skippedGaps: 1 });
+});
+
+test('replaying adds no exposure, and every format says that the budget is not proven', async () => {
+  const cwd = createTestFolder();
+  const args = [...(await recordTwoHours(cwd)), '--budget', '1/day', '--trials', '100'];
+  const { result, exitCode, text } = await runIn(cwd, args);
+  // By the rule of three, an hour without a false positive proves three per hour.
+  expect(result.scenarios[0].fit.settings[0].outcome).toMatchObject({
+    kind: 'not proven',
+    provenPerHour: expect.closeTo(3, 1),
+  });
+  const { stdout } = await flatline(['report', 'out/latest', '--reporter', 'html,markdown,junit,github'], {
+    cwd,
+  });
+  const files = ['report.html', 'summary.md', 'junit.xml'].map((name) =>
+    readFileSync(join(cwd, 'out/latest', name), 'utf8'),
+  );
+  for (const report of [text, stdout, ...files])
+    expect(report).toContain('not proven for fixed, only 72 false positives per link-day');
+  expect(exitCode).toBe(0);
 });

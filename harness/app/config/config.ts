@@ -58,6 +58,7 @@ export const projectSchema = z
     interval: runOptionDefinitions.interval.project,
     budget: runOptionDefinitions.budget.project,
     fit: runOptionDefinitions.fit.project,
+    steadyState: runOptionDefinitions.steadyState.project,
     seed: runOptionDefinitions.seed.project,
     trials: runOptionDefinitions.trials.project,
     observe: runOptionDefinitions.observe.project,
@@ -246,6 +247,7 @@ function findUnusedKeys(project: ProjectInput, i: number): ValidationProblem[] {
         'network',
         'interval',
         'fit',
+        'steadyState',
         'seed',
         'trials',
         'observe',
@@ -255,7 +257,10 @@ function findUnusedKeys(project: ProjectInput, i: number): ValidationProblem[] {
   if (project.system) {
     // Real systems have their own failure detection, and the built-in ones run only in real time.
     const isOwnCode = [project.system].flat().every((spec) => SYSTEM_FILE_PATTERN.test(spec));
-    return problems([...(isOwnCode ? [] : (['cluster'] as const)), 'detectors', 'interval', 'fit'], 'system');
+    return problems(
+      [...(isOwnCode ? [] : (['cluster'] as const)), 'detectors', 'interval', 'fit', 'steadyState'],
+      'system',
+    );
   }
   if (project.kernelNetwork)
     return [

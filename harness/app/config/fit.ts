@@ -1,9 +1,15 @@
 /** Applies `--fit` to a planned run, and accounts for the parts that it cannot apply to. */
 import type { PlannedScenario, ScenarioIdentity } from '../../base/model.ts';
+import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
+import { flatlineCommandPrefix } from '../../base/util/host.ts';
+import { formatRateExact } from '../../base/util/rate.ts';
 import { formatTruncatedList } from '../../base/util/text.ts';
+import { DEFAULT_BUDGET_PER_LINK_HOUR } from '../../judge/scoring/budget.ts';
 import type { FitControl } from '../../run/fit/fit-run.ts';
+import type { ScenarioOverrides } from '../../run/scenario/overrides.ts';
 import type { LoadedConfig } from './config.ts';
+import type { ScenarioSelection } from './projects.ts';
 
 interface PlanToFit {
   readonly scenarios: readonly PlannedScenario[];
@@ -32,6 +38,35 @@ export function listUnfitted(
       fix: 'run without fitting, and list the values to compare, as in "timeout=1s|2s". For a trace, use flatline tune',
     },
   );
+}
+
+/** A trace has no crashes to rank by, so `tune` fits detectors to it. */
+export function rejectFittingTraces({
+  named = [],
+  fit,
+  budget,
+  detectors,
+}: ScenarioOverrides & Pick<ScenarioSelection, 'named'>): void {
+  const traces = named.filter((name): name is string => typeof name === 'string' && /\.fltrace$/i.test(name));
+  if (!fit || traces.length === 0) return;
+  const rate = formatRateExact(budget ?? { perHour: DEFAULT_BUDGET_PER_LINK_HOUR, unit: 'hour' });
+  const detectorFlag = detectors ? ['-d', ...detectors.written] : [];
+  const args = [...traces, '--target', `false_positive_rate < ${rate}`, ...detectorFlag];
+  throw new FlatlineError('conflicting-options', `${traces[0]} is a recording, not a scenario`, {
+    where: 'flag --fit',
+    fix: `${flatlineCommandPrefix()} tune ${args.map(quoteShellArgument).join(' ')}`,
+  });
+}
+
+export function rejectUnusedSteadyState(
+  { steadyState }: ScenarioOverrides,
+  scenarios: readonly PlannedScenario[],
+): void {
+  if (!steadyState || scenarios.some(({ fitting }) => fitting)) return;
+  throw new FlatlineError('missing-value', 'a steady state can be chosen only for a fit', {
+    where: 'flag --steady-state',
+    fix: 'add --fit, or remove --steady-state',
+  });
 }
 
 /** Returns the plan with fitted detectors. Only a run that fits loads the search. */

@@ -90,6 +90,16 @@ export const runOptionDefinitions = {
       'Tune each detector to the budget in a simulation, then rank them on other trials (default: false).',
     ),
   },
+  steadyState: {
+    flag: [
+      '--steady-state',
+      'with --fit: tune for the scenarios exactly as they are. By default, the budget must also hold when their faults are rarer, or begin after a quiet period',
+    ],
+    ...forCodeAndProject(
+      z.boolean(),
+      'With `fit`: tune for the scenarios exactly as they are, and not also for milder networks (default: false).',
+    ),
+  },
   system: {
     flag: [
       '--system <spec...>',

@@ -297,6 +297,7 @@ export interface RuledOutConfigurations {
     | 'not measured'
     | 'failed a check'
     | 'persistent suspicion'
+    | 'breaks on a milder network'
     | 'on a cliff'
     | 'live peers suspected';
   readonly candidates: readonly string[];

@@ -63,7 +63,7 @@ async function findBestOfGrid(grid: readonly string[], tuning: RunOptions): Prom
 }
 
 async function validateScenario(scenario: string): Promise<void> {
-  const fitted = await simulate({ scenario, observe: LENGTH, fit: true });
+  const fitted = await simulate({ scenario, observe: LENGTH, fit: true, steadyState: true });
   const { tuning, settings } = fitted.scenarios[0]!.fit!;
   const detectors = settings.map(({ argument }) => argument);
   const onNewSeeds: ScenarioGroup[] = [];

@@ -395,6 +395,17 @@ describe('a baseline from an earlier version', () => {
     expect(() => verdictsOf(old('0.5.0'), side('0.6.0', 40, edited))).toThrow(refusal);
   });
 
+  test('names the correction of --fit, and judges fits within one version', () => {
+    const fitted = (flatline, count) => {
+      const rows = side(flatline, count).scenarios[0].rows.map((row) => ({ ...row, writtenLabel: 'x' }));
+      return side(flatline, count, { rows });
+    };
+    const found = compareSides(fitted('0.7.0', 20), fitted('0.8.0', 40), DEFAULT_TEST_COMPARE_OPTIONS);
+    expect(found.verdicts.worse).toBe(0);
+    expect(only(found, 'false_positive_rate').corrected.why).toContain('--fit');
+    expect(verdictsOf(fitted('0.8.0', 20), fitted('0.8.0', 40))).toEqual(['worse', 'worse']);
+  });
+
   test('names the correction of --network, and judges replays within one version', () => {
     const replay = (flatline, count, background) =>
       side(flatline, count, { content: { background }, replaysTrace: true });

@@ -12,7 +12,7 @@ import { memoizeWeak } from '../../base/stats/memoize.ts';
  * The default budget, in false positives per link-hour. A judgement call: by the rule of three, three
  * link-hours without a false positive are enough to show that a configuration meets it.
  */
-const DEFAULT_BUDGET_PER_LINK_HOUR = 1;
+export const DEFAULT_BUDGET_PER_LINK_HOUR = 1;
 
 /**
  * Returns the false-positive budget per link-hour: the requested budget if there is one, or else the

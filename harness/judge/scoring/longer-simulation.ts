@@ -8,8 +8,8 @@ import { findMax, sumBy } from '../../base/stats/arrays.ts';
 import { HOUR } from '../../base/util/units.ts';
 import {
   DECISIVE_FALSE_POSITIVES,
+  findLongestSuggestedRun,
   getTotalScoredTime,
-  MAX_SUGGESTED_RUN_MS,
   meetsBudget,
   RUN_LENGTH_MARGIN,
 } from './choice.ts';
@@ -36,9 +36,9 @@ export type LongerSimulation =
   /** The run is as long as is useful, and these rates still cannot be told from the budget. */
   | { readonly kind: 'too close to the budget'; readonly configurations: readonly ConfigurationSummary[] }
   /** Even without a false positive, the longest suggested run cannot show that the budget is met. */
-  | { readonly kind: 'budget too low' }
+  | { readonly kind: 'budget too low'; readonly longest: Ms }
   /** Each configuration has a check that the longest suggested run would leave inconclusive. */
-  | { readonly kind: 'checks too close' }
+  | { readonly kind: 'checks too close'; readonly longest: Ms }
   /** More time would change nothing. */
   | { readonly kind: 'settled' };
 
@@ -52,10 +52,11 @@ export function planLongerSimulation(
   minimum: Ms,
 ): LongerSimulation {
   const unproven = open.filter((configuration) => hasOpenRate(configuration, budget));
+  const longest = findMax(open.map(({ rows }) => findLongestSuggestedRun(rows[0]!)));
   const isUnprovable = (configuration: ConfigurationSummary): boolean =>
-    estimateScoredTime(configuration, MIN_EXPECTED_FALSE_POSITIVES / budget) > MAX_SUGGESTED_RUN_MS;
-  if (unproven.some(isUnprovable)) return { kind: 'budget too low' };
-  if (open.length > 0 && open.every(hasUndecidableCheck)) return { kind: 'checks too close' };
+    estimateScoredTime(configuration, MIN_EXPECTED_FALSE_POSITIVES / budget) > longest;
+  if (unproven.some(isUnprovable)) return { kind: 'budget too low', longest };
+  if (open.length > 0 && open.every(hasUndecidableCheck)) return { kind: 'checks too close', longest };
   const lengths = unproven.map((configuration) => estimateTimeToSettleRate(configuration, budget));
   const observe = findMax([minimum, ...lengths]);
   if (observe > 0) return { kind: 'decisive', observe };
@@ -72,7 +73,8 @@ function hasOpenRate(configuration: ConfigurationSummary, budget: number): boole
 function hasUndecidableCheck({ rows }: ConfigurationSummary): boolean {
   return rows.some((scored) =>
     getRowChecks(scored).some(
-      ({ moreObservedTime }) => (moreObservedTime ?? 0) * getTotalScoredTime(scored) > MAX_SUGGESTED_RUN_MS,
+      ({ moreObservedTime }) =>
+        (moreObservedTime ?? 0) * getTotalScoredTime(scored) > findLongestSuggestedRun(scored),
     ),
   );
 }
@@ -82,11 +84,12 @@ function estimateTimeToSettleRate(configuration: ConfigurationSummary, budget: n
   const rate = configuration.perHour.value ?? 0;
   const isNear = rate > budget / NEAR_BUDGET_RATIO && rate < budget * NEAR_BUDGET_RATIO;
   const linkHours = (isNear ? NEAR_BUDGET_FALSE_POSITIVES : DECISIVE_FALSE_POSITIVES) / budget;
+  const longest = findLongestSuggestedRun(configuration.rows[0]!);
   const isLongEnough =
     configuration.observedTime >= linkHours * HOUR ||
-    configuration.rows.every((scored) => getTotalScoredTime(scored) >= MAX_SUGGESTED_RUN_MS);
+    configuration.rows.every((scored) => getTotalScoredTime(scored) >= longest);
   if (isLongEnough) return 0;
-  return Math.min(MAX_SUGGESTED_RUN_MS, RUN_LENGTH_MARGIN * estimateScoredTime(configuration, linkHours));
+  return Math.min(longest, RUN_LENGTH_MARGIN * estimateScoredTime(configuration, linkHours));
 }
 
 /** Returns the scored time per scenario in which all scenarios together observe this many link-hours. */

@@ -22,7 +22,7 @@ export interface TimeoutDeviationAfterWarmup {
  * A detector's timeout is assumed to have reached its final value after this many heartbeats. That is a
  * little more than the default window of 1000 heartbeats.
  */
-const HEARTBEATS_UNTIL_SETTLED = 1100;
+export const HEARTBEATS_UNTIL_SETTLED = 1100;
 
 /**
  * Measures how far a detector's timeout is from its final value at the end of the warm-up. Uses regular

@@ -223,8 +223,8 @@ function listAxes(
 ): Map<string, readonly unknown[]> {
   const axes = new Map<string, readonly unknown[]>();
   if (use.use.startsWith(SYSTEM_MODEL_PREFIX)) return axes;
-  for (const [param, values] of Object.entries(definition.grid({ interval }))) {
-    if (!(param in use.with) && values) axes.set(param, values.map(roundToThreeDigits));
+  for (const [param, values] of Object.entries(readDetectorGrid(definition, interval))) {
+    if (!(param in use.with)) axes.set(param, values);
   }
   for (const param of Object.keys(use.grid)) {
     axes.set(param, [...new Set(candidates.map(({ params }) => params[param]))]);
@@ -296,6 +296,22 @@ function densify(grid: readonly number[], count: number, whole: boolean): number
  */
 export function roundToThreeDigits(value: unknown): unknown {
   return typeof value === 'number' ? Number(value.toPrecision(3)) : value;
+}
+
+/** Enough digits for any value that a person writes, and too few for the error in `1.1 * 100`. */
+const GRID_DIGITS = 15;
+
+/** Returns a detector's grid with its values as written. */
+export function readDetectorGrid(
+  definition: DetectorDefinition,
+  interval: Ms,
+): Record<string, readonly unknown[]> {
+  const dropFloatError = (value: unknown): unknown =>
+    typeof value === 'number' ? Number(value.toPrecision(GRID_DIGITS)) : value;
+  const axes = Object.entries(definition.grid({ interval }));
+  return Object.fromEntries(
+    axes.flatMap(([param, values]) => (values ? [[param, values.map(dropFloatError)]] : [])),
+  );
 }
 
 function chunks<T>(items: readonly T[], size: number): T[][] {

@@ -1,16 +1,14 @@
 /** Converts between the candidates of a run and the subjects and results of a search. */
 
-import { isAbsolute, relative, sep } from 'node:path';
 import type { FittedSetting, NotFittedReason } from '../../base/fit.ts';
 import type { Candidate, Ms } from '../../base/model.ts';
-import { isObjectDetector } from '../../judge/candidates/kinds.ts';
 import {
   formatConfigurationLabel,
   formatWrittenParams,
   toWrittenParams,
 } from '../../judge/candidates/label.ts';
-import { SYSTEM_MODEL_PREFIX } from '../../judge/candidates/lineups.ts';
 import { loadDetector } from '../../judge/candidates/load.ts';
+import { formatDetectorReference } from '../../judge/candidates/reference.ts';
 import { formatDetectorParamValues } from '../../judge/tuning/grid.ts';
 import type { DetectorFit } from '../../judge/tuning/search/fit-detector.ts';
 import { listFreeAxes, type SearchSubject } from '../../judge/tuning/search/ranges.ts';
@@ -42,15 +40,15 @@ export async function findReasonNotToFit(
 /** The fitted parameters are parsed from their text, so that the pasted argument gives the same detector. */
 export async function applyFit(
   written: Candidate,
-  { changes, outcome }: DetectorFit,
+  { changes, outcome, heldOut }: DetectorFit,
 ): Promise<FittedCandidate> {
   const writtenLabel = written.label;
   const label = formatConfigurationLabel(writtenLabel, toWrittenParams(changes));
   const writtenParams = { ...written.writtenParams, ...toWrittenParams(changes) };
-  const argument = [nameInArgument(written), formatWrittenParams(writtenParams).join(',')]
+  const argument = [formatDetectorReference(written), formatWrittenParams(writtenParams).join(',')]
     .filter(Boolean)
     .join(':');
-  const setting = { label, writtenLabel, argument, outcome };
+  const setting = { label, writtenLabel, argument, outcome, ...(heldOut.length > 0 && { heldOut }) };
   if (outcome.kind === 'not fitted') return { candidate: written, setting };
   const definition = await loadDetector(written);
   const params = definition.params.parse({
@@ -58,11 +56,4 @@ export async function applyFit(
     ...changes,
   });
   return { candidate: { ...written, label, writtenLabel, writtenParams, params }, setting };
-}
-
-function nameInArgument({ detector, file, modelledSystem }: Candidate): string {
-  if (modelledSystem !== undefined) return SYSTEM_MODEL_PREFIX + modelledSystem;
-  if (file === undefined || isObjectDetector(file)) return detector;
-  const path = relative('.', file).replaceAll(sep, '/');
-  return path.startsWith('../') || isAbsolute(path) ? path : `./${path}`;
 }

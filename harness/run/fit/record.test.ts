@@ -35,7 +35,7 @@ test.each([
   'clock-jump',
 ])('the search scores %s as a run does', async (name) => {
   const planned = await loadScenario(name, SIMULATED_CAPABILITIES, { detectors, trials: 2 });
-  const recording = await recordTuningTrials([planned], new AbortController().signal);
+  const recording = await recordTuningTrials([planned], 100, new AbortController().signal);
   const scorer = await TrialScorer.create(buildScoringPlan(planned));
   const trials = [];
   for (const index of planned.trials)

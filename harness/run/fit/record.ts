@@ -1,8 +1,8 @@
 /** Simulates the tuning trials of a fit once, and keeps what a search needs to replay them. */
 
 import { setImmediate as turn } from 'node:timers/promises';
-import type { Ms, PlannedScenario } from '../../base/model.ts';
-import { findMin } from '../../base/stats/arrays.ts';
+import type { Ms } from '../../base/model.ts';
+import { findMin, sumBy } from '../../base/stats/arrays.ts';
 import { splitByIncarnation } from '../../judge/candidates/fresh.ts';
 import { derivePeriodicCheckPhase } from '../../judge/candidates/monitor.ts';
 import type { IncarnationHeartbeats } from '../../judge/candidates/replay.ts';
@@ -26,20 +26,30 @@ import { intersectSpans, type TimeSpan } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { getHeartbeatBuffer } from '../../trace/trial-recorder.ts';
 import { simulateTrial } from '../cluster/simulated/simulate.ts';
+import { countTrialHeartbeats } from './exposure.ts';
+import type { TuningTrials } from './tuning-plan.ts';
 
 /** The blocks of time from which a scenario's confidence interval is estimated. */
 const BLOCKS_PER_SCENARIO = 64;
 
-/** @param planned simulated scenarios with the same heartbeat interval */
+/** From this many heartbeats on, they are packed into a quarter of the memory, which slows each replay. */
+const MIN_HEARTBEATS_TO_PACK = 20_000_000;
+
+/** @param planned simulated scenarios with the heartbeat interval `interval` */
 export async function recordTuningTrials(
-  planned: readonly PlannedScenario[],
+  planned: readonly TuningTrials[],
+  interval: Ms,
   stop: AbortSignal,
 ): Promise<TuningRecording> {
+  if (planned.length === 0) return { interval, scenarios: [], rounds: [] };
   const roundCount = findMin(planned.map(({ trials }) => trials.length));
   const rounds = Array.from({ length: roundCount }, (): HeartbeatRange[] => []);
+  const heartbeats = sumBy(planned, ({ trials, planOf }) => trials.length * countTrialHeartbeats(planOf(0)));
+  const shouldPack = heartbeats >= MIN_HEARTBEATS_TO_PACK;
   const scenarios: TuningScenario[] = [];
-  for (const [index, { name, trials, planOf }] of planned.entries()) {
+  for (const [index, { name, trials, planOf, variant, checks, scenario }] of planned.entries()) {
     const observedTime = new Array<Ms>(BLOCKS_PER_SCENARIO).fill(0);
+    const hasThresholds = !variant && checks.thresholds.length > 0;
     let maxPairsPerFault = 1;
     let memory: SharedArrayBuffer | undefined;
     for (const trialIndex of trials) {
@@ -57,28 +67,31 @@ export async function recordTuningTrials(
       const round = rounds[Math.floor((trialIndex * roundCount) / trials.length)]!;
       for (const [i, { observation, fresh }] of pairs.entries()) {
         const view = scope.views[i]!;
+        const { senderStalls, observerStalls, blocked } = view.truth;
         const observed = splitIntoBlocks(view.time!.observedTime, trial);
         for (const { from, until, block } of observed) observedTime[block]! += until - from;
         const end = Math.min(trial.end.end, observation.until);
         for (const life of splitByIncarnation(observation.link, fresh, end)) {
           round.push({
-            life: toReplayableLife(copyColumns(life), 0),
+            life: toReplayableLife(copyColumns(life), 0, shouldPack),
             from: 0,
             to: life.at.length,
             scenario: index,
             checkPhase: derivePeriodicCheckPhase(trial.plan, life.link),
             clockFaults: getTrialLookups(trial).clocks,
             observed,
-            crashes: findCrashOfLife(life, view),
+            crashes: variant ? [] : findCrashOfLife(life, view),
+            gapFaults: hasThresholds ? { senderStalls, observerStalls, blocked } : undefined,
           });
         }
       }
       memory = getHeartbeatBuffer(trial);
     }
     const allowance = resolveAllowance(planOf(0))!.afterFirstHeartbeat!;
-    scenarios.push({ name, observedTime, maxPairsPerFault, allowance });
+    const passes = scenario.recording?.counts === 'first pass' ? 1 : scenario.recording?.passes;
+    scenarios.push({ name, variant, passes, observedTime, maxPairsPerFault, allowance });
   }
-  const recording = { interval: planned[0]!.scenario.heartbeat.interval, scenarios, rounds };
+  const recording = { interval, scenarios, rounds };
   return countTuningCrashes(recording) > 0 ? recording : withAssumedCrashes(recording);
 }
 

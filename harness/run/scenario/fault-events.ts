@@ -47,6 +47,8 @@ export interface ScheduledFault extends ScheduleLevel {
    * targets. Validation uses them to see what the fault does.
    */
   readonly sample: readonly TimedEffect[];
+  /** The duration of that occurrence. */
+  readonly sampleLength: Ms;
   /**
    * Whether the fault drew random numbers to generate its example effects (`sample`), so that another seed
    * may give other effects.
@@ -136,7 +138,20 @@ function expandFault(
           ? NO_FAULT_MARGINS
           : { shift: isSpread ? crashShift : 0, recovery: NODE_RESTART_MS };
       const isSampleRandom = random.isUsed;
-      return [{ spec, definition, params, path, phase, sample, isSampleRandom, margins, around: [] }];
+      return [
+        {
+          spec,
+          definition,
+          params,
+          path,
+          phase,
+          sample,
+          sampleLength: longest,
+          isSampleRandom,
+          margins,
+          around: [],
+        },
+      ];
     }
     const parts = definition.faults(params, { interval }).flatMap((part, i) => {
       const resolved = resolvePart(part, spec, definition);

@@ -1,7 +1,7 @@
 /** Reads the delays of a trace for `--network`. A lost heartbeat counts as delayed until the next one arrived. */
 import { createHash } from 'node:crypto';
-import type { Ms } from '../../base/model.ts';
-import { median } from '../../base/stats/arrays.ts';
+import { linkName, type Ms } from '../../base/model.ts';
+import { median, sumBy } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { openTraces } from '../../trace/find.ts';
 import { listModelledSystems } from '../../trace/model-heartbeats.ts';
@@ -11,6 +11,7 @@ import { removeWatchPauses } from '../../trace/without-pauses.ts';
 
 /** At least two successive heartbeats of one link and one incarnation of its sender. */
 export interface DelaySeries {
+  readonly link: string;
   readonly sentAt: Float64Array;
   /** When each heartbeat, or a later one, arrived. Never decreases. */
   readonly arrival: Float64Array;
@@ -25,6 +26,9 @@ export interface RecordedDelays {
   readonly systems: readonly string[];
 }
 
+/** A fit tunes on the first half of each link's heartbeats, and ranks on the second. */
+export type RecordingExtent = 'whole' | 'first half' | 'second half';
+
 interface SentHeartbeat {
   readonly sentAt: Ms;
   /** Infinity if the heartbeat was lost. */
@@ -35,7 +39,7 @@ interface SentHeartbeat {
 const MAX_UNSENT_HEARTBEATS_PER_GAP = 10_000;
 
 /** @param file a trace, in any form that `flatline tune` accepts */
-export function readRecordedDelays(file: string): RecordedDelays {
+export function readRecordedDelays(file: string, extent: RecordingExtent = 'whole'): RecordedDelays {
   const traces = openTraces(file, DEFAULT_OUTPUT_FOLDER).map(removeWatchPauses);
   if (traces.some(({ about }) => about.sendTimes === 'unknown'))
     throw new FlatlineError('invalid-file', 'the trace has no send times', {
@@ -44,18 +48,40 @@ export function readRecordedDelays(file: string): RecordedDelays {
     });
   const series = traces.flatMap((trace) =>
     listObservations(trace).flatMap((observation) =>
-      listHeartbeatsByLife(observation).flatMap((sent) => buildSeries(sent, trace.about.interval) ?? []),
+      listHeartbeatsByLife(observation).flatMap(
+        (sent) => buildSeries(linkName(observation.link), sent, trace.about.interval) ?? [],
+      ),
     ),
   );
-  if (series.length === 0)
-    throw new FlatlineError('invalid-file', 'the trace has no link with two heartbeats', {
+  const selected = extent === 'whole' ? series : selectHalf(series, extent);
+  const subject = extent === 'whole' ? 'the trace' : `the ${extent} of the trace`;
+  if (selected.length === 0)
+    throw new FlatlineError('invalid-file', `${subject} has no link with two heartbeats`, {
       where: file,
       fix: 'record for longer',
     });
   const hash = createHash('sha256');
   for (const { sentAt, arrival } of series) hash.update(sentAt).update(arrival);
   const systems = [...new Set(traces.flatMap(({ run }) => listModelledSystems(run)))];
-  return { series, hash: hash.digest('hex'), systems };
+  return { series: selected, hash: hash.digest('hex'), systems };
+}
+
+/** The halves share the heartbeat in the middle, so that each gap lies in exactly one. */
+function selectHalf(all: readonly DelaySeries[], half: Exclude<RecordingExtent, 'whole'>): DelaySeries[] {
+  return [...Map.groupBy(all, ({ link }) => link).values()].flatMap((ofLink) => {
+    let rowsToMiddle = Math.floor(sumBy(ofLink, ({ sentAt }) => sentAt.length) / 2);
+    return ofLink.flatMap((series) => {
+      const { length } = series.sentAt;
+      let middle = Math.max(0, rowsToMiddle);
+      rowsToMiddle -= length;
+      // Heartbeats that arrive together end one gap.
+      while (middle > 0 && middle + 1 < length && series.arrival[middle + 1] === series.arrival[middle])
+        middle++;
+      const [from, until] = half === 'first half' ? [0, middle + 1] : [middle, length];
+      const sentAt = series.sentAt.subarray(from, until);
+      return sentAt.length < 2 ? [] : { ...series, sentAt, arrival: series.arrival.subarray(from, until) };
+    });
+  });
 }
 
 export function getRecordedDelay({ sentAt, arrival }: DelaySeries, row: number): Ms {
@@ -92,7 +118,11 @@ function listHeartbeatsByLife({ heard, lost }: Observation): SentHeartbeat[][] {
   });
 }
 
-function buildSeries(sent: readonly SentHeartbeat[], nominalInterval: Ms): DelaySeries | undefined {
+function buildSeries(
+  link: string,
+  sent: readonly SentHeartbeat[],
+  nominalInterval: Ms,
+): DelaySeries | undefined {
   if (sent.length < 2) return undefined;
   const steps = sent.slice(1).map(({ sentAt }, i) => sentAt - sent[i]!.sentAt);
   const interval = Math.max(nominalInterval, median(steps)!);
@@ -102,7 +132,7 @@ function buildSeries(sent: readonly SentHeartbeat[], nominalInterval: Ms): Delay
   for (let row = arrival.length - 2; row >= 0; row--)
     arrival[row] = Math.min(arrival[row]!, arrival[row + 1]!);
   const medianDelay = median(heartbeats.map((_, row) => arrival[row]! - sentAt[row]!))!;
-  return { sentAt, arrival, interval, medianDelay };
+  return { link, sentAt, arrival, interval, medianDelay };
 }
 
 /** A stalled sender leaves a gap too, so the heartbeats that it skipped count as lost. */

@@ -11,6 +11,7 @@ import type { HeartbeatRange, TuningCrash } from './recording.ts';
 /** A heartbeat before a crash, or one whose deadline, `centre + margin · spread`, may pass before `next`. */
 export interface CloseCallHeartbeat {
   readonly range: HeartbeatRange;
+  readonly sentAt: Ms;
   readonly at: Ms;
   readonly next: Ms;
   readonly centre: Ms;
@@ -97,7 +98,7 @@ export class CloseCallFinder {
     rule: TimeoutRule,
     into: CloseCallHeartbeat[],
   ): void {
-    const { at, seq, until, first } = this.#window;
+    const { at, seq, sentAt, until, first } = this.#window;
     const { margin, maxTimeout, scale } = rule;
     const last = at.length - 1;
     for (let k = from; k < to; k++) {
@@ -115,7 +116,8 @@ export class CloseCallFinder {
       if (Number.isNaN(centre + spread))
         throw new RangeError(`the deadline after heartbeat ${seq[k]} is not a number`);
       const crash = upcoming?.row === first + k ? range.crashes[this.#nextCrash++] : undefined;
-      into.push({ range, at: at[k]!, next: k < last ? at[k + 1]! : until, centre, spread, crash });
+      const next = k < last ? at[k + 1]! : until;
+      into.push({ range, sentAt: sentAt[k]!, at: at[k]!, next, centre, spread, crash });
     }
   }
 

@@ -3,12 +3,14 @@ import type { Ms } from '../../../base/model.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import { CLIFF_TIMEOUT_SHIFT_FRACTION, MIN_CLIFF_FACTOR } from '../../scoring/cliff.ts';
-import { countTuningCrashes, type TuningRecording } from './recording.ts';
+import { type FitLimit, violatesLimit } from './limits.ts';
+import { countTuningCrashes, listVariants, type TuningRecording } from './recording.ts';
 import {
   computeScoreMean,
   countScoreFalsePositives,
   estimatePooledRate,
   estimateScenarioRates,
+  isRateBelow,
   type SettingScore,
 } from './score.ts';
 
@@ -20,6 +22,11 @@ export interface BudgetGoal {
   readonly perHour: number;
   /** By the index of a scenario in which the budget cannot be met: the false positives to accept there. */
   readonly unavoidable?: ReadonlyMap<number, number>;
+  readonly limits?: readonly FitLimit[];
+  /** The half-widths of its 95% CI by which an estimate must clear its limit (default: `RESERVE_HALF_WIDTHS`). */
+  readonly halfWidths?: number;
+  /** Replaces `halfWidths` for the milder variants. */
+  readonly variantHalfWidths?: number;
 }
 
 /** The fewest false positives with which a quantile of the detection time stays within a limit. */
@@ -49,8 +56,8 @@ export interface SettingCriteria {
   isNearlyTooSlow?(measurement: SettingMeasurement): boolean;
 }
 
-/** A setting replaces the best so far only if it is at least 1% better.  */
-const MIN_GAIN_RATIO = 0.99;
+/** A setting replaces the best so far only if it is at least 1% better. */
+export const MIN_GAIN_RATIO = 0.99;
 
 /** @param best the best setting so far, which a setting must beat */
 export function createCriteria(
@@ -59,15 +66,22 @@ export function createCriteria(
   best: SettingScore | undefined,
 ): SettingCriteria {
   if (goal.kind === 'budget') {
+    const { limits = [], halfWidths = RESERVE_HALF_WIDTHS } = goal;
+    const onDetection = limits.filter(({ kind }) => kind === 'detection time');
+    const onSuspicions = limits.filter(({ kind }) => kind !== 'detection time');
+    const violatesAny = (some: readonly FitLimit[], measurement: SettingMeasurement): boolean =>
+      some.some((limit) => violatesLimit(limit, measurement, halfWidths, measurement.extent === 'complete'));
     return {
       prefers: 'faster',
       cliffScale: 1 - CLIFF_TIMEOUT_SHIFT_FRACTION,
       isTooFast: (measurement) =>
         measurement.hasPersistentSuspicion ||
         !mayProveBudget(measurement, goal, recording) ||
+        violatesAny(onSuspicions, measurement) ||
         fallsOffCliff(measurement, goal, recording),
       isTooSlow: (measurement) =>
         measurement.detectionTimes.includes(Infinity) ||
+        violatesAny(onDetection, measurement) ||
         (best !== undefined && isNoFaster(measurement, best)),
       isNearlyTooSlow: (measurement) => best !== undefined && gainsLittle(measurement, best),
     };
@@ -99,9 +113,11 @@ export function listAllowedCounts(
  * length would prove the budget only every other time, and chance would pick the winner. With 2, they do so in
  * about nine of ten runs: Φ(1.96 / √2) = 0.92.
  */
-const REQUIRED_HALF_WIDTHS = 2;
+export const RESERVE_HALF_WIDTHS = 2;
+/** With this many, the 95% CI just lies within the limit. */
+export const PROOF_HALF_WIDTHS = 1;
 
-/** A count of 0 is accepted even if the recording is too short to prove the budget: no setting can do better. */
+/** Each variant is pooled by itself, so that a mild one cannot make up for another. */
 function mayProveBudget(
   measurement: SettingMeasurement,
   goal: BudgetGoal,
@@ -115,11 +131,15 @@ function mayProveBudget(
   if (measurement.falsePositives.map(sum).some(isOver)) return false;
   if (measurement.extent !== 'complete') return true;
   const isEachWithin = estimateScenarioRates(measurement, recording).every(
-    ({ value, high }, i) => !hasBudget(i) || !value || (high ?? Infinity) <= goal.perHour,
+    (rate, i) => !hasBudget(i) || isRateBelow(rate, goal.perHour, PROOF_HALF_WIDTHS),
   );
   if (!isEachWithin) return false;
-  const { value, high } = estimatePooledRate(measurement, recording, hasBudget);
-  return !value || value + REQUIRED_HALF_WIDTHS * ((high ?? Infinity) - value) <= goal.perHour;
+  return [undefined, ...listVariants(recording)].every((variant) => {
+    const isPooled = (i: number): boolean => hasBudget(i) && recording.scenarios[i]!.variant === variant;
+    const pooled = estimatePooledRate(measurement, recording, isPooled);
+    const halfWidths = (variant && goal.variantHalfWidths) ?? goal.halfWidths ?? RESERVE_HALF_WIDTHS;
+    return isRateBelow(pooled, goal.perHour, halfWidths);
+  });
 }
 
 /** Fewer false positives than this can be chance, and show no cliff. A judgement call. */

@@ -9,7 +9,12 @@ import type { Ms } from '../../../base/model.ts';
 import { findMax, partitionPoint } from '../../../base/stats/arrays.ts';
 import { listDurationParams } from '../../../base/util/params.ts';
 import { smokeTestDetector } from '../../candidates/create.ts';
-import { formatDetectorParamValues, isIntegerParameter, roundToThreeDigits } from '../grid.ts';
+import {
+  formatDetectorParamValues,
+  isIntegerParameter,
+  readDetectorGrid,
+  roundToThreeDigits,
+} from '../grid.ts';
 
 export type DetectorParams = Record<string, unknown>;
 
@@ -45,6 +50,8 @@ export interface ParamAxis {
 const MARGIN_STEP_RATIO = 1.01;
 const MARGIN_NARROWING = 100;
 const MARGIN_WIDENING = 1000;
+/** Below φ = log10(2), deviations are subtracted from the mean gap, so that more jitter shortens the timeout. */
+const MIN_SUSPICION_LEVEL = 0.302;
 /** The values that each duration gets besides its grid, in heartbeat intervals. */
 const DURATIONS_IN_INTERVALS = [0.01, 0.1, 1, 2.5, 10];
 /** The same for a duration without a grid that is meant to exceed the interval, such as `maxInterval`. */
@@ -71,21 +78,16 @@ export class ParamRanges {
     this.start = this.#chooseStart(subject.params, free);
     const margin = this.#chooseMargin(free);
     this.margin = margin;
-    const others = free
+    this.axes = free
       .filter(({ param }) => param !== margin?.param)
       .map((axis) => (subject.file === undefined ? thinOut(axis) : axis));
-    const mayFilterSamples =
-      subject.file === undefined && definition.memory && margin && !subject.pinned.includes('samples');
-    this.axes = mayFilterSamples
-      ? [{ param: 'samples', values: [undefined, { keep: 'unsuspected' }] }, ...others]
-      : others;
   }
 
   /** Returns the valid settings that have a shape. */
   curveOf(shape: DetectorParams): SettingCurve {
-    if (!this.margin) return { ...toSingleSetting(shape), length: this.#isValid(shape) ? 1 : 0 };
+    if (!this.margin) return { ...toSingleSetting(shape), length: this.isValid(shape) ? 1 : 0 };
     const { param, values } = this.margin;
-    const isValid = (value: unknown): boolean => this.#isValid({ ...shape, [param]: value });
+    const isValid = (value: unknown): boolean => this.isValid({ ...shape, [param]: value });
     const ends = [values[0], values.at(-1)];
     const validEnds = ends.filter(isValid);
     let valid: readonly unknown[] = [];
@@ -117,7 +119,7 @@ export class ParamRanges {
   }
 
   /** Whether the detector accepts a setting in the form of a `-d` argument, and then works. */
-  #isValid(params: DetectorParams): boolean {
+  isValid(params: DetectorParams): boolean {
     const definition = this.#definition;
     if (!definition.params.safeParse(formatDetectorParamValues(definition, params)).success) return false;
     try {
@@ -135,7 +137,7 @@ export class ParamRanges {
     let start = defaults;
     for (const { param, values } of axes) {
       const changed = { ...start, [param]: values[0] };
-      if (durations.has(param) && param in grid && this.#isValid(changed)) start = changed;
+      if (durations.has(param) && param in grid && this.isValid(changed)) start = changed;
     }
     return start;
   }
@@ -164,7 +166,7 @@ export class ParamRanges {
     const settings = (values as number[])
       .toSorted((a, b) => a - b)
       .map((value) => ({ ...this.start, [param]: value }))
-      .filter((params) => this.#isValid(params));
+      .filter((params) => this.isValid(params));
     if (settings.length < 2) return 0;
     const probe = (params: DetectorParams): Ms => probeTimeout(this.#definition, params, this.#interval);
     return Math.log(probe(settings.at(-1)!) / probe(settings[0]!));
@@ -173,12 +175,13 @@ export class ParamRanges {
   #widen({ param, values }: ParamAxis): ParamAxis {
     const given = values as number[];
     const positive = given.filter((value) => value > 0);
-    const low = Math.min(1, ...positive) / MARGIN_NARROWING;
+    const isLevel = this.#isBuiltIn && param === 'threshold';
+    const low = isLevel ? MIN_SUSPICION_LEVEL : Math.min(1, ...positive) / MARGIN_NARROWING;
     const high = Math.max(1, ...positive) * MARGIN_WIDENING;
     const widened = new Set(given);
     for (let value = low; value < high; value *= MARGIN_STEP_RATIO) widened.add(this.round(param, value));
     const sorted = [...widened].sort((a, b) => a - b);
-    const isValid = (value: unknown): boolean => this.#isValid({ ...this.start, [param]: value });
+    const isValid = (value: unknown): boolean => this.isValid({ ...this.start, [param]: value });
     return { param, values: this.#keepValid(sorted, isValid, given.find(isValid)) };
   }
 
@@ -208,7 +211,7 @@ export function listFreeAxes(
   { file, params, pinned }: SearchSubject,
   interval: Ms,
 ): ParamAxis[] {
-  const grid = definition.grid({ interval });
+  const grid = readDetectorGrid(definition, interval);
   const durations = listDurationParams(definition.params);
   const listValues = (param: string): readonly unknown[] => {
     const value = params[param];
@@ -220,11 +223,11 @@ export function listFreeAxes(
     const wider = durations.has(param)
       ? (spansGaps ? LONG_DURATIONS_IN_INTERVALS : DURATIONS_IN_INTERVALS).map((count) => count * interval)
       : [value / 10, value, ...(isIntegerParameter(definition, param) ? [] : [value * 10])];
-    return [...(grid[param] ?? []), ...wider];
+    return [...(grid[param] ?? []), ...wider.map(roundToThreeDigits)];
   };
   return Object.keys(definition.params.shape)
     .filter((param) => !pinned.includes(param))
-    .map((param) => ({ param, values: [...new Set(listValues(param).map(roundToThreeDigits))] }))
+    .map((param) => ({ param, values: [...new Set(listValues(param))] }))
     .filter(({ values }) => values.length > 0);
 }
 

@@ -1,9 +1,11 @@
 /** The heartbeats on which a search tries its settings. They are plain data, so that threads can share them. */
 
+import type { MilderVariant } from '../../../base/fit.ts';
 import type { FaultEvent, Ms } from '../../../base/model.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { Allowance } from '../../scoring/allowance.ts';
+import type { GapFaults } from '../../scoring/observation.ts';
 import { HeartbeatSlidingWindow, type ReplayableSenderLife } from '../heartbeats.ts';
 
 export interface TuningRecording {
@@ -19,6 +21,10 @@ export interface TuningRecording {
 /** A scenario or a trace, which must meet the false-positive budget by itself. */
 export interface TuningScenario {
   readonly name: string;
+  /** Set for a milder variant, which has no crashes to detect. Variants come after all other scenarios. */
+  readonly variant?: MilderVariant | undefined;
+  /** Set if the links replay a recording: how many times its gaps are counted. */
+  readonly passes?: number | undefined;
   /** The observed time in each block of time, summed over all links. */
   readonly observedTime: readonly Ms[];
   /** The largest number of links that one fault affects at once. */
@@ -40,6 +46,8 @@ export interface HeartbeatRange {
   readonly observed: readonly ObservedSpan[];
   /** At most one crash for each heartbeat, in order. */
   readonly crashes: readonly TuningCrash[];
+  /** The faults that can explain a suspicion. Set only if the scenario has thresholds. */
+  readonly gapFaults?: GapFaults | undefined;
 }
 
 export interface ObservedSpan extends TimeSpan {
@@ -61,10 +69,11 @@ const GOLDEN_RATIO_CONJUGATE = (Math.sqrt(5) - 1) / 2;
 
 /** Replaces the crashes of a recording with crashes that are spread evenly over its observed time. */
 export function withAssumedCrashes(recording: TuningRecording): TuningRecording {
-  const stride = Math.ceil(countTuningHeartbeats(recording) / ASSUMED_CRASH_COUNT);
+  const stride = Math.ceil(countTuningHeartbeats(selectVariant(recording, undefined)) / ASSUMED_CRASH_COUNT);
   let skip = 0;
   let count = 0;
   const addCrashes = (range: HeartbeatRange): HeartbeatRange => {
+    if (recording.scenarios[range.scenario]!.variant) return range;
     const window = new HeartbeatSlidingWindow(range.life);
     const crashes: TuningCrash[] = [];
     let row = range.from + skip;
@@ -88,4 +97,24 @@ export function countTuningHeartbeats({ rounds }: TuningRecording): number {
 
 export function countTuningCrashes({ rounds }: TuningRecording): number {
   return sumBy(rounds.flat(), ({ crashes }) => crashes.length);
+}
+
+export function listVariants({ scenarios }: TuningRecording): MilderVariant[] {
+  return [...new Set(scenarios.flatMap(({ variant }) => variant ?? []))];
+}
+
+/** Keeps the heartbeats of one variant, or of the scenarios as written. All scenarios keep their index. */
+export function selectVariant(
+  recording: TuningRecording,
+  variant: MilderVariant | undefined,
+): TuningRecording {
+  const isSelected = ({ scenario }: HeartbeatRange): boolean =>
+    recording.scenarios[scenario]!.variant === variant;
+  return {
+    ...recording,
+    scenarios: recording.scenarios.map((scenario) =>
+      scenario.variant === variant ? scenario : { ...scenario, observedTime: [] },
+    ),
+    rounds: recording.rounds.map((round) => round.filter(isSelected)),
+  };
 }

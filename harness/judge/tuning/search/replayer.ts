@@ -38,14 +38,19 @@ export class SettingReplayer {
   readonly #definition: DetectorDefinition;
   readonly #Finder: typeof CloseCallFinder;
   readonly #hasClockFaults: boolean;
-  /** The setting of the latest replay, which is to blame if the detector throws. */
-  latest: DetectorParams | undefined;
+  /** Shared by the replayers of one detector. */
+  #latest: { params?: DetectorParams } = {};
 
   constructor(definition: DetectorDefinition, recording: TuningRecording, Finder: typeof CloseCallFinder) {
     this.recording = recording;
     this.#definition = definition;
     this.#Finder = Finder;
     this.#hasClockFaults = recording.rounds.flat().some(({ clockFaults }) => clockFaults.length > 0);
+  }
+
+  /** The setting of the latest replay, which is to blame if the detector throws. */
+  get latest(): DetectorParams | undefined {
+    return this.#latest.params;
   }
 
   /**
@@ -97,7 +102,9 @@ export class SettingReplayer {
   }
 
   withRecording(recording: TuningRecording): SettingReplayer {
-    return new SettingReplayer(this.#definition, recording, this.#Finder);
+    const replayer = new SettingReplayer(this.#definition, recording, this.#Finder);
+    replayer.#latest = this.#latest;
+    return replayer;
   }
 
   /** Returns the family with which one replay measures the whole curve, if there is one. */
@@ -120,8 +127,8 @@ export class SettingReplayer {
   /** Replays a family's curve or a single setting. The range of settings that can still win shrinks meanwhile. */
   #replay(curve: SettingCurve, criteria: SettingCriteria, family?: Family<DetectorParams>): ReplayOutcome {
     const { recording } = this;
-    this.latest = curve.at(0);
-    const { params, maxTimeout } = this.#splitOffCap(this.latest);
+    this.#latest.params = curve.at(0);
+    const { params, maxTimeout } = this.#splitOffCap(this.#latest.params);
     let calls: CloseCallHeartbeat[] = [];
     let extent: SettingMeasurement['extent'];
     const ruleAt = (index: number, scale: number): TimeoutRule => ({

@@ -2,14 +2,17 @@
  * Scores one setting on the close calls of a replay. It follows `scoring/observation.ts`, to which
  * `run/fit/record.test.ts` holds it.
  */
+
+import type { FitRate } from '../../../base/fit.ts';
 import type { Ms } from '../../../base/model.ts';
 import { partitionPoint, sum } from '../../../base/stats/arrays.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { TIME_EPSILON_MS } from '../../../trace/timeline.ts';
 import { poolFalsePositiveRates } from '../../scoring/aggregation/pooled-rate.ts';
 import { estimateFalsePositiveRate } from '../../scoring/estimates.ts';
+import { attributeSuspicion } from '../../scoring/observation.ts';
 import { type CloseCallHeartbeat, computeScaledDeadline, type TimeoutRule } from './close-calls.ts';
-import type { HeartbeatRange, TuningRecording } from './recording.ts';
+import type { HeartbeatRange, TuningRecording, TuningScenario } from './recording.ts';
 
 export interface SettingScore {
   /** The false positives of each scenario, in each block of time. */
@@ -18,15 +21,25 @@ export interface SettingScore {
   readonly detectionTimes: readonly Ms[];
   /** Whether a live peer stayed suspected for longer than its allowance. */
   readonly hasPersistentSuspicion: boolean;
+  /** The single false positives of the scenarios that have thresholds. */
+  readonly suspicions: readonly ScoredSuspicion[];
+}
+
+export interface ScoredSuspicion extends ReturnType<typeof attributeSuspicion> {
+  readonly scenario: number;
+  readonly block: number;
+  readonly from: Ms;
+  until: Ms;
 }
 
 export function scoreCloseCalls(
   calls: readonly CloseCallHeartbeat[],
   rule: TimeoutRule,
-  { scenarios }: TuningRecording,
+  { scenarios, interval }: TuningRecording,
 ): SettingScore {
   const falsePositives = scenarios.map(({ observedTime }) => new Array<number>(observedTime.length).fill(0));
   const detectionTimes: Ms[] = [];
+  const suspicions: ScoredSuspicion[] = [];
   let hasPersistentSuspicion = false;
   /** The latest heartbeat after which the peer was suspected. */
   let suspected: CloseCallHeartbeat | undefined;
@@ -45,6 +58,8 @@ export function scoreCloseCalls(
     suspected = call;
     suspectedSince = start;
     if (continues) {
+      const latest = suspicions.at(-1);
+      if (latest?.until === at) latest.until = next;
       if (ignoredCount++ === 0) firstIgnoredAt = at;
       const { heartbeats, time } = scenarios[range.scenario]!.allowance;
       const isOverdue = ignoredCount > heartbeats && at >= firstIgnoredAt + time;
@@ -52,10 +67,15 @@ export function scoreCloseCalls(
     } else {
       ignoredCount = 0;
       const block = findObservedBlock(range, start);
-      if (block !== undefined) falsePositives[range.scenario]![block]!++;
+      if (block === undefined) continue;
+      const { scenario, gapFaults } = range;
+      falsePositives[scenario]![block]!++;
+      if (!gapFaults) continue;
+      const { cause, byObserver } = attributeSuspicion(gapFaults, call.sentAt, start, interval);
+      suspicions.push({ scenario, block, from: start, until: next, cause, byObserver });
     }
   }
-  return { falsePositives, detectionTimes, hasPersistentSuspicion };
+  return { falsePositives, detectionTimes, hasPersistentSuspicion, suspicions };
 }
 
 function findObservedBlock({ observed }: HeartbeatRange, time: Ms): number | undefined {
@@ -76,14 +96,32 @@ export function estimateScenarioRates(
   { falsePositives }: SettingScore,
   { scenarios }: TuningRecording,
 ): Estimate[] {
-  return scenarios.map(({ observedTime, maxPairsPerFault }, i) => {
-    const stretches = observedTime.map((time, block) => ({
-      count: [falsePositives[i]![block]!],
-      observedTime: [time],
-      suspected: [0],
-    }));
-    return estimateFalsePositiveRate({ stretches, maxPairsPerFault, observedTime: sum(observedTime) });
-  });
+  return scenarios.map((scenario, i) => estimateBlockRate(falsePositives[i]!, scenario));
+}
+
+/** Estimates the false positives per link-hour from their count in each block of a scenario. */
+export function estimateBlockRate(
+  counts: readonly number[],
+  { observedTime, maxPairsPerFault, passes = 1 }: TuningScenario,
+): Estimate {
+  const stretches = observedTime.map((time, block) => ({
+    count: [counts[block]!],
+    observedTime: [time],
+    suspected: [0],
+  }));
+  return estimateFalsePositiveRate({ stretches, maxPairsPerFault, passes, observedTime: sum(observedTime) });
+}
+
+export function toFitRate({ value, low = null, high = null }: Estimate): FitRate {
+  return { value: value ?? 0, low, high };
+}
+
+/**
+ * Whether a rate lies below a limit by so many half-widths of its 95% CI. A count of 0 passes even if the
+ * recording is too short to prove the limit, because no setting can do better.
+ */
+export function isRateBelow({ value, high }: Estimate, perHour: number, halfWidths: number): boolean {
+  return !value || value + halfWidths * ((high ?? Infinity) - value) <= perHour;
 }
 
 /** Estimates the false positives per link-hour over the scenarios whose index `isIncluded` accepts. */
@@ -96,6 +134,7 @@ export function estimatePooledRate(
     perHour,
     falsePositives: sum(score.falsePositives[i]!),
     observedTime: sum(recording.scenarios[i]!.observedTime),
+    ...(recording.scenarios[i]!.passes !== undefined && { replaysTrace: true as const }),
   }));
   return poolFalsePositiveRates(rates.filter((_, i) => isIncluded(i)));
 }

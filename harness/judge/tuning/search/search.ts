@@ -25,6 +25,7 @@ const STEP_FACTORS = [1.5, 1.15];
 
 /** A detector that is ready for searches on one recording. */
 export interface SearchSpace {
+  readonly subject: SearchSubject;
   readonly definition: DetectorDefinition;
   readonly ranges: ParamRanges;
   readonly replayer: SettingReplayer;
@@ -45,6 +46,7 @@ export async function openSearchSpace(
     subject.file ?? subject.detector,
   );
   return {
+    subject,
     definition,
     ranges: new ParamRanges(definition, subject, recording.interval),
     replayer: new SettingReplayer(definition, recording, CloseCallFinder),
@@ -52,10 +54,12 @@ export async function openSearchSpace(
   };
 }
 
+export function moveToRecording(space: SearchSpace, recording: TuningRecording): SearchSpace {
+  return { ...space, replayer: space.replayer.withRecording(recording) };
+}
+
 export interface SearchOptions {
   readonly start?: DetectorParams;
-  /** The parameters of the shape that may change (default: all). */
-  readonly axes?: readonly ParamAxis[];
   /** The score of a setting to beat. */
   readonly rival?: SettingScore;
 }
@@ -64,8 +68,9 @@ export interface SearchOptions {
 export async function searchBestSetting(
   { ranges, replayer, stop, isAllowed = () => true }: SearchSpace,
   goal: SearchGoal,
-  { start = ranges.start, axes = ranges.axes, rival }: SearchOptions = {},
+  { start = ranges.start, rival }: SearchOptions = {},
 ): Promise<MeasuredSetting | undefined> {
+  const { axes } = ranges;
   const descent = new CoordinateDescent(ranges);
   const tried = new Set<string>();
   for (const shape of descent.proposeShapes(start, axes)) {
@@ -97,7 +102,7 @@ class CoordinateDescent {
     yield start;
     // Of equally good settings the first stays, so those that change little come first.
     yield* this.#descend(start, axes);
-    // Some parameters help only together, such as akka's `firstEstimate` and a `maxTimeout`.
+    // Some parameters help only together, such as akka's `firstEstimate` and `minStd`.
     for (const [i, first] of axes.entries())
       for (const second of axes.slice(i + 1))
         yield { ...start, [first.param]: first.values.at(-1), [second.param]: second.values.at(-1) };

@@ -5,7 +5,7 @@ import { roundToMicroseconds } from '../../../base/util/units.ts';
 import { formatDetectorParamValues } from '../grid.ts';
 import { type BudgetGoal, fallsOffCliff, listAllowedCounts, type SettingCriteria } from './goals.ts';
 import type { MeasuredSetting } from './replayer.ts';
-import { computeScoreMean, countScoreFalsePositives, estimatePooledRate } from './score.ts';
+import { computeScoreMean, countScoreFalsePositives, estimatePooledRate, toFitRate } from './score.ts';
 import type { SearchSpace } from './search.ts';
 
 export function measureSurroundings(
@@ -71,13 +71,12 @@ function traceCurve(space: SearchSpace, goal: BudgetGoal, fitted: MeasuredSettin
     const isNew = ![fitted.params[param], curve.at(curve.length - 1)[param]].includes(params[param]);
     const score = isNew && replayer.measure(params, drawable);
     if (!score) return [];
-    const { value, low = null, high = null } = estimatePooledRate(score, recording);
     const margin = `${param}=${formatDetectorParamValues(definition, params)[param]}`;
     return [
       {
         margin,
         mean: roundToMicroseconds(computeScoreMean(score)),
-        perHour: { value: value ?? 0, low, high },
+        perHour: toFitRate(estimatePooledRate(score, recording)),
       },
     ];
   });

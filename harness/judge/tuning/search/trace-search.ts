@@ -9,7 +9,7 @@ import type { DetectorParams, SearchSubject } from './ranges.ts';
 import { countTuningCrashes, countTuningHeartbeats } from './recording.ts';
 import type { MeasuredSetting } from './replayer.ts';
 import { countScoreFalsePositives, type SettingScore } from './score.ts';
-import { openSearchSpace, type SearchSpace, searchBestSetting } from './search.ts';
+import { moveToRecording, openSearchSpace, type SearchSpace, searchBestSetting } from './search.ts';
 import { buildTraceRecording, takeLeadingRounds } from './trace-recording.ts';
 
 export interface TraceSearchTask extends SearchSubject {
@@ -42,7 +42,7 @@ export async function runTraceSearch(
     return task.goals.map(() => ({ marginParam: undefined, settings: [] }));
   const whole = await openSearchSpace(task, recording);
   const leadingRounds = takeLeadingRounds(recording, task.shapeHeartbeats);
-  const leading: SearchSpace = { ...whole, replayer: whole.replayer.withRecording(leadingRounds) };
+  const leading = moveToRecording(whole, leadingRounds);
   const answers: TraceSearchAnswer[] = [];
   let start = task.start ?? whole.ranges.start;
   let best: MeasuredSetting | undefined;
@@ -110,7 +110,12 @@ function fitMargin(
   if (rival || goal.kind === 'budget') return findBetterThan(rival?.score);
   for (const rate of ASSUMED_RIVAL_RATES) {
     const falsePositives = [[rate * countTuningHeartbeats(recording)]];
-    const best = findBetterThan({ falsePositives, detectionTimes: [], hasPersistentSuspicion: false });
+    const best = findBetterThan({
+      falsePositives,
+      detectionTimes: [],
+      hasPersistentSuspicion: false,
+      suspicions: [],
+    });
     if (best) return best;
   }
   return undefined;

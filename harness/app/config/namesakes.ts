@@ -1,0 +1,41 @@
+/**
+ * Results are added up by label, so two files that define the same name need different labels. As within one
+ * scenario, each is then labelled with its path.
+ */
+import type { Candidate, PlannedScenario } from '../../base/model.ts';
+import { formatDetectorReference } from '../../judge/candidates/reference.ts';
+
+export function labelNamesakesByFile(scenarios: readonly PlannedScenario[]): PlannedScenario[] {
+  const identify = ({ project }: PlannedScenario, { label }: Candidate): string =>
+    JSON.stringify([project, label]);
+  const files = new Map<string, Set<string | undefined>>();
+  for (const planned of scenarios) {
+    for (const candidate of planned.candidates) {
+      const key = identify(planned, candidate);
+      files.set(key, (files.get(key) ?? new Set<string | undefined>()).add(candidate.file));
+    }
+  }
+  return scenarios.map((planned) => {
+    const namesakes = planned.candidates.filter(
+      (candidate) => !candidate.pattern && files.get(identify(planned, candidate))!.size > 1,
+    );
+    return namesakes.reduce(labelByFile, planned);
+  });
+}
+
+function labelByFile(planned: PlannedScenario, namesake: Candidate): PlannedScenario {
+  const label = namesake.label.replace(namesake.detector, () => formatDetectorReference(namesake));
+  // A threshold that names the detector, and not one of its labels, goes on matching.
+  const thresholds = planned.checks.thresholds.map((threshold) =>
+    threshold.tags.detector === namesake.label && namesake.label !== namesake.detector
+      ? { ...threshold, tags: { ...threshold.tags, detector: label } }
+      : threshold,
+  );
+  return {
+    ...planned,
+    candidates: planned.candidates.map((candidate) =>
+      candidate === namesake ? { ...candidate, label } : candidate,
+    ),
+    checks: { ...planned.checks, thresholds },
+  };
+}

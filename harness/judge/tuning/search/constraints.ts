@@ -1,0 +1,155 @@
+/**
+ * Finds the fastest setting under all constraints of a fit. They are added one kind at a time, so that the report
+ * can name the one that decided or could not be met: the budget, then the milder variants, then the thresholds.
+ */
+import type { FitConstraints, UnmetThreshold } from '../../../base/fit.ts';
+import { sum } from '../../../base/stats/arrays.ts';
+import { TIE_RATIO } from '../../scoring/choice.ts';
+import {
+  type BudgetGoal,
+  createCriteria,
+  listAllowedCounts,
+  MIN_GAIN_RATIO,
+  PROOF_HALF_WIDTHS,
+  RESERVE_HALF_WIDTHS,
+} from './goals.ts';
+import { type FitLimit, violatesLimit } from './limits.ts';
+import { listVariants, selectVariant } from './recording.ts';
+import type { MeasuredSetting } from './replayer.ts';
+import { computeScoreMean } from './score.ts';
+import { moveToRecording, type SearchSpace, searchBestSetting } from './search.ts';
+import { restoreDefaults, searchWithWrittenSettings } from './written-settings.ts';
+
+/** A setting, with the goal that it meets. */
+export interface ConstrainedFit {
+  readonly best: MeasuredSetting;
+  readonly goal: BudgetGoal;
+  readonly constraints: FitConstraints;
+}
+
+/** A setting with this many false positives exceeds the budget hundreds of times, and is not worth keeping. */
+export const USELESS_FALSE_POSITIVES = 50_000;
+
+/** Returns undefined if no setting detects every crash without keeping a live peer suspected. */
+export async function fitUnderConstraints(
+  space: SearchSpace,
+  budget: BudgetGoal,
+  limits: readonly FitLimit[],
+): Promise<ConstrainedFit | undefined> {
+  const steady = await fitToBudget(withoutVariants(space), budget);
+  const robust = steady && (await addVariants(space, budget, steady));
+  if (!robust) return undefined;
+  const fit = await addLimits(space, limits, robust);
+  return { ...fit, best: restoreDefaults(space, fit.goal, fit.best) };
+}
+
+export function withoutVariants(space: SearchSpace): SearchSpace {
+  return moveToRecording(space, selectVariant(space.replayer.recording, undefined));
+}
+
+/** If no setting meets the budget, accepts the false positives of the most accurate one that detects every crash. */
+async function fitToBudget(space: SearchSpace, budget: BudgetGoal): Promise<ConstrainedFit | undefined> {
+  const best = await searchWithWrittenSettings(space, budget);
+  if (best) return { best, goal: budget, constraints: {} };
+  const slowest = await searchBestSetting(space, {
+    kind: 'detection limit',
+    quantile: 1,
+    limit: Number.MAX_VALUE,
+    tooManyFalsePositives: USELESS_FALSE_POSITIVES,
+  });
+  if (!slowest) return undefined;
+  const counts = slowest.score.falsePositives.map((blocks, i) => [i, TIE_RATIO * sum(blocks)] as const);
+  const goal = { ...budget, unavoidable: new Map(counts.filter(([, count]) => count > 0)) };
+  const fastest = await searchBestSetting(space, goal, { start: slowest.params });
+  return { best: fastest ?? slowest, goal, constraints: {} };
+}
+
+async function addVariants(
+  space: SearchSpace,
+  budget: BudgetGoal,
+  steady: ConstrainedFit,
+): Promise<ConstrainedFit | undefined> {
+  const { replayer } = space;
+  const { params, score } = steady.best;
+  // The variants have not tuned this setting, and a reserve on each would often rule it out by chance.
+  const goal = { ...steady.goal, variantHalfWidths: PROOF_HALF_WIDTHS };
+  let { falsePositives } = score;
+  const variants = listVariants(replayer.recording).filter((variant) => {
+    const recording = selectVariant(replayer.recording, variant);
+    const onVariant = replayer
+      .withRecording(recording)
+      .measure(params, createCriteria(goal, recording, undefined));
+    if (!onVariant) return true;
+    falsePositives = falsePositives.map((blocks, i) =>
+      blocks.length > 0 ? blocks : onVariant.falsePositives[i]!,
+    );
+    return false;
+  });
+  if (variants.length === 0)
+    return { ...steady, goal, best: { params, score: { ...score, falsePositives } } };
+
+  const robust = await fitToBudget(space, budget);
+  if (!robust) return undefined;
+  const ratio = computeScoreMean(robust.best.score) / computeScoreMean(score);
+  if (!(MIN_GAIN_RATIO * ratio > 1)) return robust;
+  return { ...robust, constraints: { decidedBy: { variants, slowdown: Number((ratio - 1).toFixed(3)) } } };
+}
+
+/** Gives up a threshold if no setting meets it together with the budget and the thresholds before it. */
+async function addLimits(
+  space: SearchSpace,
+  limits: readonly FitLimit[],
+  fit: ConstrainedFit,
+): Promise<ConstrainedFit> {
+  let { best, goal } = fit;
+  const givenUp: FitLimit[] = [];
+  for (const limit of limits) {
+    const stricter = { ...goal, limits: [...(goal.limits ?? []), limit] };
+    const isMet = !violatesLimit(limit, best.score, goal.halfWidths ?? RESERVE_HALF_WIDTHS, true);
+    const met = isMet ? { best, goal: stricter } : await searchWithOrWithoutReserve(space, stricter);
+    if (met) ({ best, goal } = met);
+    else givenUp.push(limit);
+  }
+  const unmetThresholds: UnmetThreshold[] = [];
+  // A threshold that is met too narrowly to prove it is left to the run.
+  for (const limit of givenUp.filter((one) => violatesLimit(one, best.score, 0, true))) {
+    const obstacle = await findObstacle(space, goal, limit);
+    unmetThresholds.push({ condition: limit.condition, scenario: limit.exposure.name, obstacle });
+  }
+  // What the variants cost says nothing about a setting that a threshold has replaced.
+  const constraints = best === fit.best ? fit.constraints : {};
+  return {
+    best,
+    goal,
+    constraints: unmetThresholds.length > 0 ? { ...constraints, unmetThresholds } : constraints,
+  };
+}
+
+async function searchWithOrWithoutReserve(
+  space: SearchSpace,
+  wanted: BudgetGoal,
+): Promise<Pick<ConstrainedFit, 'best' | 'goal'> | undefined> {
+  for (const halfWidths of new Set([wanted.halfWidths ?? RESERVE_HALF_WIDTHS, PROOF_HALF_WIDTHS])) {
+    const goal = { ...wanted, halfWidths };
+    const best = await searchWithWrittenSettings(space, goal);
+    if (best) return { best, goal };
+  }
+  return undefined;
+}
+
+/** Drops one kind of constraint after another, until some setting meets the limit. */
+async function findObstacle(
+  space: SearchSpace,
+  goal: BudgetGoal,
+  limit: FitLimit,
+): Promise<UnmetThreshold['obstacle']> {
+  const { recording } = space.replayer;
+  const alone = { ...goal, limits: [limit], halfWidths: PROOF_HALF_WIDTHS };
+  if (goal.limits && (await searchBestSetting(space, alone))) return 'other thresholds';
+  const steady = withoutVariants(space);
+  if (listVariants(recording).length > 0 && (await searchBestSetting(steady, alone)))
+    return 'milder networks';
+  const allowed = listAllowedCounts(goal, recording);
+  const unavoidable = new Map(allowed.map((count, i) => [i, count + USELESS_FALSE_POSITIVES]));
+  return (await searchBestSetting(steady, { ...alone, unavoidable })) ? 'budget' : 'no usable setting';
+}

@@ -1,0 +1,33 @@
+/** Checks a setting on trials of the milder variants that took no part in its tuning. */
+import type { HeldOutRate } from '../../../base/fit.ts';
+import { sum, sumBy } from '../../../base/stats/arrays.ts';
+import { HOUR, roundToMicroseconds } from '../../../base/util/units.ts';
+import { USELESS_FALSE_POSITIVES } from './constraints.ts';
+import type { DetectorParams } from './ranges.ts';
+import { listVariants, selectVariant } from './recording.ts';
+import type { SettingReplayer } from './replayer.ts';
+import { countScoreFalsePositives, estimatePooledRate, estimateScenarioRates, toFitRate } from './score.ts';
+
+/** @param budget the false positives per link-hour */
+export function measureHeldOutRates(
+  replayer: SettingReplayer,
+  params: DetectorParams,
+  budget: number,
+): HeldOutRate[] {
+  return listVariants(replayer.recording).map((variant) => {
+    const recording = selectVariant(replayer.recording, variant);
+    const observedTime = roundToMicroseconds(sumBy(recording.scenarios, (one) => sum(one.observedTime)));
+    const maxCount = (budget * observedTime) / HOUR + USELESS_FALSE_POSITIVES;
+    const score = replayer.withRecording(recording).measure(params, {
+      prefers: 'faster',
+      cliffScale: 1,
+      isTooFast: (soFar) => soFar.hasPersistentSuspicion || countScoreFalsePositives(soFar) > maxCount,
+      isTooSlow: () => false,
+    });
+    if (!score) return { variant, observedTime, perHour: null, isOverBudget: true };
+    const pooled = estimatePooledRate(score, recording);
+    const rates = [pooled, ...estimateScenarioRates(score, recording)];
+    const isOverBudget = rates.some(({ low }) => (low ?? 0) > budget);
+    return { variant, observedTime, perHour: toFitRate(pooled), isOverBudget };
+  });
+}

@@ -1,0 +1,166 @@
+/**
+ * Decides how many trials tune the detectors, and how many rank them. Both follow from the plan alone, so that
+ * every shard and every later run gets the same. The scenarios of a group are scaled alike, and keep their weights.
+ */
+import { getCrashedNode } from '../../base/effects.ts';
+import type { Ms, PlannedScenario, Threshold, TrialPlan } from '../../base/model.ts';
+import { findMax, findMin, sumBy } from '../../base/stats/arrays.ts';
+import { minSampleSizeForQuantile } from '../../base/stats/intervals.ts';
+import { HOUR, roundUpDuration } from '../../base/util/units.ts';
+import { resolvePlannedBudget } from '../../judge/scoring/budget.ts';
+import { MAX_TRIALS_PER_SCENARIO } from '../../judge/scoring/checks/sample-size.ts';
+import { DECISIVE_FALSE_POSITIVES } from '../../judge/scoring/choice.ts';
+import { intersectSpans, type TimeSpan, totalSpanDuration } from '../../trace/timeline.ts';
+import { sumScoredPhases } from '../scenario/adapt.ts';
+import { groupScenariosToFit } from './groups.ts';
+import { findLimitedQuantity, findLimitedSpan } from './thresholds.ts';
+
+/**
+ * A budget needs the time in which a setting at its rate would have this many false positives. A setting at a
+ * third of the budget then clears the reserve of the search in 19 of 20 fits.
+ */
+const NEEDED_FALSE_POSITIVES = 50;
+/** Tuning ends at this many, also in a longer run. A rate is then known to ±16%, which moves a timeout by 1%. */
+const AMPLE_FALSE_POSITIVES = 150;
+/** A high budget needs little time, but the mean detection time still needs crashes. A judgement call. */
+const MIN_TRIALS = 8;
+
+/** The heartbeats up to which a run is lengthened unasked. Together they take about two minutes on two cores. */
+const MAX_UNASKED_TUNING_HEARTBEATS = 90_000_000;
+const MAX_UNASKED_RANKING_HEARTBEATS = 30_000_000;
+/** Tuning keeps its heartbeats in memory. With the held-out trials, this many take about 2 GB. */
+const MAX_TUNING_HEARTBEATS = 300_000_000;
+/** Setting up a trial, and applying a fault, take about as long as simulating so many heartbeats. */
+const HEARTBEATS_PER_TRIAL_SETUP = 10_000;
+const HEARTBEATS_PER_FAULT_EVENT = 50;
+
+/** A scenario, with the work of one tuning trial and its variants, in heartbeats. */
+export interface TuningCost {
+  readonly planned: PlannedScenario;
+  readonly heartbeatsPerTrial: number;
+}
+
+export function countTrialHeartbeats({ links, end, scenario, faultEvents }: TrialPlan): number {
+  const overhead = HEARTBEATS_PER_TRIAL_SETUP + HEARTBEATS_PER_FAULT_EVENT * faultEvents.length;
+  return (links.length * end) / scenario.heartbeat.interval + overhead;
+}
+
+/** Gives the simulated scenarios of a fit the trials that their budget needs, unless the user set their length. */
+export async function lengthenRankings(scenarios: readonly PlannedScenario[]): Promise<PlannedScenario[]> {
+  const groups = groupScenariosToFit(scenarios);
+  const lengthened = new Map<PlannedScenario, PlannedScenario>();
+  for (const members of groups) {
+    const heartbeats = sumBy(members, (one) => one.scenario.trials * countTrialHeartbeats(one.planOf(0)));
+    const affordable = MAX_UNASKED_RANKING_HEARTBEATS / groups.length / heartbeats;
+    const factor = Math.min(computeNeededFactor(members, 'ranking'), affordable);
+    for (const planned of members.filter(mayLengthen)) {
+      const { trials, recording } = planned.scenario;
+      const needed = recording?.trialsPerPass ?? scaleTrials(planned, factor);
+      if (needed > trials) lengthened.set(planned, await planned.fitting!.planRanking(needed));
+    }
+  }
+  return scenarios.map((planned) => lengthened.get(planned) ?? planned);
+}
+
+/** A longer run would change what a threshold on a count means. */
+function mayLengthen({ cluster, fitting, checks }: PlannedScenario): boolean {
+  const limitsCount = checks.thresholds.some(({ unit }) => unit === 'count');
+  return cluster === 'simulated' && !fitting!.hasGivenLength && !limitsCount;
+}
+
+/**
+ * Tuning is as long as the run, unless the budget needs more or far less.
+ * @param groupCount the number of groups that share the limit on unasked work
+ */
+export function countTuningTrials(costs: readonly TuningCost[], groupCount: number): number[] {
+  const members = costs.map(({ planned }) => planned);
+  const heartbeats = sumTuningHeartbeats(costs);
+  const needed = computeNeededFactor(members, 'tuning');
+  const ample = AMPLE_FALSE_POSITIVES / countFalsePositivesAtBudget(members);
+  const asked = members.some(mayLengthen) ? 0 : Math.min(1, Math.max(ample, needed));
+  const unasked = Math.min(needed, MAX_UNASKED_TUNING_HEARTBEATS / groupCount / heartbeats);
+  const factor = Math.min(Math.max(asked, unasked), MAX_TUNING_HEARTBEATS / heartbeats);
+  return members.map((planned) => scaleTrials(planned, factor));
+}
+
+/** A simulation that would decide a budget. A `replay` runs the fitted settings, as tuning cannot be so long. */
+export interface DecidingRun {
+  readonly kind: 'fit' | 'replay';
+  readonly observe: Ms;
+}
+
+/**
+ * Returns undefined if the run would have too many trials.
+ * @param atLeast the scored time of each scenario that the tuning trials have shown to be needed
+ */
+export function planDecidingRun(costs: readonly TuningCost[], atLeast: Ms): DecidingRun | undefined {
+  const members = costs.map(({ planned }) => planned);
+  const links = sumBy(members, ({ planOf }) => planOf(0).links.length) / members.length;
+  const timePerFalsePositive = HOUR / resolvePlannedBudget(members) / links;
+  const observe = roundUpDuration(Math.max(atLeast, DECISIVE_FALSE_POSITIVES * timePerFalsePositive));
+  const countTrials = ({ planned }: TuningCost): number => observe / sumScoredPhases(planned.scenario);
+  if (findMax(costs.map(countTrials)) > MAX_TRIALS_PER_SCENARIO) return undefined;
+  const heartbeats = sumBy(costs, (cost) => countTrials(cost) * cost.heartbeatsPerTrial);
+  const canTune =
+    heartbeats <= MAX_TUNING_HEARTBEATS && observe <= AMPLE_FALSE_POSITIVES * timePerFalsePositive;
+  return { kind: canTune ? 'fit' : 'replay', observe };
+}
+
+function sumTuningHeartbeats(costs: readonly TuningCost[]): number {
+  return sumBy(costs, ({ planned, heartbeatsPerTrial }) => planned.scenario.trials * heartbeatsPerTrial);
+}
+
+function scaleTrials({ scenario }: PlannedScenario, factor: number): number {
+  return Math.max(1, Math.round(factor * scenario.trials));
+}
+
+/** Returns how many times their planned trials the budget and the thresholds of a group need. */
+function computeNeededFactor(members: readonly PlannedScenario[], purpose: 'tuning' | 'ranking'): number {
+  const forThresholds = members.flatMap((planned) =>
+    planned.checks.thresholds
+      .filter(({ unit }) => purpose === 'tuning' || unit !== 'count')
+      .map((threshold) => computeThresholdFactor(planned, threshold)),
+  );
+  return findMax([
+    NEEDED_FALSE_POSITIVES / countFalsePositivesAtBudget(members),
+    MIN_TRIALS / findMin(members.map(({ scenario }) => scenario.trials)),
+    // No number of trials helps a threshold on a phase without crashes or scored time.
+    ...forThresholds.filter(Number.isFinite),
+  ]);
+}
+
+/** The mean over the scenarios. */
+function countFalsePositivesAtBudget(members: readonly PlannedScenario[]): number {
+  const linkTime = sumBy(members, (planned) => estimateLinkTime(planned, { from: 0, until: Infinity }));
+  return (resolvePlannedBudget(members) * linkTime) / HOUR / members.length;
+}
+
+/** A setting without a false positive in this many runs meets any limit on their count in 49 of 50 others. */
+const MAX_RUNS_FOR_COUNT_LIMIT = 50;
+/** With twice the fewest crashes that bound a quantile, one late detection does not leave it undecided. */
+const QUANTILE_SAMPLE_FACTOR = 2;
+
+function computeThresholdFactor(planned: PlannedScenario, threshold: Threshold): number {
+  const span = findLimitedSpan(planned, threshold);
+  if (!span) return 0;
+  const linkTime = estimateLinkTime(planned, span);
+  const quantity = findLimitedQuantity(threshold, linkTime);
+  if (quantity?.kind === 'false positives') {
+    const factor = (NEEDED_FALSE_POSITIVES * HOUR) / quantity.perHour / linkTime;
+    return threshold.unit === 'count' ? Math.min(factor, MAX_RUNS_FOR_COUNT_LIMIT) : factor;
+  }
+  if (quantity?.kind !== 'detection time' || quantity.aggregate === 'avg') return 0;
+  const crashes = planned
+    .planOf(0)
+    .faultEvents.filter(
+      ({ from, effect }) => span.from <= from && from < span.until && getCrashedNode(effect),
+    );
+  const needed = QUANTILE_SAMPLE_FACTOR * minSampleSizeForQuantile(quantity.aggregate.quantile);
+  return needed / (crashes.length * planned.scenario.trials);
+}
+
+function estimateLinkTime({ scenario, planOf }: PlannedScenario, span: TimeSpan): Ms {
+  const { links, phases } = planOf(0);
+  const scored = phases.filter(({ score }) => score);
+  return scenario.trials * links.length * totalSpanDuration(intersectSpans(scored, [span]));
+}

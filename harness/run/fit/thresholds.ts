@@ -1,0 +1,87 @@
+/** Turns the thresholds of a scenario into the limits of a search. */
+import type { Candidate, Ms, PlannedScenario, Threshold } from '../../base/model.ts';
+import { sum } from '../../base/stats/arrays.ts';
+import { poissonBounds } from '../../base/stats/intervals.ts';
+import { HOUR } from '../../base/util/units.ts';
+import { doesThresholdApplyToRow } from '../../judge/scoring/checks/checks.ts';
+import type { CountedSuspicions, FitLimit, LimitedQuantity } from '../../judge/tuning/search/limits.ts';
+import type { TuningRecording } from '../../judge/tuning/search/recording.ts';
+import { intersectSpans, type TimeSpan } from '../../trace/timeline.ts';
+
+const COUNTED_BY_METRIC: Readonly<Record<string, CountedSuspicions>> = {
+  false_positives: 'all',
+  false_positives_clean: 'clean',
+  false_positives_stall: 'stall',
+  false_positives_partition: 'partition',
+  false_positives_healthy: 'healthy',
+};
+/** A fitted setting detects every crash, so these need no limit. */
+const ALWAYS_MET_METRICS = ['missed', 'undetected'];
+/** A limit on a count becomes the rate at which this share of all runs stays within it. A judgement call. */
+const COUNT_PASS_PROBABILITY = 0.9;
+
+/** The tuning trials of one scenario. */
+export interface ScenarioInRecording {
+  readonly recording: TuningRecording;
+  readonly index: number;
+  readonly trials: number;
+}
+
+export function buildFitLimits(
+  planned: PlannedScenario,
+  { recording, index, trials }: ScenarioInRecording,
+  candidate: Candidate,
+): FitLimit[] {
+  const ranges = recording.rounds.flat();
+  const scenario = recording.scenarios[index]!;
+  // The lives of one link share their spans.
+  const observedSpans = new Set(ranges.flatMap((range) => (range.scenario === index ? range.observed : [])));
+  return planned.checks.thresholds.flatMap((threshold) => {
+    if (!doesThresholdApplyToRow(threshold, candidate)) return [];
+    const span = findLimitedSpan(planned, threshold);
+    if (!span) return [];
+    const observedTime = scenario.observedTime.map(() => 0);
+    for (const observed of observedSpans)
+      for (const { from, until } of intersectSpans([observed], [span]))
+        observedTime[observed.block]! += until - from;
+    const quantity = findLimitedQuantity(threshold, (sum(observedTime) * planned.scenario.trials) / trials);
+    if (!quantity) return [];
+    const crashes = ranges
+      .flatMap((range) =>
+        range.crashes.map(({ at }) => range.scenario === index && span.from <= at && at < span.until),
+      )
+      .flatMap((isLimited, crash) => (isLimited ? crash : []));
+    const exposure = { ...scenario, observedTime };
+    return { ...quantity, condition: threshold.text, scenario: index, span, exposure, crashes };
+  });
+}
+
+/** Lists the thresholds on metrics that a search does not compute. */
+export function listUnusedThresholds({ checks }: PlannedScenario): string[] {
+  return checks.thresholds
+    .filter((threshold) => !findLimitedQuantity(threshold, HOUR))
+    .filter(({ metric }) => !ALWAYS_MET_METRICS.includes(metric))
+    .map(({ text }) => text);
+}
+
+/** Returns undefined if a threshold of the config file names a phase that this scenario lacks. */
+export function findLimitedSpan({ planOf }: PlannedScenario, { tags }: Threshold): TimeSpan | undefined {
+  const { phases, end } = planOf(0);
+  return tags.phase === undefined ? { from: 0, until: end } : phases.find(({ name }) => name === tags.phase);
+}
+
+/** @param rankedTime the observed time over which the run will count */
+export function findLimitedQuantity(
+  { metric, aggregate, op, value, tags }: Threshold,
+  rankedTime: Ms,
+): LimitedQuantity | undefined {
+  if (metric === 'detection_time') return { kind: 'detection time', aggregate: aggregate!, limit: value };
+  if (metric === 'query_accuracy') return { kind: 'suspected time', fraction: 1 - value };
+  if (metric === 'false_positive_rate')
+    return { kind: 'false positives', counted: tags.cause ?? 'all', perHour: value };
+  const counted = COUNTED_BY_METRIC[metric];
+  if (counted === undefined) return undefined;
+  const failingCount = op === '<' ? Math.ceil(value) : Math.floor(value) + 1;
+  const expected = poissonBounds(failingCount, COUNT_PASS_PROBABILITY).low;
+  return { kind: 'false positives', counted: tags.cause ?? counted, perHour: (expected * HOUR) / rankedTime };
+}

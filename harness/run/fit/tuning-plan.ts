@@ -1,0 +1,123 @@
+/** Plans the trials that tune the detectors of a group, and those that check them on milder networks. */
+import { getCrashedNode } from '../../base/effects.ts';
+import type { MilderVariant } from '../../base/fit.ts';
+import type { Candidate, Ms, PlannedScenario, TuningRequest } from '../../base/model.ts';
+import { findMax, findMin, sumBy } from '../../base/stats/arrays.ts';
+import { FlatlineError } from '../../base/util/errors.ts';
+import { loadDetector } from '../../judge/candidates/load.ts';
+import { countWarmupHeartbeats, HEARTBEATS_UNTIL_SETTLED } from '../../judge/scoring/settling.ts';
+import { readDetectorGrid } from '../../judge/tuning/grid.ts';
+import { countTrialHeartbeats, countTuningTrials, type TuningCost } from './exposure.ts';
+import { withQuietStart } from './quiet-start.ts';
+
+/** Simulated trials of a scenario as it is written, or of a milder variant. */
+export interface TuningTrials extends PlannedScenario {
+  readonly variant?: MilderVariant;
+}
+
+export interface TuningPlan {
+  /** The scenarios of the group in their order, followed by their variants. */
+  readonly tuning: readonly TuningTrials[];
+  readonly heldOut: readonly TuningTrials[];
+  readonly costs: readonly TuningCost[];
+  readonly settlingHeartbeats: number;
+}
+
+/** Held-out trials only have to refute a setting that tuning has proven, so fewer will do. A judgement call. */
+const HELD_OUT_TRIAL_SHARE = 0.5;
+
+export async function planTuning(
+  members: readonly PlannedScenario[],
+  groupCount: number,
+): Promise<TuningPlan> {
+  const { candidates, scenario } = members[0]!;
+  const windows = await Promise.all(
+    candidates.map((one) => findLongestWindow(one, scenario.heartbeat.interval)),
+  );
+  const quietHeartbeats = findMax([HEARTBEATS_UNTIL_SETTLED, ...windows]);
+  const costs = members.map((planned) => estimateTuningCost(planned, quietHeartbeats));
+  const trialCounts = countTuningTrials(costs, groupCount);
+  const written: TuningTrials[] = [];
+  const variants: TuningTrials[] = [];
+  const heldOut: TuningTrials[] = [];
+  for (const [i, planned] of members.entries()) {
+    const trials = planned.scenario.recording ? await countTrialsOfFirstHalf(planned) : trialCounts[i]!;
+    const tuning: TuningRequest = { purpose: 'tuning', trials };
+    const checking: TuningRequest = { purpose: 'held out', trials: Math.ceil(HELD_OUT_TRIAL_SHARE * trials) };
+    written.push(await planTrials(planned, tuning));
+    for (const variant of listVariantsOf(planned)) {
+      variants.push(await planVariant(planned, tuning, variant, quietHeartbeats));
+      heldOut.push(await planVariant(planned, checking, variant, quietHeartbeats));
+    }
+  }
+  const settlingHeartbeats = findMin(members.map(countSettlingHeartbeats));
+  return { tuning: [...written, ...variants], heldOut, costs, settlingHeartbeats };
+}
+
+function listVariantsOf({ fitting }: PlannedScenario): readonly MilderVariant[] {
+  const { milder } = fitting!;
+  return milder.kind === 'derived' ? milder.variants : [];
+}
+
+function estimateTuningCost(planned: PlannedScenario, quietHeartbeats: number): TuningCost {
+  const plan = planned.planOf(0);
+  const ofVariants = listVariantsOf(planned).map((variant) =>
+    variant === 'quiet start' ? withQuietStart(plan, quietHeartbeats) : plan,
+  );
+  return { planned, heartbeatsPerTrial: sumBy([plan, ...ofVariants], countTrialHeartbeats) };
+}
+
+/** Returns the most heartbeats that a detector declares to remember, or that its `window` can hold. */
+async function findLongestWindow(candidate: Candidate, interval: Ms): Promise<number> {
+  const { params, writtenParams = {} } = candidate;
+  const definition = await loadDetector(candidate);
+  const changes = Object.entries(readDetectorGrid(definition, interval))
+    .filter(([param]) => !(param in writtenParams))
+    .flatMap(([param, values]) => values.map((value) => ({ ...params, [param]: value })));
+  const windows = [params, ...changes].map((setting) => definition.memory?.(setting) ?? setting['window']);
+  return findMax(windows.filter((window): window is number => Number.isFinite(window)));
+}
+
+/** A further pass over a recording would show nothing new. */
+async function countTrialsOfFirstHalf(planned: PlannedScenario): Promise<number> {
+  const { scenario } = await planTrials(planned, { purpose: 'tuning', trials: 1 });
+  return scenario.recording!.trialsPerPass;
+}
+
+async function planVariant(
+  planned: PlannedScenario,
+  request: TuningRequest,
+  variant: MilderVariant,
+  quietHeartbeats: number,
+): Promise<TuningTrials> {
+  if (variant === 'rarer faults')
+    return { ...(await planTrials(planned, { ...request, hasRarerFaults: true })), variant };
+  const written = await planTrials(planned, request);
+  return { ...written, variant, planOf: (index) => withQuietStart(written.planOf(index), quietHeartbeats) };
+}
+
+async function planTrials(
+  { fitting, name }: PlannedScenario,
+  request: TuningRequest,
+): Promise<PlannedScenario> {
+  try {
+    return await fitting!.planTuning(request);
+  } catch (error) {
+    if (!(error instanceof FlatlineError)) throw error;
+    throw new FlatlineError(error.code, `fitting is simulated, but ${name} cannot be: ${error.message}`, {
+      where: error.where,
+      fix: 'fit on other scenarios, and pass the fitted settings to this one with -d',
+    });
+  }
+}
+
+/** An initial guess that fades within this share of the time before a crash hides few recurring faults. */
+const SETTLING_SHARE = 0.1;
+
+function countSettlingHeartbeats({ scenario, planOf, fitting }: PlannedScenario): number {
+  const inWarmup = countWarmupHeartbeats(scenario);
+  if (!fitting!.hasRecurringFaults) return inWarmup;
+  const { faultEvents, end } = planOf(0);
+  const firstCrash = faultEvents.find(({ effect }) => getCrashedNode(effect) !== undefined)?.from ?? end;
+  return Math.max(inWarmup, Math.floor((SETTLING_SHARE * firstCrash) / scenario.heartbeat.interval));
+}

@@ -1,0 +1,46 @@
+/** Completes the outcome of the settings whose tuning trials could not prove the budget. */
+import type { FittedSetting } from '../../base/fit.ts';
+import { findMax, findMin } from '../../base/stats/arrays.ts';
+import { sumScoredPhases } from '../scenario/adapt.ts';
+import { planDecidingRun } from './exposure.ts';
+import type { TuningPlan } from './tuning-plan.ts';
+
+/** A run that is just long enough would be undecided again after one false positive. */
+const DECIDING_RUN_MARGIN = 2;
+
+export function explainUnproven(
+  settings: readonly FittedSetting[],
+  plan: TuningPlan,
+  budget: number,
+): readonly FittedSetting[] {
+  const recordings = plan.tuning.flatMap(({ scenario }) => scenario.recording ?? []);
+  if (recordings.length === 0) return addDecidingCommand(settings, plan, budget);
+  const skippedGaps = findMin(recordings.map((recording) => recording.skippedGaps.count));
+  return settings.map((setting) => {
+    const { outcome } = setting;
+    if (skippedGaps === 0 || outcome.kind === 'not fitted' || outcome.kind === 'over budget') return setting;
+    return { ...setting, outcome: { ...outcome, kind: 'not proven', provenPerHour: null, skippedGaps } };
+  });
+}
+
+function addDecidingCommand(
+  settings: readonly FittedSetting[],
+  plan: TuningPlan,
+  budget: number,
+): readonly FittedSetting[] {
+  const proven = settings.flatMap(({ outcome }) =>
+    outcome.kind === 'not proven' ? (outcome.provenPerHour ?? budget) : [],
+  );
+  if (proven.length === 0) return settings;
+  const tunedTime = findMax(plan.tuning.map(({ scenario }) => scenario.trials * sumScoredPhases(scenario)));
+  const run = planDecidingRun(plan.costs, (DECIDING_RUN_MARGIN * tunedTime * findMax(proven)) / budget);
+  if (!run) return settings;
+  const [first, ...others] = plan.costs.map(({ planned }) => planned.fitting!);
+  const detectors = run.kind === 'replay' ? settings.map(({ argument }) => argument) : undefined;
+  const command = first!.describeCommand({ others, detectors, simulate: run.observe });
+  return settings.map((setting) =>
+    setting.outcome.kind === 'not proven'
+      ? { ...setting, outcome: { ...setting.outcome, command } }
+      : setting,
+  );
+}

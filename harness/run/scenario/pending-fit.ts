@@ -1,0 +1,91 @@
+/** Prepares the fit of a scenario's detectors: what `run/fit/` needs to plan the scenario again, or to name it. */
+import type { MilderNetworks, MilderVariant } from '../../base/fit.ts';
+import type { FitCommandChanges, PendingFit, PlannedScenario } from '../../base/model.ts';
+import { faults as builtInFaults } from '../../catalogue/faults/index.ts';
+import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
+import { type ClusterCapabilities, SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
+import type { AdaptedScenario } from './adapt.ts';
+import { expandScenarioFaults, type FaultDefinitionsByName, type ScheduledFault } from './fault-events.ts';
+import { isBuiltInScenarioFile } from './find.ts';
+import { identifyScenario } from './identity.ts';
+import type { ScenarioLoadRequest, ScenarioOverrides } from './overrides.ts';
+import { planPhases } from './plan.ts';
+import { classifyRecurrence } from './rarer-faults.ts';
+
+/** These seeds are this much higher than the run's, beyond the reach of `--repeat-each`. */
+const SEED_OFFSETS = { tuning: 1_000_000, 'held out': 2_000_000 } as const;
+
+type ScenarioReloader = (cluster: ClusterCapabilities, flags: ScenarioOverrides) => Promise<PlannedScenario>;
+
+export function preparePendingFit(
+  request: ScenarioLoadRequest,
+  adapted: AdaptedScenario,
+  reload: ScenarioReloader,
+): PendingFit {
+  const { given, capabilities, flags, context, overrides, parsed } = request;
+  const { scenario, seed } = adapted;
+  const definitions = { ...builtInFaults, ...parsed.ownFaults } as FaultDefinitionsByName;
+  const { faults } = expandScenarioFaults(scenario, planPhases(scenario, []), definitions);
+  const findMilder = (): MilderNetworks => {
+    if (overrides.steadyState) return { kind: 'steady state' };
+    return scenario.replaysTrace ? { kind: 'recording' } : deriveMilderNetworks(faults);
+  };
+  return {
+    milder: findMilder(),
+    hasRecurringFaults: faults.some((fault) => classifyRecurrence(fault) !== 'none'),
+    hasGivenLength: hasGivenLength(request),
+    argument: context.project === undefined && typeof given === 'string' ? given : scenario.name,
+    planTuning: (tuning) =>
+      reload(SIMULATED_CAPABILITIES, {
+        ...flags,
+        tuning,
+        trials: tuning.trials,
+        seed: seed + SEED_OFFSETS[tuning.purpose],
+        seedStep: undefined,
+        observe: undefined,
+        searchFor: undefined,
+      }),
+    planRanking: (neededTrials) => reload(capabilities, { ...flags, neededTrials }),
+    describeCommand: (changes) => describeCommand(request, adapted, changes),
+  };
+}
+
+function deriveMilderNetworks(faults: readonly ScheduledFault[]): MilderNetworks {
+  const { recurring = [], continuous = [] } = Object.groupBy(faults, classifyRecurrence);
+  const variants: MilderVariant[] = [];
+  if (recurring.length > 0) variants.push('rarer faults');
+  if (recurring.length + continuous.length > 0) variants.push('quiet start');
+  const unchangedFaults = [...new Set(continuous.map(({ definition }) => definition.name))];
+  return { kind: 'derived', variants, unchangedFaults };
+}
+
+function hasGivenLength({ overrides, parsed: { source } }: ScenarioLoadRequest): boolean {
+  const inFile: ScenarioOverrides = isBuiltInScenarioFile(source.file) ? {} : Object(source.value);
+  return [overrides, inFile].some(({ trials, observe }) => (trials ?? observe) !== undefined);
+}
+
+function describeCommand(
+  request: ScenarioLoadRequest,
+  adapted: AdaptedScenario,
+  { others = [], detectors, simulate }: FitCommandChanges,
+): string {
+  let { flags, capabilities } = request;
+  if (detectors) {
+    flags = {
+      ...flags,
+      detectors: parseDetectorInputs(detectors, '.'),
+      fit: request.context.own?.fit ? false : undefined,
+      steadyState: undefined,
+      trials: flags.trials ?? flags.neededTrials,
+    };
+  }
+  if (simulate !== undefined) {
+    flags = { ...flags, trials: undefined, observe: simulate };
+    capabilities = SIMULATED_CAPABILITIES;
+  }
+  const context = {
+    ...request.context,
+    flags: [...others.map(({ argument }) => argument), ...request.context.flags],
+  };
+  return identifyScenario({ ...request, flags, capabilities, context }, adapted).again;
+}
