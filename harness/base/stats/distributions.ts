@@ -27,6 +27,8 @@ interface DistributionFunctions {
    */
   ofNormal(z: number): Ms;
   sample(random: Rng): Ms;
+  /** Equals `sample` for each element, but is faster. */
+  readonly fill?: ((random: Rng, values: Float64Array) => void) | undefined;
 }
 
 /** A probability distribution of delays, with the name and parameters that define it. */
@@ -93,6 +95,10 @@ export const distributionFamilies = {
         tail: (x) => (x < min ? 1 : x >= max ? 0 : (max - x) / (max - min)),
         ofNormal: (z) => max - (max - min) * upperTail(z),
         sample: (random) => min + (max - min) * random.float(),
+        fill(random, values) {
+          random.fill(values);
+          for (let i = 0; i < values.length; i++) values[i] = min + (max - min) * values[i]!;
+        },
       };
     },
   }),
@@ -154,6 +160,10 @@ export const distributionFamilies = {
       tail: (x) => Math.exp(-Math.max(0, x) / mean),
       ofNormal: (z) => -mean * logNormalUpperTail(z),
       sample: (random) => random.exponential(mean),
+      fill(random, values) {
+        random.fill(values);
+        for (let i = 0; i < values.length; i++) values[i] = -mean * Math.log1p(-values[i]!);
+      },
     }),
   }),
   pareto: define({
@@ -201,14 +211,14 @@ export function createDistribution(
   { shift = 0, ...familyParams }: Readonly<Record<string, number>>,
 ): Distribution {
   const definition: DistributionFamily = distributionFamilies[name];
-  const { mean, variance, tail, ofNormal, sample } = definition.create(familyParams);
+  const { mean, variance, tail, ofNormal, sample, fill } = definition.create(familyParams);
   const params = { ...familyParams, ...(shift > 0 && { shift }) };
   const assignments = Object.entries(params).map(([param, value]) => {
     const isUnitless = definition.params[param]?.unit === 'number';
     return `${param}=${isUnitless ? value : formatDurationExact(value)}`;
   });
   const named = { name, params, text: `${name}:${assignments.join(',')}` };
-  if (shift === 0) return { ...named, mean, variance, tail, ofNormal, sample };
+  if (shift === 0) return { ...named, mean, variance, tail, ofNormal, sample, fill };
   return {
     ...named,
     mean: mean + shift,
@@ -216,6 +226,12 @@ export function createDistribution(
     tail: (x) => tail(x - shift),
     ofNormal: (z) => shift + ofNormal(z),
     sample: (random) => shift + sample(random),
+    fill:
+      fill &&
+      ((random, values) => {
+        fill(random, values);
+        for (let i = 0; i < values.length; i++) values[i]! += shift;
+      }),
   };
 }
 

@@ -31,11 +31,13 @@ export class PauseState {
   }
 
   pause(): void {
+    this.#queue.catchUp();
     this.#freeze();
     this.#pauseCount++;
   }
 
   resume(): void {
+    this.#queue.catchUp();
     if (this.#pauseCount === 0) return;
     if (this.#pauseCount === 1 && this.#stall === undefined) this.#waitingStalls.shift()?.begin();
     this.#pauseCount--;

@@ -5,11 +5,17 @@
 import type { Ms, NodeId } from '../../../base/model.ts';
 import type { TrialRecorder } from '../../../trace/trial-recorder.ts';
 import { type Heartbeat, PushHeartbeatScheduler, type PushSchedulerContext } from '../push.ts';
-import { QueuedEvent } from './event-queue.ts';
-import type { HeartbeatSender } from './heartbeat-sender.ts';
+import { addRoundedDelay, QueuedEvent } from './event-queue.ts';
+import { BATCH, type HeartbeatSender } from './heartbeat-sender.ts';
 import { DuplicateMessage, type IncomingLink, type InFlightMessage } from './link.ts';
 import { type NodeEnvironment, type NodeTimer, type NodeTimingFaults, SimulatedNode } from './node.ts';
-import type { ImpairmentRandomSource, PerSlotRandom, RandomImpairmentSet } from './randomness.ts';
+import {
+  CHUNK_SLOTS,
+  type ImpairmentRandomSource,
+  type PerSlotRandom,
+  type RandomImpairmentSet,
+  SLOTS_PER_GENERATOR,
+} from './randomness.ts';
 
 /** The random delays of a node's heartbeat timer, indexed by the heartbeat's position in the schedule. */
 interface TimerRandomness {
@@ -53,6 +59,8 @@ export class SimulatedPushNode extends SimulatedNode {
   readonly #work: RandomImpairmentSet | undefined;
   readonly #random: TimerRandomness;
   readonly #timer: HeartbeatTimer;
+  /** No batch begins before this slot. */
+  #nextBatchSlot: number;
   #scheduler!: PushHeartbeatScheduler;
   #testHooks: ObserverTestHooks | undefined;
 
@@ -68,6 +76,8 @@ export class SimulatedPushNode extends SimulatedNode {
     this.#offset = offset;
     this.#work = timing.work;
     this.#random = random;
+    // Batches pay only once random numbers are drawn in large chunks, and they assume a correct clock.
+    this.#nextBatchSlot = timing.clock ? Number.POSITIVE_INFINITY : SLOTS_PER_GENERATOR;
     this.#timer = new HeartbeatTimer(this, () => this.#scheduler.woken(this.readClock(this.queue.now())));
   }
 
@@ -176,6 +186,27 @@ export class SimulatedPushNode extends SimulatedNode {
     this.#testHooks?.heard(link.from, { kind: 'heartbeat', seq, sentAt, incarnation }, at);
   }
 
+  /** Sends a batch of the heartbeats that are due before the next fault, without timers. Returns how many. */
+  #sendAhead(seq: number, slot: number): number {
+    if (slot < this.#nextBatchSlot || this.outgoing.length > 1) return 0;
+    const { interval } = this.#environment;
+    const offset = this.#offset;
+    const certain = Math.floor((this.queue.certainUntil - offset) / interval) - slot;
+    const limit = Math.min(certain, CHUNK_SLOTS - (slot % CHUNK_SLOTS));
+    const sender = this.outgoing[0];
+    if (limit <= 0 || (sender && !sender.link.predictArrivals)) return 0;
+    this.#nextBatchSlot = slot + limit;
+    const { sentAt } = BATCH;
+    // The column first holds how late each timer fires.
+    if (this.#random.late) this.#random.late.copyTo(sentAt, slot, limit);
+    else sentAt.fill(0);
+    let count = 0;
+    // A very late timer skips a heartbeat, which is left to the scheduler.
+    for (; count < limit && sentAt[count]! < interval / 2; count++)
+      sentAt[count] = addRoundedDelay(offset + (slot + count) * interval, sentAt[count]!);
+    return sender ? sender.sendBatch(seq, this.incarnation, slot, count) : count;
+  }
+
   #context(): PushSchedulerContext {
     const { interval } = this.#environment;
     return {
@@ -185,6 +216,7 @@ export class SimulatedPushNode extends SimulatedNode {
         this.#timer.slot = Math.round((at - this.#offset) / interval);
         this.wakeAt(at, this.#timer);
       },
+      sendAhead: (seq, slot) => this.#sendAhead(seq, slot),
       send: (seq, slot) => {
         for (const link of this.outgoing) link.send(seq, this.incarnation, slot);
       },

@@ -34,3 +34,14 @@ test('distant slots are as fast as near ones', () => {
   for (let i = 1; i < 1000; i++) chance.at(i * 1e12);
   expect(process.cpuUsage().user - since).toBeLessThan(2e6);
 });
+
+test.each(['uniform:min=1ms,max=3ms', 'exponential:mean=2ms,shift=1ms'])(
+  '%s gives the same numbers in bulk',
+  (law) => {
+    const { sample, fill } = parseDistribution(law);
+    const single = new PerSlotRandom(new Rng(4), sample);
+    const copied = new Float64Array(1500);
+    new PerSlotRandom(new Rng(4), sample, fill).copyTo(copied, 1000, copied.length);
+    expect(copied).toEqual(copied.map((_, i) => single.at(1000 + i)));
+  },
+);

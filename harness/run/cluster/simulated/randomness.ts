@@ -13,7 +13,7 @@ const MAX_RANDOM_DELAY_MS: Ms = 1e13;
  * The random numbers of one message, two for each kind of impairment. A uniform number in [0, 1) decides
  * whether the impairment applies, and a standard normal number decides its size.
  */
-export type ImpairmentRandomNumbers = Float64Array;
+export type ImpairmentRandomNumbers = ArrayLike<number>;
 
 interface ImpairmentKind {
   readonly name: string;
@@ -82,6 +82,10 @@ export class RandomImpairmentSet {
     return Math.min(MAX_RANDOM_DELAY_MS, sum);
   }
 
+  get hasCopies(): boolean {
+    return this.#active.some(({ draw }) => draw.adds === 'copy');
+  }
+
   /** Returns, for each duplicate of a message, how long after the original it arrives. */
   copies(numbers: ImpairmentRandomNumbers): Ms[] {
     return this.#active.flatMap(({ draw, kind }) =>
@@ -105,13 +109,14 @@ export class ImpairmentRandomSource {
 
   /** @param streams One random stream for each kind of impairment. */
   constructor(streams: readonly Rng[]) {
-    this.#applies = streams.map((random) => new PerSlotRandom(random.fork('applies'), drawUniform));
+    this.#applies = streams.map((random) => PerSlotRandom.uniform(random.fork('applies')));
     this.#sizes = streams.map((random) => new PerSlotRandom(random.fork('size'), drawStandardNormal));
   }
 
   at(slot: number): ImpairmentRandomNumbers {
     const kinds = this.#applies.length;
-    const numbers = new Float64Array(2 * kinds);
+    // A typed array takes many times longer to allocate.
+    const numbers = new Array<number>(2 * kinds);
     for (let kind = 0; kind < kinds; kind++) {
       numbers[2 * kind] = this.#applies[kind]!.at(slot);
       numbers[2 * kind + 1] = this.#sizes[kind]!.at(slot);
@@ -165,7 +170,7 @@ function formatKindName({ adds, share, law }: RandomImpairment): string {
  * heartbeat is slower; with fewer, more generators are created. Changing the value changes the results for
  * every seed.
  */
-const SLOTS_PER_GENERATOR = 1024;
+export const SLOTS_PER_GENERATOR = 1024;
 
 /**
  * Provides one random number for each heartbeat in a sender's schedule. A heartbeat's number does not depend
@@ -174,35 +179,70 @@ const SLOTS_PER_GENERATOR = 1024;
 export class PerSlotRandom {
   readonly #random: Rng;
   readonly #draw: (random: Rng) => number;
+  readonly #fill: Distribution['fill'];
   #block: Rng | undefined;
-  #blockIndex = 0;
-  /** The index of the heartbeat whose random number the current generator draws next. */
-  #next = 0;
-  /** The index of the first heartbeat that the current generator does not cover. */
-  #end = 0;
+  /** The numbers of the slots from `#from` to `#until` (exclusive). */
+  #values = new Float64Array(FIRST_CHUNK_SLOTS);
+  #from = 0;
+  #until = 0;
 
-  /** @param draw Draws one value, and may consume any amount of random numbers to do so. */
-  constructor(random: Rng, draw: (random: Rng) => number) {
+  /**
+   * @param draw Draws one value, and may consume any amount of random numbers to do so.
+   * @param fill Draws the same values in bulk.
+   */
+  constructor(random: Rng, draw: (random: Rng) => number, fill?: Distribution['fill']) {
     this.#random = random;
     this.#draw = draw;
+    this.#fill = fill;
+  }
+
+  /** Provides numbers in [0, 1). */
+  static uniform(random: Rng): PerSlotRandom {
+    return new PerSlotRandom(random, drawUniform, fillUniform);
   }
 
   at(slot: number): number {
-    if (slot !== this.#next || slot === this.#end) this.#seek(slot);
-    this.#next = slot + 1;
-    return this.#draw(this.#block!);
+    if (slot < this.#from || slot >= this.#until) this.#seek(slot);
+    return this.#values[slot - this.#from]!;
+  }
+
+  /** Copies the numbers of `count` slots, starting at `slot`. */
+  copyTo(into: Float64Array, slot: number, count: number): void {
+    for (let done = 0; done < count; ) {
+      this.at(slot + done);
+      const end = Math.min(count, this.#until - slot);
+      into.set(this.#values.subarray(slot + done - this.#from, slot + end - this.#from), done);
+      done = end;
+    }
   }
 
   #seek(slot: number): void {
     const blockIndex = Math.floor(slot / SLOTS_PER_GENERATOR);
-    if (this.#block === undefined || blockIndex !== this.#blockIndex || slot < this.#next) {
-      this.#blockIndex = blockIndex;
-      this.#next = blockIndex * SLOTS_PER_GENERATOR;
-      this.#end = this.#next + SLOTS_PER_GENERATOR;
+    const first = blockIndex * SLOTS_PER_GENERATOR;
+    if (this.#block === undefined || first >= this.#until || slot < this.#from) {
       this.#block = this.#random.fork(blockIndex);
+      this.#until = first;
+      if (blockIndex > 0 && this.#values.length < CHUNK_SLOTS) this.#values = new Float64Array(CHUNK_SLOTS);
     }
-    for (; this.#next < slot; this.#next++) this.#draw(this.#block);
+    const values = this.#values;
+    while (this.#until <= slot) {
+      if (this.#fill) this.#fill(this.#block, values);
+      else for (let i = 0; i < values.length; i++) values[i] = this.#draw(this.#block);
+      this.#from = this.#until;
+      this.#until += values.length;
+    }
   }
+}
+
+/**
+ * Numbers are drawn in chunks, whose sizes divide `SLOTS_PER_GENERATOR`. Those of the first generator are small,
+ * because a short trial can have very many links.
+ */
+const FIRST_CHUNK_SLOTS = 8;
+export const CHUNK_SLOTS = 256;
+
+function fillUniform(random: Rng, values: Float64Array): void {
+  random.fill(values);
 }
 
 export function drawUniform(random: Rng): number {
