@@ -111,8 +111,10 @@ export class HeartbeatSlidingWindow implements IncarnationHeartbeats {
   /** A reusable buffer for decompressed heartbeats. */
   #buffer: HeartbeatColumns = EMPTY_COLUMNS;
 
-  constructor(life: ReplayableSenderLife) {
+  /** @param finished a window that is no longer read, and whose buffer this one takes over */
+  constructor(life: ReplayableSenderLife, finished?: HeartbeatSlidingWindow) {
     this.#life = life;
+    if (finished) this.#buffer = finished.#buffer;
     ({ link: this.link, until: this.until, stalls: this.stalls } = life);
     if (life.overtaken) this.overtaken = life.overtaken;
   }

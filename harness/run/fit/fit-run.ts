@@ -8,7 +8,7 @@ import type { NotFittedReason, ScenarioFit } from '../../base/fit.ts';
 import type { Candidate, Ms, PlannedScenario } from '../../base/model.ts';
 import { sum, sumBy } from '../../base/stats/arrays.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
-import { pluralize } from '../../base/util/text.ts';
+import { formatList, pluralize } from '../../base/util/text.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';
 import { isExternalProgram } from '../../judge/candidates/kinds.ts';
 import { resolvePlannedBudget } from '../../judge/scoring/budget.ts';
@@ -17,7 +17,8 @@ import type { TuningRecording } from '../../judge/tuning/search/recording.ts';
 import { applyFit, type FittedCandidate, findReasonNotToFit, toSearchSubject } from './candidates.ts';
 import { groupScenariosToFit } from './groups.ts';
 import { FitPool } from './pool.ts';
-import { recordTuningTrials } from './record.ts';
+import { FitProgress, SearchProgress } from './progress.ts';
+import { countPlannedHeartbeats, recordTuningTrials } from './record.ts';
 import { buildFitLimits, listUnusedThresholds } from './thresholds.ts';
 import { planTuning, type TuningPlan } from './tuning-plan.ts';
 import { explainUnproven } from './unproven.ts';
@@ -25,6 +26,8 @@ import { explainUnproven } from './unproven.ts';
 export interface FitControl {
   readonly stop: AbortSignal;
   log(line: string): void;
+  /** Receives a function that returns how much of the fit is done, from 0 to 1. */
+  advancing?(getFraction: () => number): void;
 }
 
 /** Scenarios that share their fitted settings. */
@@ -32,11 +35,16 @@ interface PlannedGroup {
   readonly members: readonly PlannedScenario[];
   readonly plan: TuningPlan;
   readonly budget: number;
+  readonly searches: readonly PlannedSearch[];
+}
+
+interface PlannedSearch {
+  readonly candidate: Candidate;
+  readonly reasonNotToFit: NotFittedReason | undefined;
+  readonly progress: SearchProgress;
 }
 
 interface RecordedGroup extends PlannedGroup {
-  /** One entry for each candidate. */
-  readonly reasonsNotToFit: readonly (NotFittedReason | undefined)[];
   readonly recording: TuningRecording;
   readonly heldOut: TuningRecording;
 }
@@ -52,16 +60,23 @@ export async function fitScenarios(
   scenarios: readonly PlannedScenario[],
   control: FitControl,
 ): Promise<PlannedScenario[]> {
-  const groups = groupScenariosToFit(scenarios);
+  const memberLists = groupScenariosToFit(scenarios);
+  const groups: PlannedGroup[] = [];
+  for (const members of memberLists) groups.push(await planGroup(members, memberLists.length));
+  control.log(describeWork(groups));
+  const heartbeats = sumBy(groups, ({ plan }) => countPlannedHeartbeats([...plan.tuning, ...plan.heldOut]));
+  const searches = groups.flatMap((group) => group.searches.map((search) => search.progress));
+  const progress = new FitProgress(heartbeats, searches);
+  control.advancing?.(() => progress.fraction);
   const failure = new AbortController();
   const stop = AbortSignal.any([control.stop, failure.signal]);
-  const pool = new FitPool(groups[0]?.[0]?.jobs ?? availableParallelism(), stop);
+  const pool = new FitPool(memberLists[0]?.[0]?.jobs ?? availableParallelism(), heartbeats, stop);
   const results: FittedGroup[] = [];
   try {
     // One group is recorded while the one before it is searched, so two at most are in memory.
     let previous: Promise<unknown> | undefined;
-    for (const members of groups) {
-      const current = fitGroup(await recordGroup(members, groups.length, { ...control, stop }), pool).then(
+    for (const group of groups) {
+      const current = fitGroup(await recordGroup(group, pool, progress), pool).then(
         (fitted) => results.push(fitted),
         (error: unknown) => failure.abort(error),
       );
@@ -70,6 +85,10 @@ export async function fitScenarios(
     }
     await previous;
     stop.throwIfAborted();
+  } catch (error) {
+    // A failed search aborts the recording of the next group, whose error would hide the cause.
+    failure.signal.throwIfAborted();
+    throw error;
   } finally {
     failure.abort();
     await pool.close();
@@ -82,35 +101,54 @@ export async function fitScenarios(
   });
 }
 
-async function recordGroup(
-  members: readonly PlannedScenario[],
-  groupCount: number,
-  { stop, log }: FitControl,
-): Promise<RecordedGroup> {
+async function planGroup(members: readonly PlannedScenario[], groupCount: number): Promise<PlannedGroup> {
   const { candidates, scenario } = members[0]!;
-  const { interval } = scenario.heartbeat;
-  const reasonsNotToFit = await Promise.all(candidates.map((one) => findReasonNotToFit(one, interval)));
-  const plan = await planTuning(members, groupCount);
-  const trialCount = sumBy(plan.tuning, ({ trials }) => trials.length);
-  log(
-    `fitting ${pluralize(candidates.length, 'detector')} on ${pluralize(trialCount, 'simulated trial')}, heartbeat every ${formatDuration(interval)}`,
+  const reasons = await Promise.all(
+    candidates.map((one) => findReasonNotToFit(one, scenario.heartbeat.interval)),
   );
-  return {
-    members,
-    plan,
-    budget: resolvePlannedBudget(members),
-    reasonsNotToFit,
-    recording: await recordTuningTrials(plan.tuning, interval, stop),
-    heldOut: await recordTuningTrials(plan.heldOut, interval, stop),
+  const plan = await planTuning(members, groupCount);
+  const heartbeats = countPlannedHeartbeats(plan.tuning);
+  const searches = candidates.map((candidate, i) => ({
+    candidate,
+    reasonNotToFit: reasons[i],
+    progress: new SearchProgress(candidate, reasons[i] ? 0 : heartbeats),
+  }));
+  return { members, plan, budget: resolvePlannedBudget(members), searches };
+}
+
+function describeWork(groups: readonly PlannedGroup[]): string {
+  const labels = new Set(groups.flatMap(({ searches }) => searches.map(({ candidate }) => candidate.label)));
+  const tuning = groups.flatMap(({ plan }) => plan.tuning);
+  const trialCount = sumBy(tuning, ({ trials }) => trials.length);
+  const intervals = new Set(tuning.map(({ scenario }) => formatDuration(scenario.heartbeat.interval)));
+  return `fitting ${pluralize(labels.size, 'detector')} on ${pluralize(trialCount, 'simulated trial')}, heartbeat every ${formatList([...intervals])}`;
+}
+
+async function recordGroup(
+  group: PlannedGroup,
+  pool: FitPool,
+  progress: FitProgress,
+): Promise<RecordedGroup> {
+  const { interval } = group.members[0]!.scenario.heartbeat;
+  const onRecorded = (heartbeats: number): void => {
+    progress.simulatedHeartbeats += heartbeats;
   };
+  const [recording, heldOut] = await Promise.all([
+    recordTuningTrials(group.plan.tuning, interval, pool, onRecorded),
+    recordTuningTrials(group.plan.heldOut, interval, pool, onRecorded),
+  ]);
+  return { ...group, recording, heldOut };
 }
 
 async function fitGroup(
-  { members, plan, budget, reasonsNotToFit, recording, heldOut }: RecordedGroup,
+  { members, plan, budget, searches, recording, heldOut }: RecordedGroup,
   pool: FitPool,
 ): Promise<FittedGroup> {
-  const fitCandidate = async (candidate: Candidate, position: number): Promise<FittedCandidate> => {
-    const reasonNotToFit = reasonsNotToFit[position];
+  const fitCandidate = async ({
+    candidate,
+    reasonNotToFit,
+    progress,
+  }: PlannedSearch): Promise<FittedCandidate> => {
     if (reasonNotToFit === 'model of a system' || (reasonNotToFit && isExternalProgram(candidate.file)))
       return applyFit(candidate, leaveUnfitted(reasonNotToFit));
     const limits = members.flatMap((planned, index) =>
@@ -124,17 +162,26 @@ async function fitGroup(
       budget,
       limits,
       settlingHeartbeats: plan.settlingHeartbeats,
+      shapesTried: progress.shapesTried,
     });
     return applyFit(candidate, fit);
   };
-  const all = await Promise.all(members[0]!.candidates.map(fitCandidate));
+  // The longest searches start first, so that all threads finish at about the same time.
+  const started = new Map<PlannedSearch, Promise<FittedCandidate>>();
+  for (const search of searches.toSorted((a, b) => b.progress.work - a.progress.work)) {
+    const markDone = (): void => {
+      search.progress.isDone = true;
+    };
+    started.set(search, fitCandidate(search).finally(markDone));
+  }
+  const all = await Promise.all(searches.map((search) => started.get(search)!));
   // A fit can arrive at a setting that the user also listed.
   const fitted = all.filter(
     ({ setting }, i) => all.findIndex((other) => other.setting.label === setting.label) === i,
   );
   const written = recording.scenarios.slice(0, members.length);
   const observedTime = roundToMicroseconds(sumBy(written, (scenario) => sum(scenario.observedTime)));
-  return { members, plan, budget, fitted, observedTime };
+  return { members, plan, budget, searches, fitted, observedTime };
 }
 
 function withFittedCandidates(planned: PlannedScenario, group: FittedGroup): PlannedScenario {

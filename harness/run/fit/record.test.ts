@@ -9,6 +9,7 @@ import { countScoreFalsePositives } from '../../judge/tuning/search/score.ts';
 import { SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { simulateTrial } from '../cluster/simulated/simulate.ts';
 import { loadScenario } from '../scenario/load.ts';
+import { FitPool } from './pool.ts';
 import { recordTuningTrials } from './record.ts';
 
 const detectors = parseDetectorInputs(
@@ -35,7 +36,7 @@ test.each([
   'clock-jump',
 ])('the search scores %s as a run does', async (name) => {
   const planned = await loadScenario(name, SIMULATED_CAPABILITIES, { detectors, trials: 2 });
-  const recording = await recordTuningTrials([planned], 100, new AbortController().signal);
+  const recording = await recordTuningTrials([planned], 100, new FitPool(1, 0, new AbortController().signal));
   const scorer = await TrialScorer.create(buildScoringPlan(planned));
   const trials = [];
   for (const index of planned.trials)

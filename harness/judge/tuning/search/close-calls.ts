@@ -11,6 +11,7 @@ import type { HeartbeatRange, TuningCrash } from './recording.ts';
 /** A heartbeat before a crash, or one whose deadline, `centre + margin · spread`, may pass before `next`. */
 export interface CloseCallHeartbeat {
   readonly range: HeartbeatRange;
+  readonly row: number;
   readonly sentAt: Ms;
   readonly at: Ms;
   readonly next: Ms;
@@ -101,7 +102,7 @@ export class CloseCallFinder {
     const { at, seq, sentAt, until, first } = this.#window;
     const { margin, maxTimeout, scale } = rule;
     const last = at.length - 1;
-    for (let k = from; k < to; k++) {
+    for (let k = Math.max(from, range.leadIn ?? 0); k < to; k++) {
       const upcoming = range.crashes[this.#nextCrash];
       const end = Math.min(to, last, upcoming ? upcoming.row - first : to);
       // Almost always, the next heartbeat arrives in time.
@@ -117,7 +118,7 @@ export class CloseCallFinder {
         throw new RangeError(`the deadline after heartbeat ${seq[k]} is not a number`);
       const crash = upcoming?.row === first + k ? range.crashes[this.#nextCrash++] : undefined;
       const next = k < last ? at[k + 1]! : until;
-      into.push({ range, sentAt: sentAt[k]!, at: at[k]!, next, centre, spread, crash });
+      into.push({ range, row: first + k, sentAt: sentAt[k]!, at: at[k]!, next, centre, spread, crash });
     }
   }
 

@@ -17,7 +17,8 @@ import { type FitLimit, violatesLimit } from './limits.ts';
 import { listVariants, selectVariant } from './recording.ts';
 import type { MeasuredSetting } from './replayer.ts';
 import { computeScoreMean } from './score.ts';
-import { moveToRecording, type SearchSpace, searchBestSetting } from './search.ts';
+import { searchBestSetting } from './search.ts';
+import { moveToRecording, type SearchSpace } from './space.ts';
 import { restoreDefaults, searchWithWrittenSettings } from './written-settings.ts';
 
 /** A setting, with the goal that it meets. */

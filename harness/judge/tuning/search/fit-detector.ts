@@ -9,13 +9,14 @@ import { formatConfigurationLabel, toWrittenParams } from '../../candidates/labe
 import { MAX_SETTLED_TIMEOUT_DEVIATION, measureSettlingDistance } from '../../scoring/settling.ts';
 import { formatDetectorParamValues } from '../grid.ts';
 import { fitUnderConstraints, withoutVariants } from './constraints.ts';
+import { DecisiveGaps } from './excerpts.ts';
 import { type BudgetGoal, listAllowedCounts, PROOF_HALF_WIDTHS, RESERVE_HALF_WIDTHS } from './goals.ts';
 import { measureHeldOutRates } from './held-out.ts';
 import type { FitLimit } from './limits.ts';
 import type { DetectorParams, SearchSubject } from './ranges.ts';
 import { listVariants, type TuningRecording } from './recording.ts';
 import { estimatePooledRate, type SettingScore } from './score.ts';
-import { openSearchSpace, type SearchSpace } from './search.ts';
+import { openSearchSpace, type SearchSpace } from './space.ts';
 import { measureSurroundings } from './surroundings.ts';
 
 export interface DetectorFitTask {
@@ -30,6 +31,8 @@ export interface DetectorFitTask {
   readonly limits: readonly FitLimit[];
   /** The heartbeats of a link after which a timeout must have settled. */
   readonly settlingHeartbeats: number;
+  /** Element 0 counts the shapes that the search has tried, in memory that threads share. */
+  readonly shapesTried: Int32Array;
 }
 
 export interface DetectorFit {
@@ -71,13 +74,18 @@ export function leaveUnfitted(reason: NotFittedReason): DetectorFit {
 }
 
 async function fitInSpace(
-  space: SearchSpace,
-  { recording, budget, limits, settlingHeartbeats }: DetectorFitTask,
+  unscreened: SearchSpace,
+  { recording, budget, limits, settlingHeartbeats, shapesTried }: DetectorFitTask,
 ): Promise<{ readonly params: DetectorParams; readonly outcome: FitOutcome } | undefined> {
   // A recording cannot be made longer, so a reserve would only buy a much slower setting. `tune` has none either.
   const isRecorded = recording.scenarios.some(({ passes }) => passes !== undefined);
   const halfWidths = isRecorded ? PROOF_HALF_WIDTHS : RESERVE_HALF_WIDTHS;
   const goal: BudgetGoal = { kind: 'budget', perHour: budget, halfWidths };
+  const space = {
+    ...unscreened,
+    gaps: new DecisiveGaps(recording, listAllowedCounts(goal, recording)),
+    onShape: () => void Atomics.add(shapesTried, 0, 1),
+  };
   // A timeout that is still settling can be tuned to the timetable of a trial, and would not hold in production.
   const isAllowed = (params: DetectorParams): boolean =>
     measureSettlingDistance(space.definition, params, recording.interval, settlingHeartbeats) <=

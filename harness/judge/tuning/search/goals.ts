@@ -159,7 +159,7 @@ export function fallsOffCliff(
 }
 
 /** A replay gives up on a slower setting after this many crashes, and this many standard errors. */
-const MIN_CRASHES_TO_GIVE_UP = 18;
+export const MIN_CRASHES_TO_GIVE_UP = 18;
 const STANDARD_ERRORS_TO_GIVE_UP = 3;
 
 /** Both settings face the same crashes, so the start of a replay is judged by a paired test. */

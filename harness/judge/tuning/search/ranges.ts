@@ -41,6 +41,16 @@ export function toSingleSetting(params: DetectorParams): SettingCurve {
   return { param: undefined, length: 1, at: () => params, indexOf: () => 0 };
 }
 
+/** Returns the settings from an index on. */
+export function sliceCurve({ param, length, at, indexOf }: SettingCurve, from: number): SettingCurve {
+  return {
+    param,
+    length: length - from,
+    at: (index) => at(from + index),
+    indexOf: (setting) => Math.max(-1, indexOf(setting) - from),
+  };
+}
+
 export interface ParamAxis {
   readonly param: string;
   readonly values: readonly unknown[];

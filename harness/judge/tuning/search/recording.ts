@@ -2,7 +2,7 @@
 
 import type { MilderVariant } from '../../../base/fit.ts';
 import type { FaultEvent, Ms } from '../../../base/model.ts';
-import { sumBy } from '../../../base/stats/arrays.ts';
+import { partitionPoint, sumBy } from '../../../base/stats/arrays.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { Allowance } from '../../scoring/allowance.ts';
 import type { GapFaults } from '../../scoring/observation.ts';
@@ -37,6 +37,8 @@ export interface HeartbeatRange {
   readonly life: ReplayableSenderLife;
   readonly from: number;
   readonly to: number;
+  /** The number of heartbeats at the start that only train the detector (default: 0). */
+  readonly leadIn?: number;
   /** An index into `scenarios`. */
   readonly scenario: number;
   /** The `phase` of the detector's context. */
@@ -48,6 +50,15 @@ export interface HeartbeatRange {
   readonly crashes: readonly TuningCrash[];
   /** The faults that can explain a suspicion. Set only if the scenario has thresholds. */
   readonly gapFaults?: GapFaults | undefined;
+  /** The few longest gaps in `observed`, from which screening starts. */
+  readonly longestGaps?: readonly HeartbeatGap[];
+}
+
+/** The time from the arrival of the heartbeat `row` to that of the next. */
+export interface HeartbeatGap {
+  readonly row: number;
+  readonly at: Ms;
+  readonly next: Ms;
 }
 
 export interface ObservedSpan extends TimeSpan {
@@ -117,4 +128,42 @@ export function selectVariant(
     ),
     rounds: recording.rounds.map((round) => round.filter(isSelected)),
   };
+}
+
+/** Whether a suspicion at the end of a gap would be a false positive. */
+export function isGapObserved(observed: readonly TimeSpan[], { next }: HeartbeatGap): boolean {
+  const span = observed[partitionPoint(observed.length, (i) => observed[i]!.until < next)];
+  return span !== undefined && span.from < next;
+}
+
+/** Returns the fewest leading rounds that have so many scored heartbeats, or all. */
+export function takeLeadingRounds(recording: TuningRecording, heartbeats: number): TuningRecording {
+  const rounds: (readonly HeartbeatRange[])[] = [];
+  let taken = 0;
+  for (const round of recording.rounds) {
+    if (taken >= heartbeats) break;
+    rounds.push(round);
+    taken += sumBy(round, countScoredHeartbeats);
+  }
+  const rangesByScenario = Map.groupBy(rounds.flat(), ({ scenario }) => scenario);
+  const scenarios = recording.scenarios.map((scenario, i) => ({
+    ...scenario,
+    observedTime: sumObservedTimeByBlock(rangesByScenario.get(i) ?? [], scenario.observedTime.length),
+  }));
+  return { ...recording, scenarios, rounds };
+}
+
+export function countScoredHeartbeats({ from, to, observed }: HeartbeatRange): number {
+  return observed.length > 0 ? to - from : 0;
+}
+
+export function sumObservedTimeByBlock(
+  ranges: readonly Pick<HeartbeatRange, 'observed'>[],
+  blocks: number,
+): Ms[] {
+  const times = new Array<Ms>(blocks).fill(0);
+  // The lives of one link share their spans.
+  for (const observed of new Set(ranges.map((range) => range.observed)))
+    for (const { from, until, block } of observed) times[block]! += until - from;
+  return times;
 }

@@ -12,6 +12,7 @@ import {
   type ReplayedSubject,
   type TimeoutRule,
 } from './close-calls.ts';
+import type { DecisiveGaps } from './excerpts.ts';
 import type { SettingCriteria, SettingMeasurement } from './goals.ts';
 import { type DetectorParams, type SettingCurve, toSingleSetting } from './ranges.ts';
 import { countTuningCrashes, type HeartbeatRange, type TuningRecording } from './recording.ts';
@@ -38,6 +39,7 @@ export class SettingReplayer {
   readonly #definition: DetectorDefinition;
   readonly #Finder: typeof CloseCallFinder;
   readonly #hasClockFaults: boolean;
+  #window: HeartbeatSlidingWindow | undefined;
   /** Shared by the replayers of one detector. */
   #latest: { params?: DetectorParams } = {};
 
@@ -53,6 +55,10 @@ export class SettingReplayer {
     return this.#latest.params;
   }
 
+  blame(params: DetectorParams): void {
+    this.#latest.params = params;
+  }
+
   /**
    * Returns the setting of a curve that the criteria prefer, or undefined if they accept none.
    * @param near a setting whose margin is probably close to the answer
@@ -61,11 +67,11 @@ export class SettingReplayer {
     curve: SettingCurve,
     criteria: SettingCriteria,
     near?: DetectorParams,
+    gaps?: DecisiveGaps,
   ): MeasuredSetting | undefined {
     if (curve.length === 0) return undefined;
-    const family = this.#findFamily(curve);
-    if (family) {
-      const outcome = this.#replay(curve, criteria, family);
+    if (this.hasFamily(curve)) {
+      const outcome = this.replay(curve, criteria, gaps);
       return outcome.kind === 'acceptable' ? outcome.setting : undefined;
     }
     let best: MeasuredSetting | undefined;
@@ -74,8 +80,7 @@ export class SettingReplayer {
     const start =
       guess < 0 ? { guess: Math.floor(high / 2), firstStep: high } : { guess, firstStep: FIRST_STEP };
     searchFromGuess({ low: 0, high, ...start }, (index) => {
-      const single = toSingleSetting(curve.at(index));
-      const outcome = this.#replay(single, criteria, this.#findFamily(single));
+      const outcome = this.replay(toSingleSetting(curve.at(index)), criteria, gaps);
       if (outcome.kind !== 'acceptable') return NEXT_PROBE[outcome.kind];
       best = outcome.setting;
       return criteria.prefers === 'slower' ? 'higher' : 'lower';
@@ -107,6 +112,10 @@ export class SettingReplayer {
     return replayer;
   }
 
+  hasFamily(curve: SettingCurve): boolean {
+    return this.#findFamily(curve) !== undefined;
+  }
+
   /** Returns the family with which one replay measures the whole curve, if there is one. */
   #findFamily(curve: SettingCurve): Family<DetectorParams> | undefined {
     const { params } = this.#splitOffCap(curve.at(0));
@@ -124,11 +133,15 @@ export class SettingReplayer {
     return { params, maxTimeout: maxTimeout as Ms };
   }
 
-  /** Replays a family's curve or a single setting. The range of settings that can still win shrinks meanwhile. */
-  #replay(curve: SettingCurve, criteria: SettingCriteria, family?: Family<DetectorParams>): ReplayOutcome {
+  /**
+   * Replays a family's curve or a single setting. The range of settings that can still win shrinks meanwhile.
+   * @param gaps learns the gaps that decided the replay
+   */
+  replay(curve: SettingCurve, criteria: SettingCriteria, gaps?: DecisiveGaps): ReplayOutcome {
     const { recording } = this;
-    this.#latest.params = curve.at(0);
-    const { params, maxTimeout } = this.#splitOffCap(this.#latest.params);
+    const family = this.#findFamily(curve);
+    this.blame(curve.at(0));
+    const { params, maxTimeout } = this.#splitOffCap(curve.at(0));
     let calls: CloseCallHeartbeat[] = [];
     let extent: SettingMeasurement['extent'];
     const ruleAt = (index: number, scale: number): TimeoutRule => ({
@@ -153,6 +166,12 @@ export class SettingReplayer {
           crash || computeScaledDeadline(at, centre, spread, shortest) <= next,
       );
     };
+    /** The close calls of the slowest setting that was too fast. */
+    let witnesses: readonly CloseCallHeartbeat[] = [];
+    const conclude = (outcome: ReplayOutcome): ReplayOutcome => {
+      gaps?.learn([...new Set([...witnesses, ...calls])], shortest);
+      return outcome;
+    };
     const dropLosers = (): ReplayOutcome | undefined => {
       let loss: ReplayOutcome | undefined;
       const high = curve.length - 1;
@@ -160,6 +179,7 @@ export class SettingReplayer {
       searchFromGuess({ low: fastest, high, guess: fastest, firstStep: high }, (index) => {
         const measurement = measureAt(index);
         if (!criteria.isTooFast(measurement)) return 'lower';
+        witnesses = calls;
         if (criteria.isTooSlow(measurement)) loss = { kind: 'hopeless' };
         else if (index < high) dropFasterThan(index + 1);
         else loss = { kind: criteria.isNearlyTooSlow?.(measurement) ? 'hopeless' : 'too fast' };
@@ -179,20 +199,20 @@ export class SettingReplayer {
         finder!.find(range, shortest, calls);
         if (calls.length < callsAtNextCheck) continue;
         const loss = dropLosers();
-        if (loss) return loss;
+        if (loss) return conclude(loss);
         callsAtNextCheck = Math.max(FIRST_CHECK_CALLS, 2 * calls.length);
       }
       extent = round === recording.rounds.length - 1 ? 'complete' : 'whole rounds';
       if (round < roundOfNextCheck && extent !== 'complete') continue;
       const loss = dropLosers();
-      if (loss) return loss;
+      if (loss) return conclude(loss);
       roundOfNextCheck = 2 * round + 1;
     }
 
     const countAcceptable = (): number =>
       partitionPoint(curve.length - fastest, (i) => !criteria.isTooSlow(measureAt(fastest + i)));
     const best = criteria.prefers === 'faster' ? fastest : fastest + countAcceptable() - 1;
-    return { kind: 'acceptable', setting: { params: curve.at(best), score: scoreAt(best) } };
+    return conclude({ kind: 'acceptable', setting: { params: curve.at(best), score: scoreAt(best) } });
   }
 
   #createFinder(
@@ -209,6 +229,7 @@ export class SettingReplayer {
       const sender = buildNodeClock(clockFaults, life.link.from);
       return { kind: 'detector', state: withNodeClocks(detector, observer, sender) };
     };
-    return new this.#Finder(createSubject(), new HeartbeatSlidingWindow(life));
+    this.#window = new HeartbeatSlidingWindow(life, this.#window);
+    return new this.#Finder(createSubject(), this.#window);
   }
 }

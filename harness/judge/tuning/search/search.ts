@@ -4,15 +4,12 @@
  */
 
 import { setImmediate as turn } from 'node:timers/promises';
-import type { DetectorDefinition } from '../../../base/detector.ts';
-import { importSeparateInstance } from '../../../base/util/modules.ts';
-import { loadDetector } from '../../candidates/load.ts';
-import type * as closeCalls from './close-calls.ts';
 import { computeGoalCost, createCriteria, type SearchGoal } from './goals.ts';
-import { type DetectorParams, type ParamAxis, ParamRanges, type SearchSubject } from './ranges.ts';
-import type { TuningRecording } from './recording.ts';
-import { type MeasuredSetting, SettingReplayer } from './replayer.ts';
+import type { DetectorParams, ParamAxis, ParamRanges } from './ranges.ts';
+import type { MeasuredSetting } from './replayer.ts';
 import type { SettingScore } from './score.ts';
+import { findBestScreened } from './screening.ts';
+import type { SearchSpace } from './space.ts';
 
 /** A descent ends after this many shapes, if it has not converged before. A judgement call. */
 const MAX_SHAPES = 150;
@@ -23,41 +20,6 @@ const HALTON_BASES = [2, 3, 5, 7, 11, 13];
 /** The factors by which a number moves between the values of its axis, and beyond them. */
 const STEP_FACTORS = [1.5, 1.15];
 
-/** A detector that is ready for searches on one recording. */
-export interface SearchSpace {
-  readonly subject: SearchSubject;
-  readonly definition: DetectorDefinition;
-  readonly ranges: ParamRanges;
-  readonly replayer: SettingReplayer;
-  readonly stop: AbortSignal | undefined;
-  /** A further condition on the settings that a search may return. */
-  readonly isAllowed?: (params: DetectorParams) => boolean;
-}
-
-export async function openSearchSpace(
-  subject: SearchSubject,
-  recording: TuningRecording,
-  stop?: AbortSignal,
-): Promise<SearchSpace> {
-  const definition = await loadDetector(subject);
-  const { CloseCallFinder } = await importSeparateInstance<typeof closeCalls>(
-    './close-calls',
-    import.meta.url,
-    subject.file ?? subject.detector,
-  );
-  return {
-    subject,
-    definition,
-    ranges: new ParamRanges(definition, subject, recording.interval),
-    replayer: new SettingReplayer(definition, recording, CloseCallFinder),
-    stop,
-  };
-}
-
-export function moveToRecording(space: SearchSpace, recording: TuningRecording): SearchSpace {
-  return { ...space, replayer: space.replayer.withRecording(recording) };
-}
-
 export interface SearchOptions {
   readonly start?: DetectorParams;
   /** The score of a setting to beat. */
@@ -66,10 +28,11 @@ export interface SearchOptions {
 
 /** Returns the best setting for a goal, or undefined if none meets it. */
 export async function searchBestSetting(
-  { ranges, replayer, stop, isAllowed = () => true }: SearchSpace,
+  space: SearchSpace,
   goal: SearchGoal,
-  { start = ranges.start, rival }: SearchOptions = {},
+  { start = space.ranges.start, rival }: SearchOptions = {},
 ): Promise<MeasuredSetting | undefined> {
+  const { ranges, replayer, stop, isAllowed = () => true } = space;
   const { axes } = ranges;
   const descent = new CoordinateDescent(ranges);
   const tried = new Set<string>();
@@ -83,8 +46,9 @@ export async function searchBestSetting(
     await turn();
     stop?.throwIfAborted();
     const criteria = createCriteria(goal, replayer.recording, best?.score ?? rival);
-    const found = replayer.findBest(ranges.curveOf(shape), criteria, best?.params);
+    const found = findBestScreened(space, ranges.curveOf(shape), criteria, best?.params);
     if (found && isAllowed(found.params)) descent.best = found;
+    space.onShape?.();
   }
   return descent.best;
 }

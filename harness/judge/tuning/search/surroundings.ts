@@ -1,12 +1,15 @@
 /** Measures what happens around a fitted setting: how far its cliff is, and its trade-off curve. */
 import type { FitCurvePoint, FitSurroundings } from '../../../base/fit.ts';
-import { partitionPoint, sum } from '../../../base/stats/arrays.ts';
+import { sum } from '../../../base/stats/arrays.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
 import { formatDetectorParamValues } from '../grid.ts';
 import { type BudgetGoal, fallsOffCliff, listAllowedCounts, type SettingCriteria } from './goals.ts';
+import { toSingleSetting } from './ranges.ts';
+import { takeLeadingRounds } from './recording.ts';
 import type { MeasuredSetting } from './replayer.ts';
 import { computeScoreMean, countScoreFalsePositives, estimatePooledRate, toFitRate } from './score.ts';
-import type { SearchSpace } from './search.ts';
+import { findBestScreened } from './screening.ts';
+import type { SearchSpace } from './space.ts';
 
 export function measureSurroundings(
   space: SearchSpace,
@@ -18,29 +21,29 @@ export function measureSurroundings(
 
 const CLIFF_DISTANCES = [0.03, 0.04, 0.05, 0.06, 0.08, 0.1, 0.12, 0.15, 0.2, 0.25, 0.3, 0.4, 0.5];
 
-function findCliffDistance(
-  { replayer }: SearchSpace,
-  goal: BudgetGoal,
-  { params }: MeasuredSetting,
-): number | null {
+function findCliffDistance(space: SearchSpace, goal: BudgetGoal, { params }: MeasuredSetting): number | null {
   const isSafe = (distance: number): boolean =>
-    replayer.measure(params, {
+    findBestScreened(space, toSingleSetting(params), {
       prefers: 'faster',
       cliffScale: 1 - distance,
-      isTooFast: (measurement) => fallsOffCliff(measurement, goal, replayer.recording),
+      isTooFast: (measurement) => fallsOffCliff(measurement, goal, space.replayer.recording),
       isTooSlow: () => false,
     }) !== undefined;
-  return CLIFF_DISTANCES[partitionPoint(CLIFF_DISTANCES.length, (i) => isSafe(CLIFF_DISTANCES[i]!))] ?? null;
+  // A replay ends early at a cliff, so only the first safe distance from above is expensive.
+  return CLIFF_DISTANCES[CLIFF_DISTANCES.findLastIndex(isSafe) + 1] ?? null;
 }
 
 /** A curve has a point at about each of these multiples of the fitted mean detection time. */
 const CURVE_TIME_FACTORS = [0.55, 0.7, 0.85, 0.94, 1.12];
 /** A curve ends at this multiple of the budget, which bounds the memory of its replays. */
 const MAX_CURVE_BUDGETS = 300;
+/** A curve decides nothing, so it gets only the start of a long recording. */
+const MAX_CURVE_HEARTBEATS = 5_000_000;
 
 function traceCurve(space: SearchSpace, goal: BudgetGoal, fitted: MeasuredSetting): FitCurvePoint[] {
-  const { ranges, replayer, definition } = space;
-  const { recording } = replayer;
+  const { ranges, definition } = space;
+  const recording = takeLeadingRounds(space.replayer.recording, MAX_CURVE_HEARTBEATS);
+  const replayer = space.replayer.withRecording(recording);
   const curve = ranges.curveOf(fitted.params);
   const { param } = curve;
   if (param === undefined) return [];

@@ -1,11 +1,17 @@
 /** Turns the input of a trace replay into the recording of a search. */
-import { linkName, type Ms } from '../../../base/model.ts';
+import { linkName } from '../../../base/model.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { defaultDetectorAllowance } from '../../scoring/allowance.ts';
 import { HeartbeatSlidingWindow, type ReplayableSenderLife } from '../heartbeats.ts';
 import { type ReplayInput, splitLifeIntoSegments } from '../replay-input.ts';
-import { type HeartbeatRange, type TuningRecording, withAssumedCrashes } from './recording.ts';
+import {
+  countScoredHeartbeats,
+  type HeartbeatRange,
+  sumObservedTimeByBlock,
+  type TuningRecording,
+  withAssumedCrashes,
+} from './recording.ts';
 
 /** The number of chances that a replay has to give up early. A judgement call. */
 const MAX_ROUNDS = 32;
@@ -23,20 +29,6 @@ export function buildTraceRecording(input: ReplayInput): TuningRecording {
   return withAssumedCrashes({ interval, scenarios: [scenario], rounds: splitIntoRounds(ranges) });
 }
 
-/** Returns the fewest leading rounds of a trace's recording that have so many scored heartbeats, or all. */
-export function takeLeadingRounds(recording: TuningRecording, heartbeats: number): TuningRecording {
-  const rounds: (readonly HeartbeatRange[])[] = [];
-  let taken = 0;
-  for (const round of recording.rounds) {
-    if (taken >= heartbeats) break;
-    rounds.push(round);
-    taken += sumBy(round, countScoredHeartbeats);
-  }
-  const scenario = recording.scenarios[0]!;
-  const observedTime = sumObservedTimeByBlock(rounds.flat(), scenario.observedTime.length);
-  return { ...recording, scenarios: [{ ...scenario, observedTime }], rounds };
-}
-
 function listRangesOfLife(life: ReplayableSenderLife, { window, seed }: ReplayInput): HeartbeatRange[] {
   const segments = splitLifeIntoSegments(life, window);
   if (segments.every(({ block }) => block === undefined)) return [];
@@ -49,10 +41,6 @@ function listRangesOfLife(life: ReplayableSenderLife, { window, seed }: ReplayIn
   });
 }
 
-function countScoredHeartbeats({ from, to, observed }: HeartbeatRange): number {
-  return observed.length > 0 ? to - from : 0;
-}
-
 function splitIntoRounds(ranges: readonly HeartbeatRange[]): HeartbeatRange[][] {
   const heartbeatsPerRound = sumBy(ranges, countScoredHeartbeats) / MAX_ROUNDS;
   let heartbeatsBefore = 0;
@@ -62,11 +50,4 @@ function splitIntoRounds(ranges: readonly HeartbeatRange[]): HeartbeatRange[][] 
     return round;
   });
   return [...rounds.values()];
-}
-
-function sumObservedTimeByBlock(ranges: readonly HeartbeatRange[], blocks: number): Ms[] {
-  const times = new Array<Ms>(blocks).fill(0);
-  for (const { observed } of ranges)
-    for (const { from, until, block } of observed) times[block]! += until - from;
-  return times;
 }

@@ -6,11 +6,12 @@ import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import type { ReplayInput } from '../replay-input.ts';
 import { computeGoalCost, createCriteria, type SearchGoal } from './goals.ts';
 import type { DetectorParams, SearchSubject } from './ranges.ts';
-import { countTuningCrashes, countTuningHeartbeats } from './recording.ts';
+import { countTuningCrashes, countTuningHeartbeats, takeLeadingRounds } from './recording.ts';
 import type { MeasuredSetting } from './replayer.ts';
 import { countScoreFalsePositives, type SettingScore } from './score.ts';
-import { moveToRecording, openSearchSpace, type SearchSpace, searchBestSetting } from './search.ts';
-import { buildTraceRecording, takeLeadingRounds } from './trace-recording.ts';
+import { searchBestSetting } from './search.ts';
+import { moveToRecording, openSearchSpace, type SearchSpace } from './space.ts';
+import { buildTraceRecording } from './trace-recording.ts';
 
 export interface TraceSearchTask extends SearchSubject {
   readonly kind: 'search';

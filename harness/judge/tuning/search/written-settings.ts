@@ -6,7 +6,9 @@ import { type BudgetGoal, createCriteria, MIN_GAIN_RATIO, PROOF_HALF_WIDTHS } fr
 import { type DetectorParams, ParamRanges, type SettingCurve, toSingleSetting } from './ranges.ts';
 import type { MeasuredSetting } from './replayer.ts';
 import type { SettingScore } from './score.ts';
-import { type SearchSpace, searchBestSetting } from './search.ts';
+import { findBestScreened } from './screening.ts';
+import { searchBestSetting } from './search.ts';
+import type { SearchSpace } from './space.ts';
 
 /** Of a larger grid, this many evenly spread settings are tried. A judgement call. */
 const MAX_GRID_SETTINGS = 2000;
@@ -58,7 +60,7 @@ export function restoreDefaults(
 }
 
 function findNoSlower(
-  { replayer }: SearchSpace,
+  space: SearchSpace,
   goal: BudgetGoal,
   curve: SettingCurve,
   rival: SettingScore | undefined,
@@ -66,10 +68,10 @@ function findNoSlower(
 ): MeasuredSetting | undefined {
   const { isNearlyTooSlow: _, ...criteria } = createCriteria(
     goal,
-    replayer.recording,
+    space.replayer.recording,
     rival && slowDown(rival),
   );
-  return replayer.findBest(curve, criteria, near);
+  return findBestScreened(space, curve, criteria, near);
 }
 
 /** Returns the defaults with one changed parameter, if that does as well as the several changes of `fitted`. */
