@@ -6,13 +6,13 @@ import { deriveFindings } from '../../harness/judge/scoring/findings.ts';
 import { describeFindings } from '../findings.ts';
 
 /** A simulation of two links, in which only the faster of two timeouts has false positives. */
-function simulate(hours: number, falsePositives: number, budget = 1): Result {
+function simulate(hours: number, falsePositives: number, budget = 1, interval = 100): Result {
   const run = buildTimeoutRun(
     { times: [100, 110, 120], hours: 2 * hours, falsePositives },
     { times: [200, 210, 220], hours: 2 * hours },
   );
   const phases = [{ name: 'main', from: 0, until: hours * HOUR, score: true }];
-  const scenario = { ...run.scenarios[0]!, cluster: 'simulated', phases, budget } as const;
+  const scenario = { ...run.scenarios[0]!, cluster: 'simulated', phases, budget, interval } as const;
   return withFindings({ ...run, scenarios: [scenario] });
 }
 
@@ -21,7 +21,7 @@ function withFindings(run: Result): Result {
 }
 
 function sweep(run: Result): Result {
-  const intervals = [100, 200];
+  const intervals = [50, 100];
   const scenarios = intervals.map((interval) => ({
     ...run.scenarios[0]!,
     id: `crash.${interval}`,
@@ -37,6 +37,7 @@ test.each([
   // 400 false positives at 10 per link-hour take 40 link-hours.
   ['a rate near the budget', simulate(0.5, 12, 10), '24h'],
   ['a tie that is due to a rate near the budget', simulate(12, 27), '100h'],
+  ['a low budget, with heartbeats that are ten times rarer', simulate(1, 0, 0.02, 1000), '600h'],
 ])('suggests a length that decides: %s', (_, run, length) => {
   expect(describeFindings(run)[0]!.command).toContain(`--simulate ${length}`);
 });
@@ -47,7 +48,7 @@ test.each([
   [
     'a rate at the budget, in a sweep',
     sweep(simulate(100, 205)),
-    'for fixed 1s at 100 ms and 1 (0.89–1.2) for fixed 1s at 200 ms.',
+    'for fixed 1s at 50 ms and 1 (0.89–1.2) for fixed 1s at 100 ms.',
   ],
 ])('says that no length decides: %s', (_, run, reason) => {
   const { more, command } = describeFindings(run)[0]!;

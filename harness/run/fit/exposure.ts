@@ -50,7 +50,10 @@ export async function lengthenRankings(scenarios: readonly PlannedScenario[]): P
   const groups = groupScenariosToFit(scenarios);
   const lengthened = new Map<PlannedScenario, PlannedScenario>();
   for (const members of groups) {
-    const heartbeats = sumBy(members, (one) => one.scenario.trials * countTrialHeartbeats(one.planOf(0)));
+    const heartbeats = sumBy(
+      members,
+      (planned) => planned.scenario.trials * countTrialHeartbeats(planned.planOf(0)),
+    );
     const affordable = MAX_UNASKED_RANKING_HEARTBEATS / groups.length / heartbeats;
     const factor = Math.min(computeNeededFactor(members, 'ranking'), affordable);
     for (const planned of members.filter(mayLengthen)) {

@@ -104,7 +104,7 @@ export async function fitScenarios(
 async function planGroup(members: readonly PlannedScenario[], groupCount: number): Promise<PlannedGroup> {
   const { candidates, scenario } = members[0]!;
   const reasons = await Promise.all(
-    candidates.map((one) => findReasonNotToFit(one, scenario.heartbeat.interval)),
+    candidates.map((candidate) => findReasonNotToFit(candidate, scenario.heartbeat.interval)),
   );
   const plan = await planTuning(members, groupCount);
   const heartbeats = countPlannedHeartbeats(plan.tuning);

@@ -1,4 +1,6 @@
 /** Lets the faults of a trial begin after a quiet period, in which detectors have learned a calm network. */
+
+import { changesClock, slowsNode, targetsHost, targetsLinks } from '../../base/effects.ts';
 import type { FaultEvent, Ms, TrialPlan } from '../../base/model.ts';
 import { getRewarmDuration } from '../../judge/scoring/truth.ts';
 
@@ -41,9 +43,8 @@ export function withQuietStart(plan: TrialPlan, heartbeats: number): TrialPlan {
 /** The quiet period has what delays every heartbeat: latency with its jitter and law, slow nodes and clocks. */
 function extendIntoQuietPeriod(event: FaultEvent, onset: Ms): FaultEvent[] {
   const { effect } = event;
-  if (effect.kind === 'slow' || effect.kind === 'busy' || effect.kind === 'clock')
-    return [{ ...event, from: 0 }];
-  if (effect.kind !== 'impairment') return [event];
+  if (slowsNode(effect) || targetsHost(effect) || changesClock(effect)) return [{ ...event, from: 0 }];
+  if (!targetsLinks(effect)) return [event];
   const { delay = 0, jitter = 0, rate, draws = [] } = effect.impairment;
   const laws = draws.filter(({ share }) => share === 1);
   if (delay === 0 && rate === undefined && laws.length === 0) return [event];

@@ -53,7 +53,7 @@ export async function recordTuningTrials(
     return (await Promise.all(tasks)).flat();
   };
   const byScenario = await Promise.all(planned.map(recordScenario));
-  const scenarios = planned.map((one, i) => summarizeScenario(one, byScenario[i]!));
+  const scenarios = planned.map((trials, i) => summarizeScenario(trials, byScenario[i]!));
   const recording = { interval, scenarios, rounds: splitIntoRounds(byScenario) };
   return countTuningCrashes(recording) > 0 ? recording : withAssumedCrashes(recording);
 }

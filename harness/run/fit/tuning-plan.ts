@@ -32,7 +32,7 @@ export async function planTuning(
 ): Promise<TuningPlan> {
   const { candidates, scenario } = members[0]!;
   const windows = await Promise.all(
-    candidates.map((one) => findLongestWindow(one, scenario.heartbeat.interval)),
+    candidates.map((candidate) => findLongestWindow(candidate, scenario.heartbeat.interval)),
   );
   const quietHeartbeats = findMax([HEARTBEATS_UNTIL_SETTLED, ...windows]);
   const costs = members.map((planned) => estimateTuningCost(planned, quietHeartbeats));

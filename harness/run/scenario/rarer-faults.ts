@@ -7,7 +7,7 @@
  * 3. An effect that hits each heartbeat by chance, such as a loss, gets a tenth of its probability.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { getCrashedNode } from '../../base/effects.ts';
+import { getCrashedNode, targetsLinks } from '../../base/effects.ts';
 import type { FaultEffect, Ms } from '../../base/model.ts';
 import type { TimedEffect } from '../../catalogue/faults/define.ts';
 import { TIME_EPSILON_MS } from '../../trace/timeline.ts';
@@ -84,7 +84,7 @@ function splitIntoEpisodes(
 
 /** What hits every heartbeat is no matter of chance: it is an outage, or the law of a latency. */
 function lowerProbabilities(timed: TimedEffect): TimedEffect {
-  if (timed.effect.kind !== 'impairment') return timed;
+  if (!targetsLinks(timed.effect)) return timed;
   const lower = (probability: number): number => (probability < 1 ? probability / RARITY : probability);
   const { loss, draws } = timed.effect.impairment;
   const impairment = {

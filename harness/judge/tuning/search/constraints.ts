@@ -113,7 +113,7 @@ async function addLimits(
   }
   const unmetThresholds: UnmetThreshold[] = [];
   // A threshold that is met too narrowly to prove it is left to the run.
-  for (const limit of givenUp.filter((one) => violatesLimit(one, best.score, 0, true))) {
+  for (const limit of givenUp.filter((missed) => violatesLimit(missed, best.score, 0, true))) {
     const obstacle = await findObstacle(space, goal, limit);
     unmetThresholds.push({ condition: limit.condition, scenario: limit.exposure.name, obstacle });
   }

@@ -16,7 +16,9 @@ export function measureHeldOutRates(
 ): HeldOutRate[] {
   return listVariants(replayer.recording).map((variant) => {
     const recording = selectVariant(replayer.recording, variant);
-    const observedTime = roundToMicroseconds(sumBy(recording.scenarios, (one) => sum(one.observedTime)));
+    const observedTime = roundToMicroseconds(
+      sumBy(recording.scenarios, (scenario) => sum(scenario.observedTime)),
+    );
     const maxCount = (budget * observedTime) / HOUR + USELESS_FALSE_POSITIVES;
     const score = replayer.withRecording(recording).measure(params, {
       prefers: 'faster',

@@ -52,7 +52,9 @@ export function violatesLimit(
       return times.filter((time) => time > limit.limit).length > maxLate;
     }
     case 'false positives': {
-      const counted = selectSuspicions(limit, score).filter((one) => isCounted(one, limit.counted));
+      const counted = selectSuspicions(limit, score).filter((suspicion) =>
+        isCounted(suspicion, limit.counted),
+      );
       if (counted.length > (limit.perHour * observedTime) / HOUR) return true;
       if (!isComplete || halfWidths === 0) return false;
       const counts = limit.exposure.observedTime.map(() => 0);
@@ -78,7 +80,8 @@ function boundMean(times: readonly Ms[], standardErrors: number): Ms {
 
 function selectSuspicions({ scenario, span }: FitLimit, { suspicions }: SettingScore): ScoredSuspicion[] {
   return suspicions.filter(
-    (one) => one.scenario === scenario && span.from <= one.from && one.from < span.until,
+    (suspicion) =>
+      suspicion.scenario === scenario && span.from <= suspicion.from && suspicion.from < span.until,
   );
 }
 

@@ -10,7 +10,7 @@ import { findBestScreened } from './screening.ts';
 import { searchBestSetting } from './search.ts';
 import type { SearchSpace } from './space.ts';
 
-/** Of a larger grid, this many evenly spread settings are tried. A judgement call. */
+/** A larger grid is sampled at this many evenly spread settings. A judgement call. */
 const MAX_GRID_SETTINGS = 2000;
 
 /**
