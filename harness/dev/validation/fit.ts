@@ -1,5 +1,5 @@
 /**
- * `npm run validate-fit` holds `run --fit` to brute force, and to new seeds. The grids run as ordinary
+ * `npm run validate-fit` holds `run --fit` to a formula, to brute force, and to new seeds. The grids run as ordinary
  * configurations, so they share no code with the search. docs/reference/fitting.md has the results.
  */
 import { type RunOptions, runFromOptions } from '../../app/api/run.ts';
@@ -8,6 +8,7 @@ import { poolFalsePositiveRates } from '../../judge/scoring/aggregation/pooled-r
 import { findEligibleConfigurations } from '../../judge/scoring/answer.ts';
 import { meetsBudget } from '../../judge/scoring/choice.ts';
 import { groupScenarios, type ScenarioGroup } from '../../judge/scoring/summary.ts';
+import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { printLine } from '../bench/print.ts';
 
 const SCENARIOS = ['steady-loss', 'mixed-links', 'lossy-link', 'gc-pause', 'wan-jitter', 'bursty-loss'];
@@ -92,5 +93,50 @@ async function validateScenario(scenario: string): Promise<void> {
   }
 }
 
+const LOSS_PERCENTAGES = [1, 2, 5];
+/** A month needs a longer run than flatline starts unasked. */
+const FORMULA_RUNS = [{ budget: '1/h' }, { budget: '1/day' }, { budget: '1/month', observe: '1600h' }];
+/** A fitted timeout may be this much longer than the shortest whose true rate is a quarter of the budget. */
+const MAX_TIMEOUT_RATIO = 1.05;
+
+/** Under independent loss p and 1 s heartbeats, a timeout just over k seconds expires 3600·(1 − p)·p^k times an hour. */
+async function validateAgainstFormula(): Promise<void> {
+  for (const percentage of LOSS_PERCENTAGES) {
+    const computeRate = (seconds: number): number =>
+      3600 * (1 - percentage / 100) * (percentage / 100) ** seconds;
+    const scenario: ScenarioInput = {
+      name: 'independent-loss',
+      heartbeat: { interval: '1s' },
+      topology: { shape: 'star', senders: 9 },
+      background: [{ fault: 'loss', rate: `${percentage}%` }],
+      phases: [
+        { name: 'steady', for: '4h' },
+        { name: 'crashes', for: '30s', faults: [{ fault: 'crash', node: 'senders' }] },
+      ],
+    };
+    for (const options of FORMULA_RUNS) {
+      const { scenarios } = await simulate({
+        ...options,
+        scenario,
+        fit: true,
+        detectors: ['fixed'],
+        jobs: undefined,
+      });
+      const { rows, fit } = scenarios[0]!;
+      const seconds = Number(rows[0]!.params['timeout']) / 1000;
+      // A timeout of exactly k seconds may expire after only k − 1 losses.
+      const shareOfBudget = computeRate(Math.ceil(seconds) - 1) / fit!.budget;
+      let shortest = 1;
+      while (computeRate(shortest) > fit!.budget / 4) shortest++;
+      const isMiss = shareOfBudget > 1 || seconds > MAX_TIMEOUT_RATIO * shortest;
+      if (isMiss) process.exitCode = 1;
+      printLine(
+        `${isMiss ? 'MISS' : 'ok'}  ${percentage}% loss, ${options.budget}: ${seconds} s, ${fit!.settings[0]!.outcome.kind}; at most ${formatThreeDigits(shareOfBudget)} of the budget; a quarter needs ${shortest} s`,
+      );
+    }
+  }
+}
+
 const named = process.argv.slice(2);
-for (const scenario of named.length > 0 ? named : SCENARIOS) await validateScenario(scenario);
+for (const name of named.length > 0 ? named : ['formula', ...SCENARIOS])
+  await (name === 'formula' ? validateAgainstFormula() : validateScenario(name));

@@ -4,11 +4,41 @@ import type { Goal, Workload } from './comparison.ts';
 
 const RELEASE_0_7 = { kind: 'package', label: '0.7.0', commit: '486e189d' } as const;
 
+/** The first commit whose fit does today's work. It replays every setting in full. */
+const UNSCREENED = { kind: 'package', label: 'the unscreened fit', commit: 'feffeb56' } as const;
+
 const SUITE = 'run --suite connection --simulate';
 const PROGRAM_WARM_UP: Workload = { command: 'run idle --simulate --system ./readme/heartbeat.mjs' };
 const DETECTOR_WARM_UP: Workload = { command: 'run crash --simulate 1m' };
 
 export const GOALS: Readonly<Record<string, Goal>> = {
+  'fit-day': {
+    command: 'run ./two-regions.yaml --fit --budget 1/d --simulate 90h',
+    warmUp: DETECTOR_WARM_UP,
+    peers: [
+      { ...UNSCREENED, maxRatios: { cpuSeconds: 0.5 } },
+      { ...RELEASE_0_7, maxRatios: { elapsedSeconds: 1 } },
+    ],
+  },
+  'fit-month': {
+    command: 'run ./loss.yaml --fit --budget 1/30d --simulate 800h',
+    warmUp: DETECTOR_WARM_UP,
+    maxValues: { peakMegabytes: 1500 },
+    peers: [
+      { ...UNSCREENED, maxRatios: { cpuSeconds: 0.4 } },
+      { ...RELEASE_0_7, maxRatios: { elapsedSeconds: 1 } },
+    ],
+  },
+  'two-regions': {
+    command: 'run ./two-regions.yaml -d fixed:timeout=4100ms --simulate 800h',
+    warmUp: DETECTOR_WARM_UP,
+    peers: [{ ...RELEASE_0_7, maxRatios: { elapsedSeconds: 0.75 } }],
+  },
+  loss: {
+    command: 'run ./loss.yaml -d fixed:timeout=4100ms --simulate 800h',
+    warmUp: DETECTOR_WARM_UP,
+    peers: [{ ...RELEASE_0_7, maxRatios: { elapsedSeconds: 0.75 } }],
+  },
   suite: {
     command: `${SUITE} --system ./readme/heartbeat.mjs`,
     exitCode: EXIT_CODES.failed,

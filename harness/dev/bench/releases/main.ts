@@ -18,6 +18,7 @@ import { buildCurrentPackage } from './packages.ts';
 
 const PACKAGES = { ws: '8.23.4', 'graceful-fs': '4.2.11' };
 const TEMPLATE = new URL('../../../app/cli/templates/heartbeat.mjs', import.meta.url);
+const PRODUCTION_SCENARIOS = new URL('../../testdata/production', import.meta.url);
 const BUSY_PROGRAMS = new URL('../../testdata/busy', import.meta.url);
 
 /** Each subject has the interval at which both ends together send four messages a second. */
@@ -57,6 +58,7 @@ async function measureAll(): Promise<void> {
   writeTestFiles(folder, extractGuideExampleFiles('docs/connections.md'));
   writeTestFiles(join(folder, 'readme'), extractGuideExampleFiles('README.md'));
   writeTestFiles(folder, extractGuideExampleFiles('docs/applications.md'));
+  cpSync(PRODUCTION_SCENARIOS, folder, { recursive: true });
   cpSync(BUSY_PROGRAMS, folder, { recursive: true });
   writeTestFiles(folder, {
     'package.json': { type: 'module' },
