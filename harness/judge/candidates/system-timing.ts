@@ -1,6 +1,7 @@
 /** Estimates the times by which a run of a real system is planned. They never appear as measurements. */
 import type { Ms } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
+import { memoizeWeak } from '../../base/stats/memoize.ts';
 import type { SettingValues, System } from '../../catalogue/systems/model/define.ts';
 import { hasModel } from '../../catalogue/systems/model/missing.ts';
 import {
@@ -26,11 +27,18 @@ export function estimateSystemTiming(system: System, values: SettingValues): Sys
   return { interval, slowest: slowest + (system.run?.slower ?? 0) };
 }
 
+/** A prediction samples many timings, and every scenario of a suite asks for the same one. */
+const getPredictions = memoizeWeak((_: System) => new Map<string, SystemTiming>());
+
 function predictFromModel(system: System, values: SettingValues): SystemTiming {
-  return {
+  const predictions = getPredictions(system);
+  const key = JSON.stringify(values);
+  const timing = predictions.get(key) ?? {
     interval: system.model(values).interval,
     slowest: maxOverRandomTiming((luck) => createFaultTolerancePredictor(system, values).takeover(luck)),
   };
+  predictions.set(key, timing);
+  return timing;
 }
 
 /**
