@@ -1,5 +1,7 @@
 description: For a minute, every connection is accepted and closed at once, as by a load balancer without a backend.
 hint: Does a FIN during the handshake lead to another attempt? Is the backoff reset only after the handshake?
+buildsOn: [idle]
+adapt: [recovery-limit]
 simulatedOnly: true
 warmup: 0.25 promise
 phases:

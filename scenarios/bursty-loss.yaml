@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: Heartbeats are lost at the same rate as in lossy-link, but in bursts of about 300 ms, as on a radio link or behind a full queue.
+stretch: true
 topology: { shape: star, senders: 5 }
 warmup: 3s
 phases:

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: Other processes keep four cores of the host busy for 8 s, which delays all heartbeats on a small host. This scenario never runs in parallel with others.
+stretch: true
 warmup: 4s
 phases:
   - name: busy

@@ -1,5 +1,7 @@
 description: The wall clocks of both ends step back by an hour, and again when the connection goes silent.
 hint: Is silence measured with the wall clock? Use a monotonic clock or a timer.
+buildsOn: [idle, silent]
+adapt: [optional-silence]
 truth: { partitioned: suspect }
 warmup: 1.25 interval
 background:

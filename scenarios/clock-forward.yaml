@@ -1,5 +1,7 @@
 description: The wall clocks of both ends step forward by an hour, eight times.
 hint: Is silence measured with the wall clock? If that is meant to detect sleep, ping before giving up.
+buildsOn: [idle]
+adapt: [optional-traffic]
 warmup: 1.25 interval
 background:
   - { fault: traffic, node: client, bytes: 20, perSecond: 8, spacing: [0.125 interval, 0.125 timeout] }

@@ -1,5 +1,8 @@
 description: The wall clocks of a follower and of the leader step forward by an hour and return. Then all step back as a follower crashes, and again as the leader does.
 hint: Are timeouts and leases measured with the wall clock? Use a monotonic clock or a timer.
+buildsOn: [cluster-idle]
+needs: [peers]
+adapt: [three-trials]
 warmup: 0.6 allowance
 background:
   - { fault: clock-jump, node: all, clock: wall, by: 1h, direction: back, at: 3.6 allowance }

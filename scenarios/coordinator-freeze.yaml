@@ -1,5 +1,8 @@
 description: The store, or the first node of a cluster without a leader, is frozen with its sockets open, and then continues.
 hint: Do the other nodes notice its silence, and return to it? Does a coordinator that wakes tell stale connections from current ones?
+buildsOn: [cluster-idle]
+needs: [peers, coordinator]
+adapt: [three-trials]
 truth: { paused: suspect }
 warmup: 0.6 allowance
 phases:

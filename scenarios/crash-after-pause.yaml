@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: One node pauses for several seconds. Another node crashes just after the first resumes.
+stretch: true
 topology: { shape: all-to-all, nodes: 3 }
 heartbeat: { interval: 1s }
 warmup: 5s

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: One of 10,000 nodes crashes.
+stretch: true
 topology: { shape: all-to-all, nodes: 10000 }
 heartbeat: { interval: 1s, pattern: [swim, gossip, ring, push] }
 warmup: 5s

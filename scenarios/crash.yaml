@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: Senders crash repeatedly, at different points between two heartbeats. Measures detection time.
+stretch: true
 topology: { shape: star, senders: 4 }
 warmup: 4s
 phases:

@@ -1,5 +1,8 @@
 description: Followers crash in turn, so that one of them is next in line for leadership when it does.
 hint: When the candidate ahead of it disappears, does a node check that no other is ahead before it leads?
+buildsOn: [cluster-idle]
+needs: [peers]
+adapt: [three-trials]
 warmup: 0.6 allowance
 phases:
   - name: first

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: Heartbeats travel as datagrams over an unreliable network, with burst loss, duplication and reordering.
+stretch: true
 topology: { shape: star, senders: 4 }
 background:
   - { fault: latency, law: 'lognormal:median=30ms,sigma=0.4' }

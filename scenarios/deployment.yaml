@@ -1,5 +1,7 @@
 description: The server closes gracefully, a proxy answers 502 for a while, and a new server starts.
 hint: Does the client reconnect after a clean close, such as the code 1001? Does it try again after an HTTP error?
+buildsOn: [idle]
+adapt: [recovery-limit]
 warmup: 1.25 interval
 phases:
   - name: deploying
@@ -10,5 +12,4 @@ phases:
   - name: recovery
     for: 5.5 promise
     expect:
-      # The recovery limit of the system replaces this time, if it is declared or the run is simulated.
       - trusted: { nodes: all, within: 5 promise }

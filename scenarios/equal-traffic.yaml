@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: One of ten nodes crashes under 2% packet loss. Every protocol is configured to send about 600 B/s per node.
+stretch: true
 topology: { shape: all-to-all, nodes: 10 }
 heartbeat:
   interval: 1s

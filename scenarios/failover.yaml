@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: The leader suffers a crash, a host failure, a partition and a graceful shutdown. Measures the write downtime of a real system (--system). Without --system, the faults target a sender.
+stretch: true
 topology: { shape: star, senders: 4 }
 warmup: 4s
 truth: { partitioned: suspect }

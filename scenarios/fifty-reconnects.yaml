@@ -1,5 +1,7 @@
 description: The connection is lost fifty times in a row, by silence, by a FIN and by a reset.
 hint: Does each connection clear its timers and close its socket? Is the backoff reset and capped?
+buildsOn: [idle]
+adapt: [recovery-limit, optional-silence]
 simulatedOnly: true
 warmup: 1.25 interval
 phases:

@@ -1,5 +1,8 @@
 description: A follower is cut off four times, and is back only briefly in between.
 hint: Does a timer or a penalty from an earlier suspicion outlive the recovery?
+buildsOn: [cluster-idle]
+needs: [peers]
+adapt: [three-trials]
 truth: { partitioned: suspect }
 warmup: 0.6 allowance
 phases:

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=./schema.json
 description: One node crashes and restarts every 30 s.
+adapt: [settling]
+stretch: true
 topology: { shape: all-to-all, nodes: 10 }
 heartbeat: { interval: 1s, pattern: [swim, gossip, ring, push] }
 warmup: 20s

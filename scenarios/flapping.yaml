@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: A link alternates between 400 ms down and 1.2 s up, as with a loose cable.
+stretch: true
 warmup: 4s
 phases:
   - name: flapping

@@ -1,5 +1,8 @@
 description: A follower shuts down gracefully (SIGTERM), and restarts much later.
 hint: Is a node that has left admitted again when it returns? If nodes say goodbye, set `announcesShutdown`.
+buildsOn: [cluster-idle]
+needs: [peers]
+adapt: [three-trials]
 warmup: 0.6 allowance
 phases:
   - name: down

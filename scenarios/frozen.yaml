@@ -1,5 +1,8 @@
 description: The process of one client is frozen, and then continues.
 hint: Does the server time out a client that never closes, even while other clients send? Does the client reconnect when it continues?
+buildsOn: [idle, silent]
+needs: [short-delays]
+adapt: [recovery-limit, optional-silence]
 truth: { paused: suspect }
 warmup: 1.25 interval
 phases:
@@ -20,7 +23,6 @@ phases:
       # The handshake is spared: a library's time limit for connecting does not grow with `timeout`.
       - { fault: latency, delay: 0.3 timeout, at: 0.25 promise, whileUp: true }
     expect:
-      # The recovery limit of the system replaces this time, if it is declared or the run is simulated.
       - trusted: { nodes: all, within: 5 promise }
 thresholds:
   "false_positives{phase:recovery}": <= 0

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: Senders have occasional GC pauses of 0.5 s. They are slow, not dead.
+stretch: true
 topology: { shape: star, senders: 4 }
 warmup: 4s
 phases:

@@ -1,5 +1,7 @@
 description: The tab of a page is hidden for eight minutes, while a timer of the page sends messages.
 hint: Does sending set a timer, even of 0 ms, that a heartbeat then waits for? It is throttled like the timer that sends.
+buildsOn: [idle]
+adapt: [recovery-limit]
 simulatedOnly: true
 warmup: 1.25 interval
 background:
@@ -12,7 +14,6 @@ phases:
   - name: shown
     for: 5.5 promise
     expect:
-      # The recovery limit of the system replaces this time, if it is declared or the run is simulated.
       - trusted: { nodes: all, within: 5 promise }
 thresholds:
   false_positives: <= 0

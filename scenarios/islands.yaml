@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: The cluster splits into three partitions, and heals after 30 s.
+adapt: [settling]
 topology: { shape: all-to-all, nodes: 9 }
 groups:
   north: [n1, n2, n3]

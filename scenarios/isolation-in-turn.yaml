@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: Each node in turn is partitioned from the others for several seconds, and then rejoins.
+adapt: [settling]
 topology: { shape: all-to-all, nodes: 3 }
 heartbeat: { interval: 100ms }
 warmup: 5s

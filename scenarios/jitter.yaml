@@ -1,5 +1,7 @@
 description: Each direction of a connection is delayed by up to a quarter of the timeout.
 hint: Does an answer get less time than `timeout` says?
+buildsOn: [idle]
+needs: [timeout, short-delays]
 warmup: 0.1 interval
 duration: 3 promise
 faults:

@@ -1,5 +1,8 @@
 description: A follower is cut off from all nodes until they may have given it up, and must then rejoin.
 hint: Does a node keep trying to contact the peers that it has declared dead?
+buildsOn: [cluster-idle]
+needs: [peers]
+adapt: [three-trials]
 truth: { partitioned: suspect }
 warmup: 0.6 allowance
 phases:

@@ -1,5 +1,8 @@
 description: The leader is cut off from all nodes, and then returns.
 hint: Does a leader step down when it hears from nobody, or else when it meets its successor?
+buildsOn: [cluster-idle]
+needs: [peers]
+adapt: [three-trials]
 truth: { partitioned: suspect }
 warmup: 0.6 allowance
 phases:

@@ -1,5 +1,8 @@
 description: The leader shuts down gracefully (SIGTERM), and restarts much later.
 hint: Does the leader stop leading before it hands over, and does another node take over?
+buildsOn: [cluster-idle]
+needs: [peers]
+adapt: [three-trials]
 warmup: 0.6 allowance
 phases:
   - name: down

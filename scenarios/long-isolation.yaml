@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: One node is partitioned from all others for 40 s, and then rejoins.
+adapt: [settling]
 topology: { shape: all-to-all, nodes: 5 }
 heartbeat: { interval: 1s }
 warmup: 5s

@@ -1,5 +1,7 @@
 description: The server refuses connections for ten minutes.
 hint: Is there a limit on the attempts? Is the backoff capped?
+buildsOn: [idle]
+adapt: [recovery-limit]
 simulatedOnly: true
 warmup: 0.25 promise
 phases:

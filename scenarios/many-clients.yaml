@@ -1,5 +1,7 @@
 description: One of eight clients crashes, and one vanishes. Then all lose the server together, and come back.
 hint: Does the server drop only the client that has died? Do all clients reconnect?
+buildsOn: [idle]
+adapt: [recovery-limit]
 simulatedOnly: true
 clients: 8
 warmup: 0.25 promise

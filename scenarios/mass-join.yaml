@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: Five nodes join a cluster of five at the same time.
+stretch: true
 topology: { shape: all-to-all, nodes: 10 }
 heartbeat: { interval: 1s, pattern: [swim, gossip, ring, push] }
 background:

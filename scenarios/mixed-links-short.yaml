@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: The links of mixed-links with two near peers and one distant peer, in a trial that is short enough to run live.
+stretch: true
 topology: { shape: star, senders: 3 }
 groups:
   near: [n1, n2]

@@ -1,5 +1,8 @@
 description: The connection is reset, and the next ones are accepted but never answered.
 hint: Does the whole handshake have a time limit, and not only the TCP connect?
+buildsOn: [idle]
+needs: [watcher, timeout]
+adapt: [recovery-limit]
 simulatedOnly: true
 warmup: 1.25 interval
 phases:

@@ -1,5 +1,7 @@
 description: A page goes offline and returns. Later it gets a new address, which leaves its socket open and silent.
 hint: Does the client give its socket up on the event `offline`? Does it keep trying while every attempt fails at once?
+buildsOn: [idle]
+adapt: [recovery-limit, optional-silence]
 truth: { partitioned: suspect }
 warmup: 1.25 interval
 phases:
@@ -13,7 +15,6 @@ phases:
   - name: online
     for: 5.5 promise
     expect:
-      # The recovery limit of the system replaces this time, if it is declared or the run is simulated.
       - trusted: { nodes: all, within: 5 promise }
   - name: new-address
     for: 5.25 promise

@@ -1,5 +1,8 @@
 description: A follower hears the other nodes, but they do not hear it. Then the leader is heard, but hears nothing.
 hint: Does a node that was declared dead without noticing it rejoin? Does a leader that gets no replies give up?
+buildsOn: [cluster-idle]
+needs: [peers]
+adapt: [three-trials]
 truth: { partitioned: suspect }
 warmup: 0.6 allowance
 phases:

@@ -1,5 +1,6 @@
 description: The server sends messages, and the client sends none.
 hint: Does receiving postpone the pings that the server waits for?
+buildsOn: [idle]
 warmup: 0.1 interval
 duration: 3 promise
 faults:

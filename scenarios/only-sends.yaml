@@ -1,5 +1,6 @@
 description: The client sends messages, and the server sends none.
 hint: Does sending suppress the pings whose answers the client waits for?
+buildsOn: [idle]
 warmup: 0.1 interval
 duration: 3 promise
 faults:

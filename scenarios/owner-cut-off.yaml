@@ -1,5 +1,8 @@
 description: The owner is cut off from the store, but not from the other nodes.
 hint: Does an owner stop by its own clock before its lease ends, even if no request ever fails?
+buildsOn: [cluster-idle]
+needs: [peers]
+adapt: [three-trials]
 truth: { partitioned: suspect }
 warmup: 0.6 allowance
 phases:

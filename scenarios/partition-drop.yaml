@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: The link drops all heartbeats for 3 s. Connections stay open, so neither side gets an error.
+stretch: true
 heartbeat: { transport: stream }
 warmup: 4s
 truth: { partitioned: suspect }

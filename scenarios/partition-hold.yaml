@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: The link holds all heartbeats for 3 s and then delivers them in a burst, as TCP does after an outage.
+stretch: true
 heartbeat: { transport: stream }
 warmup: 4s
 truth: { partitioned: suspect }

@@ -1,5 +1,8 @@
 description: A follower and then the leader crash, and restart at once with their files.
 hint: Is a new process recognised although its predecessor was never missed? Its counters start again, and its connections are new.
+buildsOn: [cluster-idle]
+needs: [peers]
+adapt: [three-trials]
 warmup: 0.6 allowance
 phases:
   # These crashes are too short to detect, so they must not count as missed.

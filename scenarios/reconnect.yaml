@@ -1,5 +1,8 @@
 description: A connection is silent until the client gives up. The network returns, and later fails again.
 hint: Does the client reconnect? Does a timer or a flag of the old connection outlive it? Does the heartbeat start again on the new one?
+buildsOn: [idle, silent]
+needs: [short-delays]
+adapt: [recovery-limit, optional-silence]
 truth: { partitioned: suspect }
 warmup: 1.25 interval
 phases:
@@ -18,7 +21,6 @@ phases:
       # The handshake is spared: a library's time limit for connecting does not grow with `timeout`.
       - { fault: latency, delay: 0.3 timeout, at: 0.25 promise, whileUp: true }
     expect:
-      # The recovery limit of the system replaces this time, if it is declared or the run is simulated.
       - trusted: { nodes: all, within: 5 promise }
   - name: silent-again
     for: 5 promise

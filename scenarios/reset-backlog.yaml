@@ -1,5 +1,7 @@
 description: The connection is reset while the client's messages wait behind a slow link. The next one goes silent while they wait.
 hint: When a connection ends, what becomes of the sends that wait for `drain`, for a write callback or for an acknowledgement?
+buildsOn: [idle]
+adapt: [recovery-limit, optional-silence]
 simulatedOnly: true
 truth: { partitioned: suspect }
 warmup: 0.1 interval

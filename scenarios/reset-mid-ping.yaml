@@ -1,5 +1,8 @@
 description: A slow connection is reset eight times, at different points between two heartbeats.
 hint: Does the client reconnect? Does a timer or a flag of the old connection outlive it?
+buildsOn: [idle]
+needs: [short-delays]
+adapt: [recovery-limit, optional-silence]
 warmup: 0.1 interval
 phases:
   - name: resets
@@ -30,7 +33,6 @@ phases:
     faults:
       - { fault: latency, delay: 0.3 timeout, whileUp: true }
     expect:
-      # The recovery limit of the system replaces this time, if it is declared or the run is simulated.
       - trusted: { nodes: all, within: 5 promise }
 thresholds:
   false_positives: <= 0

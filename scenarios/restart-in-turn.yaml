@@ -1,8 +1,10 @@
 description: Each follower and then the leader shut down gracefully and restart, as in a rolling upgrade.
 hint: Does a node find the cluster again if the peers that it knew have all restarted?
+buildsOn: [cluster-idle]
+needs: [peers]
+adapt: [three-trials, each-follower]
 warmup: 0.6 allowance
 phases:
-  # flatline repeats this phase for each follower.
   - name: follower
     for: 1.2 allowance + 3s
     faults:

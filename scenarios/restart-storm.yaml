@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=./schema.json
 description: Nodes crash at random and restart within about a second. Slow detectors miss these crashes.
+adapt: [settling]
+stretch: true
 topology: { shape: star, senders: 4 }
 warmup: 4s
 rewarm: 500ms

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=./schema.json
 description: Five nodes restart one after another, as in a rolling upgrade. Each node is down for 2 s.
+adapt: [settling]
+stretch: true
 topology: { shape: all-to-all, nodes: 10 }
 heartbeat: { interval: 1s, pattern: [swim, gossip, ring, push] }
 warmup: 20s

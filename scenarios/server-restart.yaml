@@ -1,5 +1,7 @@
 description: The server crashes, refuses connections for a while, and starts again.
 hint: Does the client keep trying while the server is down? Is there a limit on its attempts?
+buildsOn: [idle]
+adapt: [recovery-limit]
 warmup: 1.25 interval
 phases:
   - name: down
@@ -9,5 +11,4 @@ phases:
   - name: recovery
     for: 5.5 promise
     expect:
-      # The recovery limit of the system replaces this time, if it is declared or the run is simulated.
       - trusted: { nodes: all, within: 5 promise }

@@ -1,5 +1,8 @@
 description: A follower is cut off from all nodes, just long enough to be noticed.
 hint: Is a peer trusted again when it is heard again? A follower that returns need not depose the leader, as pre-vote shows.
+buildsOn: [cluster-idle]
+needs: [peers]
+adapt: [three-trials]
 truth: { partitioned: suspect }
 warmup: 0.6 allowance
 phases:

@@ -1,5 +1,7 @@
 description: The event loop of each end stalls for half the timeout.
 hint: Does an answer get less time than `timeout` says?
+buildsOn: [idle]
+needs: [timeout, short-delays]
 warmup: 1.25 interval
 background:
   - { fault: latency, delay: 0.125 timeout, whileUp: true }

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: The observer's event loop blocks occasionally, so the observer suspects healthy peers.
+stretch: true
 topology: { shape: all-to-all, nodes: 4 }
 warmup: 4s
 phases:

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: Hosts fail repeatedly without closing their sockets. Intended for a real system (--system). Without --system, it behaves like the crash scenario.
+stretch: true
 topology: { shape: star, senders: 4 }
 warmup: 4s
 phases:

@@ -1,5 +1,7 @@
 description: A connection goes silent while the client sends messages.
 hint: Does sending postpone the check? Only incoming data is a sign of life.
+buildsOn: [idle, silent]
+needs: [watcher, timeout]
 truth: { partitioned: suspect }
 warmup: 1.25 interval
 background:

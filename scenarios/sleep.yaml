@@ -1,5 +1,8 @@
 description: 'The client wakes from sleep, as on Linux: its wall clock has moved on, its timers have not, and the connection is silent while it sends messages.'
 hint: Does a step of the wall clock stop the check?
+buildsOn: [idle, silent]
+needs: [watcher, timeout]
+adapt: [optional-traffic]
 truth: { partitioned: suspect }
 warmup: 1.25 interval
 background:

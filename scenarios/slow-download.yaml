@@ -1,5 +1,8 @@
 description: Heartbeats from the server wait behind its messages on a slow link.
 hint: Do only pings and pongs count as signs of life? Any incoming data should. If your protocol prescribes otherwise, accept this failure.
+buildsOn: [idle]
+needs: [timeout]
+adapt: [optional-replies]
 warmup: 0.1 interval
 background:
   - { fault: bandwidth, from: server, to: client, kilobytesPerSecond: 10 }

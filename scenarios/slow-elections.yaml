@@ -1,5 +1,8 @@
 description: The leader crashes and restarts at once, eight times, on a network so slow that candidates compete.
 hint: Does a node vote only once in a term, and count only the votes of the current term? Is a lease acquired in one atomic step?
+buildsOn: [cluster-idle]
+needs: [peers, leader]
+adapt: [three-trials]
 warmup: 0.6 allowance
 phases:
   # These crashes are too short to detect, so they must not count as missed.

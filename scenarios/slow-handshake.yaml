@@ -1,5 +1,7 @@
 description: The connection is reset on a link with 250 ms of delay each way, or an eighth of the timeout if that is less.
 hint: Is the time limit for connecting long enough for several round trips on a mobile or satellite link?
+buildsOn: [idle]
+adapt: [recovery-limit]
 simulatedOnly: true
 warmup: 0.1 interval
 background:

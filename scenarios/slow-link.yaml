@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: For 6 s, heartbeats need 20% more bandwidth than the link has, so the queueing delay keeps growing.
+stretch: true
 heartbeat: { transport: stream, bytes: 120 }
 warmup: 4s
 phases:

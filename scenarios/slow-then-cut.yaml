@@ -1,5 +1,8 @@
 description: The store's replies to the owner are slow, and then its requests are lost. This happens three times, with growing delays.
 hint: Does an owner count its lease from the moment when it sent the request? The reply can be late.
+buildsOn: [cluster-idle]
+needs: [peers]
+adapt: [three-trials]
 truth: { partitioned: suspect }
 warmup: 0.6 allowance
 # A delay must exceed the owner's safety margin, but not its request timeout. Neither is known.

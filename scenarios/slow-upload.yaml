@@ -1,5 +1,7 @@
 description: Heartbeats from the client wait behind its messages on a slow link.
 hint: Do only pings and pongs count as signs of life? Any incoming data should. If your protocol prescribes otherwise, accept this failure.
+buildsOn: [idle]
+needs: [timeout]
 warmup: 0.1 interval
 background:
   - { fault: bandwidth, from: client, to: server, kilobytesPerSecond: 10 }

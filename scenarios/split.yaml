@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: A partition separates three nodes from the other seven, and heals after 30 s.
+adapt: [settling]
 topology: { shape: all-to-all, nodes: 10 }
 groups:
   minority: [n1, n2, n3]

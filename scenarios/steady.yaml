@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: Nothing fails until the end of the trial. Any suspicion before then is a false positive.
+stretch: true
 warmup: 4s
 phases:
   - { name: calm, for: 15s }

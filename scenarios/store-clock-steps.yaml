@@ -1,5 +1,8 @@
 description: The wall clock of the store steps forward by an hour and returns, eight times.
 hint: Does the store expire leases by its wall clock? Use a monotonic clock, or let the candidates time the lease.
+buildsOn: [cluster-idle]
+needs: [peers]
+adapt: [three-trials]
 warmup: 0.6 allowance
 phases:
   - name: steps

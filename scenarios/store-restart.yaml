@@ -1,5 +1,8 @@
 description: The store crashes and restarts at once with its files, five times, while the lease of the owner is still valid.
 hint: Does the store keep its leases across a restart, or else grant none for the length of one?
+buildsOn: [cluster-idle]
+needs: [peers]
+adapt: [three-trials]
 warmup: 0.6 allowance
 phases:
   - name: restarts

@@ -1,5 +1,8 @@
 description: After a short outage and a stable connection, the server refuses connections for two hours, or for 500 attempts.
 hint: Is the backoff capped, and reset after a stable connection? Does each attempt have a deadline?
+buildsOn: [idle]
+needs: [simulation]
+adapt: [recovery-limit, retry-limit]
 simulatedOnly: true
 warmup: 0.25 promise
 phases:

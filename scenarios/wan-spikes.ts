@@ -6,6 +6,7 @@ const spikes = [600, 900, 1200].map((peak, i) => faults.spike.with({ peak, at: 1
 export default defineScenario({
   description:
     'The delay spikes and decays within 2 s, as when a queue fills and drains. Then the link slows down steadily.',
+  stretch: true,
   warmup: '4s',
   phases: [
     { name: 'spikes', for: '13s', faults: spikes },

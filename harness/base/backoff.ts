@@ -1,8 +1,5 @@
 /** What the rules on reconnecting share with the code that runs their trials. */
 import type { Ms } from './model.ts';
 
-/** The built-in scenario that shows how a backoff grows. It runs only in virtual time. */
-export const BACKOFF_SCENARIO = 'two-hour-outage';
-
 /** Measured in Chromium 156, against a peer that never answers. */
 export const MAX_BROWSER_HANDSHAKE_MS: Ms = 240_000;

@@ -11,6 +11,7 @@
  */
 import type { MilderNetworks, ScenarioFit } from './fit.ts';
 import type { WriteLossMitigations } from './loss-causes.ts';
+import type { ScenarioAdaptation, ScenarioNeed } from './scenario-traits.ts';
 import type { RateUnit } from './util/rate.ts';
 
 // Section 1: time, nodes and links.
@@ -634,6 +635,9 @@ export interface ScenarioBody {
   /** The number of clients of a connection system, in place of its own. Only the clients then watch. */
   readonly clients?: number | undefined;
   readonly simulatedOnly?: boolean | undefined;
+  readonly needs?: readonly ScenarioNeed[] | undefined;
+  readonly adapt?: readonly ScenarioAdaptation[] | undefined;
+  readonly buildsOn?: readonly string[] | undefined;
   readonly background: FaultSpec[];
   readonly phases: readonly {
     readonly name: string;
@@ -702,7 +706,7 @@ export interface Scenario extends ScenarioBody {
    * or a later release changed them. `compare` uses this field to recognise the same scenario.
    */
   readonly writtenFaults?: Pick<ScenarioBody, 'background' | 'phases'>;
-  /** Set if a built-in scenario gives a connection system its recovery limit, in place of its allowance. */
+  /** Set if the scenario gives a connection system its recovery limit, in place of its allowance. */
   readonly recoveryLimit?: Ms;
   /** The parts of a trial that the recovery limit has added. Absent if there are none. */
   readonly addedForRecovery?: readonly { readonly from: Ms; readonly until: Ms }[];
@@ -1156,6 +1160,8 @@ export interface SkippedRow {
   readonly row: string;
   /** Why the scenario cannot apply. */
   readonly reason: string;
+  /** Set if planning found that out, and not a trial. */
+  readonly hasNoTrials?: true;
 }
 
 /**
@@ -1232,10 +1238,10 @@ export interface TimedSearchPlan {
 
 /** Plans variants of the trials of a chaos search. */
 export interface ChaosPlanner {
-  /** The time after the warm-up by which all drawn faults have ended. */
-  readonly window: Ms;
-  /** Draws one more fault for the trials with this repetition number. `at` must lie within the window. */
-  drawFault(repetition: number, at: Ms): ChaosFault;
+  /** Returns the time after the warm-up by which all drawn faults of a trial have ended. */
+  getWindow(trialIndex: number): Ms;
+  /** Draws one more fault for a trial. `at` must lie within its window. */
+  drawFault(trialIndex: number, at: Ms): ChaosFault;
   /** Plans a trial with other faults and the same random numbers. Leaves out faults that conflict. */
   planWith(trialIndex: number, faults: readonly ChaosFault[]): TrialPlan;
 }

@@ -58,7 +58,10 @@ export class ManifestKeeper {
     const { scenarios } = createManifest(id, new Date(startedAt), request);
     this.#save({
       ...this.#manifest,
-      scenarios: scenarios.map((scenario, i) => ({ ...earlier[i], ...scenario })),
+      scenarios: scenarios.map((scenario, i) => {
+        const skippedRows = earlier[i]?.skippedRows;
+        return { ...earlier[i], ...scenario, ...(skippedRows && { skippedRows }) };
+      }),
     });
   }
 

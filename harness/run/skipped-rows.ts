@@ -13,9 +13,10 @@ export function addSkippedRow(
 ): RunManifest {
   const earlier = findSkippedRows(manifest.scenarios, planned.id);
   // Trials end in any order, and the result must not depend on it.
-  const skippedRows = planned.candidates.flatMap(
+  const inTrials = planned.candidates.flatMap(
     ({ label }) => [...earlier, added].find(({ row }) => row === label) ?? [],
   );
+  const skippedRows = [...inTrials, ...earlier.filter(({ hasNoTrials }) => hasNoTrials)];
   if (isSkippedByAll(planned, skippedRows))
     return addSkippedScenario(manifest, planned, skippedRows[0]!.reason);
   const scenarios = manifest.scenarios.map((scenario) =>

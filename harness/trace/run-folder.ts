@@ -346,7 +346,7 @@ export interface ScenarioManifest extends ScenarioIdentity {
   /** The zero-based indexes of the trials that this run executes. */
   readonly trials: readonly number[];
   readonly checks: ScenarioChecks;
-  /** The systems whose trials found that the scenario cannot apply. Those trials are not scored. */
+  /** The systems to which the scenario cannot apply. Their trials are not scored. */
   readonly skippedRows?: readonly SkippedRow[];
   /** Hashes that show whether two runs had the same input. */
   readonly wrote: {
@@ -438,7 +438,7 @@ export function omitSkippedScenarios<T extends Pick<ScenarioIdentity, 'id'>>(
 }
 
 function buildScenarioManifest(planned: PlannedScenario): ScenarioManifest {
-  const { scenario, trials, candidates, checks } = planned;
+  const { scenario, trials, candidates, checks, skippedRows } = planned;
   // Leave the file path out of the hash, because it may differ between machines.
   const { file: _, ...content } = scenario;
   return {
@@ -446,6 +446,7 @@ function buildScenarioManifest(planned: PlannedScenario): ScenarioManifest {
     trialCount: scenario.trials,
     trials,
     checks,
+    ...(skippedRows && { skippedRows }),
     wrote: { scenario: hashJson(content), detectors: hashCandidates(candidates) },
   };
 }

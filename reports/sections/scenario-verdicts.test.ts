@@ -14,6 +14,12 @@ import { formatVerdictLines } from '../verdict-lines.ts';
 import { buildRunReport } from './run.ts';
 
 const SAMPLE = SAMPLE_RESULT_WITH_CHECKS.scenarios[0]!;
+const PREREQUISITES = {
+  jitter: ['idle'],
+  silent: ['idle'],
+  reconnect: ['idle', 'silent'],
+  'leader-crash': ['cluster-idle'],
+};
 
 function buildScenario(title: string, ...checks: readonly Partial<CheckResult>[]): ScenarioResult {
   const row = SAMPLE.rows[0]!;
@@ -33,6 +39,8 @@ function buildScenario(title: string, ...checks: readonly Partial<CheckResult>[]
     id: title,
     name: title,
     file: 'a.yaml',
+    buildsOn: PREREQUISITES[title],
+    faults: title.endsWith('idle') ? [] : [{ fault: 'partition', at: 0 }],
     title,
     cluster: 'real',
     hint: `Look at ${title}.`,
@@ -239,4 +247,13 @@ test('events and CSV list a skipped scenario', async () => {
   const cells = lines.at(-1)!.split(',');
   expect(cells.slice(0, 6)).toEqual([run.id, 'real', '', '', 'sends', 'skipped']);
   expect(cells.slice(6)).toEqual(lines[0]!.split(',').slice(6).fill(''));
+});
+
+test.each([
+  ['a built-in scenario', { file: 'flatline/idle.yaml', isBuiltIn: true }, 'inconclusive'],
+  ['a namesake in another directory', { file: 'other/idle.yaml' }, 'pass'],
+  ['a scenario that builds on it in turn', { buildsOn: ['silent'] }, 'pass'],
+])('if its prerequisite is %s (%j) and fails, a pass counts as %s', (_, idle, verdict) => {
+  const scenarios = [buildScenario('silent', { verdict: 'pass' }), { ...buildScenario('idle', {}), ...idle }];
+  expect(voidDependentPasses(scenarios)[0].checks[0].verdict).toBe(verdict);
 });

@@ -1,5 +1,7 @@
 /** Generates docs/reference/scenario-keys.md from the schema of scenario files. */
+
 import * as z from 'zod';
+import { SCENARIO_ADAPTATIONS, SCENARIO_NEEDS } from '../../base/scenario-traits.ts';
 import { faultTargetSchemas, faultTimingSchemas } from '../../catalogue/faults/entry.ts';
 import { scenarioJsonSchema } from '../../run/scenario/json-schema.ts';
 import { splitDefaultFromDescription } from './defaults.ts';
@@ -57,12 +59,20 @@ export function renderScenarioKeysPage(): string {
     'A *duration* has a unit, such as `500ms`, `2s` or `10m`. A *distribution* is a duration or a model such as `lognormal:median=80ms,sigma=0.4`. In the name of a key, `[]` stands for an entry of a list.',
     renderKeyTable(topLevel, new Set(sections.keys())),
     ...[...sections].flatMap(([parent, children]) => [`## ${parent}`, renderKeyTable(children)]),
+    '## Needs and adaptations',
+    renderValueTable('needs', SCENARIO_NEEDS),
+    renderValueTable('adapt', SCENARIO_ADAPTATIONS),
     '## Fault entries',
     'An entry of `faults` or `background` has the keys below, plus the [parameters of its fault](faults.md). A fault targets either nodes (`node`) or links (`from`, `to` and `ways`).',
     renderKeyTable(listSchemaKeys(faultEntrySchema())),
     'The same seed injects the same faults at the same times, as long as the scenario and its phases keep their names.',
     ...ALLOWANCE_SECTION,
   ]);
+}
+
+function renderValueTable(key: string, meanings: Readonly<Record<string, string>>): string {
+  const rows = Object.entries(meanings).map(([value, meaning]) => [inlineCode(value), meaning]);
+  return renderMarkdownTable([inlineCode(key), 'meaning'], rows);
 }
 
 function faultEntrySchema(): JsonSchema {

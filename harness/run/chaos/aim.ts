@@ -34,14 +34,14 @@ export async function createAimedSearch(
  */
 function planAimedTrial(trial: RecordedTrial, planner: ChaosPlanner): TrialPlan | undefined {
   const { seed, scenario, trialIndex, repetition = trialIndex, chaos } = trial.plan;
-  const reconnects = listReconnects(trial).filter(({ until }) => until + 1 < planner.window);
+  const reconnects = listReconnects(trial).filter(({ until }) => until + 1 < planner.getWindow(trialIndex));
   if (reconnects.length === 0) return undefined;
 
   const random = new Rng(seed, scenario.name, 'aim', repetition);
   const { from, until } = reconnects[random.below(reconnects.length)]!;
   const at = roundToMicroseconds(from + random.float() * (until - from));
   const earlier = chaos!.faults.filter((fault) => fault.at < at);
-  const aimed = planner.planWith(trialIndex, [...earlier, planner.drawFault(repetition, at)]);
+  const aimed = planner.planWith(trialIndex, [...earlier, planner.drawFault(trialIndex, at)]);
   // The planner leaves out a fault that conflicts with an earlier one.
   return aimed.chaos!.faults.length > earlier.length ? aimed : undefined;
 }

@@ -1,15 +1,16 @@
 /** Decides what a scenario that is timed in allowances can ask of the subject, and leaves out the rest. */
 import type { FaultSpec, ScenarioBody } from '../../base/model.ts';
+import type { ScenarioNeed } from '../../base/scenario-traits.ts';
 import { asClusterSystem } from '../../base/subject.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { LEADER_TARGET_NAME, STORE_TARGET_NAME } from '../../catalogue/patterns/topology.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
-import { isBuiltInScenarioFile } from './find.ts';
 import { InapplicableScenarioError } from './inapplicable.ts';
 import type { ParsedScenario } from './parse.ts';
 import { isTimedForCluster } from './relative-durations.ts';
 
 const MIN_NODES = 2;
+const CLUSTER_NEEDS: readonly ScenarioNeed[] = ['peers', 'leader', 'coordinator'];
 
 /** Says that a scenario has durations in allowances, and that the subject is no cluster. */
 export class NeedsClusterError extends InapplicableScenarioError {}
@@ -21,7 +22,8 @@ export function rejectUnsuitableCluster(
   { body, source, relative }: ParsedScenario,
   systems: ResolvedRealSystems | undefined,
 ): void {
-  if (!isTimedForCluster(relative)) return;
+  const { needs = [] } = body;
+  if (!isTimedForCluster(relative) && !needs.some((need) => CLUSTER_NEEDS.includes(need))) return;
   const describe = (reason: string, fix: string) =>
     ({ code: 'unsupported', message: `${source.name} ${reason}`, where: source.file, fix }) as const;
   const cluster = asClusterSystem(systems?.patterns.at(-1));
@@ -32,7 +34,7 @@ export function rejectUnsuitableCluster(
   }
 
   const tooSmall = systems.configured.find(({ system }) => system.run && system.run.members < MIN_NODES);
-  if (tooSmall && isBuiltInScenarioFile(source.file))
+  if (tooSmall && needs.includes('peers'))
     throw new FlatlineError(
       'unsupported',
       `${source.name} needs ${MIN_NODES} or more nodes, so that one is left when another fails, but ${tooSmall.system.title} has ${tooSmall.system.run!.members}`,
@@ -51,15 +53,14 @@ export function rejectUnsuitableCluster(
     throw new NeedsRoleError(describe(reason, fix), `${reason}: \`run.store\``);
   }
   // If a scenario strikes other nodes too, a fixed node stands in for the leader.
-  const builtInName = isBuiltInScenarioFile(source.file) ? source.name : undefined;
   const isAboutLeader =
-    builtInName === 'slow-elections' || (specs.length > 0 && specs.every(strikes(LEADER_TARGET_NAME)));
+    needs.includes('leader') || (specs.length > 0 && specs.every(strikes(LEADER_TARGET_NAME)));
   if (systems.electing.length === 0 && isAboutLeader) {
     const reason = 'needs a system with a leader';
     const fix = 'add the lines that announce one to the definition, as in run: { leads: [/became leader/] }';
     throw new NeedsRoleError(describe(reason, fix), `${reason}: \`run.leads\``);
   }
-  if (builtInName === 'coordinator-freeze' && !cluster.stores && systems.electing.length > 0) {
+  if (needs.includes('coordinator') && !cluster.stores && systems.electing.length > 0) {
     const reason = 'needs a system with a store or a fixed coordinator';
     throw new NeedsRoleError(
       describe(reason, 'run leader-freeze, because this system elects its leader'),

@@ -54,7 +54,6 @@ export function fitScenarioToSystems(
   { members, title, slowest, patterns, electing }: ResolvedRealSystems,
   customFaults: FaultDefinitionsByName,
   extraThresholds: readonly SharedThresholds[],
-  isBuiltIn: boolean,
 ): SystemFittedScenario {
   const first = patterns[0]!;
   const connection = first.kind === 'connection' ? first : undefined;
@@ -103,7 +102,7 @@ export function fitScenarioToSystems(
     },
     heartbeat: { ...body.heartbeat, ...first.heartbeat, interval, pattern: [] },
   };
-  const mayStretch = !connection || isBuiltIn || body.stretch === true || checksDetection(body, thresholds);
+  const mayStretch = !connection || body.stretch === true || checksDetection(body, thresholds);
   if (stretched > 1 && !mayStretch) {
     const times = stretchTimes(withExactCrashes(body), 1, interval);
     return { stretched: 1, withheldFactor: stretched, body: { ...resized, ...times } };

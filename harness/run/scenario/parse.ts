@@ -8,6 +8,7 @@ import {
   type ValidationProblem,
 } from '../../base/util/problems.ts';
 import { combineProblemsIntoError } from '../../base/util/source-file.ts';
+import { findUnknownPrerequisites } from './builds-on.ts';
 import type { FaultDefinitionsByName } from './fault-events.ts';
 import { readScenario } from './find.ts';
 import { InapplicableScenarioError } from './inapplicable.ts';
@@ -60,7 +61,11 @@ export async function parseScenario(
   const source = { ...file, written: (path: ValidationProblem['path']) => toWrittenPath(path, value) };
   const schema = scenarioSchemaWithCustomFaults(ownFaults);
   const parsed = schema.safeParse(value);
-  if (parsed.success) return { body: parsed.data, source, ownFaults, relative, problems: [] };
+  if (parsed.success) {
+    const unknown = await findUnknownPrerequisites(file.folder, parsed.data.buildsOn);
+    if (unknown.length > 0) throw combineProblemsIntoError(file, unknown);
+    return { body: parsed.data, source, ownFaults, relative, problems: [] };
+  }
 
   // Continue with what the author probably meant, so that later steps can report their problems too.
   const problems = explainSchemaIssues(parsed.error.issues, schema, value);

@@ -1,7 +1,6 @@
-/** Gives a connection system the same time to come back in all built-in scenarios. */
+/** Gives a connection system the same time to come back in all scenarios with `adapt: [recovery-limit]`. */
 import type { Ms, PatternConfiguration, Scenario } from '../../base/model.ts';
 import { getRecoveryLimit, isInVirtualTime } from '../../base/subject.ts';
-import { isBuiltInScenarioFile } from './find.ts';
 
 type Phase = Scenario['phases'][number];
 
@@ -13,7 +12,11 @@ export function applyRecoveryLimit(scenario: Scenario, patterns: readonly Patter
   const systems = patterns.filter((pattern) => pattern.kind === 'connection');
   const isDeclared = systems.some(({ recoveryLimit }) => recoveryLimit !== undefined);
   const applies = isDeclared || systems.some(isInVirtualTime);
-  if (!applies || !isBuiltInScenarioFile(scenario.file) || !scenario.phases.some(findRecoveryExpectation))
+  if (
+    !applies ||
+    !scenario.adapt?.includes('recovery-limit') ||
+    !scenario.phases.some(findRecoveryExpectation)
+  )
     return scenario;
   const recoveryLimit = Math.max(...systems.map(getRecoveryLimit));
   const phases = scenario.phases.map((phase) => moveDeadline(phase, recoveryLimit, isDeclared));

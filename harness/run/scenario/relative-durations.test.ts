@@ -64,16 +64,15 @@ async function timeSilence(settings: readonly { interval: number; timeout: numbe
   const patterns = settings.map((timing) => buildTestConnectionSystem({ ...timing, params: timing }));
   const parsed = await parseScenario(SILENCE);
   const untimed = { given: SILENCE, parsed, flags: {}, overrides: {}, context: { flags: [] } };
-  const { request, warnings } = await applySubjectTiming(
+  const request = await applySubjectTiming(
     { ...untimed, capabilities: SIMULATED_CAPABILITIES },
     { patterns, allowances: patterns.map(() => undefined) },
   );
-  return { body: request.parsed.body, warnings };
+  return request.parsed.body;
 }
 
 test('a promise is the interval plus the timeout of a connection system', async () => {
-  const { body, warnings } = await timeSilence([{ interval: 1000, timeout: 3000 }]);
-  expect(warnings).toEqual([]);
+  const body = await timeSilence([{ interval: 1000, timeout: 3000 }]);
   expect(body).toMatchObject({
     description: '1 promise',
     stretch: false,
@@ -88,10 +87,9 @@ test('a promise is the interval plus the timeout of a connection system', async 
 });
 
 test('the plan that connection systems share has their largest settings', async () => {
-  const { body, warnings } = await timeSilence([
+  const body = await timeSilence([
     { interval: 1000, timeout: 3000 },
     { interval: 2000, timeout: 1000 },
   ]);
   expect(body.phases[0]!.for).toBe(25_000);
-  expect(warnings).toEqual([]);
 });

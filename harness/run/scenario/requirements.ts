@@ -1,10 +1,8 @@
 /** Applies the keys with which a scenario asks for a kind of run, or for more clients. */
 
-import { BACKOFF_SCENARIO } from '../../base/backoff.ts';
 import type { FaultSpec, Ms, PatternConfiguration, Scenario, ScenarioBody } from '../../base/model.ts';
 import { listCommandEnds } from '../../base/subject.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
-import { isBuiltInScenarioFile } from './find.ts';
 import { createSkipError, InapplicableScenarioError } from './inapplicable.ts';
 import type { ScenarioLoadRequest } from './overrides.ts';
 import { MAX_TRIAL_MS } from './plan.ts';
@@ -14,8 +12,9 @@ const TOO_LONG = 'it would take too long in real time';
 /** In each direction. Linux gives up on data that has not been acknowledged for about 15 minutes. */
 const MAX_DELAY_MS: Ms = 420_000;
 
-/** Whether a scenario aims its faults, sets a number of clients, or calls close(). */
-export function hasConnectionKeys({ chaos, clients, phases }: ScenarioBody): boolean {
+/** Whether a scenario aims its faults, sets a number of clients, calls close(), or needs a watcher or a timeout. */
+export function hasConnectionKeys({ chaos, clients, phases, needs = [] }: ScenarioBody): boolean {
+  if (needs.includes('watcher') || needs.includes('timeout')) return true;
   const callsClose = phases.some(({ faults }) =>
     faults.some((spec) => spec.fault === 'shutdown' && (spec['by'] ?? 'signal') !== 'signal'),
   );
@@ -36,30 +35,35 @@ export function rejectUnmetRequirements(
       reason,
     );
   }
-  if (capabilities.cluster === 'simulated' || capabilities.virtualTime || !body.simulatedOnly) return;
-  const canRunLive = source.name !== BACKOFF_SCENARIO || !isBuiltInScenarioFile(source.file);
-  if (context.isNamed && canRunLive) return;
+  if (capabilities.cluster === 'simulated' || capabilities.virtualTime) return;
+  const canRunLive = !body.needs?.includes('simulation');
+  if (canRunLive && (context.isNamed || !body.simulatedOnly)) return;
   const hasCommands = systems?.patterns.some((pattern) => listCommandEnds(pattern).length > 0);
-  const remedyForCommands = canRunLive ? 'name it to run it anyway' : 'name long-outage instead';
+  const remedyForCommands = canRunLive
+    ? 'name it to run it anyway'
+    : 'commands cannot be simulated, so name a shorter scenario';
   const reason = `${TOO_LONG}; ${hasCommands ? remedyForCommands : 'use --simulate'}`;
   const message = `${source.name} is left out of a live run: ${reason}`;
   throw new InapplicableScenarioError({ code: 'unsupported', message, where }, reason);
 }
 
 /**
- * Throws if the slow heartbeat of a connection system makes a built-in scenario, or its delays, too long.
+ * Throws if the slow heartbeat of a connection system makes a scenario, or its delays, too long.
  * @param length of a trial, without its warm-up
  */
 export function rejectIfHeartbeatTooSlow(
-  { name, file, warmup, background, phases }: Scenario,
+  { name, needs = [], warmup, background, phases }: Scenario,
   length: Ms,
   patterns: readonly PatternConfiguration[],
 ): void {
-  if (patterns[0]?.kind !== 'connection' || !isBuiltInScenarioFile(file)) return;
+  if (patterns[0]?.kind !== 'connection') return;
   const remedy = 'give the code a shorter interval and timeout in the test';
   if (warmup + length > MAX_TRIAL_MS)
     throw createSkipError(name, 'would take more than 24h with these settings', remedy);
-  if ([...background, ...phases.flatMap(({ faults }) => faults)].some(outlastsTcp))
+  if (
+    needs.includes('short-delays') &&
+    [...background, ...phases.flatMap(({ faults }) => faults)].some(outlastsTcp)
+  )
     throw createSkipError(name, 'would delay packets until TCP gives up with these settings', remedy);
 }
 

@@ -1,21 +1,22 @@
-/** Extends the built-in rolling restart to every node of a cluster. */
+/** Extends a scenario with `adapt: [each-follower]`, such as a rolling restart, to every node of a cluster. */
 import type { ScenarioBody } from '../../base/model.ts';
 import { asClusterSystem } from '../../base/subject.ts';
+import { FOLLOWER_TARGET_NAME } from '../../catalogue/patterns/topology.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
-import { isBuiltInScenarioFile } from './find.ts';
 import type { ParsedScenario } from './parse.ts';
 
-/** Repeats the first phase of `restart-in-turn` for each follower. Other scenarios are returned unchanged. */
 export function repeatForEachFollower(
-  { body, source }: ParsedScenario,
+  { body }: ParsedScenario,
   { members, patterns }: ResolvedRealSystems,
 ): ScenarioBody {
-  if (source.name !== 'restart-in-turn' || !isBuiltInScenarioFile(source.file)) return body;
-  const stores = asClusterSystem(patterns.at(-1))?.stores ?? [];
-  const first = body.phases[0]!;
-  const turns = Array.from({ length: members - stores.length - 1 }, (_, i) => ({
-    ...first,
-    name: `${first.name}-${i + 1}`,
-  }));
-  return { ...body, phases: [...turns, ...body.phases.slice(1)] };
+  const cluster = asClusterSystem(patterns.at(-1));
+  if (!cluster || !body.adapt?.includes('each-follower')) return body;
+  const followers = members - (cluster.stores?.length ?? 0) - 1;
+  const phases = body.phases.flatMap((phase) => {
+    const targets = phase.faults.flatMap(({ node, from, to }) => [node, from, to].flat());
+    if (!targets.includes(FOLLOWER_TARGET_NAME)) return [phase];
+    return Array.from({ length: followers }, (_, i) => ({ ...phase, name: `${phase.name}-${i + 1}` }));
+  });
+  // Planning reports that a cluster has no follower to strike.
+  return phases.length > 0 ? { ...body, phases } : body;
 }

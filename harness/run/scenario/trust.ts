@@ -1,4 +1,4 @@
-/** Gives the built-in scenarios the time to judge `suspicion-ends`. */
+/** Gives a scenario with `adapt: [settling]` the time to judge `suspicion-ends`. */
 import type { Ms, Scenario } from '../../base/model.ts';
 import { faults as builtInFaults } from '../../catalogue/faults/index.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
@@ -7,20 +7,7 @@ import { listTrustSettings } from '../../judge/scoring/trust/settings.ts';
 import type { AdaptedScenario } from './adapt.ts';
 import { expandScenarioFaults, type FaultDefinitionsByName } from './fault-events.ts';
 import { computePossibleFaultPeriods } from './fault-times.ts';
-import { isBuiltInScenarioFile } from './find.ts';
 import { planPhases } from './plan.ts';
-
-/** The built-in scenarios for detectors and protocols whose description says that a node comes back. */
-const SCENARIOS_WITH_REJOIN = new Set([
-  'flapping-node',
-  'islands',
-  'isolation-in-turn',
-  'long-isolation',
-  'restart-storm',
-  'rolling-restart',
-  'shutdown',
-  'split',
-]);
 
 /** The time for a fault to end late, and for a node to get ready. A judgement call. */
 const SETTLING_MARGIN_MS: Ms = 5000;
@@ -32,14 +19,15 @@ const SETTLING_MARGIN_MS: Ms = 5000;
 export function addSettlingPhase(
   adapted: AdaptedScenario,
   systems: ResolvedRealSystems | undefined,
+  ownFaults: FaultDefinitionsByName,
 ): AdaptedScenario {
   const { scenario, atOwnInterval } = adapted;
-  if (!SCENARIOS_WITH_REJOIN.has(scenario.name) || !isBuiltInScenarioFile(scenario.file)) return adapted;
+  if (!scenario.adapt?.includes('settling')) return adapted;
   const clusters = listTrustSettings(scenario, systems).filter(({ settings }) => !settings.lacksTrustPattern);
   if (clusters.length === 0) return adapted;
   const allowance = Math.max(...clusters.map(({ settings }) => settings.allowance));
   const margin = SETTLING_MARGIN_MS + scenario.heartbeat.interval;
-  const missing = Math.ceil(allowance + margin - computeCalmTime(scenario));
+  const missing = Math.ceil(allowance + margin - computeCalmTime(scenario, ownFaults));
   if (missing <= 0) return adapted;
   const settling = { name: 'settling', for: missing, score: false, faults: [], expect: [] };
   const { background, phases } = scenario.timesWithoutLimits ?? atOwnInterval;
@@ -51,10 +39,11 @@ export function addSettlingPhase(
 }
 
 /** Returns the time that a trial is sure to have left when its faults, and the backoff after them, are over. */
-function computeCalmTime(scenario: Scenario): Ms {
+function computeCalmTime(scenario: Scenario, ownFaults: FaultDefinitionsByName): Ms {
   const phases = planPhases(scenario, []);
   const withoutNetwork = { ...scenario, background: [] };
-  const { faults } = expandScenarioFaults(withoutNetwork, phases, builtInFaults as FaultDefinitionsByName);
+  const definitions = { ...builtInFaults, ...ownFaults } as FaultDefinitionsByName;
+  const { faults } = expandScenarioFaults(withoutNetwork, phases, definitions);
   const ends = faults.flatMap((fault) => {
     const { phase, sample } = fault;
     const { times } = computePossibleFaultPeriods([fault], phase.until - phase.from, 0);

@@ -1,5 +1,4 @@
 /** The rules on how the delay between a client's attempts grows, and starts again. */
-import { BACKOFF_SCENARIO } from '../../../base/backoff.ts';
 import { targetsLinks } from '../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import { getRecoveryLimit, requireConnectionSystem } from '../../../base/subject.ts';
@@ -23,7 +22,8 @@ export const BACKOFF_CAPPED_RULE: ConnectionRuleDefinition = defineConnectionRul
   demand: 'the delay between attempts stays within the recovery limit',
   level: 'warn',
   appliesTo: 'own-client',
-  scenario: BACKOFF_SCENARIO,
+  scenario: 'two-hour-outage',
+  needsSimulation: true,
   judge: (history) =>
     combineOccasions(
       history.clients.flatMap((client) =>
@@ -55,7 +55,8 @@ export const BACKOFF_RESETS_RULE: ConnectionRuleDefinition = defineConnectionRul
   demand: 'the backoff starts again after a stable connection',
   level: 'warn',
   appliesTo: 'own-client',
-  scenario: BACKOFF_SCENARIO,
+  scenario: 'two-hour-outage',
+  needsSimulation: true,
   judge: (history) =>
     combineOccasions(
       history.clients.map((client) => judgeReset(history, client)),

@@ -1,5 +1,5 @@
 /** The rule that a client ends its unanswered attempts itself. */
-import { BACKOFF_SCENARIO, MAX_BROWSER_HANDSHAKE_MS } from '../../../base/backoff.ts';
+import { MAX_BROWSER_HANDSHAKE_MS } from '../../../base/backoff.ts';
 import { targetsLinks } from '../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import { isPageSystem } from '../../../base/subject.ts';
@@ -17,7 +17,8 @@ export const CONNECT_DEADLINE_RULE: ConnectionRuleDefinition = defineConnectionR
   demand: 'a client ends an unanswered attempt itself',
   level: 'warn',
   appliesTo: 'own-client',
-  scenario: BACKOFF_SCENARIO,
+  scenario: 'two-hour-outage',
+  needsSimulation: true,
   judge: judgeDeadlines,
 });
 

@@ -9,7 +9,7 @@ import { ConnectionHistory } from './history.ts';
 
 export type ConnectionRuleDefinition = RuleDefinition<ConnectionRule>;
 
-interface ConnectionRuleOptions extends Pick<RuleDefinition, 'level' | 'scenario'> {
+interface ConnectionRuleOptions extends Pick<RuleDefinition, 'level' | 'scenario' | 'needsSimulation'> {
   /** What must hold, in lower case. Reports show it after the rule's name, and results store it. */
   readonly demand: string;
   /**
@@ -32,11 +32,12 @@ interface ConnectionRuleOptions extends Pick<RuleDefinition, 'level' | 'scenario
 const histories = new WeakMap<RecordedTrial, ConnectionHistory>();
 
 export function defineConnectionRule(options: ConnectionRuleOptions): ConnectionRuleDefinition {
-  const { demand, level, scenario, shown = 'if-violated' } = options;
+  const { demand, level, scenario, needsSimulation, shown = 'if-violated' } = options;
   return {
     family: 'connection',
     level,
     scenario,
+    needsSimulation,
     shown,
     plan: ({ candidate }) =>
       candidate.pattern?.kind === 'connection' ? { demand, settings: {} } : undefined,

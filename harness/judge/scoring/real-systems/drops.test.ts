@@ -9,9 +9,13 @@ test.each([
   ['a simulation', { mode: 'virtual' }, true, 10_000, false],
 ])(
   'a late reconnect advises a longer wait only if flatline cut it short: %s',
-  (_, system, isBuiltIn, at, advises) => {
+  (_, system, hasLimit, at, advises) => {
     const pattern = { kind: 'connection', heartbeat: { interval: 1000 }, timeout: 1000, ...system };
-    const plan = { pattern, scenario: { isBuiltIn }, phases: [{ name: 'recovery', from: 0 }] };
+    const plan = {
+      pattern,
+      scenario: { adapt: hasLimit && ['recovery-limit'] },
+      phases: [{ name: 'recovery', from: 0 }],
+    };
     const expectation = { opinion: 'trust', phase: 'recovery', from: 10_000, until: 12_000 };
     const { description } = describeConnectionViolation(
       expectation,

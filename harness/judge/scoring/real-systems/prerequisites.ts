@@ -1,69 +1,18 @@
-/** Finds the results in the suites `connection` and `cluster` that follow from the failure of a more basic scenario. */
-import { isInvariant } from '../../../base/model.ts';
+/** Finds the results that follow from the failure of a more basic scenario, which the key `buildsOn` names. */
+import { isInvariant, type PlannedScenario, type Scenario } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ScenarioResult } from '../../../base/result.ts';
-
-/** The scenarios that add something to `silent`, and expect the same detection. */
-const BASED_ON_SILENT = ['silent-sending', 'silent-receiving', 'frozen', 'sleep', 'clock-back', 'reconnect'];
-
-/** The scenarios that assume a connection which stays up without a fault. */
-const BASED_ON_IDLE = [
-  'silent',
-  ...BASED_ON_SILENT,
-  'only-sends',
-  'only-receives',
-  'jitter',
-  'slow-upload',
-  'slow-download',
-  'short-stall',
-  'client-stall',
-  'server-stall',
-  'clock-forward',
-  'hidden',
-  'hidden-sending',
-  'page-freeze',
-  'offline',
-  'reset-mid-ping',
-  'server-restart',
-  'deployment',
-  'long-outage',
-  'two-hour-outage',
-  'no-answer',
-  'slow-handshake',
-  'reset-backlog',
-  'accept-and-close',
-  'nat',
-  'idle-timeout',
-  'fifty-reconnects',
-  'many-clients',
-  'handshake-steps',
-  'heartbeat-steps',
-  'reconnect-steps',
-  'call-steps',
-  'call-after-outage',
-  'page-event-steps',
-  'day',
-];
-
-/** The scenario of the suite `cluster` that has no fault. */
-const CLUSTER_IDLE = 'cluster-idle';
-
-/** Returns the name of the scenario without faults on which a scenario builds, if there is one. */
-function findIdleName({ name, isTimedForCluster }: ScenarioResult): string | undefined {
-  if (isTimedForCluster) return name === CLUSTER_IDLE ? undefined : CLUSTER_IDLE;
-  return BASED_ON_IDLE.includes(name) ? 'idle' : undefined;
-}
 
 /** Returns the run without faults in which all configurations of a scenario failed, if there is one. */
 function findFailedIdle(
   scenario: ScenarioResult,
   scenarios: readonly ScenarioResult[],
 ): ScenarioResult | undefined {
-  const name = findIdleName(scenario);
-  if (name === undefined) return undefined;
   const rows = scenario.rows.filter(({ modelOf }) => modelOf === undefined);
-  return listSiblingsNamed(name, scenario, scenarios).find((idle) =>
-    rows.every(({ label }) => listViolations(idle).some(({ row }) => row === label)),
+  return listPrerequisites(scenario, scenarios).find(
+    (idle) =>
+      idle.faults?.length === 0 &&
+      rows.every(({ label }) => listViolations(idle).some(({ row }) => row === label)),
   );
 }
 
@@ -83,12 +32,20 @@ export function voidDependentPasses(scenarios: readonly ScenarioResult[]): Scena
 /** Whether a scenario has passed, but a run without faults that has not ended can still void the pass. */
 export function awaitsPrerequisite(
   scenario: ScenarioResult,
-  unfinished: readonly Pick<ScenarioResult, 'name' | 'project'>[],
+  unfinished: readonly Pick<PlannedScenario, 'name' | 'project' | 'scenario'>[],
 ): boolean {
-  const { project, checks, invalid } = scenario;
+  const { project, checks, invalid, buildsOn = [] } = scenario;
   const hasPassed = invalid.length === 0 && checks.every(({ verdict }) => verdict === 'pass');
-  const idleName = findIdleName(scenario);
-  return hasPassed && unfinished.some((other) => other.name === idleName && other.project === project);
+  return (
+    hasPassed &&
+    unfinished.some(
+      (other) => buildsOn.includes(other.name) && other.project === project && isIdle(other.scenario),
+    )
+  );
+}
+
+function isIdle({ chaos, background, phases }: Scenario): boolean {
+  return !chaos && background.length === 0 && phases.every(({ faults }) => faults.length === 0);
 }
 
 /** Returns the more basic scenario whose failure explains that of a scenario, if there is one. */
@@ -97,7 +54,7 @@ export function findFailedPrerequisite(
   scenarios: readonly ScenarioResult[],
 ): ScenarioResult | undefined {
   if (listViolations(scenario).length === 0) return undefined;
-  return findFailedIdle(scenario, scenarios) ?? findFailedSilent(scenario, scenarios);
+  return findFailedIdle(scenario, scenarios) ?? findMissedDetection(scenario, scenarios);
 }
 
 /** Replaces the hint of each scenario whose failure has another cause, because it would mislead. */
@@ -112,14 +69,13 @@ export function redirectHints(scenarios: readonly ScenarioResult[]): ScenarioRes
   });
 }
 
-/** Returns the run of `silent` that explains every violation of a scenario, if there is one. */
-function findFailedSilent(
+/** Returns the prerequisite whose missed detections explain every violation of a scenario, if there is one. */
+function findMissedDetection(
   scenario: ScenarioResult,
   scenarios: readonly ScenarioResult[],
 ): ScenarioResult | undefined {
-  if (!BASED_ON_SILENT.includes(scenario.name)) return undefined;
-  return listSiblingsNamed('silent', scenario, scenarios).find((silent) =>
-    listViolations(scenario).every((check) => listViolations(silent).some((cause) => explains(cause, check))),
+  return listPrerequisites(scenario, scenarios).find((basis) =>
+    listViolations(scenario).every((check) => listViolations(basis).some((cause) => explains(cause, check))),
   );
 }
 
@@ -131,21 +87,34 @@ function explains(cause: CheckResult, check: CheckResult): boolean {
   return isSevere(cause) || !isSevere(check);
 }
 
-/** Lists the scenarios with a name that are in the same project and directory as `sibling`. */
-function listSiblingsNamed(
-  name: string,
-  sibling: ScenarioResult,
+/** Two scenarios that build on each other would each leave their failures to the other, so neither counts. */
+function listPrerequisites(
+  dependent: ScenarioResult,
   scenarios: readonly ScenarioResult[],
 ): ScenarioResult[] {
   const folderOf = ({ file }: ScenarioResult): string => file.replace(/[^/\\]*$/, '');
   return scenarios.filter(
     (other) =>
-      other.name === name &&
+      dependent.buildsOn?.includes(other.name) &&
+      !reachesPrerequisite(other, dependent.name, scenarios) &&
       other.cluster === 'real' &&
-      other.virtualTime === sibling.virtualTime &&
-      other.project === sibling.project &&
-      folderOf(other) === folderOf(sibling),
+      other.virtualTime === dependent.virtualTime &&
+      other.project === dependent.project &&
+      (other.isBuiltIn || folderOf(other) === folderOf(dependent)),
   );
+}
+
+function reachesPrerequisite(
+  start: ScenarioResult,
+  name: string,
+  scenarios: readonly ScenarioResult[],
+): boolean {
+  const reached = new Set(start.buildsOn);
+  for (const basis of reached) {
+    const further = scenarios.flatMap((other) => (other.name === basis && other.buildsOn) || []);
+    for (const next of further) reached.add(next);
+  }
+  return reached.has(name);
 }
 
 /**

@@ -21,9 +21,9 @@ interface StruckNode {
  */
 export function findMovingTarget(
   nodes: string | readonly string[],
-  { groups, name, isBuiltIn }: Pick<Scenario, 'groups' | 'name' | 'isBuiltIn'>,
+  { groups, needs }: Pick<Scenario, 'groups' | 'needs'>,
 ): Expectation['movingTarget'] {
-  if (isBuiltIn && name === 'coordinator-freeze') return 'coordinator';
+  if (needs?.includes('coordinator') && nodes === 'observer') return 'coordinator';
   const isMoving = nodes === LEADER_TARGET_NAME || nodes === FOLLOWER_TARGET_NAME;
   return isMoving && !(nodes in groups) ? nodes : undefined;
 }

@@ -1,5 +1,4 @@
 /** Says why a rule was not judged, and what would judge it. */
-import { BACKOFF_SCENARIO } from '../../../base/backoff.ts';
 import { type Invariant, RULE_NAMES } from '../../../base/model.ts';
 import type { UncheckedRule } from '../../../base/result/checks.ts';
 import { getReasonText } from '../../../base/result/not-judged.ts';
@@ -42,5 +41,5 @@ export function describeWhatWouldJudge(
   if (!needsScenario || scenario === undefined) return remedy;
   if (scenarioNames.includes(scenario)) return why;
   if (skippedNames.includes(scenario)) return `${scenario} was skipped`;
-  return scenario === BACKOFF_SCENARIO ? `run ${scenario} --simulate` : remedy;
+  return getRuleDefinition(name).needsSimulation ? `run ${scenario} --simulate` : remedy;
 }

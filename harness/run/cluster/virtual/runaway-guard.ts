@@ -1,5 +1,4 @@
 /** Ends a trial whose programs have run away, because simulating them further would take too long. */
-import { BACKOFF_SCENARIO } from '../../../base/backoff.ts';
 import { getSendingNode } from '../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import { getStormLimit, STORM_WINDOW_MS } from '../../../base/storm.ts';
@@ -71,8 +70,7 @@ export class RunawayGuard {
 
   #countOutageRetry(node: NodeId): void {
     const { scenario, phases } = this.#simulation.plan;
-    if (scenario.name !== BACKOFF_SCENARIO || this.#simulation.now() < phases.at(-1)!.from) return;
-    // A user's scenario of the same name may still have something to check.
+    if (!scenario.adapt?.includes('retry-limit') || this.#simulation.now() < phases.at(-1)!.from) return;
     if (scenario.phases.at(-1)!.expect.length > 0) return;
     const count = (this.#outageRetries.get(node) ?? 0) + 1;
     this.#outageRetries.set(node, count);

@@ -107,14 +107,16 @@ function withSearchDuration(
   const promises = patterns.map((pattern) =>
     pattern.kind === 'connection' ? pattern.heartbeat.interval + pattern.timeout : 0,
   );
-  const { aim } = adapted.scenario.chaos!;
+  const { aim, ...stated } = adapted.scenario.chaos!;
   const isLive = !patterns.some(isInVirtualTime);
   const getVirtualWindow = (promise: Ms): Ms =>
     isCallTarget(aim) ? getCallWindow(aim, promise) : getAimWindow(promise);
   const getWindow = isLive ? getLiveAimWindow : getVirtualWindow;
   const window = aim ? getWindow(Math.max(...promises)) : FAULT_WINDOW_IN_BOUNDS * detection;
   const length = window + recovery + detection;
-  rejectIfHeartbeatTooSlow(adapted.scenario, length, patterns);
+  // Bounds that the scenario states are its own mistake, and not that of a slow heartbeat.
+  if (stated.detection === undefined && stated.recovery === undefined)
+    rejectIfHeartbeatTooSlow(adapted.scenario, length, patterns);
   if (adapted.scenario.warmup + length > MAX_TRIAL_MS) {
     const bounds = `bounds of ${formatDuration(detection)} and ${formatDuration(recovery)}`;
     const message = `${bounds} make a trial longer than 24h; set a shorter \`chaos.detection\` and \`chaos.recovery\``;

@@ -1,0 +1,30 @@
+/** The values of the scenario keys `needs` and `adapt`, with the text that the reference shows. */
+
+export const SCENARIO_NEEDS = {
+  watcher: 'A connection system whose `watchers` is not empty.',
+  timeout: 'A connection system with a known timeout.',
+  'short-delays': 'Settings with which no latency exceeds 7 minutes, at which TCP gives up.',
+  peers: 'A cluster of two nodes or more. A single node is an error.',
+  leader: 'A cluster that elects a leader.',
+  coordinator:
+    'A cluster with a store, or without elections. Only the nodes that monitor a paused `observer` must suspect it.',
+  simulation: 'A simulated run, even if you name the scenario.',
+} as const;
+
+export const SCENARIO_ADAPTATIONS = {
+  'recovery-limit':
+    'A connection system’s recovery limit replaces each deadline for trust, if it is declared or the run is simulated.',
+  'optional-silence':
+    'Without a watcher or a known timeout, a refusal or a FIN replaces each silence, and a page keeps its address. Without the timeout, delays are at most 250 ms.',
+  'untimed-silence': 'Without a known timeout, a phase that expects a suspicion lasts five minutes.',
+  'server-timeout': 'The last phase outlasts `serverTimeout` if the client sends no heartbeats.',
+  'optional-traffic': 'An end that cannot send runs without its traffic.',
+  'optional-replies': 'The same, but only if the built-in server has a `message` and no `serverTimeout`.',
+  'retry-limit': 'A simulated last phase without expectations ends after 500 attempts to connect.',
+  'each-follower': 'A phase that strikes `follower` is repeated for each one.',
+  settling: 'A cluster gets an unscored last phase, in which its suspicions must end.',
+  'three-trials': 'Simulated programs get at least three trials by default, which may be identical.',
+} as const;
+
+export type ScenarioNeed = keyof typeof SCENARIO_NEEDS;
+export type ScenarioAdaptation = keyof typeof SCENARIO_ADAPTATIONS;
