@@ -8,7 +8,7 @@ import { createSocket } from 'node:dgram';
 import { readFileSync } from 'node:fs';
 
 const PORT = 7000;
-const INTERVAL_MS = 100;
+const INTERVAL_MS = Number(process.env.INTERVAL_MS ?? 100);
 const { BUG, TIMEOUT_MS } = process.env;
 const peers = JSON.parse(readFileSync('peers.json', 'utf8'));
 const self = process.argv[2];
