@@ -12,6 +12,7 @@ import {
 import { type Candidate, type PlannedScenario, toPlannedTrials } from '../../../harness/base/model.ts';
 import { messageWithSourceLocation } from '../../../harness/base/util/error-place.ts';
 import type { ParsedSourceFile } from '../../../harness/base/util/source-file.ts';
+import { supplyTrialClock } from '../../../harness/judge/candidates/clock/supply.ts';
 import { buildContractChecks } from '../../../harness/judge/candidates/contract/index.ts';
 import { evaluateClause, formatVerdictSummary } from '../../../harness/judge/candidates/contract/verdicts.ts';
 import { createCandidate } from '../../../harness/judge/candidates/create.ts';
@@ -57,7 +58,8 @@ async function checkAnswer({ answer, trials }: ExerciseCheckRequest): Promise<Ex
 }
 
 async function buildCandidate(answer: ExerciseSolution, interval: number): Promise<Candidate> {
-  if ('file' in answer) registerReaderDetector(answer.file, () => evaluateReaderFile(answer.file));
+  if ('file' in answer)
+    registerReaderDetector(answer.file, () => supplyTrialClock(evaluateReaderFile(answer.file)));
   const definition = await loadDetector({ detector: 'fixed' });
   const [label, params] =
     'file' in answer

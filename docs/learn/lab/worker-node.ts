@@ -6,7 +6,6 @@ import fixed from '../../../detectors/fixed.ts';
 import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
 import { type DetectorDefinition, withWrapperParams } from '../../../harness/base/detector.ts';
 import { getErrorMessage } from '../../../harness/base/util/errors.ts';
-import { supplyTrialClock } from '../../../harness/judge/candidates/clock/supply.ts';
 import { Replay } from '../../../harness/judge/candidates/replay.ts';
 
 let readerDetector: { readonly file: string; definition?: DetectorDefinition } | undefined;
@@ -14,7 +13,7 @@ let readerDetector: { readonly file: string; definition?: DetectorDefinition } |
 /** Loads the reader's detector, which `loadDetector` then returns instead of the fixed timeout. */
 export function registerReaderDetector(file: string, load: () => DetectorDefinition): void {
   readerDetector = { file };
-  readerDetector.definition = supplyTrialClock(load());
+  readerDetector.definition = load();
 }
 
 /** A stand-in that always reports 0 bytes, because no exercise checks a detector's memory. */
