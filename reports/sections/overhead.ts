@@ -4,6 +4,7 @@
  */
 import type { MeasuredOverhead } from '../../harness/base/measured.ts';
 import type { Traffic } from '../../harness/base/result/row.ts';
+import { formatList } from '../../harness/base/util/text.ts';
 import type { WireTransport } from '../../harness/base/wire.ts';
 import {
   countClusterLinks,
@@ -43,15 +44,18 @@ export function buildTrafficFacts(group: ScenarioGroup): LabelledValue[] {
 }
 
 function buildLinkFacts(traffic: Traffic, { scenarios, configurations }: ScenarioGroup): LabelledValue[] {
-  const { bytesPerSecond, qualifier } = chooseHeadlineTraffic(configurations);
+  const { kind, bytesPerSecond, qualifier } = chooseHeadlineTraffic(configurations);
   const perLink = bytesPerSecond(traffic);
   const interval = formatHeartbeatInterval(scenarios[0]!.interval);
+  const transports = [...new Set(scenarios.map(({ transport }) => transport))];
+  const transport = transports.length > 1 ? `mean of ${formatList(transports)}` : transports.join();
+  const setup = kind === 'datagram' ? `, every ${interval}` : ` (${interval} interval, ${transport})`;
   const star = formatByteRate(perLink * countClusterLinks('star', EXTRAPOLATED_CLUSTER_SIZE));
   const allToAll = formatByteRate(perLink * countClusterLinks('all-to-all', EXTRAPOLATED_CLUSTER_SIZE));
   return [
     [
       'overhead per link',
-      `${formatMessageRate(traffic.messages)}, ${formatByteRate(perLink)} ${qualifier}, every ${interval}`,
+      `${formatMessageRate(traffic.messages)}, ${formatByteRate(perLink)} ${qualifier}${setup}`,
     ],
     [`for ${EXTRAPOLATED_CLUSTER_SIZE} nodes`, `${star} as a star, ${allToAll} all-to-all (extrapolated)`],
   ];

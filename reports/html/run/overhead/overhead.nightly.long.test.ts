@@ -90,8 +90,8 @@ describeInChromium((openPage) => {
       ['every 100 ms fixed 950ms', 'lossy', '920 B/s TCP 1.7 kB/s', '5.0 kB/s 10 msg/s'],
       ['every 250 ms fixed 2400ms', 'lossy', '368 B/s TCP 672 B/s', '2.0 kB/s 4 msg/s'],
     ]);
-    expect(rows[0]![6]).toBe('491 kB/s 990 msg/s');
-    expect(rows[0]![7]).toMatch(/^49 MB\/s /);
+    expect(rows[0]![6]).toBe('91 kB/s 990 msg/s');
+    expect(rows[0]![7]).toMatch(/^9\.1 MB\/s /);
     expect(await page.locator('.links .winner:visible th').innerText()).toContain('every 100 ms');
     expect(problems).toEqual([]);
   });
@@ -110,7 +110,7 @@ describeInChromium((openPage) => {
 
   test('extrapolates to any number of nodes as the other reports do, and ignores impossible ones', async () => {
     const { page, problems } = await openPage(single.read('report.html'));
-    const { wireBytes, messages } = single.result.scenarios[0]!.rows[0]!.figures.traffic!;
+    const { messages } = single.result.scenarios[0]!.rows[0]!.figures.traffic!;
     const field = page.getByRole('spinbutton', { name: 'Nodes' });
     const clusterCells = async () => (await rowsOf(page, '.links'))[0]!.slice(-2);
     for (const nodes of [2, 3, 15, 203, 20_000]) {
@@ -118,7 +118,7 @@ describeInChromium((openPage) => {
       const cells = await clusterCells();
       const links = [countClusterLinks('star', nodes), countClusterLinks('all-to-all', nodes)];
       expect(cells.map((cell) => `${cell.split('/s')[0]}/s`)).toEqual(
-        links.map((count) => formatByteRate(count * wireBytes)),
+        links.map((count) => formatByteRate(count * messages * 92)),
       );
       expect(cells[0]).toContain(formatMessageRate(links[0]! * messages));
       expect(await page.locator('.links thead').innerText()).toContain(
@@ -157,7 +157,7 @@ describeInChromium((openPage) => {
     const files = await renderReportFiles({ ...buildRunReport(sweep.result), measured }, ['html']);
     const { page } = await openPage(files['report.html']!);
     expect(await rowsOf(page, '.cards > :nth-child(2)')).toEqual([
-      ['fixed', '2–28 ns', '141 B–11 kB', '1.1 MB'],
+      ['fixed', 'under 1 µs', '141 B–11 kB', '1.1 MB'],
     ]);
     expect(await page.locator('.cards').innerText()).toContain(
       `Not measured for ${long}: the run was interrupted.`,
