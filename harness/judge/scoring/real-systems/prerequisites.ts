@@ -3,29 +3,49 @@ import { isInvariant, type PlannedScenario, type Scenario } from '../../../base/
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ScenarioResult } from '../../../base/result.ts';
 
-/** Returns the run without faults in which all configurations of a scenario failed, if there is one. */
+/** Returns the run without faults in which all these systems of a scenario failed, if there is one. */
 function findFailedIdle(
   scenario: ScenarioResult,
+  systems: readonly string[],
   scenarios: readonly ScenarioResult[],
 ): ScenarioResult | undefined {
-  const rows = scenario.rows.filter(({ modelOf }) => modelOf === undefined);
   return listPrerequisites(scenario, scenarios).find(
     (idle) =>
       idle.faults?.length === 0 &&
-      rows.every(({ label }) => listViolations(idle).some(({ row }) => row === label)),
+      systems.every((label) => listViolations(idle).some(({ row }) => row === label)),
   );
 }
 
-/** Makes the checks of each scenario inconclusive that passed although the one without faults failed. */
+function listSystems({ rows }: ScenarioResult): string[] {
+  return rows.filter(({ modelOf }) => modelOf === undefined).map(({ label }) => label);
+}
+
+/** Includes the checks of the system's model. */
+function listChecksOf(system: string, { rows, checks }: ScenarioResult): CheckResult[] {
+  const model = rows.find(({ modelOf }) => modelOf === system);
+  return checks.filter(({ row }) => row === system || row === model?.label);
+}
+
+function listPassingSystems(scenario: ScenarioResult): string[] {
+  return listSystems(scenario).filter((system) =>
+    listChecksOf(system, scenario).every(({ verdict }) => verdict === 'pass'),
+  );
+}
+
+/** Makes the checks of each system inconclusive that passed a scenario, but failed the one without faults. */
 export function voidDependentPasses(scenarios: readonly ScenarioResult[]): ScenarioResult[] {
   return scenarios.map((scenario) => {
-    const idle = findFailedIdle(scenario, scenarios);
-    if (!idle || scenario.checks.some(({ verdict }) => verdict !== 'pass')) return scenario;
-    const why = `a pass proves nothing while ${idle.title} fails`;
-    const checks = scenario.checks.map(
-      (check): CheckResult => ({ ...check, verdict: 'inconclusive', why, moreObservedTime: null }),
-    );
-    return { ...scenario, checks };
+    if (!scenario.buildsOn) return scenario;
+    const voided = new Map<CheckResult, CheckResult>();
+    for (const system of listPassingSystems(scenario)) {
+      const idle = findFailedIdle(scenario, [system], scenarios);
+      if (!idle) continue;
+      const why = `a pass proves nothing while ${idle.title} fails`;
+      for (const check of listChecksOf(system, scenario))
+        voided.set(check, { ...check, verdict: 'inconclusive', why, moreObservedTime: null });
+    }
+    if (voided.size === 0) return scenario;
+    return { ...scenario, checks: scenario.checks.map((check) => voided.get(check) ?? check) };
   });
 }
 
@@ -54,7 +74,9 @@ export function findFailedPrerequisite(
   scenarios: readonly ScenarioResult[],
 ): ScenarioResult | undefined {
   if (listViolations(scenario).length === 0) return undefined;
-  return findFailedIdle(scenario, scenarios) ?? findMissedDetection(scenario, scenarios);
+  return (
+    findFailedIdle(scenario, listSystems(scenario), scenarios) ?? findMissedDetection(scenario, scenarios)
+  );
 }
 
 /** Replaces the hint of each scenario whose failure has another cause, because it would mislead. */
