@@ -153,6 +153,8 @@ export interface ResolvedRealSystems {
   readonly slowest: Ms;
   /** The allowance of each system, or undefined if nothing is known about its timing. */
   readonly allowances: readonly (Ms | undefined)[];
+  /** The label of the system whose settings give relative durations their lengths (default: the largest of each). */
+  readonly timedFor?: string;
   /** Warnings about the settings file. */
   readonly warnings: readonly string[];
   /** How to run the models in place of the systems. Undefined unless every system has a model. */

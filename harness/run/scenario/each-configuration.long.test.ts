@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { answer, plan } from '../../dev/laws/answers.ts';
+import { answer, describePlan, plan } from '../../dev/laws/answers.ts';
 import { PAGE_WITHOUT_HEARTBEAT, writeSubject } from '../../dev/laws/questions.ts';
 
 const writeClient = (bug, timeout) => writeSubject({ kind: 'connection', bug, timeout }, 5000);
@@ -39,4 +39,16 @@ test('an unknown prerequisite is an error', async () => {
     code: 'invalid-scenario',
     message: expect.stringContaining('unknown scenario "idel"'),
   });
+});
+
+test('a long interval beside a long timeout skips no scenario that each runs alone', async () => {
+  const scenario = { warmup: '1s', duration: '100 promise', thresholds: { false_positives: '<= 0' } };
+  const rare = writeSubject({ kind: 'connection', bug: 'none', timeout: 0.01 }, 600_000);
+  const pair = [rare, writeClient('none', 120)];
+  const together = await plan(ask(scenario, ...pair));
+  for (const subject of pair) {
+    const alone = await plan(ask(scenario, subject));
+    const { label } = alone.candidates[0];
+    expect(describePlan(together, label)).toEqual(describePlan(alone, label));
+  }
 });

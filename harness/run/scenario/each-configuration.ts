@@ -31,8 +31,7 @@ export async function planEachConfiguration(
     }
   }
 
-  // The plan for the largest settings identifies the scenario, and decides the number and order of the trials.
-  const shared = await plan(selectSystems(systems, [...alone.keys()]));
+  const shared = await planTogether(selectSystems(systems, [...alone.keys()]), plan);
   const trials = countRepetitions(shared);
   const own: PlannedScenario[] = [];
   for (const [label, planned] of alone)
@@ -48,6 +47,19 @@ export async function planEachConfiguration(
     },
     ...(skippedRows.length > 0 && { skippedRows }),
   };
+}
+
+/**
+ * Returns the plan that identifies the scenario, and decides the number and order of the trials. It has the largest
+ * settings, unless one system's interval and another's timeout are too slow together.
+ */
+async function planTogether(systems: ResolvedRealSystems, plan: SystemPlanner): Promise<PlannedScenario> {
+  try {
+    return await plan(systems);
+  } catch (error) {
+    if (!(error instanceof InapplicableScenarioError)) throw error;
+    return plan({ ...systems, timedFor: systems.patterns[0]!.label });
+  }
 }
 
 /** Any other scenario is a benchmark: all systems meet the same faults, which are stretched for the slowest. */
