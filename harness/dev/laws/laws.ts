@@ -278,18 +278,21 @@ async function checkMergedAndRecovered(random: Rng, kind: SubjectKind): Promise<
 }
 
 /**
- * With all times and rates scaled, the verdicts stay, and the detection time scales.
+ * With all times and rates scaled, the verdicts stay, and the detection time scales. So does the time in which
+ * a detector is scored.
  *
  * Exceptions:
  * - TCP repeats a lost packet on its own timers, and timers have a resolution of 1 ms.
  * - Programs take a fixed time to start, so a crash meets another phase of their heartbeat, which moves its
  *   detection by up to one interval. A scenario must leave a fixed second for each restart.
+ * - After a reconnect, that phase also decides whether a silence just below the timeout is noticed. A program's
+ *   disturbances are therefore shorter than an interval, or longer than any timeout.
  * - The default recovery limit is 5 minutes, and the rules for connections have limits in seconds, such as the
  *   rate of a storm. They describe what servers and people bear, whatever the heartbeat.
  */
 async function checkTimeScales(random: Rng, kind: SubjectKind): Promise<void> {
   const subject = drawSubject(random, kind);
-  const writeScenario = drawScenario(random, kind);
+  const writeScenario = drawScenario(random, kind, kind === 'detector' ? undefined : [0.4, 6.1, 12.1]);
   const seed = random.below(1000);
   const answerAt = async (interval: number) => {
     const drawn = writeScenario(interval);
@@ -298,15 +301,20 @@ async function checkTimeScales(random: Rng, kind: SubjectKind): Promise<void> {
     const scenario = { ...drawn, thresholds: { ...drawn.thresholds, ...(kind === 'detector' && rate) } };
     const result = await answer({ kind, scenario, subjects: [writeSubject(subject, interval)], seed });
     const checks = result.checks.filter(({ rule }) => kind !== 'connection' || !isInvariant(rule));
-    return { verdicts: listVerdicts({ checks }), detection: readDetectionTime(result) / interval };
+    return {
+      verdicts: listVerdicts({ checks }),
+      detection: readDetectionTime(result) / interval,
+      observed: result.rows[0]!.figures.observedTime / interval,
+    };
   };
   const expected = await answerAt(1000);
   for (const interval of [100, 30_000]) {
-    const { verdicts, detection } = await answerAt(interval);
+    const { verdicts, detection, observed } = await answerAt(interval);
     const context = JSON.stringify({ subject, seed, scenario: writeScenario(interval) });
     expect(verdicts, context).toEqual(expected.verdicts);
     const difference = detection === expected.detection ? 0 : Math.abs(detection - expected.detection);
     expect(difference, context).toBeLessThan(kind === 'detector' ? 0.001 : 1);
+    if (kind === 'detector') expect(observed, context).toBeCloseTo(expected.observed, 2);
   }
 }
 
@@ -381,7 +389,10 @@ async function checkLongerTimeout(random: Rng, kind: SubjectKind): Promise<void>
 /**
  * A failure does not become a pass with a tighter threshold, or with more trials.
  *
- * Exception: near its limit, a rate or a quantile fails by chance in up to 5% of runs, which more trials correct.
+ * Exceptions:
+ * - Near its limit, a rate or a quantile fails by chance in up to 5% of runs, which more trials correct.
+ * - If a detector suspects live peers for over half of the time, its detection fails as not measured while most
+ *   crashes meet a suspicion. More trials can bring the crashes that measure it.
  */
 async function checkStricterQuestion(random: Rng, kind: SubjectKind): Promise<void> {
   const { question, interval } = drawQuestion(random, kind, 'broken');

@@ -49,8 +49,11 @@ export function drawSubject(random: Rng, kind: SubjectKind, health?: 'healthy' |
 export function writeSubject({ kind, bug, timeout }: Subject, interval: Ms): string {
   const settings = `timeout=${Math.round(timeout * interval)}ms`;
   switch (kind) {
-    case 'detector':
-      return `fixed:timeout=${Math.round(timeout * interval * ({ hasty: 0.15, blind: 100 }[bug] ?? 1))}ms`;
+    case 'detector': {
+      // A hasty detector suspects before every heartbeat, but for far less than half of the time.
+      const intervals = { hasty: 0.7 + timeout / 50, blind: 100 * timeout }[bug] ?? timeout;
+      return `fixed:timeout=${Math.round(intervals * interval)}ms`;
+    }
     case 'connection':
       return `${join(TESTING, 'subjects', 'login-client.js')}:interval=${interval}ms,${settings},bug=${bug}`;
     case 'cluster':
@@ -96,10 +99,17 @@ type TimeWriter = (intervals: number) => string;
 /**
  * Draws a scenario with one to three disturbances, a recovery and a silent crash. Returns it for any heartbeat
  * interval. Its limits are far from what the subjects achieve.
+ * @param lengths those that a disturbance can have, in heartbeat intervals
  */
-export function drawScenario(random: Rng, kind: SubjectKind): (interval: Ms) => ScenarioInput {
+export function drawScenario(
+  random: Rng,
+  kind: SubjectKind,
+  lengths: readonly number[] = [0.4, 3.1, 12.1],
+): (interval: Ms) => ScenarioInput {
   const node = kind === 'connection' ? 'server' : pick(random, ['n1', 'n2']);
-  const disturbances = Array.from({ length: 1 + random.below(3) }, () => drawDisturbance(random, kind, node));
+  const disturbances = Array.from({ length: 1 + random.below(3) }, () =>
+    drawDisturbance(random, kind, node, lengths),
+  );
   const isRelative = pick(random, [true, false]);
   return (interval) => {
     const time: TimeWriter = (count) =>
@@ -126,9 +136,14 @@ export function drawScenario(random: Rng, kind: SubjectKind): (interval: Ms) => 
 }
 
 /** A connection loses no packets here, because TCP repeats them on timers of its own. */
-function drawDisturbance(random: Rng, kind: SubjectKind, node: string): (time: TimeWriter) => FaultInput {
+function drawDisturbance(
+  random: Rng,
+  kind: SubjectKind,
+  node: string,
+  lengths: readonly number[],
+): (time: TimeWriter) => FaultInput {
   const start = 1.13 + random.below(4);
-  const length = pick(random, [0.4, 3.1, 12.1]);
+  const length = pick(random, lengths);
   const fault = pick(random, ['latency', 'pause', 'crash', 'partition', 'loss'] as const);
   const isConnection = kind === 'connection';
   return (time) => {
