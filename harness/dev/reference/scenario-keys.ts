@@ -60,8 +60,8 @@ export function renderScenarioKeysPage(): string {
     renderKeyTable(topLevel, new Set(sections.keys())),
     ...[...sections].flatMap(([parent, children]) => [`## ${parent}`, renderKeyTable(children)]),
     '## Needs and adaptations',
-    renderValueTable('needs', SCENARIO_NEEDS),
-    renderValueTable('adapt', SCENARIO_ADAPTATIONS),
+    renderValueList('needs', SCENARIO_NEEDS),
+    renderValueList('adapt', SCENARIO_ADAPTATIONS),
     '## Fault entries',
     'An entry of `faults` or `background` has the keys below, plus the [parameters of its fault](faults.md). A fault targets either nodes (`node`) or links (`from`, `to` and `ways`).',
     renderKeyTable(listSchemaKeys(faultEntrySchema())),
@@ -70,9 +70,9 @@ export function renderScenarioKeysPage(): string {
   ]);
 }
 
-function renderValueTable(key: string, meanings: Readonly<Record<string, string>>): string {
-  const rows = Object.entries(meanings).map(([value, meaning]) => [inlineCode(value), meaning]);
-  return renderMarkdownTable([inlineCode(key), 'meaning'], rows);
+function renderValueList(key: string, meanings: Readonly<Record<string, string>>): string {
+  const items = Object.entries(meanings).map(([value, meaning]) => `- ${inlineCode(value)}: ${meaning}`);
+  return [`The values of ${inlineCode(key)}:`, '', ...items].join('\n');
 }
 
 function faultEntrySchema(): JsonSchema {
