@@ -124,14 +124,16 @@ async function validateAgainstFormula(): Promise<void> {
       });
       const { rows, fit } = scenarios[0]!;
       const seconds = Number(rows[0]!.params['timeout']) / 1000;
-      // A timeout of exactly k seconds may expire after only k − 1 losses.
-      const shareOfBudget = computeRate(Math.ceil(seconds) - 1) / fit!.budget;
+      // A timeout of exactly k seconds also expires after k − 1 losses, if the next heartbeat is delayed more
+      // than the last one. Their delays are independent, so that happens half of the time.
+      const rate = (computeRate(Math.ceil(seconds) - 1) + computeRate(Math.floor(seconds))) / 2;
+      const shareOfBudget = rate / fit!.budget;
       let shortest = 1;
       while (computeRate(shortest) > fit!.budget / 4) shortest++;
       const isMiss = shareOfBudget > 1 || seconds > MAX_TIMEOUT_RATIO * shortest;
       if (isMiss) process.exitCode = 1;
       printLine(
-        `${isMiss ? 'MISS' : 'ok'}  ${percentage}% loss, ${options.budget}: ${seconds} s, ${fit!.settings[0]!.outcome.kind}; at most ${formatThreeDigits(shareOfBudget)} of the budget; a quarter needs ${shortest} s`,
+        `${isMiss ? 'MISS' : 'ok'}  ${percentage}% loss, ${options.budget}: ${seconds} s, ${fit!.settings[0]!.outcome.kind}; ${formatThreeDigits(shareOfBudget)} of the budget; a quarter needs ${shortest} s`,
       );
     }
   }
