@@ -7,14 +7,17 @@ import { resolveFalsePositiveBudget } from '../harness/judge/scoring/budget.ts';
 import { meetsBudget, reliesOnThresholds } from '../harness/judge/scoring/choice.ts';
 import { chooseDetectionStatistic } from '../harness/judge/scoring/detection-statistic.ts';
 import { hasSeveralRowIntervals } from '../harness/judge/scoring/row-pattern.ts';
-import { passesChecks, type ScenarioGroup } from '../harness/judge/scoring/summary.ts';
+import { passesChecks } from '../harness/judge/scoring/summary.ts';
+import { describeAdvantage } from './findings/advantage.ts';
+import { findConfigurationName } from './findings/ruled-out.ts';
+import type { FindingGroup } from './findings/statement.ts';
 import {
   formatFalsePositiveBudget,
   formatHeartbeatInterval,
   formatObservedLinkTime,
   formatRateValue,
 } from './quantities.ts';
-import { formatBestOfTried } from './ranking.ts';
+import { formatTried } from './ranking.ts';
 import { formatAbbreviatedList } from './text.ts';
 import { CRASH_NOUN, type FailureNoun, nameTimedFailure } from './timed-failure.ts';
 
@@ -23,22 +26,17 @@ export type WinnerFinding = Extract<
   { readonly kind: 'fastest without false positives' | 'fastest with few false positives' }
 >;
 
-/** The parts of a scenario group that are needed to describe a finding about it. */
-export type FindingGroup = Pick<ScenarioGroup, 'cluster' | 'scenarios' | 'configurations' | 'rateUnit'>;
-
 /**
  * Formats the headline that names the best configuration.
  * @param names the display names of the best configuration and of those that tie with it
- * @param whyOthersLost the reason, if the winner won only because all other configurations were ruled out
  */
 export function formatWinnerHeadline(
   finding: WinnerFinding,
   group: FindingGroup,
   names: readonly string[],
-  whyOthersLost?: string,
 ): string {
   const { settings: configurationCount, blind, observedTime } = finding;
-  const who = formatAbbreviatedList(names);
+  const who = nameWithFittedSetting(finding.candidate, names[0]!, group);
   const where = finding.group === undefined ? '' : ` in ${finding.group}`;
   const conditions = formatRunConditions(finding, group);
   const none = `no false positives in ${formatObservedLinkTime(observedTime, group.rateUnit)}`;
@@ -46,14 +44,25 @@ export function formatWinnerHeadline(
     return blind > 0
       ? `Only ${who} detected ${nameTimedFailure(group).many}${where}. It had ${none}${conditions}.`
       : `${who}${where} had ${none}${conditions}.`;
-  const claim = formatBestOfTried(group);
+  const best = `Best${where}: ${formatWinnerNames(names)}${conditions}.`;
+  return [best, describeAdvantage(finding.candidates, group) ?? []].flat().join(' ');
+}
+
+export function formatWinnerNames(names: readonly string[]): string {
+  return names.length > 1 ? `${formatAbbreviatedList(names)}, which tie` : names[0]!;
+}
+
+/**
+ * Says why a winner was chosen among several configurations.
+ * @param whyOthersLost the reason, if the winner won only because all other configurations were ruled out
+ */
+export function explainChoice(finding: WinnerFinding, group: FindingGroup, whyOthersLost?: string): string {
+  const among = `Among ${formatTried(group)}`;
+  const name = findConfigurationName(group, finding.candidate);
   if (isUnprovenSoleWinner(finding, group))
-    return `Best${where}: ${who}, ${claim}, as the only one with ${none}${conditions}.`;
-  if (whyOthersLost !== undefined)
-    return `Best${where}: ${who}, ${claim}${conditions}, because ${whyOthersLost}.`;
-  if (names.length > 1)
-    return `Best${where}: ${who}, which this run cannot tell apart, ${claim}${conditions}.`;
-  return `Best${where}: ${who}, ${claim}, ${describeCriterion(finding, group)}${conditions}.`;
+    return `${among}, only ${name} had no false positives in ${formatObservedLinkTime(finding.observedTime, group.rateUnit)}.`;
+  if (whyOthersLost !== undefined) return `Only ${name} is left, because ${whyOthersLost}.`;
+  return `${among}, ${name} is ${describeCriterion(finding, group)}.`;
 }
 
 /**
@@ -68,14 +77,13 @@ function describeCriterion({ candidate, passedChecks }: WinnerFinding, group: Fi
   const fasterOnePassed = group.configurations.some(
     (other) => best && other.mean !== null && other.mean < best.mean! && passesChecks(other),
   );
-  if (passedChecks && !fasterOnePassed) return 'as the fastest that passed all checks';
-  if (best && reliesOnThresholds(best))
-    return `as the fastest that meets ${FALSE_POSITIVE_THRESHOLDS_PHRASE}`;
+  if (passedChecks && !fasterOnePassed) return 'the fastest that passed all checks';
+  if (best && reliesOnThresholds(best)) return `the fastest that meets ${FALSE_POSITIVE_THRESHOLDS_PHRASE}`;
   const isWithin = !best || meetsBudget(best);
-  if (isWithin === false) return `though it has more than ${budget}`;
+  if (isWithin === false) return `the closest, though it has more than ${budget}`;
   return isWithin
-    ? `as the fastest with at most ${budget}`
-    : `as the fastest that may still meet the budget of ${budget}`;
+    ? `the fastest with at most ${budget}`
+    : `the fastest that may still meet the budget of ${budget}`;
 }
 
 /**
@@ -131,8 +139,8 @@ export function formatWinnerEvidence(finding: WinnerFinding, group: FindingGroup
     crashes > 0
       ? `detected ${formatAllCrashesPhrase(crashes, nameTimedFailure(group))} ${times}`
       : `would detect every crash ${times}`;
-  const isInHeadline = configurationCount === 1 || isUnprovenSoleWinner(finding, group);
-  if (isInHeadline) return detection;
+  const isCountStated = configurationCount === 1 || isUnprovenSoleWinner(finding, group);
+  if (isCountStated) return detection;
   const count = falsePositives > 0 ? pluralize(falsePositives, 'false positive') : 'no false positives';
   return `${detection}, with ${count} in ${formatObservedLinkTime(observedTime, group.rateUnit)}`;
 }
@@ -151,4 +159,9 @@ export function describeRateUpperBound({ atMost = 0 }: WinnerFinding, group: Fin
 export function formatAllCrashesPhrase(count: number, { one, many }: FailureNoun = CRASH_NOUN): string {
   if (count === 1) return `the ${one}`;
   return count === 2 ? `both ${many}` : `all ${count.toLocaleString('en')} ${many}`;
+}
+
+/** A fitted configuration is named after its detector alone, which says too little if it is the only one. */
+export function nameWithFittedSetting(label: string, name: string, { scenarios }: FindingGroup): string {
+  return scenarios[0]?.fit ? label : name;
 }

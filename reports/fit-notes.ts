@@ -30,7 +30,7 @@ const VARIANT_PHRASES: Readonly<Record<MilderVariant, string>> = {
   'quiet start': 'faults after a quiet period',
 };
 
-const NOT_FITTED_REASONS: Readonly<Record<NotFittedReason, string>> = {
+const NOT_FITTED_REASONS: Readonly<Record<Exclude<NotFittedReason, 'reference'>, string>> = {
   'no grid': 'the definition has no `grid` or `family`',
   'all parameters set': 'you set every parameter that can be tuned',
   'model of a system': 'a model keeps the settings of its system; use flatline tune --system',
@@ -154,7 +154,9 @@ function listProblems({ outcome, heldOut = [], configuration }: FittedConfigurat
     return `exceeded the budget on held-out trials with ${VARIANT_PHRASES[variant]}: ${rate}.`;
   });
   if (outcome.kind === 'not fitted')
-    return [`ran without fitting, because ${NOT_FITTED_REASONS[outcome.reason]}.`, ...problems];
+    return outcome.reason === 'reference'
+      ? problems
+      : [`ran without fitting, because ${NOT_FITTED_REASONS[outcome.reason]}.`, ...problems];
   if (outcome.kind === 'over budget')
     problems.push(
       `cannot both meet the budget and detect every crash: too many false positives remain in ${formatAbbreviatedList(outcome.scenarios)}. The fit keeps the fewest. Raise the budget, lengthen the crashes, or allow these suspicions with \`truth\`.`,

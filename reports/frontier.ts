@@ -7,13 +7,15 @@ import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../harness/base/util/text.ts';
 import type { LongerSimulation } from '../harness/judge/scoring/longer-simulation.ts';
 import { groupScenarios, type ScenarioGroup } from '../harness/judge/scoring/summary.ts';
-import { FALSE_POSITIVE_THRESHOLDS_PHRASE, formatAllCrashesPhrase } from './best.ts';
+import { FALSE_POSITIVE_THRESHOLDS_PHRASE, formatAllCrashesPhrase, formatWinnerNames } from './best.ts';
+import { describeAdvantage, describeBudgetBreach } from './findings/advantage.ts';
 import {
   adviseLongerSimulation,
   explainWhyNoRunDecides,
   type LongerRunAdvice,
   planSimulationOfLabels,
 } from './findings/longer-simulation.ts';
+import { findConfigurationName } from './findings/ruled-out.ts';
 import type { ResultWithFindings } from './findings/statement.ts';
 import { chooseHeadlineTraffic, type HeadlineTraffic } from './headline-traffic.ts';
 import {
@@ -24,12 +26,7 @@ import {
   formatObservedLinkTime,
   formatRateConfidenceInterval,
 } from './quantities.ts';
-import {
-  findTiedConfigurations,
-  formatBestOfTried,
-  formatTooBriefToRank,
-  isTooBriefToRank,
-} from './ranking.ts';
+import { findTiedConfigurations, formatTooBriefToRank, formatTried, isTooBriefToRank } from './ranking.ts';
 import { formatAbbreviatedList } from './text.ts';
 import { nameTimedFailure } from './timed-failure.ts';
 
@@ -50,34 +47,24 @@ export function describeIntervalSweep(
   const featured = findHeadlineStep(finding);
   const next = suggestLongerRun(context, run);
   const sentences = [
+    explainChoice(featured, context),
     describeEvidence(featured, context),
     describeOtherIntervals(featured, context),
-    ...listCaveats(context),
+    describeTrafficLimit(context),
+    ...describeUndecidableIntervals(context),
     next?.text,
   ];
   return {
-    text: formatHeadline(featured, context),
+    text: formatHeadline(featured, context, run),
     more: sentences.filter(Boolean).join(' '),
     ...(next?.command !== undefined && { command: next.command }),
   };
-}
-
-/** Says what qualifies the result of a sweep, for a report that shows the evidence as figures. */
-export function describeSweepCaveats(finding: IntervalSweepFinding, run: ResultWithFindings): string {
-  const context = createContext(finding, run);
-  const featured = findHeadlineStep(finding);
-  const cheaper = featured.best?.isDominated ? describeOtherIntervals(featured, context) : '';
-  return [cheaper, ...listCaveats(context), suggestLongerRun(context, run)?.text].filter(Boolean).join(' ');
 }
 
 function createContext(finding: IntervalSweepFinding, run: ResultWithFindings): Context {
   const allGroups = groupScenarios(run.scenarios);
   const groups = finding.steps.map((step) => allGroups.find(({ title }) => title === step.group)!);
   return { finding, groups, headlineTraffic: chooseSweepTraffic(finding, allGroups) };
-}
-
-function listCaveats(context: Context): string[] {
-  return [describeTrafficLimit(context), ...describeUndecidableIntervals(context)];
 }
 
 /**
@@ -135,32 +122,44 @@ export function describeFalsePositiveLimit({ byThresholds }: IntervalSweepFindin
   return byThresholds ? 'the thresholds' : 'the budget';
 }
 
-function formatHeadline(step: IntervalSweepStep, context: Context): string {
+function describeCriterion({ finding, groups }: Context): string {
+  return finding.byThresholds
+    ? `that meets ${FALSE_POSITIVE_THRESHOLDS_PHRASE}`
+    : `with at most ${formatFalsePositiveBudget(finding.budget, groups[0]!.rateUnit)}`;
+}
+
+function explainChoice(step: IntervalSweepStep, context: Context): string {
+  const { finding, groups } = context;
+  const group = groups[finding.steps.indexOf(step)]!;
+  if (step.verdict !== 'within budget' || isTooBriefToRank(group) || listWinners(step, context).length > 1)
+    return '';
+  return `Among ${formatTried(group)}, ${findStepWinnerName(step, groups)} is the fastest ${describeCriterion(context)}.`;
+}
+
+function formatHeadline(step: IntervalSweepStep, context: Context, run: ResultWithFindings): string {
   const { finding, groups } = context;
   const { group, budget, recommendedInterval } = finding;
   const where = group === undefined ? '' : ` in ${group}`;
   const heartbeat = `with a heartbeat every ${formatHeartbeatInterval(step.interval)}`;
-  const byThresholds = finding.byThresholds && step.verdict !== 'over budget';
-  const criterion = byThresholds
-    ? `that meets ${FALSE_POSITIVE_THRESHOLDS_PHRASE}`
-    : `with at most ${formatFalsePositiveBudget(budget, groups[0]!.rateUnit)}`;
+  const criterion = describeCriterion(context);
   const origin = groups[0]!.cluster;
   const name = findStepWinnerName(step, groups);
   const stepGroup = groups[finding.steps.indexOf(step)]!;
   if (step.verdict === 'within budget' && isTooBriefToRank(stepGroup))
     return `${formatTooBriefToRank(stepGroup, where)} So far, ${heartbeat}, ${name} is the fastest ${criterion} (${origin}).`;
-  const best = planStep(step, context).kind === 'decisive' ? 'Best so far' : 'Best';
-  const claim = formatBestOfTried(stepGroup);
-  const tied = listTiedNames(step, context);
-  if (tied.length > 0) {
-    const limit = recommendedInterval === undefined ? '' : ' under the traffic limit,';
-    return `${best}${where}${limit} ${heartbeat}: ${formatAbbreviatedList(tied)}, which this run cannot tell apart, ${claim} (${origin}).`;
-  }
-  if (recommendedInterval !== undefined)
-    return `${best}${where}: ${name} ${heartbeat}, ${claim}, as the fastest under the traffic limit ${criterion} (${origin}).`;
   switch (step.verdict) {
-    case 'within budget':
-      return `${best}${where} ${heartbeat}: ${name}, ${claim}, as the fastest ${criterion} (${origin}).`;
+    case 'within budget': {
+      const best = planStep(step, context).kind === 'decisive' ? 'Best so far' : 'Best';
+      const limit = recommendedInterval === undefined ? '' : ' under the traffic limit,';
+      const winners = listWinners(step, context);
+      const names = formatWinnerNames(winners.map((label) => findConfigurationName(stepGroup, label)));
+      const sentences = [
+        `${best}${where}${limit} ${heartbeat}: ${names} (${origin}).`,
+        describeAdvantage(winners, stepGroup),
+        describeBudgetBreach(winners, stepGroup, run.scenarios),
+      ];
+      return sentences.filter(Boolean).join(' ');
+    }
     case 'undecided':
       if (step.missing)
         return `No configuration can be chosen${where} ${heartbeat}: there are no valid results for ${formatAbbreviatedList(step.missing)}.`;
@@ -172,11 +171,10 @@ function formatHeadline(step: IntervalSweepStep, context: Context): string {
   }
 }
 
-/** Returns the names of the configurations that tie for the best at one heartbeat interval, if any do. */
-function listTiedNames(step: IntervalSweepStep, { finding, groups }: Context): string[] {
-  if (step.verdict !== 'within budget') return [];
-  const group = groups[finding.steps.indexOf(step)]!;
-  return findTiedConfigurations(group, finding.budget).map(({ name }) => name);
+/** Returns the labels of the best configurations at a heartbeat interval that is within the budget. */
+function listWinners(step: IntervalSweepStep, { finding, groups }: Context): string[] {
+  const tied = findTiedConfigurations(groups[finding.steps.indexOf(step)]!, finding.budget);
+  return tied.length > 0 ? tied.map(({ label }) => label) : [step.best!.candidate];
 }
 
 /**
@@ -208,7 +206,7 @@ function describeEvidence(step: IntervalSweepStep, context: Context): string {
   const cost = best.traffic
     ? `, using ${formatByteRate(bytesPerSecond(best.traffic))} per ${best.traffic.per} ${qualifier}`
     : '';
-  const subject = listTiedNames(step, context).length > 0 ? name : 'It';
+  const subject = listWinners(step, context).length > 1 ? name : 'It';
   return `${subject} detected ${formatAllCrashesPhrase(best.crashes, nameTimedFailure(groups[0]!))} (p50 ${formatMeasuredSeconds(best.p50)}${tail})${cost}.`;
 }
 
@@ -216,7 +214,10 @@ function describeEvidence(step: IntervalSweepStep, context: Context): string {
  * Describes the shortest and the longest heartbeat interval that meet the false-positive budget, to show how
  * detection time trades against traffic.
  */
-function describeOtherIntervals(featured: IntervalSweepStep, { finding, headlineTraffic }: Context): string {
+function describeOtherIntervals(
+  featured: IntervalSweepStep,
+  { finding, groups, headlineTraffic }: Context,
+): string {
   const { steps, statistic } = finding;
   // The sentence about a winner has already named the transport.
   const qualifier = featured.verdict === 'within budget' ? '' : ` ${headlineTraffic.qualifier}`;
@@ -231,8 +232,10 @@ function describeOtherIntervals(featured: IntervalSweepStep, { finding, headline
       : '';
     return `a ${formatHeartbeatInterval(step!.interval)} interval gives a ${statistic} of ${formatMeasuredSeconds(time)}${cost}`;
   });
-  const limit = finding.byThresholds ? 'thresholds' : 'false-positive budget';
-  const sentences = clauses.length > 0 ? [`With the same ${limit}, ${clauses.join(', while ')}.`] : [];
+  const limit = finding.byThresholds
+    ? 'the same thresholds'
+    : `at most ${formatFalsePositiveBudget(finding.budget, groups[0]!.rateUnit)}`;
+  const sentences = clauses.length > 0 ? [`With ${limit}, ${clauses.join(', while ')}.`] : [];
   const longer = withinBudget.find(({ interval }) => interval > featured.interval);
   if (featured.best?.isDominated && longer)
     sentences.push('A longer interval is therefore just as fast, with less traffic.');

@@ -54,10 +54,10 @@ describeInChromium((openPage) => {
     const { page, problems } = await open(valid);
     expect(await page.locator('h1').innerText()).toContain('Best: patient 3s');
     expect(await page.locator('.lead').innerText()).toContain('3.00 s');
-    expect(await page.locator('.trades tbody th').allInnerTexts()).toEqual(['patient 3s', 'fixed 300ms']);
+    expect(await page.locator('.ranking tbody th').allInnerTexts()).toEqual(['patient 3s', 'fixed 300ms']);
     expect(await page.locator('h2').allInnerTexts()).toEqual([
+      'Ranking',
       'Detection time against false positives',
-      'Configurations',
       'A typical false positive: fixed 300ms',
       'Sample size and warnings',
       'All metrics',
@@ -66,7 +66,7 @@ describeInChromium((openPage) => {
     expect(problems).toEqual([]);
   });
 
-  test('shows the winner of a sweep as figures, and switches the interval without JavaScript', async () => {
+  test('shows the winner of a sweep first, and switches the interval without JavaScript', async () => {
     const intervals = [50, 100];
     const scenarios = intervals.map((interval) => ({
       ...valid.scenarios[0]!,
@@ -77,8 +77,8 @@ describeInChromium((openPage) => {
     }));
     const html = await htmlOf(withFindings({ ...valid, scenarios }));
     const { page } = await openPage(html, 'light', { scripts: false });
-    const winners = page.locator('.chosen:visible, .trades .winner th:visible');
-    expect(await page.locator('.stats').innerText()).toMatch(/patient 3s.*in 5 link-hours/s);
+    const winners = page.locator('.chosen:visible, .ranking .winner th:visible');
+    expect(await page.locator('.ranking').innerText()).toMatch(/patient 3s.*Observed: 5 link-hours/s);
     expect(await winners.allInnerTexts()).toEqual(['patient 3s', 'patient 3s']);
     await page.getByRole('radio', { name: '50 ms' }).check();
     expect(await winners.allInnerTexts()).toEqual(['fixed 300ms', 'fixed 300ms']);

@@ -57,7 +57,7 @@ describeInChromium((openPage) => {
     const rows = page.locator('.overviews > table tbody tr:visible');
     expect(await rows.count()).toBeLessThanOrEqual(25);
     expect(await page.locator('.overviews > table thead a').count()).toBe(8);
-    expect(await page.locator('.trades tbody tr').count()).toBe(8);
+    expect(await page.locator('.ranking tbody tr').count()).toBe(8);
     await page.locator('.toggle label').click();
     expect(await rows.count()).toBe(60);
   });
@@ -91,7 +91,7 @@ describeInChromium((openPage) => {
     ]) {
       const { page } = await open(given);
       if (given === real)
-        expect(await page.locator('.trades tbody th').allInnerTexts()).toContain('model of redis-sentinel');
+        expect(await page.locator('.ranking tbody th').allInnerTexts()).toContain('model of redis-sentinel');
       await page.setViewportSize({ width: 390, height: 800 });
       await page.evaluate('for (const block of document.querySelectorAll("details")) block.open = true');
       expect(await page.evaluate<number>('document.documentElement.scrollWidth')).toBe(390);

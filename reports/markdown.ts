@@ -110,11 +110,14 @@ function renderFacts(facts: readonly LabelledValue[]): string {
   return items.map((item) => `- ${item}\n`).join('');
 }
 
-function renderCell({ text, small, mark = '', verdict, best, code }: TableCell): string {
+function renderCell({ text, small, mark = '', verdict, best, bar, code, detail }: TableCell): string {
   // Replace backticks and line breaks, which could end the code span.
   if (code) return `\`${escapeControlCharacters(text).replaceAll('`', 'ˋ').replaceAll('\n', ' ')}\``;
   const shown = withIcon(`${text} ${mark}`.trim(), verdict) + (small ? ` (${escapeMarkdown(small)})` : '');
-  return best ? `**${shown}**` : shown;
+  // In a table, a vertical bar ends the cell even inside a code span.
+  if (detail !== undefined)
+    return `${shown} ${renderCell({ text: detail, code: true }).replaceAll('|', '\\|')}`;
+  return best || bar !== undefined ? `**${shown}**` : shown;
 }
 
 const MAX_COLUMNS = 14;

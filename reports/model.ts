@@ -94,6 +94,10 @@ export interface TableCell {
   readonly text: string;
   /** Secondary text in small print, such as the value's confidence interval. */
   readonly small?: string;
+  /** A line of code below the name of a row, such as the setting to paste. Every format shows it. */
+  readonly detail?: string;
+  /** The length of a bar beside the value, from 0 to 1. It marks the value that ranks the rows. */
+  readonly bar?: number;
   /** A footnote mark that refers to a note below the table. */
   readonly mark?: string;
   readonly tooltip?: string;

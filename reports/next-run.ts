@@ -59,6 +59,18 @@ export function buildFitCommand(scenarios: readonly ScenarioResult[]): string | 
   return rerun && [rerun.start, ...withoutFlags(rerun.flags, [/^--no-fit$/]), '--fit'].join(' ');
 }
 
+/** Builds the command that repeats the scenarios, or returns undefined if they ran with different flags. */
+export function buildRepeatCommand(scenarios: readonly ScenarioResult[]): string | undefined {
+  const commands = scenarios.map(({ again, fit }) => fit?.command ?? again);
+  if (commands.length === 1) return commands[0];
+  const variants = commands.map((command) => {
+    const [, , , seed, flags = ''] = RERUN_COMMAND.exec(command) ?? [];
+    return [seed, ...withoutFlags(flags, [INTERVAL_FILTER])].join(' ');
+  });
+  const rerun = new Set(variants).size === 1 ? combineRerunCommands(scenarios) : undefined;
+  return rerun && `${rerun.start} ${rerun.flags}`.trimEnd();
+}
+
 /** Returns one command for all scenarios: its start, with their names and seed, and its remaining flags. */
 function combineRerunCommands(
   scenarios: readonly ScenarioResult[],

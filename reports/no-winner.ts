@@ -4,7 +4,8 @@ import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { nounForCount, pluralize } from '../harness/base/util/text.ts';
 import { resolveFalsePositiveBudget } from '../harness/judge/scoring/budget.ts';
 import { exceedsBudget } from '../harness/judge/scoring/choice.ts';
-import { type FindingGroup, formatRunConditions } from './best.ts';
+import { formatRunConditions, nameWithFittedSetting } from './best.ts';
+import type { FindingGroup } from './findings/statement.ts';
 import { formatFalsePositiveBudget, formatObservedLinkTime } from './quantities.ts';
 import { formatAbbreviatedList } from './text.ts';
 import { type FailureNoun, nameTimedFailure } from './timed-failure.ts';
@@ -28,7 +29,8 @@ export function formatNoWinnerHeadline(
   if (configurationCount === 1) {
     const missed = unnoticed > 0 ? `${describeMissedCrashes(finding, noun)}, and ` : '';
     const had = `had ${count} ${nounForCount(falsePositives, 'false positive')} in ${formatObservedLinkTime(observedTime, group.rateUnit)}`;
-    return `${who}${where} ${missed}${had}${formatRunConditions(finding, group)}.`;
+    const name = nameWithFittedSetting(finding.candidate, who, group);
+    return `${name}${where} ${missed}${had}${formatRunConditions(finding, group)}.`;
   }
   if (falsePositives === 0)
     return `Every configuration without false positives missed ${noun.many}${where}; ${who} ${describeMissedCrashes(finding, noun)}.`;

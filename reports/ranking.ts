@@ -1,10 +1,11 @@
 /** Decides whether a run observed enough for its reports to call a configuration the best. */
-import { findFittedSetting } from '../harness/base/fit.ts';
+
 import type { Ms } from '../harness/base/model.ts';
 import { findMax } from '../harness/base/stats/arrays.ts';
 import { pluralize } from '../harness/base/util/text.ts';
 import { MINUTE } from '../harness/base/util/units.ts';
 import { findWinningConfigurations } from '../harness/judge/scoring/answer.ts';
+import { meetsBudget } from '../harness/judge/scoring/choice.ts';
 import type { ConfigurationSummary, ScenarioGroup } from '../harness/judge/scoring/summary.ts';
 import { findFastestWithinBudget } from '../harness/judge/scoring/within-budget.ts';
 import { formatObservedLinkTime } from './quantities.ts';
@@ -52,21 +53,25 @@ export function formatTooBriefToRank(group: RankedGroup, where: string): string 
   return `Too little data to rank the configurations${where} (${observed}).`;
 }
 
+export function isRuledOut({ isComparable, flaw, modelOf }: ConfigurationSummary): boolean {
+  return !isComparable || flaw !== undefined || modelOf !== undefined;
+}
+
+/** Whether the run has shown nothing against a configuration but its speed. */
+export function isAcceptable(configuration: ConfigurationSummary): boolean {
+  const { mean, unnoticed } = configuration;
+  return (
+    !isRuledOut(configuration) && mean !== null && unnoticed === 0 && meetsBudget(configuration) !== false
+  );
+}
+
 /**
- * Limits a headline's claim to what the run tried, as in `the best of these 21 configurations`. Models of
- * real systems are not counted, because they cannot win.
+ * Limits a claim to what the run tried, as in `these 21 configurations`. Models of real systems are not
+ * counted, because they cannot win.
  */
-export function formatBestOfTried({ configurations }: RankedGroup): string {
+export function formatTried({ configurations }: RankedGroup): string {
   const count = configurations.filter(({ modelOf }) => modelOf === undefined).length;
-  // A result from an earlier version can name a group that this version does not form.
-  if (count === 0) return 'the best of the configurations tried';
-  if (count === 1) return 'the only configuration tried';
-  const areAllFitted = configurations.every(({ rows, label }) => {
-    const outcome = findFittedSetting(rows[0]!.scenario, label)?.outcome;
-    return outcome !== undefined && outcome.kind !== 'not fitted';
-  });
-  if (areAllFitted) return `the best of ${count} fitted detectors`;
-  return `the best of these ${pluralize(count, 'configuration')}`;
+  return count > 1 ? `these ${pluralize(count, 'configuration')}` : 'the configurations tried';
 }
 
 /**
@@ -81,7 +86,7 @@ export function formatProvisionalBest(
 ): string {
   return isTooBriefToRank(group)
     ? `${formatTooBriefToRank(group, where)} So far, ${name} is ${merit}.`
-    : `Best so far${where}: ${name}, ${formatBestOfTried(group)}, as ${merit}.`;
+    : `Best so far${where}: ${name}, ${merit}, among ${formatTried(group)}.`;
 }
 
 function getLongestObservedTime({ configurations }: RankedGroup): Ms {

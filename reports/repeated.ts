@@ -1,30 +1,25 @@
 /** Builds the sentences that compare simulated scenarios with a live run of the same scenarios. */
 
 import type { Finding, LiveAgreement, LiveRepeatFigures } from '../harness/base/result/findings.ts';
-import { findMax } from '../harness/base/stats/arrays.ts';
-import type { Estimate } from '../harness/base/stats/intervals.ts';
+import { findMax, sumBy } from '../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
-import type { RateUnit } from '../harness/base/util/rate.ts';
 import { pluralize } from '../harness/base/util/text.ts';
 import { LATE_TIMERS_CAUSE } from '../harness/judge/scoring/validity.ts';
 import { extractInvalidCause } from './findings/invalid.ts';
-import {
-  formatFalsePositiveRate,
-  formatObservedLinkTime,
-  formatRateConfidenceInterval,
-  formatRateValue,
-} from './quantities.ts';
-import { formatAbbreviatedList } from './text.ts';
+import { formatObservedLinkTime, formatRoundedNumber } from './quantities.ts';
+import { formatAbbreviatedList, MAX_LISTED_NAMES } from './text.ts';
 
 export type LiveRepeatFinding = Extract<Finding, { readonly kind: 'repeated live' }>;
 export type LiveRepeatConfiguration = LiveRepeatFinding['settings'][number];
 type NameLookup = (label: string) => string;
 
+/** @param group the title of the finding's group, if other groups ran live too */
 export function describeLiveRepeat(
   finding: LiveRepeatFinding,
+  group: string | undefined,
   nameOf: NameLookup,
 ): { readonly text: string; readonly more: string } {
-  const { group, settings: configurations } = finding;
+  const { settings: configurations } = finding;
   const where =
     group === undefined ? '' : ` (${stripSimulatedPrefix(group).replace(/^every /, 'heartbeat every ')})`;
   const invalid = describeInvalidRepeats(finding);
@@ -38,31 +33,28 @@ export function describeLiveRepeat(
     };
   }
   const details = [
+    ...listDisagreeingConfigurations(finding)
+      .slice(0, MAX_LISTED_NAMES)
+      .map((configuration) => describeDisagreement(configuration, nameOf)),
+    describeSample(finding),
     ...describeUncompared(finding, nameOf),
-    describeRates(finding, nameOf),
-    ...describeTooShort(finding, nameOf),
+    ...describeBudget(finding, nameOf),
     ...invalid,
   ];
-  return { text: `${describeAgreement(finding, nameOf)}${where}.`, more: details.join(' ') };
+  return { text: `${describeOutcome(finding, nameOf)}${where}.`, more: details.join(' ') };
 }
 
-/** Sums up a live run that gives no cause for concern. Returns undefined for any other. */
-export function summarizeAgreeingRepeat(finding: LiveRepeatFinding): string | undefined {
-  const { scenarios, planned, settings: configurations } = finding;
-  const agreeing = filterByAgreement(finding, 'compatible').length;
-  const open = filterByAgreement(finding, 'too short', 'no interval').length;
-  if (scenarios < planned || agreeing + open < Math.max(1, configurations.length)) return undefined;
-  const start = `Live (${formatRepeatLinkTime(finding, 'live')}):`;
-  return open === 0
-    ? `${start} all false-positive rates agree with the simulation.`
-    : `${start} no rate contradicts the simulation; too short to confirm ${open} of ${configurations.length}.`;
+/** Returns how many false positives the simulation predicts for the observed time of the live run. */
+export function predictLiveFalsePositives({ live, simulated }: LiveRepeatConfiguration): number | undefined {
+  if (live.observedTime === undefined || !simulated.observedTime) return undefined;
+  return Math.round((simulated.falsePositives * live.observedTime) / simulated.observedTime);
 }
 
 /**
  * Removes the prefix `simulated, ` from the title of a scenario group, for text that is about both the
  * simulated and the live run.
  */
-export function stripSimulatedPrefix(group: string): string {
+function stripSimulatedPrefix(group: string): string {
   return group.replace(/^simulated, /, '');
 }
 
@@ -73,98 +65,60 @@ function filterByAgreement(
   return configurations.filter(({ agreement }) => agreement !== undefined && wanted.includes(agreement));
 }
 
-export function listDisagreeingConfigurations(finding: LiveRepeatFinding): LiveRepeatConfiguration[] {
-  return filterByAgreement(finding, 'higher live', 'lower live');
+export function hasRateDisagreement({ agreement }: LiveRepeatConfiguration): boolean {
+  return agreement === 'higher live' || agreement === 'lower live';
 }
 
-function describeAgreement(finding: LiveRepeatFinding, nameOf: NameLookup): string {
+export function listDisagreeingConfigurations({ settings }: LiveRepeatFinding): LiveRepeatConfiguration[] {
+  return settings.filter((setting) => hasRateDisagreement(setting) || setting.detection !== undefined);
+}
+
+function describeOutcome(finding: LiveRepeatFinding, nameOf: NameLookup): string {
   const disagreeing = listDisagreeingConfigurations(finding);
   if (disagreeing.length > 0) {
-    const names = formatAbbreviatedList(disagreeing.map(({ candidate }) => nameOf(candidate)));
     const isHigher = filterByAgreement(finding, 'higher live').length > 0;
     const cause = finding.busy && isHigher ? ', on a busy host' : '';
-    return `Live and simulated false-positive rates disagree for ${names}${cause}`;
+    return `The live run disagrees with the simulator for ${formatNames(disagreeing, nameOf)}${cause}`;
   }
-  const agreeing = filterByAgreement(finding, 'compatible').length;
-  if (agreeing === 0) return 'The live run is too short to confirm or contradict the simulation';
-  const agree = 'Live and simulated false-positive rates agree';
-  const count = finding.settings.length;
-  if (agreeing < count) return `${agree} for ${agreeing} of ${count} configurations`;
-  return count === 1 ? agree : `${agree} for all ${count} configurations`;
+  return filterByAgreement(finding, 'compatible').length === 0
+    ? 'The live run is too short to confirm or contradict the simulator'
+    : 'The live run found no disagreement with the simulator';
+}
+
+function describeDisagreement(configuration: LiveRepeatConfiguration, nameOf: NameLookup): string {
+  const { candidate, live, simulated, detection } = configuration;
+  if (hasRateDisagreement(configuration))
+    return `${nameOf(candidate)} had ${pluralize(live.falsePositives, 'false positive')} instead of ${formatRoundedNumber(predictLiveFalsePositives(configuration) ?? 0)}.`;
+  return `${nameOf(candidate)} was ${detection} on average (p50 ${formatMedian(live)} instead of ${formatMedian(simulated)}).`;
+}
+
+function formatMedian({ typical }: LiveRepeatFigures): string {
+  return typical === null ? 'unknown' : formatMeasuredSeconds(typical);
+}
+
+function describeSample({ settings, rateUnit = 'hour' }: LiveRepeatFinding): string {
+  const count = sumBy(settings, ({ live }) => live.falsePositives);
+  const predicted = sumBy(settings, (setting) => predictLiveFalsePositives(setting) ?? 0);
+  // A persistent suspicion shortens the observed time of its configuration.
+  const observedTime = findMax(settings.map(({ live }) => live.observedTime ?? 0));
+  return `In ${formatObservedLinkTime(observedTime, rateUnit)}, its ${pluralize(settings.length, 'configuration')} had ${pluralize(count, 'false positive')} (simulated: ${formatRoundedNumber(predicted)}).`;
 }
 
 function describeUncompared(finding: LiveRepeatFinding, nameOf: NameLookup): string[] {
-  const names = filterByAgreement(finding, 'no interval').map(({ candidate }) => nameOf(candidate));
-  return names.length === 0
-    ? []
-    : [
-        `There is too little data to compare the live and simulated rates for ${formatAbbreviatedList(names)}.`,
-      ];
+  const uncompared = filterByAgreement(finding, 'no interval');
+  if (uncompared.length === 0) return [];
+  return [`There is too little data to compare ${formatNames(uncompared, nameOf)}.`];
 }
 
-/**
- * Compares the live and simulated false-positive rates of the best configuration. If the two rates disagree
- * for other configurations, also shows the first of those.
- */
-function describeRates(finding: LiveRepeatFinding, nameOf: NameLookup): string {
-  const { rateUnit = 'hour' } = finding;
-  const best = finding.settings[0]!;
-  const other = listDisagreeingConfigurations(finding).find((configuration) => configuration !== best);
-  const rates = ({ candidate, live, simulated }: LiveRepeatConfiguration): string =>
-    `Per link-${rateUnit}, ${nameOf(candidate)} had ${formatLabelledRate(live.perHour!, 'false positives live', rateUnit)} and ${formatLabelledRate(simulated.perHour!, 'simulated', rateUnit)}.`;
-  const median = ({ typical }: LiveRepeatFigures): string =>
-    typical === null ? 'unknown (missed crashes)' : formatMeasuredSeconds(typical);
-  const hasCrashes = best.live.crashes !== 0 && best.simulated.crashes !== 0;
-  const sentences = [
-    rates(best),
-    hasCrashes &&
-      `Its p50 detection time was ${median(best.live)} live and ${median(best.simulated)} simulated.`,
-    other && rates(other),
-    `The live run covered ${formatRepeatLinkTime(finding, 'live')}, and the simulation covered ${formatRepeatLinkTime(finding, 'simulated')}.`,
-  ];
-  return sentences.filter(Boolean).join(' ');
+function describeBudget(finding: LiveRepeatFinding, nameOf: NameLookup): string[] {
+  if (finding.isHarsher)
+    return ['Its network is harsher than the fitted one on purpose, so it does not judge the budget.'];
+  const open = filterByAgreement(finding, 'too short');
+  return open.length > 0 ? [`That is too short to confirm the budget for ${formatNames(open, nameOf)}.`] : [];
 }
 
-/**
- * Formats the link-hours that the live or the simulated run observed. Uses the maximum over all
- * configurations, because a persistent suspicion shortens a configuration's observed time.
- */
-export function formatRepeatLinkTime(
-  { settings: configurations, rateUnit = 'hour' }: LiveRepeatFinding,
-  side: 'live' | 'simulated',
-): string {
-  return formatObservedLinkTime(
-    findMax(configurations.map((configuration) => configuration[side].observedTime ?? 0)),
-    rateUnit,
-  );
-}
-
-export function formatRepeatDetectionTime({ typical, crashes }: LiveRepeatFigures): string {
-  if (typical !== null) return formatMeasuredSeconds(typical);
-  return crashes === 0 ? '–' : 'missed';
-}
-
-/**
- * Formats a rate with its confidence bounds, as in `220 simulated (95% CI 212–229)` or `0 simulated (95%
- * upper bound 0.25)`.
- */
-function formatLabelledRate(rate: Estimate, label: string, rateUnit: RateUnit): string {
-  if (rate.value === 0) {
-    const bound =
-      typeof rate.high === 'number' ? ` (95% upper bound ${formatRateValue(rate.high, rateUnit)})` : '';
-    return `0 ${label}${bound}`;
-  }
-  const interval = formatRateConfidenceInterval(rate, rateUnit);
-  return `${formatFalsePositiveRate(rate, rateUnit)} ${label}${interval && ` (95% CI ${interval})`}`;
-}
-
-function describeTooShort(finding: LiveRepeatFinding, nameOf: NameLookup): string[] {
-  const names = filterByAgreement(finding, 'too short').map(({ candidate }) => nameOf(candidate));
-  if (names.length === 0) return [];
-  const verb = names.length === 1 ? 'meets' : 'meet';
-  return [
-    `The live run is too short to confirm that ${formatAbbreviatedList(names)} ${verb} the false-positive budget.`,
-  ];
+function formatNames(configurations: readonly LiveRepeatConfiguration[], nameOf: NameLookup): string {
+  return formatAbbreviatedList(configurations.map(({ candidate }) => nameOf(candidate)));
 }
 
 function describeInvalidRepeats({ scenarios, planned, reason = '' }: LiveRepeatFinding): string[] {

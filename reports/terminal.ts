@@ -217,12 +217,20 @@ function renderTable(fullTable: TableBlock, style: Style, width: number): string
     ...Array.from({ length: height }, (_, i) =>
       style('aside', margin() + line(({ head }) => [head[i - height + head.length] ?? ''])),
     ),
-    ...table.rows.map(
-      (row, i) => margin(row) + line(({ texts, index }) => [texts[i]!, row.cells[index]!.verdict]),
-    ),
+    ...table.rows.flatMap((row, i) => {
+      const { detail } = row.cells[0]!;
+      return [
+        margin(row) + line(({ texts, index }) => [texts[i]!, chooseCellTone(row.cells[index]!)]),
+        ...(detail === undefined ? [] : [style('aside', `${margin()}  ${escapeToSingleLine(detail)}`)]),
+      ];
+    }),
     ...notes.flatMap((text) => renderText({ text, tone: 'aside' }, style, width)),
     '',
   ];
+}
+
+function chooseCellTone({ verdict, bar }: TableCell): Parameters<Style>[0] {
+  return bar === undefined ? verdict : 'heading';
 }
 
 interface ColumnLayout {

@@ -8,7 +8,7 @@ import { groupScenarios } from '../harness/judge/scoring/summary.ts';
 import { buildTradeoffData } from './charts/tradeoff/data.ts';
 import { describeFindings, formatRunHeadline } from './findings.ts';
 import { renderBudgetStatement } from './html/run/budget-selector.ts';
-import { buildConfigurationTables } from './sections/configuration-table.ts';
+import { buildRankedTables } from './sections/ranked-table.ts';
 
 /**
  * Builds a run in which `fixed 1s` is faster but has 1.1 false positives per link-hour, and `fixed 2s` has
@@ -36,11 +36,9 @@ test.each([
   ['one interval', buildRun(1)],
   ['a sweep of intervals', buildRun(1, [100, 200])],
 ])('the headline and the table name both configurations, with %s', (_, run) => {
-  expect(formatRunHeadline(run)).toContain(
-    `: ${TIE}, which this run cannot tell apart, the best of these 2 configurations (`,
-  );
+  expect(formatRunHeadline(run)).toContain(`: ${TIE}, which tie (`);
   expect(describeFindings(run)[0]!.more).toMatch(/^fixed \ds detected/);
-  const [table] = buildConfigurationTables(groupScenarios(run.scenarios)[0]!);
+  const [table] = buildRankedTables(groupScenarios(run.scenarios)[0]!);
   expect(table!.rows.map(({ mark }) => mark)).toEqual(['winner', 'winner']);
 });
 

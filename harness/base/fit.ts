@@ -107,8 +107,13 @@ export interface UnmetThreshold {
   readonly obstacle: 'budget' | 'milder networks' | 'other thresholds' | 'no usable setting';
 }
 
-/** Why a detector ran as it was written. */
-export type NotFittedReason = 'no grid' | 'all parameters set' | 'model of a system' | 'no usable setting';
+/** Why a detector ran as it was written. A suite adds a `reference` for comparison. */
+export type NotFittedReason =
+  | 'reference'
+  | 'no grid'
+  | 'all parameters set'
+  | 'model of a system'
+  | 'no usable setting';
 
 /** How a fitted setting responds to changes, on the tuning trials. */
 export interface FitSurroundings {

@@ -1053,6 +1053,8 @@ export interface ScenarioIdentity {
    * shorter scenarios live, those and their simulations all have the ID of the suite's first scenario.
    */
   readonly repeats?: string;
+  /** Set for a cross-check whose faults are deliberately worse than those to which the budget applies. */
+  readonly isHarsher?: true;
   /**
    * Set if the run tests this scenario at several heartbeat intervals. `written` is the interval in the
    * scenario file.
@@ -1102,6 +1104,7 @@ export function pickScenarioIdentity<C extends HeartbeatOrigin>({
   seed,
   again,
   repeats,
+  isHarsher,
   sweep,
   retimed,
   stretch,
@@ -1122,6 +1125,7 @@ export function pickScenarioIdentity<C extends HeartbeatOrigin>({
     seed,
     again,
     ...(repeats !== undefined && { repeats }),
+    ...(isHarsher && { isHarsher }),
     ...(sweep && { sweep }),
     ...(retimed && { retimed }),
     ...(stretch && { stretch }),
@@ -1198,6 +1202,8 @@ export interface PlannedScenario extends ScenarioIdentity, PlannedTrials {
 
 /** What fitting needs from the loader of a scenario. */
 export interface PendingFit {
+  /** Settings that run unchanged beside the fitted ones, such as a detector's defaults. */
+  readonly references: readonly Candidate[];
   readonly milder: MilderNetworks;
   readonly hasRecurringFaults: boolean;
   /** Whether the user has set the scenario's trials or its observed time. */

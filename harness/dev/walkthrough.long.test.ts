@@ -7,7 +7,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../base/util/host.ts';
-import { findSuite } from '../run/scenario/find.ts';
 import { readGuideText } from './testing/guides.ts';
 import { defineNewUserTests, followSteps, GETTING_STARTED_STEPS, README_STEPS } from './testing/new-user.ts';
 import { getPackedFlatline } from './testing/package.ts';
@@ -27,12 +26,16 @@ test('runs the demo, which prints what the README shows and repeats its settings
     [{ kind: 'command', command: `npm run -s demo -- --out ${out}`, exitCode: 0, output }],
     packageRoot(),
   );
-  const { scenarios } = JSON.parse(readFileSync(join(out, 'latest/result.json'), 'utf8'));
+  const { scenarios, findings } = JSON.parse(readFileSync(join(out, 'latest/result.json'), 'utf8'));
   const listLabels = ({ rows }) => rows.map(({ label }) => label);
-  const ranked = listLabels(scenarios.find(({ id }) => id === 'mixed-links.100ms'));
-  const { live } = await findSuite('benchmark');
-  expect(scenarios.filter(({ cluster }) => cluster === 'live').map(listLabels)).toEqual(
-    live.map(() => ranked),
-  );
+  const ranked = listLabels(scenarios.find(({ id }) => id === 'two-regions.1s'));
+  expect(ranked.slice(5)).toEqual(['phi defaults', 'akka defaults', 'cassandra defaults']);
+  expect(scenarios.filter(({ cluster }) => cluster === 'live').map(listLabels)).toEqual([
+    [...ranked, 'fixed timeout=1500ms', 'fixed timeout=2500ms'],
+  ]);
+  expect(findings.find(({ kind }) => kind === 'repeated live')).toMatchObject({
+    planned: 1,
+    isHarsher: true,
+  });
   expect(existsSync(join(out, 'latest/report.html'))).toBe(true);
 });

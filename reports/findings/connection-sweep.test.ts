@@ -144,7 +144,7 @@ test('a result of flatline 0.6 gets the common ranking', async () => {
   });
   expect(run.findings[0]).toMatchObject({ candidates: ['steady'] });
   const files = await renderReportFiles(buildRunReport(run), ['markdown']);
-  expect(Object.values(files)[0]).toMatch(/slow +\| +7\.50 s \| +12\.5 s \| +0 \|/);
+  expect(Object.values(files)[0]).toMatch(/slow +\| +\*\*7\.75 s\*\* \| +12\.5 s \| \\< 0\.3 \| +0 \|/);
 });
 
 test('claims nothing about false positives if no live peer was observed', () => {
@@ -175,7 +175,7 @@ test('a boolean setting keeps its name', () => {
     detector: 'ws',
     traffic: {},
   }));
-  expect(describeFindings(buildRun(rows))[0]!.text).toContain('Best: ws careful=true,');
+  expect(describeFindings(buildRun(rows))[0]!.text).toContain('Best: ws careful=true.');
 });
 
 test('a chart does not recommend a system whose measured rate exceeds the budget', () => {

@@ -58,7 +58,7 @@ test.each([
 
 test('a sweep with a provisional best does not also say that there is no winner', () => {
   const { text, more } = describeFindings(sweep(simulate(3, 10)))[0]!;
-  expect(text).toMatch(/^Best so far with a heartbeat every 100 ms: fixed 2s,/);
+  expect(text).toMatch(/^Best so far with a heartbeat every 100 ms: fixed 2s \(/);
   expect(more).toContain('The choice may still change at 50 ms and 100 ms. Run longer to decide');
   expect(more).not.toContain('no winner');
 });

@@ -10,13 +10,12 @@ import {
   type LongerSimulation,
   planLongerSimulation,
 } from '../../harness/judge/scoring/longer-simulation.ts';
-import type { FindingGroup } from '../best.ts';
 import { findUnprovenOutcome } from '../fit-notes.ts';
 import { buildLongerRunCommand } from '../next-run.ts';
 import { formatRateWithConfidenceInterval } from '../quantities.ts';
 import { formatAbbreviatedList } from '../text.ts';
 import { formatSimulationTimeHint } from './longer-run.ts';
-import type { ResultWithFindings } from './statement.ts';
+import type { FindingGroup, ResultWithFindings } from './statement.ts';
 
 export interface LongerRunAdvice {
   /** If there is a command, the text ends with a sentence that introduces it. */

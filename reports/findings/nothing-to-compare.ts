@@ -5,14 +5,13 @@ import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { showsOnlyLeadership } from '../../harness/judge/scoring/leadership/leads-only.ts';
 import { isConnectionSweep } from '../../harness/judge/scoring/real-systems/silent-failures.ts';
-import type { FindingGroup } from '../best.ts';
 import { describeLeadership } from '../leadership.ts';
 import { formatObservedLinkTime } from '../quantities.ts';
 import { isSingleConnectionRun } from '../run-kind.ts';
 import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../text.ts';
 import { nameTimedFailure } from '../timed-failure.ts';
 import { describeRuledOut, findConfigurationName, findIncompleteConfigurations } from './ruled-out.ts';
-import type { FindingStatement } from './statement.ts';
+import type { FindingGroup, FindingStatement } from './statement.ts';
 
 export type NothingToCompareFinding = Extract<Finding, { readonly kind: 'nothing to compare' }>;
 

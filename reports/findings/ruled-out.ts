@@ -2,16 +2,16 @@
 
 import type { RuledOutConfigurations } from '../../harness/base/result/findings.ts';
 import { sumBy } from '../../harness/base/stats/arrays.ts';
-import type { FindingGroup } from '../best.ts';
 import { formatNamesOrCount } from '../failed-check.ts';
 import { type FailureNoun, nameTimedFailure } from '../timed-failure.ts';
+import type { FindingGroup } from './statement.ts';
 
 interface Reason {
   readonly why: RuledOutConfigurations['why'] | 'incomplete';
   readonly candidates: readonly string[];
 }
 
-function listReasonPhrases({ many }: FailureNoun): Readonly<Record<Reason['why'], string>> {
+export function listReasonPhrases({ many }: FailureNoun): Readonly<Record<Reason['why'], string>> {
   return {
     'false positives': 'had more false positives',
     slower: `detected ${many} later`,

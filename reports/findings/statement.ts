@@ -2,6 +2,7 @@
 
 import type { Finding } from '../../harness/base/result/findings.ts';
 import type { Result } from '../../harness/base/result.ts';
+import type { ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
 import type { FailedCheck } from '../failed-check.ts';
 
 export interface FindingStatement {
@@ -27,3 +28,6 @@ export type ResultWithFindings = Pick<
   Result,
   'findings' | 'scenarios' | 'tookMs' | 'simulationSpeed' | 'shard' | 'skipped'
 >;
+
+/** The parts of a scenario group that are needed to describe a finding about it. */
+export type FindingGroup = Pick<ScenarioGroup, 'cluster' | 'scenarios' | 'configurations' | 'rateUnit'>;

@@ -9,6 +9,7 @@ import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
 import { formatFalsePositiveBudget } from '../quantities.ts';
 import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../text.ts';
 import { nameTimedFailure } from '../timed-failure.ts';
+import { describeBudgetBreach } from './advantage.ts';
 import { formatSingleTraceHint } from './longer-run.ts';
 import { adviseLongerSimulation, planSimulationOfLabels } from './longer-simulation.ts';
 import { describeRuledOut } from './ruled-out.ts';
@@ -42,7 +43,8 @@ export function describeUndecidedRun(
         : remaining.some(({ falsePositives }) => falsePositives > 0)
           ? `${isMany ? `any of ${remaining.length} configurations` : formatAbbreviatedList(names, 'or')} could be the best`
           : `${who} ${remaining[0]!.crashes > 0 ? `detected every ${nameTimedFailure(group).one}, with no` : 'had no'} false positives`;
-  const text = `No winner yet${where}: ${state}.`;
+  const breach = describeBudgetBreach(candidates, group, result.scenarios);
+  const text = [`No winner yet${where}: ${state}.`, breach].filter(Boolean).join(' ');
   if (group.cluster === 'real') return describeUndecidedSystems(finding, group, text);
   const tooShort = `The run is too short to tell which configuration detects ${nameTimedFailure(group).many} fastest with at most ${formatFalsePositiveBudget(resolveFalsePositiveBudget(group), group.rateUnit)}.`;
   if (next === 'simulate') {

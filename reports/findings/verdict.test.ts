@@ -108,7 +108,7 @@ describe('the headline agrees with the exit code', () => {
 
 test('the best configuration follows the verdict', async () => {
   const { stdout } = await renderReportFiles(buildRunReport(runOf([{ checks: [check()] }])), ['terminal']);
-  expect(stdout).toMatch(/^fixed 1s passed all checks\.\nBest: fixed 1s, /);
+  expect(stdout).toMatch(/^fixed 1s passed all checks\.\nBest: fixed 1s \(/);
 });
 
 describe('two link-minutes', () => {

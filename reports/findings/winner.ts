@@ -3,7 +3,7 @@
 import type { Finding } from '../../harness/base/result/findings.ts';
 import {
   describeRateUpperBound,
-  type FindingGroup,
+  explainChoice,
   formatWinnerEvidence,
   formatWinnerHeadline,
   type WinnerFinding,
@@ -12,9 +12,10 @@ import { formatNoWinnerEvidence, formatNoWinnerHeadline, type NoWinnerFinding } 
 import { formatTooBriefToRank, isTooBriefToRank, RANKING_REQUIREMENT } from '../ranking.ts';
 import { formatAbbreviatedList } from '../text.ts';
 import { nameTimedFailure } from '../timed-failure.ts';
+import { describeBudgetBreach } from './advantage.ts';
 import { adviseLongerSimulation, type LongerRunAdvice, planSimulationOfLabels } from './longer-simulation.ts';
 import { describeRuledOut, findConfigurationName } from './ruled-out.ts';
-import type { FindingStatement, ResultWithFindings } from './statement.ts';
+import type { FindingGroup, FindingStatement, ResultWithFindings } from './statement.ts';
 
 export function isWinnerFinding(finding: Finding): finding is WinnerFinding {
   return (
@@ -44,14 +45,12 @@ export function describeWinner(
     return { text: formatTooBriefToRank(group, where), more: `${evidence} ${RANKING_REQUIREMENT}` };
   const { text: advice, command } = adviseOnTie(finding, group, result);
   const more = evidence + describeRateUpperBound(finding, group) + describeTruthEffect(finding, nameOf);
+  const whyOthersLost = ruledOut && describeRuledOut(ruledOut, candidates, group, nameOf);
+  const choice = configurationCount > 1 && names.length === 1 && explainChoice(finding, group, whyOthersLost);
+  const breach = describeBudgetBreach(candidates, group, result.scenarios);
   return {
-    text: formatWinnerHeadline(
-      finding,
-      group,
-      names,
-      ruledOut && describeRuledOut(ruledOut, candidates, group, nameOf),
-    ),
-    more: `${more} ${advice}`.trimEnd(),
+    text: [formatWinnerHeadline(finding, group, names), breach].filter(Boolean).join(' '),
+    more: [choice, more, advice].filter(Boolean).join(' '),
     ...(command !== undefined && { command }),
   };
 }

@@ -38,11 +38,6 @@ export function renderWithUnbrokenNames(text: string): Html[] {
     .map((part, i) => (i % 2 === 1 ? html`<span class="word">${part}</span>` : html`${part}`));
 }
 
-/** Keeps a time on one line with its unit. */
-export function bindUnitsToNumbers(text: string): string {
-  return text.replaceAll(/(?<=\d) (?=m?s\b)/g, '\u00a0');
-}
-
 export async function renderSection({ heading, id, more, blocks }: ReportSection): Promise<Html> {
   if (more)
     return html`<section${idAttribute(id)} class="more"><details><summary><h2>${heading}</h2></summary>
@@ -137,8 +132,11 @@ function renderHeading(title: string, level: 3 | 4): Html {
 }
 
 function renderCell(cell: TableCell): Html {
-  const { small, mark } = cell;
-  return html`${renderCellText(cell)}${mark !== undefined && ` ${mark}`}${small && html` <small>${small}</small>`}`;
+  const { small, mark, detail, bar } = cell;
+  const text = html`${renderCellText(cell)}${mark !== undefined && ` ${mark}`}`;
+  if (bar !== undefined)
+    return html`<span class="ranking-value"><i style="--length:${bar.toFixed(2)}"></i><strong>${text}</strong></span>`;
+  return html`${text}${small && html` <small>${small}</small>`}${detail !== undefined && html` <small class="detail">${detail}</small>`}`;
 }
 
 function renderCellText({ text, verdict, best, link: targetId, code }: TableCell): Html {

@@ -45,7 +45,7 @@ export function describeRunConditions(result: Pick<Result, 'scenarios'>): string
   return [
     ...describeFaults(scenarios),
     ...describeTransports(scenarios),
-    // Fitted settings have a table of their own.
+    // The ranked table has the values of a fitted setting.
     ...describeParameters(configurations.filter(({ rows }) => !rows[0]!.scenario.fit)),
   ];
 }

@@ -1,15 +1,10 @@
-/** What `run --fit` adds to a report: the settings to paste, and where each detector wins or ties. */
+/** What `run --fit` adds to a report: its warnings and its method, and where each detector wins or ties. */
 
-import { type FitOutcome, type FittedSetting, findFittedSetting } from '../../harness/base/fit.ts';
-import { quoteShellArgument } from '../../harness/base/platform/quoting.ts';
+import { findFittedSetting } from '../../harness/base/fit.ts';
 import type { Row } from '../../harness/base/result/row.ts';
 import type { Result } from '../../harness/base/result.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
-import {
-  formatDuration,
-  formatDurationSpaced,
-  formatMeasuredSeconds,
-} from '../../harness/base/util/format-time.ts';
+import { formatDuration, formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { roundUpDuration } from '../../harness/base/util/units.ts';
 import { findEligibleConfigurations, findHeadlineAnswer } from '../../harness/judge/scoring/answer.ts';
 import { estimateTimeToDecide, meetsBudget } from '../../harness/judge/scoring/choice.ts';
@@ -23,7 +18,6 @@ import { adviseOnUnprovenFit, findUnprovenOutcome, listFitNotes, listFitWarnings
 import {
   buildTable,
   createTextBlock,
-  defineNumberColumn,
   defineTextColumn,
   type ReportBlock,
   type TableBlock,
@@ -31,83 +25,45 @@ import {
 import { buildFitCommand } from '../next-run.ts';
 import { formatAbbreviatedList } from '../text.ts';
 
-export const FITTED_SETTINGS_HEADING = 'Fitted settings';
-
-interface FittedConfiguration extends FittedSetting {
-  readonly configuration: ConfigurationSummary;
-}
-
 /** Returns nothing unless the group was fitted. */
-export function buildFitBlocks(group: ScenarioGroup, result: Pick<Result, 'pooled'>): ReportBlock[] {
-  const fitted = group.configurations
-    .toSorted((a, b) => (a.mean ?? Number.MAX_VALUE) - (b.mean ?? Number.MAX_VALUE))
-    .flatMap((configuration): FittedConfiguration[] => {
-      const setting = findFittedSetting(configuration.rows[0]!.scenario, configuration.label);
-      return setting ? [{ ...setting, configuration }] : [];
-    });
-  if (fitted.length === 0) return [];
-  const caveats = [...listFitWarnings(group), ...describeUnproven(fitted, group)];
-  return [
-    buildRankingTable(fitted, group),
-    { kind: 'code', lines: fitted.map(({ argument }) => ({ text: `-d ${quoteShellArgument(argument)}` })) },
-    ...caveats.map((caveat) => createTextBlock(caveat, 'warning')),
-    ...buildLeaderTables(group, result),
-  ];
-}
-
-function buildRankingTable(fitted: readonly FittedConfiguration[], group: ScenarioGroup): TableBlock {
-  return buildTable<FittedConfiguration>(
-    fitted,
-    [
-      defineTextColumn('detector', ({ configuration }) => configuration.name),
-      defineNumberColumn('mean detection time', ({ configuration: { mean } }) =>
-        mean === null ? '–' : formatDurationSpaced(mean),
-      ),
-      defineTextColumn('budget', ({ configuration }) => describeBudgetVerdict(provesBudget(configuration))),
-      defineNumberColumn('distance to a cliff', ({ outcome }) => formatCliffDistance(outcome)),
-    ],
-    {
-      title: FITTED_SETTINGS_HEADING,
-      settingOf: ({ label }) => label,
-      notes: [
-        'Means within 5% tie. If timeouts shrink by the distance to a cliff, false positives triple and exceed the budget.',
-        ...listFitNotes(group),
-      ],
-    },
+export function buildFitWarningBlocks(group: ScenarioGroup): ReportBlock[] {
+  if (!isFitted(group)) return [];
+  return [...listFitWarnings(group), ...describeUnproven(group)].map((text) =>
+    createTextBlock(text, 'warning'),
   );
 }
 
+export function buildFitMethodBlocks(group: ScenarioGroup): ReportBlock[] {
+  const notes = listFitNotes(group);
+  return notes.length > 0 ? [createTextBlock(notes.join(' '), 'aside')] : [];
+}
+
+function isFitted({ scenarios }: ScenarioGroup): boolean {
+  return scenarios.some(({ fit }) => fit);
+}
+
 /** Judges the false-positive rate alone, whatever the other checks say. */
-function provesBudget(configuration: ConfigurationSummary): boolean | undefined {
+export function provesFittedBudget(configuration: ConfigurationSummary): boolean | undefined {
+  const { budget } = configuration.rows[0]!.scenario.fit!;
   const rows = configuration.rows.map(({ row, scenario }) => ({
     row,
-    scenario: { ...scenario, budget: scenario.fit!.budget, checks: [] },
+    scenario: { ...scenario, budget, checks: [] },
   }));
   if (configuration.flaw === 'breaks on a milder network') return false;
   const isMet = meetsBudget({ ...configuration, rows });
-  const { outcome } = findFittedSetting(rows[0]!.scenario, configuration.label)!;
-  return isMet && outcome.kind === 'not proven' ? undefined : isMet;
-}
-
-function describeBudgetVerdict(isMet: boolean | undefined): string {
-  if (isMet === undefined) return 'not proven';
-  return isMet ? 'met' : 'exceeded';
-}
-
-function formatCliffDistance(outcome: FitOutcome): string {
-  if (outcome.kind === 'not fitted') return '–';
-  return outcome.cliffDistance === null ? '> 50%' : `${Math.round(100 * outcome.cliffDistance)}%`;
+  const outcome = findFittedSetting(rows[0]!.scenario, configuration.label)?.outcome;
+  return isMet && outcome?.kind === 'not proven' ? undefined : isMet;
 }
 
 /** A headline that is undecided already says how long the run must be. */
-function describeUnproven(fitted: readonly FittedConfiguration[], group: ScenarioGroup): string[] {
+function describeUnproven(group: ScenarioGroup): string[] {
   const isUndecided = findHeadlineAnswer(group)?.kind === 'too short to choose';
   if (isUndecided && findUnprovenOutcome(group.scenarios)?.skippedGaps === undefined) return [];
   const advice = adviseOnUnprovenFit(group);
   if (advice !== undefined) return [advice];
-  const open = fitted
-    .map(({ configuration }) => configuration)
-    .filter((configuration) => provesBudget(configuration) === undefined);
+  const open = group.configurations.filter(
+    (configuration) => configuration.rows[0]!.scenario.fit && provesFittedBudget(configuration) === undefined,
+  );
   const time = findMax(open.map(estimateTimeToDecide));
   if (!(time > 0)) return [];
   const names = formatAbbreviatedList(open.map(({ name }) => name));
@@ -125,7 +81,9 @@ interface ComparedPart {
   readonly rows: readonly Row[];
 }
 
-function buildLeaderTables(group: ScenarioGroup, { pooled }: Pick<Result, 'pooled'>): TableBlock[] {
+/** With one scenario, the ranked table says it all. */
+export function buildLeaderTables(group: ScenarioGroup, { pooled }: Pick<Result, 'pooled'>): TableBlock[] {
+  if (!isFitted(group) || group.scenarios.length < 2) return [];
   const contenders = findEligibleConfigurations(group).filter(
     (configuration) => meetsBudget(configuration) !== false,
   );

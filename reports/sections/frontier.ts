@@ -33,6 +33,7 @@ type Best = NonNullable<IntervalSweepStep['best']>;
 export function buildIntervalFrontierTable(
   finding: IntervalSweepFinding,
   groups: readonly ScenarioGroup[],
+  length: 'full' | 'brief' = 'full',
 ): TableBlock {
   const { steps, statistic, group, byThresholds } = finding;
   const formatBest = (format: (best: Best) => string) => (step: IntervalSweepStep) =>
@@ -51,6 +52,13 @@ export function buildIntervalFrontierTable(
     'over UDP',
     formatBest(({ traffic }) => (traffic ? formatByteRate(bytesPerSecond(traffic)) : '–')),
   );
+  const context = [
+    describeObservedTime(steps, rateUnit),
+    kind === 'datagram' &&
+      'UDP traffic is calculated; on the wire, each heartbeat had its own TCP connection.',
+    !byThresholds && groups.some(({ scenarios }) => scenarios.length > 1) && describeLimitingScenarios(steps),
+    describeDominatedIntervals(steps),
+  ];
   return buildTable<IntervalSweepStep>(
     steps,
     [
@@ -59,10 +67,11 @@ export function buildIntervalFrontierTable(
         text: formatName(step),
         ...(step.verdict !== 'within budget' && { mark: '!' }),
       })),
-      defineNumberColumn(
-        'detection p50',
-        formatBest(({ p50 }) => formatMeasuredSeconds(p50)),
-      ),
+      defineNumberColumn('mean detection', (step) => {
+        const { configurations = [] } = groups.find(({ title }) => title === step.group) ?? {};
+        const best = configurations.find(({ label }) => label === step.best?.candidate);
+        return best ? formatMeasuredSeconds(best.mean) : '–';
+      }),
       defineNumberColumn(
         'p99',
         formatBest(({ p99 }) => (statistic === 'p99' ? formatMeasuredSeconds(p99) : '–')),
@@ -86,15 +95,7 @@ export function buildIntervalFrontierTable(
       markOf: (step) => (step === winner ? 'winner' : undefined),
       notes: [
         ...buildVerdictNotes(finding, groups),
-        [
-          describeObservedTime(steps, rateUnit),
-          kind === 'datagram' &&
-            'UDP traffic is calculated; on the wire, each heartbeat had its own TCP connection.',
-          !byThresholds && describeLimitingScenarios(steps),
-          describeDominatedIntervals(steps),
-        ]
-          .filter(Boolean)
-          .join(' '),
+        ...(length === 'full' ? [context.filter(Boolean).join(' ')] : []),
       ],
     },
   );

@@ -2,7 +2,7 @@
  * Summarizes the overhead of a scenario group in a few lines: the traffic per link, its extrapolation to a
  * cluster, and the CPU time and memory of each detector.
  */
-import type { MeasuredOverhead } from '../../harness/base/measured.ts';
+import type { DetectorOverhead, MeasuredOverhead } from '../../harness/base/measured.ts';
 import type { Traffic } from '../../harness/base/result/row.ts';
 import { formatList } from '../../harness/base/util/text.ts';
 import type { WireTransport } from '../../harness/base/wire.ts';
@@ -14,7 +14,7 @@ import { computeWireByteRate } from '../../harness/judge/scoring/overhead/deploy
 import { hasSeveralRowIntervals } from '../../harness/judge/scoring/row-pattern.ts';
 import type { ConfigurationSummary, ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
 import { chooseHeadlineTraffic } from '../headline-traffic.ts';
-import type { LabelledValue, ReportBlock } from '../model.ts';
+import type { ColumnDefinition, LabelledValue, ReportBlock } from '../model.ts';
 import {
   formatByteRate,
   formatByteSize,
@@ -22,6 +22,7 @@ import {
   formatHeartbeatInterval,
   formatMessageRate,
 } from '../quantities.ts';
+import { formatAbbreviatedList } from '../text.ts';
 
 export function buildOverheadBlocks(facts: readonly LabelledValue[]): ReportBlock[] {
   return facts.length > 0 ? [{ kind: 'facts', facts }] : [];
@@ -29,7 +30,7 @@ export function buildOverheadBlocks(facts: readonly LabelledValue[]): ReportBloc
 
 /**
  * Lists the traffic per link and per node. If the traffic differs between configurations, as with
- * protocols or several heartbeat intervals, the configurations table shows it instead.
+ * protocols or several heartbeat intervals, the ranked table shows it instead.
  */
 export function buildTrafficFacts(group: ScenarioGroup): LabelledValue[] {
   if (group.scenarios.some(hasSeveralRowIntervals)) return [];
@@ -91,34 +92,51 @@ function buildNodeFacts({ rows }: ConfigurationSummary): LabelledValue[] {
     : [];
 }
 
-/**
- * Lists the CPU time and memory of each detector. All configurations of a detector cost about the same, so
- * the first in `shown` represents them.
- */
-export function buildDetectorOverheadFacts(
+export function defineDetectorCostColumns(
+  measured: MeasuredOverhead | undefined,
+): ColumnDefinition<ConfigurationSummary>[] {
+  const defineColumn = (
+    head: string,
+    key: 'memoryPerPeer' | 'cpuPerHeartbeat',
+    format: (value: number) => string,
+  ): ColumnDefinition<ConfigurationSummary> => ({
+    head,
+    minor: true,
+    definition: 'The detector alone, in Node.js on this run’s host. flatline bench is more precise.',
+    cell: (configuration) => {
+      const value = findCosts(configuration, measured)?.[key]?.value;
+      return typeof value === 'number' ? format(value) : '–';
+    },
+  });
+  return [
+    defineColumn('memory per peer', 'memoryPerPeer', formatByteSize),
+    defineColumn('CPU per heartbeat', 'cpuPerHeartbeat', formatCpuTime),
+  ];
+}
+
+/** Explains the empty cells of those columns. A protocol or a system need not have a detector at all. */
+export function describeMissingCosts(
   shown: readonly ConfigurationSummary[],
   measured: MeasuredOverhead | undefined,
-): LabelledValue[] {
-  const { detectors = [] } = measured ?? {};
-  const byDetector = Map.groupBy(shown, ({ detector }) => detector);
-  return [...byDetector.values()].flatMap(([configuration]): LabelledValue[] => {
-    const { cpuPerHeartbeat, memoryPerPeer } =
-      detectors.find(({ label }) => label === configuration!.label) ?? {};
-    const costs = [
-      ...(typeof cpuPerHeartbeat?.value === 'number'
-        ? [`${formatCpuTime(cpuPerHeartbeat.value)} CPU per heartbeat`]
-        : []),
-      ...(typeof memoryPerPeer?.value === 'number'
-        ? [`${formatByteSize(memoryPerPeer.value)} of memory per peer`]
-        : []),
-    ];
-    return costs.length > 0
-      ? [
-          [
-            configuration!.cluster ? `detector in ${configuration!.name}` : configuration!.name,
-            costs.join(', '),
-          ],
-        ]
-      : [];
-  });
+): string[] {
+  const omissions = shown
+    .filter(({ cluster }) => !cluster)
+    .flatMap((configuration) => {
+      const { name } = configuration;
+      const { notMeasured, memoryPerPeer } = findCosts(configuration, measured) ?? {};
+      if (notMeasured !== undefined) return { name, what: 'CPU time and memory were', reason: notMeasured };
+      const reason = memoryPerPeer?.value === null ? memoryPerPeer.note : undefined;
+      return reason === undefined ? [] : { name, what: 'Memory was', reason };
+    });
+  return [...Map.groupBy(omissions, ({ reason }) => reason)].map(
+    ([reason, affected]) =>
+      `${affected[0]!.what} not measured for ${formatAbbreviatedList(affected.map(({ name }) => name))}: ${reason}.`,
+  );
+}
+
+function findCosts(
+  { label }: ConfigurationSummary,
+  measured: MeasuredOverhead | undefined,
+): DetectorOverhead | undefined {
+  return measured?.detectors.find((costs) => costs.label === label);
 }

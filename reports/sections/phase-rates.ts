@@ -46,8 +46,8 @@ function selectDifferingPhases({ phases }: Row): PhaseRate[] {
     : rates;
 }
 
+/** The lower rate counts with its upper bound, which is high if its phase is brief. */
 function isFarAbove(rate: Estimate, other: Estimate): boolean {
-  return (
-    (rate.low ?? 0) > (other.high ?? Number.POSITIVE_INFINITY) && rate.value! >= MIN_RATE_RATIO * other.value!
-  );
+  const upperBound = other.high ?? Number.POSITIVE_INFINITY;
+  return (rate.low ?? 0) > upperBound && rate.value! >= MIN_RATE_RATIO * upperBound;
 }

@@ -1,4 +1,4 @@
-/** Selects the rows of the configurations table. */
+/** Selects the rows of the ranked table, and orders them. */
 
 import { downsampleEvenly } from '../../harness/base/stats/arrays.ts';
 import {
@@ -12,18 +12,19 @@ import {
   hasPersistentSuspicion,
   type ScenarioGroup,
 } from '../../harness/judge/scoring/summary.ts';
+import { isAcceptable, isRuledOut } from '../ranking.ts';
 
-/** Limits the configurations table to what fits on a screen. */
+/** Limits the table to what fits on a screen. */
 const MAX_TABLE_ROWS = 8;
 
 /**
- * Selects the configurations for the table, sorted by fewest false positives. If there are too many, the
+ * Selects the configurations for the table, the best first. If there are too many, the
  * winners and the configurations that could still win come first. The remaining rows are a sample of the
  * Pareto front, and then the next best. No configuration is shown without those that are better.
  */
 export function selectConfigurationsForTable(group: ScenarioGroup): readonly ConfigurationSummary[] {
   const configurations = group.configurations.toSorted(compareByFalsePositives);
-  if (configurations.length <= MAX_TABLE_ROWS) return placeModelsAfterSystems(configurations);
+  if (configurations.length <= MAX_TABLE_ROWS) return rank(configurations, group);
   const shown = new Set<ConfigurationSummary>();
   const listMissingRows = (configuration: ConfigurationSummary): ConfigurationSummary[] =>
     configurations.filter(
@@ -48,7 +49,23 @@ export function selectConfigurationsForTable(group: ScenarioGroup): readonly Con
     const eligible = next.filter((other) => !isRuledOut(other));
     show(sample(eligible.length > 0 ? eligible : next, MAX_TABLE_ROWS - shown.size));
   }
-  return placeModelsAfterSystems(configurations.filter((configuration) => shown.has(configuration)));
+  return rank(
+    configurations.filter((configuration) => shown.has(configuration)),
+    group,
+  );
+}
+
+/**
+ * The winners come first, and then the others that may be within the budget, each by mean detection time.
+ * The rest keep their order.
+ */
+function rank(
+  configurations: readonly ConfigurationSummary[],
+  group: ScenarioGroup,
+): readonly ConfigurationSummary[] {
+  const acceptable = configurations.filter(isAcceptable).sort((a, b) => a.mean! - b.mean!);
+  const winners = findWinningConfigurations(group).filter((winner) => configurations.includes(winner));
+  return placeModelsAfterSystems([...new Set([...winners, ...acceptable, ...configurations])]);
 }
 
 function sample(
@@ -61,10 +78,6 @@ function sample(
 /** A configuration that is ruled out is not better than one that is not, however good its numbers are. */
 function isBetter(a: ConfigurationSummary, b: ConfigurationSummary): boolean {
   return a.modelOf === undefined && (!isRuledOut(a) || isRuledOut(b)) && dominates(a, b);
-}
-
-function isRuledOut({ isComparable, flaw, modelOf }: ConfigurationSummary): boolean {
-  return !isComparable || flaw !== undefined || modelOf !== undefined;
 }
 
 /** Returns the configurations that the headline names when none is within budget. */

@@ -69,18 +69,14 @@ describe('the frontier', () => {
       expect(best.traffic.messages / (1000 / interval)).toBeLessThan(1);
       expect(best.traffic.wireBytes / best.traffic.messages).toBeCloseTo(496);
     }
-    expect(prose).toContain(
-      'Best with a heartbeat every 100 ms: fixed 560ms, the best of these 5 configurations, as the fastest with at most 10 false positives per link-hour (simulated).',
-    );
+    expect(prose).toContain('Best with a heartbeat every 100 ms: fixed 560ms (simulated).');
     expect(stdout).toMatch(/^250 ms +fixed 700ms +0\.57 s +< 6 +3\.9 +3[56]\d B\/s +1\.9 kB\/s$/m);
     expect(stdout).toMatch(/^overhead per link +9\.4 msg\/s, 86\d B\/s over UDP/m);
     expect(stdout).toMatch(/^for 100 nodes +85 kB\/s as a star, 8\.5 MB\/s all-to-all \(extrapolated\)$/m);
-    expect(stdout).toMatch(/^fixed 560ms +under 1 µs CPU per heartbeat, [\d.]+ k?B of memory per peer$/m);
+    expect(prose).toMatch(/“memory per peer” is [\d.]+ k?B; “CPU per heartbeat” is under 1 µs/);
     const markdown = readFileSync(join(cwd, 'out/latest/summary.md'), 'utf8');
     expect(markdown).toMatch(/^\| 250 ms \| fixed 700ms \| 0\.57 s \| .* \| 1\.9 kB\/s \|$/m);
-    expect(markdown).toMatch(
-      /overhead per link: 9\.4 msg\/s.*\n.*85 kB\/s as a star.*\n.*persistent TCP.*\n.*CPU per heartbeat/,
-    );
+    expect(markdown).toMatch(/overhead per link: 9\.4 msg\/s.*\n.*85 kB\/s as a star.*\n.*persistent TCP/);
   });
 
   test('describes the first interval listed if the scenario’s own did not run', async () => {
@@ -155,7 +151,7 @@ describe('a threshold on traffic', () => {
     expect(prose).toContain(
       interval === undefined
         ? 'No interval meets both'
-        : `with a heartbeat every ${interval} ms, the best of these 5 configurations, as the fastest`,
+        : `Best under the traffic limit, with a heartbeat every ${interval} ms: `,
     );
   });
 });
@@ -167,9 +163,7 @@ describe('the claim of a headline', () => {
       const { frontier, prose } = await sweep({ thresholds, flags: [] });
       expect(frontier.byThresholds).toBe(true);
       expect(frontier.steps[1].best.perHour.low).toBeGreaterThan(frontier.budget);
-      expect(prose).toContain(
-        'fixed 300ms, the best of these 5 configurations, as the fastest that meets the thresholds on false positives',
-      );
+      expect(prose).toContain('fixed 300ms is the fastest that meets the thresholds on false positives');
       expect(prose).not.toMatch(/at most 1 false|within (the )?budget|same false-positive budget/i);
     },
   );
@@ -177,17 +171,12 @@ describe('the claim of a headline', () => {
   test('names the budget if a threshold sets it', async () => {
     const { frontier, prose } = await sweep({ thresholds: 'false_positive_rate: < 10/h', flags: [] });
     expect(frontier).not.toHaveProperty('byThresholds');
-    expect(prose).toContain(
-      'fixed 560ms, the best of these 5 configurations, as the fastest with at most 10 false positives per link-hour',
-    );
+    expect(prose).toContain('fixed 560ms is the fastest with at most 10 false positives per link-hour');
   });
 
   test.each([
-    [
-      ['--budget', '10/h'],
-      'fixed 560ms, the best of these 5 configurations, as the fastest with at most 10 false positives per link-hour',
-    ],
-    [[], 'fixed 300ms, the best of these 5 configurations, as the fastest that passed all checks'],
+    [['--budget', '10/h'], 'fixed 560ms is the fastest with at most 10 false positives per link-hour'],
+    [[], 'fixed 300ms is the fastest that passed all checks'],
   ])('with %j is true although all configurations pass their checks', async (flags, claim) => {
     const { prose } = await sweep({ thresholds: 'false_positives: <= 100000', intervals: '100ms', flags });
     expect(prose).toContain(claim);

@@ -169,13 +169,16 @@ function expandScenarioGlob(named: string | ScenarioInput): (string | ScenarioIn
   return expandGlob(named, '.').map((path) => (isAbsolute(named) ? path : `.${sep}${relative('.', path)}`));
 }
 
+/** A live trial is compared with this many simulated ones, so its p-value can be as low as 1%. */
+const SHORT_FORM_TRIALS = 99;
+
 /**
  * Returns the scenario references for a suite that sets its own run options. If the suite sets `simulate`,
  * each scenario by default runs twice: simulated, to find the best configuration, and then live, to confirm
  * the result.
  */
 async function resolveSuiteRefs(
-  { scenarios, detectors, interval, budget, simulate, live, fit }: ScenarioSuite,
+  { scenarios, detectors, interval, budget, simulate, live, fit, references }: ScenarioSuite,
   wanted: ScenarioSelection,
   config: LoadedConfig | undefined,
 ): Promise<ScenarioRef[]> {
@@ -186,25 +189,35 @@ async function resolveSuiteRefs(
     interval: wanted.systems || wanted.patterns ? undefined : interval,
     budget,
     fit,
+    references: references && !wanted.detectors ? parseDetectorInputs(references, '.') : undefined,
   };
-  const resolveInSuite = async (names: readonly string[]): Promise<ScenarioRef[]> => {
+  const resolveInSuite = async (
+    names: readonly string[],
+    inSuite: ScenarioOverrides,
+  ): Promise<ScenarioRef[]> => {
     const found = await resolveRefsByName(await pinSuiteScenarios(names, []), wanted, config);
-    return found.map((ref) => ({ ...ref, inSuite: suiteOptions }));
+    return found.map((ref) => ({ ...ref, inSuite }));
   };
-  const toSimulated = (ref: ScenarioRef): ScenarioRef => ({
+  const toSimulated = (ref: ScenarioRef, trials: number | undefined): ScenarioRef => ({
     ...ref,
     cluster: 'simulated',
-    inSuite: { ...suiteOptions, trials: simulate },
+    inSuite: { ...ref.inSuite, trials },
   });
   const toRepeatOf = (ref: ScenarioRef, { name }: ScenarioRef): ScenarioRef => ({
     ...ref,
     context: { ...ref.context, repeatsSimulated: name },
   });
-  const refs = await resolveInSuite(scenarios);
-  const simulated = refs.map(toSimulated);
-  const shortForms = live && (await resolveInSuite(live)).map((ref) => toRepeatOf(ref, refs[0]!));
+  const refs = await resolveInSuite(scenarios, suiteOptions);
+  const simulated = refs.map((ref) => toSimulated(ref, simulate));
+  const liveOptions = {
+    ...suiteOptions,
+    references: live?.references && parseDetectorInputs(live.references, '.'),
+    isHarsher: live?.harsher,
+  };
+  const shortForms =
+    live && (await resolveInSuite(live.scenarios, liveOptions)).map((ref) => toRepeatOf(ref, refs[0]!));
   const repeated = shortForms
-    ? [...shortForms.map(toSimulated), ...shortForms]
+    ? [...shortForms.map((ref) => toSimulated(ref, SHORT_FORM_TRIALS)), ...shortForms]
     : refs.map((ref) => toRepeatOf(ref, ref));
   const others = named.filter((name) => !scenarios.some((suiteScenario) => suiteScenario === name));
   return [

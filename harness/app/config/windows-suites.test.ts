@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { pretendOperatingSystem } from '../../dev/testing/operating-system.ts';
 import { planRun } from './select.ts';
 
-test('on Windows, the demo simulates pauses and skips them live', async () => {
+test('on Windows, a suite simulates pauses and skips them live', async () => {
   pretendOperatingSystem('win32');
   const { scenarios, skipped } = await planRun(undefined, { named: [], suite: 'first-minute' });
   expect(skipped).toMatchObject([{ name: 'gc-pause', reason: expect.stringContaining('Windows cannot') }]);

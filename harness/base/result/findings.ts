@@ -160,6 +160,8 @@ export type Finding =
        * positives.
        */
       readonly busy?: true;
+      /** Set if the live scenarios are harsher than the ranked ones, and do not judge the budget. */
+      readonly isHarsher?: true;
       /** The number of trials per scenario. */
       readonly trials: { readonly simulated: number; readonly live: number };
       /** The false-positive budget per link-hour. Absent in results from flatline 0.3.0 and earlier. */
@@ -175,6 +177,8 @@ export type Finding =
         readonly simulated: LiveRepeatFigures;
         readonly live: LiveRepeatFigures;
         readonly agreement?: LiveAgreement;
+        /** Set if the detection times differ significantly. */
+        readonly detection?: 'slower live' | 'faster live';
       }[];
     }
   | {
@@ -239,10 +243,10 @@ export type LiveRepeatFigures = Pick<Figures, 'typical' | 'falsePositives'> &
 /**
  * How the live false-positive rate of a configuration compares with the simulated rate.
  *
- * - `compatible`: their 95% confidence intervals overlap.
- * - `too short`: they overlap, but the live run is too short to confirm that the rate is within the budget.
- * - `higher live`, `lower live`: they do not overlap.
- * - `no interval`: a bound is missing, so it is unknown whether they overlap.
+ * - `compatible`: they do not differ significantly.
+ * - `too short`: nor do they, but the live run is too short to confirm that the rate is within the budget.
+ * - `higher live`, `lower live`: they differ significantly.
+ * - `no interval`: there is too little data for a test.
  */
 export type LiveAgreement = 'compatible' | 'too short' | 'higher live' | 'lower live' | 'no interval';
 

@@ -17,10 +17,12 @@ const ONESHOT_ONLY = [
   'datagrams',
   'equal-traffic',
   'lossy-link',
+  'lossy-mesh',
   'mixed-links',
   'mixed-links-short',
   'steady-loss',
   'systems-rough',
+  'two-regions',
 ];
 /** The oneshot transport refuses a bandwidth limit. */
 const STREAM_ONLY = ['slow-link'];
@@ -85,7 +87,11 @@ test('the connection scenarios with link faults, on a TCP connection in virtual 
     listFaults(texts.get(name)).some(({ fault }) => fault in LINK_RULES),
   );
   expect(names.length).toBeGreaterThanOrEqual(19);
-  const scenarios = Object.fromEntries(names.map((name) => [name, shortenLongPhases(texts.get(name))]));
+  // The judge reads the times of the faults from the text, so the run must not adapt them to the system.
+  const asWritten = { adapt: undefined, stretch: undefined };
+  const scenarios = Object.fromEntries(
+    names.map((name) => [name, { ...shortenLongPhases(texts.get(name)), ...asWritten }]),
+  );
   const judgement = new FaultJudgement();
   for (const run of await runStampedConnection(createTestFolder(), scenarios, ['--simulate'])) {
     const judgedBefore = judgement.judged;

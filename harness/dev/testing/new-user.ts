@@ -125,10 +125,10 @@ export function defineNewUserTests(prepareSource: () => Promise<string>, pages: 
     const cwd = await createProject('getting-started');
     await followSteps(GETTING_STARTED_STEPS.inProject, cwd);
 
-    replaceInFile(cwd, 'scenarios/gc.yaml', 'timeout=700ms', 'timeout=300ms');
+    replaceInFile(cwd, 'scenarios/gc.yaml', 'timeout=5s', 'timeout=3s');
     const onGitHub = { CI: 'true', GITHUB_ACTIONS: 'true' };
     const red = await runInShell('npx flatline run --project simulated', cwd, onGitHub);
     expect(red.exitCode).toBe(1);
-    expect(red.stdout).toMatch(/^::error file=scenarios\/gc\.yaml,line=11,.*false_positive_rate < 5\/h/m);
+    expect(red.stdout).toMatch(/^::error file=scenarios\/gc\.yaml,line=12,.*false_positive_rate < 1\/day/m);
   });
 }

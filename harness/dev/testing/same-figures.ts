@@ -15,8 +15,9 @@ import { createTestFolder } from './projects.ts';
 
 interface PrintedRow {
   readonly name: string;
-  readonly typical?: string | undefined;
-  readonly falsePositives: number;
+  readonly mean: string | undefined;
+  /** The table of a fit can leave the count out. */
+  readonly falsePositives: number | undefined;
 }
 
 /**
@@ -28,30 +29,36 @@ function parsePrintedTable(printed: string): PrintedRow[] {
   const first = lines.findIndex((line) => /^configuration {2}/.test(line));
   const heads = lines[first]!.trimEnd().split(/ {2,}/);
   const rows: PrintedRow[] = [];
-  for (const line of lines.slice(first + 1)) {
+  for (const line of lines.slice(first + 1).filter((text) => !text.startsWith('  -d '))) {
     const cells = line.split(/ {2,}/);
-    if (cells.length < heads.indexOf('positives') + 1) return rows;
-    const typical = heads.indexOf('p50');
+    if (cells.length < 2) break;
+    const count = cells[heads.indexOf('count')];
     rows.push({
       name: cells[0]!,
-      ...(typical > 0 && { typical: cells[typical] }),
-      falsePositives: Number(cells[heads.indexOf('positives')]!.replaceAll(',', '')),
+      mean: cells[heads.findIndex((head) => head.startsWith('detection'))],
+      falsePositives: count === undefined ? undefined : Number(count.replaceAll(',', '')),
     });
   }
   return rows;
 }
 
 /**
- * Checks the headline's claims about the first configuration that it names against that configuration's table
- * row.
+ * Checks the headline's claims about the first configuration that it names against that configuration's rows
+ * in the CSV.
  */
-function expectHeadlineAgrees(headline: string, { falsePositives, typical }: PrintedRow): void {
+function expectHeadlineAgrees(headline: string, rows: readonly CsvRow[]): void {
+  const falsePositives = sumFalsePositives(rows);
   if (/without false positives|no false positives?\b/.test(headline))
     expect(falsePositives, headline).toBe(0);
   const [, counted] = / ([\d,]+) false positives? in /.exec(headline) ?? [];
   if (counted !== undefined) expect(Number(counted.replaceAll(',', '')), headline).toBe(falsePositives);
   const [, after] = /\(p50 ([\d.]+ s)/.exec(headline) ?? [];
-  if (after !== undefined) expect(after, headline).toBe(typical);
+  if (after !== undefined && rows.length === 1)
+    expect(after, headline).toBe(formatAsPrinted(rows[0]!.detection_time_p50_ms));
+}
+
+function sumFalsePositives(rows: readonly CsvRow[]): number {
+  return rows.reduce((sum, row) => sum + Number(row.false_positives), 0);
 }
 
 interface CsvRow {
@@ -60,6 +67,7 @@ interface CsvRow {
   readonly interval_ms: string;
   readonly false_positives: string;
   readonly detection_time_p50_ms: string;
+  readonly detection_time_mean_ms: string;
 }
 
 function formatAsPrinted(text: string): string {
@@ -119,7 +127,8 @@ export async function expectSameFigures(selection: string, detectors?: string[])
   const read = (file: string): string => readFileSync(join(cwd, '.flatline/latest', file), 'utf8');
   const result = JSON.parse(read('result.json')) as Result;
   const table = parsePrintedTable(stdout);
-  const [, featuredInterval] = /^Configurations with a heartbeat every (\d+) ms$/m.exec(stdout) ?? [];
+  const [, amount, unit] = /^Ranking with a heartbeat every ([\d.]+) (m?s)$/m.exec(stdout) ?? [];
+  const featuredInterval = amount && String(Number(amount) * (unit === 's' ? 1000 : 1));
   const csv = (parse(read('metrics.csv'), { columns: true }) as CsvRow[]).filter(
     ({ phase, interval_ms }) => phase === '' && interval_ms === (featuredInterval ?? interval_ms),
   );
@@ -132,22 +141,22 @@ export async function expectSameFigures(selection: string, detectors?: string[])
   );
 
   expect(table.length).toBeGreaterThan(0);
-  for (const { name, typical, falsePositives } of table) {
-    const own = csv.filter(({ candidate }) => candidate === labels.get(name));
-    expect(
-      own.reduce((sum, row) => sum + Number(row.false_positives), 0),
-      name,
-    ).toBe(falsePositives);
+  const listCsvRows = (name: string): CsvRow[] =>
+    csv.filter(({ candidate }) => candidate === labels.get(name));
+  for (const { name, mean, falsePositives } of table) {
+    const own = listCsvRows(name);
+    if (falsePositives !== undefined || !result.scenarios[0]!.fit)
+      expect(sumFalsePositives(own), name).toBe(falsePositives);
     const [only, another] = own;
-    if (typical !== undefined && !another && only!.detection_time_p50_ms !== '')
-      expect(formatAsPrinted(only!.detection_time_p50_ms), name).toBe(typical);
+    if (!another && only!.detection_time_p50_ms !== '')
+      expect(formatAsPrinted(only!.detection_time_mean_ms), name).toBe(mean);
   }
 
   const headline = stdout.split('\n\n')[0]!.replaceAll('\n', ' ');
   const first = table
     .filter(({ name }) => headline.toLowerCase().includes(name.toLowerCase()))
     .sort((a, b) => headline.toLowerCase().indexOf(a.name) - headline.toLowerCase().indexOf(b.name))[0];
-  if (first) expectHeadlineAgrees(headline, first);
+  if (first) expectHeadlineAgrees(headline, listCsvRows(first.name));
 
   const scenario = args[0]!;
   if (scenario === '--suite') return;

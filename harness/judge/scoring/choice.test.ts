@@ -222,8 +222,8 @@ describe('if one setting may be quiet and the other is not', () => {
   test.each([
     [3, 3.01, onlyOneLeft('unsure')],
     // The configuration with many false positives needs the longest run: 6 hours, times the margin of 1.2.
-    [3, 3, tooShort(['unsure', 'noisy'], 7.2)],
-    [null, 4, tooShort(['unsure', 'noisy'], 7.2)],
+    [3, 3, tooShort(['unsure'], 7.2)],
+    [null, 4, tooShort(['unsure'], 7.2)],
   ])('at most %s against at least %s per hour', (high, low, choice) => {
     expect(
       choose({ noisy: { mean: 100, rate: [low, 5, 6] }, unsure: { mean: 200, rate: [0, 0, high] } }),
@@ -288,7 +288,7 @@ describe('scenarios that are too short by themselves', () => {
 
   test('rule out a setting that is noisy in their sum, and worse than another', () => {
     expect(choose({ fast: fast(2), slow: slow(1.9) })).toEqual(chosen('slow'));
-    expect(choose({ fast: fast(2), slow: slow(2) })).toEqual(undecided);
+    expect(choose({ fast: fast(2), slow: slow(2) })).toEqual(tooShort(['slow'], 1.8));
     expect(choose({ fast: fast(1), slow: slow(0.5) })).toEqual(undecided);
   });
 
@@ -301,10 +301,9 @@ describe('scenarios that are too short by themselves', () => {
     expect(choose({ fast: fast(2, [{}, {}]), slow: slow(0.5) })).toEqual(chosen('fast'));
   });
 
-  test('do not rule it out for a setting that is out itself', () => {
+  test('leave nobody if the other setting is out too', () => {
     const out = { ...slow(0.5), scenarios: [{ rate: NOISY }, {}] };
-    // The scenario with many false positives needs the longest run: 12 hours, times the margin of 1.2.
-    expect(choose({ fast: fast(2), out })).toEqual(tooShort(['fast', 'out'], 14.4));
+    expect(choose({ fast: fast(2), out })).toEqual({ kind: 'nobody' });
   });
 });
 
@@ -325,16 +324,13 @@ describe('if every setting is noisy', () => {
   });
 
   test('intervals that touch decide nothing', () => {
-    // Telling the rates apart takes 20 hours, which becomes 24 with the margin of 1.2.
-    expect(choose({ a: noisy(100, 20), b: noisy(300, 10), c: noisy(200, 40) })).toEqual(
-      tooShort(['a', 'b'], 24),
-    );
+    expect(choose({ a: noisy(100, 20), b: noisy(300, 10), c: noisy(200, 40) })).toEqual({ kind: 'nobody' });
   });
 
   test('from 20 false positives on, counts within 5 % are equal, and speed decides', () => {
     expect(choose({ a: noisy(100, 21), b: noisy(200, 20) })).toEqual({ ...chosen('a'), leastWrong: 2 });
-    expect(choose({ a: noisy(100, 22), b: noisy(200, 20) })).toEqual(tooShort(['a', 'b'], 24));
-    expect(choose({ a: noisy(100, 19), b: noisy(200, 19) })).toEqual(tooShort(['a', 'b'], (20 / 19) * 1.2));
+    expect(choose({ a: noisy(100, 22), b: noisy(200, 20) })).toEqual({ kind: 'nobody' });
+    expect(choose({ a: noisy(100, 19), b: noisy(200, 19) })).toEqual({ kind: 'nobody' });
   });
 
   test('one such scenario is enough to say so', () => {

@@ -28,14 +28,14 @@ test.each<[string, Seen[], string[]]>([
     'the fastest without false positives; of two middle times, the lower one is typical',
     [{ times: [100, 200, 300, 400], falsePositives: 300 }, { times: [500, 600, 700, 800] }, { times: [900] }],
     [
-      'Best: fixed 2s, the best of these 3 configurations, as the fastest with at most 1 false positive per link-hour (live, heartbeat every 100 ms). It detected all 40 crashes (p50 0.60 s, max 0.80 s), with no false positives in 100 link-hours.',
+      'Best: fixed 2s (live, heartbeat every 100 ms). fixed 1s detects crashes 62% sooner, but had 300 false positives instead of none. Among these 3 configurations, fixed 2s is the fastest with at most 1 false positive per link-hour. It detected all 40 crashes (p50 0.60 s, max 0.80 s), with no false positives in 100 link-hours.',
     ],
   ],
   [
     'the fastest within the budget',
     [{ times: [100], falsePositives: 300 }, { times: [200], falsePositives: 9 }, { times: [300] }],
     [
-      'Best: fixed 2s, the best of these 3 configurations, as the fastest with at most 1 false positive per link-hour (live, heartbeat every 100 ms). It detected all 10 crashes (p50 0.20 s, max 0.20 s), with 9 false positives in 100 link-hours.',
+      'Best: fixed 2s (live, heartbeat every 100 ms). fixed 1s detects crashes 50% sooner, but had 33 times as many false positives. Among these 3 configurations, fixed 2s is the fastest with at most 1 false positive per link-hour. It detected all 10 crashes (p50 0.20 s, max 0.20 s), with 9 false positives in 100 link-hours.',
     ],
   ],
   [
@@ -47,7 +47,7 @@ test.each<[string, Seen[], string[]]>([
       { times: [400, 500] },
     ],
     [
-      'Best: fixed 1s, fixed 2s and fixed 3s, which this run cannot tell apart, the best of these 4 configurations (live, heartbeat every 100 ms). fixed 1s detected all 30 crashes (p50 0.15 s, max 0.20 s), with 100 false positives in 100 link-hours. Run longer to decide (up to 58 ms on this machine): flatline run crash --simulate 48s -d fixed:timeout=1s fixed:timeout=2s fixed:timeout=3s',
+      'Best: fixed 1s, fixed 2s and fixed 3s, which tie (live, heartbeat every 100 ms). fixed 1s detects crashes 67% sooner than fixed 4s, but it had 100 false positives instead of none. fixed 1s detected all 30 crashes (p50 0.15 s, max 0.20 s), with 100 false positives in 100 link-hours. Run longer to decide (up to 58 ms on this machine): flatline run crash --simulate 48s -d fixed:timeout=1s fixed:timeout=2s fixed:timeout=3s',
     ],
   ],
   [
@@ -69,7 +69,7 @@ test.each<[string, Seen[], string[]]>([
       { times: [10], accuracy: 0.1, hours: 1 },
     ],
     [
-      'Best: fixed 1s, the best of these 6 configurations (live, heartbeat every 100 ms), because 4 of 6 configurations had more false positives; fixed 6s suspected live peers most of the time. It detected all 10 crashes (p50 0.40 s, max 0.40 s), with 2 false positives in 1 link-hour. The true false-positive rate may be up to 7.2 per link-hour (95% confidence).',
+      'Best: fixed 1s (live, heartbeat every 100 ms). fixed 5s detects crashes 75% sooner, but had 450 times as many false positives. Only fixed 1s is left, because 4 of 6 configurations had more false positives; fixed 6s suspected live peers most of the time. It detected all 10 crashes (p50 0.40 s, max 0.40 s), with 2 false positives in 1 link-hour. The true false-positive rate may be up to 7.2 per link-hour (95% confidence).',
     ],
   ],
   [
@@ -132,7 +132,7 @@ test.each<[string, Seen[], string[]]>([
       { times: [200, 200], phases: [200, 200] },
     ],
     [
-      'Best: fixed 2s, the best of these 2 configurations, as the fastest with at most 1 false positive per link-hour (live, heartbeat every 100 ms). It detected all 20 crashes (p50 0.20 s, max 0.20 s), with no false positives in 100 link-hours.',
+      'Best: fixed 2s (live, heartbeat every 100 ms). It detects crashes 60% sooner than fixed 1s. Among these 2 configurations, fixed 2s is the fastest with at most 1 false positive per link-hour. It detected all 20 crashes (p50 0.20 s, max 0.20 s), with no false positives in 100 link-hours.',
       'fixed 1s took 0.90 s to detect later crashes in crash. For the first crashes, detection took 0.10 s.',
     ],
   ],
@@ -140,7 +140,7 @@ test.each<[string, Seen[], string[]]>([
     'a detector that notices nothing after its first crashes',
     [{ times: [100, null], phases: [100, null] }, { times: [200, 200] }],
     [
-      'Best: fixed 2s, the best of these 2 configurations, as the fastest with at most 1 false positive per link-hour (live, heartbeat every 100 ms). It detected all 20 crashes (p50 0.20 s, max 0.20 s), with no false positives in 100 link-hours.',
+      'Best: fixed 2s (live, heartbeat every 100 ms). It detects crashes in 0.20 s on average. Among these 2 configurations, fixed 2s is the fastest with at most 1 false positive per link-hour. It detected all 20 crashes (p50 0.20 s, max 0.20 s), with no false positives in 100 link-hours.',
       'fixed 1s missed most crashes after the first ones in crash. For the first crashes, detection took 0.10 s.',
     ],
   ],
@@ -170,7 +170,7 @@ test('a setting that fails a check never wins, and one that passes all is named'
   });
   const [failed, best] = said(given);
   expect(failed).toMatch(/^FAIL {2}crash › fixed 1s: detection_time.* fixed 2s passed all checks\.$/);
-  expect(best).toMatch(/^Best: fixed 2s, the best of these 3 configurations, as the fastest /);
+  expect(best).toMatch(/^Best: fixed 2s .* fixed 1s detects crashes 50% sooner, but failed a check/);
   const [group] = groupScenarios(given.scenarios);
   expect(group!.configurations.map(({ isParetoOptimal }) => isParetoOptimal)).toEqual([false, true, false]);
 });
@@ -196,7 +196,7 @@ test('who passed all checks is named first, also if the run says which setting i
   const pass = { row: 'fixed timeout=2s', verdict: 'pass' } as const;
   expect(said(flawed({ checks: [pass] })).slice(0, 2)).toEqual([
     'fixed 2s passed all checks.',
-    expect.stringMatching(/^Best: fixed 1s, the best of these 3 configurations, as the fastest /),
+    expect.stringMatching(/^Best: fixed 1s .* Among these 3 configurations, fixed 1s is the fastest /),
   ]);
   const short = run({ times: [100], hours: 0.1 }, { times: [200], hours: 0.1 });
   const scenarios = short.scenarios.map((scenario) => ({
@@ -219,7 +219,9 @@ test('a run that ended with an error does not say that all checks passed', () =>
 test('a setting on a cliff never wins', () => {
   const cliff = { id: 'cliff', message: '', advice: '', candidate: 'fixed timeout=1s' };
   const given = flawed({ warnings: [cliff] });
-  expect(said(given)[0]).toMatch(/^Best: fixed 2s, the best of these 3 configurations, as the fastest /);
+  expect(said(given)[0]).toMatch(
+    /^Best: fixed 2s .* fixed 1s detects crashes 50% sooner, but proved too sensitive/,
+  );
   const all = [1, 2, 3].map((seconds) => ({ ...cliff, candidate: `fixed timeout=${seconds}s` }));
   expect(flawed({ warnings: all }).findings).toMatchObject([{ reason: 'all ruled out' }]);
 });
@@ -401,7 +403,7 @@ test('a sweep of a real system begins with the fastest configuration that had no
 });
 
 test('a sweep of a real system names no best configuration if all had false positives', () => {
-  expect(said(realSweep(3, 2))[0]).toMatch(/^No winner yet: fixed 1s or fixed 2s could be the best/);
+  expect(said(realSweep(3, 2))[0]).toMatch(/^Every configuration exceeds 1 false positive per link-hour/);
 });
 
 test('a sweep of a real system without false positives begins with its detection times', () => {

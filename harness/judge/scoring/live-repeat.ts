@@ -1,15 +1,11 @@
-/**
- * Compares simulated scenarios with their live repeats, which rerun them on real processes. A simulation
- * usually covers far more time than its live repeat, so false positives are compared by rate rather than by
- * count.
- */
-
+/** Compares simulated scenarios with their live repeats, which rerun them on real processes. */
 import type { Finding, LiveAgreement, LiveRepeatFigures } from '../../base/result/findings.ts';
 import type { ScenarioResult } from '../../base/result.ts';
 import { findMax } from '../../base/stats/arrays.ts';
-import type { Estimate } from '../../base/stats/intervals.ts';
+import type { Deviation } from '../../base/stats/permutation-test.ts';
 import { findWinningConfigurations } from './answer.ts';
 import { resolveFalsePositiveBudget } from './budget.ts';
+import { findLiveDeviations } from './live-deviations.ts';
 import {
   type ConfigurationSummary,
   groupScenarios,
@@ -44,7 +40,20 @@ export function buildLiveRepeatFindings(
   );
   const budget = resolveFalsePositiveBudget(group);
   const wasBusy = valid.some(({ warnings }) => warnings.some(({ id }) => BUSY_HOST_WARNING_IDS.includes(id)));
-  const winnersFirst = [...new Set([...findWinningConfigurations(group), ...configurations])];
+  const winnersFirst = [
+    ...findWinningConfigurations(group),
+    ...configurations,
+    ...(repeated?.configurations ?? []),
+  ];
+  const labels = [...new Set(winnersFirst.map(({ label }) => label))];
+  const repeats = valid.flatMap((live) => {
+    const simulated = simulation?.scenarios.find(
+      ({ name, seed }) => live.name === name && live.seed === seed,
+    );
+    return simulated ? { live, simulated } : [];
+  });
+  const deviations = findLiveDeviations(repeats, labels);
+  const isHarsher = planned.some((scenario) => scenario.isHarsher);
   return [
     {
       kind: 'repeated live',
@@ -53,45 +62,35 @@ export function buildLiveRepeatFindings(
       planned: planned.length,
       ...(reason !== undefined && { reason }),
       ...(wasBusy && { busy: true }),
-      trials: { simulated: findMaxTrialCount(scenarios), live: findMaxTrialCount(planned) },
+      trials: {
+        simulated: findMaxTrialCount(simulation?.scenarios ?? scenarios),
+        live: findMaxTrialCount(planned),
+      },
       budget,
+      ...(isHarsher && { isHarsher }),
       ...(group.rateUnit !== 'hour' && { rateUnit: group.rateUnit }),
-      settings: winnersFirst.flatMap(({ label }) => {
+      settings: labels.flatMap((label) => {
         const simulated = findFigures(label, simulation?.configurations);
         const live = findFigures(label, repeated?.configurations);
         if (!simulated || !live) return [];
-        const agreement = compareSimulatedAndLiveRates(simulated.perHour, live.perHour, budget);
-        return [{ candidate: label, simulated, live, agreement }];
+        const deviation = deviations.get(label);
+        // A short run without false positives is compatible with almost any low rate.
+        const isBudgetOpen =
+          !isHarsher && (simulated.perHour.value ?? 0) <= budget && (live.perHour.high ?? Infinity) > budget;
+        const agreement = judgeAgreement(deviation?.falsePositives, isBudgetOpen);
+        const detection = deviation && DETECTION_DISAGREEMENTS[deviation.detectionTime];
+        return [{ candidate: label, simulated, live, agreement, ...(detection && { detection }) }];
       }),
     },
   ];
 }
 
-/**
- * Compares a simulated and a live false-positive rate. The rates disagree if their 95% CIs do not overlap.
- * That happens by chance in under 1% of comparisons, so a run can compare dozens of configurations.
- */
-export function compareSimulatedAndLiveRates(
-  simulated: Estimate,
-  live: Estimate,
-  budget: number,
-): LiveAgreement {
-  if (simulated.value === null || live.value === null) return 'no interval';
-  if ((live.low ?? 0) > getUpperBound(simulated)) return 'higher live';
-  if (getUpperBound(live) < (simulated.low ?? 0)) return 'lower live';
-  // If a confidence bound is missing, the point estimate is used instead. The true bound lies further out, so
-  // an overlap found this way is certain.
-  const overlaps =
-    (live.low ?? live.value) <= (simulated.high ?? simulated.value) &&
-    (simulated.low ?? simulated.value) <= (live.high ?? live.value);
-  if (!overlaps) return 'no interval';
-  // A short run without false positives is compatible with almost any low rate.
-  const isBudgetOpen = simulated.value <= budget && getUpperBound(live) > budget;
-  return isBudgetOpen ? 'too short' : 'compatible';
-}
+const DETECTION_DISAGREEMENTS = { higher: 'slower live', lower: 'faster live', none: undefined } as const;
 
-function getUpperBound({ high }: Estimate): number {
-  return high ?? Number.POSITIVE_INFINITY;
+function judgeAgreement(deviation: Deviation | undefined, isBudgetOpen: boolean): LiveAgreement {
+  if (deviation === undefined) return 'no interval';
+  if (deviation !== 'none') return `${deviation} live`;
+  return isBudgetOpen ? 'too short' : 'compatible';
 }
 
 function findFigures(

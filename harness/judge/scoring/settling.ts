@@ -1,6 +1,7 @@
 /** Whether a warm-up is long enough for a detector to forget its initial guess. */
 import type { DetectorDefinition } from '../../base/detector.ts';
-import type { Candidate, Ms, Scenario } from '../../base/model.ts';
+import { getCrashedNode } from '../../base/effects.ts';
+import type { Candidate, Ms, Scenario, TrialPlan } from '../../base/model.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 
 /**
@@ -61,15 +62,29 @@ export function countWarmupHeartbeats({ warmup, phases, heartbeat }: Scenario): 
   );
 }
 
+/** An initial guess that fades within this share of the time before a crash hardly affects a trial. A judgement call. */
+const SETTLING_SHARE = 0.1;
+
+/** Counts the heartbeats of the warm-up, or of the first tenth of the time before a crash if those are more. */
+export function countHeartbeatsToSettleIn(scenario: Scenario, { faultEvents, end }: TrialPlan): number {
+  const firstCrash = faultEvents.find(({ effect }) => getCrashedNode(effect) !== undefined)?.from ?? end;
+  const early = Math.floor((SETTLING_SHARE * firstCrash) / scenario.heartbeat.interval);
+  return Math.max(countWarmupHeartbeats(scenario), early);
+}
+
+/** Returns undefined if the timeout settles during the warm-up, or early in a long trial. */
 export function measureTimeoutDeviationAfterWarmup(
   definition: DetectorDefinition,
   { label, params }: Candidate,
   scenario: Scenario,
-): TimeoutDeviationAfterWarmup {
+  getPlan: () => TrialPlan,
+): TimeoutDeviationAfterWarmup | undefined {
+  const measureAfter = (heartbeats: number): number =>
+    measureSettlingDistance(definition, params, scenario.heartbeat.interval, heartbeats);
   const heard = countWarmupHeartbeats(scenario);
-  return {
-    label,
-    heard,
-    distance: measureSettlingDistance(definition, params, scenario.heartbeat.interval, heard),
-  };
+  const distance = measureAfter(heard);
+  if (distance <= MAX_SETTLED_TIMEOUT_DEVIATION) return undefined;
+  const settlesEarly =
+    measureAfter(countHeartbeatsToSettleIn(scenario, getPlan())) <= MAX_SETTLED_TIMEOUT_DEVIATION;
+  return settlesEarly ? undefined : { label, heard, distance };
 }

@@ -42,14 +42,17 @@ export async function applyFit(
   written: Candidate,
   { changes, outcome, heldOut }: DetectorFit,
 ): Promise<FittedCandidate> {
-  const writtenLabel = written.label;
+  const isReference = outcome.kind === 'not fitted' && outcome.reason === 'reference';
+  // The fitted setting of the same detector has its bare name too.
+  const writtenLabel =
+    isReference && written.label === written.detector ? `${written.label} defaults` : written.label;
   const label = formatConfigurationLabel(writtenLabel, toWrittenParams(changes));
   const writtenParams = { ...written.writtenParams, ...toWrittenParams(changes) };
   const argument = [formatDetectorReference(written), formatWrittenParams(writtenParams).join(',')]
     .filter(Boolean)
     .join(':');
   const setting = { label, writtenLabel, argument, outcome, ...(heldOut.length > 0 && { heldOut }) };
-  if (outcome.kind === 'not fitted') return { candidate: written, setting };
+  if (outcome.kind === 'not fitted') return { candidate: { ...written, label }, setting };
   const definition = await loadDetector(written);
   const params = definition.params.parse({
     ...formatDetectorParamValues(definition, written.params),

@@ -93,18 +93,41 @@ export async function fitScenarios(
     failure.abort();
     await pool.close();
   }
-  return scenarios.map((planned) => {
-    const group = results.find(({ members }) =>
-      members.some(({ id }) => [planned.id, planned.repeats].includes(id)),
-    );
-    return group && planned.fitting ? withFittedCandidates(planned, group) : planned;
-  });
+  return Promise.all(
+    scenarios.map(async (planned) => {
+      const group = results.find(({ members }) =>
+        members.some(({ id }) => [planned.id, planned.repeats].includes(id)),
+      );
+      if (!group || !planned.fitting) return planned;
+      // A cross-check can have references of its own.
+      const references = await Promise.all(
+        planned.fitting.references.map((candidate) => applyFit(candidate, leaveUnfitted('reference'))),
+      );
+      return withFittedCandidates(planned, {
+        ...group,
+        fitted: omitDuplicates([...group.fitted, ...references]),
+      });
+    }),
+  );
+}
+
+/** A fit can arrive at a setting that was also listed. */
+function omitDuplicates(all: readonly FittedCandidate[]): FittedCandidate[] {
+  return all.filter(
+    ({ setting }, i) => all.findIndex((other) => other.setting.label === setting.label) === i,
+  );
 }
 
 async function planGroup(members: readonly PlannedScenario[], groupCount: number): Promise<PlannedGroup> {
-  const { candidates, scenario } = members[0]!;
+  const { scenario, fitting } = members[0]!;
+  const { references } = fitting!;
+  const candidates = [...members[0]!.candidates, ...references];
   const reasons = await Promise.all(
-    candidates.map((candidate) => findReasonNotToFit(candidate, scenario.heartbeat.interval)),
+    candidates.map(async (candidate) =>
+      references.includes(candidate)
+        ? ('reference' as const)
+        : findReasonNotToFit(candidate, scenario.heartbeat.interval),
+    ),
   );
   const plan = await planTuning(members, groupCount);
   const heartbeats = countPlannedHeartbeats(plan.tuning);
@@ -117,7 +140,7 @@ async function planGroup(members: readonly PlannedScenario[], groupCount: number
 }
 
 function describeWork(groups: readonly PlannedGroup[]): string {
-  const labels = new Set(groups.flatMap(({ searches }) => searches.map(({ candidate }) => candidate.label)));
+  const labels = new Set(groups.flatMap(({ members }) => members[0]!.candidates.map(({ label }) => label)));
   const tuning = groups.flatMap(({ plan }) => plan.tuning);
   const trialCount = sumBy(tuning, ({ trials }) => trials.length);
   const intervals = new Set(tuning.map(({ scenario }) => formatDuration(scenario.heartbeat.interval)));
@@ -174,11 +197,7 @@ async function fitGroup(
     };
     started.set(search, fitCandidate(search).finally(markDone));
   }
-  const all = await Promise.all(searches.map((search) => started.get(search)!));
-  // A fit can arrive at a setting that the user also listed.
-  const fitted = all.filter(
-    ({ setting }, i) => all.findIndex((other) => other.setting.label === setting.label) === i,
-  );
+  const fitted = await Promise.all(searches.map((search) => started.get(search)!));
   const written = recording.scenarios.slice(0, members.length);
   const observedTime = roundToMicroseconds(sumBy(written, (scenario) => sum(scenario.observedTime)));
   return { members, plan, budget, searches, fitted, observedTime };

@@ -1,11 +1,14 @@
 /** Plans the trials that tune the detectors of a group, and those that check them on milder networks. */
-import { getCrashedNode } from '../../base/effects.ts';
 import type { MilderVariant } from '../../base/fit.ts';
 import type { Candidate, Ms, PlannedScenario, TuningRequest } from '../../base/model.ts';
 import { findMax, findMin, sumBy } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { loadDetector } from '../../judge/candidates/load.ts';
-import { countWarmupHeartbeats, HEARTBEATS_UNTIL_SETTLED } from '../../judge/scoring/settling.ts';
+import {
+  countHeartbeatsToSettleIn,
+  countWarmupHeartbeats,
+  HEARTBEATS_UNTIL_SETTLED,
+} from '../../judge/scoring/settling.ts';
 import { readDetectorGrid } from '../../judge/tuning/grid.ts';
 import { countTrialHeartbeats, countTuningTrials, type TuningCost } from './exposure.ts';
 import { withQuietStart } from './quiet-start.ts';
@@ -111,13 +114,8 @@ async function planTrials(
   }
 }
 
-/** An initial guess that fades within this share of the time before a crash hides few recurring faults. */
-const SETTLING_SHARE = 0.1;
-
 function countSettlingHeartbeats({ scenario, planOf, fitting }: PlannedScenario): number {
-  const inWarmup = countWarmupHeartbeats(scenario);
-  if (!fitting!.hasRecurringFaults) return inWarmup;
-  const { faultEvents, end } = planOf(0);
-  const firstCrash = faultEvents.find(({ effect }) => getCrashedNode(effect) !== undefined)?.from ?? end;
-  return Math.max(inWarmup, Math.floor((SETTLING_SHARE * firstCrash) / scenario.heartbeat.interval));
+  return fitting!.hasRecurringFaults
+    ? countHeartbeatsToSettleIn(scenario, planOf(0))
+    : countWarmupHeartbeats(scenario);
 }

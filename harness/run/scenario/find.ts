@@ -170,9 +170,19 @@ const suitesSchema = z.record(
     /** The number of trials of each scenario to simulate before it runs live. */
     simulate: z.int().min(1).optional(),
     /** With `simulate`: shorter scenarios to run live instead. They are compared with their own simulation. */
-    live: z.array(z.string()).min(1).optional(),
+    live: z
+      .strictObject({
+        scenarios: z.array(z.string()).min(1),
+        /** Whether their faults are worse than those of the ranked scenarios, so that the budget does not apply. */
+        harsher: z.boolean().optional(),
+        /** With `fit`: further settings that run only in these scenarios. */
+        references: z.array(z.string()).min(1).optional(),
+      })
+      .optional(),
     /** Whether to fit the detectors, as `--fit` does. */
     fit: z.boolean().optional(),
+    /** With `fit`: settings that are ranked as they are, at each scenario's own interval. */
+    references: z.array(z.string()).min(1).optional(),
   }),
 );
 

@@ -39,6 +39,7 @@ export function identifyScenario(
       title: `${names.title}, ${cluster}`,
       repeats: buildNames(context.repeatsSimulated).id,
     }),
+    ...(overrides.isHarsher && { isHarsher: true as const }),
     cluster,
     ...(virtualTime && { virtualTime }),
     ...(jobs !== undefined && { jobs }),

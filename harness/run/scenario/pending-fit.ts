@@ -2,7 +2,7 @@
 import type { MilderNetworks, MilderVariant } from '../../base/fit.ts';
 import type { FitCommandChanges, PendingFit, PlannedScenario } from '../../base/model.ts';
 import { faults as builtInFaults } from '../../catalogue/faults/index.ts';
-import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
+import { parseDetectorInputs, resolveCandidatesOrThrow } from '../../judge/candidates/resolve.ts';
 import { type ClusterCapabilities, SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import type { AdaptedScenario } from './adapt.ts';
 import { expandScenarioFaults, type FaultDefinitionsByName, type ScheduledFault } from './fault-events.ts';
@@ -17,11 +17,11 @@ const SEED_OFFSETS = { tuning: 1_000_000, 'held out': 2_000_000 } as const;
 
 type ScenarioReloader = (cluster: ClusterCapabilities, flags: ScenarioOverrides) => Promise<PlannedScenario>;
 
-export function preparePendingFit(
+export async function preparePendingFit(
   request: ScenarioLoadRequest,
   adapted: AdaptedScenario,
   reload: ScenarioReloader,
-): PendingFit {
+): Promise<PendingFit> {
   const { given, capabilities, flags, context, overrides, parsed } = request;
   const { scenario, seed } = adapted;
   const definitions = { ...builtInFaults, ...parsed.ownFaults } as FaultDefinitionsByName;
@@ -30,7 +30,11 @@ export function preparePendingFit(
     if (overrides.steadyState) return { kind: 'steady state' };
     return scenario.replaysTrace ? { kind: 'recording' } : deriveMilderNetworks(faults);
   };
+  const { interval } = scenario.heartbeat;
+  // A setting that is not fitted suits only the interval for which it was chosen.
+  const references = interval === parsed.body.heartbeat.interval ? overrides.references : undefined;
   return {
+    references: references ? await resolveCandidatesOrThrow(references, interval) : [],
     milder: findMilder(),
     hasRecurringFaults: faults.some((fault) => classifyRecurrence(fault) !== 'none'),
     hasGivenLength: hasGivenLength(request),

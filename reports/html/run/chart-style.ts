@@ -1,17 +1,13 @@
-/**
- * Styles for the charts at the top of the run page. The headline and the charts together fit a window of 1280
- * × 900 pixels.
- */
+/** Styles for the headline and the charts of the run page. */
 
 const headlineCss = `
 main:has(.charts) h1{font-size:clamp(22px,2.5vw,30px);line-height:1.18;max-width:none;padding-top:20px}
-main:has(.charts) h1.long{font-size:clamp(20px,2.2vw,26px)}
+main:has(.charts) h1.long{font-size:clamp(20px,2.2vw,26px);text-wrap:pretty}
 main:has(.charts) .lead{font-size:16px;line-height:1.45;margin-top:8px;max-width:none}
 main:has(.charts) .stats{margin-top:18px}main:has(.charts) .passed{margin-top:8px}main:has(.charts) .checks{padding-top:28px}
 main:has(.charts) .answer>pre{margin-top:8px;padding:5px 0}
-main:has(.charts) .stats.sweep{margin-top:12px}
 .conditions{margin-top:8px;max-width:none;font-size:14px;line-height:1.4;color:var(--soft);overflow-wrap:anywhere}
-.answer+.charts,.passed+.charts{padding-top:16px}.checks+.charts{padding-top:40px}
+.answer+.charts,.passed+.charts{padding-top:16px}.checks+.charts,.ranking~.charts{padding-top:40px}
 `;
 
 const budgetSelectorCss = `
@@ -56,8 +52,6 @@ const scenarioPanelsCss = `
 const smallScreenCss = `
 @media (max-width:1040px){.chart-row{grid-template-columns:minmax(0,1fr)}.chart-row figure{max-width:760px}.chart-row>*+figure{max-width:460px}
 .alone .full{display:none}.alone .main{display:block}}
-@media (max-width:680px){.stats.sweep{grid-template-columns:repeat(3,minmax(0,1fr));gap:0 10px}.sweep>div{display:grid;grid-row:span 2;grid-template:subgrid/minmax(0,1fr)}
-.sweep dt{font-size:12px;line-height:1.3;overflow-wrap:anywhere}.sweep dd{font-size:20px}.sweep small{display:block;font-size:12px}}
 @media (max-width:640px){header span{font-size:13px}.chart-row h2,.chart-row h3{font-size:16px}.charts .main,.charts .side{display:none}.charts .phone{display:block}.chart-row figure{max-width:460px}
 .budget .budget-choice{min-height:0}.buttons label{padding:9px 16px}.chart-key>.x-title{float:none;display:block;text-align:right}
 .scenario-panels{grid-template-columns:repeat(auto-fill,minmax(164px,1fr));gap:16px 12px}.scenario-panels:not(.few) figure{max-width:260px}}

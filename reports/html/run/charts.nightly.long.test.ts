@@ -105,10 +105,10 @@ describeInChromium((openPage) => {
     },
   );
 
-  test('the charts follow the headline, and fit the first screen with their panels', async () => {
+  test('the ranking fits the first screen, and the charts follow with their panels', async () => {
     const { page } = await openPage(await pageOf('sweep'));
     await page.setViewportSize({ width: 1280, height: 900 });
-    expect((await page.locator('h2:visible').allInnerTexts()).slice(0, 2)).toEqual([
+    expect((await page.locator('.charts h2:visible').allInnerTexts()).slice(0, 2)).toEqual([
       'Detection time against false positives',
       'Detection time against traffic',
     ]);
@@ -117,8 +117,8 @@ describeInChromium((openPage) => {
       'gc-pause',
       'crash',
     ]);
-    const panels = (await page.locator('.scenario-panels').boundingBox())!;
-    expect(panels.y + panels.height).toBeLessThanOrEqual(900);
+    const ranking = (await page.locator('.ranking').boundingBox())!;
+    expect(ranking.y + ranking.height).toBeLessThanOrEqual(900);
     expect(await labelsOf(page, 1)).toEqual(
       expect.arrayContaining(['every 50 ms', 'fixed 580ms', 'every 100 ms', 'fixed 680ms', 'every 250 ms']),
     );
@@ -147,7 +147,7 @@ describeInChromium((openPage) => {
 
   test('failed checks come before the chart, which says why points are ruled out', async () => {
     const { page } = await openPage(await pageOf('failed'));
-    expect(await page.locator('.checks + .charts').count()).toBe(1);
+    expect(await page.locator('.checks ~ .charts').count()).toBe(1);
     expect(await labelsOf(page, 0)).toEqual(
       expect.arrayContaining([
         'fixed 250ms',

@@ -31,5 +31,5 @@ export const contentsCss = `
 section>details.folded:first-of-type{margin-top:0;border:0}.folded>summary{padding:0}.folded>summary h2{display:inline}
 .folded>details{border-bottom:1px solid var(--line)}.folded>summary+*{margin-top:12px}
 @media (max-width:680px){.contents{margin-left:auto}.contents a{padding:11px 18px}}
-@media print{.contents{display:none}.folded::details-content,.repeated details::details-content{content-visibility:visible}}
+@media print{.contents{display:none}.folded::details-content{content-visibility:visible}}
 `;

@@ -4,17 +4,12 @@
  */
 import type { TableBlock } from '../../model.ts';
 import { renderHtmlTable } from '../blocks.ts';
-import { type Html, html } from '../markup.ts';
+import type { Html } from '../markup.ts';
 
 const MAX_COLUMNS_ON_PHONE = 4;
 
 export function renderResponsiveTable(table: TableBlock): Html {
   return renderHtmlTable(table, 3, { labelsCells: table.columns.length > MAX_COLUMNS_ON_PHONE });
-}
-
-/** Renders a table of short values, which keeps its columns on a phone so that its rows can be compared. */
-export function renderCompactTable(table: TableBlock): Html {
-  return html`<div class="compact">${renderHtmlTable(table, 3)}</div>`;
 }
 
 /**
@@ -25,8 +20,6 @@ export const responsiveTableCss = `
 @media (max-width:680px){.stacked,.stacked tbody{display:block}.stacked thead{display:none}
 .stacked tr{display:grid;grid-template-columns:repeat(auto-fill,minmax(80px,1fr));gap:8px 6px;padding:10px 4px;border-top:1px solid var(--line);font-size:14px}
 #main\\: .stacked tr>*{border:0;padding:0;min-width:0;text-align:left;white-space:normal;overflow-wrap:anywhere}
-#main\\: .compact tr>*{padding:7px 3px;min-width:0;font-size:12px}#main\\: .compact :is(thead th,small){font-size:10px}
-#main\\: .compact td.words{white-space:normal}
 .stacked td:empty{display:none}.stacked th{grid-column:1/-1;font-weight:600}.stacked .today>th{text-indent:8px}
 .stacked td::before{content:attr(data-head);display:flex;align-items:end;min-height:2.6em;font-size:12px;line-height:1.3;color:var(--soft)}}
 `;

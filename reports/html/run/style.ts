@@ -6,7 +6,7 @@ import { budgetVisibilityCss } from './budget.ts';
 import { chartCss } from './chart-style.ts';
 import { contentsCss } from './contents.ts';
 import { overheadCss } from './overhead/style.ts';
-import { liveRepeatCss } from './repeated.ts';
+import { rankingCss } from './ranking.ts';
 import { responsiveTableCss } from './stacked.ts';
 
 export const runPageCss: string = [
@@ -14,6 +14,6 @@ export const runPageCss: string = [
   chartCss,
   contentsCss,
   overheadCss,
-  liveRepeatCss,
+  rankingCss,
   responsiveTableCss,
 ].join('');

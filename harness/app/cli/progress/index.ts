@@ -1,5 +1,6 @@
 /** Shows the progress of a run on standard error: as one line on a screen, and as a log elsewhere. */
 import { describeFindings } from '../../../../reports/findings.ts';
+import { formatAbbreviatedList } from '../../../../reports/text.ts';
 import { getReportedOrigin, type HeartbeatOrigin, type PlannedScenario } from '../../../base/model.ts';
 import { type EndedScenario, silentProgress } from '../../../base/progress.ts';
 import { sum } from '../../../base/stats/arrays.ts';
@@ -79,11 +80,12 @@ const WIDTH = 80;
 
 /**
  * Returns the message that is shown after the simulated results. It says that the remaining live trials only
- * repeat the same scenarios, so the user may stop the run.
+ * check the simulator, so the user may stop the run.
  */
 function describeLiveRepeats(repeated: readonly PlannedScenario[]): string {
   const length = sum(repeated.flatMap(({ trials, planOf }) => trials.map((trial) => planOf(trial).end)));
-  return `Now repeating the scenarios live (up to ${formatDurationCoarse(length)}, plus up to 4 minutes to install Toxiproxy on first use). Ctrl-C stops here and keeps the results.`;
+  const names = formatAbbreviatedList([...new Set(repeated.map(({ name }) => name))]);
+  return `Now running ${names} live, to check the simulator (up to ${formatDurationCoarse(length)}, plus up to 4 minutes to install Toxiproxy on first use). Ctrl-C stops here and keeps the results.`;
 }
 
 function createReplayLog({ log }: Terminal): ProgressDisplay {

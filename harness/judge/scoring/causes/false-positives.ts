@@ -91,7 +91,7 @@ export const falsePositiveTriggerCauses: readonly FailedCheckCause<WeightedFalse
       const matching = falsePositives.most(({ cause, byObserver }) => cause === 'stall' && !byObserver);
       return (
         matching &&
-        `${falsePositives.countOf(matching)} occurred while the peer was paused for longer than the timeout (median ${formatMedianTimeout(matching)})`
+        `${falsePositives.countOf(matching)} occurred while the peer was paused and silent beyond the timeout (median ${formatMedianTimeout(matching)})`
       );
     },
   },

@@ -59,7 +59,7 @@ describe('causes of false positives', () => {
     [
       'peer-stalled',
       () => ({ cause: 'stall' }),
-      /the peer was paused for longer than the timeout \(median 250 ms\)/,
+      /the peer was paused and silent beyond the timeout \(median 250 ms\)/,
     ],
     [
       'after-partition',

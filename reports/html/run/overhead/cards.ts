@@ -1,18 +1,16 @@
 /**
- * The small tables ("cards") below the traffic table. They show the size of one heartbeat on the wire, the
- * CPU time and memory of detectors, and the CPU time and memory of live processes.
+ * The small tables ("cards") below the traffic table. They show the size of one heartbeat on the wire,
+ * and the CPU time and memory of live processes.
  */
-import type { DetectorOverhead, MeasuredOverhead } from '../../../../harness/base/measured.ts';
+
 import type { ScenarioResult } from '../../../../harness/base/result.ts';
 import { findMax, findMin } from '../../../../harness/base/stats/arrays.ts';
 import { formatList } from '../../../../harness/base/util/text.ts';
 import { computeWireCost, type WireTransport } from '../../../../harness/base/wire.ts';
 import { formatIntervalsInUse } from '../../../heartbeat-setup.ts';
-import { formatByteSize, formatCpuTime, formatRoundedNumber } from '../../../quantities.ts';
-import { formatAbbreviatedList } from '../../../text.ts';
+import { formatRoundedNumber } from '../../../quantities.ts';
 import { type Html, html } from '../../markup.ts';
 import type { RunPageContext } from '../page.ts';
-import { renderClusterTotal, renderSelectedNodeCount } from './nodes.ts';
 
 type CardCell = Html | string | number;
 
@@ -75,71 +73,6 @@ export function renderHeartbeatWireCostCard({ groups }: RunPageContext): Html | 
 function getHeartbeatPayloadBytes({ rows }: ScenarioResult): number | undefined {
   const traffic = rows.find(({ figures }) => figures.traffic?.per === 'link')?.figures.traffic;
   return traffic && traffic.messages > 0 ? Math.round(traffic.bytes / traffic.messages) : undefined;
-}
-
-/** Renders the CPU time and memory of each detector, with one row for all of its configurations. */
-export function renderDetectorOverheadCard(
-  { groups }: RunPageContext,
-  measured: MeasuredOverhead | undefined,
-  shouldExtrapolate: boolean,
-): Html {
-  const title = 'Detector CPU and memory';
-  if (!measured)
-    return renderCard(title, [], [], ['Not measured: this run has no saved CPU or memory measurements.']);
-  const byLabel = new Map(measured.detectors.map((overhead) => [overhead.label, overhead]));
-  const configurations = groups.flatMap((group) => group.configurations);
-  const detectors = [...Map.groupBy(configurations, ({ detector }) => detector)].map(
-    ([name, detectorConfigurations]) => {
-      const labels = [...new Set(detectorConfigurations.map(({ label }) => label))];
-      return {
-        name,
-        overheads: labels.map((label) => byLabel.get(label) ?? createUnmeasuredOverhead(label)),
-      };
-    },
-  );
-  const rows = detectors.flatMap(({ name, overheads }) => {
-    const cpu = overheads.flatMap(({ cpuPerHeartbeat }) => cpuPerHeartbeat?.value ?? []);
-    const memory = overheads.flatMap(({ memoryPerPeer }) => memoryPerPeer ?? []);
-    if (cpu.length + memory.length === 0) return [];
-    const bytes = memory.flatMap(({ value }) => value ?? []);
-    const observerMemory = bytes.length > 0 ? renderClusterTotal('star', findMax(bytes), 'B') : '–';
-    return [
-      [
-        name,
-        cpu.length > 0 ? formatCpuTime(findMax(cpu)) : '–',
-        formatRange(bytes, formatByteSize),
-        ...(shouldExtrapolate ? [observerMemory] : []),
-      ],
-    ];
-  });
-  const heads = ['detector', 'CPU per heartbeat', 'memory per peer'];
-  const method =
-    'Measured in Node.js on this run’s host, excluding network I/O and parsing. CPU time is that of the slowest configuration; flatline bench is more precise.';
-  return renderCard(
-    title,
-    shouldExtrapolate ? [...heads, html`observer of ${renderSelectedNodeCount()} nodes`] : heads,
-    rows,
-    [
-      ...(rows.length > 0 ? [method] : []),
-      ...describeMissingMeasurements(detectors.flatMap(({ overheads }) => overheads)),
-    ],
-  );
-}
-
-function createUnmeasuredOverhead(label: string): DetectorOverhead {
-  return { label, notMeasured: 'the run stored no measurement' };
-}
-
-function describeMissingMeasurements(overheads: readonly DetectorOverhead[]): string[] {
-  const omissions = overheads.flatMap(({ label, notMeasured, memoryPerPeer }) => {
-    if (notMeasured !== undefined) return [{ label, what: 'Not measured', reason: notMeasured }];
-    const reason = memoryPerPeer?.value === null ? memoryPerPeer.note : undefined;
-    return reason === undefined ? [] : [{ label, what: 'Memory not measured', reason }];
-  });
-  return [...Map.groupBy(omissions, ({ reason }) => reason)].map(
-    ([reason, affected]) =>
-      `${affected[0]!.what} for ${formatAbbreviatedList(affected.map(({ label }) => label))}: ${reason}.`,
-  );
 }
 
 /** Formats the range of the values, as in `24 ns`, `24–28 ns` or `900 B–11 kB`. */

@@ -136,7 +136,7 @@ describeInChromium((openPage) => {
   test('says that a short run cannot decide the budget, and shows UDP traffic for one configuration', async () => {
     const { page } = await openPage(single.read('report.html'));
     expect((await rowsOf(page, '.links'))[0]![0]).toBe('every 100 ms fixed 1s run too short for this budget');
-    expect(await page.locator('.stats').innerText()).toMatch(/920 B\/s\s+over UDP \(calculated\)/);
+    expect(await page.locator('.links').innerText()).toContain('920 B/s');
     const wire = await rowsOf(page, '.cards > :first-child');
     expect(wire.map((row) => row.slice(1, 3))).toEqual([
       ['8', '496'],
@@ -145,7 +145,7 @@ describeInChromium((openPage) => {
     ]);
   });
 
-  test('shows the range of a detector’s cost, and why a configuration was not measured', async () => {
+  test('shows each configuration’s cost, and why a configuration was not measured', async () => {
     const [short, medium, long] = sweep.result.scenarios[0]!.rows.map(({ label }) => label);
     const measured: MeasuredOverhead = {
       detectors: [
@@ -156,12 +156,10 @@ describeInChromium((openPage) => {
     };
     const files = await renderReportFiles({ ...buildRunReport(sweep.result), measured }, ['html']);
     const { page } = await openPage(files['report.html']!);
-    expect(await rowsOf(page, '.cards > :nth-child(2)')).toEqual([
-      ['fixed', 'under 1 µs', '141 B–11 kB', '1.1 MB'],
-    ]);
-    expect(await page.locator('.cards').innerText()).toContain(
-      `Not measured for ${long}: the run was interrupted.`,
-    );
+    const ranking = await page.locator('.ranking').innerText();
+    expect(ranking).toMatch(/141 B\s+under 1 µs/);
+    expect(ranking).toMatch(/11 kB\s+under 1 µs/);
+    expect(ranking).toContain('not measured for fixed 2400ms: the run was interrupted.');
   });
 
   test('shows live processes with their CPU as a share of a core', async () => {
@@ -172,7 +170,6 @@ describeInChromium((openPage) => {
       (await renderReportFiles(buildRunReport(live), ['html']))['report.html']!,
     );
     expect(await rowsOf(page, '.cards > :last-child')).toEqual([['observer every 100 ms', '2.6%', '84 MB']]);
-    expect(await page.locator('.cards > :nth-child(2)').innerText()).toContain('Not measured');
   });
 
   test('shows each pattern once, per node and by kind of message, without extrapolating', async () => {
@@ -199,7 +196,7 @@ describeInChromium((openPage) => {
     for (const width of [1280, 1110, 768, 390, 320]) {
       await page.setViewportSize({ width, height: 800 });
       const clipped = await page
-        .locator('.trades .scroll')
+        .locator('.ranking .scroll')
         .evaluateAll((all) => all.map(({ scrollWidth, clientWidth }) => scrollWidth - clientWidth));
       expect([width, ...new Set(clipped)]).toEqual([width, 0]);
     }

@@ -1,10 +1,17 @@
-/** The configurations table of a run. Every report format shows the same rows in the same order. */
+/** The ranked table of a run's configurations. Every report format shows the same rows in the same order. */
 
+import { detectors } from '../../detectors/index.ts';
+import { findFittedSetting } from '../../harness/base/fit.ts';
+import type { MeasuredOverhead } from '../../harness/base/measured.ts';
 import type { Ms } from '../../harness/base/model.ts';
+import { quoteShellArgument } from '../../harness/base/platform/quoting.ts';
+import type { Finding } from '../../harness/base/result/findings.ts';
 import type { Figures } from '../../harness/base/result/row.ts';
 import type { ScenarioResult } from '../../harness/base/result.ts';
+import { findMax } from '../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
+import { formatWrittenParams, toWrittenParams } from '../../harness/judge/candidates/label.ts';
 import { exceedsBudget } from '../../harness/judge/scoring/choice.ts';
 import { chooseDetectionStatistic } from '../../harness/judge/scoring/detection-statistic.ts';
 import { showsOnlyLeadership } from '../../harness/judge/scoring/leadership/leads-only.ts';
@@ -17,6 +24,7 @@ import {
   listClusterSizes,
   type ScenarioGroup,
 } from '../../harness/judge/scoring/summary.ts';
+import { formatDetectorParamValues } from '../../harness/judge/tuning/grid.ts';
 import { toDisplayedVerdict } from '../checks.ts';
 import { describeHeartbeatSetup } from '../heartbeat-setup.ts';
 import { buildLeadershipTable } from '../leadership.ts';
@@ -33,29 +41,37 @@ import {
   formatByteRate,
   formatHeartbeatInterval,
   formatObservedLinkTime,
-  formatRateWithConfidenceInterval,
   formatRoundedNumber,
 } from '../quantities.ts';
 import { findBestConfigurations } from '../ranking.ts';
-import { formatMedianDetectionTime } from '../text.ts';
 import { nameTimedFailure } from '../timed-failure.ts';
 import { formatDowntimes, getShownDowntimes } from '../write-downtime.ts';
+import { defineFalsePositiveColumns, explainBudgetMarks } from './false-positive-columns.ts';
+import { defineDetectorCostColumns, describeMissingCosts } from './overhead.ts';
 import { buildSystemOverheadTable } from './system-overhead.ts';
 import { selectConfigurationsForTable } from './table-selection.ts';
 
-const ALL_OPTIMAL_NOTE = 'Every row is Pareto-optimal: no other configuration is better in every respect.';
 const SILENT_FAILURE_NOTE = 'Detection times are those of silent failures, which close no socket.';
 const OWN_FAULTS_NOTE =
   'Relative durations gave each configuration different faults. To compare false positives under the same faults, use a scenario with absolute durations.';
 const KNOWN_TO_ALL_NOTE = '“Known to all nodes” is the p50 time until every node has detected a crash.';
 
+interface RankedTableOptions {
+  readonly findings?: readonly Finding[];
+  readonly measured?: MeasuredOverhead | undefined;
+  /** Where readers can find the configurations that the table omits, as in "below". */
+  readonly place?: string;
+}
+
 /**
  * Builds the table of detection time, false positives and traffic per configuration. If the scenarios differ
  * only in cluster size, a second table shows how the values scale. The overhead of real systems has a table of
  * its own.
- * @param place Where readers can find the configurations that the table omits, as in "below".
  */
-export function buildConfigurationTables(group: ScenarioGroup, place = 'in the HTML report'): TableBlock[] {
+export function buildRankedTables(
+  group: ScenarioGroup,
+  { findings = [], measured, place = 'in the HTML report' }: RankedTableOptions = {},
+): TableBlock[] {
   const { title, scenarios } = group;
   const hasWrites = group.configurations.some(({ writes }) => writes);
   if (showsOnlyLeadership(scenarios) && !hasWrites) return [buildLeadershipTable(group)];
@@ -69,24 +85,25 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the H
   const { one, many } = nameTimedFailure(group);
   const isInOverheadTable = ({ processes }: ConfigurationSummary): boolean =>
     processes !== undefined || isConnectionSweep(group);
-  const areAllOptimal = hasRates && shown.length > 1 && shown.every(({ isParetoOptimal }) => isParetoOptimal);
+  const longestMean = findMax(shown.map(({ mean }) => mean ?? 0));
   const hasP99 = chooseDetectionStatistic(group) === 'p99';
   const table = buildTable<ConfigurationSummary>(
     shown,
     [
-      defineTextColumn('configuration', ({ name }) => name),
+      defineTextColumn('configuration', buildNameCell),
       defineNumberColumn(
         'write downtime',
         ({ writes }) => (writes ? formatDowntimes(getShownDowntimes(writes)) : '–'),
         'Median time until any client could write again, over the faults that interrupted writes.',
       ),
       defineNumberColumn(
-        'detection p50',
-        (configuration) =>
-          configuration.slowest === null
-            ? formatTime(configuration.typical, configuration)
-            : formatMedianDetectionTime(configuration),
-        `Median time from a ${one} to its detection.`,
+        `mean detection${shown.length > 1 ? '\u00a0↓' : ''}`,
+        (configuration) => {
+          const { mean, slowest } = configuration;
+          if (mean === null || slowest === null) return formatTime(null, configuration);
+          return { text: formatMeasuredSeconds(mean), bar: mean && mean / longestMean };
+        },
+        `Mean time from a ${one} to its detection. It ranks the configurations that are within the budget.`,
       ),
       hasP99
         ? defineNumberColumn('p99', formatP99, `99% of ${many} were detected within this time.`)
@@ -95,16 +112,7 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the H
             (configuration) => formatTime(configuration.slowest, configuration),
             'Longest detection time.',
           ),
-      defineNumberColumn(
-        'false positives',
-        ({ falsePositives }) => (hasRates ? falsePositives.toLocaleString('en') : '–'),
-        'How often a live peer was suspected.',
-      ),
-      defineNumberColumn(
-        `per link-${group.rateUnit} (95%\u00a0CI)`,
-        ({ perHour }) => (hasRates ? formatRateWithConfidenceInterval(perHour, group.rateUnit) : '–'),
-        `False positives per ${group.rateUnit} of one node monitoring another. If there were none, this is the 95% upper bound.`,
-      ),
+      ...(hasRates ? defineFalsePositiveColumns(group, findings) : []),
       defineNumberColumn(
         'known to all nodes',
         (configuration) =>
@@ -123,8 +131,9 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the H
           : '–',
       ),
       ...(scenarios.some(hasSeveralRowIntervals) ? defineIntervalColumns() : []),
+      ...defineDetectorCostColumns(measured),
       {
-        ...defineTextColumn<ConfigurationSummary>('mostly in', (configuration) =>
+        ...defineTextColumn<ConfigurationSummary>('most false positives in', (configuration) =>
           scenarios.length > 1 ? buildWorstScenarioCell(configuration, scenarios) : '',
         ),
         minor: shown.length > 1,
@@ -141,14 +150,35 @@ export function buildConfigurationTables(group: ScenarioGroup, place = 'in the H
       markOf: (configuration) => (winners.includes(configuration) ? 'winner' : undefined),
       settingOf: ({ label }) => label,
       notes: [
-        [...(areAllOptimal ? [ALL_OPTIMAL_NOTE] : []), ...describeTableContext(group, place, hasRates)].join(
-          ' ',
-        ),
+        [
+          ...(hasRates ? explainBudgetMarks(shown, group) : []),
+          ...describeTableContext(group, place, hasRates),
+        ].join(' '),
+        ...describeMissingCosts(shown, measured),
         ...(shown.some(({ cluster }) => cluster) ? [KNOWN_TO_ALL_NOTE] : []),
       ].filter(Boolean),
     },
   );
   return [table, ...buildSystemOverheadTable(shown), ...buildScalingTable(shown, group)];
+}
+
+function buildNameCell(configuration: ConfigurationSummary): TableCell {
+  const setting = findUnnamedSetting(configuration);
+  return {
+    text: configuration.name,
+    ...(setting !== undefined && { detail: `-d ${quoteShellArgument(setting)}` }),
+  };
+}
+
+/** Returns the values that a name leaves out: those that were fitted, or the defaults of a built-in detector. */
+function findUnnamedSetting({ label, detector, rows }: ConfigurationSummary): string | undefined {
+  const { row, scenario } = rows[0]!;
+  const fitted = findFittedSetting(scenario, label);
+  if (fitted) return fitted.argument === detector ? undefined : fitted.argument;
+  const [, builtIn] = Object.entries(detectors).find(([name]) => name === label) ?? [];
+  if (builtIn?.title !== row.title) return undefined;
+  const values = formatWrittenParams(toWrittenParams(formatDetectorParamValues(builtIn, row.params)));
+  return values.length > 0 ? `${label}:${values.join(',')}` : undefined;
 }
 
 function describeConnectionSweep({ configurations }: ScenarioGroup): string[] {
@@ -162,7 +192,7 @@ function describeConnectionSweep({ configurations }: ScenarioGroup): string[] {
 }
 
 /**
- * Returns the sentences below the configurations table: how many configurations it omits, the heartbeat
+ * Returns the sentences below the table: how many configurations it omits, the heartbeat
  * interval and the observed time. Readers need the interval to judge a timeout. Real systems set their own
  * interval, so none is stated for them.
  */
