@@ -22,8 +22,10 @@ test('a client that leaves nothing behind passes without a warning', async () =>
   });
 });
 
-test('a stale deadline without a timer is found', async () => {
-  expect(
-    (await simulateStaleTimer(['handshake-steps'], 'staleIn=1,limit=200000,isStored=true')).exitCode,
-  ).toBe(1);
-});
+test.each([false, true])(
+  'a stale deadline without a timer is found (counts ticks: %s)',
+  async (countsTicks) => {
+    const settings = `staleIn=1,limit=200000,isStored=true,countsTicks=${countsTicks}`;
+    expect((await simulateStaleTimer(['handshake-steps'], settings)).exitCode).toBe(1);
+  },
+);

@@ -15,7 +15,6 @@ import type {
 import type { ResultWarning } from '../../base/result.ts';
 import { requireConnectionSystem } from '../../base/subject.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';
-import { findUnfiredTimer } from '../../judge/scoring/real-systems/unfired-timers.ts';
 import { formatLength } from '../../judge/scoring/trial-wording.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import type { FailingVariantSearch } from '../cluster/trials.ts';
@@ -43,8 +42,8 @@ type TriedVariant =
   | { readonly kind: 'goes-on'; readonly struck: RecordedTrial };
 
 /**
- * Returns a search that finds the first step at which a fault makes the trial fail anew. The trial of a step
- * ends once the programs have settled, unless it has shown something by then.
+ * Returns a search that finds the first step at which a fault makes the trial fail anew. Each step gets the whole
+ * trial: a program that has recovered may still hold a stale deadline, with or without a timer.
  */
 export async function createStepSearch(
   planned: PlannedScenario,
@@ -70,16 +69,10 @@ export async function createStepSearch(
       return 'goes-on';
     };
 
-    const simulateStep = async (variant: TrialPlan): Promise<RecordedTrial> => {
-      const tried = await simulator.simulateTrial(variant, { endsWhenSettled: true });
-      if (tried.end.early?.kind !== 'settled') return tried;
-      const hasFinding = findViolations(tried).length > 0 || findUnfiredTimer(tried) !== undefined;
-      return hasFinding ? simulator.simulateTrial(variant) : tried;
-    };
     const tryFaults = async (faults: readonly ChaosFault[]): Promise<TriedVariant> => {
       const variant = planner.planWith(plan.trialIndex, faults);
       // An error recurs when the caller records the trial, and is reported there.
-      const struck = await simulateStep(variant).catch(() => undefined);
+      const struck = await simulator.simulateTrial(variant).catch(() => undefined);
       const failsAnew = !struck || (await judge(variant, struck)) === 'fails-anew';
       return failsAnew ? { kind: 'fails-anew', variant } : { kind: 'goes-on', struck };
     };

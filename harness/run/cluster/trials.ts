@@ -24,7 +24,7 @@ import type {
 /** Runs plans without recording them in the run. */
 export interface TrialSimulator {
   simulateWithMessages(plan: TrialPlan): Promise<LoggedTrial>;
-  simulateTrial(plan: TrialPlan, options?: { readonly endsWhenSettled: boolean }): Promise<RecordedTrial>;
+  simulateTrial(plan: TrialPlan): Promise<RecordedTrial>;
   replayWithEventLog(plan: TrialPlan, keepsPayloads: boolean): Promise<LoggedTrial | undefined>;
 }
 

@@ -14,6 +14,8 @@ export const settings = {
   limit: 30_000,
   // The limit is a stored time that the heartbeat checks, with no timer of its own.
   isStored: false,
+  // That time counts heartbeats, so the client does not read a clock either.
+  countsTicks: false,
 };
 export const watchers = ['client'];
 
@@ -25,12 +27,14 @@ export async function server({ host, port }) {
 export function client({ host, port, up, down }, options) {
   const deadlines = new Set();
   let current;
+  let ticks = 0;
+  const now = () => (options.countsTicks ? ticks * options.interval : performance.now());
 
   /** Returns a function that clears the limit. */
   function startLimit(place) {
     if (place !== STALE_IN[options.staleIn]) return () => {};
     if (options.isStored) {
-      const deadline = { at: performance.now() + options.limit };
+      const deadline = { at: now() + options.limit };
       deadlines.add(deadline);
       return () => deadlines.delete(deadline);
     }
@@ -45,8 +49,9 @@ export function client({ host, port, up, down }, options) {
     let clearHeartbeatLimit = () => {};
     let isUp = false;
     const pings = setInterval(() => {
+      ticks++;
       for (const deadline of deadlines)
-        if (deadline.at < performance.now() && deadlines.delete(deadline)) socket.destroy();
+        if (deadline.at < now() && deadlines.delete(deadline)) socket.destroy();
       clearHeartbeatLimit = startLimit('heartbeat');
       socket.write('ping');
     }, options.interval);

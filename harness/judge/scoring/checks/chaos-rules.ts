@@ -15,7 +15,7 @@ import { judgeChaosRecovery, judgeChaosStability } from './chaos-recovery.ts';
 interface ChaosRuleOptions extends Pick<RuleDefinition, 'opinion'> {
   readonly demand: (bounds: ChaosBounds, subject: RuleSubject) => string;
   readonly appliesTo: (subject: RuleSubject) => boolean;
-  /** Judges a trial that ran to its end, or has settled. `pairs` has only the observers that owe an opinion. */
+  /** Judges a trial that ran to its end. `pairs` has only the observers that owe an opinion. */
   readonly judge: (input: RuleInput, bounds: ChaosBounds) => RuleOutcome;
 }
 
@@ -77,8 +77,7 @@ function defineChaosRule({
       return { demand: demand(bounds, subject), settings: { bounds } };
     },
     judge: ({ bounds }, input) => {
-      const { end, early } = input.trial.end;
-      if (end < input.until && early?.kind !== 'settled') return notJudged('ended-early');
+      if (input.trial.end.end < input.until) return notJudged('ended-early');
       return judge({ ...input, pairs: selectWatchingPairs(input) }, bounds);
     },
   };

@@ -14,8 +14,6 @@ export const CHANNEL_DESCRIPTOR = 3;
 export interface TrialOrder {
   readonly folder: string;
   readonly eventLog?: EventLogOrder | undefined;
-  /** Ends a trial of a connection system once its programs have settled after the faults. */
-  readonly endsWhenSettled?: boolean | undefined;
 }
 
 /** Asks for the whole event log, which is slower to record than its summary. */

@@ -16,7 +16,6 @@ import type { VirtualMachine } from './machine.ts';
 import { isWorthCountingByLine, PendingByLine } from './pending-by-line.ts';
 import type { RunawayGuard } from './runaway-guard.ts';
 import type { ProgramSimulation } from './simulation.ts';
-import type { EndState, ProgramState } from './steady-state.ts';
 import { buildTrafficRecords } from './traffic-records.ts';
 import type { VirtualTrialClock } from './trial-clock.ts';
 
@@ -37,9 +36,6 @@ export class VirtualEnd implements VirtualNode {
   readonly #simulation: ProgramSimulation;
   readonly #guard: RunawayGuard;
   readonly #pendingByLine: PendingByLine | undefined;
-  readonly #isBuiltIn: boolean;
-  /** Counts the attempts to connect, and the reports of up and down. */
-  #changes = 0;
   #role: VirtualRole | undefined;
   /** The journal of an incarnation that is shutting down. */
   #closing: JournalWriter | undefined;
@@ -58,9 +54,8 @@ export class VirtualEnd implements VirtualNode {
       network,
       onFailure: (error) => simulation.fail(error),
     });
-    this.#isBuiltIn = getTestedSystem(plan).setup?.builtInPeer === this.recorder.role;
-    if (!this.#isBuiltIn && isWorthCountingByLine(plan))
-      this.#pendingByLine = new PendingByLine(this.machine.host);
+    const isBuiltIn = getTestedSystem(plan).setup?.builtInPeer === this.recorder.role;
+    if (!isBuiltIn && isWorthCountingByLine(plan)) this.#pendingByLine = new PendingByLine(this.machine.host);
   }
 
   /** Starts the first incarnation. For the server, resolves when it listens. */
@@ -160,16 +155,15 @@ export class VirtualEnd implements VirtualNode {
         writeSync(this.#log, `${line}\n`);
       },
       onConnect: () => {
-        this.#changes++;
         if (recorder.role !== 'client') return;
         recorder.recordConnect();
         this.#guard.recordAttempt(this.machine);
       },
       onServerTraits: (traits) => serverTraits.set(this.#simulation, traits),
       onReport: (isPlanned) => {
-        this.#changes++;
         this.recordCounts();
-        if (isPlanned && this.#isBuiltIn) this.onSilentPeerDropped?.();
+        if (isPlanned && getTestedSystem(this.#simulation.plan).setup?.builtInPeer === recorder.role)
+          this.onSilentPeerDropped?.();
       },
     });
     return this.#role;
@@ -191,27 +185,6 @@ export class VirtualEnd implements VirtualNode {
       messages,
       bytes,
     });
-  }
-
-  readState(): EndState {
-    return {
-      isConnected: this.recorder.isConnected,
-      changes: this.#changes,
-      messages: this.machine.host.traffic.writes,
-      sockets: this.#simulation.observer.listReceivedBytes(this.recorder.node),
-      program: this.#isBuiltIn ? undefined : this.#readProgramState(),
-    };
-  }
-
-  #readProgramState(): ProgramState {
-    const { timers, intervals } = this.machine.countPendingTimers();
-    return {
-      timers,
-      intervals,
-      oldestTimerAge: this.machine.findOldestTimerAge(),
-      pendingSends: this.#role?.countSends()?.pending ?? 0,
-      clockReads: this.machine.countClockReads(),
-    };
   }
 
   #closeJournal(): void {

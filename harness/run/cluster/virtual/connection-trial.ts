@@ -1,6 +1,6 @@
 /** Runs one trial of a connection system in virtual time. */
 
-import type { Clock, Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { type ClientLinks, mustTellClientsApart, unknownClientError } from '../connection/peers.ts';
 import { waitUntilReady } from '../connection/startup.ts';
@@ -11,15 +11,11 @@ import { VirtualEnd } from './connection-end.ts';
 import { ResourceGuard } from './resource-guard.ts';
 import { RunawayGuard } from './runaway-guard.ts';
 import type { ProgramSimulation } from './simulation.ts';
-import { SteadyStateWatch } from './steady-state.ts';
 
 /** Bounds the size of the summary. */
 const MAX_SAMPLES = 32;
 
-export async function runVirtualConnectionTrial(
-  simulation: ProgramSimulation,
-  endsWhenSettled: boolean,
-): Promise<VirtualTrialOutcome> {
+export async function runVirtualConnectionTrial(simulation: ProgramSimulation): Promise<VirtualTrialOutcome> {
   const { plan, queue } = simulation;
   const links = createClientLinks(simulation);
   const guard = new RunawayGuard(simulation);
@@ -46,25 +42,10 @@ export async function runVirtualConnectionTrial(
       guard.recordMessages(sumBy(ends, ({ machine }) => machine.host.traffic.writes));
     });
   }
-  if (endsWhenSettled) endWhenSettled(simulation, ends, clock);
   const nodes = new Map(ends.map((end) => [end.recorder.node, end]));
   await simulation.injectFaults(new VirtualCluster(simulation, nodes));
   const opening = ends.flatMap(({ recorder }) => recorder.opening);
   return { how: 'complete', ...(opening.length > 0 && { opening }) };
-}
-
-function endWhenSettled(simulation: ProgramSimulation, ends: readonly VirtualEnd[], clock: Clock): void {
-  const { interval, timeout } = getTestedSystem(simulation.plan);
-  const watch = new SteadyStateWatch(simulation.plan.faultEvents, interval + timeout);
-  const sampleAt = (at: Ms): void => {
-    clock.at(at, () => {
-      const hasSettled = watch.add({ at, ends: ends.map((end) => end.readState()) });
-      if (hasSettled) simulation.endEarly({ kind: 'settled' });
-      else sampleAt(at + watch.samplePeriod);
-    });
-  };
-  // At time 0, the ends may still be in their handshake.
-  sampleAt(Math.ceil(watch.samplePeriod / 2));
 }
 
 /** Returns when to count timers and traffic: evenly over the trial, and just before its first fault. */

@@ -7,7 +7,6 @@ import type { HostTraffic, VirtualHost } from './network/host.ts';
 import { type ProcessObserver, VirtualProcess, type VirtualProcessOptions } from './runtime/process.ts';
 import {
   countPendingTimers,
-  findOldestTimerAge,
   type ListedTimer,
   listOneShotTimers,
   listPendingTimers,
@@ -65,14 +64,6 @@ export class VirtualMachine {
 
   listPendingTimers(): ListedTimer[] {
     return [...this.#processes.keys()].flatMap(listPendingTimers);
-  }
-
-  findOldestTimerAge(): Ms {
-    return Math.max(0, ...[...this.#processes.keys()].map(findOldestTimerAge));
-  }
-
-  countClockReads(): number {
-    return sumBy([...this.#processes.keys()], ({ clockReads }) => clockReads);
   }
 
   /** Returns the oldest of the pending timers that fire once. */

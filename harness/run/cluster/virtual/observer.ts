@@ -26,8 +26,6 @@ export class SimulationObserver implements DatagramObserver {
   readonly #taps = new Map<string, MessageTap>();
   readonly #datagramNumbers = new WeakMap<UdpPacket, number>();
   readonly #openSockets = new Map<NodeId, number>();
-  /** The sockets that the programs of each node have not closed, with the key of their connection. */
-  readonly #heldSockets = new Map<NodeId, Map<TcpConnection, string>>();
   #datagramCount = 0;
   #isFinished = false;
 
@@ -66,12 +64,6 @@ export class SimulationObserver implements DatagramObserver {
   /** Counts the sockets with which a node is connecting or connected to another. */
   countOutgoingSockets(node: NodeId): number {
     return this.#openSockets.get(node) ?? 0;
-  }
-
-  /** Returns the bytes that each socket of a node has received, by the key of its connection. */
-  listReceivedBytes(node: NodeId): Map<string, number> {
-    const sockets = [...(this.#heldSockets.get(node) ?? [])];
-    return new Map(sockets.map(([{ receivedBytes }, key]) => [key, receivedBytes]));
   }
 
   recordNodeEvent(event: NodeEvent): void {
@@ -126,10 +118,7 @@ export class SimulationObserver implements DatagramObserver {
       (this.#taps.get(key) ?? new MessageTap(this.#order.keepsPayloads, this.#order.isNetworkOnly));
     if (tap && connection.isOutgoing) this.#taps.set(key, tap);
     else this.#taps.delete(key);
-    const held = this.#heldSockets.get(node) ?? new Map<TcpConnection, string>();
-    this.#heldSockets.set(node, held.set(connection, key));
     const record = (action: NetworkAction, port?: number): void => {
-      if (action.kind === 'closed') held.delete(connection);
       const change = Number(action.kind === 'connect') - Number(action.kind === 'closed');
       if (connection.isOutgoing) this.#openSockets.set(node, this.countOutgoingSockets(node) + change);
       this.recorder.addNetworkEvent({ at: this.#now, action, node, peer, key, port });

@@ -127,13 +127,10 @@ export class VirtualTrialPool {
    * Runs a trial that belongs to no run.
    * @throws if a program fails or is refused, if the scenario cannot apply, or if the pool is stopped
    */
-  async simulateTrial(
-    plan: TrialPlan,
-    options?: Pick<TrialOrder, 'endsWhenSettled'>,
-  ): Promise<RecordedTrial> {
+  async simulateTrial(plan: TrialPlan): Promise<RecordedTrial> {
     const folder = this.#createScratchPath();
     try {
-      assertComplete(await this.#runWhenFree(plan, { ...options, folder: resolve(folder) }, () => undefined));
+      assertComplete(await this.record(plan, folder));
       return readLiveTrial(folder);
     } finally {
       rmSync(folder, { recursive: true, force: true });

@@ -59,8 +59,7 @@ async function runAll(
   let simulatedTime: Ms = 0;
   progress.advancing?.(() => simulatedTime);
   const simulator: TrialSimulator = {
-    simulateTrial: (plan, options) =>
-      pool.simulateTrial(plan, options).finally(() => progress.triedVariant?.()),
+    simulateTrial: (plan) => pool.simulateTrial(plan).finally(() => progress.triedVariant?.()),
     simulateWithMessages: (plan) => pool.simulateWithMessages(plan),
     replayWithEventLog: (plan, keepsPayloads) => pool.replayWithEventLog(plan, keepsPayloads),
   };

@@ -15,7 +15,7 @@ import { runVirtualSystemTrial } from './system-trial.ts';
 
 /** Runs the trial whose plan is in a directory, and records it there. */
 export async function runVirtualTrial(
-  { folder, eventLog, endsWhenSettled = false }: TrialOrder,
+  { folder, eventLog }: TrialOrder,
   host: SimulationHost,
 ): Promise<VirtualTrialOutcome> {
   const plan = readTrialPlan(folder);
@@ -27,6 +27,6 @@ export async function runVirtualTrial(
   restoreResolution();
   clearPerformanceTimeline();
   const simulation = new ProgramSimulation(plan, folder, host, eventLog);
-  if (!testsConnectionSystem(plan)) return simulation.run(runVirtualSystemTrial);
-  return simulation.run(() => runVirtualConnectionTrial(simulation, endsWhenSettled));
+  const runner = testsConnectionSystem(plan) ? runVirtualConnectionTrial : runVirtualSystemTrial;
+  return simulation.run(runner);
 }

@@ -43,17 +43,6 @@ const build = await rolldown({
         handler: (code) => code.replace(/class BrowserWindow extends \w+ \{/, `$& ${HASH_TABLE_FIELD}`),
       },
     },
-    {
-      // A page reads the clock when it asks for the time of an event, and not when the event is created.
-      name: 'stamp-events-as-browser',
-      transform: {
-        filter: { id: /[\\/]Event\.js$/ },
-        handler: (code) =>
-          code
-            .replace('performance.now()', 'readBrowserClock()')
-            .replace('get timeStamp() {', '$& performance.now();'),
-      },
-    },
   ],
 });
 const { output } = await build.generate({

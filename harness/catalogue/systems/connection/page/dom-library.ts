@@ -6,12 +6,11 @@
 import { fileURLToPath } from 'node:url';
 import { compileFunction } from 'node:vm';
 import type * as HappyDom from 'happy-dom';
-import { readBrowserClock } from './browser-clock.ts';
 import { readDomBundle, WITHHELD_MODULES } from './dom-bundle.ts';
 
 export type DomLibrary = Pick<typeof HappyDom, 'EventTarget' | 'GlobalWindow' | 'PropertySymbol'>;
 
-type Evaluate = (exports: object, require: (id: string) => unknown, readClock: () => number) => void;
+type Evaluate = (exports: object, require: (id: string) => unknown) => void;
 
 /** The name in stack traces. It is in this folder, whose frames never count as the user's code. */
 const BUNDLE_NAME = fileURLToPath(new URL('./happy-dom', import.meta.url));
@@ -20,7 +19,7 @@ let evaluate: Evaluate | undefined;
 
 /** Does all the work that needs the disk or another process, which a virtual process cannot do. */
 export function prepareDomLibrary(): Evaluate {
-  evaluate ??= compileFunction(readDomBundle(), ['exports', 'require', 'readBrowserClock'], {
+  evaluate ??= compileFunction(readDomBundle(), ['exports', 'require'], {
     filename: BUNDLE_NAME,
   }) as Evaluate;
   return evaluate;
@@ -28,10 +27,8 @@ export function prepareDomLibrary(): Evaluate {
 
 export function evaluateDomLibrary(): DomLibrary {
   const exports = {};
-  prepareDomLibrary()(
-    exports,
-    (id) => (WITHHELD_MODULES.includes(id.replace(/^node:/, '')) ? {} : process.getBuiltinModule(id)),
-    readBrowserClock,
+  prepareDomLibrary()(exports, (id) =>
+    WITHHELD_MODULES.includes(id.replace(/^node:/, '')) ? {} : process.getBuiltinModule(id),
   );
   return exports as DomLibrary;
 }

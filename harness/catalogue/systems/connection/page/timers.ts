@@ -9,7 +9,6 @@ import { runInThisContext } from 'node:vm';
 import { WAKE_UP_PERIOD_MS } from '../../../../base/effects.ts';
 import type { Ms } from '../../../../base/model.ts';
 import { type GatedTimer, rescheduleTimer, TIMER_GATE } from '../../../../base/timer-gate.ts';
-import { readBrowserClock } from './browser-clock.ts';
 import type { PageContext } from './context.ts';
 import type { GlobalScope } from './scope.ts';
 import type { PageState } from './state.ts';
@@ -184,7 +183,7 @@ class PageTimers {
 }
 
 function readClock(): Ms {
-  return Math.floor(readBrowserClock());
+  return Math.floor(performance.now());
 }
 
 function clampDelay(delay: Ms, depth: number): Ms {

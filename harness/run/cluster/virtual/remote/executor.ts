@@ -42,8 +42,8 @@ export class RemoteExecutor implements TrialExecutor {
   }
 
   async run(order: TrialOrder): Promise<VirtualTrialOutcome> {
-    const { folder, eventLog, endsWhenSettled } = order;
-    const job = { folder, plan: readTrialPlan(folder), eventLog, endsWhenSettled };
+    const { folder, eventLog } = order;
+    const job = { folder, plan: readTrialPlan(folder), eventLog };
     const runner = await this.#getRunner(job);
     const { outcome, files, loaded } = await this.#unlessHalted(runner.run(job));
     const differences = loaded ? listDifferencesFromWorker(loaded.sources) : [];

@@ -19,7 +19,6 @@ export interface ProgramJob {
   readonly folder: string;
   readonly plan: TrialPlan;
   readonly eventLog: EventLogOrder | undefined;
-  readonly endsWhenSettled: boolean | undefined;
 }
 
 /** All paths are those of the run's machine. */

@@ -82,13 +82,13 @@ export class ProgramWorker {
     if (differences.length > 0) throw createDifferentSourcesError(WORKER_NAME, differences);
   }
 
-  #unpack({ folder, plan, eventLog, endsWhenSettled }: ProgramJob): TrialOrder {
+  #unpack({ folder, plan, eventLog }: ProgramJob): TrialOrder {
     const pattern = plan.pattern!;
     const file = pattern.file && resolve(relative(this.#run.directory, pattern.file));
     rmSync(this.#folder, { recursive: true, force: true });
     ensureFolder(this.#folder);
     writeTrialPlan(this.#folder, file ? { ...plan, pattern: { ...pattern, file } } : plan);
-    if (!eventLog) return { folder: this.#folder, endsWhenSettled };
+    if (!eventLog) return { folder: this.#folder };
     const path = join(this.#folder, relative(folder, eventLog.path));
     return { folder: this.#folder, eventLog: { ...eventLog, path } };
   }

@@ -1,7 +1,6 @@
 /** The wall clock and the monotonic clock, as programs read them. The harness reads the real ones. */
 import os from 'node:os';
 import type { Ms } from '../../../../base/model.ts';
-import { isBrowserReadingClock } from '../../../../catalogue/systems/connection/page/browser-clock.ts';
 import { replaceWallClock } from '../../wall-clock.ts';
 import { addContextSwitch, getCurrentProcess } from './current.ts';
 import { countTurns } from './event-loop.ts';
@@ -27,7 +26,6 @@ function findReader(): VirtualProcess | undefined {
     readsInTurn = 0;
   }
   if (++readsInTurn > MAX_CLOCK_READS_PER_TURN) refuse('a busy wait for the clock');
-  if (!isBrowserReadingClock()) owner.clockReads++;
   return owner;
 }
 
@@ -64,7 +62,6 @@ function installEventClock(): void {
       const realStamp: Ms = readRealStamp.call(this);
       const owner = getCurrentProcess();
       if (!owner) return realStamp;
-      owner.clockReads++;
       if (realStamp >= turnStart) stamps.set(this, toNanoseconds(owner.monotonicTime) / 1e6);
       if (!stamps.has(this)) warnOfUse(owner, 'the timeStamp of an earlier Event', REAL_CLOCK);
       return stamps.get(this) ?? realStamp;

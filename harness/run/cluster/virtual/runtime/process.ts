@@ -104,8 +104,6 @@ export class VirtualProcess {
    * What the program did that may make the simulation differ from a live run, as sentences for the report.
    */
   readonly warnings = new Set<string>();
-  /** How often the program has read any clock. */
-  clockReads = 0;
   /** False if all its code is flatline's, which changes no global or built-in object, and reads none of a page. */
   runsUserCode = true;
   /** The wall clock when the process started. */

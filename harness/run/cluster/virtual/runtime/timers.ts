@@ -111,21 +111,10 @@ export function listPendingTimers(owner: VirtualProcess): ListedTimer[] {
 export function listOneShotTimers(owner: VirtualProcess): OneShotTimer[] {
   return listPendingTimers(owner)
     .filter(({ repeats }) => !repeats)
-    .map(({ timer, delay }) => ({ age: getTimerAge(owner, timer), delay }));
-}
-
-/** Returns the longest time since a pending timer was set or repeated, also one of the browser. Valid between turns. */
-export function findOldestTimerAge(owner: VirtualProcess): Ms {
-  let oldest = 0;
-  for (const list of states.get(owner).lists.values()) {
-    for (let timer = list._idleNext; timer !== list; timer = timer._idleNext)
-      oldest = Math.max(oldest, getTimerAge(owner, timer));
-  }
-  return oldest;
-}
-
-function getTimerAge(owner: VirtualProcess, timer: object): Ms {
-  return owner.monotonicTime - Number(Reflect.get(timer, '_idleStart'));
+    .map(({ timer, delay }) => ({
+      age: owner.monotonicTime - Number(Reflect.get(timer, '_idleStart')),
+      delay,
+    }));
 }
 
 export function runDueTimers(owner: VirtualProcess): void {
