@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { defineDetector } from '../../base/detector.ts';
 import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { DecisiveGaps } from '../../judge/tuning/search/excerpts.ts';
 import { createCriteria, listAllowedCounts } from '../../judge/tuning/search/goals.ts';
@@ -6,7 +7,6 @@ import { measureMemory } from '../../judge/tuning/search/memory.ts';
 import { countTuningHeartbeats } from '../../judge/tuning/search/recording.ts';
 import { findBestScreened } from '../../judge/tuning/search/screening.ts';
 import { openSearchSpace } from '../../judge/tuning/search/space.ts';
-import { defineDetector } from '../../base/detector.ts';
 import { SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { loadScenario } from '../scenario/load.ts';
 import { toSearchSubject } from './candidates.ts';
@@ -26,7 +26,10 @@ const scenario = {
   ],
 };
 const load = (detector) =>
-  loadScenario(scenario, SIMULATED_CAPABILITIES, { trials: 8, detectors: parseDetectorInputs([detector], '.') });
+  loadScenario(scenario, SIMULATED_CAPABILITIES, {
+    trials: 8,
+    detectors: parseDetectorInputs([detector], '.'),
+  });
 const pool = new FitPool(1, 0, new AbortController().signal);
 const recording = await recordTuningTrials([await load('fixed')], 1000, pool);
 const goal = { kind: 'budget', perHour: 0.4 };
