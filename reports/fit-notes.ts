@@ -101,7 +101,7 @@ export function listFitNotes(group: ScenarioGroup): string[] {
     ...describeDecidingVariants(fitted),
     ...(products.length > 0
       ? [
-          `The values for ${formatList(products)} fit a formula; flatline tune --system gives settings that the product accepts.`,
+          `The real ${formatList(products)} may reject these values; flatline tune --system gives settings that the product accepts.`,
         ]
       : []),
   ];

@@ -54,7 +54,7 @@ export function formatMessageRate(messagesPerSecond: number): string {
 }
 
 /**
- * Formats the CPU time per heartbeat that a run measured, as `under 1 µs` or `10 µs to 100 µs`. The measurement
+ * Formats the CPU time per heartbeat that a run measured, as `under 10 µs` or `10 µs to 100 µs`. The measurement
  * is brief, and only its order of magnitude repeats.
  */
 export function formatCpuTime(nanoseconds: number): string {

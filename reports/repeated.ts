@@ -101,7 +101,7 @@ function describeSample({ settings, rateUnit = 'hour' }: LiveRepeatFinding): str
   const predicted = sumBy(settings, (setting) => predictLiveFalsePositives(setting) ?? 0);
   // A persistent suspicion shortens the observed time of its configuration.
   const observedTime = findMax(settings.map(({ live }) => live.observedTime ?? 0));
-  return `In ${formatObservedLinkTime(observedTime, rateUnit)}, its ${pluralize(settings.length, 'configuration')} had ${pluralize(count, 'false positive')} (simulated: ${formatRoundedNumber(predicted)}).`;
+  return `In ${formatObservedLinkTime(observedTime, rateUnit)}, it had ${pluralize(count, 'false positive')} in all (simulated: ${formatRoundedNumber(predicted)}).`;
 }
 
 function describeUncompared(finding: LiveRepeatFinding, nameOf: NameLookup): string[] {

@@ -9,8 +9,8 @@ export const OVERHEAD_SCHEMA = 'flatline-overhead/1';
 export const OVERHEAD_JSON_FILE = 'overhead.json';
 export const OVERHEAD_CSV_FILE = 'overhead.csv';
 
-/** Below this CPU time per heartbeat, the state of the compiler decides: one detector measured 27 to 940 ns. */
-export const NEGLIGIBLE_CPU_TIME_NS = 1000;
+/** Below this CPU time per heartbeat, the state of the compiler decides: phi measured 27 ns to over 1 µs. */
+export const NEGLIGIBLE_CPU_TIME_NS = 10_000;
 
 /** The contents of `overhead.json`. */
 export interface MeasuredOverhead {

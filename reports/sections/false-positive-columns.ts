@@ -104,7 +104,7 @@ function defineLiveColumns({ title }: ScenarioGroup, findings: readonly Finding[
   return findings.flatMap((finding) => {
     if (finding.kind !== 'repeated live' || finding.group !== title) return [];
     const column = defineNumberColumn<ConfigurationSummary>(
-      `${finding.isHarsher ? 'stress test: live' : 'live count'} (simulated)`,
+      `${finding.isHarsher ? 'live stress test: count' : 'live count'} (simulated)`,
       ({ label }) => buildLiveCell(finding.settings.find(({ candidate }) => candidate === label)),
       'The false positives of the live run, and how many the simulator predicts for it.',
     );

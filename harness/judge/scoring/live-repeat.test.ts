@@ -70,7 +70,7 @@ function listLiveCells({ scenarios, findings }) {
 test('a live trial that looks like the simulated ones is no disagreement', () => {
   const run = buildRun([27, 0]);
   expect(describeLiveRun(run)).toBe(
-    'The live run found no disagreement with the simulator. In 6 link-minutes, its 2 configurations had 27 false positives (simulated: 22). That is too short to confirm the budget for fixed 2s.',
+    'The live run found no disagreement with the simulator. In 6 link-minutes, it had 27 false positives in all (simulated: 22). That is too short to confirm the budget for fixed 2s.',
   );
   expect(listLiveCells(run)).toEqual([{ text: '0 (0)' }, { text: '27 (22)' }]);
   expect(formatRunHeadline(run)).not.toContain('exceeds');

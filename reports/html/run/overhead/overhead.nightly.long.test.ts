@@ -157,8 +157,8 @@ describeInChromium((openPage) => {
     const files = await renderReportFiles({ ...buildRunReport(sweep.result), measured }, ['html']);
     const { page } = await openPage(files['report.html']!);
     const ranking = await page.locator('.ranking').innerText();
-    expect(ranking).toMatch(/141 B\s+under 1 µs/);
-    expect(ranking).toMatch(/11 kB\s+under 1 µs/);
+    expect(ranking).toMatch(/141 B\s+under 10 µs/);
+    expect(ranking).toMatch(/11 kB\s+under 10 µs/);
     expect(ranking).toContain('not measured for fixed 2400ms: the run was interrupted.');
   });
 
