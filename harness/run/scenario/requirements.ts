@@ -1,6 +1,13 @@
 /** Applies the keys with which a scenario asks for a kind of run, or for more clients. */
 
-import type { FaultSpec, Ms, PatternConfiguration, Scenario, ScenarioBody } from '../../base/model.ts';
+import type {
+  FaultSpec,
+  Ms,
+  PatternConfiguration,
+  Scenario,
+  ScenarioBody,
+  ScenarioStretch,
+} from '../../base/model.ts';
 import { listCommandEnds } from '../../base/subject.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
 import { createSkipError, InapplicableScenarioError } from './inapplicable.ts';
@@ -55,11 +62,13 @@ export function rejectIfHeartbeatTooSlow(
   { name, needs = [], warmup, background, phases }: Scenario,
   length: Ms,
   patterns: readonly PatternConfiguration[],
+  stretch: ScenarioStretch | undefined,
 ): void {
   if (patterns[0]?.kind !== 'connection') return;
+  const cause = stretch ? `, which stretch its times (${stretch.factor}×)` : '';
   const remedy = 'give the code a shorter interval and timeout in the test';
   if (warmup + length > MAX_TRIAL_MS)
-    throw createSkipError(name, 'would take more than 24h with these settings', remedy);
+    throw createSkipError(name, `would take more than 24h with these settings${cause}`, remedy);
   if (
     needs.includes('short-delays') &&
     [...background, ...phases.flatMap(({ faults }) => faults)].some(outlastsTcp)
