@@ -81,9 +81,10 @@ test('a cluster fails if it misses the struck node, unless nobody monitors that 
   });
   expect(listChecks(result).filter((check) => check.includes('/detection'))).toEqual([
     'any-sender: follower-freeze/detection@frozen: fail',
-    'any-sender: leader-freeze/detection@frozen: fail',
     'blind: leader-freeze/detection@frozen: fail',
   ]);
+  // A cluster without a leader skips that scenario, as it does alone.
+  expect(JSON.stringify(result.scenarios[1].skippedRows)).toMatch(/any-sender.*leader/);
 });
 
 test('a log that never matches is inconclusive, and invalid if `judges` promised a suspicion', async () => {
