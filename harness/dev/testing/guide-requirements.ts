@@ -75,8 +75,8 @@ function detectingIn(
 }
 
 /** Only a heartbeat that arrives can start a planted false positive. */
-function erringPerHour(limit: number, loss = 0): Pair<Subject> {
-  return aroundRate(limit, (rate) => ({ perHour: rate / (1 - loss) }));
+function erringPerHour(limit: number, loss = 0, params: Subject = {}): Pair<Subject> {
+  return aroundRate(limit, (rate) => ({ ...params, perHour: rate / (1 - loss) }));
 }
 
 function sendingPerSecond(limit: number, perHeartbeat: number): Pair<Subject> {
@@ -263,16 +263,16 @@ const RECIPES: readonly RecipeEntry[] = [
     'README.md',
     '# lossy.yaml',
     withDetectors({
-      'p(99) < 1s': detectingIn(1000, 0.99, { loss: 0.05 }),
-      '< 5/h': erringPerHour(5, 0.05),
+      'p(99) < 150s': detectingIn(150_000, 0.99, { loss: 0.01, interval: 30_000 }),
+      '< 1/month': erringPerHour(1 / 720, 0.01, { timeout: 200_000 }),
     }),
   ],
   [
     'docs/getting-started.md',
     '# scenarios/gc.yaml',
     withDetectors({
-      'p(99) < 1s': detectingIn(1000, 0.99, { delay: 20 }),
-      '< 5/h': erringPerHour(5),
+      'p(90) < 6s': detectingIn(6000, 0.9, { delay: 20, interval: 1000 }),
+      '< 1/day': erringPerHour(1 / 24, 0, { timeout: 8000 }),
     }),
   ],
   [
