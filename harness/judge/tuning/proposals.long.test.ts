@@ -10,8 +10,8 @@ import {
 } from '../../dev/testing/traces.ts';
 import { buildReplayInput } from './replay-input.ts';
 import type { TuneResult } from './result.ts';
-import { countTuningHeartbeats } from './search/recording.ts';
-import { buildTraceRecording, takeLeadingRounds } from './search/trace-recording.ts';
+import { countTuningHeartbeats, takeLeadingRounds } from './search/recording.ts';
+import { buildTraceRecording } from './search/trace-recording.ts';
 
 /** Every 100 s, a gap of 5 s. The grid of `fixed` ends at 2 s. */
 const trace = buildTestTrace([
