@@ -45,12 +45,12 @@ function buildShortScenario(cluster, counts, detection = 250) {
 }
 
 /** In a simulated trial, `fixed 1s` has 18 to 26 false positives, and the winner `fixed 2s` none. */
-function buildRun(liveCounts, { trials = 99, detection = 250, isHarsher = undefined } = {}) {
+function buildRun(liveCounts, { trials = 99, detection = 250, isHarsher = undefined, invalid = [] } = {}) {
   const simulated = [Array.from({ length: trials }, (_, i) => 18 + (i % 9)), Array(trials).fill(0)];
   const live = liveCounts.map((count) => [count]);
   const scenarios = [
     { ...ranked, cluster: 'simulated' },
-    { ...buildShortScenario('simulated', simulated), isHarsher },
+    { ...buildShortScenario('simulated', simulated), isHarsher, invalid },
     { ...buildShortScenario('live', live, detection), isHarsher },
   ];
   return { ...SAMPLE_RUN_RESULT, scenarios, findings: deriveFindings({ ...SAMPLE_RUN_RESULT, scenarios }) };
@@ -82,6 +82,11 @@ test.each([44, 2])('%i false positives instead of 22 are a disagreement', (count
     `disagrees with the simulator for fixed 1s. fixed 1s had ${count} false positives instead of 22.`,
   );
   expect(listLiveCells(run).map(({ verdict }) => verdict)).toEqual([undefined, 'warning']);
+});
+
+test('a simulator that delivers the wrong faults disagrees, instead of being left out', () => {
+  const run = buildRun([44, 0], { invalid: ['a fault was not delivered'] });
+  expect(describeLiveRun(run)).toContain('disagrees with the simulator for fixed 1s');
 });
 
 test('a detection time disagrees only beyond the noise of real timers', () => {

@@ -25,8 +25,11 @@ export function buildLiveRepeatFindings(
 ): Finding[] {
   const { title, scenarios, configurations, repeated } = group;
   const crossChecks = allScenarios.filter((scenario) => isLiveRepeat(scenario, scenarios));
-  const shortForms = crossChecks.filter(isSimulatedShortForm);
-  const planned = crossChecks.filter((scenario) => !shortForms.includes(scenario));
+  // The simulator is on trial here, so its results count even if it delivered the wrong faults.
+  const shortForms = crossChecks
+    .filter(isSimulatedShortForm)
+    .map((scenario) => ({ ...scenario, invalid: [] }));
+  const planned = crossChecks.filter((scenario) => !isSimulatedShortForm(scenario));
   const valid = repeated?.scenarios ?? [];
   const reason = planned.flatMap((scenario) => scenario.invalid)[0];
   // The run was interrupted before any live repeat ended.
