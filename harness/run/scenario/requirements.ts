@@ -62,7 +62,7 @@ export function rejectIfHeartbeatTooSlow(
   { name, needs = [], warmup, background, phases }: Scenario,
   length: Ms,
   patterns: readonly PatternConfiguration[],
-  stretch: ScenarioStretch | undefined,
+  stretch?: ScenarioStretch,
 ): void {
   if (patterns[0]?.kind !== 'connection') return;
   const cause = stretch ? `, which stretch its times (${stretch.factor}×)` : '';
