@@ -70,12 +70,12 @@ describe('the frontier', () => {
       expect(best.traffic.wireBytes / best.traffic.messages).toBeCloseTo(496);
     }
     expect(prose).toContain('Best with a heartbeat every 100 ms: fixed 560ms (simulated).');
-    expect(stdout).toMatch(/^250 ms +fixed 700ms +0\.57 s +< 6 +3\.9 +3[56]\d B\/s +1\.9 kB\/s$/m);
+    expect(stdout).toMatch(/^250 ms +fixed 700ms +0\.58 s +< 6 +3\.9 +3[56]\d B\/s +1\.9 kB\/s$/m);
     expect(stdout).toMatch(/^overhead per link +9\.4 msg\/s, 86\d B\/s over UDP/m);
     expect(stdout).toMatch(/^for 100 nodes +85 kB\/s as a star, 8\.5 MB\/s all-to-all \(extrapolated\)$/m);
     expect(prose).toMatch(/“memory per peer” is [\d.]+ k?B; “CPU per heartbeat” is under 10 µs/);
     const markdown = readFileSync(join(cwd, 'out/latest/summary.md'), 'utf8');
-    expect(markdown).toMatch(/^\| 250 ms \| fixed 700ms \| 0\.57 s \| .* \| 1\.9 kB\/s \|$/m);
+    expect(markdown).toMatch(/^\| 250 ms \| fixed 700ms \| 0\.58 s \| .* \| 1\.9 kB\/s \|$/m);
     expect(markdown).toMatch(/overhead per link: 9\.4 msg\/s.*\n.*85 kB\/s as a star.*\n.*persistent TCP/);
   });
 

@@ -129,10 +129,11 @@ describeInChromium((openPage) => {
     const headline = await page.locator('h1').innerText();
     const statement = page.locator('.budget .budget-choice:visible');
     const budgetLabel = page.locator('.chart-row text:visible', { hasText: /^budget$/ });
+    // The focus scrolls the page, so it comes before the measurement.
+    await page.getByRole('radio', { name: '10', exact: true }).focus();
     const before = (await budgetLabel.boundingBox())!.y;
     expect(await statement.innerText()).toContain('Fastest within budget: fixed 680ms');
 
-    await page.getByRole('radio', { name: '10', exact: true }).focus();
     await page.keyboard.press('ArrowRight');
     expect(await statement.innerText()).toContain('too short to decide');
     expect((await budgetLabel.boundingBox())!.y).toBeGreaterThan(before);

@@ -92,5 +92,5 @@ main:not(.sections) .ranking .figures tbody th{white-space:normal;min-width:9em}
 .ranking-value i{width:90px;height:10px;background:linear-gradient(currentColor,currentColor) 0/calc(100%*var(--length)) no-repeat;color:var(--mute)}
 .winner .ranking-value i{color:var(--go)}
 .choice-aids{margin-top:32px}
-@media (max-width:1100px){.ranking-value i{display:none}.ranking .figures :is(th,td){padding:5px 6px;font-size:14px}}
+@media (max-width:1100px){.ranking-value i{display:none}.ranking .figures :is(th,td){padding:5px 4px;font-size:13px}}
 `;
