@@ -2,6 +2,7 @@
 import { isInvariant, type PlannedScenario, type Scenario } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ScenarioResult } from '../../../base/result.ts';
+import { listReleasedPrerequisites } from './released-prerequisites.ts';
 
 /** Returns the run without faults in which all these systems of a scenario failed, if there is one. */
 function findFailedIdle(
@@ -35,7 +36,7 @@ function listPassingSystems(scenario: ScenarioResult): string[] {
 /** Makes the checks of each system inconclusive that passed a scenario, but failed the one without faults. */
 export function voidDependentPasses(scenarios: readonly ScenarioResult[]): ScenarioResult[] {
   return scenarios.map((scenario) => {
-    if (!scenario.buildsOn) return scenario;
+    if (scenario.cluster !== 'real') return scenario;
     const voided = new Map<CheckResult, CheckResult>();
     for (const system of listPassingSystems(scenario)) {
       const idle = findFailedIdle(scenario, [system], scenarios);
@@ -54,7 +55,7 @@ export function awaitsPrerequisite(
   scenario: ScenarioResult,
   unfinished: readonly Pick<PlannedScenario, 'name' | 'project' | 'scenario'>[],
 ): boolean {
-  const { project, checks, invalid, buildsOn = [] } = scenario;
+  const { project, checks, invalid, buildsOn = listReleasedPrerequisites(scenario) } = scenario;
   const hasPassed = invalid.length === 0 && checks.every(({ verdict }) => verdict === 'pass');
   return (
     hasPassed &&
@@ -115,14 +116,15 @@ function listPrerequisites(
   scenarios: readonly ScenarioResult[],
 ): ScenarioResult[] {
   const folderOf = ({ file }: ScenarioResult): string => file.replace(/[^/\\]*$/, '');
+  const names = dependent.buildsOn ?? listReleasedPrerequisites(dependent);
   return scenarios.filter(
     (other) =>
-      dependent.buildsOn?.includes(other.name) &&
+      names.includes(other.name) &&
       !reachesPrerequisite(other, dependent.name, scenarios) &&
       other.cluster === 'real' &&
       other.virtualTime === dependent.virtualTime &&
       other.project === dependent.project &&
-      (other.isBuiltIn || folderOf(other) === folderOf(dependent)),
+      ((other.isBuiltIn && dependent.buildsOn !== undefined) || folderOf(other) === folderOf(dependent)),
   );
 }
 
