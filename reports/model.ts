@@ -68,6 +68,8 @@ export interface TextBlock {
   readonly tone?: DisplayedVerdict | 'aside';
   /** Marks a detail, which the terminal shows only with `--verbose`. */
   readonly more?: true;
+  /** Marks a line that stands for details, and is left out wherever they are shown. */
+  readonly isDigest?: true;
 }
 
 export function createTextBlock(content: string, tone?: TextBlock['tone']): TextBlock {
@@ -197,6 +199,8 @@ interface Details {
   readonly summary: string;
   readonly verdict?: DisplayedVerdict;
   readonly open?: boolean;
+  /** Marks a detail, which the terminal shows only with `--verbose`. */
+  readonly more?: true;
   readonly blocks: readonly ReportBlock[];
 }
 
@@ -331,4 +335,9 @@ export function compactTable(table: TableBlock, fits: (table: TableBlock) => boo
     droppedNames.unshift(last.name);
     kept = kept.filter((entry) => entry !== last);
   }
+}
+
+/** Labels a warning that belongs to no check like one that does. */
+export function createWarningBlock(text: string): TextBlock {
+  return createTextBlock(`WARNING  ${text}`, 'warning');
 }

@@ -31,7 +31,7 @@ export default defineReporter({
     const lines = sections.flatMap(({ heading, blocks, more }) => {
       if (isBrief && more) return [];
       const margin = heading === undefined ? 0 : 2;
-      const shown = blocks.filter((block) => verbose || !('more' in block));
+      const shown = blocks.filter((block) => !((verbose ? 'isDigest' : 'more') in block));
       const body = fitDrawings(shown, quiet ? 'omit' : drawingWidth - margin).flatMap((block) => [
         ...renderBlock(block, style, maxWidth - margin),
         '',

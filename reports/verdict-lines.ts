@@ -2,6 +2,7 @@
 import type { EndedScenario } from '../harness/base/progress.ts';
 import type { CheckResult } from '../harness/base/result/checks.ts';
 import { escapeToSingleLine } from '../harness/base/util/escape.ts';
+import { isAdvice } from './failures/advice.ts';
 import { describeCheckReason, formatFailureTitle, getFailureVerdict } from './failures/describe.ts';
 import type { DisplayedVerdict } from './model.ts';
 import { judgeScenario, VERDICT_TONES } from './scenario-verdicts.ts';
@@ -21,7 +22,9 @@ function listLines(ended: EndedScenario): string[] {
     .filter(({ level }) => level === 'fail' || verdict === 'WARNING')
     .map((failure) => ({
       verdict: getFailureVerdict(failure).toUpperCase(),
-      text: formatFailureTitle({ scenarios: [scenario] }, failure),
+      text: isAdvice({ scenarios: [scenario] }, failure)
+        ? `${title} (advice)`
+        : formatFailureTitle({ scenarios: [scenario] }, failure),
     }));
   // The user has seen the details of a known failure before.
   const describe = verdict === 'KNOWN' ? ({ condition }: CheckResult) => condition : describeCheckReason;
@@ -31,7 +34,7 @@ function listLines(ended: EndedScenario): string[] {
   const isStated =
     headlines.some((headline) => headline.verdict === verdict) || (loss !== undefined && !check);
   const lines = [...losses, ...(isStated ? [] : [own]), ...headlines];
-  return lines.map((line) => `${line.verdict}  ${line.text}`);
+  return [...new Set(lines.map((line) => `${line.verdict}  ${line.text}`))];
 }
 
 /** Tells whether a verdict is good, bad or neither, for a display that marks its lines. */

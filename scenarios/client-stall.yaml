@@ -1,5 +1,6 @@
 description: The event loop of the client stalls for longer than the timeout, while an answer waits in its socket.
 hint: Does a late timer fire before the waiting data is read? Read first, by checking again in a later turn of the event loop.
+advice: true
 buildsOn: [idle]
 needs: [timeout, short-delays]
 # The server may give up on a stalled client. Only the stalled end can be wrong.

@@ -1,5 +1,6 @@
 description: The wall clocks of both ends step forward by an hour, eight times.
 hint: Is silence measured with the wall clock? If that is meant to detect sleep, ping before giving up.
+advice: true
 buildsOn: [idle]
 adapt: [optional-traffic]
 warmup: 1.25 interval

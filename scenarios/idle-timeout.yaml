@@ -1,5 +1,6 @@
 description: A proxy closes each connection that carries no data for 60 s, as nginx and AWS load balancers do by default.
 hint: Is an idle connection ever silent for 60 s? TCP keepalive does not count. If no proxy is on the path, ignore this warning.
+advice: true
 buildsOn: [idle]
 simulatedOnly: true
 # The limit of a proxy does not scale with the heartbeat.

@@ -1,7 +1,8 @@
 description: A page goes offline and returns. Later it gets a new address, which leaves its socket open and silent.
-hint: Does the client give its socket up on the event `offline`? Does it keep trying while every attempt fails at once?
+hint: Does the client ping or give its socket up on the event `offline`? Does it keep trying while every attempt fails at once?
+advice: true
 buildsOn: [idle]
-adapt: [recovery-limit, optional-silence]
+adapt: [recovery-limit, optional-silence, offline-ping]
 truth: { partitioned: suspect }
 warmup: 1.25 interval
 phases:

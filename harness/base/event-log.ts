@@ -90,7 +90,20 @@ export type ObservedAction =
   /** The fault `call` calls the function that the client has returned. */
   | { readonly kind: 'close-called' }
   | { readonly kind: 'log'; readonly text: string }
-  | { readonly kind: 'uncaught-error'; readonly message: string };
+  /** The promise that `client()` returned has rejected. An uncaught error follows. */
+  | { readonly kind: 'client-rejected' }
+  | { readonly kind: 'uncaught-error'; readonly message: string }
+  | PageAction;
+
+export type EffectAfterClose = 'send' | 'error' | 'heartbeat-timer';
+
+/** What only the browser around a page can tell. */
+export type PageAction =
+  /** The page has sent a message because of the event `offline`. */
+  | { readonly kind: 'pinged-on-offline' }
+  /** The browser begins an attempt by itself, as it does for an `EventSource`. */
+  | { readonly kind: 'browser-retried' }
+  | { readonly kind: 'acted-after-close'; readonly effect: EffectAfterClose };
 
 type ProgramEvent = ObservedAction & {
   readonly node: NodeId;
@@ -129,6 +142,7 @@ export interface WriteContent {
   readonly sizes: readonly number[];
   /** False for TLS and HTTP, whose own writes cannot be told from those of the application. */
   readonly isCountable: boolean;
+  readonly hasCloseFrame?: true | undefined;
   /** The code of a WebSocket's close frame. */
   readonly closeCode?: number | undefined;
 }
@@ -252,6 +266,14 @@ interface SilentDrop {
   readonly connection: number;
 }
 
+/** A node began to close a connection before its peer did. Only the summary of a trial with stalls has these. */
+interface FirstClose {
+  readonly kind: 'closed-first';
+  readonly node: NodeId;
+  readonly peer: NodeId;
+  readonly connection: number;
+}
+
 /** What a client sent in the first `length` of a connection, without heartbeats. Only the summary has these events. */
 interface OpeningMessages {
   readonly kind: 'opening-messages';
@@ -303,6 +325,7 @@ export type TrialEvent = (
   | OpeningMessages
   | Goodbye
   | SilentDrop
+  | FirstClose
 ) & {
   readonly at: Ms;
 };
@@ -324,6 +347,9 @@ const SUMMARY_KINDS: ReadonlySet<TrialEvent['kind']> = new Set([
   'called',
   'call-refused',
   'close-called',
+  'pinged-on-offline',
+  'browser-retried',
+  'acted-after-close',
   'uncaught-error',
   'counts',
   'omitted',

@@ -637,6 +637,7 @@ export interface ScenarioBody {
   readonly simulatedOnly?: boolean | undefined;
   readonly needs?: readonly ScenarioNeed[] | undefined;
   readonly adapt?: readonly ScenarioAdaptation[] | undefined;
+  readonly advice?: boolean | undefined;
   readonly buildsOn?: readonly string[] | undefined;
   readonly background: FaultSpec[];
   readonly phases: readonly {

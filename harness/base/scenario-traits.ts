@@ -17,6 +17,7 @@ export const SCENARIO_ADAPTATIONS = {
   'optional-silence':
     'Without a watcher or a known timeout, a refusal or a FIN replaces each silence, and a page keeps its address. Without the timeout, delays are at most 250 ms.',
   'untimed-silence': 'Without a known timeout, a phase that expects a suspicion lasts five minutes.',
+  'offline-ping': 'A page that pings in answer to the event `offline` meets the deadline for a suspicion.',
   'server-timeout': 'The last phase outlasts `serverTimeout` if the client sends no heartbeats.',
   'optional-traffic': 'An end that cannot send runs without its traffic.',
   'optional-replies': 'The same, but only if the built-in server has a `message` and no `serverTimeout`.',

@@ -91,11 +91,11 @@ export function createMeasuredNotice(measured: MeasuredHeartbeat): RoleNotice {
   const { kernelTimeout, watchedFor } = measured;
   const evidence =
     kernelTimeout === undefined
-      ? `in ${formatDurationSpaced(watchedFor)} of silence`
-      : `by itself: TCP ended the connection after ${formatDurationSpaced(kernelTimeout)} of silence`;
+      ? `never gives up (in ${formatDurationSpaced(watchedFor)} of silence)`
+      : `had not given up when TCP ended the connection after ${formatDurationSpaced(kernelTimeout)} of silence`;
   return {
     id,
-    message: `measured: ${pings}, and never gives up (${evidence})`,
+    message: `measured: ${pings}, and ${evidence}`,
     advice: 'the scenarios expect a timeout of one interval, unless you export `settings`',
   };
 }

@@ -13,7 +13,7 @@ export function renderReplayMismatchWarning({ mismatches = [], flatline }: Expla
   if (mismatches.length === 0) return [];
   const causes = new Set(mismatches.map((mismatch) => describeLikelyCause(mismatch, flatline)));
   const sentences = [
-    'Warning: this replay differs from the run.',
+    'WARNING  this replay differs from the run.',
     ...mismatches.map(describeCounts),
     ...causes,
     'The explanation below describes the replay. Repeat the run to make the two agree.',

@@ -35,7 +35,7 @@ test('a screen ends with the verdict, below the worst failure', async () => {
   );
   const lines = await renderScreen(run);
   expect(lines.join('\n').match(/^(WARN|FAIL|✗) +\w+/gm)).toEqual([
-    'WARN  minor',
+    'WARNING  minor',
     'FAIL  other',
     'FAIL  worst',
     '✗ other',

@@ -3,6 +3,7 @@ import type { MeasuredOverhead } from '../../harness/base/measured.ts';
 import { findUnsuccessfulScenarios } from '../../harness/base/result/outcome.ts';
 import type { Result } from '../../harness/base/result.ts';
 import { isChaosRun } from '../chaos.ts';
+import { buildAdviceBlocks } from '../failures/advice.ts';
 import { formatFailureTitle } from '../failures/describe.ts';
 import { findHeadlineFailure } from '../findings.ts';
 import type { DisplayedVerdict, ReportBlock, ReportEnding, ReportScreen } from '../model.ts';
@@ -80,7 +81,7 @@ function buildSearchBlocks(result: Result): ReportBlock[] {
   return [
     ...buildSkippedScenarioBlocks(result, 'brief'),
     buildRuleTable(result),
-    ...buildHeldRuleBlocks(result, 'brief'),
+    ...buildHeldRuleBlocks(result),
     ...buildLiveCaveatBlocks(result),
     ...buildChaosRemarks(result, 'brief'),
     ...buildProblemBlocks(result, buildUnexplainedRuleBlocks(result)),
@@ -94,7 +95,7 @@ function buildSuiteBlocks(result: Result): ReportBlock[] {
   return [
     ...(isSingleClusterRun(result) ? buildClusterMeasurementBlocks(result) : []),
     ...buildSkippedScenarioBlocks(result, 'brief'),
-    ...buildHeldRuleBlocks(result, 'brief'),
+    ...buildHeldRuleBlocks(result),
     ...buildLiveCaveatBlocks(result),
     buildBriefKnownFailureBlock(known),
     ...buildKnownFailureRemarks(result),
@@ -117,5 +118,6 @@ function buildProblemBlocks(result: Result, unexplained: readonly ReportBlock[])
     ...failures,
     ...(failures.length + unexplained.length > 1 ? acceptance : []),
     ...(recap.length > 1 ? [{ kind: 'list' as const, items: recap }] : []),
+    ...buildAdviceBlocks(result),
   ];
 }

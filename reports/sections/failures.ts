@@ -1,6 +1,7 @@
 /** Reports each distinct failure with its diagnosis, its timeline, its source line and its commands. */
 import type { Diagnosis, Failure, SourceLocation, TimelineRow } from '../../harness/base/result/failure.ts';
 import type { Result } from '../../harness/base/result.ts';
+import { isAdvice } from '../failures/advice.ts';
 import { findBriefFix } from '../failures/brief-fix.ts';
 import {
   formatFailureSubject,
@@ -15,13 +16,15 @@ import {
 import { drawExcerpt } from '../failures/excerpt.ts';
 import { drawTextTimeline, isKeyRow } from '../failures/text-timeline.ts';
 import { buildFailureExplainCommandLine } from '../incident/command.ts';
-import { createDrawingBlock, type LabelledValue, type ReportBlock } from '../model.ts';
+import { createDrawingBlock, createWarningBlock, type LabelledValue, type ReportBlock } from '../model.ts';
 
 /** @param isFirstInTitle whether the report's title states the first failure, which then needs no heading */
 export function buildFailureBlocks(result: Result, isFirstInTitle = false): ReportBlock[] {
-  return (result.failures ?? []).flatMap((failure, i) =>
-    i === 0 && isFirstInTitle ? buildSummaryBody(result, failure) : buildFailureBlock(result, failure),
-  );
+  return (result.failures ?? []).flatMap((failure, i) => {
+    if (i === 0 && isFirstInTitle) return buildSummaryBody(result, failure);
+    const block = buildFailureBlock(result, failure);
+    return isAdvice(result, failure) ? { ...block, more: true } : block;
+  });
 }
 
 /** Builds the block that a run's report shows. A warning has no timeline there. */
@@ -46,7 +49,9 @@ function addTitle(result: Result, failure: Failure, blocks: readonly ReportBlock
  * except in a run of one scenario, such as the one that reproduces a failure.
  */
 export function buildScreenFailureBlocks(result: Result, level: Failure['level']): ReportBlock[] {
-  const failures = (result.failures ?? []).filter((failure) => failure.level === level);
+  const failures = (result.failures ?? []).filter(
+    (failure) => failure.level === level && !isAdvice(result, failure),
+  );
   return failures.toReversed().flatMap((failure) => {
     if (!failure.diagnosis || result.scenarios.length === 1)
       return addTitle(result, failure, moveDrawingsFirst(buildSummaryBody(result, failure)));
@@ -65,11 +70,13 @@ function moveDrawingsFirst(blocks: readonly ReportBlock[]): ReportBlock[] {
 function buildBriefWarning(result: Result, failure: Failure, diagnosis: Diagnosis): ReportBlock[] {
   const { location } = failure;
   const place = location ? `  ${location.file}:${location.line}` : '';
-  const title = `${formatFailureSubject(result, failure)}: ${diagnosis.cause}${place}`;
+  const others = new Set(failure.checks.map(({ scenario }) => scenario)).size - 1;
+  const subject = formatFailureSubject(result, failure) + (others > 0 ? ` and ${others} more` : '');
+  const title = `${subject}: ${diagnosis.cause}${place}`;
   const fix = findBriefFix(diagnosis);
   const command = buildFailureExplainCommandLine(result, failure) ?? failure.reproduce;
   return [
-    { kind: 'list', items: [{ text: `WARN  ${title}`, tone: 'warning' }] },
+    { kind: 'list', items: [createWarningBlock(title)] },
     { kind: 'code', lines: [{ text: fix === undefined ? `for the fix: ${command}` : `    ${fix}` }] },
   ];
 }

@@ -224,7 +224,7 @@ test('a project that all scenarios share is not repeated, and warnings follow th
     '2 scenarios: 2 passed.',
     'detection time in idle  observer 300 ms',
     '',
-    'Warning: in silent, 1 trial had to be repeated; look.',
+    'WARNING  in silent, 1 trial had to be repeated; look.',
     '',
     '2 scenarios: 2 passed.',
   ]);

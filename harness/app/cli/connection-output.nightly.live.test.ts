@@ -29,5 +29,5 @@ export function client(context, options) {
 }`;
   const { exitCode, report } = await reportScenario('live', DETECTS, SYSTEM, source);
   expect(exitCode).toBe(0);
-  expect(report).toContain('Warning: 1 trial had to be repeated, because timers were');
+  expect(report).toContain('WARNING  1 trial had to be repeated, because timers were');
 });

@@ -1,4 +1,5 @@
 /** The ways in which a node can violate a rule with its sockets, its timers or its leadership. */
+import type { EffectAfterClose } from '../event-log.ts';
 
 /** The label of each defect in a timeline, where it follows `FAILS:` in the column of the node. */
 export const DEFECT_TEXTS = {
@@ -22,10 +23,17 @@ export const DEFECT_TEXTS = {
   'kept-retry-delay': 'retries as late as before',
   'unlimited-attempt': 'never gave the attempt up',
   'attempt-after-close': 'connects after close()',
-  'alive-after-close': 'has not exited',
+  'alive-after-close': 'is still active',
   'fewer-opening-messages': 'has sent less than at first',
   'more-opening-messages': 'has sent more than at first',
   'unsettled-send': 'send() is still pending',
 };
 
 export type Defect = keyof typeof DEFECT_TEXTS;
+
+/** Each follows the name of a page's client. */
+export const EFFECTS_AFTER_CLOSE: Readonly<Record<EffectAfterClose, string>> = {
+  send: 'called send()',
+  error: 'threw an uncaught error',
+  'heartbeat-timer': 'repeated its heartbeat timer',
+};

@@ -37,6 +37,10 @@ const REASON_TEXTS = {
   },
   'no-known-timeout': { why: 'no timeout was seen', remedy: 'needs a heartbeat, or `settings`' },
   'built-in-client': { why: 'the client is built in', remedy: 'needs a client of your own' },
+  'browser-retries': {
+    why: 'the browser retries by itself',
+    remedy: 'needs a client that makes its own attempts',
+  },
   'no-send-promise': { why: 'send returned no promise', remedy: 'needs a send that returns a promise' },
   'none-settled': { why: 'no promise of send settled before the fault' },
   'not-connected': { why: 'the client had no working connection after the faults' },

@@ -252,7 +252,22 @@ export function getErrorMessage(thrown: unknown): string {
   // If no address of a host name accepts a connection, Node.js reports the causes without a message.
   if (thrown instanceof AggregateError && thrown.message === '')
     return thrown.errors.map(getErrorMessage).join(', ');
-  return thrown instanceof Error ? thrown.message : String(thrown);
+  if (thrown instanceof Error) return thrown.message;
+  return typeof thrown === 'object' && thrown !== null ? describeThrownObject(thrown) : String(thrown);
+}
+
+/** Libraries also reject with events and plain objects. Only the usual fields are shown, as others may be secret. */
+function describeThrownObject(thrown: object): string {
+  const text = typeof thrown.toString === 'function' ? String(thrown as unknown) : '';
+  if (text !== '' && !text.startsWith('[object ')) return text;
+  const { message, error, type, code, reason } = thrown as Record<string, unknown>;
+  if (typeof message === 'string' && message !== '') return message;
+  if (error instanceof Error) return error.message;
+  const fields = Object.entries({ type, code, reason, error })
+    .filter(([, value]) => typeof value === 'number' || (typeof value === 'string' && value !== ''))
+    .map(([name, value]) => `${name} ${JSON.stringify(value)}`);
+  const kind = 'target' in thrown ? 'an event' : 'an object';
+  return `${kind} with ${fields.length > 0 ? fields.join(', ') : 'no message'}`;
 }
 
 /**

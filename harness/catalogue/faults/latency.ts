@@ -30,7 +30,7 @@ export default defineFault({
       .boolean()
       .optional()
       .describe(
-        'With a connection system: delay only while the client has a connection up, and so spare its handshakes. The TCP handshake of a further connection is spared too (default: false).',
+        'With a connection system: delay only while the client has a connection up, and so spare its handshakes and its opening exchange: a tenth of the interval, and at most 500 ms. The TCP handshake of a further connection is spared too (default: false).',
       ),
   },
   problem({ delay, maxDelay = Infinity, jitter, law }) {

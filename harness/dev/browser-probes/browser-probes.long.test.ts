@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { JSON_REPORTER_ONLY_FLAGS, SINGLE_JOB_FLAGS, spawnFlatline } from '../testing/cli.ts';
 import { writeTestFiles } from '../testing/projects.ts';
+import { STALL_MS } from './page.js';
 import { groupEventTimes, readChromiumRecording } from './recording.ts';
 
 type EventTimes = Record<string, number[]>;
@@ -12,12 +13,12 @@ type EventTimes = Record<string, number[]>;
 /** Two timers in a row can each be a tick apart, because a tick can come just before or after the due time. */
 const TOLERANCE_SECONDS = 2.1;
 /** The values of the setting `probes` of `system.js`. */
-const PROBES_BY_TAB = { hidden: 0, frozen: 0, alone: 1, offline: 2 };
+const PROBES_BY_TAB = { hidden: 0, frozen: 0, alone: 1, offline: 2, stalled: 3 };
 /** A chain gains 0 or 1 s at each step, by chance, so only the number of its steps is compared. */
 const CHAINS = ['chain-300ms', 'await-chain-10s'];
 
 const recorded: Record<string, EventTimes> = Object.fromEntries(
-  (['timers', 'network'] as const)
+  (['timers', 'network', 'stalls'] as const)
     .flatMap((group) => Object.entries(readChromiumRecording(group).tabs))
     .map(([tab, events]) => [tab, groupEventTimes(events)]),
 );
@@ -39,7 +40,8 @@ function listFaults(times: EventTimes): object[] {
     at: toDuration(from),
     for: toDuration(until - from),
   });
-  const { hidden, visible, freeze, resume, offline, online } = times;
+  const { hidden, visible, freeze, resume, offline, online, stall } = times;
+  if (stall) return stall.map((at) => ({ fault: 'stall', ...during(at + 0.1, at + STALL_MS / 1000) }));
   if (offline) {
     return [
       { fault: 'offline', ...during(offline[0], online[0]) },
@@ -120,4 +122,9 @@ test('the messages of an outage arrive once the page is online, and none after a
   expect(simulated.offline.message).toHaveLength(recorded.offline.message.length);
   for (const { message, offline, online } of [recorded.offline, simulated.offline])
     expect(message.filter((at) => (offline[0] < at && at < online[0]) || at > offline[1])).toEqual([]);
+});
+
+test('after a stall, a waiting answer comes before an overdue deadline, and a late one does not', () => {
+  for (const times of [recorded.stalled, simulated.stalled])
+    expect([times['answer-first'].length, times['deadline-first'].length]).toEqual([6, 2]);
 });

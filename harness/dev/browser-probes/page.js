@@ -3,12 +3,19 @@
 /** When the page starts timers from a task that is not a timer, long after it was hidden. */
 const LATE_START_MS = 330_000;
 
+/** A stall covers the deadline and the early answers. The late answers are the control. */
+export const STALL_MS = 3000;
+const DEADLINE_MS = 2000;
+const ANSWER_DELAYS_MS = [1200, 1200, 5000, 1200, 1200, 5000, 1200, 1200];
+const ROUND_MS = 8000;
+
 /**
- * @param probes `all`, `interval` for one interval alone, or `network` for sockets and no repeating timer
+ * @param probes `all`, `interval` for one interval alone, `network` for sockets and no repeating timer, or `stalls`
  * @param note records an event with an optional detail
+ * @param block keeps the page busy for a time, which in flatline a fault does instead
  * @returns the page's first socket
  */
-export function runProbes(url, probes, note) {
+export function runProbes(url, probes, note, block) {
   const loadedAt = Date.now();
 
   function connect(name) {
@@ -44,6 +51,24 @@ export function runProbes(url, probes, note) {
     addEventListener('online', connectSoon);
   }
 
+  function probeStalls() {
+    const socket = connect('answers');
+    async function race(answerDelay) {
+      socket.send(answerDelay);
+      setTimeout(() => {
+        note('stall');
+        block?.(STALL_MS);
+      }, 300);
+      const first = await new Promise((resolve) => {
+        socket.onmessage = () => resolve('answer-first');
+        setTimeout(resolve, DEADLINE_MS, 'deadline-first');
+      });
+      note(first);
+    }
+    for (const [round, delay] of ANSWER_DELAYS_MS.entries())
+      setTimeout(race, (round + 0.5) * ROUND_MS, delay);
+  }
+
   function probeTimers(socket) {
     startChain(300, 'chain-300ms');
     void startAwaitChain(10_000, 'await-chain-10s');
@@ -75,6 +100,7 @@ export function runProbes(url, probes, note) {
   socket.addEventListener('message', () => note('message'));
 
   if (probes === 'network') probeNetwork();
+  else if (probes === 'stalls') probeStalls();
   else {
     setInterval(() => {
       note('interval-25s');

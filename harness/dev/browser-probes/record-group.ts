@@ -58,6 +58,12 @@ async function recordNetwork(browser: ProbeBrowser): Promise<TabIds> {
   return { offline };
 }
 
+async function recordStalls(browser: ProbeBrowser): Promise<TabIds> {
+  const stalled = await openProbeTab(browser, 'stalled', 'stalls');
+  await wait(62);
+  return { stalled };
+}
+
 async function recordApis(browser: ProbeBrowser): Promise<TabIds> {
   return { apis: await openProbeTab(browser, 'apis', 'all') };
 }
@@ -83,7 +89,9 @@ const server = far.start([process.execPath, '--input-type=module', '--eval', ser
 const browser = await ProbeBrowser.launch(SERVER_ADDRESS);
 try {
   await wait(5);
-  const record = { timers: recordTimers, network: recordNetwork, apis: recordApis }[group];
+  const record = { timers: recordTimers, network: recordNetwork, stalls: recordStalls, apis: recordApis }[
+    group
+  ];
   const tabs: Record<string, string[]> = {};
   for (const [name, id] of Object.entries(await record(browser))) tabs[name] = await browser.readEvents(id);
   console.log(JSON.stringify({ browser: browser.version, tabs } satisfies BrowserRecording));

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-export const BROWSER_PROBE_GROUPS = ['timers', 'network', 'apis'] as const;
+export const BROWSER_PROBE_GROUPS = ['timers', 'network', 'stalls', 'apis'] as const;
 
 export type BrowserProbeGroup = (typeof BROWSER_PROBE_GROUPS)[number];
 

@@ -12,7 +12,9 @@ const PAGE = `<!doctype html>
 <script type="module">
   import { runProbes } from '/page.js';
   window.events = [];
-  runProbes('ws://' + location.host, location.search.slice(1), (...words) => events.push([Date.now(), ...words]));
+  const note = (...words) => events.push([Date.now(), ...words]);
+  const block = (length) => { for (const end = Date.now() + length; Date.now() < end; ); };
+  runProbes('ws://' + location.host, location.search.slice(1), note, block);
 </script>`;
 
 export function serveProbes(host, port) {
@@ -23,6 +25,7 @@ export function serveProbes(host, port) {
   });
   new WebSocketServer({ server }).on('connection', (socket, { url }) => {
     socket.on('error', () => socket.terminate());
+    socket.on('message', (delay) => setTimeout(() => socket.send('answer'), Number(delay)));
     if (url !== '/socket') return;
     const messages = setInterval(() => socket.send('message'), MESSAGE_PERIOD_MS);
     socket.on('close', () => clearInterval(messages));

@@ -2,7 +2,7 @@
 import { runProbes } from './page.js';
 import { serveProbes } from './server.js';
 
-const PROBES = ['all', 'interval', 'network'];
+const PROBES = ['all', 'interval', 'network', 'stalls'];
 
 export const environment = 'browser';
 export const settings = { interval: 25_000, timeout: 25_000, probes: 0 };

@@ -3,7 +3,7 @@ import type { EventLog } from '../../base/event-log.ts';
 import type { Diagnosis } from '../../base/result/failure.ts';
 import { formatFrame } from '../../base/scheduler-frames.ts';
 import { SourceLocator } from './locate.ts';
-import type { RuleFinding } from './rules/rule.ts';
+import type { FormerFinding, RuleFinding } from './rules/rule.ts';
 import { findTimerHelpers, findTimerOnlyFiles } from './timer-helpers.ts';
 
 export interface FormerCause {
@@ -33,19 +33,18 @@ export function listFormerCauses(
   ];
 }
 
-/** Returns the cause of a finding, and the one that flatline 0.6.0 gave it. */
-function nameCauses(finding: RuleFinding | undefined, locator: SourceLocator): FormerCause[] {
+/** Returns the cause of a finding, and those that earlier versions gave it. */
+function nameCauses(finding: FormerFinding | undefined, locator: SourceLocator): FormerCause[] {
   if (!finding) return [{ otherFiles: [] }];
   return [
     nameCause(finding, locator),
-    nameCause(finding.former ?? finding, locator.toFormerLocator() ?? locator),
+    ...(finding.former
+      ? nameCauses(finding.former, locator)
+      : [nameCause(finding, locator.toFormerLocator() ?? locator)]),
   ];
 }
 
-function nameCause(
-  { diagnosis, call, otherCalls = [] }: NonNullable<RuleFinding['former']>,
-  locator: SourceLocator,
-): FormerCause {
+function nameCause({ diagnosis, call, otherCalls = [] }: FormerFinding, locator: SourceLocator): FormerCause {
   const otherFiles = [call, ...otherCalls].flatMap((any) => locator.locate(any)?.file ?? []);
   return { ...(diagnosis && { diagnosis }), otherFiles };
 }

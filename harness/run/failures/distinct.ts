@@ -1,6 +1,6 @@
 /** Tells failures apart by their causes. */
-import type { FailedCheckReference, Failure, Symptom } from '../../base/result/failure.ts';
-import { isSplitBrain } from '../../base/result/harm.ts';
+import type { FailedCheckReference, Failure } from '../../base/result/failure.ts';
+import { rankHarm } from '../../base/result/harm.ts';
 import type { Result } from '../../base/result.ts';
 import { normalizeCrashReason } from '../../judge/failures/cause-entry.ts';
 
@@ -92,23 +92,10 @@ export function addShrunkFailure(known: readonly Failure[], failure: Failure): F
     : [...known, failure];
 }
 
-const SYMPTOMS_BY_SEVERITY: readonly Symptom['kind'][] = [
-  'error',
-  'missed-detection',
-  'no-recovery',
-  'defect',
-  'false-positive',
-];
-
 /** Failures come before warnings, and the most serious of each first. */
 export function sortFailures(failures: readonly Failure[]): Failure[] {
-  const rank = ({ symptom, isOnSlowLink }: Failure): number =>
-    isOnSlowLink ? SYMPTOMS_BY_SEVERITY.length : SYMPTOMS_BY_SEVERITY.indexOf(symptom.kind);
   return failures.toSorted(
-    (a, b) =>
-      Number(a.level === 'warn') - Number(b.level === 'warn') ||
-      Number(isSplitBrain(b)) - Number(isSplitBrain(a)) ||
-      rank(a) - rank(b),
+    (a, b) => Number(a.level === 'warn') - Number(b.level === 'warn') || rankHarm(a) - rankHarm(b),
   );
 }
 

@@ -49,8 +49,7 @@ async function judgeViolations(
 ): Promise<JudgedViolation[]> {
   const { id } = planned;
   const failed = scenario.checks.filter(
-    ({ verdict, level, name }) =>
-      verdict === 'fail' && level === 'fail' && !isKnownFailure(knownFailures, id, name),
+    ({ verdict, name }) => verdict === 'fail' && !isKnownFailure(knownFailures, id, name),
   );
   const path = scenarioTracePath(folder, id);
   if (failed.length === 0 || !traceExists(path)) return [];
@@ -87,7 +86,7 @@ async function judgeViolations(
 }
 
 function judgeCheck(check: CheckResult, violations: readonly JudgedViolation[]): CheckResult {
-  if (check.verdict !== 'fail' || check.level !== 'fail') return check;
+  if (check.verdict !== 'fail') return check;
   // A threshold that fails because a connection never came back has the cause of that missing recovery.
   const relevant = violations.filter(
     (violation) =>

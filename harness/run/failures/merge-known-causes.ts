@@ -12,7 +12,7 @@ export function mergeKnownCauses(
   parts: readonly (ScenarioResult | undefined)[],
 ): ScenarioResult {
   const checks = scenario.checks.map((check) => {
-    if (check.verdict !== 'fail' || check.level !== 'fail') return check;
+    if (check.verdict !== 'fail') return check;
     const ofParts = parts.map((part) =>
       part?.checks.find(({ row, condition }) => row === check.row && condition === check.condition),
     );

@@ -62,12 +62,22 @@ function withNote(timeline: SequenceTimeline, note: string): SequenceTimeline {
   return { ...timeline, notes: [...timeline.notes, note] };
 }
 
+/** The summaries of earlier versions lack these. */
+const LATER_EVENT_KINDS: readonly TrialEvent['kind'][] = [
+  'beat',
+  'opening-messages',
+  'dropped-in-silence',
+  'closed-first',
+  'pinged-on-offline',
+  'browser-retried',
+  'acted-after-close',
+];
+
 /** Compares no times, and no sizes if the simulation has warned that they vary, as with some certificates. */
 function isSameTrial(a: RecordedTrial, b: RecordedTrial): boolean {
   const describeEvent = (event: TrialEvent): unknown =>
     event.kind === 'counts' ? [event.timers, event.messages] : event.kind;
-  const isInAllVersions = ({ kind }: TrialEvent): boolean =>
-    kind !== 'beat' && kind !== 'opening-messages' && kind !== 'dropped-in-silence';
+  const isInAllVersions = ({ kind }: TrialEvent): boolean => !LATER_EVENT_KINDS.includes(kind);
   const describe = ({ end, product, observations, traffic }: RecordedTrial): unknown => [
     end.how,
     // A trace from flatline 0.4.0 has no events.

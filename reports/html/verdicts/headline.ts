@@ -34,6 +34,8 @@ function describeWorstVerdict(worst: readonly ScenarioVerdict[], result: Result)
       return pluralize(worst.length, 'invalid scenario');
     case 'INCONCLUSIVE':
       return pluralize(worst.length, 'inconclusive scenario');
+    case 'UNFINISHED':
+      return pluralize(worst.length, 'unfinished scenario');
     case 'KNOWN':
       return 'No new failure';
     case 'WARNING':

@@ -113,3 +113,24 @@ export function referToAttempt(
   });
   return { site: calls.at(-1)?.site, skipsTransport: true };
 }
+
+export function findClosingCall(
+  { index }: RuleContext,
+  node: NodeId,
+  connection: number | undefined,
+): ClosingCall | undefined {
+  return listClosingCalls(index, node, { after: -Infinity, until: Infinity }).find(
+    (call) => call.kind !== 'down' && 'connection' in call && call.connection === connection,
+  );
+}
+
+/** Refers to the line that opened a client's socket. Returns undefined if that is not known. */
+export function referToOpening(
+  context: RuleContext,
+  node: NodeId,
+  connection: number | undefined,
+): CallReference | undefined {
+  const attempt = context.index.list('connect', node).find((event) => event.connection === connection);
+  const opening = attempt && referToAttempt(context, attempt);
+  return opening?.site === undefined ? undefined : opening;
+}

@@ -590,7 +590,7 @@ describe('unanswered-heartbeats', () => {
     expect(diagnose([...heartbeats, client.send(2500)])).toEqual({
       diagnosis: {
         rule: 'unanswered-heartbeats',
-        cause: 'Unanswered heartbeats never end the connection.',
+        cause: 'Unanswered heartbeats did not end the connection.',
         evidence:
           'The client sent 3 heartbeats and got no answer for 8 s. No timer is pending but the timer of app.mjs:1, which sends them.',
         fix: 'Give up when nothing has arrived for the timeout. If this callback has such a check, see what else resets it: sending, or the data of another connection.',

@@ -11,8 +11,6 @@ const PAGE_FIXES: Readonly<Partial<Record<Diagnosis['rule'], string>>> = {
   'unanswered-heartbeats': `Set a deadline, and restart it when a message arrives. When it passes, give the socket up: ${GIVE_UP}.`,
   'no-timer': `Set a deadline for every connection, and restart it when a message arrives. When it passes, give the socket up: ${GIVE_UP}. An idle connection then needs heartbeats.`,
   'attempt-hangs': `A browser waits 4 minutes for a handshake. Set a timer with each new socket, and clear it in onopen. If it fires, give the socket up: ${GIVE_UP}.`,
-  'timer-before-input':
-    'When the timer fires, wait a moment with a second setTimeout(), and give up only if nothing has arrived by then.',
   'kernel-keepalive':
     'A page cannot change the keepalive of the browser. Connect again when the socket closes.',
   'no-further-attempt':

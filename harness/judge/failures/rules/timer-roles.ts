@@ -61,3 +61,9 @@ export function describeUnrelatedTimers([first]: readonly TimerHistory[]): strin
 export function sharesLine(timer: TimerHistory | undefined, others: readonly TimerHistory[]): boolean {
   return others.some(({ line }) => line === timer?.line);
 }
+
+/** Groups timers by the line that set them, largest group first. */
+export function groupByLine(timers: readonly TimerHistory[]): TimerHistory[][] {
+  const located = timers.filter(({ line }) => line !== undefined);
+  return [...Map.groupBy(located, ({ line }) => line).values()].sort((a, b) => b.length - a.length);
+}

@@ -4,6 +4,7 @@
 import { getCalledNode } from '../../../base/effects.ts';
 import type { EventOfKind, KernelEvent, TrialEvent } from '../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
+import { EFFECTS_AFTER_CLOSE } from '../../../base/result/defects.ts';
 import { formatLength } from '../../scoring/trial-wording.ts';
 import type { SourceLocator } from '../locate.ts';
 import { type EventLogIndex, getConnection, type TimerHistory } from '../log-index.ts';
@@ -223,6 +224,8 @@ export class RowBuilder {
         return event.text === '' ? undefined : row('log', `log: ${event.text}`);
       case 'uncaught-error':
         return row('error', `uncaught error: ${event.message}`);
+      case 'acted-after-close':
+        return this.#evidence.has(event) ? row('log', EFFECTS_AFTER_CLOSE[event.effect]) : undefined;
       case 'call-refused':
         return row('log', `${event.name}() refuses: ${event.message}`);
       case 'wall-clock-read':
@@ -252,6 +255,10 @@ export class RowBuilder {
       case 'opening-messages':
       case 'goodbye':
       case 'dropped-in-silence':
+      case 'closed-first':
+      case 'client-rejected':
+      case 'pinged-on-offline':
+      case 'browser-retried':
       case 'write':
       case 'counts':
       case 'started':

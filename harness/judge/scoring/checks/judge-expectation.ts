@@ -48,6 +48,7 @@ function judgeOpinions(
   const { rule, until } = expectation;
   if (rule) return judgeRule(rule, { trial, pairs: attachOpinions(pairs, opinions), until, end });
   if (trial.end.end < until) return notJudged('unfinished-phase');
+  if (hasPingedOnOffline(expectation, trial)) return RULE_HELD;
   const struck = findStruckNode(expectation, trial);
   if (struck && expectation.opinion === 'suspect') {
     if (isMonitoringUnknown(trial)) return notJudged('unmatched-log');
@@ -62,6 +63,18 @@ function judgeOpinions(
   if (!described) return isRecoveryUnproven(expectation, trial) ? notJudged('no-logged-trust') : RULE_HELD;
   const { description, ...details } = described;
   return markIfAfterGoodbye({ kind: 'violated', violation: description, ...details }, trial);
+}
+
+/** The browser's event can be wrong, so a page may test its connection instead of giving it up. */
+function hasPingedOnOffline(
+  { opinion, phase, from: deadline }: Expectation,
+  { plan, product }: RecordedTrial,
+): boolean {
+  if (opinion !== 'suspect' || !plan.scenario.adapt?.includes('offline-ping')) return false;
+  const start = Math.floor(plan.phases.find(({ name }) => name === phase)!.from);
+  return (product?.events ?? []).some(
+    ({ kind, at }) => kind === 'pinged-on-offline' && start <= at && at <= deadline,
+  );
 }
 
 function attachOpinions(

@@ -117,9 +117,10 @@ function judgeRetryJitter(history: ConnectionHistory): RuleOutcome {
     if (!hasLost || !attempt) return [];
     const endings = [...history.list('closed', client), ...history.list('down', client)];
     const endedAt = Math.max(lostAt, ...endings.map(({ at }) => at).filter((at) => at <= attempt.at));
-    return { client, at: attempt.at, delay: attempt.at - endedAt };
+    return { client, attempt, at: attempt.at, delay: attempt.at - endedAt };
   });
   if (returns.length < MIN_CLIENTS_IN_STEP) return notJudged('few-clients');
+  if (returns.every(({ attempt }) => history.isBrowserRetry(attempt))) return notJudged('browser-retries');
   const first = returns.reduce((earliest, other) => (other.at < earliest.at ? other : earliest));
   const spread = Math.max(...returns.map(({ at }) => at)) - first.at;
   if (spread > Math.max(MIN_IN_STEP_MS, IN_STEP_SHARE * first.delay)) return RULE_HELD;

@@ -65,6 +65,7 @@ function judgeAttempts(history: ConnectionHistory, client: NodeId): RuleOutcome[
     const isByBrowser = isPage && Math.abs(length - MAX_BROWSER_HANDSHAKE_MS) <= MAX_TIMER_OFFSET_MS;
     const hasMovedOn = (attempts[i + 1]?.at ?? Infinity) < until;
     if (hasMovedOn || !(isByKernel || isByBrowser)) return RULE_HELD;
+    if (history.isBrowserRetry(attempts[i]!)) return notJudged('browser-retries');
     const description = `${nameNode(client)} waited ${formatLength(length)} for an attempt to connect, until the ${isByKernel ? 'kernel' : 'browser'} ended it`;
     return history.reportDefect('unlimited-attempt', client, { from, until }, description);
   });

@@ -29,6 +29,9 @@ export interface InjectedFault extends TimeSpan {
   readonly effect: FaultEffect;
 }
 
+/** A live relay records an attempt a little after the page has begun it. A judgement call. */
+const MAX_DIAL_DELAY_MS: Ms = 100;
+
 export class ConnectionHistory {
   readonly trial: RecordedTrial;
   readonly interval: Ms;
@@ -48,6 +51,7 @@ export class ConnectionHistory {
   readonly calmFrom: Ms;
   readonly #events: readonly TrialEvent[];
   readonly #sockets = new Map<NodeId, SocketLife[]>();
+  #browserRetries: readonly EventOfKind<'browser-retried'>[] | undefined;
 
   constructor(trial: RecordedTrial) {
     const { plan, faultRecords, product, end } = trial;
@@ -112,6 +116,14 @@ export class ConnectionHistory {
     );
     return (
       !isCut && this.listOpenSockets('server', this.end).some((other) => other.connection === connection)
+    );
+  }
+
+  /** Whether the browser has begun an attempt by itself, so that its timing is not the application's. */
+  isBrowserRetry({ node, at }: EventOfKind<'connect'>): boolean {
+    this.#browserRetries ??= this.list('browser-retried');
+    return this.#browserRetries.some(
+      (retry) => retry.node === node && retry.at <= at && at - retry.at <= MAX_DIAL_DELAY_MS,
     );
   }
 

@@ -1,7 +1,8 @@
-/** After the application's own close(), a program stops connecting and can exit. */
+/** After the application's own close(), a program stops connecting and can exit, and a page comes to rest. */
 import { getClosedNode, getGracePeriod, targetsLinks } from '../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
-import { isInVirtualTime } from '../../../base/subject.ts';
+import { EFFECTS_AFTER_CLOSE } from '../../../base/result/defects.ts';
+import { isInVirtualTime, isPageSystem } from '../../../base/subject.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import { hidesRefusedAttempts } from '../real-systems/command-caveats.ts';
@@ -101,6 +102,9 @@ function judgeExit(history: ConnectionHistory, node: NodeId, { from, effect }: I
   const wasKilled = until - from >= grace;
   const idleFrom = findLastClosing(history, node, { from, until });
   const isIdleTooLong = idleFrom !== undefined && until - idleFrom > GRACE_MS;
+  const isPage = node !== 'server' && isPageSystem(history.trial.plan.pattern);
+  if (isPage && !hasSocket(history, node, wasKilled ? from + grace - 1 : until))
+    return judgePageEffects(history, node, { from, until });
   if (exitedAt === undefined || wasKilled) {
     if (!wasKilled && !isIdleTooLong && until - from < MAX_CLOSING_TIME_MS) return notJudged('still-closing');
     const sockets = history.listOpenSockets(node, until).length;
@@ -111,6 +115,29 @@ function judgeExit(history: ConnectionHistory, node: NodeId, { from, effect }: I
   if (!isIdleTooLong) return RULE_HELD;
   const description = `after close(), a timer kept ${nameNode(node)} alive for ${formatLength(until - idleFrom)} without a socket`;
   return history.reportDefect('alive-after-close', node, { from, until }, description);
+}
+
+/** A page does not exit, and may have timers for other jobs. It may tidy up when its last socket has closed. */
+function judgePageEffects(history: ConnectionHistory, node: NodeId, { from, until }: TimeSpan): RuleOutcome {
+  const closedAt = history.list('closed', node).findLast(({ at }) => at <= until)?.at ?? from;
+  const restsFrom = Math.max(from, closedAt) + GRACE_MS;
+  const action = history.list('acted-after-close', node).find(({ at }) => restsFrom < at && at <= until);
+  if (!action) {
+    const isOver = findExit(history, node, from) !== undefined;
+    return isOver || until - restsFrom >= Math.min(history.interval, MAX_CLOSING_TIME_MS)
+      ? RULE_HELD
+      : notJudged('still-closing');
+  }
+  const description = `${nameNode(node)} ${EFFECTS_AFTER_CLOSE[action.effect]} ${formatLength(action.at - from)} after close()`;
+  return history.reportDefect('alive-after-close', node, { from, until: action.at }, description);
+}
+
+/** Whether a node has an open socket at a time, or its latest attempt is under way. */
+function hasSocket(history: ConnectionHistory, node: NodeId, time: Ms): boolean {
+  const closings = history.list('closed', node).filter(({ at }) => at <= time);
+  const attempt = history.list('connect', node).findLast(({ at }) => at <= time);
+  const isConnecting = attempt && !closings.some(({ connection }) => connection === attempt.connection);
+  return isConnecting || history.listOpenSockets(node, time).some(({ closedAt }) => closedAt > time);
 }
 
 /**
@@ -129,8 +156,6 @@ function findLastClosing(
   if (canBeSilent && !isInVirtualTime(trial.plan.pattern)) return undefined;
   const closings = history.list('closed', node).filter(({ at }) => at <= until);
   const isAlive = findExit(history, node, from) === undefined;
-  const attempt = history.list('connect', node).at(-1);
-  const isConnecting = attempt && !closings.some(({ connection }) => connection === attempt.connection);
-  if (isAlive && (isConnecting || history.listOpenSockets(node, until).length > 0)) return undefined;
+  if (isAlive && hasSocket(history, node, until)) return undefined;
   return Math.max(from, closings.at(-1)?.at ?? from);
 }

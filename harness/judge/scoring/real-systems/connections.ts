@@ -16,6 +16,7 @@ import { getTrialLookups } from '../../../trace/lookups.ts';
 import { mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { Observation, RecordedTrial } from '../../../trace/trace.ts';
 import { listExcusedAbsences } from './excused-losses.ts';
+import { listDropsOfStalledEnd } from './stalled-drops.ts';
 
 /** A span in which an end had no connection. */
 interface Disconnection extends TimeSpan {
@@ -41,7 +42,10 @@ export function findAccountableSpans(trial: RecordedTrial, observation: Observat
   const ofPeer = trial.observations
     .filter((other) => other.link.from === link.to && other.link.to === link.from)
     .flatMap(listDisconnections);
-  const closings = findClosingFaultSpans(trial, link);
+  const closings = [
+    ...findClosingFaultSpans(trial, link),
+    ...listDropsOfStalledEnd(trial, link).map((at) => ({ from: at, until: at, seenBy: Infinity })),
+  ];
   // If both ends give up at the same instant, as they can in virtual time, the client is accountable.
   const isEarlier = (ofOther: Ms, own: Ms): boolean =>
     ofOther < own || (ofOther === own && link.to === 'server');

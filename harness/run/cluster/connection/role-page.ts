@@ -1,11 +1,19 @@
 /** Opens the page in which a client of the browser environment runs. Other roles never load its code. */
+
+import type { PageAction } from '../../../base/event-log.ts';
 import { createLocalAnswerNotice, omitIdentifiers, type RoleNotice } from '../../../base/notice.ts';
-import type { PageState } from '../../../catalogue/systems/connection/page/state.ts';
+import type { PageContext } from '../../../catalogue/systems/connection/page/context.ts';
 import type { RoleSelection } from './role-definition.ts';
 import { createUncaughtErrorNotice } from './role-errors.ts';
 import type { RoleAddress } from './role-messages.ts';
 
 type PageModule = typeof import('../../../catalogue/systems/connection/page/open-page.ts');
+
+interface PageListener {
+  notify(notice: RoleNotice): void;
+  onLocalAnswer(method: string, url: URL): void;
+  onAction(action: PageAction): void;
+}
 
 let pageModule: PageModule | undefined;
 
@@ -20,15 +28,15 @@ export async function openRolePage(
   { file, setup }: RoleSelection,
   server: RoleAddress,
   imported: Promise<unknown>,
-  notify: (notice: RoleNotice) => void,
-  onLocalAnswer: (method: string, url: URL) => void,
-): Promise<PageState> {
+  { notify, onLocalAnswer, onAction }: PageListener,
+): Promise<PageContext> {
   if (!pageModule) await preparePages();
   return pageModule!.openPage({
     file,
     server,
     servesHttp: setup?.builtInPeer !== 'server' || setup.transport === 'event-stream',
     imported,
+    onAction,
     onNavigation: (url) => notify(createNavigationNotice(url)),
     onLocalAnswer: (method, url) => {
       notify(createLocalAnswerNotice(method, url));

@@ -13,7 +13,7 @@ import {
   selectAddressRules,
 } from '../../../catalogue/systems/connection/addresses/rules.ts';
 import type { ClientContext } from '../../../catalogue/systems/connection/define.ts';
-import type { PageState } from '../../../catalogue/systems/connection/page/state.ts';
+import type { PageContext } from '../../../catalogue/systems/connection/page/context.ts';
 import { CommandSupervisor } from './command/supervisor.ts';
 import { observeEventStreams } from './event-stream-observer.ts';
 import type { OpeningStep } from './opening.ts';
@@ -53,7 +53,7 @@ interface RolePlatform {
 export class RoleRuntime {
   readonly connections: ReportedConnections;
   /** Set once a client in the browser environment has started. */
-  page: PageState | undefined;
+  page: PageContext | undefined;
   readonly #platform: RolePlatform;
   /** The messages and subjects of the notices so far, by their ID. */
   readonly #notices = new Map<string, Set<string>>();
@@ -103,7 +103,11 @@ export class RoleRuntime {
     });
     // A client may reconnect in a loop that never returns.
     if (role === 'server') await returned;
-    else returned.catch(this.#platform.onFailure);
+    else
+      returned.catch((thrown: unknown) => {
+        this.#platform.onAction({ kind: 'client-rejected' });
+        this.#platform.onFailure(thrown);
+      });
   }
 
   /** Has the output of the run say something once, however often this is called. */
@@ -129,11 +133,17 @@ export class RoleRuntime {
     if (callee !== 'close') return this.#offers.call(callee);
     if (!this.canClose) return;
     this.#platform.onAction({ kind: 'close-called' });
-    this.#closing = this.callClose(log);
+    this.#closing = this.#callClose(log);
+  }
+
+  /** Closes the role for good. */
+  shutDown(log: (line: string) => void): Promise<void> {
+    this.page?.activity.recordClose(Number(this.#selection!.settings['interval']));
+    return this.#callClose(log);
   }
 
   /** An application can catch an error of close(), so that is only logged. What follows from it counts. */
-  async callClose(log: (line: string) => void): Promise<void> {
+  async #callClose(log: (line: string) => void): Promise<void> {
     clearInterval(this.#demandTimer);
     try {
       await this.#close?.();
@@ -157,13 +167,15 @@ export class RoleRuntime {
     const observe = setup?.transport === 'event-stream' ? observeEventStreams : observeWebSockets;
     // An offline page has been told of the loss, and has no reason to open another socket.
     const waitsForClose = (): boolean =>
-      role === 'client' && setup?.waitsForClose === true && !this.page?.is('offline');
+      role === 'client' && setup?.waitsForClose === true && !this.page?.state.is('offline');
     if (setup?.observed?.includes(role)) observe(role, this.connections, waitsForClose);
     const imported = Promise.withResolvers<void>();
     if (role === 'client' && setup?.environment === 'browser')
-      this.page = await openRolePage(selection, address, imported.promise, notify, (method, url) =>
-        opening?.addLocalAnswer(method, url),
-      );
+      this.page = await openRolePage(selection, address, imported.promise, {
+        notify,
+        onLocalAnswer: (method, url) => opening?.addLocalAnswer(method, url),
+        onAction: (action) => this.#platform.onAction(action),
+      });
     return importRole(selection).finally(imported.resolve);
   }
 

@@ -42,6 +42,7 @@ export class ContentReader {
     const bytes = this.#partialFrame ? Buffer.concat([this.#partialFrame, write]) : write;
     const sizes: number[] = [];
     let closeCode: number | undefined;
+    let hasCloseFrame: true | undefined;
     let offset = this.#bytesToSkip;
     while (offset < bytes.length) {
       const frame = readWebSocketFrame(bytes.subarray(offset));
@@ -51,12 +52,13 @@ export class ContentReader {
         if (start + CLOSE_CODE_BYTES > bytes.length) break;
         closeCode = bytes.readUInt16BE(start);
       }
+      if (frame.label === 'close frame') hasCloseFrame = true;
       if (MESSAGE_OPCODES.includes(bytes[offset]! & OPCODE_MASK)) sizes.push(frame.payloadBytes);
       offset = start + frame.payloadBytes;
     }
     this.#partialFrame = offset < bytes.length ? Buffer.from(bytes.subarray(offset)) : undefined;
     this.#bytesToSkip = Math.max(0, offset - bytes.length);
-    return { sizes, isCountable: true, closeCode };
+    return { sizes, isCountable: true, hasCloseFrame, closeCode };
   }
 }
 

@@ -137,7 +137,12 @@ export class VirtualCluster implements ClusterWithout<'busy' | 'slow' | 'clock'>
   impairment(links: readonly Link[], impairment: LinkImpairment): Promise<UndoFault> {
     if (!impairment.whileUp) return this.#impairNow(links, impairment);
     const getRecorder = (client: NodeId): EndRecorder => this.#nodes.get(client)!.connectionEnd!.recorder;
-    return impairWhileUp(links, getRecorder, (own) => this.#impairNow(own, impairment));
+    return impairWhileUp(
+      links,
+      getRecorder,
+      (own) => this.#impairNow(own, impairment),
+      (length) => this.#simulation.sleep(length),
+    );
   }
 
   async #impairNow(links: readonly Link[], impairment: LinkImpairment): Promise<UndoFault> {

@@ -125,7 +125,7 @@ export class VirtualRole {
     this.#isClosing = true;
     this.#host.post(() => {
       this.#host.handles.delete(this.#keepAlive);
-      void this.#runtime.callClose((line) => this.#host.write('stderr', line));
+      void this.#runtime.shutDown((line) => this.#host.write('stderr', line));
     });
   }
 
@@ -140,7 +140,7 @@ export class VirtualRole {
 
   updatePage(conditions: PageConditions): void {
     this.#pageConditions = conditions;
-    if (this.hasStarted) this.#host.post(() => this.#runtime.page?.update(conditions));
+    if (this.hasStarted) this.#host.post(() => this.#runtime.page?.state.update(conditions));
   }
 
   /** Runs in the role's process. */
@@ -150,7 +150,8 @@ export class VirtualRole {
     await this.#runtime.load({ file, role: recorder.role, settings, setup });
     await this.#runtime.start(address);
     this.hasStarted = true;
-    if (this.#pageConditions) this.#runtime.page?.update(this.#pageConditions);
+    this.#host.readsBeforeLateTimers = this.#runtime.page !== undefined;
+    if (this.#pageConditions) this.#runtime.page?.state.update(this.#pageConditions);
   }
 
   #replaceWithCommand(supervisor: CommandSupervisor): void {
@@ -195,9 +196,9 @@ export class VirtualRole {
   #fail(thrown: unknown): void {
     if (this.#isStopping) return;
     const { recorder } = this.#options;
-    const { message = getErrorMessage(thrown), stack = '' } = Object(thrown) as Partial<Error>;
+    const { stack = '' } = Object(thrown) as Partial<Error>;
     const failed = { file: this.#file, role: recorder.role, logPath: recorder.logPath };
-    const error = { message: String(message), stack: String(stack) };
+    const error = { message: getErrorMessage(thrown), stack: String(stack) };
     this.#host.observer?.recordUncaughtError(error);
     this.#crash(roleThrewError(failed, error));
   }

@@ -128,7 +128,7 @@ export class SimulationObserver implements DatagramObserver {
       this.recorder.addWrite(node, peer, this.#now);
       this.recorder.addSignal(node, key, this.#now);
     };
-    const onShutdown = (): void => this.recorder.addSignal(node, key, this.#now);
+    const onShutdown = (): void => this.recorder.addShutdown(node, peer, key, this.#now);
     const onContent = (content: WriteContent): void =>
       this.recorder.addContent(node, peer, key, this.#now, content);
     return new ConnectionWatch(connection, tap && { tap, probe }, record, {

@@ -40,6 +40,8 @@ const SHORT: TrialLengths = { healthy: MINUTE, silent: MINUTE };
  * for want of the right answer ends there.
  */
 const LONG: TrialLengths = { healthy: 21 * MINUTE, silent: 10 * MINUTE };
+/** Code that counts missed answers gives up within this many intervals. A judgement call. */
+const MIN_WATCHED_INTERVALS = 40;
 /** The short trial is enough if the code gives up within this share of it. */
 const MAX_SHORT_SHARE = 0.25;
 
@@ -51,7 +53,7 @@ const MAX_PROMISES_OF_SILENCE = 4.5;
 
 const GUESSED_ANSWERS: readonly GuessedAnswer[] = ['text-pong', 'binary-pong', 'empty-object'];
 
-type Trials = Pick<CalibrationTrials, 'read' | 'toleratesDelay' | 'recordPhases'>;
+type Trials = Pick<CalibrationTrials, 'read' | 'toleratesDelay' | 'recordPhases' | 'replayHealthy'>;
 
 interface Attempt extends TrialReading {
   readonly setup: ConnectionSetup;
@@ -177,7 +179,12 @@ async function findProtocol(trials: Trials, setup: ConnectionSetup, file: string
   const isOwnFault = isAnswerKnown && first.heartbeat.kind !== 'no-ping';
   if (first.lostAfter === undefined || isOwnFault) return first;
   const thrown = attempts.map(({ errors }) => errors);
-  throw addProgramErrors(createUnknownProtocolError(first, file), thrown);
+  const unknown = createUnknownProtocolError(first, file);
+  const withErrors = addProgramErrors(unknown, thrown);
+  if (withErrors !== unknown) throw withErrors;
+  const replayed = await trials.replayHealthy(first.setup, first.heartbeat, first.lostAfter + SHORT.healthy);
+  const { addDropDiagnosis } = await import('./drop-diagnosis.ts');
+  throw replayed ? addDropDiagnosis(unknown, replayed) : unknown;
 }
 
 /** Whether the user's code has sent such a message. Those of an application have no label. */
@@ -200,12 +207,24 @@ async function measure(trials: Trials, setup: ConnectionSetup): Promise<Attempt>
   const isEnough =
     short.lostAfter === undefined ? isFast(short) : short.lostAfter < SHORT.healthy * MAX_SHORT_SHARE;
   if (isEnough) return { ...short, setup };
-  const long = await trials.read(setup, LONG);
+  const long = await readPatiently(trials, setup, LONG);
   const { hasPlannedCloses, lastUpAt } = long.link;
   if (!hasPlannedCloses || long.lostAfter !== undefined || haveAllGivenUp(long)) return { ...long, setup };
   // A planned close may have come before the timeout, so a younger connection is silenced.
   const healthy = lastUpAt > 0 ? Math.round(lastUpAt + 2 * EXCHANGE_TIME_MS) : LONG.healthy / 2;
-  return { ...(await trials.read(setup, { ...LONG, healthy })), setup };
+  return { ...(await readPatiently(trials, setup, { ...LONG, healthy })), setup };
+}
+
+async function readPatiently(
+  trials: Trials,
+  setup: ConnectionSetup,
+  lengths: TrialLengths,
+): Promise<TrialReading> {
+  const reading = await trials.read(setup, lengths);
+  const { heartbeat } = reading;
+  if (heartbeat.kind !== 'never-gives-up' || heartbeat.kernelTimeout !== undefined) return reading;
+  const silent = Math.ceil(MIN_WATCHED_INTERVALS * heartbeat.interval);
+  return silent > lengths.silent ? trials.read(setup, { ...lengths, silent }) : reading;
 }
 
 function haveAllGivenUp(reading: HeartbeatReading): boolean {

@@ -1,4 +1,5 @@
 import type { GlobalWindow } from 'happy-dom';
+import type { PageActivity } from './activity.ts';
 import type { GlobalScope } from './scope.ts';
 import type { PageState } from './state.ts';
 
@@ -11,6 +12,7 @@ export interface PageServer {
 export interface PageContext {
   readonly window: GlobalWindow;
   readonly state: PageState;
+  readonly activity: PageActivity;
   /** The scope of the page, or of a Worker in that Worker's copy of the context. */
   readonly scope: GlobalScope;
   /** Where every WebSocket leads. Undefined while the file's exports are only read. */

@@ -96,7 +96,7 @@ export function lendTimersToWindow(window: GlobalWindow): void {
 }
 
 /** Shows the conditions of the page in its properties and events. */
-export function reflectPageState({ window, state, scope }: PageContext): void {
+export function reflectPageState({ window, state, activity, scope }: PageContext): void {
   const { document, navigator, Event } = window;
   Object.defineProperties(document, {
     hidden: { configurable: true, get: () => state.is('hidden') },
@@ -109,6 +109,7 @@ export function reflectPageState({ window, state, scope }: PageContext): void {
   const announceNetwork = (): void => {
     if (state.is('frozen') || state.is('offline') === wasOffline) return;
     wasOffline = !wasOffline;
+    activity.beginCallback(wasOffline ? 'offline' : 'other');
     scope.fire(window, new Event(wasOffline ? 'offline' : 'online'));
   };
   state.onChange((condition, holds) => {

@@ -12,7 +12,7 @@ const EVENT_STREAM = 'text/event-stream';
 /** Chromium's `EventSource::kDefaultReconnectDelay`. */
 const DEFAULT_RETRY_DELAY_MS: Ms = 3000;
 
-export function installEventSource({ window, scope }: PageContext, client: PageHttpClient): void {
+export function installEventSource({ window, scope, activity }: PageContext, client: PageHttpClient): void {
   class EventSource extends window.EventTarget {
     readonly url: string;
     readonly withCredentials: boolean;
@@ -56,7 +56,13 @@ export function installEventSource({ window, scope }: PageContext, client: PageH
       await scope.tasks.wait();
       if (signal.aborted) return;
       this.#enter('CONNECTING', 'error');
-      setBrowserTimer(() => scope.tasks.add(() => void this.#connect()), this.#retryDelay);
+      setBrowserTimer(() => scope.tasks.add(() => this.#retry()), this.#retryDelay);
+    }
+
+    #retry(): void {
+      if (this.#state === 'CLOSED') return;
+      activity.report({ kind: 'browser-retried' });
+      void this.#connect();
     }
 
     async #read({ body }: PageResponse): Promise<void> {

@@ -2,6 +2,9 @@
  * Turns the present process, real or virtual, into a page of a browser. All virtual pages share one instance of
  * the modules in this folder, so the state of a page must not be kept in a module.
  */
+
+import type { PageAction } from '../../../../base/event-log.ts';
+import { PageActivity } from './activity.ts';
 import type { PageContext, PageServer } from './context.ts';
 import { createWindow, exposeWindow, lendTimersToWindow, reflectPageState } from './dom.ts';
 import { evaluateDomLibrary } from './dom-library.ts';
@@ -38,9 +41,10 @@ interface PageOptions {
   onLocalAnswer?(method: string, url: URL): void;
   /** Called with each uncaught error or rejection. The page goes on. */
   onUncaughtError?(thrown: unknown): void;
+  onAction?(action: PageAction): void;
 }
 
-export async function openPage(options: PageOptions): Promise<PageState> {
+export async function openPage(options: PageOptions): Promise<PageContext> {
   const { file, server, servesHttp = false, onLocalAnswer = ignore, onUncaughtError = ignore } = options;
   const library = evaluateDomLibrary();
   const events = new EventDispatcher(library, createWindow);
@@ -48,12 +52,24 @@ export async function openPage(options: PageOptions): Promise<PageState> {
   events.setGlobalObject(window, globalThis);
   exposeWindow(window);
   const state = new PageState();
+  const activity = new PageActivity(options.onAction ?? ignore);
   const scope = new GlobalScope(state, events, {
     globalObjects: [globalThis, window],
     defineGlobal: definePageGlobal,
-    reportError: catchPageErrors(window, library, onUncaughtError),
+    reportError: catchPageErrors(window, library, (thrown) => {
+      activity.recordError(thrown);
+      onUncaughtError(thrown);
+    }),
   });
-  const page: PageContext = { window, state, scope, server, socketHosts: new Set(), servedHosts: new Set() };
+  const page: PageContext = {
+    window,
+    state,
+    activity,
+    scope,
+    server,
+    socketHosts: new Set(),
+    servedHosts: new Set(),
+  };
   const httpOptions = { servesHttp, onLocalAnswer };
   const httpClient = new PageHttpClient(page, httpOptions);
   const ports = new MessagePorts(window);
@@ -80,7 +96,7 @@ export async function openPage(options: PageOptions): Promise<PageState> {
   installWindowMessages(page, ports);
   installScopedApis(page);
   lendTimersToWindow(window);
-  return state;
+  return page;
 }
 
 function ignore(): void {

@@ -1,10 +1,11 @@
 /** Whether a page is hidden, frozen or offline. Faults set these conditions, and the parts of the page follow. */
 import type { Ms, PageFault } from '../../../../base/model.ts';
 
-export type PageCondition = PageFault['condition'];
+/** After a live stall, a page is `reading` the input that has waited, and its timers wait for that. */
+export type PageCondition = PageFault['condition'] | 'reading';
 
 /** What all faults of a page add up to. */
-export type PageConditions = Readonly<Record<PageCondition, boolean>> & Pick<PageState, 'wakeUp'>;
+export type PageConditions = Readonly<Record<PageFault['condition'], boolean>> & Pick<PageState, 'wakeUp'>;
 
 type Listener = (condition: PageCondition, holds: boolean) => void;
 

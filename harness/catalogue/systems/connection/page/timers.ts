@@ -9,6 +9,7 @@ import { runInThisContext } from 'node:vm';
 import { WAKE_UP_PERIOD_MS } from '../../../../base/effects.ts';
 import type { Ms } from '../../../../base/model.ts';
 import { type GatedTimer, rescheduleTimer, TIMER_GATE } from '../../../../base/timer-gate.ts';
+import type { PageActivity, TimerChain } from './activity.ts';
 import type { PageContext } from './context.ts';
 import type { GlobalScope } from './scope.ts';
 import type { PageState } from './state.ts';
@@ -29,6 +30,7 @@ interface PageTimer {
   readonly id: number;
   readonly kind: TimerKind;
   readonly run: () => void;
+  readonly chain: TimerChain;
   readonly handle: NodeJS.Timeout & GatedTimer;
   delay: Ms;
   due: Ms;
@@ -61,6 +63,7 @@ export function installTimers(context: PageContext, owner: 'page' | 'worker'): v
 class PageTimers {
   readonly #state: PageState;
   readonly #scope: GlobalScope;
+  readonly #activity: PageActivity;
   readonly #throttling = new TimerThrottling();
   readonly #pending = new Map<unknown, PageTimer>();
   /** The timers that are overdue, in the order in which they became due. Each queue runs in that order. */
@@ -86,9 +89,10 @@ class PageTimers {
     cancelAnimationFrame: (id) => this.#clear(id),
   };
 
-  constructor({ state, scope }: PageContext, owner: 'page' | 'worker') {
+  constructor({ state, scope, activity }: PageContext, owner: 'page' | 'worker') {
     this.#state = state;
     this.#scope = scope;
+    this.#activity = activity;
     const stopListening = state.onChange((condition, holds) => {
       if (condition === 'hidden' && owner === 'page') {
         const now = readClock();
@@ -101,6 +105,10 @@ class PageTimers {
       stopListening();
       for (const id of this.#pending.keys()) this.#clear(id);
     });
+  }
+
+  get #areAllHeld(): boolean {
+    return this.#state.is('frozen') || this.#state.is('reading');
   }
 
   #add(kind: TimerKind, run: () => void, wanted: unknown): number {
@@ -117,6 +125,7 @@ class PageTimers {
       id: ++this.#lastId,
       kind,
       run,
+      chain: this.#activity.addTimer(delay),
       handle,
       delay,
       due: readClock() + delay,
@@ -147,12 +156,14 @@ class PageTimers {
     else this.#pending.delete(timer.id);
     // A tick that a promise queues runs once no promise is left, so `await` keeps the depth.
     void Promise.resolve().then(() => nextTick(() => (this.#depth = 0)));
+    this.#activity.beginCallback(timer.chain);
     timer.run();
+    if (this.#pending.has(timer.id)) this.#activity.recordRepeat(timer.chain);
   }
 
   #postponeIfEarly(timer: PageTimer): boolean {
     const { shallow, deep } = this.#overdue;
-    const isRestricted = this.#state.is('hidden') || this.#state.is('frozen');
+    const isRestricted = this.#state.is('hidden') || this.#areAllHeld;
     if (!isRestricted && shallow.size + deep.size === 0) return false;
     const now = readClock();
     const mayRun = (other: PageTimer): boolean => this.#findRunTime(other) <= now + TIMER_RESOLUTION_MS;
@@ -166,7 +177,7 @@ class PageTimers {
   }
 
   #findRunTime(timer: PageTimer): Ms {
-    if (this.#state.is('frozen')) return Infinity;
+    if (this.#areAllHeld) return Infinity;
     if (timer.kind === 'frame') return this.#state.is('hidden') ? Infinity : timer.due;
     return this.#throttling.findRunTime(timer);
   }

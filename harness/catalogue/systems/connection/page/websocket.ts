@@ -17,8 +17,12 @@ const NORMAL_CLOSURE = 1000;
 const MAX_CLOSE_REASON_BYTES = 123;
 
 export function installWebSocket(page: PageContext): void {
-  const { window, scope } = page;
-  const { tasks } = scope;
+  const { window, scope, activity } = page;
+  const addTask = (task: () => void): void =>
+    scope.tasks.add(() => {
+      activity.beginCallback('other');
+      task();
+    });
 
   class WebSocket extends window.EventTarget {
     readonly #url: URL;
@@ -38,10 +42,10 @@ export function installWebSocket(page: PageContext): void {
       };
       page.socketHosts.add(this.#url.host);
       this.#channel = new WebSocketChannel(page, request, {
-        onOpen: (protocol) => tasks.add(() => this.#onOpen(protocol)),
-        onMessage: (data, isBinary) => tasks.add(() => this.#onMessage(data, isBinary)),
-        onClosing: () => tasks.add(() => this.#beginClosing()),
-        onEnd: (end) => tasks.add(() => this.#onEnd(end)),
+        onOpen: (protocol) => addTask(() => this.#onOpen(protocol)),
+        onMessage: (data, isBinary) => addTask(() => this.#onMessage(data, isBinary)),
+        onClosing: () => addTask(() => this.#beginClosing()),
+        onEnd: (end) => addTask(() => this.#onEnd(end)),
       });
     }
 
@@ -82,6 +86,7 @@ export function installWebSocket(page: PageContext): void {
         const message = "Failed to execute 'send' on 'WebSocket': Still in CONNECTING state.";
         throw new DOMException(message, 'InvalidStateError');
       }
+      activity.recordSocketUse('send');
       const payload = toPayload(data);
       const size = payload instanceof Blob ? payload.size : Buffer.byteLength(payload);
       this.#bufferedAmount += size;
@@ -98,6 +103,7 @@ export function installWebSocket(page: PageContext): void {
         const problem = `The close reason must not be greater than ${MAX_CLOSE_REASON_BYTES} UTF-8 bytes.`;
         throw new DOMException(`Failed to execute 'close' on 'WebSocket': ${problem}`, 'SyntaxError');
       }
+      activity.recordSocketUse('close');
       this.#beginClosing();
       this.#channel.close(closeCode, text);
     }

@@ -106,6 +106,8 @@ export class VirtualProcess {
   readonly warnings = new Set<string>();
   /** False if all its code is flatline's, which changes no global or built-in object, and reads none of a page. */
   runsUserCode = true;
+  /** True for a page, which after a stall has the order of Chromium, and not that of libuv. */
+  readsBeforeLateTimers = false;
   /** The wall clock when the process started. */
   readonly timeOrigin: Ms;
   readonly #options: VirtualProcessOptions;

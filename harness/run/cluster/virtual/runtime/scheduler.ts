@@ -17,7 +17,7 @@ import { isAboutToExit } from './liveness.ts';
 import { queueIoCallback } from './loop-phases.ts';
 import type { TurnScheduler, VirtualProcess } from './process.ts';
 import { keepHarnessSettings } from './settings.ts';
-import { findNextExpiry, hasDueTimer, runDueTimers } from './timers.ts';
+import { findNextExpiry, hasDueTimer, hasLateTimer, runDueTimers } from './timers.ts';
 
 /** Wakes a process for its next timer. */
 class TimerAlarm extends QueuedEvent {
@@ -130,8 +130,9 @@ export class ProcessScheduler implements TurnScheduler {
   }
 }
 
-/** As in libuv, due timers come before input, which matters after a stall. */
+/** Except in a page, due timers come before input as in libuv, which matters after a stall. */
 function selectWork(owner: VirtualProcess): (() => void) | undefined {
+  if (owner.readsBeforeLateTimers && owner.hasWork && hasLateTimer(owner)) return owner.takeWork();
   return hasDueTimer(owner) ? () => runTimersThenInput(owner) : owner.takeWork();
 }
 

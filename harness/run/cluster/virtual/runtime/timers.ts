@@ -75,6 +75,10 @@ export function hasDueTimer(owner: VirtualProcess): boolean {
   return findNextExpiry(owner) <= readLoopTime(owner);
 }
 
+export function hasLateTimer(owner: VirtualProcess): boolean {
+  return findNextExpiry(owner) < readLoopTime(owner);
+}
+
 /** Whether a timer keeps the process alive. */
 export function hasReferencedTimer(owner: VirtualProcess): boolean {
   const state = states.get(owner);

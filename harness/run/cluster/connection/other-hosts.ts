@@ -1,0 +1,65 @@
+/** Keeps a client's connectivity probes from counting as its connection, although they reach the same server. */
+import { subscribe } from 'node:diagnostics_channel';
+import type { ClientRequest } from 'node:http';
+import type { Socket } from 'node:net';
+import type { Ms } from '../../../base/model.ts';
+import { setBrowserTimer } from '../../../catalogue/systems/connection/page/browser-timer.ts';
+
+/** A probe is closed when it opens, whereas a connection that only receives stays. A judgement call. */
+const MAX_PROBE_LIFE_MS: Ms = 100;
+
+/** A socket that has opened, and may still turn out to be a probe. */
+export interface OpenedSocket {
+  onUsed(): void;
+  onClosed(): void;
+}
+
+export class OtherHostFilter {
+  readonly #hostBySocket = new WeakMap<object, string>();
+  /** The host of the first WebSocket, and those on which one was used. */
+  readonly #serverHosts = new Set<string>();
+
+  constructor() {
+    subscribe('http.client.request.start', (message) => {
+      const { request } = message as { request: ClientRequest };
+      if (!request.hasHeader('upgrade')) return;
+      const add = (socket: Socket): void => this.#addHandshake(socket, String(request.getHeader('host')));
+      if (request.socket) add(request.socket);
+      else request.once('socket', add);
+    });
+    subscribe('undici:client:sendHeaders', (message) => {
+      const { request, socket } = message as {
+        request: { origin: string | URL; upgrade: unknown };
+        socket: Socket;
+      };
+      if (request.upgrade) this.#addHandshake(socket, new URL(request.origin).host);
+    });
+  }
+
+  /** Calls `reportUp` at once for a known host, and otherwise when the socket is used or stays open. */
+  admit(socket: Socket, reportUp: () => void): OpenedSocket | undefined {
+    const host = this.#hostBySocket.get(socket);
+    if (host === undefined || this.#serverHosts.has(host)) {
+      reportUp();
+      return undefined;
+    }
+    let isDecided = false;
+    const decide = (): void => {
+      isDecided = true;
+      cancelTimer();
+    };
+    const onUsed = (): void => {
+      if (isDecided) return;
+      decide();
+      this.#serverHosts.add(host);
+      reportUp();
+    };
+    const cancelTimer = setBrowserTimer(onUsed, MAX_PROBE_LIFE_MS);
+    return { onUsed, onClosed: decide };
+  }
+
+  #addHandshake(socket: Socket, host: string): void {
+    this.#hostBySocket.set(socket, host);
+    if (this.#serverHosts.size === 0) this.#serverHosts.add(host);
+  }
+}
