@@ -2,7 +2,7 @@ description: A NAT forgets idle connections, and later loses all its state. New 
 hint: Do heartbeats flow on an idle connection? Does the client replace a connection that has gone silent?
 buildsOn: [idle]
 needs: [watcher, timeout]
-adapt: [recovery-limit]
+adapt: [recovery-limit, quick-return]
 simulatedOnly: true
 warmup: 1.25 interval
 phases:

@@ -142,6 +142,8 @@ export interface WriteContent {
   readonly sizes: readonly number[];
   /** False for TLS and HTTP, whose own writes cannot be told from those of the application. */
   readonly isCountable: boolean;
+  /** Set for TLS and HTTP/2, which no middlebox of flatline speaks. */
+  readonly isOpaque?: true;
   readonly hasCloseFrame?: true | undefined;
   /** The code of a WebSocket's close frame. */
   readonly closeCode?: number | undefined;
@@ -173,6 +175,8 @@ export type KernelEvent = NetworkAction & {
 
 export type NodeEvent = { readonly node: NodeId } & (
   | { readonly kind: 'started' }
+  /** A client has begun to speak TLS or HTTP/2, in a trial that would answer it with a 502. */
+  | { readonly kind: 'opaque-traffic' }
   /** `reason` is set if no fault has stopped the process, as in `exit code 1`. */
   | { readonly kind: 'exited'; readonly reason?: string }
   /** A node of a cluster has logged that `leader` leads, which can be the node itself. */
@@ -336,6 +340,7 @@ export type EventOfKind<Kind extends TrialEvent['kind']> = TrialEvent & { readon
 /** The kinds that every trial of a connection system stores in its trace. */
 const SUMMARY_KINDS: ReadonlySet<TrialEvent['kind']> = new Set([
   'started',
+  'opaque-traffic',
   'exited',
   'connect',
   'open',

@@ -225,6 +225,8 @@ export interface PeerProtocol {
   readonly serverTimeout?: Ms;
   /** The interval of the `heartbeat` that the file gives a built-in server to send. */
   readonly heartbeatInterval?: Ms;
+  /** Set if that heartbeat is a ping frame or a comment, of which a page gets no event. */
+  readonly hasHiddenHeartbeat?: true;
   /** Set if the file exports the sample `message` of a built-in server. */
   readonly hasMessage?: true;
 }
@@ -865,6 +867,7 @@ export const CONNECTION_RULE_NAMES = [
   'clean-shutdown',
   'send-settles',
   'session-restored',
+  'steady-calls',
   'idle-traffic',
   'retry-jitter',
   'backoff-capped',

@@ -3,6 +3,7 @@
 export const SCENARIO_NEEDS = {
   watcher: 'A connection system whose `watchers` is not empty.',
   timeout: 'A connection system with a known timeout.',
+  'own-client': 'A connection system whose file exports a `client`.',
   'short-delays': 'Settings with which no latency exceeds 7 minutes, at which TCP gives up.',
   peers: 'A cluster of two nodes or more. A single node is an error.',
   leader: 'A cluster that elects a leader.',
@@ -21,6 +22,8 @@ export const SCENARIO_ADAPTATIONS = {
   'server-timeout': 'The last phase outlasts `serverTimeout` if the client sends no heartbeats.',
   'optional-traffic': 'An end that cannot send runs without its traffic.',
   'optional-replies': 'The same, but only if the built-in server has a `message` and no `serverTimeout`.',
+  'counted-calls': 'In virtual time, the rule `steady-calls` compares the first scored phase with the later ones.',
+  'quick-return': 'A built-in client replaces a forgotten connection at once, and must be let in within 3 s. That needs no watcher and no timeout.',
   'retry-limit': 'A simulated last phase without expectations ends after 500 attempts to connect.',
   'each-follower': 'A phase that strikes `follower` is repeated for each one.',
   settling: 'A cluster gets an unscored last phase, in which its suspicions must end.',

@@ -30,30 +30,38 @@ const GUESSED_GREETING_NOTICE: RoleNotice = {
   advice: 'export the first message of your real peer as `greeting`, or `greeting = null` if it sends none',
 };
 
+const NO_PING_NOTICE: RoleNotice = {
+  id: 'no-ping',
+  message: 'no ping seen',
+  advice: 'if your code waits for a first message, export that as `greeting`',
+};
+
+const HIDDEN_HEARTBEAT_NOTICE: RoleNotice = {
+  id: 'no-ping',
+  message: 'the page cannot see your `heartbeat`, because a browser hides ping frames and the comments of an event stream',
+  advice: 'if the page is to notice silence, let your server send a message or an event, and export that',
+};
+
 /** The notice about the settings comes first. */
-export function listSetupNotices({
-  measured,
-  builtInPeer,
-  protocol,
-  observed,
-  transport,
-}: ConnectionSetup): RoleNotice[] {
+export function listSetupNotices(setup: ConnectionSetup): RoleNotice[] {
+  const { builtInPeer, protocol, observed, transport } = setup;
   const notices = [
-    measured && createMeasuredNotice(measured),
+    createSettingsNotice(setup),
     builtInPeer && createPeerNotice(builtInPeer, protocol!, transport),
     protocol?.greeting === 'empty-object' ? GUESSED_GREETING_NOTICE : undefined,
     observed && createObservedNotice(observed, transport),
   ];
-  if (!measured && protocol?.expectsHeartbeats === false && protocol.heartbeatInterval === undefined)
-    notices.unshift({
-      id: 'no-ping',
-      message: 'no ping seen',
-      advice: 'if your code waits for a first message, export that as `greeting`',
-    });
   return notices.filter((notice) => notice !== undefined);
 }
 
-export function createMeasuredNotice(measured: MeasuredHeartbeat): RoleNotice {
+export function createSettingsNotice({ measured, protocol, environment }: ConnectionSetup): RoleNotice | undefined {
+  const lacksPing = measured ? measured.kind === 'no-ping' : protocol?.expectsHeartbeats === false;
+  if (lacksPing && protocol?.hasHiddenHeartbeat && environment === 'browser') return HIDDEN_HEARTBEAT_NOTICE;
+  if (measured) return createMeasuredNotice(measured);
+  return lacksPing && protocol?.heartbeatInterval === undefined ? NO_PING_NOTICE : undefined;
+}
+
+function createMeasuredNotice(measured: MeasuredHeartbeat): RoleNotice {
   if (measured.kind === 'no-ping') {
     const { lastMessageAt } = measured;
     const last =

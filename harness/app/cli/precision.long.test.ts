@@ -125,6 +125,24 @@ describe('a client that stops after a failed attempt', () => {
   });
 });
 
+test('many-clients fails if only some clients come back', async () => {
+  const source = writePinger({ onClose: 'if (failure || Math.random() < 0.5) setTimeout(client, 1000 * (1 + Math.random()))' });
+  const { failures } = await simulateSource(source, 'many-clients');
+  expect(failures).toMatchObject([{ level: 'fail', diagnosis: { rule: 'no-further-attempt' } }]);
+});
+
+test('clock-back names the read that has stretched a timer before the silence', async () => {
+  const more = `let heardAt = Date.now(), timer;
+  socket.on('pong', () => (heardAt = Date.now())).on('close', () => clearTimeout(timer));
+  (function check() {
+    const left = 90_000 - (Date.now() - heardAt);
+    timer = left > 0 ? setTimeout(check, left) : socket.terminate();
+  })();`;
+  const source = writePinger({ misses: Infinity, more });
+  const { failures } = await simulateSource(source, 'clock-back');
+  expect(failures).toMatchObject([{ diagnosis: { rule: 'wall-clock' }, location: { line: findLine(source, 'const left') } }]);
+});
+
 test('a first connect() that rejects is left to the file, in one finding', async () => {
   const more =
     "return new Promise((resolve, reject) => { socket.onopen = resolve; socket.onerror = () => reject({ type: 'error' }); });";

@@ -26,6 +26,7 @@ export const DEFECT_TEXTS = {
   'alive-after-close': 'is still active',
   'fewer-opening-messages': 'has sent less than at first',
   'more-opening-messages': 'has sent more than at first',
+  'changed-calls': 'does not behave as before',
   'unsettled-send': 'send() is still pending',
 };
 

@@ -20,7 +20,7 @@ const SYMPTOMS_BY_HARM: readonly (Symptom['kind'] | Defect)[] = [
   'long-retry-delay',
   'unlimited-attempt',
   'stopped-heartbeats',
-  'duplicate-connection',
+  'changed-calls', 'duplicate-connection',
   'false-positive',
 ];
 

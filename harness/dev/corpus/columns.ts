@@ -18,6 +18,8 @@ export const CHECKS_BY_COLUMN: Readonly<Record<string, readonly string[]>> = {
     'server-restart',
     'deployment',
     'session-restored',
+    'after-recovery',
+    'steady-calls',
     'long-outage',
     'accept-and-close',
     'fifty-reconnects',

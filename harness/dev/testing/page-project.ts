@@ -33,7 +33,7 @@ export function readClientLog(cwd: string, trial: string): string[] {
 export async function simulateSource(source: string, words: string, settings = '') {
   const cwd = createPageProject('careful-page');
   writeTestFiles(cwd, { 'subject.mjs': source });
-  const flags = `--system ./subject.mjs${settings} --simulate --out out --reporter terminal --reporter json`;
+  const flags = `--system ./subject.mjs${settings} --simulate --out out --reporter terminal,json`;
   try {
     const run = await flatline(`run ${words} ${flags}`.split(' '), { cwd });
     const result = run.exitCode === EXIT_CODES.input ? undefined : readLatestResult(cwd);

@@ -106,6 +106,15 @@ export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
     line: 'socket = connect(',
   },
   {
+    name: 'listens-once',
+    rule: 'steady-calls',
+    scenario: 'after-recovery',
+    sharedEdits: [['let retry;', 'let retry;\n const listeners = [function show() {}];'], [ON_CLOSE, `${ON_CLOSE}\n for (const listener of listeners) socket.on('data', listener);`]],
+    edits: [['of listeners)', 'of listeners.splice(0))']],
+    diagnosis: 'function-stopped',
+    line: 'function show()',
+  },
+  {
     name: 'subscribes-ever-more',
     rule: 'session-restored',
     scenario: withFault({ ...RESET, every: '2s', times: 3 }, '7s'),

@@ -17,7 +17,7 @@ import type {
   RealSystemConfiguration,
   WrittenParams,
 } from '../../base/model.ts';
-import { createMeasuredNotice } from '../../base/setup-notices.ts';
+import { createSettingsNotice } from '../../base/setup-notices.ts';
 import { asClusterSystem } from '../../base/subject.ts';
 import type { UnreadInputOptions } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
@@ -255,7 +255,7 @@ async function resolveRealSystem(
     // A periodic check can take a second period to find that a reply is missing.
     const slowest = 2 * (pattern.heartbeat.interval + pattern.timeout);
     const slips = formatConnectionFileWarnings(basename(file!), system.connection.slips ?? [], names);
-    const measured = pattern.setup?.measured && createMeasuredNotice(pattern.setup.measured);
+    const measured = pattern.setup?.measured && createSettingsNotice(pattern.setup);
     const warnings = [...common.warnings, ...slips, ...(measured ? [`${label}: ${measured.message}`] : [])];
     return { ...common, warnings, realSystem, model: undefined, members, slowest };
   }

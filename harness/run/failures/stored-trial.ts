@@ -67,7 +67,7 @@ const LATER_EVENT_KINDS: readonly TrialEvent['kind'][] = [
   'beat',
   'opening-messages',
   'dropped-in-silence',
-  'closed-first',
+  'closed-first', 'opaque-traffic',
   'pinged-on-offline',
   'browser-retried',
   'acted-after-close',

@@ -10,6 +10,7 @@ import type {
 import { lacksKnownTimeout, MAX_UNTIMED_SILENCE_MS, noticesSilence } from '../../base/watching.ts';
 import { createSkipError } from './inapplicable.ts';
 import { MAX_TRIAL_MS } from './plan.ts';
+import { returnsQuickly, withQuickReturn } from './quick-return.ts';
 
 type Phase = Scenario['phases'][number];
 
@@ -17,10 +18,13 @@ type Phase = Scenario['phases'][number];
 const MAX_UNSCALED_DELAY_MS: Ms = 250;
 
 /** Throws if a scenario has nothing to judge in any of the systems. */
-export function rejectIfNeedsTimeout(scenario: Scenario, patterns: readonly PatternConfiguration[]): void {
+export function rejectIfNothingToJudge(scenario: Scenario, patterns: readonly PatternConfiguration[]): void {
   const systems = patterns.filter((pattern) => pattern.kind === 'connection');
   if (systems.length === 0) return;
   const { name, needs = [] } = scenario;
+  if (returnsQuickly(scenario, systems)) return;
+  if (needs.includes('own-client') && systems.every(({ setup }) => setup?.builtInPeer === 'client'))
+    throw createSkipError(name, 'tests the client, which is built in', 'export a `client` of your own');
   if (needs.includes('watcher') && systems.every(({ watchers }) => watchers.length === 0))
     throw createSkipError(name, 'tests only silence, and `watchers` is empty', 'add an end to `watchers`');
   if (needs.includes('timeout') && systems.every(lacksKnownTimeout))
@@ -38,7 +42,7 @@ export function fitToConnectionSystems(
   const systems = patterns.filter((pattern) => pattern.kind === 'connection');
   if (systems.length === 0) return scenario;
   const { adapt = [] } = scenario;
-  let fitted = scenario;
+  let fitted = returnsQuickly(scenario, systems) ? withQuickReturn(scenario) : scenario;
   if (adapt.includes('server-timeout')) fitted = outlastServerTimeout(fitted, systems);
   if (adapt.includes('optional-silence') && !systems.some(noticesSilence))
     fitted = withNoticeableFaults(fitted, systems);

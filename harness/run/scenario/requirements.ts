@@ -21,7 +21,7 @@ const MAX_DELAY_MS: Ms = 420_000;
 
 /** Whether a scenario aims its faults, sets a number of clients, calls close(), or needs a watcher or a timeout. */
 export function hasConnectionKeys({ chaos, clients, phases, needs = [] }: ScenarioBody): boolean {
-  if (needs.includes('watcher') || needs.includes('timeout')) return true;
+  if (needs.includes('watcher') || needs.includes('timeout') || needs.includes('own-client')) return true;
   const callsClose = phases.some(({ faults }) =>
     faults.some((spec) => spec.fault === 'shutdown' && (spec['by'] ?? 'signal') !== 'signal'),
   );
@@ -89,9 +89,13 @@ export function withClients(systems: ResolvedRealSystems, clients: number | unde
       ? { ...pattern, clients: count, watchers: pattern.watchers.length > 0 ? (['client'] as const) : [] }
       : pattern,
   );
+  return { ...withPatterns(systems, patterns), members: count + 1 };
+}
+
+export function withPatterns(systems: ResolvedRealSystems, patterns: ResolvedRealSystems['patterns']): ResolvedRealSystems {
   const candidates = systems.candidates.map((candidate) => ({
     ...candidate,
     pattern: patterns.find(({ label }) => label === candidate.pattern!.label)!,
   }));
-  return { ...systems, patterns, candidates, members: count + 1 };
+  return { ...systems, patterns, candidates };
 }

@@ -12,7 +12,7 @@ import { type ConnectionFileSlip, MAX_LIKELY_SECONDS } from './slips.ts';
 type Exports = Readonly<Record<string, unknown>>;
 
 interface ServerMessages {
-  readonly protocol: Pick<PeerProtocol, 'heartbeatInterval' | 'hasMessage'>;
+  readonly protocol: Pick<PeerProtocol, 'heartbeatInterval' | 'hasHiddenHeartbeat' | 'hasMessage'>;
   readonly slips: readonly ConnectionFileSlip[];
 }
 
@@ -37,7 +37,7 @@ export function readServerMessages(exports: Exports): ServerMessages {
   );
   const hasMessage = accept('message', isSendable(exports['message']), 'a string, bytes or an object');
   return {
-    protocol: { ...(hasHeartbeat && { heartbeatInterval: interval! }), ...(hasMessage && { hasMessage }) },
+    protocol: { ...(hasHeartbeat && { heartbeatInterval: interval! }), ...(hasHeartbeat && isHiddenFromPages(exports['heartbeat']) && { hasHiddenHeartbeat: true }), ...(hasMessage && { hasMessage }) },
     slips,
   };
 }
@@ -73,4 +73,9 @@ function passesOn(client: unknown, name: string): boolean {
   return (
     passed.some((node) => isIdentifier(node, name)) && !bindings.some((node) => mentionsName(node, name))
   );
+}
+
+function isHiddenFromPages(heartbeat: unknown): boolean {
+  const { message } = heartbeat as { message?: unknown };
+  return message === undefined || (typeof message === 'string' && /^(?::.*\r?\n)+\r?\n$/.test(message));
 }

@@ -7,9 +7,16 @@ import type { RecordedTrial } from '../../../trace/trace.ts';
 /** Bounds the size of a result, because URLs can contain IDs. */
 const MAX_NOTICE_SUBJECTS = 20;
 
+const UNTESTED_502_NOTICE: RoleNotice = {
+  id: 'untested-502',
+  message: 'the 502 of a proxy was not tested: flatline cannot answer inside TLS or HTTP/2, and refused those connections instead',
+  advice: 'if an HTTP proxy is on your path, also run the test over plain HTTP/1',
+};
+
 /** Leaves out the notices on late heartbeats that the trial's faults, or another notice, explain better. */
 export function listNoticeWarnings({ plan, product }: RecordedTrial): ResultWarning[] {
-  const notices = product?.notices ?? [];
+  const isOpaque = product?.events?.some(({ kind }) => kind === 'opaque-traffic');
+  const notices = [...(product?.notices ?? []), ...(isOpaque ? [UNTESTED_502_NOTICE] : [])];
   if (notices.length === 0) return [];
   const conditions = plan.faultEvents
     .filter(({ effect }) => getSendingNode(effect) === undefined)

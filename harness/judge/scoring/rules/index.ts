@@ -27,6 +27,7 @@ import { SINGLE_OWNER_RULE } from '../leadership/single-owner.ts';
 import { SUSPICION_ENDS_RULE } from '../trust/rule.ts';
 import type { RuleDefinition, RuleInput } from './definition.ts';
 import type { RuleOutcome } from './outcome.ts';
+import { STEADY_CALLS_RULE } from '../connection-rules/steady-calls.ts';
 
 const RULES: { readonly [Rule in TrialRule as Rule['name']]: RuleDefinition<Rule> } = {
   detection: DETECTION_RULE,
@@ -43,6 +44,7 @@ const RULES: { readonly [Rule in TrialRule as Rule['name']]: RuleDefinition<Rule
   'clean-shutdown': CLEAN_SHUTDOWN_RULE,
   'send-settles': SEND_SETTLES_RULE,
   'session-restored': SESSION_RESTORED_RULE,
+  'steady-calls': STEADY_CALLS_RULE,
   'idle-traffic': IDLE_TRAFFIC_RULE,
   'retry-jitter': RETRY_JITTER_RULE,
   'backoff-capped': BACKOFF_CAPPED_RULE,

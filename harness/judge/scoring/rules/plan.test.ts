@@ -60,6 +60,7 @@ test('the rules on what can be policy only warn, and every other rule fails', ()
   const others = plan([CONNECTION_SYSTEM]).filter(({ level }) => level !== 'fail');
   expect(others.map(({ rule, level }) => [rule.name, level])).toEqual([
     ['session-restored', 'warn'],
+    ['steady-calls', 'warn'],
     ['idle-traffic', 'warn'],
     ['retry-jitter', 'warn'],
     ['backoff-capped', 'warn'],

@@ -26,7 +26,8 @@ export class ContentReader {
     this.#protocol ??= detectProtocol(write);
     if (this.#protocol === 'websocket') return this.#readFrames(write);
     if (this.#protocol === 'http') return this.#readHttp(write);
-    return { sizes: [write.length], isCountable: this.#protocol === 'plain' };
+    const sizes = [write.length];
+    return this.#protocol === 'plain' ? { sizes, isCountable: true } : { sizes, isCountable: false, isOpaque: true };
   }
 
   #readHttp(write: Buffer): WriteContent {

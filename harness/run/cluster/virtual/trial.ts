@@ -12,6 +12,8 @@ import { runVirtualConnectionTrial } from './connection-trial.ts';
 import { clearPerformanceTimeline } from './runtime/unsimulated.ts';
 import { ProgramSimulation, type SimulationHost } from './simulation.ts';
 import { runVirtualSystemTrial } from './system-trial.ts';
+import { runCountedTrial } from './counted-trial.ts';
+import { listCallWindows } from '../../../base/call-counts.ts';
 
 /** Runs the trial whose plan is in a directory, and records it there. */
 export async function runVirtualTrial(
@@ -27,6 +29,7 @@ export async function runVirtualTrial(
   restoreResolution();
   clearPerformanceTimeline();
   const simulation = new ProgramSimulation(plan, folder, host, eventLog);
-  const runner = testsConnectionSystem(plan) ? runVirtualConnectionTrial : runVirtualSystemTrial;
-  return simulation.run(runner);
+  if (!testsConnectionSystem(plan)) return simulation.run(runVirtualSystemTrial);
+  const countsCalls = process.features.inspector && listCallWindows(plan).length > 0;
+  return countsCalls ? runCountedTrial(simulation, host) : simulation.run(runVirtualConnectionTrial);
 }

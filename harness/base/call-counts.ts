@@ -1,0 +1,42 @@
+/** How often the functions of a program ran before and after its reconnects, and what counts as a change. */
+import type { StackFrame } from './event-log.ts';
+import type { PlannedPhase, TrialPlan } from './model.ts';
+
+// The following numbers are judgement calls.
+/** A function that runs less often in the first window does not run regularly. */
+const MIN_CALLS = 5;
+/** Below 2, because a period need not divide the window. */
+const MIN_GROWTH_FACTOR = 1.8;
+const MAX_CONTROL_DEVIATION = 0.25;
+
+export interface CountedCalls {
+  /** Whether the server sent messages that a listener of the application can get. */
+  readonly hasMessages: boolean;
+  /** The functions that changed, and were steady in a control without faults. The user's own come first. */
+  readonly changed: readonly ChangedFunction[];
+}
+
+export interface ChangedFunction {
+  /** Empty for an anonymous function. */
+  readonly name: string;
+  readonly frame: StackFrame;
+  /** One count for each window. */
+  readonly calls: readonly number[];
+}
+
+/** Returns the phases in which calls are counted, or none. */
+export function listCallWindows({ scenario, phases }: TrialPlan): PlannedPhase[] {
+  if (!scenario.adapt?.includes('counted-calls')) return [];
+  const windows = phases.filter(({ name }) => scenario.phases.some((phase) => phase.name === name && phase.score));
+  return windows.length > 1 ? windows : [];
+}
+
+export function findCallChange([first = 0, ...later]: readonly number[]): 'stopped' | 'multiplied' | undefined {
+  if (first < MIN_CALLS) return undefined;
+  if (later.every((count) => count === 0)) return 'stopped';
+  return later.every((count) => count >= MIN_GROWTH_FACTOR * first) ? 'multiplied' : undefined;
+}
+
+export function isSteadyInControl([first = 0]: readonly number[], control: readonly number[] = [0]): boolean {
+  return control.every((count) => Math.abs(count - first) <= MAX_CONTROL_DEVIATION * first);
+}

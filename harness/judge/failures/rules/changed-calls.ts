@@ -1,0 +1,55 @@
+/** Names one of the functions that stopped or multiplied after the reconnects. */
+import { type ChangedFunction, findCallChange } from '../../../base/call-counts.ts';
+import type { Symptom } from '../../../base/result/failure.ts';
+import { formatList } from '../../../base/util/text.ts';
+import { formatLength } from '../../scoring/trial-wording.ts';
+import { listFirings } from '../log-index.ts';
+import { referToOpening } from './drop.ts';
+import type { RuleContext, RuleFinding } from './rule.ts';
+
+const DIAGNOSES = {
+  stopped: {
+    rule: 'function-stopped',
+    effect: 'no longer runs',
+    fix: 'Add the listeners to each new socket, and start again what the lost connection has stopped.',
+  },
+  multiplied: {
+    rule: 'function-multiplied',
+    effect: 'runs more often',
+    fix: 'Add each listener or timer once, or remove the old one before a new connection adds its own.',
+  },
+} as const;
+
+/** @param ofTimers what the rules on leaked timers and stopped heartbeats find in this trial */
+export function explainChangedCalls(context: RuleContext, { node, since, at }: Symptom, ofTimers: readonly RuleFinding[]): RuleFinding | undefined {
+  const { index, locator, calls } = context;
+  const up = index.list('up', node, { after: -Infinity, until: since }).at(-1);
+  const opening = referToOpening(context, node, up?.connection);
+  const openingFile = opening && locator.locate(opening)?.file;
+  const located = (calls?.changed ?? []).map((any) => ({ ...any, location: locator.locate({ site: undefined, frame: any.frame }) }));
+  const own = located.filter(({ location }) => !location?.library);
+  const preferred = own.length > 0 ? own : located;
+  const unexplained = preferred.filter((any) => !ofTimers.some((finding) => followsTimer(context, any, finding, at - since)));
+  const chosen = unexplained.find(({ location }) => location?.file === openingFile) ?? unexplained[0];
+  if (!chosen) return ofTimers[0];
+
+  const { rule, effect, fix } = DIAGNOSES[findCallChange(chosen.calls)!];
+  const [first, ...later] = chosen.calls;
+  return {
+    diagnosis: {
+      rule,
+      cause: `After a reconnect, ${chosen.name === '' ? 'a function' : `${chosen.name}()`} ${effect}.`,
+      evidence: `In ${formatLength(at - since)}, it ran ${first} times on the first connection, and ${formatList(later.map(String))} times on the later ones. In a control without faults, it stayed steady.`,
+      fix,
+    },
+    events: [up],
+    call: { site: undefined, frame: chosen.frame },
+  };
+}
+
+/** Whether a function ran once for each firing of a faulty timer, so that both have one cause. */
+function followsTimer({ index }: RuleContext, { calls }: ChangedFunction, { call, diagnosis }: RuleFinding, window: number): boolean {
+  const timer = index.timers.find((any) => any.set.site === call.site && listFirings([any]).length > 0);
+  const change = diagnosis?.rule === 'leaked-timer' ? 'multiplied' : 'stopped';
+  return timer !== undefined && findCallChange(calls) === change && Math.abs(calls[0]! - window / timer.set.delay) <= 1;
+}
