@@ -107,9 +107,9 @@ function explainLastSocket(context: RuleContext, symptom: Symptom): RuleFinding 
   const dialer = index.getTriggeringTimer(socket);
   const opening = node === 'server' ? undefined : referToAttempt(context, socket);
   // The socket is only the effect of a retry, which `stays-closed` reports too.
-  if (dialer && socket.at > since)
-    return explainAttempt(context, 'attempt-after-close', { ...symptom, at: socket.at });
-  return {
+  const retry = socket.at > since ? explainAttempt(context, 'attempt-after-close', { ...symptom, at: socket.at }) : undefined;
+  if (dialer && retry) return retry;
+  const leftOpen: RuleFinding = {
     diagnosis: {
       rule: 'socket-after-close',
       cause: 'close() leaves a socket open.',
@@ -119,6 +119,7 @@ function explainLastSocket(context: RuleContext, symptom: Symptom): RuleFinding 
     events: [socket],
     call: opening?.site === undefined ? { site: up?.site, isReport: true } : opening,
   };
+  return retry ? withFormer(retry, leftOpen) : leftOpen;
 }
 
 /**
