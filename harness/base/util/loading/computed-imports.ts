@@ -36,24 +36,37 @@ export function rewriteComputedImports(source: string, file: string, nodes: read
 }
 
 function listPossibleSpecifiers(path: ESTree.Node, importer: string): string[] {
-  const pattern = toGlobPattern(path).replace(/\*+/g, '*');
-  if (!BUNDLED_PATTERN.test(pattern)) return [];
+  const pattern = toGlobPattern(path);
   const [written] = MODULE_EXTENSION.exec(pattern) ?? [];
-  return globSync(`${pattern.replace(MODULE_EXTENSION, '')}.*`, { cwd: dirname(importer) })
-    .filter((found) => MODULE_EXTENSION.test(found) && !UNIMPORTED_FILE.test(found))
-    .flatMap((found) => {
-      const specifier = (found.startsWith('..') ? found : `./${found}`).replaceAll(sep, '/');
-      const stem = specifier.replace(MODULE_EXTENSION, '');
-      if (written === undefined) return [specifier, stem];
-      const extension = posix.extname(specifier);
-      // TypeScript imports `a.ts` as `a.js`.
-      return [extension, extension.replace(/tsx?$/, 'js')].includes(written) ? [stem + written] : [];
-    });
+  return listMatchingModules(pattern, importer).flatMap((found) => {
+    const specifier = (found.startsWith('..') ? found : `./${found}`).replaceAll(sep, '/');
+    const stem = specifier.replace(MODULE_EXTENSION, '');
+    if (written === undefined) return [specifier, stem];
+    const extension = posix.extname(specifier);
+    // TypeScript imports `a.ts` as `a.js`.
+    return [extension, extension.replace(/tsx?$/, 'js')].includes(written) ? [stem + written] : [];
+  });
 }
 
-function toGlobPattern(node: ESTree.Node): string {
-  if (node.type === 'TemplateLiteral') return node.quasis.map(({ value }) => value.cooked).join('*');
+/** Returns the paths from the importer's directory, with any extension of a module. */
+export function listMatchingModules(pattern: string, importer: string): string[] {
+  if (!BUNDLED_PATTERN.test(pattern)) return [];
+  const stem = pattern.replace(/\*+/g, '*').replace(MODULE_EXTENSION, '');
+  return globSync(`${stem}.*`, { cwd: dirname(importer) }).filter(
+    (found) => MODULE_EXTENSION.test(found) && !UNIMPORTED_FILE.test(found),
+  );
+}
+
+/** @param convertUnknown returns the pattern for a part of the path that is not written as a string */
+export function toGlobPattern(
+  node: ESTree.Node,
+  convertUnknown: (part: ESTree.Node) => string = () => '*',
+): string {
+  if (node.type === 'TemplateLiteral') {
+    const parts = node.expressions.map(convertUnknown);
+    return node.quasis.map(({ value }, i) => value.cooked + (parts[i] ?? '')).join('');
+  }
   if (node.type === 'BinaryExpression' && node.operator === '+')
-    return toGlobPattern(node.left) + toGlobPattern(node.right);
-  return getConstantString(node) ?? '*';
+    return toGlobPattern(node.left, convertUnknown) + toGlobPattern(node.right, convertUnknown);
+  return getConstantString(node) ?? convertUnknown(node);
 }

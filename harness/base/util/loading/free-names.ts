@@ -45,12 +45,19 @@ export function listFreeNames(node: Node): Set<string> {
   return names;
 }
 
-/** Returns the names from outside that a node calls, with or without `new`. */
+/** Returns the names from outside that a node calls, with or without `new`, or extends. */
 export function listFreeCallees(node: Node): string[] {
   const names = listChildren(node).flatMap(listFreeCallees);
   if ('callee' in node && node.callee.type === 'Identifier') names.push(node.callee.name);
+  if ('superClass' in node && node.superClass?.type === 'Identifier') names.push(node.superClass.name);
   const scoped = listScopedNames(node);
   return names.filter((name) => !scoped.includes(name));
+}
+
+/** Returns a node and those below it, except where an inner declaration hides a name. */
+export function listFreeNodes(node: Node, name: string): Node[] {
+  if (listScopedNames(node).includes(name)) return [];
+  return [node, ...listChildren(node).flatMap((child) => listFreeNodes(child, name))];
 }
 
 function listChildren(node: Node): Node[] {

@@ -177,6 +177,44 @@ test('a computed import starts at its own module, and shares the modules of the 
   expect(loaded).toEqual([true, 1]);
 });
 
+test('a computed require starts at its own module, and shares the TypeScript of the bundle', async () => {
+  const loaded = await importMain({
+    'main.ts': "export { default } from './src/load';",
+    'src/load.ts': `\uFEFF// Grüße 🌍\r
+      import { basename, join } from 'path';
+      import { state } from './state';
+      const byName = (name) => require('./lang/' + name);
+      const byFolder = (name) => require(join(__dirname, 'plugins', name));
+      const byPath = (path) => require(path);
+      const shadowed = (require, path) => require(path);
+      export default [
+        [byName('en'), byName('en.js'), byFolder('chat')].map((module) => module.state === state),
+        byPath('./data.json'), byPath('near'), shadowed(String, 3), basename(require.resolve('./data')),
+        require(state ? './state' : './lang/de').state === state,
+      ];`,
+    'src/state.ts': 'export const state = {};',
+    'src/lang/en.ts': "export { state } from '../state';",
+    'src/lang/de.ts': "throw new Error('not asked for');",
+    'src/plugins/chat/index.ts': "export { state } from '../../state';",
+    'src/data.json': '1',
+    'src/node_modules/near/index.js': 'module.exports = 2;',
+  });
+  expect(loaded).toEqual([[true, true, true], 1, 2, '3', 'data.json', true]);
+});
+
+test.each([
+  "import { EventEmitter } from 'stream'; export default () => new EventEmitter().on;",
+  "import * as Emitter from 'events'; export default () => new (class extends Emitter {})().on;",
+  "import * as stream from 'stream'; export default () => stream.EventEmitter;",
+  "export default (name = 'events') => require(name);",
+])('a single file of a CommonJS project loads: %s', async (source) => {
+  const read = await importMain({
+    'main.ts': source,
+    'tsconfig.json': '{ "compilerOptions": { "module": "commonjs" } }',
+  });
+  expect((read as () => unknown)()).toBeTypeOf('function');
+});
+
 test('a page gets browser builds, the options of its file, and its workers', async () => {
   const folder = writeProject({
     'main.js': `import build from 'conditions';
@@ -275,6 +313,12 @@ test.each<[Files, RegExp, RegExp, RegExp?]>([
     { 'a.ts': "import { defineX } from 'flatline'; defineX();" },
     /'flatline' .* named 'defineX'$/,
     /main\.ts$/,
+  ],
+  [
+    { 'a.ts': "\nrequire(String('./b'));", 'b.ts': '' },
+    /'\.\/b'.*a\.ts:2:\d+\)$/s,
+    /main\.ts$/,
+    /fixed directory/,
   ],
   [{ 'main.ts': "enum A {}\n\n\nthrow new Error('oops');" }, /: oops$/, /main\.ts:4:7$/],
 ])('explains %j', async (files, message, where, fix) => {

@@ -1,10 +1,11 @@
 /** Finds the tsconfig.json or jsconfig.json that applies to a file. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { resolveTsconfig } from 'rolldown/experimental';
 import { TsconfigCache } from 'rolldown/utils';
 import { getErrorMessage } from '../errors.ts';
 import { CompileError } from './bundle.ts';
+import { hasCommonJsOutput } from './commonjs-projects.ts';
 
 type ResolvedConfig = NonNullable<ReturnType<typeof resolveTsconfig>>;
 
@@ -48,17 +49,7 @@ export function listNearbyConfigs(file: string): string[] {
 
 /** Returns whether tsc would turn the imports of a file into calls of `require`. */
 export function isCompiledToCommonJs(file: string): boolean {
-  if (!/\.tsx?$/.test(file)) return false;
-  const format = findOwningConfig(file)?.compilerOptions.module?.toLowerCase() ?? '';
-  return format === 'commonjs' || (format.startsWith('node') && !isInModulePackage(file));
-}
-
-/** Returns whether the nearest package.json has the type `module`. */
-export function isInModulePackage(file: string): boolean {
-  const manifest = listParentFolders(file)
-    .map((folder) => join(folder, 'package.json'))
-    .find((path) => existsSync(path));
-  return manifest !== undefined && /"type"\s*:\s*"module"/.test(readFileSync(manifest, 'utf8'));
+  return /\.c?tsx?$/.test(file) && hasCommonJsOutput(file, findOwningConfig(file)?.compilerOptions.module);
 }
 
 function listParentFolders(path: string): string[] {

@@ -5,7 +5,9 @@ import { pathToFileURL } from 'node:url';
 import type { ESTree } from 'rolldown/utils';
 import { isOwnFile } from '../own-imports.ts';
 import { OPTIONS_EXPORT } from './bundle.ts';
+import { hasCommonJsOutput, listWholeModuleImports, usesCommonJsRequire } from './commonjs-projects.ts';
 import { listEnvReads, needsViteFeatures } from './import-meta.ts';
+import type { TypeScriptProject } from './project-config.ts';
 import {
   findExportedValue,
   getImportedSpecifier,
@@ -30,6 +32,7 @@ const NATIVE_SCRIPT = /\.[cm]?[jt]s$/;
 const REQUIRE_SUFFIXES = ['', '.js', '.json', '/index.js'];
 /** Spares a process the parser if nothing in a file can matter. A match decides nothing. */
 const WORTH_PARSING = /\b(?:meta|bundler|class)\b|['"`][.@~]+\//;
+const WORTH_PARSING_IN_TYPESCRIPT = /\brequire\b|\*\s*as\b/;
 /** TypeScript assigns class fields, instead of defining them, for targets before ES2022. */
 const ASSIGNING_TARGET = /^es(?:[356]|201\d|202[01])$/i;
 
@@ -43,11 +46,14 @@ export function inspectProjectSources(entry: string): ProjectSources {
     // A built-in scenario imports all of flatline, which needs no compiler and takes many seconds to parse.
     if (isOwnFile(pathToFileURL(file).href)) continue;
     const source = NATIVE_SCRIPT.test(file) ? readFileSync(file, 'utf8') : '';
-    const program = WORTH_PARSING.test(source) ? parseSource(source) : undefined;
+    const mayNeedCommonJs = file.endsWith('.ts') && WORTH_PARSING_IN_TYPESCRIPT.test(source);
+    const program = mayNeedCommonJs || WORTH_PARSING.test(source) ? parseSource(source) : undefined;
     const nodes = listSyntaxNodes(program);
     declaresOptions ||= file === entry && isOptionsObject(findExportedValue(program, OPTIONS_EXPORT));
     dependsOnBuild ||=
-      needsViteFeatures(nodes) || (nodes.some(hasAmbiguousField) && assignsClassFields(file));
+      needsViteFeatures(nodes) ||
+      (nodes.some(hasAmbiguousField) && assignsClassFields(file)) ||
+      (mayNeedCommonJs && needsCommonJs(file, nodes));
     envReads.push(...listEnvReads(nodes));
     for (const { path, type } of listProjectImports(file, nodes)) {
       if (type === 'ImportExpression') lazyImports.push(path);
@@ -92,12 +98,21 @@ function hasAmbiguousField(node: ESTree.Node): boolean {
 
 function assignsClassFields(file: string): boolean {
   if (!file.endsWith('ts')) return false;
+  const { useDefineForClassFields, target = '' } = readCompilerOptions(file);
+  return !(useDefineForClassFields ?? !ASSIGNING_TARGET.test(target));
+}
+
+function needsCommonJs(file: string, nodes: readonly ESTree.Node[]): boolean {
+  const differsAsModule = usesCommonJsRequire(nodes) || listWholeModuleImports(nodes).length > 0;
+  return differsAsModule && hasCommonJsOutput(file, readCompilerOptions(file).module);
+}
+
+function readCompilerOptions(file: string): TypeScriptProject['compilerOptions'] {
   try {
     const { resolveTsconfig } = requireRolldown<typeof import('rolldown/experimental')>('experimental');
-    const { useDefineForClassFields, target = '' } = resolveTsconfig(file)?.tsconfig.compilerOptions ?? {};
-    return !(useDefineForClassFields ?? !ASSIGNING_TARGET.test(target));
+    return resolveTsconfig(file)?.tsconfig.compilerOptions ?? {};
   } catch {
     // Node.js runs the file even if its tsconfig.json is broken.
-    return false;
+    return {};
   }
 }

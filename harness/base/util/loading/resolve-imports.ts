@@ -9,13 +9,9 @@ import { ResolverFactory } from 'rolldown/experimental';
 import { parseSync } from 'rolldown/utils';
 import { formatAddCommand } from '../package-manager.ts';
 import { type BundleRequest, type CompileProblem, OPTIONS_EXPORT, SCOPE_NAME } from './bundle.ts';
+import { isInModulePackage } from './commonjs-projects.ts';
 import { type Compilation, findTextPosition, isInInstalledPackage } from './compilation.ts';
-import {
-  findOwningConfig,
-  isCompiledToCommonJs,
-  isInModulePackage,
-  listNearbyConfigs,
-} from './project-config.ts';
+import { findOwningConfig, isCompiledToCommonJs, listNearbyConfigs } from './project-config.ts';
 
 const EXTENSIONS = ['.tsx', '.ts', '.jsx', '.js', '.mjs', '.mts', '.cjs', '.cts', '.json'];
 const EXTENSION_ALIASES = {
@@ -59,11 +55,12 @@ export function createResolvePlugin(compilation: Compilation): Plugin {
       if (specifier === false) return generate('empty', 'module.exports = {};');
       const isRequired = kind === 'require-call';
       if (specifier === 'flatline') return { id: specifier, external: true };
-      if (isForNode && isBuiltin(specifier)) return leaveToNode(specifier, isRequired);
 
       const isOwn = !isInInstalledPackage(importer);
-      // The exports of a package's CommonJS build can differ from those of its other builds.
+      // `require` can find other exports than `import`, in a package and in a built-in module.
       const asRequired = isRequired || (isForNode && isOwn && isCompiledToCommonJs(importer));
+      if (isForNode && isBuiltin(specifier)) return leaveToNode(specifier, asRequired);
+
       const resolveFrom = (path: string, from: string) =>
         this.resolve(path, from, { kind: asRequired ? 'require-call' : kind });
       const isBare = !specifier.startsWith('.') && !isAbsolute(specifier);

@@ -8,9 +8,10 @@ import type { Plugin, SourceDescription } from 'rolldown';
 import { type ESTree, parseSync, type TsconfigCompilerOptions, transformSync } from 'rolldown/utils';
 import { formatAddCommand } from '../package-manager.ts';
 import { CompileError, OPTIONS_EXPORT } from './bundle.ts';
+import { listWholeModuleImports } from './commonjs-projects.ts';
 import { type Compilation, isInInstalledPackage, toCompileProblem } from './compilation.ts';
 import { rewriteComputedImports } from './computed-imports.ts';
-import { listFreeCallees } from './free-names.ts';
+import { rewriteComputedRequires } from './computed-requires.ts';
 import { isImportMeta, listEnvReads } from './import-meta.ts';
 import { findOwningConfig, isCompiledToCommonJs, type TypeScriptProject } from './project-config.ts';
 import { mayModuleExport } from './resolve-imports.ts';
@@ -86,11 +87,12 @@ function adaptOwnSource(
   source: string,
   file: string,
   nodes: readonly ESTree.Node[],
-  { envReads }: Compilation,
+  { envReads, request }: Compilation,
 ): string {
   for (const name of listEnvReads(nodes)) envReads.add(name);
   const callable = isCompiledToCommonJs(file) ? makeNamespacesCallable(source, nodes) : source;
-  return rewriteComputedImports(callable, file, nodes);
+  const rewritten = rewriteComputedImports(callable, file, nodes);
+  return request.target === 'worker' ? rewritten : rewriteComputedRequires(rewritten, file, nodes);
 }
 
 /** Returns the path in `new Worker(new URL(path, import.meta.url))`. */
@@ -126,14 +128,9 @@ function defineLocation(file: string): Record<string, string> {
 
 /** In CommonJS, `import * as parse from 'parse'` can be a function. A namespace cannot, but a default import can. */
 function makeNamespacesCallable(source: string, nodes: readonly ESTree.Node[]): string {
-  const [program] = nodes;
-  if (program?.type !== 'Program') return source;
-  const called = new Set(program.body.flatMap(listFreeCallees));
-  return program.body.reduce((text, statement) => {
-    const [first] = statement.type === 'ImportDeclaration' ? statement.specifiers : [];
-    if (first?.type !== 'ImportNamespaceSpecifier' || !called.has(first.local.name)) return text;
-    const blanks = text.slice(first.start, first.local.start).replace(/\S/g, ' ');
-    return text.slice(0, first.start) + blanks + text.slice(first.local.start);
+  return listWholeModuleImports(nodes).reduce((text, { start, local }) => {
+    const blanks = text.slice(start, local.start).replace(/\S/g, ' ');
+    return text.slice(0, start) + blanks + text.slice(local.start);
   }, source);
 }
 
