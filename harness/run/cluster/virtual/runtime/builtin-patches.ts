@@ -7,6 +7,7 @@
  */
 import { syncBuiltinESMExports } from 'node:module';
 import { addContextSwitch, ProcessLocal } from './current.ts';
+import { readActualDescriptor } from './global-descriptors.ts';
 import { noteLastingChange } from './health.ts';
 import { requireInternal } from './internals.ts';
 import { isReplacedByPage } from './page-globals.ts';
@@ -72,8 +73,7 @@ function acceptBuiltins(): void {
   watched ??= listWatchedObjects();
   for (const { target, expected } of watched) {
     expected.clear();
-    for (const key of Reflect.ownKeys(target))
-      expected.set(key, Reflect.getOwnPropertyDescriptor(target, key)!);
+    for (const key of Reflect.ownKeys(target)) expected.set(key, readActualDescriptor(target, key)!);
   }
 }
 
@@ -95,7 +95,7 @@ function isHarmless({ object: { target }, key, other }: BuiltinPatch): boolean {
 
 /** Many getters of Node.js load a module, and replace themselves with their result. */
 function isLazilyLoaded(target: object, key: Key, original: PropertyDescriptor): boolean {
-  const present = Reflect.getOwnPropertyDescriptor(target, key);
+  const present = readActualDescriptor(target, key);
   if (!original.get || present?.value === undefined) return false;
   try {
     return original.get.call(target) === present.value;
@@ -116,7 +116,7 @@ function findPatches(): BuiltinPatch[] {
     for (const key of expected.keys()) if (!Object.hasOwn(target, key)) keys.push(key);
     for (const key of keys) {
       const original = expected.get(key);
-      const present = Reflect.getOwnPropertyDescriptor(target, key);
+      const present = readActualDescriptor(target, key);
       if (original && present && isSameProperty(original, present)) continue;
       const patch = { object, key, other: original };
       if (isHarmless(patch)) continue;
@@ -136,7 +136,7 @@ function recordExpected({ object, key }: BuiltinPatch, descriptor: PropertyDescr
 function toggle(patch: BuiltinPatch): void {
   const { object, key, other } = patch;
   const { target } = object;
-  patch.other = Reflect.getOwnPropertyDescriptor(target, key);
+  patch.other = readActualDescriptor(target, key);
   const isDone = other ? Reflect.defineProperty(target, key, other) : Reflect.deleteProperty(target, key);
   if (isDone) recordExpected(patch, other);
   else noteLastingChange(`a patch of ${formatPatchName(patch)}`);

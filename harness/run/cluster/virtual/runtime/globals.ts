@@ -1,5 +1,6 @@
 /** Keeps the globals that a process creates from all other processes. */
-import { addLazyContextSwitch, defineLocalProperty, ProcessLocal } from './current.ts';
+import { addLazyContextSwitch, ProcessLocal } from './current.ts';
+import { defineLocalGlobal, installGlobalDescriptors, readActualDescriptor } from './global-descriptors.ts';
 import { noteLastingChange } from './health.ts';
 import { installPageGlobals, noteRedefinedGlobals } from './page-globals.ts';
 import type { VirtualProcess } from './process.ts';
@@ -106,7 +107,7 @@ function removeGlobal(
   key: PropertyKey,
   created: Map<PropertyKey, PropertyDescriptor>,
 ): void {
-  const descriptor = Reflect.getOwnPropertyDescriptor(globalThis, key);
+  const descriptor = readActualDescriptor(globalThis, key);
   if (!descriptor) return;
   if (Reflect.deleteProperty(globalThis, key)) {
     created.set(key, descriptor);
@@ -133,9 +134,10 @@ export function installGlobals(): void {
     // An assignment that fails in Node.js must fail here too.
     if (!set && !writable) continue;
     const initial: unknown = Reflect.get(globalThis, key);
-    defineLocalProperty(globalThis, key, () => initial);
+    defineLocalGlobal(key, () => initial);
   }
   installPageGlobals();
+  installGlobalDescriptors();
   watchDefinitions();
   // A defined global may be constant, of which its process must warn before it ends.
   addLazyContextSwitch({ enter, leave, mustLeave: () => hasDefinedGlobal });

@@ -1,6 +1,7 @@
 /** Gives each process its own connection pools: the global agents, and those of `fetch` and `WebSocket`. */
 import type { Agent, AgentOptions } from 'node:http';
 import { defineLocalProperty, ProcessLocal } from './current.ts';
+import { defineLocalGlobal } from './global-descriptors.ts';
 import { DISPATCHER_KEYS } from './globals.ts';
 import { compileBuiltin, requireInternal } from './internals.ts';
 import { type Constructor, createLazyClass } from './lazy-class.ts';
@@ -39,10 +40,14 @@ export function installHttpClients(): void {
   });
   for (const name of UNDICI_GLOBALS.filter((global) => global in globalThis)) {
     // The harness needs none of them, and a look at one would load undici.
-    const enumerable = name === 'fetch';
+    const isFunction = name === 'fetch';
     Reflect.deleteProperty(globalThis, name);
-    Reflect.defineProperty(globalThis, name, { configurable: true, enumerable });
-    defineLocalProperty(globalThis, name, (owner) => {
+    Reflect.defineProperty(globalThis, name, {
+      configurable: true,
+      enumerable: isFunction,
+      writable: isFunction,
+    });
+    defineLocalGlobal(name, (owner) => {
       if (name === 'fetch') return createFetch(owner, () => copies.get(owner)[name] as typeof fetch);
       if (name !== 'WebSocket' && name !== 'EventSource') return copies.get(owner)[name];
       return createLazyClass(

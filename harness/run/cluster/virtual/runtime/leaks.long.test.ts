@@ -30,6 +30,7 @@ const SETTINGS: Change[] = [
   assign('globalThis.performance', "'mine'"),
   assign('globalThis.created', "'mine'"),
   ["globalThis.setInterval = 'mine'", "setInterval === 'mine'", 'true'],
+  ["Object.defineProperty(globalThis, 'clearTimeout', { value: 'mine' })", "clearTimeout === 'mine'", 'true'],
   assign("globalThis[Symbol.for('undici.globalDispatcher.1')]", "'mine'"),
   ["Object.defineProperty(globalThis, 'fixed', { value: 1, configurable: false })", 'globalThis.fixed', '1'],
   call('net.setDefaultAutoSelectFamily', 'false'),
@@ -84,6 +85,8 @@ function changeInOneNode(changes: Change[], change: (code: string) => string): P
   return { ...alone(source), nodes: { a: 'a.mjs', b: 'a.mjs' } };
 }
 
+const TIMER_NAMES = ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'setImmediate'];
+
 const never = (): string => '';
 const atOnce = (code: string): string => code;
 const later = (code: string): string => `setTimeout(() => { ${code} }, 1)`;
@@ -118,6 +121,16 @@ const results = await simulatePrograms({
   assignments: alone(`
     Object.defineProperty(globalThis, 'setTimeout', { value: 1 });
     console.log(['setTimeout', 'navigator', 'crypto'].map((name) => Reflect.set(globalThis, name, 2)).join());`),
+  descriptors: alone(`setTimeout(() => {
+    for (const name of ${JSON.stringify(TIMER_NAMES)}) {
+      const original = Object.getOwnPropertyDescriptor(globalThis, name);
+      Object.defineProperty(globalThis, name, { ...original, value: typeof original.value });
+      console.log(JSON.stringify(Reflect.getOwnPropertyDescriptor(globalThis, name)));
+      console.log(JSON.stringify(Object.getOwnPropertyDescriptors(globalThis)[name]));
+      delete globalThis[name];
+      Object.defineProperty(globalThis, name, original);
+    }
+  }, 1);`),
   ordinary: alone(`setTimeout(async () => {
     for (const name of Object.getOwnPropertyNames(globalThis)) globalThis[name];
     for (const module of [${MODULES.split(' ')}]) ({ ...module });
@@ -175,6 +188,15 @@ describe('a change of Node.js', () => {
 
 test('as in Node.js, a redefined setTimeout can be assigned, but navigator and crypto cannot', () => {
   expect(results.assignments.log[0]).toBe('0 a: true,false,false');
+});
+
+test('timer functions have the descriptors of Node.js, through which they can be wrapped and restored', () => {
+  const expected = TIMER_NAMES.flatMap((name) => {
+    const descriptor = { ...Object.getOwnPropertyDescriptor(globalThis, name), value: 'function' };
+    const line = `1 a: ${JSON.stringify(descriptor)}`;
+    return [line, line];
+  });
+  expect(results.descriptors).toMatchObject({ log: [...expected, '1 a exits with 0'], warnings: [] });
 });
 
 test('a subscriber of diagnostics_channel hears only its own process, until it unsubscribes', () => {

@@ -16,6 +16,7 @@ import {
   isLocalProperty,
   ProcessLocal,
 } from './current.ts';
+import { readActualDescriptor } from './global-descriptors.ts';
 import type { VirtualProcess } from './process.ts';
 
 interface PageGlobals {
@@ -36,6 +37,10 @@ const pages = new ProcessLocal<PageGlobals | undefined>(() => undefined);
 function findCurrentPage(): PageGlobals | undefined {
   const owner = getCurrentProcess();
   return owner && pages.get(owner);
+}
+
+export function isPageProcess(owner: VirtualProcess): boolean {
+  return pages.get(owner) !== undefined;
 }
 
 /** Whether the resident process is a page that has its own version of this global of Node.js. */
@@ -68,7 +73,7 @@ function becomePage(owner: VirtualProcess): PageGlobals {
 function defineGlobalOfPage(name: string, descriptor: PropertyDescriptor): void {
   const owner = getCurrentProcess()!;
   const { added, originals, replaced } = pages.get(owner) ?? becomePage(owner);
-  const original = Reflect.getOwnPropertyDescriptor(globalThis, name);
+  const original = readActualDescriptor(globalThis, name);
   if (!original) {
     defineProperty(added, name, descriptor);
     return;
@@ -85,7 +90,7 @@ function defineGlobalOfPage(name: string, descriptor: PropertyDescriptor): void 
 }
 
 function ignoreAssignmentsOfPages(name: string): void {
-  const assign = Reflect.getOwnPropertyDescriptor(globalThis, name)!.set!;
+  const assign = readActualDescriptor(globalThis, name)!.set!;
   defineProperty(globalThis, name, {
     set(value: unknown): void {
       if (!findCurrentPage()) assign.call(globalThis, value);
@@ -99,7 +104,7 @@ function noteDeletedGlobals(page: PageGlobals): void {
 
 function swapReplacedGlobals({ replaced }: PageGlobals): void {
   for (const [key, other] of replaced) {
-    replaced.set(key, Reflect.getOwnPropertyDescriptor(globalThis, key));
+    replaced.set(key, readActualDescriptor(globalThis, key));
     if (other) defineProperty(globalThis, key, other);
     else Reflect.deleteProperty(globalThis, key);
   }

@@ -4,6 +4,7 @@
  */
 import { isWatchedBuiltin } from './builtin-patches.ts';
 import { getCurrentProcess, isLocalProperty } from './current.ts';
+import { assignDefinedValue, readActualDescriptor } from './global-descriptors.ts';
 
 /** Returns the arguments with which to make a program's call of `defineProperty` or `defineProperties`. */
 export function keepPropertiesRemovable(
@@ -23,8 +24,10 @@ export function keepPropertiesRemovable(
 
 function makeConfigurable(target: object, key: PropertyKey, descriptor: unknown): unknown {
   if (!isObject(descriptor)) return descriptor;
-  const present = Reflect.getOwnPropertyDescriptor(target, key);
+  const present = readActualDescriptor(target, key);
   if (present?.configurable === false) return descriptor;
+  const accessor = target === globalThis && assignDefinedValue(key, descriptor);
+  if (accessor) return accessor;
   const overrides: PropertyDescriptorMap = { configurable: { value: true } };
   // A local property stands for a writable one, which a new value would leave writable.
   if (present && isLocalProperty(present) && 'value' in descriptor && !('writable' in descriptor))
