@@ -14,7 +14,7 @@ async function simulate(directory: string, simulation: ProgramSetup): Promise<Pr
   const { nodes, actions = [], until = 3_600_000, seed = 1 } = simulation;
   const queue = new EventQueue(100, 1024);
   const network = new VirtualNetwork({ queue, seed });
-  const scheduler = new ProcessScheduler(queue);
+  const scheduler = new ProcessScheduler(queue, () => actions.some(({ at }) => at <= queue.now()));
   const processes: VirtualProcess[] = [];
   const log: string[] = [];
   const crashes: string[] = [];

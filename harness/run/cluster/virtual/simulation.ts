@@ -72,7 +72,10 @@ export class ProgramSimulation {
       QUEUED_EVENTS_PER_NODE * nodes,
     );
     this.network = new VirtualNetwork({ queue: this.queue, seed: this.#seed });
-    this.scheduler = new ProcessScheduler(this.queue);
+    this.scheduler = new ProcessScheduler(
+      this.queue,
+      () => this.hasBegun && plan.faultEvents.some(({ from }) => from <= this.now()),
+    );
     this.observer = new SimulationObserver(plan, this.network, eventLog);
   }
 

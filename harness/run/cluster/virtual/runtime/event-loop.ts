@@ -9,6 +9,12 @@ import { mayHaveBackgroundWork } from './background-work.ts';
 import { drainTicksAndPromises, runInCallbackScope } from './callback-scope.ts';
 import { enterProcess, getCurrentProcess, leaveProcess } from './current.ts';
 import { markChildSpent } from './health.ts';
+import {
+  detachPausedLoop,
+  isLastIterationOfTurn,
+  resumePausedLoop,
+  runLastIteration,
+} from './immediate-loops.ts';
 import { internalTimers, realProcess, timersBinding } from './internals.ts';
 import { isAboutToExit } from './liveness.ts';
 import { runClosePhase, runPhasesBeforeImmediates } from './loop-phases.ts';
@@ -20,8 +26,6 @@ import { timerCallbacks } from './timers.ts';
 const TICK: Ms = 100;
 /** Ticks are counted instead of time, so that a busy machine or a slow start is no reason for a refusal. */
 const MAX_TICKS_PER_TURN = 100;
-/** Far more than a program needs to work through a backlog, one item per iteration. A judgement call. */
-const MAX_LOOP_ITERATIONS_PER_TURN = 200_000;
 /** The real loop also runs the harness's timers and the tasks of the garbage collector. A judgement call. */
 const MAX_TURNS_WITHOUT_LOOP = 1000;
 /** A program's timers are virtual and its pipes are refused, so these never keep a turn busy. */
@@ -65,7 +69,10 @@ export function runSteps(steps: SimulationSteps): Promise<void> {
     };
     const resume = (): void => {
       const owner = getCurrentProcess();
-      if (owner) leaveProcess(owner);
+      if (owner) {
+        detachPausedLoop(owner);
+        leaveProcess(owner);
+      }
       setImmediate(advance);
     };
     resume();
@@ -81,6 +88,7 @@ export function runTurn(owner: VirtualProcess, work: () => void): boolean {
   ticksInTurn = 0;
   iterationsInTurn = 0;
   enterProcess(owner);
+  resumePausedLoop(owner);
   if (!owner.hasEnded) runInCallbackScope(new AsyncResource('Turn'), work);
   drainTicksAndPromises();
   if (mayHaveBackgroundWork() || ++turnsWithoutLoop > MAX_TURNS_WITHOUT_LOOP) {
@@ -159,10 +167,12 @@ export function releaseEventLoop(): void {
 /** A turn starts in an immediate of the harness. Its phases begin with the next iteration of the real loop. */
 function processImmediates(): void {
   const owner = getCurrentProcess();
-  if (owner && ++iterationsInTurn > MAX_LOOP_ITERATIONS_PER_TURN) {
-    refuseProcess(owner, 'it never becomes idle (an endless chain of setImmediate)');
-    owner.kill();
-  }
+  if (owner && isLastIterationOfTurn(owner, ++iterationsInTurn)) runLastIteration(owner, runIteration);
+  else runIteration();
+}
+
+function runIteration(): void {
+  const owner = getCurrentProcess();
   // Node.js calls this function again for the immediates behind one that has thrown.
   const isResuming = timersBinding.immediateInfo[HAS_OUTSTANDING_IMMEDIATES] === 1;
   if (owner && !isResuming) runPhasesBeforeImmediates(owner);

@@ -61,13 +61,20 @@ export interface TimerListQueue {
   percolateDown(position: number): void;
 }
 
-type LinkedImmediate = NodeJS.Immediate & { readonly _idleNext: LinkedImmediate | null };
+export interface LinkedImmediate extends NodeJS.Immediate {
+  readonly _idleNext: LinkedImmediate | null;
+  readonly _destroyed: boolean;
+}
 
 export const internalTimers = requireInternal<{
   readonly Timeout: { readonly prototype: object };
   readonly timerListMap: Record<string, TimerList>;
   readonly timerListQueue: TimerListQueue;
-  readonly immediateQueue: { readonly head: LinkedImmediate | null };
+  readonly immediateQueue: {
+    readonly head: LinkedImmediate | null;
+    append(immediate: LinkedImmediate): void;
+    remove(immediate: LinkedImmediate): void;
+  };
   getTimerCallbacks(runNextTicks: () => void): {
     processImmediate(): void;
     /** Returns the next expiry, which is negative if no timer keeps the process alive, or 0 for none. */

@@ -181,7 +181,6 @@ const results = await simulatePrograms({
     while (used() - start < 0.6);
   }, 1);`),
   busyWait: alone('const end = Date.now() + 5;\ntry { while (Date.now() < end); } catch {}'),
-  spin: alone('(function spin() { setImmediate(spin); })()'),
   afterRefusals: alone(`setTimeout(() => console.log('fine'), 5)`),
 });
 
@@ -390,11 +389,7 @@ describe('refusals', () => {
     });
   });
 
-  test('an endless chain of immediates is refused', () => {
-    expect(results.spin.error).toMatchObject({ code: 'unsupported', message: expect.stringMatching(/idle/) });
-  });
-
-  test('the child can go on after them', () => {
+  test('the child can go on after a refusal', () => {
     expect(results.afterRefusals).toEqual({
       log: ['5 a: fine', '5 a exits with 0'],
       warnings: [],

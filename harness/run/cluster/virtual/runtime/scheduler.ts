@@ -13,13 +13,14 @@ import {
 } from './event-loop.ts';
 import { emitBeforeExit, exitIdleProcess } from './exit.ts';
 import { shareExistingGlobals } from './globals.ts';
+import { findEndOfPause, hasPausedLoop, reportLongLoop } from './immediate-loops.ts';
 import { isAboutToExit } from './liveness.ts';
 import { queueIoCallback } from './loop-phases.ts';
 import type { TurnScheduler, VirtualProcess } from './process.ts';
 import { keepHarnessSettings } from './settings.ts';
 import { findNextExpiry, hasDueTimer, hasLateTimer, runDueTimers } from './timers.ts';
 
-/** Wakes a process for its next timer. */
+/** Wakes a process for its next timer, or for a paused loop of immediates. */
 class TimerAlarm extends QueuedEvent {
   readonly happen: () => void;
 
@@ -31,6 +32,7 @@ class TimerAlarm extends QueuedEvent {
 
 export class ProcessScheduler implements TurnScheduler {
   readonly #queue: EventQueue;
+  readonly #hasFaultStruck: () => boolean;
   /** The processes that have not ended. */
   readonly #alarms = new Map<VirtualProcess, TimerAlarm>();
   /** In the order in which they were woken. A list is faster than a set, because it is rarely long. */
@@ -41,8 +43,9 @@ export class ProcessScheduler implements TurnScheduler {
   #latest: VirtualProcess | undefined;
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(queue: EventQueue) {
+  constructor(queue: EventQueue, hasFaultStruck: () => boolean = () => false) {
     this.#queue = queue;
+    this.#hasFaultStruck = hasFaultStruck;
   }
 
   now(): Ms {
@@ -105,7 +108,7 @@ export class ProcessScheduler implements TurnScheduler {
 
       const owner = this.#ready.shift();
       if (owner) {
-        const work = owner.canRun ? selectWork(owner) : undefined;
+        const work = owner.canRun ? (selectWork(owner) ?? selectEmptyWork(owner)) : undefined;
         if (work && !runTurn(owner, work)) yield;
         // A process that has not been given its first work is not about to exit.
         if (work && isAboutToExit(owner)) yield* exitUnlessRevived(owner);
@@ -124,7 +127,12 @@ export class ProcessScheduler implements TurnScheduler {
     if (owner.hasEnded) this.#alarms.delete(owner);
     if (owner.canRun && (owner.hasWork || hasDueTimer(owner))) this.wake(owner);
 
-    const due = owner.canRun ? owner.toVirtualTime(findNextExpiry(owner)) : Number.POSITIVE_INFINITY;
+    let next = findNextExpiry(owner);
+    if (owner.canRun && hasPausedLoop(owner)) {
+      reportLongLoop(owner, this.#hasFaultStruck);
+      next = Math.min(next, findEndOfPause(owner));
+    }
+    const due = owner.canRun ? owner.toVirtualTime(next) : Number.POSITIVE_INFINITY;
     if (due === Number.POSITIVE_INFINITY) this.#queue.cancel(alarm);
     else if (alarm.ticket === 0 || alarm.at !== due) this.#queue.put(due, alarm);
   }
@@ -148,4 +156,9 @@ function* exitUnlessRevived(owner: VirtualProcess): SimulationSteps {
 function runTimersThenInput(owner: VirtualProcess): void {
   for (let work = owner.takeWork(); work; work = owner.takeWork()) queueIoCallback(owner, work);
   runDueTimers(owner);
+}
+
+/** A paused loop of immediates goes on in any turn, so it needs one even without timers or input. */
+function selectEmptyWork(owner: VirtualProcess): (() => void) | undefined {
+  return hasPausedLoop(owner) ? () => undefined : undefined;
 }
