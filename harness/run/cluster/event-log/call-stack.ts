@@ -1,12 +1,12 @@
 /** Captures where the user's program made a call. */
 
-import { sep } from 'node:path';
+import { isAbsolute, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { getCallSites } from 'node:util';
 import type { LoggedCallSite, StackFrame } from '../../../base/event-log.ts';
 import { isInSchedulerPackage, MAX_INNER_FRAMES } from '../../../base/scheduler-frames.ts';
 import { findOriginalPosition } from '../../../base/util/loading/original-positions.ts';
-import { isInFlatline } from '../../../base/util/user-frame.ts';
+import { isInFlatline, parseErrorFrames } from '../../../base/util/user-frame.ts';
 import { omitBrowserFrames } from '../../../catalogue/systems/connection/page/frames.ts';
 
 /** Deep enough to reach the user's frame below those of Node.js and a library. */
@@ -25,12 +25,23 @@ export function captureProgramCallSite(): LoggedCallSite | undefined {
 function captureFrames(depth: number): LoggedCallSite | undefined {
   const all = getCallSites(depth, { sourceMap: false }).map(
     ({ scriptName, lineNumber, columnNumber }): StackFrame => ({
-      file: scriptName,
+      file: scriptName || findSourceUrl(`:${lineNumber}:${columnNumber}`, depth),
       line: lineNumber,
       column: columnNumber,
     }),
   );
   return selectProgramFrames(all);
+}
+
+/** Evaluated code has no script name. Only the stack of an error shows its `sourceURL`, if it has one. */
+function findSourceUrl(position: string, depth: number): string {
+  const site = { stack: '' };
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = depth;
+  Error.captureStackTrace(site, captureFrames);
+  Error.stackTraceLimit = stackTraceLimit;
+  const frames = parseErrorFrames(String(site.stack));
+  return frames.find((frame) => frame.position === position && isAbsolute(frame.path))?.path ?? '';
 }
 
 /** Returns the call site in the `stack` of an error. */
