@@ -27,11 +27,16 @@ export interface ChangedFunction {
 /** Returns the phases in which calls are counted, or none. */
 export function listCallWindows({ scenario, phases }: TrialPlan): PlannedPhase[] {
   if (!scenario.adapt?.includes('counted-calls')) return [];
-  const windows = phases.filter(({ name }) => scenario.phases.some((phase) => phase.name === name && phase.score));
+  const windows = phases.filter(({ name }) =>
+    scenario.phases.some((phase) => phase.name === name && phase.score),
+  );
   return windows.length > 1 ? windows : [];
 }
 
-export function findCallChange([first = 0, ...later]: readonly number[]): 'stopped' | 'multiplied' | undefined {
+export function findCallChange([first = 0, ...later]: readonly number[]):
+  | 'stopped'
+  | 'multiplied'
+  | undefined {
   if (first < MIN_CALLS) return undefined;
   if (later.every((count) => count === 0)) return 'stopped';
   return later.every((count) => count >= MIN_GROWTH_FACTOR * first) ? 'multiplied' : undefined;

@@ -22,8 +22,10 @@ export const SCENARIO_ADAPTATIONS = {
   'server-timeout': 'The last phase outlasts `serverTimeout` if the client sends no heartbeats.',
   'optional-traffic': 'An end that cannot send runs without its traffic.',
   'optional-replies': 'The same, but only if the built-in server has a `message` and no `serverTimeout`.',
-  'counted-calls': 'In virtual time, the rule `steady-calls` compares the first scored phase with the later ones.',
-  'quick-return': 'A built-in client replaces a forgotten connection at once, and must be let in within 3 s. That needs no watcher and no timeout.',
+  'counted-calls':
+    'In virtual time, the rule `steady-calls` compares the first scored phase with the later ones.',
+  'quick-return':
+    'A built-in client replaces a forgotten connection at once, and must be let in within 3 s. That needs no watcher and no timeout.',
   'retry-limit': 'A simulated last phase without expectations ends after 500 attempts to connect.',
   'each-follower': 'A phase that strikes `follower` is repeated for each one.',
   settling: 'A cluster gets an unscored last phase, in which its suspicions must end.',

@@ -38,7 +38,8 @@ const NO_PING_NOTICE: RoleNotice = {
 
 const HIDDEN_HEARTBEAT_NOTICE: RoleNotice = {
   id: 'no-ping',
-  message: 'the page cannot see your `heartbeat`, because a browser hides ping frames and the comments of an event stream',
+  message:
+    'the page cannot see your `heartbeat`, because a browser hides ping frames and the comments of an event stream',
   advice: 'if the page is to notice silence, let your server send a message or an event, and export that',
 };
 
@@ -54,7 +55,11 @@ export function listSetupNotices(setup: ConnectionSetup): RoleNotice[] {
   return notices.filter((notice) => notice !== undefined);
 }
 
-export function createSettingsNotice({ measured, protocol, environment }: ConnectionSetup): RoleNotice | undefined {
+export function createSettingsNotice({
+  measured,
+  protocol,
+  environment,
+}: ConnectionSetup): RoleNotice | undefined {
   const lacksPing = measured ? measured.kind === 'no-ping' : protocol?.expectsHeartbeats === false;
   if (lacksPing && protocol?.hasHiddenHeartbeat && environment === 'browser') return HIDDEN_HEARTBEAT_NOTICE;
   if (measured) return createMeasuredNotice(measured);

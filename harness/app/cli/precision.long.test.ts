@@ -126,7 +126,9 @@ describe('a client that stops after a failed attempt', () => {
 });
 
 test('many-clients fails if only some clients come back', async () => {
-  const source = writePinger({ onClose: 'if (failure || Math.random() < 0.5) setTimeout(client, 1000 * (1 + Math.random()))' });
+  const source = writePinger({
+    onClose: 'if (failure || Math.random() < 0.5) setTimeout(client, 1000 * (1 + Math.random()))',
+  });
   const { failures } = await simulateSource(source, 'many-clients');
   expect(failures).toMatchObject([{ level: 'fail', diagnosis: { rule: 'no-further-attempt' } }]);
 });
@@ -140,7 +142,9 @@ test('clock-back names the read that has stretched a timer before the silence', 
   })();`;
   const source = writePinger({ misses: Infinity, more });
   const { failures } = await simulateSource(source, 'clock-back');
-  expect(failures).toMatchObject([{ diagnosis: { rule: 'wall-clock' }, location: { line: findLine(source, 'const left') } }]);
+  expect(failures).toMatchObject([
+    { diagnosis: { rule: 'wall-clock' }, location: { line: findLine(source, 'const left') } },
+  ]);
 });
 
 test('a first connect() that rejects is left to the file, in one finding', async () => {

@@ -23,7 +23,11 @@ test('a listener that each connection adds again is named, with its line', async
   const { exitCode, failures } = await simulateSource(source, 'after-recovery');
   expect(exitCode).toBe(0);
   expect(failures).toMatchObject([
-    { level: 'warn', diagnosis: { rule: 'function-multiplied' }, location: { line: findLine(source, 'function show') } },
+    {
+      level: 'warn',
+      diagnosis: { rule: 'function-multiplied' },
+      location: { line: findLine(source, 'function show') },
+    },
   ]);
   expect(failures[0].diagnosis.evidence).toContain('20 times on the first connection, and 40, 60 and 80');
 });
@@ -35,12 +39,20 @@ test('work that also grows without faults is steady', async () => {
 });
 
 test('without a message, listeners are not judged', async () => {
-  const { result } = await simulateSource(writeClient('listeners.push(show)', { more: '' }), 'after-recovery');
-  expect(result.scenarios[0].uncheckedRules).toContainEqual(expect.objectContaining({ name: 'steady-calls', reason: 'listeners-not-reached' }));
+  const { result } = await simulateSource(
+    writeClient('listeners.push(show)', { more: '' }),
+    'after-recovery',
+  );
+  expect(result.scenarios[0].uncheckedRules).toContainEqual(
+    expect.objectContaining({ name: 'steady-calls', reason: 'listeners-not-reached' }),
+  );
 });
 
 test('a leaked timer stays one finding', async () => {
-  const { failures } = await simulateSource(writeClient('setInterval(show, 30_000)'), 'fifty-reconnects after-recovery');
+  const { failures } = await simulateSource(
+    writeClient('setInterval(show, 30_000)'),
+    'fifty-reconnects after-recovery',
+  );
   expect(failures.map(({ diagnosis }) => diagnosis.rule)).toEqual(['leaked-timer']);
 });
 

@@ -20,7 +20,8 @@ const SYMPTOMS_BY_HARM: readonly (Symptom['kind'] | Defect)[] = [
   'long-retry-delay',
   'unlimited-attempt',
   'stopped-heartbeats',
-  'changed-calls', 'duplicate-connection',
+  'changed-calls',
+  'duplicate-connection',
   'false-positive',
 ];
 

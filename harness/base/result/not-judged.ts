@@ -42,7 +42,10 @@ const REASON_TEXTS = {
     remedy: 'needs a client that makes its own attempts',
   },
   'no-send-promise': { why: 'send returned no promise', remedy: 'needs a send that returns a promise' },
-  'listeners-not-reached': { why: 'listeners were not judged, because the server had no message to send', remedy: 'listeners were not judged: export a `message`, or pass `send` to up() in your server' },
+  'listeners-not-reached': {
+    why: 'listeners were not judged, because the server had no message to send',
+    remedy: 'listeners were not judged: export a `message`, or pass `send` to up() in your server',
+  },
   'unsteady-connection': { why: 'the client did not reconnect after each deployment, and stay connected' },
   'none-settled': { why: 'no promise of send settled before the fault' },
   'not-connected': { why: 'the client had no working connection after the faults' },

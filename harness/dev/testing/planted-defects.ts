@@ -109,7 +109,10 @@ export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
     name: 'listens-once',
     rule: 'steady-calls',
     scenario: 'after-recovery',
-    sharedEdits: [['let retry;', 'let retry;\n const listeners = [function show() {}];'], [ON_CLOSE, `${ON_CLOSE}\n for (const listener of listeners) socket.on('data', listener);`]],
+    sharedEdits: [
+      ['let retry;', 'let retry;\n const listeners = [function show() {}];'],
+      [ON_CLOSE, `${ON_CLOSE}\n for (const listener of listeners) socket.on('data', listener);`],
+    ],
     edits: [['of listeners)', 'of listeners.splice(0))']],
     diagnosis: 'function-stopped',
     line: 'function show()',

@@ -13,7 +13,10 @@ const ABSENCE_MS: Ms = 200;
 const MAX_RETURN_MS: Ms = 3000;
 const VANISH: FaultSpec = { fault: 'crash', node: 'client', at: 10, exact: true, sockets: 'silent' };
 
-export function returnsQuickly({ adapt = [] }: ScenarioBody, patterns: readonly PatternConfiguration[]): boolean {
+export function returnsQuickly(
+  { adapt = [] }: ScenarioBody,
+  patterns: readonly PatternConfiguration[],
+): boolean {
   return (
     adapt.includes('quick-return') &&
     patterns.every((pattern) => pattern.kind === 'connection' && pattern.setup?.builtInPeer === 'client')
@@ -29,13 +32,18 @@ export function withReturningClient(systems: ResolvedRealSystems, body: Scenario
 }
 
 export function withQuickReturn(scenario: Scenario): Scenario {
-  return { ...scenario, hint: 'Does a new connection of a client replace its old one?', phases: scenario.phases.map(adaptPhase) };
+  return {
+    ...scenario,
+    hint: 'Does a new connection of a client replace its old one?',
+    phases: scenario.phases.map(adaptPhase),
+  };
 }
 
 /** A limit on idle time tests heartbeats, which this client does not send. */
 function adaptPhase(phase: Phase): Phase {
   const faults = phase.faults.filter((spec) => spec['idle'] === undefined);
-  if (faults.some(({ fault }) => fault === 'forget')) return { ...phase, for: ABSENCE_MS, faults: [...faults, VANISH] };
+  if (faults.some(({ fault }) => fault === 'forget'))
+    return { ...phase, for: ABSENCE_MS, faults: [...faults, VANISH] };
   const expect = phase.expect.map((entry) =>
     entry.trusted ? { ...entry, trusted: { ...entry.trusted, within: MAX_RETURN_MS } } : entry,
   );

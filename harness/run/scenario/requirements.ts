@@ -92,7 +92,10 @@ export function withClients(systems: ResolvedRealSystems, clients: number | unde
   return { ...withPatterns(systems, patterns), members: count + 1 };
 }
 
-export function withPatterns(systems: ResolvedRealSystems, patterns: ResolvedRealSystems['patterns']): ResolvedRealSystems {
+export function withPatterns(
+  systems: ResolvedRealSystems,
+  patterns: ResolvedRealSystems['patterns'],
+): ResolvedRealSystems {
   const candidates = systems.candidates.map((candidate) => ({
     ...candidate,
     pattern: patterns.find(({ label }) => label === candidate.pattern!.label)!,

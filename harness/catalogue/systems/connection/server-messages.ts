@@ -37,7 +37,11 @@ export function readServerMessages(exports: Exports): ServerMessages {
   );
   const hasMessage = accept('message', isSendable(exports['message']), 'a string, bytes or an object');
   return {
-    protocol: { ...(hasHeartbeat && { heartbeatInterval: interval! }), ...(hasHeartbeat && isHiddenFromPages(exports['heartbeat']) && { hasHiddenHeartbeat: true }), ...(hasMessage && { hasMessage }) },
+    protocol: {
+      ...(hasHeartbeat && { heartbeatInterval: interval! }),
+      ...(hasHeartbeat && isHiddenFromPages(exports['heartbeat']) && { hasHiddenHeartbeat: true }),
+      ...(hasMessage && { hasMessage }),
+    },
     slips,
   };
 }

@@ -107,7 +107,10 @@ function explainLastSocket(context: RuleContext, symptom: Symptom): RuleFinding 
   const dialer = index.getTriggeringTimer(socket);
   const opening = node === 'server' ? undefined : referToAttempt(context, socket);
   // The socket is only the effect of a retry, which `stays-closed` reports too.
-  const retry = socket.at > since ? explainAttempt(context, 'attempt-after-close', { ...symptom, at: socket.at }) : undefined;
+  const retry =
+    socket.at > since
+      ? explainAttempt(context, 'attempt-after-close', { ...symptom, at: socket.at })
+      : undefined;
   if (dialer && retry) return retry;
   const leftOpen: RuleFinding = {
     diagnosis: {

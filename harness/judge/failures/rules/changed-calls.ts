@@ -21,15 +21,24 @@ const DIAGNOSES = {
 } as const;
 
 /** @param ofTimers what the rules on leaked timers and stopped heartbeats find in this trial */
-export function explainChangedCalls(context: RuleContext, { node, since, at }: Symptom, ofTimers: readonly RuleFinding[]): RuleFinding | undefined {
+export function explainChangedCalls(
+  context: RuleContext,
+  { node, since, at }: Symptom,
+  ofTimers: readonly RuleFinding[],
+): RuleFinding | undefined {
   const { index, locator, calls } = context;
   const up = index.list('up', node, { after: -Infinity, until: since }).at(-1);
   const opening = referToOpening(context, node, up?.connection);
   const openingFile = opening && locator.locate(opening)?.file;
-  const located = (calls?.changed ?? []).map((any) => ({ ...any, location: locator.locate({ site: undefined, frame: any.frame }) }));
+  const located = (calls?.changed ?? []).map((any) => ({
+    ...any,
+    location: locator.locate({ site: undefined, frame: any.frame }),
+  }));
   const own = located.filter(({ location }) => !location?.library);
   const preferred = own.length > 0 ? own : located;
-  const unexplained = preferred.filter((any) => !ofTimers.some((finding) => followsTimer(context, any, finding, at - since)));
+  const unexplained = preferred.filter(
+    (any) => !ofTimers.some((finding) => followsTimer(context, any, finding, at - since)),
+  );
   const chosen = unexplained.find(({ location }) => location?.file === openingFile) ?? unexplained[0];
   if (!chosen) return ofTimers[0];
 
@@ -48,8 +57,17 @@ export function explainChangedCalls(context: RuleContext, { node, since, at }: S
 }
 
 /** Whether a function ran once for each firing of a faulty timer, so that both have one cause. */
-function followsTimer({ index }: RuleContext, { calls }: ChangedFunction, { call, diagnosis }: RuleFinding, window: number): boolean {
+function followsTimer(
+  { index }: RuleContext,
+  { calls }: ChangedFunction,
+  { call, diagnosis }: RuleFinding,
+  window: number,
+): boolean {
   const timer = index.timers.find((any) => any.set.site === call.site && listFirings([any]).length > 0);
   const change = diagnosis?.rule === 'leaked-timer' ? 'multiplied' : 'stopped';
-  return timer !== undefined && findCallChange(calls) === change && Math.abs(calls[0]! - window / timer.set.delay) <= 1;
+  return (
+    timer !== undefined &&
+    findCallChange(calls) === change &&
+    Math.abs(calls[0]! - window / timer.set.delay) <= 1
+  );
 }

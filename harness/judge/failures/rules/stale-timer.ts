@@ -31,7 +31,7 @@ export function explainStaleParent(context: RuleContext, drop: TimedDrop): RuleF
     for (let child = deadline; child.parent && child.set.at > openedAt; child = child.parent) {
       const { parent, set } = child;
       const armed = findArming(parent, set.at - index.sameMoment) ?? parent.set;
-      const stale = findIfStale(context, drop, parent, armed);
+      const stale = parent.line !== child.line && findIfStale(context, drop, parent, armed);
       if (!stale) continue;
       const effect = `It fired at ${formatTime(context, set)}, and led to ${nameTimer(timer)}, which`;
       return describe(context, drop, stale, effect);

@@ -104,12 +104,17 @@ function describeViolation(
 ): (DescribedViolation & Pick<ViolatedOutcome, 'symptom'>) | undefined {
   const within = expectation.from - trial.plan.phases.find(({ name }) => name === expectation.phase)!.from;
   // The time without a connection is not scored after a fault has closed it, but the client must still come back.
-  const mustAllConnect = expectation.opinion === 'trust' && getSubjectTraits(trial.plan.pattern).reportsConnections;
+  const mustAllConnect =
+    expectation.opinion === 'trust' && getSubjectTraits(trial.plan.pattern).reportsConnections;
   for (const node of expectation.nodes) {
     const ofNode = [...pairs.keys()].filter((i) => pairs[i]!.observation.link.from === node);
     const watching = ofNode.filter((i) => {
       const { watched } = pairs[i]!.truth;
-      return mustAllConnect || !watched || intersectSpans(watched, getPhaseSpans(trial, expectation.phase)).length > 0;
+      return (
+        mustAllConnect ||
+        !watched ||
+        intersectSpans(watched, getPhaseSpans(trial, expectation.phase)).length > 0
+      );
     });
     // If no observer monitors the node in this phase, every observer is checked. Otherwise the expectation
     // would pass without testing anything.

@@ -24,7 +24,9 @@ function judgeCalls(history: ConnectionHistory): RuleOutcome {
   if (later.length === 0 || !isInVirtualTime(plan.pattern)) return notJudged('calls-not-counted');
   if (end.early) return notJudged('ended-early');
   const ups = history.list('up', client);
-  const hasReconnected = later.every(({ from }, i) => ups.some(({ at }) => windows[i]!.until <= at && at < from));
+  const hasReconnected = later.every(({ from }, i) =>
+    ups.some(({ at }) => windows[i]!.until <= at && at < from),
+  );
   if (!end.calls || !hasReconnected) return notJudged('unsteady-connection');
   const { changed, hasMessages } = end.calls;
   if (changed.length === 0) return hasMessages ? RULE_HELD : notJudged('listeners-not-reached');

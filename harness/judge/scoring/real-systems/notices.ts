@@ -9,7 +9,8 @@ const MAX_NOTICE_SUBJECTS = 20;
 
 const UNTESTED_502_NOTICE: RoleNotice = {
   id: 'untested-502',
-  message: 'the 502 of a proxy was not tested: flatline cannot answer inside TLS or HTTP/2, and refused those connections instead',
+  message:
+    'the 502 of a proxy was not tested: flatline cannot answer inside TLS or HTTP/2, and refused those connections instead',
   advice: 'if an HTTP proxy is on your path, also run the test over plain HTTP/1',
 };
 

@@ -17,6 +17,7 @@ import {
 import { SEND_SETTLES_RULE } from '../connection-rules/sends.ts';
 import { SESSION_RESTORED_RULE } from '../connection-rules/session.ts';
 import { CLEAN_SHUTDOWN_RULE, STAYS_CLOSED_RULE } from '../connection-rules/shutdown.ts';
+import { STEADY_CALLS_RULE } from '../connection-rules/steady-calls.ts';
 import { IDLE_TRAFFIC_RULE } from '../connection-rules/traffic.ts';
 import { LEADER_AGREED_RULE } from '../leadership/leader-agreed.ts';
 import { LEADER_ELECTED_RULE } from '../leadership/leader-elected.ts';
@@ -27,7 +28,6 @@ import { SINGLE_OWNER_RULE } from '../leadership/single-owner.ts';
 import { SUSPICION_ENDS_RULE } from '../trust/rule.ts';
 import type { RuleDefinition, RuleInput } from './definition.ts';
 import type { RuleOutcome } from './outcome.ts';
-import { STEADY_CALLS_RULE } from '../connection-rules/steady-calls.ts';
 
 const RULES: { readonly [Rule in TrialRule as Rule['name']]: RuleDefinition<Rule> } = {
   detection: DETECTION_RULE,

@@ -27,7 +27,9 @@ export class ContentReader {
     if (this.#protocol === 'websocket') return this.#readFrames(write);
     if (this.#protocol === 'http') return this.#readHttp(write);
     const sizes = [write.length];
-    return this.#protocol === 'plain' ? { sizes, isCountable: true } : { sizes, isCountable: false, isOpaque: true };
+    return this.#protocol === 'plain'
+      ? { sizes, isCountable: true }
+      : { sizes, isCountable: false, isOpaque: true };
   }
 
   #readHttp(write: Buffer): WriteContent {

@@ -18,7 +18,9 @@ export class CallCounter {
   /** By script and position, so that the instances of a module in several processes count together. */
   readonly functions = new Map<string, CountedFunction>();
   readonly #windowCount: number;
-  readonly #session: Session = new (requireInternal<typeof import('node:inspector')>('node:inspector').Session)();
+  readonly #session: Session = new (requireInternal<typeof import('node:inspector')>(
+    'node:inspector',
+  ).Session)();
   #firstLines: Map<string, number> | undefined;
 
   /** The caller must `close` it. */
@@ -52,9 +54,12 @@ export class CallCounter {
     this.#firstLines ??= this.#readFirstLines();
     const firstLine = this.#firstLines.get(scriptId);
     if (firstLine === undefined) return undefined;
-    const { scriptSource } = this.#post<Debugger.GetScriptSourceReturnType>('Debugger.getScriptSource', { scriptId });
+    const { scriptSource } = this.#post<Debugger.GetScriptSourceReturnType>('Debugger.getScriptSource', {
+      scriptId,
+    });
     const lines = scriptSource.slice(0, offset).split('\n');
-    return parseProgramCallSite(`    at ${url}:${firstLine + lines.length}:${lines.at(-1)!.length + 1}`)?.frames[0];
+    return parseProgramCallSite(`    at ${url}:${firstLine + lines.length}:${lines.at(-1)!.length + 1}`)
+      ?.frames[0];
   }
 
   close(): void {
@@ -65,7 +70,9 @@ export class CallCounter {
   /** The debugger announces all scripts when it starts. A bundle begins one line early, with its wrapper. */
   #readFirstLines(): Map<string, number> {
     const firstLines = new Map<string, number>();
-    this.#session.on('Debugger.scriptParsed', ({ params }) => firstLines.set(params.scriptId, params.startLine));
+    this.#session.on('Debugger.scriptParsed', ({ params }) =>
+      firstLines.set(params.scriptId, params.startLine),
+    );
     this.#post('Debugger.enable');
     return firstLines;
   }

@@ -2,6 +2,7 @@
 
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
+import type { EndRecorder } from '../connection/end-recorder.ts';
 import { type ClientLinks, mustTellClientsApart, unknownClientError } from '../connection/peers.ts';
 import { waitUntilReady } from '../connection/startup.ts';
 import { getTestedSystem } from '../connection/tested-system.ts';
@@ -11,13 +12,15 @@ import { VirtualEnd } from './connection-end.ts';
 import { ResourceGuard } from './resource-guard.ts';
 import { RunawayGuard } from './runaway-guard.ts';
 import type { ProgramSimulation } from './simulation.ts';
-import { type EndRecorder } from '../connection/end-recorder.ts';
-import { type VirtualTrialClock } from './trial-clock.ts';
+import type { VirtualTrialClock } from './trial-clock.ts';
 
 /** Bounds the size of the summary. */
 const MAX_SAMPLES = 32;
 
-export async function runVirtualConnectionTrial(simulation: ProgramSimulation, onBegin?: (clock: VirtualTrialClock, ends: readonly EndRecorder[]) => void): Promise<VirtualTrialOutcome> {
+export async function runVirtualConnectionTrial(
+  simulation: ProgramSimulation,
+  onBegin?: (clock: VirtualTrialClock, ends: readonly EndRecorder[]) => void,
+): Promise<VirtualTrialOutcome> {
   const { plan, queue } = simulation;
   const links = createClientLinks(simulation);
   const guard = new RunawayGuard(simulation);
@@ -34,7 +37,10 @@ export async function runVirtualConnectionTrial(simulation: ProgramSimulation, o
   resources.begin();
   guard.watchTimers(ends.map(({ machine }) => machine));
   for (const end of ends) end.go(clock);
-  onBegin?.(clock, ends.map(({ recorder }) => recorder));
+  onBegin?.(
+    clock,
+    ends.map(({ recorder }) => recorder),
+  );
   // The timers of a client at that moment show whether it would ever have sent a heartbeat again.
   ends.find(({ recorder }) => recorder.role === 'server')!.onSilentPeerDropped = () => {
     for (const end of ends) if (end.recorder.role === 'client') end.recordCounts();

@@ -1,7 +1,12 @@
 /** Runs a trial in which calls are counted, and on suspicion a control with the same seed and no faults. */
 import { mkdirSync, rmSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
-import { type ChangedFunction, findCallChange, isSteadyInControl, listCallWindows } from '../../../base/call-counts.ts';
+import {
+  type ChangedFunction,
+  findCallChange,
+  isSteadyInControl,
+  listCallWindows,
+} from '../../../base/call-counts.ts';
 import { getSendingNode } from '../../../base/effects.ts';
 import { readLiveTrial, writeTrialEnd } from '../../../trace/live-trial.ts';
 import { getTestedSystem } from '../connection/tested-system.ts';
@@ -14,7 +19,10 @@ import { ProgramSimulation, type SimulationHost } from './simulation.ts';
 const MAX_LOCATED_FUNCTIONS = 500;
 const MAX_STORED_FUNCTIONS = 100;
 
-export async function runCountedTrial(simulation: ProgramSimulation, host: SimulationHost): Promise<VirtualTrialOutcome> {
+export async function runCountedTrial(
+  simulation: ProgramSimulation,
+  host: SimulationHost,
+): Promise<VirtualTrialOutcome> {
   const { plan, folder } = simulation;
   const { outcome, hasMessages, counted: suspects } = await countCalls(simulation, locateSuspects);
   if (!suspects) return outcome;
@@ -46,7 +54,10 @@ interface CountedRun<Counted> {
   readonly counted: Counted | undefined;
 }
 
-async function countCalls<Counted>(simulation: ProgramSimulation, read: (counter: CallCounter) => Counted): Promise<CountedRun<Counted>> {
+async function countCalls<Counted>(
+  simulation: ProgramSimulation,
+  read: (counter: CallCounter) => Counted,
+): Promise<CountedRun<Counted>> {
   const windows = listCallWindows(simulation.plan);
   const protocol = getTestedSystem(simulation.plan).setup?.protocol;
   const counter = new CallCounter(windows.length);
@@ -93,5 +104,9 @@ function locateSuspects(counter: CallCounter): Map<string, ChangedFunction> {
 /** A listener runs no more often than what it calls. */
 function compareSuspects(a: ChangedFunction, b: ChangedFunction): number {
   const isInLibrary = ({ frame }: ChangedFunction): number => Number(frame.file.includes('node_modules/'));
-  return isInLibrary(a) - isInLibrary(b) || a.calls[0]! - b.calls[0]! || Number(a.name === '') - Number(b.name === '');
+  return (
+    isInLibrary(a) - isInLibrary(b) ||
+    a.calls[0]! - b.calls[0]! ||
+    Number(a.name === '') - Number(b.name === '')
+  );
 }

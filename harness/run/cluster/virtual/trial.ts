@@ -1,5 +1,6 @@
 /** Runs one trial in the child process, with the runner for its kind of system. */
 
+import { listCallWindows } from '../../../base/call-counts.ts';
 import { isPageSystem } from '../../../base/subject.ts';
 import { resolveOwnImportsDirectly } from '../../../base/util/own-imports.ts';
 import { readTrialPlan } from '../../../trace/live-trial.ts';
@@ -9,11 +10,10 @@ import { testsConnectionSystem } from '../connection/tested-system.ts';
 import { installAddressRouting } from './address-routing.ts';
 import type { TrialOrder, VirtualTrialOutcome } from './channel.ts';
 import { runVirtualConnectionTrial } from './connection-trial.ts';
+import { runCountedTrial } from './counted-trial.ts';
 import { clearPerformanceTimeline } from './runtime/unsimulated.ts';
 import { ProgramSimulation, type SimulationHost } from './simulation.ts';
 import { runVirtualSystemTrial } from './system-trial.ts';
-import { runCountedTrial } from './counted-trial.ts';
-import { listCallWindows } from '../../../base/call-counts.ts';
 
 /** Runs the trial whose plan is in a directory, and records it there. */
 export async function runVirtualTrial(
