@@ -34,7 +34,7 @@ test('a screen ends with the verdict, below the worst failure', async () => {
     ],
   );
   const lines = await renderScreen(run);
-  expect(lines.join('\n').match(/^(WARN|FAIL|✗) +\w+/gm)).toEqual([
+  expect(lines.join('\n').match(/^(WARNING|FAIL|✗) +\w+/gm)).toEqual([
     'WARNING  minor',
     'FAIL  other',
     'FAIL  worst',

@@ -9,6 +9,7 @@ import {
   redirectHints,
   voidDependentPasses,
 } from '../../harness/judge/scoring/real-systems/prerequisites.ts';
+import { formatRunHeadline } from '../findings.ts';
 import { isPassFailRun } from '../scenario-verdicts.ts';
 import { formatVerdictLines } from '../verdict-lines.ts';
 import { buildRunReport } from './run.ts';
@@ -154,12 +155,20 @@ test('failures come first with their reason and hint, and again at the end', asy
   ]);
 });
 
-test('a run that has something to compare, or is incomplete, keeps the usual report', () => {
+test('a run that has something to compare, or ended with an error, keeps the usual report', () => {
   const silent = buildScenario('silent', {});
   expect(isPassFailRun(buildRun(IDLE, silent))).toBe(true);
   expect(isPassFailRun(buildRun(IDLE, { ...silent, rows: SAMPLE.rows }))).toBe(false);
   expect(isPassFailRun(buildRun(IDLE, { ...silent, checks: [] }))).toBe(false);
-  expect(isPassFailRun({ ...buildRun(IDLE, silent), state: 'interrupted' })).toBe(false);
+  expect(isPassFailRun({ ...buildRun(IDLE, silent), state: 'failed' })).toBe(false);
+});
+
+test('an interrupted suite keeps its summary', () => {
+  const cutShort = { ...buildScenario('day', {}), state: 'interrupted', checks: [] };
+  const run = { ...buildRun(IDLE, buildScenario('silent', {}), cutShort), state: 'interrupted' };
+  expect(formatRunHeadline(run)).toMatch(
+    /^This run was stopped early\. \d scenarios: 1 failed, 1 passed, 1 unfinished/,
+  );
 });
 
 test('if idle fails, no other scenario of the suite passes or keeps its hint', async () => {

@@ -1,5 +1,6 @@
 /** Recovered means that it works again: the listeners of a client, and a server that meets it twice. */
 import { expect, test } from 'vitest';
+import { ONE_SEAT_SERVERS } from '../../dev/testing/one-seat-servers.ts';
 import { findLine, simulateSource } from '../../dev/testing/page-project.ts';
 
 const MESSAGE = "export const message = 'news';";
@@ -56,12 +57,10 @@ test('a leaked timer stays one finding', async () => {
   expect(failures.map(({ diagnosis }) => diagnosis.rule)).toEqual(['leaked-timer']);
 });
 
-test.each([
-  ['refuses the handshake', 'verifyClient: () => !seat', '', ['old-connection-held']],
-  ['closes the new socket', '', 'if (seat) return socket.close();', ['old-connection-held']],
-  ['replaces the old socket', '', 'seat?.terminate();', []],
-])('a server that %s of a returning client', async (_, option, onConnection, rules) => {
-  const source = `import { WebSocketServer } from 'ws';
+test.each(ONE_SEAT_SERVERS)(
+  'a server that %s of a returning client',
+  async (_, option, onConnection, rules) => {
+    const source = `import { WebSocketServer } from 'ws';
     export const watchers = [];
     export function server({ port }) {
       let seat;
@@ -70,10 +69,11 @@ test.each([
         seat = socket.on('error', () => {}).on('close', () => seat === socket && (seat = undefined));
       });
     }`;
-  const { exitCode, failures } = await simulateSource(source, 'nat');
-  expect(failures.map(({ diagnosis }) => diagnosis?.rule)).toEqual(rules);
-  expect(exitCode).toBe(rules.length);
-});
+    const { exitCode, failures } = await simulateSource(source, 'nat');
+    expect(failures.map(({ diagnosis }) => diagnosis?.rule)).toEqual(rules);
+    expect(exitCode).toBe(rules.length);
+  },
+);
 
 test.each([
   [': beat\n\n', true],

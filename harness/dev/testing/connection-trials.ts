@@ -18,6 +18,9 @@ import { buildLiteralScenario, buildLiteralTrial, buildTestFaultEvent } from './
 import { judgeEventRule } from './rules.ts';
 
 export interface LiteralConnectionTrial {
+  /** Replace the fields of the plan. */
+  readonly plan?: Partial<RecordedTrial['plan']>;
+  readonly calls?: RecordedTrial['end']['calls'];
   readonly end: Ms;
   readonly events?: readonly TrialEvent[];
   readonly faults?: readonly FaultEvent[];
@@ -63,13 +66,22 @@ export function buildConnectionTrial(trial: LiteralConnectionTrial): RecordedTri
   const nodes = ['server', ...clients].map((id) => ({ id, offset: 0 }));
   const drops = events.flatMap((event) => (event.kind === 'down' ? { ...event, upAt: 0 } : []));
   return buildLiteralTrial(
-    { scenario: buildLiteralScenario({ warmup: 0 }), pattern, nodes, links: [], faultEvents: faults, end },
+    {
+      scenario: buildLiteralScenario({ warmup: 0 }),
+      pattern,
+      nodes,
+      links: [],
+      faultEvents: faults,
+      end,
+      ...trial.plan,
+    },
     {
       end: {
         end,
         how: isInterrupted ? 'interrupted' : 'complete',
         detectorFailures: [],
         ...(early && { early }),
+        ...(trial.calls && { calls: trial.calls }),
       },
       product: { events, drops, plannedCloses } as unknown as NonNullable<RecordedTrial['product']>,
     },

@@ -60,6 +60,11 @@ const SUBSCRIBE: SourceEdit = [
   `${ON_CLOSE}\n socket.once('data', () => { for (const topic of topics) socket.write(topic); });`,
 ];
 
+const LISTEN: readonly SourceEdit[] = [
+  ['let retry;', 'let retry;\n const listeners = [function show() {}];'],
+  [ON_CLOSE, `${ON_CLOSE}\n for (const listener of listeners) socket.on('data', listener);`],
+];
+
 /** The cap and the reset are what the diagnoses advise, so the healthy subject tests their fixes. */
 const CAPPED_DELAY = 'Math.min(60_000, 1000 * 2 ** attempts++)';
 const RESET_BACKOFF = "socket.once('data', () => (attempts = 0));";
@@ -109,13 +114,34 @@ export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
     name: 'listens-once',
     rule: 'steady-calls',
     scenario: 'after-recovery',
-    sharedEdits: [
-      ['let retry;', 'let retry;\n const listeners = [function show() {}];'],
-      [ON_CLOSE, `${ON_CLOSE}\n for (const listener of listeners) socket.on('data', listener);`],
-    ],
+    sharedEdits: LISTEN,
     edits: [['of listeners)', 'of listeners.splice(0))']],
     diagnosis: 'function-stopped',
     line: 'function show()',
+  },
+  {
+    name: 'listens-ever-more',
+    rule: 'steady-calls',
+    scenario: 'after-recovery',
+    sharedEdits: LISTEN,
+    edits: [[ON_CLOSE, `${ON_CLOSE}\n socket.once('connect', () => listeners.push(listeners[0]));`]],
+    diagnosis: 'function-multiplied',
+    line: 'function show()',
+  },
+  {
+    name: 'first-connect',
+    rule: 'no-crash',
+    scenario: {
+      ...withFault({ fault: 'crash', node: 'client', exact: true, for: '1s' }, '5s'),
+      background: [{ fault: 'partition', kind: 'refuse', at: '1500ms', for: '1s' }],
+    },
+    sharedEdits: [
+      ['export function client', 'export async function client'],
+      ['open();\n  return', "open();\n await once(socket, 'connect').catch(Boolean);\n  return"],
+    ],
+    edits: [['.catch(Boolean)', '']],
+    diagnosis: 'first-connect-uncaught',
+    line: undefined,
   },
   {
     name: 'subscribes-ever-more',

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { DEPLOYMENT_CASES } from '../../dev/testing/across-tiers/deployment.ts';
+import { ONE_SEAT_SERVERS } from '../../dev/testing/one-seat-servers.ts';
 import { PLANTED_BUGS } from '../../dev/testing/planted-bugs.ts';
 import { PLANTED_DEFECTS } from '../../dev/testing/planted-defects.ts';
 import { PLANTED_PAGE_BUGS } from '../../dev/testing/planted-page-bugs.ts';
@@ -17,6 +18,7 @@ test('each diagnosis of a connection has a planted bug, and a repair or a twin t
   const repaired = [
     ...[...PLANTED_BUGS, ...PLANTED_PAGE_BUGS].flatMap(({ rule, repair }) => (repair ? rule : [])),
     ...PLANTED_DEFECTS.flatMap(({ diagnosis }) => diagnosis ?? []),
+    ...ONE_SEAT_SERVERS.flatMap(([, , , rules]) => rules),
     ...Object.values(DEPLOYMENT_CASES).flatMap(({ failures }) =>
       failures.map((failure) => failure.split(' ')[1]),
     ),

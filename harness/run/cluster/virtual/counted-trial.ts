@@ -1,5 +1,5 @@
 /** Runs a trial in which calls are counted, and on suspicion a control with the same seed and no faults. */
-import { mkdirSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import {
   type ChangedFunction,
@@ -8,6 +8,7 @@ import {
   listCallWindows,
 } from '../../../base/call-counts.ts';
 import { getSendingNode } from '../../../base/effects.ts';
+import { ensureFolder } from '../../../base/util/files.ts';
 import { readLiveTrial, writeTrialEnd } from '../../../trace/live-trial.ts';
 import { getTestedSystem } from '../connection/tested-system.ts';
 import { CallCounter } from './call-counter.ts';
@@ -31,7 +32,7 @@ export async function runCountedTrial(
   if (suspects.size > 0) {
     const faultEvents = plan.faultEvents.filter(({ effect }) => getSendingNode(effect) !== undefined);
     const controlHost = { ...host, onStep: () => host.onStep(plan.end) };
-    mkdirSync(controlFolder);
+    ensureFolder(controlFolder);
     const { counted: control } = await countCalls(
       new ProgramSimulation({ ...plan, faultEvents }, controlFolder, controlHost),
       ({ functions }) => functions,
