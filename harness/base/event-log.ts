@@ -103,6 +103,8 @@ export type PageAction =
   | { readonly kind: 'pinged-on-offline' }
   /** The browser begins an attempt by itself, as it does for an `EventSource`. */
   | { readonly kind: 'browser-retried' }
+  /** The application has closed its client for good, and its effects are recorded from now on. */
+  | { readonly kind: 'page-closed' }
   | { readonly kind: 'acted-after-close'; readonly effect: EffectAfterClose };
 
 type ProgramEvent = ObservedAction & {
@@ -354,6 +356,7 @@ const SUMMARY_KINDS: ReadonlySet<TrialEvent['kind']> = new Set([
   'close-called',
   'pinged-on-offline',
   'browser-retried',
+  'page-closed',
   'acted-after-close',
   'uncaught-error',
   'counts',

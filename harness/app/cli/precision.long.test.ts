@@ -153,6 +153,8 @@ test('a first connect() that rejects is left to the file, in one finding', async
   const { failures, stdout } = await simulateSource(writePinger({ more }), 'handshake-steps');
   expect(failures.map(listEntries)).toEqual([['client:first-connect-uncaught']]);
   expect(stdout).toContain('an object with type "error"');
+  const stored = 'handshake-steps --known-failures client:crash:object-object';
+  expect(await simulateSource(writePinger({ more }), stored)).toMatchObject({ exitCode: 0 });
 });
 
 test('a client that drops every connection while it is measured gets its line, and `answer` as the alternative', async () => {

@@ -105,7 +105,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
       [SET_DEADLINE, 'const deadline = { refresh() {} };'],
     ],
     rule: 'no-timer',
-    line: 'up(socket, send)',
+    line: 'socket = connect(',
     repair: { advice: 'Set a deadline for every connection', edits: 'undo' },
   },
   {

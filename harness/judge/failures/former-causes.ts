@@ -9,7 +9,11 @@ import { findTimerHelpers, findTimerOnlyFiles } from './timer-helpers.ts';
 export interface FormerCause {
   readonly diagnosis?: Pick<Diagnosis, 'rule'>;
   readonly otherFiles?: readonly string[];
+  readonly crashReason?: string;
 }
+
+/** What 0.7.0 printed for a thrown value that is no `Error`. */
+const FORMER_OBJECT_REASONS = ['Object', 'Event', 'ErrorEvent', 'CloseEvent'].map((tag) => `[object ${tag}]`);
 
 /**
  * Until 0.7.0, the spelling of a timer helper decided whether it was skipped, and so the file and the diagnosis.
@@ -47,4 +51,16 @@ function nameCauses(finding: FormerFinding | undefined, locator: SourceLocator):
 function nameCause({ diagnosis, call, otherCalls = [] }: FormerFinding, locator: SourceLocator): FormerCause {
   const otherFiles = [call, ...otherCalls].flatMap((any) => locator.locate(any)?.file ?? []);
   return { ...(diagnosis && { diagnosis }), otherFiles };
+}
+
+/** For a crash without a stack, which is what a thrown object or event causes. */
+export function withFormerObjectReasons(
+  log: EventLog,
+  causes: readonly FormerCause[],
+): readonly FormerCause[] {
+  if (!log.events.some(({ kind }) => kind === 'uncaught-error')) return causes;
+  return causes.flatMap((cause) => [
+    cause,
+    ...FORMER_OBJECT_REASONS.map((crashReason) => ({ ...cause, crashReason })),
+  ]);
 }

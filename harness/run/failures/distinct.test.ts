@@ -61,8 +61,9 @@ test('the most serious failure comes first, and one on a slow link after all oth
   const failures = [
     failure('warning', 'error', { level: 'warn' }),
     failure('slow-upload', 'false-positive', { isOnSlowLink: true }),
-    failure('stale', 'false-positive'),
     failure('leak', 'defect'),
+    failure('stale', 'false-positive'),
+    failure('twice', 'defect', { symptom: { kind: 'defect', defect: 'duplicate-connection' } }),
     failure('gone', 'no-recovery'),
     failure('silent', 'missed-detection'),
     failure('crash', 'error'),

@@ -68,6 +68,7 @@ const LATER_EVENT_KINDS: readonly TrialEvent['kind'][] = [
   'opening-messages',
   'dropped-in-silence',
   'closed-first',
+  'page-closed',
   'opaque-traffic',
   'pinged-on-offline',
   'browser-retried',

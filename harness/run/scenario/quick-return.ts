@@ -44,8 +44,8 @@ function adaptPhase(phase: Phase): Phase {
   const faults = phase.faults.filter((spec) => spec['idle'] === undefined);
   if (faults.some(({ fault }) => fault === 'forget'))
     return { ...phase, for: ABSENCE_MS, faults: [...faults, VANISH] };
-  const expect = phase.expect.map((entry) =>
-    entry.trusted ? { ...entry, trusted: { ...entry.trusted, within: MAX_RETURN_MS } } : entry,
+  const warnings = phase.expect.flatMap(({ trusted }) =>
+    trusted ? { trusted: { ...trusted, within: MAX_RETURN_MS }, level: 'warn' as const } : [],
   );
-  return { ...phase, faults, expect };
+  return { ...phase, faults, expect: [...phase.expect, ...warnings] };
 }

@@ -3,7 +3,7 @@ import { type ChangedFunction, findCallChange } from '../../../base/call-counts.
 import type { Symptom } from '../../../base/result/failure.ts';
 import { formatList } from '../../../base/util/text.ts';
 import { formatLength } from '../../scoring/trial-wording.ts';
-import { listFirings } from '../log-index.ts';
+import { getSite, listFirings } from '../log-index.ts';
 import { referToOpening } from './drop.ts';
 import type { RuleContext, RuleFinding } from './rule.ts';
 
@@ -19,6 +19,9 @@ const DIAGNOSES = {
     fix: 'Add each listener or timer once, or remove the old one before a new connection adds its own.',
   },
 } as const;
+
+const SERVER_FIX =
+  'This function is the server’s. Let the client send each subscription once on every connection.';
 
 /** @param ofTimers what the rules on leaked timers and stopped heartbeats find in this trial */
 export function explainChangedCalls(
@@ -39,7 +42,10 @@ export function explainChangedCalls(
   const unexplained = preferred.filter(
     (any) => !ofTimers.some((finding) => followsTimer(context, any, finding, at - since)),
   );
-  const chosen = unexplained.find(({ location }) => location?.file === openingFile) ?? unexplained[0];
+  const chosen =
+    unexplained.find(({ location }) => location?.file === openingFile) ??
+    unexplained.find((any) => !isInServer(context, any)) ??
+    unexplained[0];
   if (!chosen) return ofTimers[0];
 
   const { rule, effect, fix } = DIAGNOSES[findCallChange(chosen.calls)!];
@@ -49,7 +55,7 @@ export function explainChangedCalls(
       rule,
       cause: `After a reconnect, ${chosen.name === '' ? 'a function' : `${chosen.name}()`} ${effect}.`,
       evidence: `In ${formatLength(at - since)}, it ran ${first} times on the first connection, and ${formatList(later.map(String))} times on the later ones. In a control without faults, it stayed steady.`,
-      fix,
+      fix: isInServer(context, chosen) ? SERVER_FIX : fix,
     },
     events: [up],
     call: { site: undefined, frame: chosen.frame },
@@ -70,4 +76,11 @@ function followsTimer(
     findCallChange(calls) === change &&
     Math.abs(calls[0]! - window / timer.set.delay) <= 1
   );
+}
+
+/** Calls are counted for both ends together, so only the stacks of the log tell whose a file is. */
+function isInServer({ index: { log } }: RuleContext, { frame }: ChangedFunction): boolean {
+  const isInFile = log.sites.map(({ frames }) => frames.some(({ file }) => file === frame.file));
+  const events = log.events.filter((event) => isInFile[getSite(event) ?? -1]);
+  return events.length > 0 && events.every((event) => 'node' in event && event.node === 'server');
 }

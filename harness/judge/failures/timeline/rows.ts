@@ -256,6 +256,7 @@ export class RowBuilder {
       case 'goodbye':
       case 'dropped-in-silence':
       case 'closed-first':
+      case 'page-closed':
       case 'opaque-traffic':
       case 'client-rejected':
       case 'pinged-on-offline':

@@ -2,7 +2,7 @@
 import { getClosedNode, getGracePeriod, targetsLinks } from '../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import { EFFECTS_AFTER_CLOSE } from '../../../base/result/defects.ts';
-import { isInVirtualTime, isPageSystem } from '../../../base/subject.ts';
+import { isInVirtualTime } from '../../../base/subject.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import { hidesRefusedAttempts } from '../real-systems/command-caveats.ts';
@@ -102,7 +102,8 @@ function judgeExit(history: ConnectionHistory, node: NodeId, { from, effect }: I
   const wasKilled = until - from >= grace;
   const idleFrom = findLastClosing(history, node, { from, until });
   const isIdleTooLong = idleFrom !== undefined && until - idleFrom > GRACE_MS;
-  const isPage = node !== 'server' && isPageSystem(history.trial.plan.pattern);
+  // The traces of 0.7.0 lack this event and the effects, so their pages are still judged as processes.
+  const isPage = history.list('page-closed', node).length > 0;
   if (isPage && !hasSocket(history, node, wasKilled ? from + grace - 1 : until))
     return judgePageEffects(history, node, { from, until });
   if (exitedAt === undefined || wasKilled) {
@@ -124,9 +125,7 @@ function judgePageEffects(history: ConnectionHistory, node: NodeId, { from, unti
   const action = history.list('acted-after-close', node).find(({ at }) => restsFrom < at && at <= until);
   if (!action) {
     const isOver = findExit(history, node, from) !== undefined;
-    return isOver || until - restsFrom >= Math.min(history.interval, MAX_CLOSING_TIME_MS)
-      ? RULE_HELD
-      : notJudged('still-closing');
+    return isOver || until - restsFrom >= history.interval ? RULE_HELD : notJudged('still-closing');
   }
   const description = `${nameNode(node)} ${EFFECTS_AFTER_CLOSE[action.effect]} ${formatLength(action.at - from)} after close()`;
   return history.reportDefect('alive-after-close', node, { from, until: action.at }, description);

@@ -11,12 +11,14 @@ const MAX_PROBE_LIFE_MS: Ms = 100;
 /** A socket that has opened, and may still turn out to be a probe. */
 export interface OpenedSocket {
   onUsed(): void;
-  onClosed(): void;
+  onClosed(by: 'owner' | 'other'): void;
 }
 
 export class OtherHostFilter {
   readonly #hostBySocket = new WeakMap<object, string>();
-  /** The host of the first WebSocket, and those on which one was used. */
+  /** Counts as the server, unless its first WebSocket turns out to be a probe. */
+  #firstHost: { readonly name: string; isProbed: boolean } | undefined;
+  /** The hosts on which a WebSocket was used, or stayed open. */
   readonly #serverHosts = new Set<string>();
 
   constructor() {
@@ -43,6 +45,9 @@ export class OtherHostFilter {
       reportUp();
       return undefined;
     }
+    const first = this.#firstHost!;
+    const isPresumed = host === first.name && !(first.isProbed && this.#serverHosts.size > 0);
+    if (isPresumed) reportUp();
     let isDecided = false;
     const decide = (): void => {
       isDecided = true;
@@ -52,14 +57,18 @@ export class OtherHostFilter {
       if (isDecided) return;
       decide();
       this.#serverHosts.add(host);
-      reportUp();
+      if (!isPresumed) reportUp();
     };
     const cancelTimer = setBrowserTimer(onUsed, MAX_PROBE_LIFE_MS);
-    return { onUsed, onClosed: decide };
+    const onClosed = (by: 'owner' | 'other'): void => {
+      first.isProbed ||= isPresumed && !isDecided && by === 'owner';
+      decide();
+    };
+    return { onUsed, onClosed };
   }
 
   #addHandshake(socket: Socket, host: string): void {
     this.#hostBySocket.set(socket, host);
-    if (this.#serverHosts.size === 0) this.#serverHosts.add(host);
+    this.#firstHost ??= { name: host, isProbed: false };
   }
 }

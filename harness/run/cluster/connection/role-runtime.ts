@@ -105,7 +105,7 @@ export class RoleRuntime {
     if (role === 'server') await returned;
     else
       returned.catch((thrown: unknown) => {
-        this.#platform.onAction({ kind: 'client-rejected' });
+        if (!isProgrammingError(thrown)) this.#platform.onAction({ kind: 'client-rejected' });
         this.#platform.onFailure(thrown);
       });
   }
@@ -206,4 +206,9 @@ export class RoleRuntime {
 /** An Express app and a request handler are functions too, but have properties or several parameters. */
 function isCloseFunction(value: unknown): value is () => unknown {
   return typeof value === 'function' && value.length <= 1 && Object.keys(value).length === 0;
+}
+
+/** No `catch` is the right fix for these. `fetch()` reports a network error as a `TypeError` too. */
+function isProgrammingError(thrown: unknown): boolean {
+  return thrown instanceof ReferenceError || (thrown instanceof TypeError && !/fetch/i.test(thrown.message));
 }

@@ -62,9 +62,10 @@ export class PageActivity {
   }
 
   /** Notes that a timer is pending again after it has fired. */
-  recordRepeat({ socketUses, startedAt, lastUsedAt }: TimerChain): void {
+  recordRepeat({ delay, socketUses, startedAt, lastUsedAt }: TimerChain): void {
     if (!this.#closed || socketUses === 0) return;
-    const period = (lastUsedAt - startedAt) / socketUses;
+    // One message of a fast timer, such as that of an outbox, shows no rhythm.
+    const period = socketUses === 1 ? delay : (lastUsedAt - startedAt) / socketUses;
     if (period * MAX_SENDS_PER_INTERVAL >= this.#closed.heartbeatInterval)
       this.#reportEffect('heartbeat-timer');
   }
@@ -94,6 +95,7 @@ export class PageActivity {
   recordClose(heartbeatInterval: Ms): void {
     this.beginCallback('other');
     this.#closed = { heartbeatInterval };
+    this.report({ kind: 'page-closed' });
   }
 
   #reportEffect(effect: EffectAfterClose): void {
