@@ -36,6 +36,13 @@ const NO_PING_NOTICE: RoleNotice = {
   advice: 'if your code waits for a first message, export that as `greeting`',
 };
 
+const UNSEEN_TIMEOUT_NOTICE: RoleNotice = {
+  id: 'no-ping',
+  message:
+    'the client gets your `heartbeat`, but no timeout of its own was seen, so the scenarios that need one are skipped',
+  advice: 'if it has one, TCP keepalive may have acted first: export `settings`',
+};
+
 const HIDDEN_HEARTBEAT_NOTICE: RoleNotice = {
   id: 'no-ping',
   message:
@@ -62,6 +69,7 @@ export function createSettingsNotice({
 }: ConnectionSetup): RoleNotice | undefined {
   const lacksPing = measured ? measured.kind === 'no-ping' : protocol?.expectsHeartbeats === false;
   if (lacksPing && protocol?.hasHiddenHeartbeat && environment === 'browser') return HIDDEN_HEARTBEAT_NOTICE;
+  if (lacksPing && measured && protocol?.heartbeatInterval !== undefined) return UNSEEN_TIMEOUT_NOTICE;
   if (measured) return createMeasuredNotice(measured);
   return lacksPing && protocol?.heartbeatInterval === undefined ? NO_PING_NOTICE : undefined;
 }

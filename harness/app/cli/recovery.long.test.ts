@@ -83,7 +83,7 @@ test.each([
     export const heartbeat = { message: ${JSON.stringify(message)}, interval: '30s' };
     export const client = () => void new EventSource('/events');`;
   const { stdout } = await simulateSource(source, 'idle');
-  expect([/cannot see your/.test(stdout), /no ping seen/.test(stdout)]).toEqual([isHidden, !isHidden]);
+  expect([/cannot see your/.test(stdout), /client gets your/.test(stdout)]).toEqual([isHidden, !isHidden]);
 });
 
 test.each([

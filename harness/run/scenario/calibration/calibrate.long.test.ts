@@ -27,7 +27,7 @@ test('a client alone is measured, observed and answered, and the output says so'
 test('a client that never gives up is told so, and fails silent', async () => {
   const cwd = writeShortFile(withFeed('timeout: Infinity'));
   const { exitCode, stderr } = await simulate(cwd, 'silent');
-  expect(stderr).toContain('the client pings every 25 s, and never gives up');
+  expect(stderr).toContain('the client pings every 25 s, and had not given up when TCP ended');
   expect(exitCode).toBe(1);
   expect(readLatestResult(cwd).failures[0].diagnosis.rule).toBe('unanswered-heartbeats');
 });
