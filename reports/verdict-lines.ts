@@ -17,7 +17,7 @@ function listLines(ended: EndedScenario): string[] {
   // The report gives each reason once, with all its scenarios.
   if (ended.kind === 'skipped') return [`SKIPPED  ${title}`];
   const { scenario, failures, policy } = ended;
-  const { verdict, check, loss } = judgeScenario(scenario, policy);
+  const { verdict, check, loss, guess } = judgeScenario(scenario, policy);
   const headlines = failures
     .filter(({ level }) => level === 'fail' || verdict === 'WARNING')
     .map((failure) => ({
@@ -28,7 +28,7 @@ function listLines(ended: EndedScenario): string[] {
     }));
   // The user has seen the details of a known failure before.
   const describe = verdict === 'KNOWN' ? ({ condition }: CheckResult) => condition : describeCheckReason;
-  const reason = check ? describe(check) : scenario.invalid[0];
+  const reason = check ? describe(check) : (scenario.invalid[0] ?? guess);
   const own = { verdict, text: reason === undefined ? title : `${title}: ${reason.split('\n', 1)[0]}` };
   const losses = loss === undefined ? [] : [{ verdict: 'WARNING', text: `${title}: ${loss}` }];
   const isStated =

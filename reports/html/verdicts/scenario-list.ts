@@ -28,10 +28,10 @@ ${await renderHtmlBlocks(buildSkippedScenarioBlocks(result))}</div>`;
 }
 
 async function renderRow(judged: ScenarioVerdict, result: Result): Promise<Html> {
-  const { scenario, loss } = judged;
+  const { scenario, loss, guess } = judged;
   const [failure] = listFailuresOfScenario(result, scenario);
   const reason = failure ? describeFailure(failure, judged) : describeReason(judged);
-  const problem = [loss, reason].filter((text) => text !== undefined).join(' ');
+  const problem = [loss, guess, reason].filter((text) => text !== undefined).join(' ');
   const hasDetections = isSingleConnectionRun(result) && !isChaosRun(result);
   const detections = hasDetections ? buildDetectionTimeTable({ ...result, scenarios: [scenario] }) : [];
   const metrics = buildScenarioBlocks(result, scenario).filter(({ kind }) => kind !== 'chart');

@@ -1,5 +1,6 @@
 /** Runs a registry with workers, and a primary with a standby, in virtual time. */
 import { expect, test } from 'vitest';
+import { formatVerdictHeadline, listScenarioVerdicts } from '../../../../reports/scenario-verdicts.ts';
 import { buildReliabilityNotes } from '../../../../reports/trust.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { writeClusterDefinition } from '../../../dev/testing/virtual-cluster/define.ts';
@@ -61,6 +62,9 @@ test.each([
   const scenario = ['a', 'b'].map((name) => ({ name, warmup: '1s', duration: '2s' }));
   const { json } = await run({ system, scenario, simulate: true, trials: 1, jobs: 1 });
   expect(buildReliabilityNotes(json).filter((note) => note.includes('hub'))).toEqual(expected);
+  const isGuessed = expected.length > 0;
+  expect(listScenarioVerdicts(json)[0]!.verdict).toBe(isGuessed ? 'WARNING' : 'PASS');
+  expect(formatVerdictHeadline(json).includes('`run.judges`')).toBe(isGuessed);
 });
 
 test('a standby must take over from its primary', async () => {
