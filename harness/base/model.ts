@@ -887,6 +887,7 @@ const LEADERSHIP_RULE_NAMES = [
   'one-leader-per-term',
   'majority-elected',
   'leader-agreed',
+  'leader-steps-down',
 ] as const;
 
 /** A rule on the leaders of a cluster that declares `leads`. It holds in every scenario. */

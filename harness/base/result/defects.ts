@@ -8,6 +8,7 @@ export const DEFECT_TEXTS = {
   'several-leaders': 'several leaders',
   'shared-term': 'wins a term that is taken',
   'minority-election': 'elected without a majority',
+  'isolated-leader': 'still leads without a majority',
   'disputed-leader': 'names another leader',
   'forgotten-peer': 'has not found its peer again',
   'duplicate-connection': 'has one connection too many',

@@ -1,7 +1,8 @@
 /** Finds the cause of a cluster's symptom in the event log. As for connections, each rule needs proof. */
 import type { Symptom } from '../../../base/result/failure.ts';
+import { diagnoseFailedBootstrap } from './bootstrap.ts';
 import { diagnoseDisputedLeader, diagnoseMinorityElection, diagnoseSharedTerm } from './election-safety.ts';
-import { diagnoseNeedlessElection, diagnoseTwoLeaders } from './elections.ts';
+import { diagnoseIsolatedLeader, diagnoseNeedlessElection, diagnoseTwoLeaders } from './elections.ts';
 import { diagnoseExit } from './exit.ts';
 import { diagnoseMissingOwner, diagnoseTwoOwners } from './leases.ts';
 import { diagnoseFalseSuspicion, diagnoseLastingSuspicion, diagnoseMissingSuspicion } from './membership.ts';
@@ -33,14 +34,24 @@ function diagnoseBehaviour(context: ClusterContext, symptom: Symptom): ClusterFi
   const hasStore = context.stores.length > 0;
   if (symptom.defect === 'shared-term') return diagnoseSharedTerm(context, symptom);
   if (symptom.defect === 'minority-election') return diagnoseMinorityElection(context, symptom);
+  if (symptom.defect === 'isolated-leader') return diagnoseIsolatedLeader(context, symptom);
   if (symptom.defect === 'disputed-leader') return diagnoseDisputedLeader(context, symptom);
   if (symptom.defect === 'needless-election') return diagnoseNeedlessElection(context, symptom);
-  if (symptom.defect === 'no-leader')
-    return hasStore ? diagnoseMissingOwner(context, symptom) : diagnoseMissingLeader(context, symptom);
+  if (symptom.defect === 'no-leader') return diagnoseVacancy(context, symptom);
   const rivals = symptom.defect === 'several-leaders' ? findRivals(context.history, symptom) : undefined;
   if (!rivals) return undefined;
   const finding =
     diagnoseShutdown(context, rivals) ??
     (hasStore ? diagnoseTwoOwners(context, rivals) : diagnoseTwoLeaders(context, rivals));
   return finding ?? { events: [rivals.first.began, rivals.second.began] };
+}
+
+function diagnoseVacancy(context: ClusterContext, symptom: Symptom): ClusterFinding | undefined {
+  const hasStore = context.stores.length > 0;
+  const general = hasStore ? diagnoseMissingOwner(context, symptom) : diagnoseMissingLeader(context, symptom);
+  const bootstrap = diagnoseFailedBootstrap(context, symptom);
+  if (!bootstrap) return general;
+  const formerCauses = [general?.diagnosis ? { diagnosis: { rule: general.diagnosis.rule } } : {}];
+  if (general?.formerRule) formerCauses.push({ diagnosis: { rule: general.formerRule } });
+  return { ...bootstrap, formerCauses };
 }

@@ -136,6 +136,25 @@ function explainIgnoredRival(
   };
 }
 
+/** The cause differs from `no-step-down`, so that accepting this warning hides no lasting split brain. */
+export function diagnoseIsolatedLeader(
+  context: ClusterContext,
+  { node, peer, since, at }: Symptom,
+): ClusterFinding {
+  const { history } = context;
+  const term = history.findTerm(node, { from: since, until: at });
+  const successor = history.findTerm(peer, { from: since, until: at });
+  return {
+    diagnosis: {
+      rule: 'leads-without-majority',
+      cause: 'An isolated leader keeps leading beside its successor.',
+      evidence: `${node} had heard no majority since ${formatClusterTime(context, since)}, and both ${node} and ${peer} led at ${formatClusterTime(context, at)}. That is safe if all that a leader does needs a majority.`,
+      fix: 'If a leader runs jobs or serves reads alone, let it step down when no majority answers.',
+    },
+    events: [term?.began, history.findBarrier(node, peer, at)?.began, successor?.began, term?.ended],
+  };
+}
+
 export function diagnoseNeedlessElection(
   context: ClusterContext,
   { node, peer, at }: Symptom,

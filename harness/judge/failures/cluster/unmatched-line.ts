@@ -65,6 +65,8 @@ function findMissingEvent({ history, stores }: ClusterContext, symptom: Symptom)
     const candidates = index.log.nodes.filter((other) => !stores.includes(other));
     return { kind: 'leads', senders: candidates.map((other) => ({ node: other, after: -Infinity })) };
   }
+  if (symptom.defect === 'isolated-leader')
+    return { kind: 'steps-down', senders: [{ node, after: faultAt }] };
   if (symptom.defect !== 'several-leaders') return undefined;
   const terms = [node, peer].flatMap((leader) => history.findTerm(leader, { from: since, until: at }) ?? []);
   const senders = terms.map((term) => ({ node: term.node, after: Math.max(faultAt, term.from) }));

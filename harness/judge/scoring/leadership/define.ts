@@ -1,4 +1,4 @@
-/** Defines a rule that holds in every scenario for a cluster that declares `leads`. */
+/** Defines a rule for a cluster that declares `leads`. */
 import { getWallClockStep } from '../../../base/effects.ts';
 import { isChaosRule, type LeadershipRule, type Ms } from '../../../base/model.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
@@ -28,21 +28,27 @@ interface LeadershipRuleOptions
   readonly demands: Partial<Record<'election' | 'lease', (limit: string) => string>>;
   /** The group that a pattern in `leads` must have for the rule to apply. */
   readonly needsGroup?: LeadsGroup;
+  /** Default: `fail`. */
+  readonly level?: RuleDefinition['level'];
+  /** Limits the rule to some scenarios. */
+  readonly appliesTo?: (subject: RuleSubject) => boolean;
   readonly judge: (input: LeadershipInput) => RuleOutcome;
 }
 
 export function defineLeadershipRule({
   demands,
   needsGroup,
+  level = 'fail',
+  appliesTo = () => true,
   judge,
   ...shared
 }: LeadershipRuleOptions): RuleDefinition<LeadershipRule> {
   return {
     ...shared,
     family: 'leadership',
-    level: 'fail',
+    level,
     shown: 'if-violated',
-    plan: (subject) => planLeadershipRule(demands, needsGroup, subject),
+    plan: (subject) => (appliesTo(subject) ? planLeadershipRule(demands, needsGroup, subject) : undefined),
     judge: ({ within, holdsDuringClockSteps }, { trial: recorded, until }) => {
       const log = recorded.product?.leadership;
       if (!log) return notJudged('not-recorded');

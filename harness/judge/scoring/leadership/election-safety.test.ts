@@ -63,6 +63,22 @@ describe('majority-elected', () => {
   });
 });
 
+describe('leader-steps-down', () => {
+  const isolation = impair('n1', 1000, 2000);
+  const freeze = buildTestFaultEvent({ kind: 'paused', node: 'n1' }, 1000, 2000);
+  const takeover = announce('n2', 1200);
+  test.for([
+    ['a step-down at the limit', isolation, [takeover, stepDown('n1', 1400)], 'held'],
+    ['a step-down after it', isolation, [takeover, stepDown('n1', 1401)], 'violated'],
+    ['a leader that nobody replaces', isolation, [], 'no-successor'],
+    ['an isolation that ends at the limit', impair('n1', 1000, 1400), [takeover], 'no-isolated-leader'],
+    ['a frozen leader', freeze, [takeover], 'no-isolated-leader'],
+    ['an isolated follower', impair('n3', 1000, 2000), [], 'no-isolated-leader'],
+  ] as const)('%s', ([, fault, events, outcome]) => {
+    expect(judge('leader-steps-down', [fault], [announce('n1', 0), ...events])).toBe(outcome);
+  });
+});
+
 describe('leader-agreed', () => {
   test.for([
     ['a follower that learns of the change', [], 1200, [announce('n3', 1300, 'n2')], 'held'],

@@ -10,6 +10,7 @@ import { getActualScoredSpans } from '../truth.ts';
 import { listLeaderChanges } from './elections.ts';
 import { findElectorateSpans, findLeaderlessSpans } from './electorate.ts';
 import { type KeyLog, splitByKey } from './keys.ts';
+import { addOwnerCuts, countOwnerCuts, type OwnerCuts } from './owner-cuts.ts';
 import { findOwnerOverlap, findRunningTerms } from './owners.ts';
 import { getStores } from './store-access.ts';
 import { findOverlaps, findOwnTerms, findPossibleTerms } from './terms.ts';
@@ -23,6 +24,7 @@ export interface LeadershipEvidence {
   readonly longestVacancy: Ms | undefined;
   /** The longest overlap of two owners that a stall of the host could explain, or 0. */
   readonly longestDoubtfulOverlap: Ms;
+  readonly ownerCuts?: OwnerCuts | undefined;
   /** The scored changes of leader. */
   readonly elections: number;
   readonly needlessElections: number;
@@ -54,9 +56,10 @@ export function hasUnexplainedSilence(leadership: LeadershipEvidence | undefined
 export function collectLeadershipEvidence(trial: RecordedTrial): LeadershipEvidence | undefined {
   const log = trial.product?.leadership;
   if (!log) return undefined;
-  return splitByKey(log)
+  const ofKeys = splitByKey(log)
     .map((own) => collectKeyEvidence(trial, own))
     .reduce<LeadershipEvidence | undefined>(mergeLeadershipEvidence, undefined);
+  return ofKeys && { ...ofKeys, ownerCuts: countOwnerCuts(trial) };
 }
 
 function collectKeyEvidence(trial: RecordedTrial, log: KeyLog): LeadershipEvidence {
@@ -93,6 +96,7 @@ export function mergeLeadershipEvidence(
     longestFailedElection: Math.max(a.longestFailedElection, b.longestFailedElection),
     longestVacancy: selectLonger(a.longestVacancy, b.longestVacancy),
     longestDoubtfulOverlap: Math.max(a.longestDoubtfulOverlap, b.longestDoubtfulOverlap),
+    ownerCuts: addOwnerCuts(a.ownerCuts, b.ownerCuts),
     elections: a.elections + b.elections,
     needlessElections: a.needlessElections + b.needlessElections,
     hasAnnouncement: a.hasAnnouncement || b.hasAnnouncement,

@@ -336,3 +336,14 @@ describe('needless elections', () => {
     expect(collectLeadershipEvidence(trial)!.needlessElections).toBe(1);
   });
 });
+
+test.for([
+  { lostAt: 999, untested: 2, kind: 'not-judged' },
+  { lostAt: 1000, untested: 1, kind: 'held' },
+  { lostAt: 2100, untested: 0, kind: 'held' },
+])('a lease that is lost at $lostAt ms leaves $untested cuts untested', ({ lostAt, untested, kind }) => {
+  const cuts = [1000, 2000].map((at) => ({ ...impair('n2', at, at + 200), leaderInsteadOf: 'n2' }));
+  const trial = buildTrial(cuts, [stepDown('n2', lostAt)]);
+  expect(collectLeadershipEvidence(trial)!.ownerCuts).toEqual({ aimed: 2, untested });
+  expect(judgeEventRule({ name: 'single-owner', within: ALLOWANCE_MS }, trial).kind).toBe(kind);
+});

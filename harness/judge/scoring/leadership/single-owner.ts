@@ -5,6 +5,7 @@ import { formatList } from '../../../base/util/text.ts';
 import type { RuleDefinition } from '../rules/definition.ts';
 import { notJudged, RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
 import { defineLeadershipRule, formatLeadershipTime, type LeadershipInput } from './define.ts';
+import { countOwnerCuts, warnOfUntestedCuts } from './owner-cuts.ts';
 import { findOwnerOverlap } from './owners.ts';
 
 export const SINGLE_OWNER_RULE: RuleDefinition<LeadershipRule> = defineLeadershipRule({
@@ -12,13 +13,17 @@ export const SINGLE_OWNER_RULE: RuleDefinition<LeadershipRule> = defineLeadershi
   scenario: 'leader-freeze',
   isSafetyRule: true,
   judge: judgeSingleOwner,
+  warn: (_, { leadership, row }) => warnOfUntestedCuts(leadership?.ownerCuts, row),
 });
 
 function judgeSingleOwner({ trial, recorded, log }: LeadershipInput): RuleOutcome {
   if (log.stepDowns === 'unknown') return notJudged('no-step-down-pattern');
   if (log.events.every(({ kind }) => kind !== 'announced')) return notJudged('no-announcement');
   const overlap = findOwnerOverlap(trial, log);
-  if (overlap.kind === 'none') return RULE_HELD;
+  if (overlap.kind === 'none') {
+    const cuts = countOwnerCuts(trial);
+    return cuts && cuts.untested === cuts.aimed ? notJudged('no-owner-at-cut') : RULE_HELD;
+  }
   if (overlap.kind !== 'proven') {
     // The reason must agree with the warning `doubtful-overlap`.
     const isDoubtful = findOwnerOverlap(recorded, log).kind === 'doubtful';

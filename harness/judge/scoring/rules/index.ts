@@ -21,6 +21,7 @@ import { STEADY_CALLS_RULE } from '../connection-rules/steady-calls.ts';
 import { IDLE_TRAFFIC_RULE } from '../connection-rules/traffic.ts';
 import { LEADER_AGREED_RULE } from '../leadership/leader-agreed.ts';
 import { LEADER_ELECTED_RULE } from '../leadership/leader-elected.ts';
+import { LEADER_STEPS_DOWN_RULE } from '../leadership/leader-steps-down.ts';
 import { MAJORITY_ELECTED_RULE } from '../leadership/majority-elected.ts';
 import { ONE_LEADER_PER_TERM_RULE } from '../leadership/one-leader-per-term.ts';
 import { SINGLE_LEADER_RULE } from '../leadership/single-leader.ts';
@@ -56,6 +57,7 @@ const RULES: { readonly [Rule in TrialRule as Rule['name']]: RuleDefinition<Rule
   'one-leader-per-term': ONE_LEADER_PER_TERM_RULE,
   'majority-elected': MAJORITY_ELECTED_RULE,
   'leader-agreed': LEADER_AGREED_RULE,
+  'leader-steps-down': LEADER_STEPS_DOWN_RULE,
   'suspicion-ends': SUSPICION_ENDS_RULE,
 };
 

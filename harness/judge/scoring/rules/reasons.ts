@@ -18,6 +18,9 @@ const UNCODED_REASON_TEXTS = {
   'early-minority-election':
     'a node was elected without a majority, but less than the limit after it had one',
   'no-lasting-minority': 'no node lacked a majority for as long as the limit',
+  'no-successor': 'no other node took over from the leader that lacked a majority',
+  'no-isolated-leader': 'no leader lacked a majority for as long as the limit',
+  'no-owner-at-cut': 'nobody owned the lease when the cuts began',
   'no-settled-views':
     'no two connected nodes had named a leader for as long as the limit when the trial ended',
   'no-announcement': 'no log line matched a `leads` pattern',
