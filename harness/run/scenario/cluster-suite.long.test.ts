@@ -11,7 +11,7 @@ import { type RunOptions, run } from '../../index.ts';
 import { findSuite } from './find.ts';
 
 /** The scenarios that are left out for a cluster without a store or a fixed coordinator. */
-const NEEDS_STORE = /^(store-|coordinator-|owner-|slow-then-cut)/;
+const NEEDS_STORE = /^(store-|coordinator-|owner-|outage-|slow-then-cut|lag-then-cut)/;
 
 async function simulate(options: RunOptions): Promise<Result> {
   const { json } = await run({
@@ -32,17 +32,22 @@ function listChecks({ scenarios }: Result): string[] {
   );
 }
 
+function listUnpassedChecks(result: Result): string[] {
+  return listChecks(result).filter((check) => !check.endsWith('pass'));
+}
+
 test('the suite passes a correct cluster, and leaves time to judge its leadership', async () => {
-  const system = writeElectingClusterDefinition('', 'logged');
+  const system = writeElectingClusterDefinition('quorum', 'logged');
   const result = await simulate({ suite: 'cluster', system });
   const checks = listChecks(result);
   expect(checks.filter((check) => !check.endsWith('pass'))).toEqual([]);
   expect(checks).toEqual(
     expect.arrayContaining([
-      'healthy: cluster-idle/false_positives: pass',
-      'healthy: cluster-idle/needless_elections: pass',
-      'healthy: leader-freeze/detection@frozen: pass',
-      'healthy: lasting-isolation/detection@isolated: pass',
+      'quorum: cluster-idle/false_positives: pass',
+      'quorum: cluster-idle/needless_elections: pass',
+      'quorum: leader-freeze/detection@frozen: pass',
+      'quorum: lasting-isolation/detection@isolated: pass',
+      'quorum: leader-isolation/leader-steps-down: pass',
     ]),
   );
   const { scenarios } = await findSuite('cluster');
@@ -67,6 +72,50 @@ test('a lease that counts from the reply fails when slow replies end in a cut', 
   const checks = listChecks(await simulate({ scenario: 'slow-then-cut', system }));
   expect(checks.filter((check) => !check.endsWith('pass'))).toEqual([
     'from-reply: slow-then-cut/single-owner: fail',
+  ]);
+});
+
+test('a request timeout leaves the cuts after long delays untested, and short delays find the bug', async () => {
+  const system = [writeLeaseDefinition('impatient'), writeLeaseDefinition('impatient-from-reply')];
+  const result = await simulate({ scenario: ['slow-then-cut', 'lag-then-cut'], system });
+  expect(listUnpassedChecks(result)).toEqual(['impatient-from-reply: lag-then-cut/single-owner: fail']);
+  expect(listChecks(result)).not.toContain('impatient: slow-then-cut/single-owner: pass');
+  const untested = result.scenarios.filter(({ warnings }) =>
+    warnings.some(({ id }) => id === 'untested-cut'),
+  );
+  expect(untested.map(({ name }) => name)).toEqual(['slow-then-cut']);
+});
+
+test.for([
+  ['outage-then-crash', 'gives-up-late'],
+  ['isolation-then-crash', 'gives-up'],
+  ['second-failover', 'owns-once'],
+] as const)('%s fails a candidate that %s, but not one that backs off', async ([scenario, bug]) => {
+  const system = [writeLeaseDefinition('backs-off'), writeLeaseDefinition(bug)];
+  const result = await simulate({ scenario, system });
+  expect(listUnpassedChecks(result)).toEqual([`${bug}: ${scenario}/leader-elected: fail`]);
+});
+
+test('a cluster that cannot restart as a whole fails, and is told how to accept that', async () => {
+  const system = writeElectingClusterDefinition('only-joins', 'logged');
+  const result = await simulate({ scenario: 'all-down', system });
+  expect(listUnpassedChecks(result)).toEqual(['only-joins: all-down/leader-elected: fail']);
+  const { diagnosis, checks } = result.failures![0]!;
+  expect(diagnosis!.fix).toContain(`--known-failures ${checks[0]!.causes![0]}`);
+
+  const knownFailures = ['cluster:no-leader:all-down'];
+  const withFormerEntry = await simulate({ scenario: 'all-down', system, knownFailures });
+  expect(withFormerEntry.scenarios[0]!.checks.filter(({ known }) => known)).toHaveLength(1);
+});
+
+test.for([
+  { failOnWarnings: [], level: 'warn' },
+  { failOnWarnings: ['leader-steps-down'], level: 'fail' },
+])('an isolated leader that keeps leading has the level $level', async ({ failOnWarnings, level }) => {
+  const system = writeElectingClusterDefinition('', 'logged');
+  const { failures } = await simulate({ scenario: 'leader-isolation', system, failOnWarnings });
+  expect(failures).toMatchObject([
+    { level, symptom: { defect: 'isolated-leader' }, diagnosis: { rule: 'leads-without-majority' } },
   ]);
 });
 

@@ -12,6 +12,12 @@ export function writeLeaseDefinition(
     | 'never-retries'
     | 'forgets'
     | 'from-reply'
+    | 'impatient'
+    | 'impatient-from-reply'
+    | 'gives-up'
+    | 'gives-up-late'
+    | 'owns-once'
+    | 'backs-off'
     | 'wall-clock'
     | 'works-on',
 ): string {

@@ -2,9 +2,11 @@
  * A node that sends UDP heartbeats, and leads while it has the lowest name among the nodes that it trusts.
  * With BUG=no-reelection, only n1 ever leads. With BUG=all-lead, every node leads. With BUG=never-yields, a
  * leader never steps down. With BUG=wall-clock, a node takes over only if `Date` shows that it has waited.
+ * With BUG=quorum, which is correct, a node leads only while it trusts a majority. With BUG=only-joins, a restarted
+ * node never leads.
  */
 import { createSocket } from 'node:dgram';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 
 const PORT = 7000;
 const INTERVAL_MS = Number(process.env.INTERVAL_MS ?? 100);
@@ -16,6 +18,8 @@ const timers = new Map(peers.map((peer) => [peer, setTimeout(suspect, Number(TIM
 const socket = createSocket('udp4');
 let isLeader = false;
 let ledAt = 0;
+const onlyJoins = BUG === 'only-joins' && existsSync('has-run');
+if (BUG === 'only-joins') writeFileSync('has-run', '');
 
 function suspect(peer) {
   suspected.add(peer);
@@ -23,6 +27,7 @@ function suspect(peer) {
 }
 
 function shouldLead() {
+  if (onlyJoins || (BUG === 'quorum' && 2 * suspected.size > peers.length)) return false;
   if (BUG === 'all-lead' || (BUG === 'never-yields' && isLeader)) return true;
   if (BUG === 'wall-clock' && !isLeader && Date.now() - ledAt < Number(TIMEOUT_MS)) return false;
   if (BUG === 'no-reelection') return self === 'n1';
