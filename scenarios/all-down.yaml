@@ -6,6 +6,7 @@ adapt: [three-trials]
 # Nodes that start together often wait for each other for a while, whatever their timeouts.
 truth: { allowance: 1 allowance + 30s }
 warmup: 0.6 allowance
+rewarm: 0.3 allowance
 phases:
   # No node is left to detect these crashes. Under a tenth of the allowance, no log has to show them.
   - name: down
