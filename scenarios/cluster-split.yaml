@@ -1,5 +1,6 @@
 description: A partition separates half of the nodes, rounded down and with the leader among them, from the rest.
 hint: Do the two sides find each other again, and agree on one leader?
+advice: true
 buildsOn: [cluster-idle]
 needs: [peers]
 adapt: [three-trials]

@@ -1,5 +1,6 @@
 description: The leader is cut off from all nodes, and then returns.
 hint: Does a leader step down when it hears from nobody, or else when it meets its successor?
+advice: true
 buildsOn: [cluster-idle]
 needs: [peers]
 adapt: [three-trials]

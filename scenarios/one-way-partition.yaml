@@ -1,5 +1,6 @@
 description: A follower hears the other nodes, but they do not hear it. Then the leader is heard, but hears nothing.
 hint: Does a node that was declared dead without noticing it rejoin? Does a leader that gets no replies give up?
+advice: true
 buildsOn: [cluster-idle]
 needs: [peers]
 adapt: [three-trials]

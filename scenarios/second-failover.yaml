@@ -1,5 +1,6 @@
 description: The leader is cut off from all nodes, and returns. Then the node that leads now crashes.
 hint: Does a node that has lost its leadership vote again, and try to lead again?
+advice: true
 buildsOn: [cluster-idle]
 needs: [peers, leader]
 adapt: [three-trials]

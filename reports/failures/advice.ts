@@ -1,15 +1,27 @@
 /** Tells the warnings that a terminal only lists in its closing line of advice. */
-import type { Failure } from '../../harness/base/result/failure.ts';
+
+import type { Defect } from '../../harness/base/result/defects.ts';
+import type { Failure, Symptom } from '../../harness/base/result/failure.ts';
 import type { Result } from '../../harness/base/result.ts';
 import { createTextBlock, type ReportBlock } from '../model.ts';
 import { listFailuresOfScenario } from './explained.ts';
 
-/** A client that stays down, a violated rule, and a cause that another scenario shows too are more than advice. */
+/** A client that stays down is more than advice, and so is the violation of any other rule. */
+const ADVISED_SYMPTOMS: readonly (Symptom['kind'] | Defect)[] = [
+  'false-positive',
+  'missed-detection',
+  'isolated-leader',
+];
+
+/** A cause that an ordinary scenario shows too is shown in full. */
 export function isAdvice(
   { scenarios }: Pick<Result, 'scenarios'>,
   { level, symptom, checks }: Failure,
 ): boolean {
-  if (level !== 'warn' || (symptom.kind !== 'false-positive' && symptom.kind !== 'missed-detection'))
+  if (
+    level !== 'warn' ||
+    !ADVISED_SYMPTOMS.includes(symptom.kind === 'defect' ? symptom.defect : symptom.kind)
+  )
     return false;
   return checks.every(({ scenario }) => scenarios.find(({ id }) => id === scenario)?.isAdvice);
 }
