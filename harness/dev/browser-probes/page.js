@@ -66,7 +66,7 @@ export function runProbes(url, probes, note, block) {
       note(first);
     }
     for (const [round, delay] of ANSWER_DELAYS_MS.entries())
-      setTimeout(race, (round + 0.5) * ROUND_MS, delay);
+      setTimeout(() => void race(delay), (round + 0.5) * ROUND_MS);
   }
 
   function probeTimers(socket) {
