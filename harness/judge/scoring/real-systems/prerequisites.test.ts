@@ -28,3 +28,15 @@ test.each([
     expect(silent.checks.map(({ verdict }) => verdict)).toEqual(['inconclusive', concluded]);
   },
 );
+
+test.each([
+  ['silent', {}, 'inconclusive'],
+  ['silent', { buildsOn: [] }, 'pass'],
+  ['mine', {}, 'pass'],
+])('a file named %s with %j beside a failed idle: %s', (name, keys, verdict) => {
+  const [, dependent] = voidDependentPasses([
+    buildScenario('idle', { hasty: 'fail' }, { faults: [] }),
+    buildScenario(name, { hasty: 'pass' }, keys),
+  ]);
+  expect(dependent.checks).toMatchObject([{ verdict }]);
+});
