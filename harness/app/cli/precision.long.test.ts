@@ -96,7 +96,12 @@ test.each([
 
 describe('a client that stops after a failed attempt', () => {
   const source = writePinger({ onClose: 'if (!failure) setTimeout(client, 1000)' });
-  const scenarios = 'server-restart deployment';
+  const scenarios = 'server-restart deployment after-recovery';
+
+  test('does not pass after-recovery', async () => {
+    const { failures } = await simulateSource(source, 'after-recovery');
+    expect(failures).toMatchObject([{ level: 'warn', scenario: 'after-recovery' }]);
+  });
 
   test('has one finding with one entry, which leaves no warning', async () => {
     const { failures } = await simulateSource(source, scenarios);
