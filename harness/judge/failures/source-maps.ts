@@ -5,6 +5,7 @@ import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { StackFrame } from '../../base/event-log.ts';
 import type { Ms } from '../../base/model.ts';
+import { resolveMapSource } from '../../base/util/loading/map-sources.ts';
 
 /** Larger than the bundles and maps of libraries. */
 const MAX_FILE_BYTES = 30_000_000;
@@ -96,7 +97,7 @@ export class SourceReader {
 function resolveSource(source: string, folder: string): string {
   if (source.startsWith('file:')) return fileURLToPath(source);
   const path = source.replace(BUNDLER_PREFIX, '');
-  if (path === source) return resolve(folder, path);
+  if (path === source) return resolveMapSource(folder, path);
   const candidates = ['.', '..', '../..'].map((parent) => resolve(folder, parent, path));
   return candidates.find((candidate) => existsSync(candidate)) ?? candidates[1]!;
 }

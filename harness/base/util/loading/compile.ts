@@ -1,7 +1,8 @@
 /** Bundles a user's file with Rolldown. No process that runs a trial loads this. */
+
 import { existsSync, realpathSync } from 'node:fs';
 import type { SourceMapPayload } from 'node:module';
-import { dirname, resolve } from 'node:path';
+import { dirname } from 'node:path';
 import { type OutputChunk, type Plugin, type RolldownLog, rolldown } from 'rolldown';
 import { viteImportGlobPlugin } from 'rolldown/experimental';
 import { parseSync } from 'rolldown/utils';
@@ -17,6 +18,7 @@ import {
   readBundlerOptions,
 } from './bundler-options.ts';
 import { type Compilation, toCompileProblem } from './compilation.ts';
+import { resolveMapSource } from './map-sources.ts';
 import { createResolvePlugin, getResolveOptions } from './resolve-imports.ts';
 import { findExportedValue, parseSourceFile } from './syntax.ts';
 import { createSourcePlugin } from './transform-source.ts';
@@ -196,7 +198,7 @@ function toFunctionBody(code: string): string {
 /** The source of a module that a plugin has generated becomes empty. */
 function toAbsoluteMap({ map }: OutputChunk, folder: string): SourceMapPayload {
   const sources = (map?.sources ?? []).map((source) => {
-    const path = resolve(folder, source);
+    const path = resolveMapSource(folder, source);
     return !path.includes('\0') && existsSync(path) ? path : '';
   });
   const mappings = map?.mappings ?? '';

@@ -32,7 +32,7 @@ export function findOwningConfig(file: string): TypeScriptProject | undefined {
     throw new CompileError({
       message: getErrorMessage(error).split('\n')[0]!,
       file: listNearbyConfigs(file).find((path) => path.endsWith('tsconfig.json')),
-      fix: 'correct the file, or install or generate the file that it extends',
+      fix: 'correct the file, or install or generate the file that it extends or references',
     });
   }
 }
