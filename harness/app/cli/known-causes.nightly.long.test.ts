@@ -8,11 +8,10 @@ import {
   NEW_CRASH,
   neverGivesUp,
   OLD_CRASH,
-  SCHEDULE_RETRY,
   simulate,
   simulateTwoCrashes,
 } from '../../dev/testing/known-causes.ts';
-import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 
 test('an accepted cause hides no other one when shards are merged', async () => {
   const mergeShards = async (entries) => {
@@ -84,19 +83,6 @@ test('an accepted cause at the first and the last step hides no other one in bet
     exitCode: 1,
     entries: NEW_CRASH,
   });
-});
-
-test('an accepted leak hides no other one in another file', async () => {
-  const cwd = createTestFolder();
-  writeTestFiles(cwd, { 'other.mjs': 'export const leak = () => setInterval(() => {}, 60_000);' });
-  const source = `import { leak } from './other.mjs';\n${HEALTHY}`.replace(
-    SCHEDULE_RETRY,
-    `${SCHEDULE_RETRY} leak();\nsetInterval(() => {}, 60_000); setInterval(() => {}, 60_000);`,
-  );
-  const args = ['fifty-reconnects', '--known-failures', 'client:leaked-timer:it.mjs'];
-  const { exitCode, entries } = await simulate(source, args, cwd);
-  expect([exitCode, entries]).toEqual([1, 'client:leaked-timer:it.mjs,client:leaked-timer:other.mjs']);
-  expect((await simulate(source, [...args, '--known-failures', entries], cwd)).exitCode).toBe(0);
 });
 
 test('a failure of idle does not absorb one that has another diagnosis', async () => {

@@ -4,6 +4,7 @@ import type { Diagnosis } from '../../base/result/failure.ts';
 import { formatFrame } from '../../base/scheduler-frames.ts';
 import { SourceLocator } from './locate.ts';
 import type { FormerFinding, RuleFinding } from './rules/rule.ts';
+import { SourceReader } from './source-maps.ts';
 import { findTimerHelpers, findTimerOnlyFiles } from './timer-helpers.ts';
 
 export interface FormerCause {
@@ -14,6 +15,8 @@ export interface FormerCause {
 
 /** What 0.7.0 printed for a thrown value that is no `Error`. */
 const FORMER_OBJECT_REASONS = ['Object', 'Event', 'ErrorEvent', 'CloseEvent'].map((tag) => `[object ${tag}]`);
+/** 0.7.0 took no line without such a call for a timer helper. */
+const FORMER_HELPER_CALL = /\bset(?:Timeout|Interval)\(\s*\w+,\s*\w+\s*\)/;
 
 /**
  * Until 0.7.0, the spelling of a timer helper decided whether it was skipped, and so the file and the diagnosis.
@@ -25,9 +28,7 @@ export function listFormerCauses(
   current: RuleFinding | undefined,
 ): FormerCause[] {
   const helpers = findTimerHelpers(log);
-  const timerFiles = findTimerOnlyFiles(log);
-  const possible = log.sites.flatMap(({ frames }) => frames.filter(({ file }) => timerFiles.has(file)));
-  const alternatives = [new Set<string>(), new Set([...helpers, ...possible.map(formatFrame)])];
+  const alternatives = [new Set<string>(), new Set([...helpers, ...listPossibleHelpers(log)])];
   const locators = alternatives
     .filter(({ size }) => size !== helpers.size)
     .map((skipped) => new SourceLocator(log, skipped));
@@ -35,6 +36,20 @@ export function listFormerCauses(
     ...nameCauses(current, new SourceLocator(log, helpers)),
     ...locators.flatMap((locator) => nameCauses(diagnose(locator), locator)),
   ];
+}
+
+/** Leaves out what 0.7.0 never skipped, so that the entry of a caller's file accepts no bug of another file. */
+function listPossibleHelpers(log: EventLog): string[] {
+  const timerFiles = findTimerOnlyFiles(log);
+  const reader = new SourceReader();
+  return log.sites
+    .flatMap(({ frames }) => frames.filter(({ file }) => timerFiles.has(file)))
+    .filter((frame) => {
+      const { lines, line } = reader.read(frame);
+      const text = lines[line - 1];
+      return text === undefined || FORMER_HELPER_CALL.test(text);
+    })
+    .map(formatFrame);
 }
 
 /** Returns the cause of a finding, and those that earlier versions gave it. */
