@@ -108,16 +108,16 @@ export const PLANTED_PAGE_BUGS: readonly PlantedBug[] = [
     name: 'deadline-after-stall',
     scenario: 'client-stall',
     edits: [],
-    rule: 'timer-before-input',
+    // A late ping and the next punctual one come within one round trip.
+    rule: 'overwritten-timer',
     line: SET_DEADLINE,
     repair: {
-      advice: 'with a second setTimeout()',
+      advice: 'only if none is pending',
       edits: [
-        [
-          SET_DEADLINE,
-          'clearTimeout(deadline); deadline = setTimeout(() => { deadline = setTimeout(reconnect, 100); }, settings.timeout);',
-        ],
+        [SET_DEADLINE, 'deadline ??= setTimeout(reconnect, settings.timeout);'],
+        ['clearTimeout(deadline);', 'deadline = clearTimeout(deadline);'],
       ],
+      alsoPasses: ['silent'],
     },
   },
   {
