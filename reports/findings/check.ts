@@ -2,6 +2,7 @@
 
 import type { Finding } from '../../harness/base/result/findings.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
+import { benefitsFromMoreLinks } from '../../harness/judge/scoring/checks/more-links.ts';
 import { buildFailedCheck, type CheckFinding, formatEvidenceParagraph } from '../failed-check.ts';
 import { describeLongerRun, formatSimulationTimeHint, formatSingleTraceHint } from './longer-run.ts';
 import type { FindingStatement, ResultWithFindings } from './statement.ts';
@@ -21,14 +22,17 @@ export function buildCheckStatement(
   result: ResultWithFindings,
   nameOf: (label: string) => string,
 ): FindingStatement {
-  const { kind, next, observe: needed } = findings[0]!;
+  const { kind, next, condition, observe: needed } = findings[0]!;
   const scenarios = result.scenarios.filter(({ title }) =>
     findings.some(({ scenario }) => scenario === title),
   );
   const observe = findMax(findings.map((finding) => finding.observe ?? 0));
   const time =
     formatSimulationTimeHint(next, observe, scenarios, result) + formatSingleTraceHint(next, scenarios);
-  const toDecide = needed === undefined ? undefined : describeLongerRun(next, observe, time);
+  const needsLinks = scenarios.every(({ cluster, checks }) =>
+    checks.some((check) => check.condition === condition && benefitsFromMoreLinks(cluster, check.metric)),
+  );
+  const toDecide = needed === undefined ? undefined : describeLongerRun(next, observe, time, needsLinks);
   const check = buildFailedCheck(findings, result.scenarios, nameOf, toDecide);
   return {
     kind,

@@ -5,6 +5,7 @@ import type { LongerRunAction } from '../../harness/base/result/findings.ts';
 import type { Result } from '../../harness/base/result.ts';
 import { formatDuration, formatDurationCoarse } from '../../harness/base/util/format-time.ts';
 import { roundUpDuration } from '../../harness/base/util/units.ts';
+import { MORE_LINKS } from '../../harness/judge/scoring/checks/more-links.ts';
 import { estimateSimulationTime } from '../next-run.ts';
 import type { ResultWithFindings } from './statement.ts';
 
@@ -34,10 +35,16 @@ export function formatSingleTraceHint(
 }
 
 /** Tells the user how to get more data when a run is too short, as in `rerun with --simulate 2h`. */
-export function describeLongerRun(next: LongerRunAction = 'simulate', observe: Ms, time: string): string {
+export function describeLongerRun(
+  next: LongerRunAction = 'simulate',
+  observe: Ms,
+  time: string,
+  needsLinks = false,
+): string {
+  const links = needsLinks ? `${MORE_LINKS}, or with ` : '';
   return {
     simulate: `rerun with --simulate ${formatDuration(roundUpDuration(observe))}${time}`,
-    observe: `rerun with --observe ${formatDuration(roundUpDuration(observe))}`,
+    observe: `rerun with ${links}--observe ${formatDuration(roundUpDuration(observe))}`,
     record: `record for ${formatDurationCoarse(observe)}${time}`,
     merge: 'merge all shards with flatline merge',
   }[next];

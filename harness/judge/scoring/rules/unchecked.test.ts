@@ -71,4 +71,5 @@ test('a stored rule without a reason keeps its remedy', () => {
 test('a scenario that cannot run live is advised with --simulate', () => {
   const rule = describeUncheckedRule({ name: 'backoff-capped' }, 'ws', notJudged('no-retry'));
   expect(describeWhatWouldJudge(rule, ['idle'])).toBe('run two-hour-outage --simulate');
+  expect(describeWhatWouldJudge(rule, ['idle'], [], false)).toBe('commands cannot be simulated');
 });

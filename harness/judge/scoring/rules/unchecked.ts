@@ -35,11 +35,13 @@ export function describeWhatWouldJudge(
   { name, why, reason, remedy }: UncheckedRule,
   scenarioNames: readonly string[],
   skippedNames: readonly string[] = [],
+  canSimulate = true,
 ): string | undefined {
   const needsScenario = reason !== undefined && getReasonText(reason).remedy === undefined;
   const scenario = findExercisingScenario(name);
   if (!needsScenario || scenario === undefined) return remedy;
   if (scenarioNames.includes(scenario)) return why;
   if (skippedNames.includes(scenario)) return `${scenario} was skipped`;
-  return getRuleDefinition(name).needsSimulation ? `run ${scenario} --simulate` : remedy;
+  if (!getRuleDefinition(name).needsSimulation) return remedy;
+  return canSimulate ? `run ${scenario} --simulate` : 'commands cannot be simulated';
 }
