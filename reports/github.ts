@@ -1,5 +1,5 @@
 import type { Failure } from '../harness/base/result/failure.ts';
-import { decideCheckOutcome } from '../harness/base/result/outcome.ts';
+import { decideCheckOutcome, listInvalidReasons } from '../harness/base/result/outcome.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import { isOptionalLiveRepeat } from '../harness/judge/scoring/summary.ts';
 import { isBuiltInScenarioFile } from '../harness/run/scenario/find.ts';
@@ -106,7 +106,9 @@ function omitBuiltIn(place: SourceLocation): SourceLocation | undefined {
   return isInstalled || isBuiltInScenarioFile(place.file) ? undefined : place;
 }
 
-function annotateInvalidScenario({ title, file, invalid: reasons }: ScenarioResult): Annotation[] {
+function annotateInvalidScenario(scenario: ScenarioResult): Annotation[] {
+  const { title, file } = scenario;
+  const reasons = listInvalidReasons(scenario);
   if (reasons.length === 0) return [];
   return [{ kind: 'error', title: `INVALID ${title}`, message: reasons.join('\n'), at: { file } }];
 }

@@ -15,6 +15,8 @@ export interface Progress {
     engine: { readonly name: string; readonly origin: string },
     cluster: HeartbeatOrigin,
   ): void;
+  /** Called before live trials start, with the time that they should take without repeats. */
+  estimated?(wallTime: Ms): void;
   /** Called when a trial reaches time 0, the start of its warm-up. */
   begun(trial: TrialProgressInfo): void;
   /** Called when a trial ends. It is `skipped` if its scenario turns out not to apply to the system. */

@@ -1,6 +1,6 @@
 /** Decides the exit code of a run. */
 
-import { decideCheckOutcome } from '../base/result/outcome.ts';
+import { decideCheckOutcome, listInvalidReasons } from '../base/result/outcome.ts';
 import type { Result } from '../base/result.ts';
 import { EXIT_CODES, type ExitCode, FlatlineError } from '../base/util/errors.ts';
 import { isOptionalLiveRepeat } from '../judge/scoring/summary.ts';
@@ -19,7 +19,7 @@ export function decideExitCode(result: Result, failure: FlatlineError | undefine
   const failed = checks.filter((check) => decideCheckOutcome(check, result) === 'failed');
   if (failed.some(({ verdict }) => verdict === 'fail')) return EXIT_CODES.failed;
   const required = scenarios.filter((scenario) => !isOptionalLiveRepeat(scenario, scenarios));
-  if (required.some(({ invalid }) => invalid.length > 0)) return EXIT_CODES.invalid;
+  if (required.some((scenario) => listInvalidReasons(scenario).length > 0)) return EXIT_CODES.invalid;
   return failed.length > 0 ? EXIT_CODES.inconclusive : EXIT_CODES.ok;
 }
 

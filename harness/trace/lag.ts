@@ -10,9 +10,12 @@ export function lagCheckPeriod(interval: Ms): Ms {
 }
 
 /**
- * Returns the event-loop lag above which a process records it. Lag beyond a tenth of the heartbeat interval
+ * Returns the event-loop lag above which a process counts as lagging. Lag beyond a tenth of the heartbeat interval
  * could be mistaken for the detector's behaviour.
  */
 export function lagThreshold(interval: Ms): Ms {
   return Math.max(2, 0.1 * interval);
 }
+
+/** Shorter delays are the noise of any host, and excuse no failure. A judgement call. */
+export const MIN_HOST_DELAY_MS: Ms = 20;

@@ -1,5 +1,6 @@
 /** Describes invalid scenarios. */
 
+import { listInvalidReasons } from '../../harness/base/result/outcome.ts';
 import type { Result } from '../../harness/base/result.ts';
 import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../text.ts';
 import type { FindingStatement } from './statement.ts';
@@ -26,7 +27,7 @@ export function formatInvalidDetails(reason: string): string {
  * the same reason.
  */
 export function describeInvalidScenarios(scenarios: Result['scenarios'], total: number): FindingStatement {
-  const reasons = scenarios.map(({ invalid: [reason = ''] }) => reason);
+  const reasons = scenarios.map((scenario) => listInvalidReasons(scenario)[0] ?? '');
   const kinds = new Set(reasons.map(extractInvalidCause));
   const who =
     scenarios.length > MAX_LISTED_NAMES

@@ -23,11 +23,12 @@ export function client(context, options) {
   const marker = new URL('blocked', import.meta.url);
   if (!existsSync(marker)) {
     writeFileSync(marker, '');
-    setTimeout(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1200), 1500);
+    setTimeout(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3500), 1500);
   }
   connectClient(context, options);
 }`;
-  const { exitCode, report } = await reportScenario('live', DETECTS, SYSTEM, source);
+  const idle = 'warmup: 500ms\nduration: 8s\nthresholds: { false_positives: <= 0 }';
+  const { exitCode, report } = await reportScenario('live', idle, SYSTEM, source);
   expect(exitCode).toBe(0);
   expect(report).toContain('WARNING  1 trial had to be repeated, because timers were');
 });

@@ -169,6 +169,7 @@ export const CLI_COMMANDS: Readonly<Record<string, CommandEntry>> = Object.assig
 
 /** Runs the CLI with the given arguments, and returns the exit code. */
 export async function main(argv: readonly string[], terminal = createProcessTerminal()): Promise<ExitCode> {
+  terminal.args = argv;
   const program = new Command('flatline')
     .description(INTRODUCTION)
     .version(flatlineVersion(), '-V, --version', 'print the version')

@@ -46,3 +46,15 @@ export function findUnsuccessfulScenarios(
 export function findUnresolvedScenarios({ skipped = [] }: Pick<Result, 'skipped'>): SkippedScenario[] {
   return skipped.filter(({ notRun }) => notRun?.failedBefore);
 }
+
+/** Says why a scenario is invalid, or else why some of its configurations are. */
+export function listInvalidReasons({
+  invalid,
+  checks,
+}: Pick<ScenarioResult, 'invalid' | 'checks'>): readonly string[] {
+  if (invalid.length > 0) return invalid;
+  const reasons = checks
+    .filter(({ verdict }) => verdict === 'invalid')
+    .map(({ row, why }) => `for ${row} only, ${why}`);
+  return [...new Set(reasons)];
+}

@@ -3,13 +3,18 @@
  * with the ground truth.
  */
 
+import type { Ms, TrialPlan } from '../../base/model.ts';
 import { isRealSystem } from '../../base/subject.ts';
 import { getTrialLookups } from '../../trace/lookups.ts';
 import { intersectSpans, type OpinionTimeline, type TimeSpan } from '../../trace/timeline.ts';
 import type { Observation, RecordedTrial } from '../../trace/trace.ts';
 import { MAX_SYSTEM_CRASH_TIME_UNCERTAINTY_MS } from '../../trace/trial.ts';
 import { dropStaleHeartbeats, type FreshHeartbeats } from '../candidates/fresh.ts';
-import { computeObservedTime, type PairScoringContext } from './observation.ts';
+import {
+  computeObservedTime,
+  MAX_CRASH_UNCERTAINTY_FRACTION,
+  type PairScoringContext,
+} from './observation.ts';
 import { shouldObserverDetectCrash } from './real-systems/watchers.ts';
 import {
   buildPairGroundTruth,
@@ -111,9 +116,15 @@ export function buildPairScoringInput(
     end: end.end,
     stopped: end.how !== 'complete',
     ...(isRealSystem(plan.pattern) && {
-      widestBracket: MAX_SYSTEM_CRASH_TIME_UNCERTAINTY_MS,
+      widestBracket: findMaxSystemCrashUncertainty(plan),
       restarts: findNodeRestartSpans(trial),
     }),
   };
   return { ...view, time: computeObservedTime(view) };
+}
+
+/** A connection that takes a minute to detect a crash needs less precision than one that takes a second. */
+function findMaxSystemCrashUncertainty({ pattern }: TrialPlan): Ms {
+  const detectionTime = pattern?.kind === 'connection' ? pattern.heartbeat.interval + pattern.timeout : 0;
+  return Math.max(MAX_SYSTEM_CRASH_TIME_UNCERTAINTY_MS, MAX_CRASH_UNCERTAINTY_FRACTION * detectionTime);
 }

@@ -14,6 +14,7 @@ import type { RecordedTrial, TracedScenarioRun } from '../../trace/trace.ts';
 import { isObjectDetector } from '../candidates/kinds.ts';
 import type { ScoredScenario } from './aggregation/pool.ts';
 import type { SerializedScenarioTally } from './aggregation/scenario-tally.ts';
+import { hasLiveChecks } from './busy-host/review.ts';
 import { createEarlyStopCheck } from './checks/early-stop.ts';
 import { countCliffReplayHeartbeats } from './cliff.ts';
 import { buildTrialAggregationPlan, createScoringFollowUp } from './follow-up.ts';
@@ -91,6 +92,9 @@ export class RunningScenario {
     return {
       ...this.#planned,
       look: this.#checkEarlyStop,
+      findRepeatReason: hasLiveChecks(this.#planned)
+        ? (trial: RecordedTrial) => this.#scorer!.busyHost.findRepeatReason(trial)
+        : undefined,
       followUp: canScoreOnWorkers ? createScoringFollowUp(this.#planned) : undefined,
       ...(canAggregateOnWorkers && {
         groups: {

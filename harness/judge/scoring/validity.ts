@@ -2,6 +2,8 @@
 
 import type { Detector } from '../../base/detector.ts';
 import type { Ms, Scenario } from '../../base/model.ts';
+import type { CheckResult } from '../../base/result/checks.ts';
+import type { Row } from '../../base/result/row.ts';
 import { formatTrialName } from '../../base/trial-number.ts';
 import { formatDurationSpaced } from '../../base/util/format-time.ts';
 import { formatPercent } from '../../base/util/units.ts';
@@ -106,4 +108,13 @@ export function findLateTimerProblems(
   return [
     `${LATE_TIMERS_CAUSE}: 25% of suspicions were at least ${formatDurationSpaced(late)} late (over ${formatPercent(limit)} of the heartbeat interval). Use --jobs 1, an idle host or a longer interval`,
   ];
+}
+
+/** Invalid checks make their scenario invalid only if that costs no other configuration or failure its verdict. */
+export function findReasonIfAllRowsInvalid(checks: readonly CheckResult[], rows: readonly Row[]): string[] {
+  const invalid = checks.filter(({ verdict }) => verdict === 'invalid');
+  const isAffected = ({ label, modelOf }: Row): boolean =>
+    modelOf !== undefined || invalid.some(({ row }) => row === label);
+  const hasFailure = checks.some(({ verdict }) => verdict === 'fail');
+  return rows.every(isAffected) && !hasFailure ? invalid.slice(0, 1).map(({ why }) => why) : [];
 }

@@ -1,13 +1,14 @@
 /**
- * What all trials that are recorded in directories have in common: progress, errors, stopping and kept logs.
- * Each kind of cluster schedules and runs its trials itself.
+ * What all trials that are recorded in directories have in common: progress, errors, repeats, stopping and kept
+ * logs. Each kind of cluster schedules and runs its trials itself.
  */
 import type { TrialPlan } from '../../base/model.ts';
 import { describeTrialForProgress } from '../../base/progress.ts';
 import { asFlatlineError, EXIT_CODES, FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
-import { isLiveTrialFolder, readLiveTrial } from '../../trace/live-trial.ts';
+import { amendTrialEnd, discardLiveTrial, isLiveTrialFolder, readLiveTrial } from '../../trace/live-trial.ts';
 import { keepTrialLogs, liveTrialFolder } from '../../trace/run-traces.ts';
 import type { RecordedTrial, TrialEnd } from '../../trace/trace.ts';
+import { HostInterferenceError } from './host-interference.ts';
 import { NetworkEngineDiedError } from './live/network.ts';
 import type { RunTrialsRequest } from './trials.ts';
 
@@ -29,6 +30,12 @@ interface DrivenTrial {
   /** Reports that the trial has reached its time 0. */
   started(): void;
 }
+
+/** Resolves to `not-begun` if the trial was skipped or stopped before its time 0. */
+type TrialWork = (trial: DrivenTrial) => Promise<TrialEnd['how'] | 'not-begun'>;
+
+/** How often a trial runs before a busy host makes it invalid. A judgement call. */
+const MAX_ATTEMPTS = 3;
 
 export class TrialDriver {
   /** Aborted when the user stops the run, or after a fatal error. */
@@ -52,25 +59,47 @@ export class TrialDriver {
     return liveTrialFolder(this.#runFolder, planned, plan);
   }
 
-  /**
-   * Runs a trial, and reports how it ended. An error makes the trial invalid, or ends the whole run.
-   * @param work resolves to `not-begun` if the trial was skipped or stopped before its time 0
-   */
-  async run(
-    planned: RequestedScenario,
-    plan: TrialPlan,
-    work: (trial: DrivenTrial) => Promise<TrialEnd['how'] | 'not-begun'>,
-  ): Promise<void> {
+  /** Runs a trial, and reports how it ended. An error makes the trial invalid, or ends the whole run. */
+  async run(planned: RequestedScenario, plan: TrialPlan, work: TrialWork): Promise<void> {
     const { progress } = this.#request;
     const name = describeTrialForProgress(planned, plan);
     try {
-      const how = await work({ folder: this.getFolder(planned, plan), started: () => progress.begun(name) });
+      const trial = { folder: this.getFolder(planned, plan), started: () => progress.begun(name) };
+      const how = await this.#repeatWhileDisturbed(planned, trial, work);
       if (how !== 'not-begun') progress.ended(name, how);
     } catch (error) {
       const fatal = toFatalError(error, this.#runFolder);
       // A fatal error is reported once for the whole run, not for each trial.
       progress.ended(name, 'failed', fatal ? undefined : getErrorMessage(error));
       if (fatal) this.fail(fatal);
+    }
+  }
+
+  async #repeatWhileDisturbed(
+    { title, findRepeatReason }: RequestedScenario,
+    trial: DrivenTrial,
+    work: TrialWork,
+  ): ReturnType<TrialWork> {
+    const { folder } = trial;
+    let repeatedBecause: string | undefined;
+    for (let attempt = 1; ; attempt++) {
+      const isLast = attempt === MAX_ATTEMPTS;
+      try {
+        const how = await work(trial);
+        if (how !== 'complete') return how;
+        if (repeatedBecause !== undefined) amendTrialEnd(folder, { repeatedBecause });
+        repeatedBecause = findRepeatReason?.(readLiveTrial(folder));
+        if (repeatedBecause === undefined || this.stop.aborted) return how;
+        if (isLast) {
+          amendTrialEnd(folder, { isOutOfRepeats: true });
+          return how;
+        }
+      } catch (error) {
+        if (!(error instanceof HostInterferenceError) || isLast || this.stop.aborted) throw error;
+        repeatedBecause = error.message;
+      }
+      this.#request.progress.log(`${title}: repeating a trial, because ${repeatedBecause}`);
+      discardLiveTrial(folder);
     }
   }
 

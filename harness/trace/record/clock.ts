@@ -1,7 +1,7 @@
 /** The host's monotonic clock, and a probe that detects event-loop lag and stalls in this process. */
 import type { Clock, Ms } from '../../base/model.ts';
 import { type JournalWriter, RECORD_KIND } from '../journal.ts';
-import { lagCheckPeriod, lagThreshold } from '../lag.ts';
+import { lagCheckPeriod, lagThreshold, MIN_HOST_DELAY_MS } from '../lag.ts';
 
 /** The longest delay that a Node timer accepts. */
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
@@ -103,7 +103,7 @@ export class LagProbe {
   /** Records a lag if a timer is late. Call it when a timer that was due at `due` fires. */
   checkLag(due: Ms): void {
     const now = this.#clock.now();
-    if (now - due > this.#threshold)
+    if (now - due > Math.min(this.#threshold, MIN_HOST_DELAY_MS))
       this.#journal.write({ kind: RECORD_KIND.lag, at: now, other: now - due });
   }
 

@@ -55,6 +55,7 @@ export function createProgressDisplay(
       current = displays[cluster];
       current.recording(folder, engine, cluster);
     },
+    estimated: (wallTime) => current.estimated?.(wallTime),
     begun: (trial) => current.begun({ ...trial, scenario: shorten(trial.scenario) }),
     ended: (trial, how, why) => current.ended({ ...trial, scenario: shorten(trial.scenario) }, how, why),
     cutShort: (scenario, stop, reproduceCommand) =>

@@ -15,6 +15,7 @@ import type { TracedScenarioRun } from '../../../trace/trace.ts';
 import { describeActiveFault, summarizeTrialFaults } from '../fault-now.ts';
 import type { Terminal } from '../terminal.ts';
 import { type ProgressDisplay, ProgressLine } from './line.ts';
+import { describeLongRun } from './long-run.ts';
 import { formatEarlyStop, formatTrialOutcome, formatTrialTitle } from './trial-text.ts';
 
 const MAX_ENGINE_LINE_CHARS = 80;
@@ -58,6 +59,9 @@ export function createLiveProgress(
       line.logDetail(`recording to ${escapeToSingleLine(folder)}`);
       line.logDetail('starting processes');
       if (line.isOnScreen) line.start();
+    },
+    estimated: (wallTime) => {
+      for (const text of describeLongRun(wallTime, scenarios, terminal.args)) line.log(text);
     },
     begun: (info) => {
       const trial = trials.get(formatTrialTitle(info));

@@ -8,6 +8,7 @@ import { EMPTY_ESTIMATE } from '../../../base/result/values.ts';
 import type { MetricInfo } from '../../../base/result.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { CompositeTally } from '../../../base/stats/tally.ts';
+import { lagThreshold } from '../../../trace/lag.ts';
 import { getTrialLookups } from '../../../trace/lookups.ts';
 import {
   hasOverlappingSpan,
@@ -215,7 +216,9 @@ export class OverheadTally extends CompositeTally<ReturnType<typeof emptyOverhea
       if (!observes) continue;
       all.watched += microseconds(scored);
       all.lagging += microseconds(
-        findLagSpans(node).filter(({ from }) => hasOverlappingSpan(scored, from, from)),
+        findLagSpans(node, trial.plan.scenario.heartbeat.interval).filter(({ from }) =>
+          hasOverlappingSpan(scored, from, from),
+        ),
       );
     }
     const phases = getPlannedScoredSpans(trial);
@@ -284,9 +287,10 @@ export function computeLaggingFraction({
 }
 
 /** Returns the spans in which a node's event loop lagged although no fault stalled it. */
-function findLagSpans({ lags, stalls }: NodeHistory): { from: Ms; until: Ms }[] {
+function findLagSpans({ lags, stalls }: NodeHistory, interval: Ms): { from: Ms; until: Ms }[] {
   if (lags.length === 0) return [];
-  const spans = mergeSpans(lags.map(({ at, late }) => ({ from: at - late, until: at })));
+  const long = lags.filter(({ late }) => late > lagThreshold(interval));
+  const spans = mergeSpans(long.map(({ at, late }) => ({ from: at - late, until: at })));
   return subtractSpans(spans, mergeSpans(stalls.map(({ from, until }) => ({ from, until: until + 50 }))));
 }
 

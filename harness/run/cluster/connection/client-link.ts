@@ -1,6 +1,7 @@
 /** What a live trial needs from the network that carries it: Toxiproxy, or the kernel's own. */
 import type { LinkImpairment, Ms, NodeId } from '../../../base/model.ts';
 import type { ConnectionRole } from '../../../catalogue/systems/connection/define.ts';
+import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { UndoFault } from '../cluster.ts';
 import type { LinkObservation } from './link-watch.ts';
 import type { RoleAddress } from './role-messages.ts';
@@ -19,8 +20,8 @@ export interface MeteredTraffic {
 
 export interface LinkReading {
   readonly traffic: ByRole<MeteredTraffic>;
-  /** The longest time for which a busy link may have held data back, since the first connection. */
-  readonly longestLag: Ms;
+  /** The latest periods in which a busy link may have held data back, on the host's clock. */
+  readonly recentDelays: readonly TimeSpan[];
 }
 
 /** The link between one client and the server. */

@@ -6,6 +6,7 @@ import { hasSignals, PAUSE_SIGNAL } from '../../../base/platform/signals.ts';
 import { RECORD_KIND } from '../../../trace/journal.ts';
 import type { LiveClock } from '../../../trace/record/clock.ts';
 import type { EarlyEnd } from '../../../trace/trace.ts';
+import { DelayLog } from '../delay-log.ts';
 import type { ProcessWatcher } from '../live/reaper.ts';
 import { Semaphore } from '../semaphore.ts';
 import type { MeteredTraffic } from './client-link.ts';
@@ -32,8 +33,8 @@ export class ConnectionEnd {
   readonly recorder: EndRecorder;
   readonly isCommand: boolean;
   readonly pageFaults = new PageFaults((conditions) => this.process.updatePage(conditions));
-  /** The longest unplanned delay of this end's event loop, as of the latest sample. */
-  longestLag: Ms = 0;
+  /** The unplanned delays of this end's event loop, as of the latest sample. */
+  readonly delays: DelayLog;
   /** Set once the user's code has thrown or exited. */
   crashed: EarlyEnd | undefined;
   readonly #options: EndOptions;
@@ -47,6 +48,7 @@ export class ConnectionEnd {
   constructor(options: EndOptions) {
     this.#options = options;
     this.node = options.node;
+    this.delays = new DelayLog({ part: 'node', node: this.node });
     this.recorder = new EndRecorder(options);
     this.isCommand = getTestedSystem(options.plan).commands.includes(this.recorder.role);
   }
@@ -117,12 +119,12 @@ export class ConnectionEnd {
   async sample(): Promise<void> {
     const { network, log, plan } = this.#options;
     const { journal } = this.recorder;
-    const [{ usage, longestLag, timers, intervals, upCalls, sends }, traffic] = await Promise.all([
+    const [{ usage, recentDelays, timers, intervals, upCalls, sends }, traffic] = await Promise.all([
       this.process.readCounters(),
       network.readTraffic(this.node),
     ]);
     await this.#waitForReports();
-    this.longestLag = Math.max(this.longestLag, longestLag);
+    this.delays.add(recentDelays);
     if (!journal || journal !== this.recorder.journal) return;
     const now = this.#clock!.now();
     const { messages, payloadBytes: bytes } = traffic;

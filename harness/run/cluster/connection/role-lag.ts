@@ -2,14 +2,19 @@
 import { setInterval, setTimeout } from 'node:timers';
 import type { Ms } from '../../../base/model.ts';
 import { RESUME_SIGNAL } from '../../../base/platform/signals.ts';
+import { MIN_HOST_DELAY_MS } from '../../../trace/lag.ts';
+import { RecentDelays } from '../delay-log.ts';
+import { readHostTime } from './host-time.ts';
 
 const SAMPLE_INTERVAL_MS: Ms = 50;
 
 export class EventLoopLagMeter {
   #lastSample: Ms | undefined;
-  #longest: Ms = 0;
+  readonly recent = new RecentDelays();
   /** After a freeze, timers run before SIGCONT is handled. A delay therefore counts one sample later. */
   #unconfirmed: Ms = 0;
+  /** On the host's clock. */
+  #unconfirmedUntil: Ms = 0;
 
   /** Starts to measure, unless it has already started. */
   start(): void {
@@ -28,21 +33,18 @@ export class EventLoopLagMeter {
     if (this.#lastSample !== undefined) this.#lastSample += length;
   }
 
-  get longest(): Ms {
-    return this.#longest;
-  }
-
-  /** Resolves when `longest` includes every delay up to this call. */
+  /** Resolves when `recent` includes every delay up to this call. */
   async settle(): Promise<void> {
     if (this.#lastSample === undefined) return;
     const isLate = performance.now() - this.#lastSample > 2 * SAMPLE_INTERVAL_MS;
-    if (isLate || this.#unconfirmed > this.#longest)
+    if (isLate || this.#unconfirmed >= MIN_HOST_DELAY_MS)
       await new Promise((resolve) => setTimeout(resolve, 3 * SAMPLE_INTERVAL_MS));
   }
 
   #sample(): void {
     const now = performance.now();
-    this.#longest = Math.max(this.#longest, this.#unconfirmed);
+    this.recent.add(this.#unconfirmed, this.#unconfirmedUntil);
+    this.#unconfirmedUntil = readHostTime();
     this.#unconfirmed = now - this.#lastSample! - SAMPLE_INTERVAL_MS;
     this.#lastSample = now;
   }

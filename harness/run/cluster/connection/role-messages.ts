@@ -4,6 +4,7 @@ import type { Callee, Ms } from '../../../base/model.ts';
 import type { RoleNotice } from '../../../base/notice.ts';
 import type { ServerTraits } from '../../../catalogue/systems/connection/addresses/rules.ts';
 import type { PageConditions } from '../../../catalogue/systems/connection/page/state.ts';
+import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { ProgramObservation, SocketPorts } from '../event-log/program-probe.ts';
 import type { OpeningStep } from './opening.ts';
 import type { RoleSelection } from './role-definition.ts';
@@ -44,8 +45,8 @@ export interface RoleUsage {
 export interface RoleCounters {
   /** Undefined for a role that has not started, and for a command elsewhere than on Linux. */
   readonly usage: RoleUsage | undefined;
-  /** The longest delay of the event loop, or of a command's thread, apart from stalls and freezes. */
-  readonly longestLag: Ms;
+  /** The latest delays of the event loop, or of a command's thread, apart from stalls and freezes. */
+  readonly recentDelays: readonly TimeSpan[];
   /** The pending timers of the user's code. Undefined if they cannot be seen, as in a command. */
   readonly timers: number | undefined;
   /** How many of those timers repeat. */

@@ -100,7 +100,7 @@ describe('a role that is a function', () => {
     await expect.poll(() => server.events[1]).toMatchObject({ kind: 'down', reason: 'heartbeat timeout' });
     client.signal('SIGCONT');
     await expect.poll(() => client.events[2]).toMatchObject({ kind: 'up', connection: 1 });
-    expect((await client.readCounters()).longestLag).toBeLessThan(2000);
+    expect(await readLongestDelay(client)).toBeLessThan(2000);
   });
 
   test('runs late timers before it reads sockets after a stall, which is not lag', async () => {
@@ -113,7 +113,7 @@ describe('a role that is a function', () => {
     const [healthy, buggy] = pairs.map(({ client }) => client);
     await Promise.all([healthy.stall(3000).ended, buggy.stall(3000).ended]);
     await expect.poll(() => buggy.events[1]).toMatchObject({ kind: 'down', reason: 'heartbeat timeout' });
-    expect((await healthy.readCounters()).longestLag).toBeLessThan(2000);
+    expect(await readLongestDelay(healthy)).toBeLessThan(2000);
     expect(healthy.events).toHaveLength(1);
   });
 
@@ -127,7 +127,7 @@ describe('a role that is a function', () => {
     const client = await launch(file, 'client');
     await client.start({ host: HOST, port: 1 });
     expect(client.events).toMatchObject([{ kind: 'up', canSend: false }]);
-    expect((await client.readCounters()).longestLag).toBeGreaterThan(400);
+    expect(await readLongestDelay(client)).toBeGreaterThan(400);
   });
 
   test('steps only the wall clock', async () => {
@@ -187,9 +187,7 @@ describe('a role that is a command', () => {
     const script = `taskset -c ${core} ${loop} & echo ready; taskset -c ${core} chrt --idle 0 ${loop}`;
     const client = await launchCommand('client', `{ command: '${script}', up: /ready/, down: /lost/ }`);
     await client.start(ANY_ADDRESS);
-    await expect
-      .poll(async () => (await client.readCounters()).longestLag, { interval: 250 })
-      .toBeGreaterThan(200);
+    await expect.poll(async () => await readLongestDelay(client), { interval: 250 }).toBeGreaterThan(200);
   });
 
   test.runIf(process.platform === 'linux').each([
@@ -405,3 +403,8 @@ describe('a role that fails', () => {
     other.close();
   });
 });
+
+async function readLongestDelay(role) {
+  const { recentDelays } = await role.readCounters();
+  return Math.max(0, ...recentDelays.map(({ from, until }) => until - from));
+}

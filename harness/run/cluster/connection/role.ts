@@ -123,7 +123,7 @@ export class RoleProcess {
   #outsiders: readonly ProcessIdentity[] = [];
   #counters: RoleCounters = {
     usage: undefined,
-    longestLag: 0,
+    recentDelays: [],
     timers: undefined,
     intervals: 0,
     upCalls: 0,

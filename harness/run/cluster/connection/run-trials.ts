@@ -1,6 +1,6 @@
 /** Runs the trials of connection systems side by side, through one Toxiproxy server or on kernel networks. */
-import { availableParallelism, release } from 'node:os';
-import { getWallClockStep, targetsHost } from '../../../base/effects.ts';
+import { release } from 'node:os';
+import { getWallClockStep } from '../../../base/effects.ts';
 import type { Ms, TrialPlan } from '../../../base/model.ts';
 import { KERNEL_NETWORK_ENGINE } from '../../../base/subject.ts';
 import { PortPool } from '../live/ports.ts';
@@ -8,17 +8,17 @@ import { startOrphanReaper } from '../live/reaper.ts';
 import { ToxiproxyApiClient } from '../live/toxiproxy/client.ts';
 import { openToxiproxyServer } from '../live/toxiproxy/engine.ts';
 import { TOXIPROXY_VERSION, type ToxiproxyLocation } from '../live/toxiproxy/install.ts';
-import { Semaphore } from '../semaphore.ts';
+import { ToxiproxyStallProbe } from '../live/toxiproxy/stall-probe.ts';
 import {
   type DrivenTrialsOutcome,
   type DrivenTrialsRequest,
   type RequestedScenario,
   TrialDriver,
 } from '../trial-driver.ts';
+import { TrialSlots } from '../trial-slots.ts';
 import { runTrialsInRounds } from '../trials.ts';
 import { findWallClockFallback, type TrialWallClock } from './command/wall-clock-fallback.ts';
 import { provisionWallClockLibrary, type WallClockSupport } from './command/wall-clock-library.ts';
-import { HostInterferenceError } from './host-interference.ts';
 import { runKernelTrial } from './kernel/run-in-sandbox.ts';
 import { ProxyBackend } from './proxy-backend.ts';
 import { RelayThread } from './relay/handle.ts';
@@ -29,27 +29,18 @@ import {
   runConnectionTrial,
   type TrialHooks,
 } from './trial.ts';
-import { TrialWaves } from './waves.ts';
 
 /**
- * How many processes run at once, unless `--jobs` sets a limit. They mostly sleep, so memory is the limit,
- * and not the number of cores. A judgement call: this many need about 3 GB.
+ * How long a trial that has loaded keeps its core to connect. A JVM needs about this long, and a slower program
+ * is probably only waiting for a heartbeat. A judgement call.
  */
-const MAX_PROCESSES = 52;
-/**
- * The CPU time that a trial gets to connect before the next one starts on its core. A library does much of
- * its setup on the first connection, and a whole wave doing so at once delays its own timers. A judgement
- * call.
- */
-const CONNECT_CPU_TIME_MS: Ms = 300;
-/** How often a trial runs before a busy host makes it invalid. A judgement call. */
-const MAX_ATTEMPTS = 3;
+const MAX_CONNECTING_TIME_MS: Ms = 1000;
 
 /** Runs one trial on the network of the run. */
 type TrialRunner = (
   plan: TrialPlan,
   folder: string,
-  shared: Pick<ConnectionTrialResources, 'loading' | 'wallClock' | 'stop'>,
+  shared: Pick<ConnectionTrialResources, 'wallClock' | 'stop'>,
   hooks: TrialHooks,
 ) => Promise<ConnectionTrialOutcome>;
 
@@ -63,6 +54,7 @@ export async function runProxiedTrials(
     const ports = await PortPool.open();
     const server = await openToxiproxyServer(toxiproxy, ports, reaper, runFolder);
     const control = new ToxiproxyApiClient(server.url);
+    const proxyStalls = new ToxiproxyStallProbe(server.url);
     const relays = new RelayThread();
     try {
       request.begin({ name: `toxiproxy ${TOXIPROXY_VERSION}`, origin: toxiproxy.origin });
@@ -72,11 +64,12 @@ export async function runProxiedTrials(
         return runConnectionTrial(
           plan,
           folder,
-          { ...shared, backend, reaper, proxyDied: server.died },
+          { ...shared, backend, reaper, proxyDied: server.died, proxyStalls },
           hooks,
         );
       });
     } finally {
+      proxyStalls.close();
       control.close();
       await Promise.all([relays.close(), server.stop()]);
     }
@@ -92,7 +85,7 @@ export function runKernelTrials(
   request.begin({ name: KERNEL_NETWORK_ENGINE, origin: `Linux ${release()}` });
   const keepsPayloads = request.keepPayloads ?? false;
   return runAll(request, runFolder, (plan, folder, shared, hooks) =>
-    runKernelTrial({ plan, folder, keepsPayloads, wallClock: shared.wallClock }, shared, hooks),
+    runKernelTrial({ plan, folder, keepsPayloads, wallClock: shared.wallClock }, shared.stop, hooks),
   );
 }
 
@@ -101,69 +94,49 @@ async function runAll(
   runFolder: string,
   runTrial: TrialRunner,
 ): Promise<DrivenTrialsOutcome> {
-  const { scenarios, jobs, progress } = request;
   const driver = new TrialDriver(request, runFolder);
   const { stop } = driver;
   const wallClock = await provisionWallClockIfNeeded(request);
-  const loading = new Semaphore(2 * availableParallelism());
-  const waves = new TrialWaves(jobs ?? MAX_PROCESSES, CONNECT_CPU_TIME_MS / availableParallelism());
-  const countSlots = ({ nodes, faultEvents }: TrialPlan): number => {
-    // A trial that puts CPU load on the host must run alone.
-    if (faultEvents.some(({ effect }) => targetsHost(effect))) return waves.size;
-    return jobs === undefined ? nodes.length : 1;
-  };
+  const slots = new TrialSlots('connection', request.jobs);
 
-  /** Why a trial was last repeated, by its directory. */
-  const repeatReasons = new Map<string, string>();
-
-  const runOne = (planned: RequestedScenario, plan: TrialPlan): Promise<void> =>
+  const runOne = (planned: RequestedScenario, plan: TrialPlan, freeCore: () => void): Promise<void> =>
     driver.run(planned, plan, async ({ folder, started }) => {
-      const skip = (reason: string): void => planned.skip?.(reason, plan);
+      let hasStarted = false;
+      const hooks: TrialHooks = {
+        loaded: () => void setTimeout(freeCore, MAX_CONNECTING_TIME_MS).unref(),
+        started() {
+          hasStarted = true;
+          freeCore();
+          started();
+        },
+        skip: (reason) => planned.skip?.(reason, plan),
+      };
       let trialWallClock: TrialWallClock | undefined = wallClock;
-      for (let attempt = 1; ; attempt++) {
-        const shared = { loading, wallClock: trialWallClock, stop };
-        let hasStarted = false;
+      while (!stop.aborted) {
         try {
-          const how = await waves.join(countSlots(plan), async ({ waitForWave, markConnected }) => {
-            const onStarted = (): void => {
-              hasStarted = true;
-              markConnected();
-              started();
-            };
-            return stop.aborted
-              ? 'skipped'
-              : runTrial(plan, folder, shared, { waitForWave, started: onStarted, skip });
-          });
+          const how = await runTrial(plan, folder, { wallClock: trialWallClock, stop }, hooks);
           return how === 'skipped' ? 'not-begun' : how;
         } catch (error) {
-          const fallback: TrialWallClock | undefined = hasStarted
-            ? undefined
-            : findWallClockFallback(trialWallClock, plan, error);
-          if (fallback) {
-            trialWallClock = fallback;
-            continue;
-          }
-          if (!(error instanceof HostInterferenceError) || attempt >= MAX_ATTEMPTS || stop.aborted)
-            throw error;
-          progress.log(`${planned.title}: repeating a trial, because ${error.message}`);
-          repeatReasons.set(folder, error.message);
+          trialWallClock = hasStarted ? undefined : findWallClockFallback(trialWallClock, plan, error);
+          if (!trialWallClock) throw error;
         }
       }
+      return 'not-begun';
     });
 
   const runRound = async (planned: RequestedScenario, round: readonly number[]): Promise<void> => {
     const plans = round.map(planned.planOf);
-    await Promise.all(plans.map((plan) => runOne(planned, plan)));
+    await Promise.all(
+      plans.map((plan) => slots.use(planned, plan, (freeCore) => runOne(planned, plan, freeCore))),
+    );
     for (const plan of plans) {
       const trial = driver.collect(planned, plan);
-      if (!trial) continue;
-      const repeatedBecause = repeatReasons.get(driver.getFolder(planned, plan));
-      planned.record(repeatedBecause ? { ...trial, end: { ...trial.end, repeatedBecause } } : trial);
+      if (trial) planned.record(trial);
     }
   };
 
   await Promise.all(
-    scenarios.map(async (planned) => {
+    slots.schedule(request).map(async (planned) => {
       await runTrialsInRounds(
         planned.trials,
         planned.look,

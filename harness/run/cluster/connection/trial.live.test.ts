@@ -33,14 +33,18 @@ test('a client that connects while a command is still starting again is not lost
   expect(processes!.megabytes).toBeGreaterThan(20);
 });
 
-test('late timers repeat a trial twice, and then make it invalid', async () => {
-  const block = 'setTimeout(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 800), 300);';
-  const source = HEARTBEAT_SOURCE.replace('isUp = true;', `isUp = true; ${block}`);
+test('late timers that break a check repeat a trial twice, and then make it invalid', async () => {
+  const wait = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 800)';
+  const source = `${HEARTBEAT_SOURCE.replace('export function client', 'function connectClient')}
+    export function client(context, options) {
+      setTimeout(() => ${wait}, 1500);
+      connectClient(context, options);
+    }`;
   const { exitCode, stderr, scenario } = await runPhases(source, 'interval=100ms,timeout=300ms', {
-    it: [{ name: 'idle', for: '2s' }],
+    it: [{ name: 'idle', for: '4s', expect: [{ trusted: { nodes: 'all', within: '1ms' } }] }],
   });
   expect(stderr.match(/repeating a trial/g)).toHaveLength(2);
-  expect(scenario('it').invalid).toEqual([expect.stringContaining('the scenario tolerates 100ms')]);
+  expect(scenario('it').invalid).toEqual([expect.stringMatching(/^a busy host: timers were .* late/)]);
   expect(exitCode).toBe(3);
 });
 

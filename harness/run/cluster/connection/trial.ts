@@ -2,35 +2,32 @@
 
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { hasProcFiles } from '../../../base/platform/proc.ts';
 import { isPageSystem } from '../../../base/subject.ts';
 import { asDiskFullError, getErrorMessage } from '../../../base/util/errors.ts';
 import { ensureFolder } from '../../../base/util/files.ts';
-import { formatDuration } from '../../../base/util/format-time.ts';
 import { appendFaultChange, writeTrialEnd, writeTrialPlan } from '../../../trace/live-trial.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
-import type { EarlyEnd, FaultStartOrEnd, TrialEnd } from '../../../trace/trace.ts';
+import type { EarlyEnd, TrialEnd } from '../../../trace/trace.ts';
+import { HostInterferenceError } from '../host-interference.ts';
 import { injectFaults } from '../inject-faults.ts';
 import { NetworkEngineDiedError } from '../live/network.ts';
 import { PortTakenError } from '../live/processes.ts';
 import type { ProcessWatcher } from '../live/reaper.ts';
 import { ProxyPortTakenError } from '../live/toxiproxy/client.ts';
-import type { Semaphore } from '../semaphore.ts';
+import type { ToxiproxyStallProbe } from '../live/toxiproxy/stall-probe.ts';
+import { Semaphore } from '../semaphore.ts';
 import type { NetworkBackend } from './client-link.ts';
 import { ConnectionCluster } from './cluster.ts';
 import { stepsWallClockOf, verifyCommands } from './command/verify.ts';
 import type { TrialWallClock } from './command/wall-clock-fallback.ts';
 import { ConnectionEnd } from './end.ts';
-import { findLongestFaultLag, lacksTimedCrash } from './fault-timing.ts';
-import { HostInterferenceError } from './host-interference.ts';
-import { findLagLimit } from './lag-limit.ts';
 import { ConnectionNetwork } from './network.ts';
 import { waitUntilReady } from './startup.ts';
-import { getTestedSystem } from './tested-system.ts';
 import { LiveTrialLog } from './trial-log.ts';
-import type { WaitForWave } from './waves.ts';
 
 const SAMPLE_PERIOD_MS: Ms = 1000;
 
@@ -40,17 +37,17 @@ export interface ConnectionTrialResources {
   readonly backend: NetworkBackend;
   /** Resolves with the reason if Toxiproxy dies. */
   readonly proxyDied?: Promise<string>;
+  readonly proxyStalls?: ToxiproxyStallProbe;
   /** Undefined if no trial of the run steps the wall clock of a command. */
   readonly wallClock: TrialWallClock | undefined;
   readonly reaper: ProcessWatcher;
-  /** Limits how many processes load at once. */
-  readonly loading: Semaphore;
   /** Aborted when the run must stop. */
   readonly stop: AbortSignal;
 }
 
 export interface TrialHooks {
-  readonly waitForWave: WaitForWave;
+  /** Called when the ends have loaded, which is most of a trial's work. */
+  loaded(): void;
   /** Called at time 0, when the ends are connected. */
   started(): void;
   /** Called instead of `started` if the scenario cannot apply to the system. */
@@ -65,9 +62,9 @@ export async function runConnectionTrial(
   plan: TrialPlan,
   folder: string,
   resources: ConnectionTrialResources,
-  { waitForWave, started, skip }: TrialHooks,
+  { loaded, started, skip }: TrialHooks,
 ): Promise<ConnectionTrialOutcome> {
-  const { backend, reaper, loading, wallClock } = resources;
+  const { backend, reaper, proxyStalls, wallClock } = resources;
   rmSync(folder, { recursive: true, force: true });
   ensureFolder(folder);
   writeTrialPlan(folder, plan);
@@ -92,6 +89,7 @@ export async function runConnectionTrial(
     return new ConnectionEnd({ node, plan, folder, network, log, reaper, wallClockLibrary, onFailure });
   });
   const cluster = new ConnectionCluster(ends, network, reaper, log.arrivals);
+  const loading = new Semaphore(availableParallelism());
   const loads = ends.map(async (end) => {
     await network.open();
     await loading.use(1, async () => {
@@ -109,6 +107,8 @@ export async function runConnectionTrial(
   };
   const finish = <How extends TrialEnd['how']>(how: How, reason?: unknown, early?: EarlyEnd): How => {
     const arrivals = clock && log.arrivals.summarise(plan, clock.origin);
+    const logs = [proxyStalls, network.delays, ...ends.map(({ delays }) => delays)];
+    const hostDelays = logs.flatMap((delays) => (clock && delays?.listSince(clock.origin)) ?? []);
     writeTrialEnd(folder, {
       end: Math.min(plan.end, clock?.now() ?? 0),
       how,
@@ -116,13 +116,14 @@ export async function runConnectionTrial(
       ...(early && { early }),
       ...((keepaliveNodes.size > 0 || !hasProcFiles()) && { keepaliveNodes: [...keepaliveNodes].sort() }),
       ...(arrivals && { arrivals }),
+      ...(hostDelays.length > 0 && { hostDelays }),
       detectorFailures: [],
     });
     return how;
   };
   try {
     await unlessEnded(Promise.all(loads));
-    await unlessEnded(waitForWave());
+    loaded();
     for (const end of ends) if (!startsEarly(end)) await unlessEnded(end.start());
     collectUntilStopped(log, stop).catch(onFailure);
     const sinceStart = LiveClock.fromNow();
@@ -144,12 +145,8 @@ export async function runConnectionTrial(
     started();
     sampleUntilStopped(ends, stop).catch(onFailure);
     findKeepalive().catch(onFailure);
-    const changes = await Promise.race([
-      failure,
-      injectAndRecord(plan, cluster, clock, { folder, log }, stop),
-    ]);
+    await Promise.race([failure, injectAndRecord(plan, cluster, clock, { folder, log }, stop)]);
     await unlessEnded(Promise.all([...ends.map((end) => end.sample()), findKeepalive(), log.collect()]));
-    rejectBusyHost(plan, changes, Math.max(network.longestLag, ...ends.map(({ longestLag }) => longestLag)));
     return finish('complete');
   } catch (error) {
     const diskFullError = asDiskFullError(error, folder);
@@ -174,7 +171,7 @@ export async function runConnectionTrial(
   }
 }
 
-/** A command loads only when it starts. A server can do so before its wave, because it waits for its clients. */
+/** A command loads only when it starts. A server can do so while its clients load, because it waits for them. */
 function startsEarly({ node, isCommand }: ConnectionEnd): boolean {
   return isCommand && node === 'server';
 }
@@ -203,26 +200,11 @@ async function injectAndRecord(
   clock: LiveClock,
   { folder, log }: { readonly folder: string; readonly log: LiveTrialLog },
   stop: AbortSignal,
-): Promise<FaultStartOrEnd[]> {
-  const changes: FaultStartOrEnd[] = [];
+): Promise<void> {
   await injectFaults(plan, cluster, clock, stop, (change) => {
     appendFaultChange(folder, change);
     log.recorder.addFaultChange(change, clock.origin);
-    changes.push(change);
   });
-  return changes;
-}
-
-function rejectBusyHost(plan: TrialPlan, changes: readonly FaultStartOrEnd[], processLag: Ms): void {
-  const { faultEvents } = plan;
-  if (lacksTimedCrash(faultEvents, changes))
-    throw new HostInterferenceError('injecting a crash took too long to time its detection (a busy host)');
-  const lag = Math.max(processLag, findLongestFaultLag(faultEvents, changes));
-  const limit = findLagLimit(faultEvents, getTestedSystem(plan).timeout);
-  if (lag <= limit) return;
-  throw new HostInterferenceError(
-    `timers were ${formatDuration(Math.round(lag))} late, and the scenario tolerates ${formatDuration(Math.round(limit))} (a busy host, or code that blocks the event loop)`,
-  );
 }
 
 /** Another program can take a port between the check that it is free and its use. */

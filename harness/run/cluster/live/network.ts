@@ -1,6 +1,7 @@
 /** The interface to the network between live nodes. Toxiproxy implements it. */
-import type { ClusterCapability, Transport } from '../../../base/model.ts';
+import type { ClusterCapability, Ms, Transport } from '../../../base/model.ts';
 import type { CombinedImpairment } from '../../../catalogue/faults/combine.ts';
+import type { HostDelay } from '../../../trace/trace.ts';
 
 export interface OpenLinkRequest {
   /** The link's name, as Toxiproxy's own tools display it. May contain letters, digits and dashes. */
@@ -39,6 +40,8 @@ export interface NetworkEngine {
   open(requests: readonly OpenLinkRequest[]): Promise<Network>;
   /** Resolves with the reason if the engine dies. Never rejects. */
   readonly died: Promise<string>;
+  /** Returns the engine's stalls in a trial whose time 0 is `origin` on the host's clock. */
+  listStalls(origin: Ms): HostDelay[];
   close(): Promise<void>;
 }
 

@@ -1,10 +1,8 @@
 /** Runs live trials, as many at once as the CPU cores can handle. */
-import { availableParallelism } from 'node:os';
-import { targetsHost } from '../../../base/effects.ts';
 import type { TrialPlan } from '../../../base/model.ts';
 import { RelayThread } from '../connection/relay/handle.ts';
-import { Semaphore } from '../semaphore.ts';
 import { type DrivenTrialsOutcome, type RequestedScenario, TrialDriver } from '../trial-driver.ts';
+import { TrialSlots } from '../trial-slots.ts';
 import { type RunTrialsRequest, runTrialsInRounds } from '../trials.ts';
 import { PortPool } from './ports.ts';
 import { startOrphanReaper } from './reaper.ts';
@@ -43,32 +41,27 @@ export async function runLiveTrials(request: LiveRequest, folder: string): Promi
 }
 
 async function runAll(
-  { scenarios, jobs, bail }: LiveRequest,
+  request: LiveRequest,
   driver: TrialDriver,
   resources: SharedTrialResources,
 ): Promise<void> {
+  const { jobs, bail } = request;
   const { stop } = driver;
   const runOne = (planned: RequestedScenario, plan: TrialPlan): Promise<void> =>
     driver.run(planned, plan, async ({ folder, started }) => {
       const end = await runLiveTrial(plan, planned.candidates, folder, resources, started);
       return end.how;
     });
-  const slots = new Semaphore(jobs ?? MAX_NODES_PER_CORE * availableParallelism());
-  /** Returns how many semaphore slots a trial takes: one with `--jobs`, and otherwise one per node. */
-  const countSlots = ({ nodes, faultEvents }: TrialPlan): number => {
-    // A trial that puts CPU load on the host must run alone.
-    if (faultEvents.some(({ effect }) => targetsHost(effect))) return slots.size;
-    return jobs === undefined ? nodes.length : 1;
-  };
+  const slots = new TrialSlots('own-nodes', jobs);
   // Reading journals and scoring are CPU-heavy, and would disturb the timing of running trials.
   // Going first holds back the waiting trials until the running ones have ended, which prolongs a parallel run.
   const place = bail || jobs === 1 ? 'first' : 'last';
-  const runExclusively = <T>(work: () => Promise<T>): Promise<T> => slots.use(slots.size, work, place);
+  const runExclusively = <T>(work: () => Promise<T>): Promise<T> => slots.useAll(work, place);
   await Promise.all(
-    scenarios.map(async (planned) => {
+    slots.schedule(request).map(async (planned) => {
       const { trials, planOf, look, record } = planned;
       const schedule = (plan: TrialPlan): Promise<void> =>
-        slots.use(countSlots(plan), async () => {
+        slots.use(planned, plan, async () => {
           if (!stop.aborted) await runOne(planned, plan);
         });
       const conclude = async (): Promise<void> => (stop.aborted ? undefined : planned.conclude?.());
@@ -94,9 +87,3 @@ async function runAll(
     }),
   );
 }
-
-/**
- * How many node processes may run per CPU core. At ten heartbeats per second, this many use about a sixth of
- * a core, and their timers stay precise.
- */
-const MAX_NODES_PER_CORE = 16;

@@ -1,14 +1,10 @@
 /** Runs each trial of a real system in its own sandbox, and simulates the trials of the systems' models. */
-import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { availableMemory } from 'node:process';
-import { type Ms, selectClusterForPattern, type TrialPlan } from '../../../base/model.ts';
+import { selectClusterForPattern, type TrialPlan } from '../../../base/model.ts';
 import { describeTrialForProgress } from '../../../base/progress.ts';
-import { findMax, sumBy } from '../../../base/stats/arrays.ts';
-import { isRealSystem, requireClusterSystem } from '../../../base/subject.ts';
+import { requireClusterSystem } from '../../../base/subject.ts';
 import { asFlatlineError, FlatlineError } from '../../../base/util/errors.ts';
 import { ensureFolder } from '../../../base/util/files.ts';
-import { formatDuration } from '../../../base/util/format-time.ts';
 import { childProcessScriptPath } from '../../../base/util/host.ts';
 import { writeTrialPlan } from '../../../trace/live-trial.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
@@ -17,11 +13,11 @@ import { startOrphanReaper } from '../live/reaper.ts';
 import { simulateTrial } from '../simulated/simulate.ts';
 import { isTerminalSignal, waitForPossibleInterrupt } from '../terminal-signals.ts';
 import { type DrivenTrialsOutcome, type DrivenTrialsRequest, TrialDriver } from '../trial-driver.ts';
+import { TrialSlots } from '../trial-slots.ts';
 import { type RunTrialsRequest, runTrialsInRounds } from '../trials.ts';
 import type { MessageFromSandbox, MessageToSandbox } from './messages.ts';
 import type { ProvisionedPrograms } from './provision.ts';
 import { startInSandbox } from './sandbox.ts';
-import { ClusterTrialSlots } from './trial-slots.ts';
 
 /**
  * Runs the trials of all scenarios against real systems. A trial that throws an error with the code
@@ -32,18 +28,15 @@ export async function runRealSystemTrials(
   runFolder: string,
 ): Promise<DrivenTrialsOutcome> {
   const { scenarios, jobs, progress, begin, programs } = request;
-  const slots = new ClusterTrialSlots(jobs, {
-    cores: availableParallelism(),
-    availableBytes: availableMemory(),
-  });
-  logTimeEstimate(request, slots);
+  const slots = new TrialSlots('cluster', jobs);
+  logStretchedScenarios(request);
   const allCandidates = scenarios.flatMap(({ candidates }) => candidates);
   begin(programs.engineOf(allCandidates.flatMap(({ pattern }) => pattern ?? [])));
   const driver = new TrialDriver(request, runFolder);
   const { stop } = driver;
   const reaper = await startOrphanReaper();
   await Promise.all(
-    orderLongestFirst(scenarios).map(async (planned) => {
+    slots.schedule(request).map(async (planned) => {
       const { trials, planOf, look, record, skip } = planned;
       let isSkipped = false;
       const runOne = (plan: TrialPlan, onStarted: () => void): Promise<void> =>
@@ -107,35 +100,8 @@ export async function runRealSystemTrials(
   return driver.outcome;
 }
 
-/** Among scenarios that are timed in allowances, a long one that started last would prolong the run. */
-function orderLongestFirst(scenarios: DrivenTrialsRequest['scenarios']): DrivenTrialsRequest['scenarios'] {
-  if (!scenarios.every(({ isTimedForCluster }) => isTimedForCluster)) return scenarios;
-  return scenarios.toSorted((a, b) => b.planOf(0).end - a.planOf(0).end);
-}
-
-/** The estimated time for a system's nodes to start and discover each other. */
-const ESTIMATED_STARTUP_MS: Ms = 20_000;
-
-/**
- * Logs the estimated duration of the run, and names the scenarios that were lengthened to suit the system's
- * timeouts.
- */
-function logTimeEstimate({ scenarios, progress }: RunTrialsRequest, slots: ClusterTrialSlots): void {
-  const trials = scenarios.flatMap((planned) =>
-    planned.trials
-      .map(planned.planOf)
-      .filter(({ pattern }) => isRealSystem(pattern))
-      .map((plan) => ({
-        time: plan.end + ESTIMATED_STARTUP_MS,
-        sharing: slots.countConcurrent(planned, plan),
-      })),
-  );
-  const longest = findMax(trials.map(({ time }) => time));
-  const length = Math.max(
-    longest,
-    sumBy(trials, ({ time, sharing }) => time / sharing),
-  );
-  progress.log(`estimated time: ${formatDuration(length)} (real systems run in real time)`);
+/** Names the scenarios that were lengthened to suit the system's timeouts. */
+function logStretchedScenarios({ scenarios, progress }: RunTrialsRequest): void {
   // The result itself names the user's own scenarios.
   for (const { title, stretched = 1, stretch } of scenarios)
     if (stretched > 1 && !stretch)

@@ -1,4 +1,4 @@
-/** Records the stalls of the host that can make a correct owner of a lease seem to stop late. */
+/** Records the stalls of the host during a trial of a real cluster. */
 import { join } from 'node:path';
 import type { Clock, Ms } from '../../../base/model.ts';
 import { JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';

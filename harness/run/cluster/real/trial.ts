@@ -118,11 +118,11 @@ export async function runTrialInSandbox({
     observer.begin(origin);
     members.go(clock, server);
     members.measureUntil(plan.end);
-    if (stores) {
-      const candidates = members.all.filter((member) => !stores.includes(member.name));
-      const listProcesses = (): number[] => candidates.flatMap(({ number }) => network.pids(number));
-      stallMeter = new HostStallMeter(folder, clock, listProcesses);
-    }
+    // Reading the times of all threads is costly, and only the owners of a lease need that precision.
+    const metered = stores ? members.all.filter((member) => !stores.includes(member.name)) : [];
+    stallMeter = new HostStallMeter(folder, clock, () =>
+      metered.flatMap(({ number }) => network.pids(number)),
+    );
     clients.go(origin);
     clock.at(0, started);
     await clients.findLeader();

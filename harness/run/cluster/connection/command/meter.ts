@@ -7,6 +7,7 @@ import {
   readProcFile,
 } from '../../../../base/platform/proc.ts';
 import { sum, sumBy } from '../../../../base/stats/arrays.ts';
+import { RecentDelays } from '../../delay-log.ts';
 import type { RoleUsage } from '../role-messages.ts';
 
 const NANOSECONDS_PER_MS = 1e6;
@@ -20,8 +21,8 @@ export interface ThreadTimes {
 }
 
 export class CommandMeter {
-  /** The longest time for which a thread is known to have waited for a core. */
-  longestWait: Ms = 0;
+  /** The periods in which a thread is known to have waited for a core. Each is dated at the sample that saw it. */
+  readonly waits = new RecentDelays();
   readonly #listProcesses: () => number[];
   #threads = new Map<number, ThreadTimes>();
   #sampledAt: Ms | undefined;
@@ -37,16 +38,15 @@ export class CommandMeter {
   sample(now: Ms): void {
     const threads = new Map(this.#listProcesses().flatMap(readThreadTimes));
     if (this.#sampledAt !== undefined) {
+      let longestWait = 0;
       for (const [thread, times] of threads) {
         const previous = this.#threads.get(thread);
         this.#threadTime += times.running - (previous?.running ?? 0);
         // A new thread may belong to a process that is starting, whose timers do not run yet.
         if (previous)
-          this.longestWait = Math.max(
-            this.longestWait,
-            boundLongestWait(previous, times, now - this.#sampledAt),
-          );
+          longestWait = Math.max(longestWait, boundLongestWait(previous, times, now - this.#sampledAt));
       }
+      this.waits.add(longestWait);
     }
     this.#threads = threads;
     this.#sampledAt = now;

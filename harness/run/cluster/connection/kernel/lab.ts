@@ -4,14 +4,12 @@
  */
 import { flushCompileCache } from 'node:module';
 import { asFlatlineError } from '../../../../base/util/errors.ts';
-import { Semaphore } from '../../semaphore.ts';
-import { HostInterferenceError } from '../host-interference.ts';
+import { HostInterferenceError } from '../../host-interference.ts';
 import { runConnectionTrial } from '../trial.ts';
 import { KernelBackend } from './backend.ts';
 import type { KernelTrialRequest, MessageFromKernelLab, MessageToKernelLab } from './messages.ts';
 
 const stop = new AbortController();
-const wave = Promise.withResolvers<void>();
 
 function tell(message: MessageFromKernelLab): void {
   process.send?.(message);
@@ -22,17 +20,12 @@ async function run({ plan, folder, keepsPayloads, wallClock }: KernelTrialReques
     backend: new KernelBackend(plan, keepsPayloads),
     // The end of the sandbox ends every process, also a stopped one.
     reaper: { watch: () => undefined, forget: () => undefined },
-    // The harness limits how many sandboxes load at once.
-    loading: new Semaphore(1),
     wallClock,
     stop: stop.signal,
   };
   try {
     const how = await runConnectionTrial(plan, folder, resources, {
-      waitForWave() {
-        tell({ kind: 'loaded' });
-        return wave.promise;
-      },
+      loaded: () => tell({ kind: 'loaded' }),
       started: () => tell({ kind: 'started' }),
       skip: (reason) => tell({ kind: 'skip', reason }),
     });
@@ -45,7 +38,6 @@ async function run({ plan, folder, keepsPayloads, wallClock }: KernelTrialReques
 
 process.on('message', (message: MessageToKernelLab) => {
   if (message.kind === 'run') void run(message);
-  else if (message.kind === 'go') wave.resolve();
   else stop.abort();
 });
 process.on('disconnect', () => process.exit(0));

@@ -11,11 +11,7 @@ export interface KernelTrialRequest {
   readonly wallClock: TrialWallClock | undefined;
 }
 
-export type MessageToKernelLab =
-  | ({ readonly kind: 'run' } & KernelTrialRequest)
-  /** The rest of the wave has loaded too. */
-  | { readonly kind: 'go' }
-  | { readonly kind: 'stop' };
+export type MessageToKernelLab = ({ readonly kind: 'run' } & KernelTrialRequest) | { readonly kind: 'stop' };
 
 export type MessageFromKernelLab =
   | { readonly kind: 'ready' | 'loaded' | 'started' }

@@ -1,41 +1,18 @@
 /** Runs one trial of a connection system on the kernel network, in a sandbox of its own. */
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { childProcessScriptPath } from '../../../../base/util/host.ts';
+import { HostInterferenceError } from '../../host-interference.ts';
 import { startInSandbox } from '../../real/sandbox.ts';
 import { isTerminalSignal, waitForPossibleInterrupt } from '../../terminal-signals.ts';
 import { describeExit } from '../command/supervisor.ts';
-import { HostInterferenceError } from '../host-interference.ts';
-import type { ConnectionTrialOutcome, ConnectionTrialResources, TrialHooks } from '../trial.ts';
+import type { ConnectionTrialOutcome, TrialHooks } from '../trial.ts';
 import type { KernelTrialRequest, MessageFromKernelLab, MessageToKernelLab } from './messages.ts';
 
 /** Returns and throws what `runConnectionTrial` does in the sandbox. */
 export async function runKernelTrial(
   request: KernelTrialRequest,
-  { loading, stop }: Pick<ConnectionTrialResources, 'loading' | 'stop'>,
-  hooks: TrialHooks,
-): Promise<ConnectionTrialOutcome> {
-  const mayLoad = Promise.withResolvers<void>();
-  const loaded = Promise.withResolvers<void>();
-  void loading.use(1, () => {
-    mayLoad.resolve();
-    return loaded.promise;
-  });
-  await mayLoad.promise;
-  const waitForWave = (): Promise<void> => {
-    loaded.resolve();
-    return hooks.waitForWave();
-  };
-  try {
-    return stop.aborted ? 'skipped' : await superviseSandbox(request, stop, { ...hooks, waitForWave });
-  } finally {
-    loaded.resolve();
-  }
-}
-
-async function superviseSandbox(
-  request: KernelTrialRequest,
   stop: AbortSignal,
-  { waitForWave, started, skip }: TrialHooks,
+  { loaded, started, skip }: TrialHooks,
 ): Promise<ConnectionTrialOutcome> {
   const sandbox = startInSandbox(childProcessScriptPath('lab', import.meta.url), 'pipe');
   const sendOrReject = async (message: MessageToKernelLab): Promise<void> =>
@@ -52,7 +29,7 @@ async function superviseSandbox(
           send({ kind: 'run', ...request });
           break;
         case 'loaded':
-          void waitForWave().then(() => send({ kind: 'go' }));
+          loaded();
           break;
         case 'started':
           started();

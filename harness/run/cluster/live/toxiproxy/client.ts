@@ -1,14 +1,8 @@
 import { Agent, request } from 'node:http';
 import { Toxiproxy } from 'toxiproxy-node-client';
-import { FlatlineError } from '../../../../base/util/errors.ts';
 import { NetworkEngineDiedError } from '../network.ts';
 
-/** The timeout for injecting a fault. A fault that starts later than this no longer matches the scenario. */
-const FAULT_TIMEOUT_MS = 2000;
-/**
- * The timeout for calls before and after a trial, when nothing is measured and the machine may be busy. A
- * server that exceeds it has hung, and Toxiproxy 2.12.0 never recovers from that.
- */
+/** A server that exceeds this timeout has hung, and Toxiproxy 2.12.0 never recovers from that. */
 const CALL_TIMEOUT_MS = 15_000;
 /**
  * The maximum length of an error response to quote. Toxiproxy's own messages are short, so a longer response
@@ -82,22 +76,7 @@ export class ToxiproxyApiClient {
     this.#agent.destroy();
   }
 
-  async #call(method: string, path: string, body?: unknown): Promise<string> {
-    if (method !== 'PATCH') return this.#send(method, path, body, CALL_TIMEOUT_MS);
-    try {
-      return await this.#send(method, path, body, FAULT_TIMEOUT_MS);
-    } catch (error) {
-      // If the server still responds, only this trial is invalid, and the run can continue.
-      if (!(error instanceof NetworkEngineDiedError) || (await this.version()) === undefined) throw error;
-      const fix = 'run fewer trials at once with --jobs 1, or use --simulate';
-      throw new FlatlineError('invalid-run', `a fault was injected too late: ${error.message}`, {
-        fix,
-        cause: error,
-      });
-    }
-  }
-
-  #send(method: string, path: string, body: unknown, deadline: number): Promise<string> {
+  #call(method: string, path: string, body?: unknown): Promise<string> {
     const data = body === undefined ? undefined : JSON.stringify(body);
     return new Promise((resolve, reject) => {
       const outgoing = request(
@@ -107,7 +86,7 @@ export class ToxiproxyApiClient {
           host: this.#url.hostname,
           port: this.#url.port,
           agent: this.#agent,
-          signal: AbortSignal.timeout(deadline),
+          signal: AbortSignal.timeout(CALL_TIMEOUT_MS),
           ...(data && {
             headers: { 'content-type': 'application/json', 'content-length': Buffer.byteLength(data) },
           }),
@@ -132,7 +111,7 @@ export class ToxiproxyApiClient {
       );
       outgoing.on('error', (error) => {
         const isTimeout = error.name === 'TimeoutError' || error.name === 'AbortError';
-        const why = isTimeout ? `no response within ${deadline} ms` : error.message;
+        const why = isTimeout ? `no response within ${CALL_TIMEOUT_MS} ms` : error.message;
         reject(new NetworkEngineDiedError(`Toxiproxy ${method} ${path}: ${why}`, { cause: error }));
       });
       outgoing.end(data);

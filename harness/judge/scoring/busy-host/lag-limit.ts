@@ -1,6 +1,8 @@
 /** Decides how late the host may make the timers of a trial before that could cause a false failure. */
-import { getMaxAddedDelay, getStalledNode, targetsHost, targetsLinks } from '../../../base/effects.ts';
+import { getMaxAddedDelay, getStalledNode, targetsLinks } from '../../../base/effects.ts';
 import type { FaultEvent, Ms } from '../../../base/model.ts';
+import type { RecordedTrial } from '../../../trace/trace.ts';
+import { getSystemAllowance } from '../leadership/limit.ts';
 
 /** A judgement call: a heartbeat and its answer can both be this late, and still arrive in time. */
 const MAX_LAG_FRACTION = 1 / 3;
@@ -12,7 +14,6 @@ const MIN_LAG_FRACTION = 1 / 8;
  * timeout. Faults that exceed the timeout by themselves are meant to be detected, so they do not count.
  */
 export function findLagLimit(faultEvents: readonly FaultEvent[], timeout: Ms): Ms {
-  if (faultEvents.some(({ effect }) => targetsHost(effect))) return Number.POSITIVE_INFINITY;
   let roundTrip = 0;
   let stall = 0;
   for (const { effect, from, until } of faultEvents) {
@@ -23,4 +24,23 @@ export function findLagLimit(faultEvents: readonly FaultEvent[], timeout: Ms): M
   }
   const slackPerEnd = (timeout - roundTrip - stall) / 2;
   return Math.min(MAX_LAG_FRACTION * timeout, Math.max(MIN_LAG_FRACTION * timeout, slackPerEnd));
+}
+
+/** A protocol's probe times out within an interval, and its suspicion lasts about this many. A judgement call. */
+const PROTOCOL_REACTION_INTERVALS = 10;
+
+/** A cluster's allowance is over twice its slowest failover, and Raft's timeouts are up to twice their setting. */
+const CLUSTER_TIMEOUTS_PER_ALLOWANCE = 5;
+
+/** Returns the shortest silence that a subject may take for a crash, and how long after a delay it can react. */
+export function findSubjectTimes(trial: RecordedTrial): { timeout: Ms; reactionTime: Ms } {
+  const { pattern, scenario } = trial.plan;
+  const { interval } = scenario.heartbeat;
+  if (pattern?.kind === 'connection')
+    return { timeout: pattern.timeout, reactionTime: interval + pattern.timeout };
+  if (pattern?.kind === 'cluster') {
+    const allowance = getSystemAllowance(trial);
+    return { timeout: allowance / CLUSTER_TIMEOUTS_PER_ALLOWANCE, reactionTime: allowance / 2 };
+  }
+  return { timeout: interval, reactionTime: PROTOCOL_REACTION_INTERVALS * interval };
 }

@@ -1,4 +1,4 @@
-import { FlatlineError } from '../../../base/util/errors.ts';
+import { FlatlineError } from '../../base/util/errors.ts';
 
 /** The host spoiled a trial, which may well succeed if it is repeated. */
 export class HostInterferenceError extends FlatlineError {

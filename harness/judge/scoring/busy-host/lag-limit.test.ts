@@ -17,7 +17,6 @@ test.each([
   ['a slow link', [link({ delay: 600, jitter: 120 })], 480],
   ['a short stall on a slow link', [link({ delay: 250 }), stall(1200)], 350],
   ['faults that leave almost nothing of the timeout', [link({ delay: 1190 })], 300],
-  ['planned CPU load', [{ from: 0, until: 1, effect: { kind: 'busy', cores: 2 } }], Infinity],
 ])('the lag limit with %s', (_, faultEvents, limit) => {
   expect(findLagLimit(faultEvents, TIMEOUT)).toBeCloseTo(limit);
 });

@@ -1,0 +1,149 @@
+/** Works out what a subject could have done in a trial, if the host had not delayed it. */
+import { targetsLinks } from '../../../base/effects.ts';
+import type { Expectation, Ms } from '../../../base/model.ts';
+import { lowerBound } from '../../../base/stats/arrays.ts';
+import {
+  hasOverlappingSpan,
+  intersectSpans,
+  mergeSpans,
+  OpinionTimeline,
+  type TimeSpan,
+  totalSpanDuration,
+} from '../../../trace/timeline.ts';
+import type { HostDelay, RecordedTrial } from '../../../trace/trace.ts';
+import { findExcusedSpans } from '../observation.ts';
+import type { ObserverPeerPair } from '../pairs.ts';
+import { getRuleDefinition } from '../rules/index.ts';
+import { RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
+import { listHostDelays, measureDelay, selectDelays } from './delays.ts';
+import { findLagLimit, findSubjectTimes } from './lag-limit.ts';
+
+/** A fault that lost more than this part of its length may not have tested the subject. A judgement call. */
+const MAX_LOST_FAULT_FRACTION = 0.5;
+
+export class DelayCorrection {
+  readonly delays: readonly HostDelay[];
+  /** The delays that have explained something so far. */
+  readonly blamed = new Set<HostDelay>();
+  readonly #trial: RecordedTrial;
+  /** The delays that can make a correct program or protocol give up a peer. */
+  readonly #harmful: readonly HostDelay[];
+  readonly #lateFaults: readonly HostDelay[];
+  readonly #reactionTime: Ms;
+
+  constructor(trial: RecordedTrial) {
+    const { timeout, reactionTime } = findSubjectTimes(trial);
+    const limit = findLagLimit(trial.plan.faultEvents, timeout);
+    this.#trial = trial;
+    this.#reactionTime = reactionTime;
+    this.delays = listHostDelays(trial);
+    this.#lateFaults = this.delays.filter(({ part }) => part === 'fault');
+    this.#harmful = this.delays.filter((delay) => measureDelay(delay) > limit);
+  }
+
+  /** Returns the delay of a link fault that began so late that a broken subject may have survived it. */
+  findShortenedFault(): HostDelay | undefined {
+    const { plan, faultRecords } = this.#trial;
+    const plannedStarts = faultRecords.flatMap(({ faultEvent, began, ended }) => {
+      const { effect, from, until } = plan.faultEvents[faultEvent]!;
+      const planned = Math.min(until, plan.end) - from;
+      const lost = planned - (ended[1] - began[1]);
+      const matters = targetsLinks(effect) && planned >= plan.scenario.heartbeat.interval;
+      return matters && lost > MAX_LOST_FAULT_FRACTION * planned ? [from] : [];
+    });
+    return this.#harmful.find(({ part, from }) => part === 'fault' && plannedStarts.includes(from));
+  }
+
+  /** Returns the trial with an exact time for each crash that a delay made uncertain. */
+  correctCrashTimes(): RecordedTrial {
+    const nodes = this.#trial.nodes.map((node) => ({
+      ...node,
+      lives: node.lives.map((life) => {
+        const isDelayed =
+          life.crashed && this.#blame(selectDelays(this.#lateFaults, life.until - life.bracket, life.until));
+        return isDelayed ? { ...life, bracket: 0 } : life;
+      }),
+    }));
+    return { ...this.#trial, nodes };
+  }
+
+  /** Removes the false positives that a delay explains, and moves up the reactions to faults that one held back. */
+  correctOpinion(pair: ObserverPeerPair, opinion: OpinionTimeline): OpinionTimeline {
+    const { plan, end } = this.#trial;
+    const { truth } = pair;
+    const delays = this.#selectOnLink(pair);
+    const { truth: policy, heartbeat } = plan.scenario;
+    const excused = findExcusedSpans({ truth, policy, interval: heartbeat.interval });
+    const outages = [...truth.blocked, ...truth.senderStalls];
+    const corrected = new OpinionTimeline('suspect', [0]);
+    for (const suspicion of opinion.spans('suspect', 0, Number.POSITIVE_INFINITY)) {
+      const { from, until } = suspicion;
+      const isAlive = hasOverlappingSpan(truth.lives, from, from);
+      const isWrong = from > truth.observed.from && isAlive && !hasOverlappingSpan(excused, from, from);
+      if (isWrong && this.#explainsSuspicion(pair, suspicion, delays)) continue;
+      const isReaction = !isAlive || hasOverlappingSpan(outages, from, from);
+      for (const at of until <= end.end ? [from, until] : [from]) {
+        const moved = isReaction ? this.#moveUp(at, delays) : at;
+        corrected.flip(moved > (corrected.flips.at(-1) ?? 0) ? moved : at);
+      }
+    }
+    return corrected;
+  }
+
+  /** Rules also read sockets and logs, which cannot be corrected, so a harmful delay excuses what follows it. */
+  correctOutcome({ rule, until }: Expectation, outcome: RuleOutcome): RuleOutcome {
+    if (outcome.kind === 'not-judged' && outcome.reason === 'doubtful-overlap')
+      return this.#blame(this.#harmful) ? RULE_HELD : outcome;
+    if (outcome.kind !== 'violated' || !outcome.symptom) return outcome;
+    const { kind, at } = outcome.symptom;
+    if (kind === 'error' || (rule && getRuleDefinition(rule.name).isSafetyRule)) return outcome;
+    const isBeforeLateFault = !rule && this.#blame(selectDelays(this.#lateFaults, at, at));
+    if (isBeforeLateFault) return RULE_HELD;
+    if (!this.#trial.plan.pattern?.counts) return outcome;
+    // The corrected opinions decide a stated expectation, unless its phase ended before the subject caught up.
+    const from = (rule ? at : until) - this.#reactionTime;
+    return from <= at && this.#blame(selectDelays(this.#harmful, from, at)) ? RULE_HELD : outcome;
+  }
+
+  /** The nodes of a protocol or a system can depend on any other. */
+  #selectOnLink({ observation: { link } }: ObserverPeerPair): readonly HostDelay[] {
+    if (this.#trial.plan.pattern) return this.delays;
+    return this.delays.filter((delay) => delay.part !== 'node' || [link.from, link.to].includes(delay.node));
+  }
+
+  #explainsSuspicion(
+    { fresh }: ObserverPeerPair,
+    { from, until }: TimeSpan,
+    delays: readonly HostDelay[],
+  ): boolean {
+    const { plan, end } = this.#trial;
+    if (plan.pattern?.counts) {
+      const neverRecovers = until > end.end && end.end - from > this.#reactionTime;
+      return !neverRecovers && this.#blame(selectDelays(this.#harmful, from - this.#reactionTime, from));
+    }
+    // A detector's deadline is known, so the delays must add up to the time by which the heartbeat missed it.
+    const next = lowerBound(fresh.at, from);
+    const gap = { from: fresh.sentAt[next - 1] ?? 0, until: fresh.at[next] ?? end.end };
+    const inGap = selectDelays(delays, gap.from, gap.until);
+    const lostTime = totalSpanDuration(intersectSpans(mergeSpans(inGap), [gap]));
+    return lostTime >= gap.until - from && this.#blame(inGap);
+  }
+
+  /** Moves a reaction up by the longest delay since the latest fault began or ended, but not to before that. */
+  #moveUp(at: Ms, delays: readonly HostDelay[]): Ms {
+    const { plan, faultRecords } = this.#trial;
+    let changedAt = 0;
+    for (const { began, ended } of faultRecords)
+      for (const time of [began[1], ended[1]]) if (time <= at) changedAt = Math.max(changedAt, time);
+    const [longest] = selectDelays(delays, changedAt - plan.scenario.heartbeat.interval, at);
+    if (!longest) return at;
+    this.blamed.add(longest);
+    return Math.max(changedAt, at - (Math.min(longest.until, at) - longest.from));
+  }
+
+  /** Returns whether there is a delay to blame. */
+  #blame(delays: readonly HostDelay[]): boolean {
+    for (const delay of delays) this.blamed.add(delay);
+    return delays.length > 0;
+  }
+}

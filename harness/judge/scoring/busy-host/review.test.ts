@@ -1,0 +1,114 @@
+import { describe, expect, test } from 'vitest';
+import { createInMemoryTrialSource, recordScriptedTrials } from '../../../dev/testing/trials.ts';
+import { decideExitCode } from '../../../run/exit-code.ts';
+import { ScenarioScorer, scoreScenario } from '../score.ts';
+
+const CALM = {
+  heartbeat: { interval: '1s' },
+  topology: { shape: 'star', senders: 1 },
+  warmup: '5s',
+  phases: [{ name: 'only', for: '55s' }],
+  thresholds: { false_positives: '<= 0' },
+};
+const STALL = { part: 'toxiproxy', from: 10_000, until: 14_000 };
+
+/** Returns a network that delivers nothing during these periods, and everything at their ends. */
+const holding =
+  (...spans) =>
+  (_, at) =>
+    (spans.find(({ from, until }) => from <= at && at < until)?.until ?? at) + 1;
+
+async function review(scenario, timeout, script) {
+  const detectors = [{ use: 'fixed', with: {}, grid: { timeout } }];
+  const { planned, trials } = await recordScriptedTrials(scenario, { detectors, ...script });
+  const { result } = await scoreScenario(planned, () => createInMemoryTrialSource(trials));
+  return {
+    repeat: (await ScenarioScorer.create(planned)).busyHost.findRepeatReason(trials[0]),
+    verdicts: result.checks.map(({ verdict }) => verdict),
+    isValid: result.invalid.length === 0,
+    exit: decideExitCode({ scenarios: [result], inconclusive: 'warn' }),
+  };
+}
+
+describe('after Toxiproxy has stalled for 4 s', () => {
+  const stalled = { network: holding(STALL), end: { hostDelays: [STALL] } };
+  const lastAttempt = { ...stalled, end: { ...stalled.end, isOutOfRepeats: true } };
+  const FAILED = { repeat: undefined, verdicts: ['fail'], isValid: true, exit: 1 };
+
+  test('a trial is repeated for a timeout of 3 s, but not for one of 6 s', async () => {
+    expect(await review(CALM, ['3s'], stalled)).toMatchObject({ repeat: 'Toxiproxy stalled for 4 s' });
+    expect(await review(CALM, ['6s'], stalled)).toMatchObject({ repeat: undefined, verdicts: ['pass'] });
+  });
+
+  test('a trial without checks stays valid', async () => {
+    const reviewed = await review({ ...CALM, thresholds: {} }, ['3s'], lastAttempt);
+    expect(reviewed).toEqual({ repeat: undefined, verdicts: [], isValid: true, exit: 0 });
+  });
+
+  test('the last attempt is invalid, but only for the configuration in doubt', async () => {
+    expect(await review(CALM, ['3s'], lastAttempt)).toMatchObject({
+      verdicts: ['invalid'],
+      isValid: false,
+      exit: 3,
+    });
+    expect(await review(CALM, ['3s', '6s'], lastAttempt)).toMatchObject({
+      verdicts: ['invalid', 'pass'],
+      isValid: true,
+      exit: 3,
+    });
+  });
+
+  test('a broken configuration keeps its failure, and does not take a correct one with it', async () => {
+    expect(await review(CALM, ['500ms', '3s'], stalled)).toEqual({
+      ...FAILED,
+      verdicts: ['fail', 'inconclusive'],
+    });
+  });
+
+  test('a false positive at another time stands', async () => {
+    const network = holding(STALL, { from: 30_000, until: 34_000 });
+    expect(await review(CALM, ['3s'], { ...stalled, network })).toEqual(FAILED);
+  });
+
+  test('a false positive stands if the gap was too long without the stall', async () => {
+    const network = holding({ from: 10_000, until: 18_000 });
+    expect(await review(CALM, ['3s'], { ...stalled, network })).toEqual(FAILED);
+  });
+
+  test('the delay of a node excuses only its own links', async () => {
+    const on = (node) => ({ ...stalled, end: { hostDelays: [{ ...STALL, part: 'node', node }] } });
+    expect(await review(CALM, ['3s'], on('n1'))).toMatchObject({ repeat: 'timers were 4 s late on n1' });
+    expect(await review(CALM, ['3s'], on('n2'))).toEqual(FAILED);
+  });
+
+  test('one of several trials is repeated if the stall took its rate above the limit', async () => {
+    const within = (limit) => ({ ...CALM, trials: 2, thresholds: { false_positive_rate: limit } });
+    expect((await review(within('< 30/h'), ['3s'], stalled)).repeat).toBeDefined();
+    expect((await review(within('< 100/h'), ['3s'], stalled)).repeat).toBeUndefined();
+  });
+});
+
+test('a planned pause excuses nothing, although it makes timers late', async () => {
+  const faults = [{ fault: 'pause', node: 'n1', at: '5s', for: '4s' }];
+  const end = { hostDelays: [{ ...STALL, part: 'node', node: 'n1' }] };
+  const reviewed = await review({ ...CALM, phases: [{ ...CALM.phases[0], faults }] }, ['3s'], { end });
+  expect(reviewed).toMatchObject({ repeat: undefined, verdicts: ['fail'] });
+});
+
+test.for([
+  ['3s', 'inconclusive'],
+  ['6s', 'fail'],
+])('a deadline of 4 s that a timeout of %s misses after a stall of 2 s is %s', async ([timeout, verdict]) => {
+  const down = {
+    name: 'down',
+    for: '20s',
+    faults: [{ fault: 'crash', node: 'n1', exact: true }],
+    expect: [{ suspected: { nodes: 'n1', within: '4s' } }],
+  };
+  const hostDelays = [{ part: 'node', node: 'observer', from: 8000, until: 10_000 }];
+  const reviewed = await review({ ...CALM, thresholds: {}, phases: [down] }, [timeout], {
+    late: 2000,
+    end: { hostDelays },
+  });
+  expect(reviewed.verdicts).toEqual([verdict]);
+});

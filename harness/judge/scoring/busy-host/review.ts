@@ -1,0 +1,167 @@
+/**
+ * The one rule for a busy host. Trials are judged twice: as recorded, and as if the measured delays had not
+ * happened. A verdict on which both agree stands, and any other is in doubt.
+ */
+import type { PlannedScenario } from '../../../base/model.ts';
+import type { CheckResult } from '../../../base/result/checks.ts';
+import type { HostDelay, RecordedTrial } from '../../../trace/trace.ts';
+import { runsInVirtualTime } from '../../candidates/connection-systems.ts';
+import { isCandidateInTrial } from '../trial.ts';
+import { DelayCorrection } from './correction.ts';
+import { describeDelay, listHostDelays, sortLongestFirst } from './delays.ts';
+
+/** Judges some trials apart from the totals of their scenario. */
+export interface TrialJudge {
+  add(trial: RecordedTrial, correction?: DelayCorrection): void;
+  listChecks(): CheckResult[];
+  /** Whether timers were too late, or faults had the wrong effect. */
+  hasInvalidTiming(): boolean;
+}
+
+interface Doubt {
+  readonly delay: HostDelay;
+  readonly isOutOfRepeats: boolean;
+}
+
+/** What the host did to the trials of one configuration. */
+interface Disturbance {
+  longestBlamed: HostDelay | undefined;
+  shortenedFault: HostDelay | undefined;
+  isOutOfRepeats: boolean;
+}
+
+/** Only checks have verdicts, and only real processes can be late. */
+export function hasLiveChecks(planned: PlannedScenario): boolean {
+  const { cluster, checks } = planned;
+  const hasChecks = checks.thresholds.length + checks.expectations.length > 0;
+  return hasChecks && cluster !== 'simulated' && !runsInVirtualTime(planned);
+}
+
+export class BusyHostReview {
+  readonly #planned: PlannedScenario;
+  readonly #createJudge: () => TrialJudge;
+
+  constructor(planned: PlannedScenario, createJudge: () => TrialJudge) {
+    this.#planned = planned;
+    this.#createJudge = createJudge;
+  }
+
+  /** Says why a trial that has just ended should be repeated, if it should. */
+  findRepeatReason(trial: RecordedTrial): string | undefined {
+    const [longest] = sortLongestFirst(listHostDelays(trial));
+    if (!longest) return undefined;
+    const recorded = this.#createJudge();
+    recorded.add(trial);
+    if (recorded.hasInvalidTiming()) return describeDelay(longest);
+
+    const labels = this.#listLabels(trial);
+    const checks = recorded.listChecks().filter(({ row }) => labels.includes(row));
+    const doubts = this.#findDoubts(checks, [trial], trial.plan.scenario.trials > 1 ? mayTip : differs);
+    // A repeat would discard the evidence of a failure that is not in doubt.
+    const hasFailed = checks.some(
+      (check) => isFailure(check) && !check.undecidable && !doubts.has(identifyCheck(check)),
+    );
+    const [doubt] = doubts.values();
+    return doubt && !hasFailed ? describeDelay(doubt.delay) : undefined;
+  }
+
+  /** Makes each doubtful check of a scenario inconclusive, or invalid if repeating its trial did not help. */
+  withholdDoubtfulVerdicts(
+    checks: readonly CheckResult[],
+    readTrials: () => Iterable<RecordedTrial>,
+  ): CheckResult[] {
+    if (!hasLiveChecks(this.#planned) || !hasDelayedTrial(readTrials())) return [...checks];
+    // The given checks can differ from a judge's for other reasons, such as a measurement of memory.
+    const recorded = this.#createJudge();
+    for (const trial of readTrials()) recorded.add(trial);
+    const doubts = this.#findDoubts(recorded.listChecks(), readTrials(), differs);
+    return checks.map((check) => {
+      const doubt = doubts.get(identifyCheck(check));
+      return doubt && check.verdict !== 'inconclusive' ? withholdVerdict(check, doubt) : check;
+    });
+  }
+
+  #findDoubts(
+    checks: readonly CheckResult[],
+    trials: Iterable<RecordedTrial>,
+    isChanged: (recorded: CheckResult, corrected: CheckResult) => boolean,
+  ): Map<string, Doubt> {
+    const judge = checks.some(({ verdict }) => verdict !== 'pass') ? this.#createJudge() : undefined;
+    const disturbances = this.#correctTrials(trials, judge);
+    const corrected = new Map(judge?.listChecks().map((check) => [identifyCheck(check), check]));
+    const doubts = new Map<string, Doubt>();
+    for (const check of checks) {
+      const disturbance = disturbances.get(check.row);
+      if (!disturbance) continue;
+      const { shortenedFault, longestBlamed, isOutOfRepeats } = disturbance;
+      const id = identifyCheck(check);
+      // Most rules are not among the checks once they hold.
+      const twin = corrected.get(id) ?? (check.rule && { ...check, verdict: 'pass' as const });
+      if (check.verdict === 'pass') {
+        if (shortenedFault) doubts.set(id, { delay: shortenedFault, isOutOfRepeats });
+      } else if (longestBlamed && twin && isChanged(check, twin))
+        doubts.set(id, { delay: longestBlamed, isOutOfRepeats });
+    }
+    return doubts;
+  }
+
+  /** Gives the corrected trials to the judge, and returns the disturbances by the label of the configuration. */
+  #correctTrials(trials: Iterable<RecordedTrial>, judge: TrialJudge | undefined): Map<string, Disturbance> {
+    const disturbances = new Map<string, Disturbance>();
+    for (const trial of trials) {
+      const correction = new DelayCorrection(trial);
+      if (correction.delays.length > 0) judge?.add(correction.correctCrashTimes(), correction);
+      else judge?.add(trial);
+      for (const label of this.#listLabels(trial)) {
+        const earlier = disturbances.get(label);
+        const blamed = [...correction.blamed, earlier?.longestBlamed ?? []].flat();
+        disturbances.set(label, {
+          longestBlamed: sortLongestFirst(blamed)[0],
+          shortenedFault: earlier?.shortenedFault ?? correction.findShortenedFault(),
+          isOutOfRepeats: earlier?.isOutOfRepeats === true || trial.end.isOutOfRepeats === true,
+        });
+      }
+    }
+    return disturbances;
+  }
+
+  #listLabels(trial: RecordedTrial): string[] {
+    const { candidates } = this.#planned;
+    return candidates.filter((candidate) => isCandidateInTrial(trial, candidate)).map(({ label }) => label);
+  }
+}
+
+function hasDelayedTrial(trials: Iterable<RecordedTrial>): boolean {
+  for (const trial of trials) if (listHostDelays(trial).length > 0) return true;
+  return false;
+}
+
+function identifyCheck({ row, condition, phase, where }: CheckResult): string {
+  return JSON.stringify([row, condition, phase, where]);
+}
+
+function isFailure({ verdict, level }: CheckResult): boolean {
+  return verdict === 'fail' && level === 'fail';
+}
+
+function differs(recorded: CheckResult, corrected: CheckResult): boolean {
+  return recorded.verdict !== corrected.verdict;
+}
+
+/** One of several trials is often too short for a verdict, but can tip it if the delay took it across the limit. */
+function mayTip(recorded: CheckResult, corrected: CheckResult): boolean {
+  const isAbove = ({ measured }: CheckResult): boolean => (measured?.value ?? 0) > (measured?.limit ?? 0);
+  return (
+    differs(recorded, corrected) ||
+    (recorded.verdict === 'inconclusive' && isAbove(recorded) !== isAbove(corrected))
+  );
+}
+
+function withholdVerdict(check: CheckResult, { delay, isOutOfRepeats }: Doubt): CheckResult {
+  const { undecidable: _, endless: __, ...rest } = check;
+  const cause = `a busy host: ${describeDelay(delay)}, which may have changed the verdict`;
+  if (!isOutOfRepeats || check.level === 'warn')
+    return { ...rest, verdict: 'inconclusive', why: `${cause}. Run it again`, moreObservedTime: null };
+  const remedy = 'Use --jobs 1 or an idle host, and look for code that blocks the event loop';
+  return { ...rest, verdict: 'invalid', why: `${cause}, and repeating did not help. ${remedy}` };
+}

@@ -1,0 +1,45 @@
+/** Collects the unplanned delays of a live trial from its processes and threads, in the time of the host. */
+import type { Ms } from '../../base/model.ts';
+import { MIN_HOST_DELAY_MS } from '../../trace/lag.ts';
+import type { TimeSpan } from '../../trace/timeline.ts';
+import type { DelayedPart, HostDelay } from '../../trace/trace.ts';
+import { readHostTime } from './connection/host-time.ts';
+
+/** A meter adds at most 20 delays a second, and the harness reads them every second. */
+const MAX_RECENT_DELAYS = 100;
+
+/** The latest delays that one meter has seen. */
+export class RecentDelays {
+  readonly spans: TimeSpan[] = [];
+
+  add(length: Ms, until: Ms = readHostTime()): void {
+    if (length < MIN_HOST_DELAY_MS) return;
+    this.spans.push({ from: until - length, until });
+    if (this.spans.length > MAX_RECENT_DELAYS) this.spans.shift();
+  }
+}
+
+/** All delays of one part of a trial. Readings may repeat a delay. */
+export class DelayLog {
+  readonly #part: DelayedPart;
+  readonly #byEnd = new Map<Ms, TimeSpan>();
+
+  constructor(part: DelayedPart) {
+    this.#part = part;
+  }
+
+  add(reading: readonly TimeSpan[]): void {
+    for (const span of reading) this.#byEnd.set(span.until, span);
+  }
+
+  /** Returns the delays in the time of a trial whose time 0 is `origin`. */
+  listSince(origin: Ms): HostDelay[] {
+    return [...this.#byEnd.values()]
+      .filter(({ until }) => until > origin)
+      .map(({ from, until }) => ({
+        ...this.#part,
+        from: Math.round(from - origin),
+        until: Math.round(until - origin),
+      }));
+  }
+}
