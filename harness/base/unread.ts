@@ -32,6 +32,8 @@ export interface UnparsedLine {
 export interface UnparsedLines {
   /** A plural description of the lines, as in `lines that may set a timeout of Kafka`. */
   readonly description: string;
+  /** Why the lines cannot be used, to follow `found …, but` (default: `could not parse them`). */
+  readonly problem?: string;
   /** The unparsed lines, whether or not they could change the result. A long list may be truncated. */
   readonly lines: readonly UnparsedLine[];
   /**
@@ -74,7 +76,7 @@ export function rejectOrWarnUnparsedLines(unparsed: UnparsedLines, isAccepted: b
   const shown = decisive.slice(0, MAX_SHOWN_LINES);
   const rest = (counts?.decisive ?? decisive.length) - shown.length;
   const message = [
-    `found ${description}, but could not parse them:`,
+    `found ${description}, but ${unparsed.problem ?? 'could not parse them'}:`,
     ...shown.map((unparsedLine) => `  ${formatLocation(unparsedLine)}: ${quoteInputLine(unparsedLine.text)}`),
     ...(rest > 0 ? [`  and ${rest} more`] : []),
   ];

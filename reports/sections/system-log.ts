@@ -78,17 +78,15 @@ function countClearedSuspicions({ suspicions }: LogAnalysisResult): number {
   return suspicions.filter(({ lasted }) => lasted !== null).length;
 }
 
-/**
- * Formats the headline. If the node that wrote the log was itself slow, the headline says so first, because a
- * different timeout rarely fixes that.
- */
+/** Formats the headline. If the node that wrote the log was itself slow, the headline says so first. */
 function formatHeadline(result: LogAnalysisResult, system: System): string {
   const [worst] = rankSlowness(result);
-  if (!worst) return describeSuspicions(result, system);
-  const remedy = system.log?.cures?.[worst.what] ?? 'Changing the timeout will not fix this.';
-  return isSlownessMainCause(result)
-    ? `Likely cause: this node ${toDisplayText(worst.what)}. ${remedy}`
-    : `${describeSlowness(worst)} ${remedy} ${describeSuspicions(result, system)}`;
+  if (!worst) return describeEvents(result, system);
+  const remedy = system.log?.cures?.[worst.what];
+  const sentences = isSlownessMainCause(result)
+    ? [`Likely cause: this node ${toDisplayText(worst.what)}.`, remedy]
+    : [describeSlowness(worst), remedy, describeEvents(result, system)];
+  return sentences.filter((sentence) => sentence !== undefined).join(' ');
 }
 
 /**
@@ -124,14 +122,32 @@ function describeSlowness({ what, count, longest, near }: SlowOperationSummary):
   return `The node that wrote this log ${toDisplayText(what)} ${formatOccurrences(count)}${time}.${alarmsSentence}`;
 }
 
+function hasAlarmsOrStepDowns({ suspicions, stepDowns }: LogAnalysisResult): boolean {
+  return suspicions.length > 0 || stepDowns !== undefined;
+}
+
+/** Describes the node's suspicions of its peers, and the losses of its own leadership. */
+function describeEvents(result: LogAnalysisResult, system: System): string {
+  const { suspicions, stepDowns } = result;
+  if (stepDowns === undefined) return describeSuspicions(result, system);
+  const loss = `This node lost its leadership ${formatOccurrences(stepDowns)}`;
+  return suspicions.length === 0
+    ? `${loss}${formatLogPeriod(result)}.`
+    : `${describeSuspicions(result, system)} ${loss}.`;
+}
+
+function formatLogPeriod({ length, undated }: LogAnalysisResult): string {
+  return length < 1000 ? '' : ` in ${undated ? 'at least ' : ''}${formatDurationCoarse(length)}`;
+}
+
 function describeSuspicions(result: LogAnalysisResult, { log, title }: System): string {
-  const { suspicions, length, undated, failovers, unread } = result;
+  const { suspicions, failovers, unread } = result;
   const [singular, plural] = log?.means ?? [`${title} suspected a peer`, `${title} suspected peers`];
-  const time = length < 1000 ? '' : ` in ${undated ? 'at least ' : ''}${formatDurationCoarse(length)}`;
+  const time = formatLogPeriod(result);
   if (suspicions.length === 0 && failovers)
     return `${title} had ${pluralize(failovers, 'failover')}${time}, but this log shows no suspicion that caused ${failovers === 1 ? 'it' : 'them'}.`;
   if (suspicions.length === 0)
-    return `${title} suspected no peer${time}${unread === undefined ? '' : ' (in the lines that flatline could read)'}.`;
+    return `${title} suspected no peer${time}${unread === undefined ? '' : ' (apart from the ignored lines below)'}.`;
   const count = suspicions.length;
   return `${count === 1 ? singular : plural} ${formatOccurrences(count)}${time}. ${describeRecovery(result)}`;
 }
@@ -141,9 +157,8 @@ function describeRecovery({ suspicions, undated }: LogAnalysisResult): string {
   const durations = suspicions.flatMap((suspicion) => (suspicion.lasted === null ? [] : [suspicion.lasted]));
   const isSingle = suspicions.length === 1;
   if (durations.length === 0) {
-    if (suspicions.some(({ cameBack }) => cameBack))
-      return `The log does not show when ${isSingle ? 'the alarm' : 'the alarms'} cleared.`;
-    return isSingle ? 'The alarm did not clear in this log.' : 'No alarm cleared in this log.';
+    const question = suspicions.some(({ cameBack }) => cameBack) ? 'when' : 'whether';
+    return `The log does not show ${question} ${isSingle ? 'the alarm' : 'the alarms'} cleared.`;
   }
   const bound = undated ? 'after at least' : durations.length > 1 ? 'within' : 'after';
   const when = `${bound} ${formatDurationCoarse(findMax(durations))}`;
@@ -158,13 +173,13 @@ function formatOccurrences(count: number): string {
 }
 
 function buildSuspicionBlocks(result: LogAnalysisResult, system: System): ReportBlock[] {
-  const { suspicions, late, undated, failovers } = result;
+  const { suspicions, late, undated, failovers, stepDowns } = result;
   const clearedCount = countClearedSuspicions(result);
   const silentlyClearedCount = suspicions.filter(({ cameBack }) => cameBack).length;
   const unclearedCount = suspicions.length - clearedCount - silentlyClearedCount;
   const isInTitle = !isSlownessMainCause(result);
   const lines = [
-    ...(suspicions.length > 0 && !isInTitle ? [describeSuspicions(result, system)] : []),
+    ...(hasAlarmsOrStepDowns(result) && !isInTitle ? [describeEvents(result, system)] : []),
     ...(suspicions.length > 0 && failovers !== undefined
       ? [describeFailovers(failovers, suspicions.length)]
       : []),
@@ -183,8 +198,11 @@ function buildSuspicionBlocks(result: LogAnalysisResult, system: System): Report
         ]
       : []),
     ...(unclearedCount > 0 && clearedCount > 0
-      ? [`${pluralize(unclearedCount, 'alarm')} never cleared in this log, which suggests a crash.`]
+      ? [`For ${pluralize(unclearedCount, 'alarm')}, the log does not show whether the peer came back.`]
       : []),
+    ...(stepDowns === undefined
+      ? []
+      : ['To see whether its followers suspected this node, run tune on one of their logs.']),
     ...(late.count > 0
       ? [
           `${pluralize(late.count, 'heartbeat')} arrived late without raising an alarm (max gap ${formatMeasuredSeconds(late.longest)}). A timeout below that gap could have raised more alarms.`,
@@ -205,11 +223,11 @@ function buildSuspicionBlocks(result: LogAnalysisResult, system: System): Report
 }
 
 /**
- * Says how many failovers followed the suspicions. In some systems, a suspicion causes a failover only if
- * other nodes agree.
+ * Says how many failovers the log shows. They need not follow from its suspicions, because other nodes can
+ * agree on a failover without this one.
  */
 function describeFailovers(failovers: number, suspicionCount: number): string {
-  if (failovers > 0) return `${pluralize(failovers, 'failover')} followed.`;
+  if (failovers > 0) return `The log shows ${pluralize(failovers, 'failover')}.`;
   return suspicionCount === 1
     ? 'The alarm did not cause a failover.'
     : `None of the ${suspicionCount} alarms caused a failover.`;
@@ -220,9 +238,8 @@ function describeFailovers(failovers: number, suspicionCount: number): string {
  * not be read.
  */
 export function buildLogFindingBlocks(result: LogAnalysisResult, system: System): ReportBlock[] {
-  const suspicions =
-    result.suspicions.length > 0 ? [createTextBlock(describeSuspicions(result, system))] : [];
-  return [...buildSlownessBlocks(result), ...suspicions, ...buildUnreadLinesWarning(result)];
+  const events = hasAlarmsOrStepDowns(result) ? [createTextBlock(describeEvents(result, system))] : [];
+  return [...buildSlownessBlocks(result), ...events, ...buildUnreadLinesWarning(result)];
 }
 
 function buildUnreadLinesWarning({ unread }: LogAnalysisResult): ReportBlock[] {

@@ -112,7 +112,7 @@ describe('lines that were not understood', () => {
   test('--ignore-unread answers, and the headline says what it covers', async () => {
     const lines = [at('08:00:00', 'Starting'), at('09:00:00', verdict)];
     expect(await read('cassandra', lines, { ignoreUnread: true })).toMatchObject({
-      headline: expect.stringMatching(/suspected no peer .* \(in the lines that flatline could read/),
+      headline: expect.stringMatching(/suspected no peer .* \(apart from the ignored lines/),
       unread: expect.stringContaining(verdict),
     });
   });

@@ -53,9 +53,18 @@ export default {
     },
     log: logLines({
       suspicion: 'lost leader',
-      suspect: [/raft\.node: (\w+) lost leader (?!\1)(?<peer>\w+)/, /changed leader from (?<peer>\w+) to/],
-      // The line "peer became inactive" is not read as a suspicion. It reports a closed connection, which no
-      // timeout causes.
+      suspect: [/raft\.node: (\w+) (?:lost leader|changed leader from) (?!\1\b)(?<peer>\w+)/],
+      stepsDown: [
+        /raft\.node: (\w+) (?:lost leader|changed leader from) \1\b/,
+        /stepped down to follower since quorum is not active/,
+      ],
+      // These lines report a broken connection to a peer, which does not depend on the election timeout.
+      routine: [
+        /peer (?:\w+ )?became inactive/,
+        /lost (?:the )?TCP streaming connection/,
+        /prober detected unhealthy status/,
+        /failed to (?:reach the peer URL|get version)/,
+      ],
       trust: [
         /elected leader (?<peer>\w+)/,
         /changed leader from \w+ to (?<peer>\w+)/,

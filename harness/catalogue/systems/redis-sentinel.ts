@@ -63,6 +63,8 @@ const redis = defineSystem({
     // to a replica when it returns.
     trust: [/(?:-sdown|\+convert-to-slave|-role-change) \w+ \S+ (?<peer>\S+) (?<port>\d+)/],
     failover: [/\+switch-master\b/],
+    // A data server may write to the same log. Its lines have the role M, S or C, where a Sentinel's have X.
+    routine: [/\b\d+:[MSC] \d\d \w{3} /],
     slow: { 'stood still, or its clock jumped': [/\+tilt\b/] },
     inForce: { 'down-after-milliseconds': [/\+set .*\bdown-after-milliseconds (?<ms>\d+)/] },
   }),

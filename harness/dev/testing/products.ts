@@ -16,7 +16,7 @@ const problem = (await checkSandboxSupport())?.message;
  * Returns why a system cannot be started on this machine, or undefined if it can. Installs the system on
  * first use.
  */
-const findSkipReason = async (name: string): Promise<string | undefined> =>
+export const findSkipReason = async (name: string): Promise<string | undefined> =>
   problem ??
   (await findOrInstallPrograms(listRequiredPrograms(systems[name]!), () => undefined).then(
     () => undefined,

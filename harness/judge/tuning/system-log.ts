@@ -1,7 +1,7 @@
 /** Analyses a system's log to find which suspicions a longer timeout would have avoided. */
 import type { Ms } from '../../base/model.ts';
-import { findMax } from '../../base/stats/arrays.ts';
-import type { ParsedSystemLog, SlowNodeEvent, TimedPeerEvent } from '../../catalogue/systems/logs/read.ts';
+import { findMax, lowerBound } from '../../base/stats/arrays.ts';
+import type { ParsedSystemLog, SlowNodeEvent } from '../../catalogue/systems/logs/read.ts';
 import type { SettingValues, System, SystemDetectorModel } from '../../catalogue/systems/model/define.ts';
 import {
   computeSystemToleratedSilence,
@@ -21,6 +21,7 @@ type History = Pick<
   | 'suspicions'
   | 'late'
   | 'failovers'
+  | 'stepDowns'
   | 'slow'
   | 'undated'
   | 'options'
@@ -30,7 +31,9 @@ type History = Pick<
 export function analyzeLoggedSuspicions(system: System, today: SettingValues, log: ParsedSystemLog): History {
   const { events, length, hasDates } = log;
   const loggingSystem = withLoggingModel(system);
-  const suspicions = reconstructSuspicions(events, shortestTimeout(loggingSystem, today));
+  const minTimeout = shortestTimeout(loggingSystem, today);
+  const suspicions = reconstructSuspicions(log, minTimeout);
+  const stepDowns = countStepDowns(log.stepDowns, minTimeout);
   const silences = events.flatMap((event) => (event.state === 'late' ? [event.silence] : []));
   const slow = summarizeSlowOperations(loggingSystem, today, log.slow, suspicions);
   return {
@@ -39,7 +42,8 @@ export function analyzeLoggedSuspicions(system: System, today: SettingValues, lo
     interval: system.model(today).interval,
     suspicions,
     late: { count: silences.length, longest: Math.max(0, findMax(silences)) },
-    ...(system.log?.showsFailovers && { failovers: log.failovers }),
+    ...(system.log?.showsFailovers && { failovers: log.failovers.length }),
+    ...(stepDowns > 0 && { stepDowns }),
     ...(slow.length > 0 && { slow }),
     ...(!hasDates && { undated: true }),
     ...listOptions(system, loggingSystem, today, suspicions),
@@ -84,6 +88,11 @@ function summarizeSlowOperations(
   );
 }
 
+/** A leader logs one step-down in several lines, so lines less than a timeout apart count once. */
+function countStepDowns(lineTimes: readonly Ms[], minTimeout: Ms): number {
+  return lineTimes.filter((at, i) => i === 0 || at - lineTimes[i - 1]! >= minTimeout).length;
+}
+
 interface OpenSuspicion {
   name: string;
   readonly suspicion: Writable<LoggedSuspicion>;
@@ -96,7 +105,7 @@ interface OpenSuspicion {
  * record that a peer was trusted again.
  * @param minTimeout the minimum time between two separate suspicions of one peer
  */
-function reconstructSuspicions(events: readonly TimedPeerEvent[], minTimeout: Ms): LoggedSuspicion[] {
+function reconstructSuspicions({ events, failovers }: ParsedSystemLog, minTimeout: Ms): LoggedSuspicion[] {
   const suspicions: Writable<LoggedSuspicion>[] = [];
   const byInstance = new Map<string, OpenSuspicion>();
   const byPeer = new Map<string, OpenSuspicion[]>();
@@ -138,7 +147,9 @@ function reconstructSuspicions(events: readonly TimedPeerEvent[], minTimeout: Ms
       }
     }
     const before = byInstance.get(name);
-    if (before && at - before.lastLine < minTimeout) {
+    // A failover makes Redis Sentinel forget its suspicions, so it reports a peer that is still down again.
+    const lastFailover = failovers[lowerBound(failovers, at) - 1] ?? Number.NEGATIVE_INFINITY;
+    if (before && at - Math.max(before.lastLine, lastFailover) < minTimeout) {
       before.lastLine = at;
       continue;
     }

@@ -76,7 +76,7 @@ test('what the node did itself comes first, and what helps against it', async ()
     '2026-12-18 14:02:11.345 WARN [Consumer clientId=a, groupId=b] consumer poll timeout has expired. This means\n',
   );
   expect(slow).toMatch(/^Likely cause: this node exceeded .* Raise max\.poll\.interval\.ms/);
-  expect(slow).not.toMatch(/Changing the timeout|trace record/);
+  expect(slow).not.toMatch(/trace record/);
   const tilted = await answerTo(
     'redis-sentinel',
     `1:X 03 Dec 2026 09:00:00.100 # +sdown master m 10.0.0.1 6379
@@ -86,7 +86,7 @@ test('what the node did itself comes first, and what helps against it', async ()
 `,
   );
   expect(tilted).toMatch(
-    /^The node that wrote this log stalled.* suspected a peer once .* 1 failover followed\./,
+    /^The node that wrote this log stalled.* suspected a peer once .* The log shows 1 failover\./,
   );
 });
 

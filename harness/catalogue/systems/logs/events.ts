@@ -78,10 +78,9 @@ export type SystemLogEvent =
   | { readonly peer: string; readonly state: 'started' }
   /** Another node has taken over from a suspected peer. */
   | { readonly state: 'failover' }
-  /**
-   * The node that wrote the log was slow itself, which a setting can rarely fix. `what` describes the cause,
-   * such as "waited for its disk".
-   */
+  /** The node that wrote the log has lost its leadership, and is still running. */
+  | { readonly state: 'stepped down' }
+  /** The node that wrote the log was slow itself. `what` describes how, such as "waited for its disk". */
   | { readonly state: 'slow'; readonly what: string; readonly took?: Ms }
   /** The timeout `setting` fired after the time `after`, so its value is at most that long. */
   | { readonly state: 'fired'; readonly setting: string; readonly after: Ms }

@@ -21,7 +21,7 @@ export interface UnrecognizedLogLine {
 
 /**
  * How much the parser recognised in the whole log. The highest level, `evidence`, means that it found at
- * least one suspicion, or a line for every heartbeat.
+ * least one suspicion or step-down, or a line for every heartbeat.
  */
 export type LogRecognitionLevel = 'nothing' | 'no suspicion' | 'evidence';
 
@@ -86,6 +86,10 @@ export class UnrecognizedLineTracker {
    * The lines that look like suspicions, but have no recognised suspicion nearby that would account for them.
    */
   readonly #unexplained = new Sample();
+  /** The elections against a known leader that have no recognised suspicion nearby. */
+  readonly #unexplainedElections = new Sample();
+  /** The lines that mention a failure, but that the system's definition knows. They never stop the reading. */
+  readonly #known = new Sample();
   #incident = newIncident();
   #hasLeader = false;
 
@@ -135,13 +139,14 @@ export class UnrecognizedLineTracker {
     const wording = messageWording ?? (message === text ? undefined : rateFailureWording(text));
     const isNearMiss = this.resemblesSuspicion(message);
     if (!wording && !isNearMiss) return;
-    const isRoutine = this.#log.isRoutine?.(message) ?? false;
-    let level: FailureWordingLevel | undefined = isNearMiss && !isRoutine ? 'verdict' : wording?.level;
+    const isKnown = this.#isKnown(message);
+    let level: FailureWordingLevel | undefined = isNearMiss && !isKnown ? 'verdict' : wording?.level;
     if (level === undefined) return;
-    if (level === 'verdict' && (isRoutine || this.#isFromOtherDetector(message))) level = 'peer failure';
+    if (level === 'verdict' && !isKnown && this.#isFromOtherDetector(message)) level = 'peer failure';
     const shown = messageWording || isNearMiss ? message : text;
     const kept = [{ file, line, text: shown.slice(0, MAX_KEPT_CHARS), word: wording?.word ?? '' }];
-    if (level === 'verdict') {
+    if (isKnown) this.#known.add(kept);
+    else if (level === 'verdict') {
       this.#advanceTo(at);
       this.#incident.verdicts.add(kept);
     } else (level === 'failure' ? this.#failures : this.#peerFailures).add(kept);
@@ -156,8 +161,10 @@ export class UnrecognizedLineTracker {
     this.#closeIncident();
     const samples = [
       { sample: this.#unexplained, isDecisive: true },
+      { sample: this.#unexplainedElections, isDecisive: true },
       { sample: this.#peerFailures, isDecisive: recognized !== 'evidence' },
       { sample: this.#failures, isDecisive: recognized === 'nothing' },
+      { sample: this.#known, isDecisive: false },
     ];
     const counts = { decisive: 0, other: 0 };
     const lines: UnparsedLine[] = [];
@@ -165,6 +172,10 @@ export class UnrecognizedLineTracker {
       counts[isDecisive ? 'decisive' : 'other'] += sample.count;
       for (const kept of sample.lines)
         lines.push({ file: kept.file, line: kept.line, text: buildExcerpt(kept), isDecisive });
+    }
+    if (counts.decisive > 0 && counts.decisive === this.#unexplainedElections.count) {
+      const problem = `no “${this.#log.suspicion}” near them`;
+      return { description: 'elections against a known leader', problem, lines, counts };
     }
     const mayBeSuspicions = counts.decisive > 0 && this.#unexplained.count + this.#peerFailures.count > 0;
     const description = mayBeSuspicions
@@ -182,6 +193,12 @@ export class UnrecognizedLineTracker {
     return this.#suspicion.join('') !== '' && this.#suspicion.every((part) => lower.includes(part));
   }
 
+  #isKnown(message: string): boolean {
+    const log = this.#log;
+    if (log.isRoutine?.(message) || log.read(message).length > 0) return true;
+    return (log.promotions ?? []).some((pattern) => message.search(pattern) !== -1);
+  }
+
   #advanceTo(at: Ms): void {
     if (Math.abs(at - this.#incident.last) > MAX_INCIDENT_GAP_MS) this.#closeIncident();
     this.#incident.last = at;
@@ -189,7 +206,7 @@ export class UnrecognizedLineTracker {
 
   #closeIncident(): void {
     const { verdicts, elections, isExplained } = this.#incident;
-    if (!isExplained) this.#unexplained.add(elections.lines, elections.count);
+    if (!isExplained) this.#unexplainedElections.add(elections.lines, elections.count);
     (isExplained ? this.#peerFailures : this.#unexplained).add(verdicts.lines, verdicts.count);
     this.#incident = newIncident();
   }

@@ -30,6 +30,8 @@ interface LogLines
   readonly heartbeat?: Patterns;
   /** Lines that report that another node has taken over from a peer. */
   readonly failover?: Patterns;
+  /** Lines in which a node reports that it has lost its own leadership. */
+  readonly stepsDown?: Patterns;
   /** Lines that report the start of a peer. No heartbeats are expected from the peer before then. */
   readonly started?: Patterns;
   /** Lines that report that the node itself was slow, keyed by a description of what happened. */
@@ -54,6 +56,7 @@ const PATTERN_LISTS = [
   'late',
   'heartbeat',
   'failover',
+  'stepsDown',
   'started',
   'routine',
 ] as const;
@@ -82,6 +85,7 @@ export function logLines(lines: LogLines): SystemLogParser {
     loggedPeers(groups).map((peer) => ({ ...peer, state: 'suspect', isBelated: true })),
   );
   add(lines.failover, () => [{ state: 'failover' }]);
+  add(lines.stepsDown, () => [{ state: 'stepped down' }]);
   add(lines.late, (groups) => {
     const silence = parseCapturedTime(groups);
     return silence === undefined ? [] : [{ peer: groups['peer'] ?? '', state: 'late', silence }];

@@ -297,7 +297,7 @@ test.each(Object.entries(LOGS))('reads the log of %s', async (name, [log, expect
   const { events, slow, failovers, inForce } = await read(systems[name]!, log);
   const shown = [
     ...slow.map(({ at, what, took = '' }) => `${at} slow: ${what} ${took}`.trim()),
-    ...(failovers > 0 ? [`failovers: ${failovers}`] : []),
+    ...(failovers.length > 0 ? [`failovers: ${failovers.length}`] : []),
     ...Object.entries(inForce).map(([setting, value]) => `${setting} = ${value}`),
     ...events.map((event) =>
       [event.at, event.state, event.peer, ...(event.state === 'late' ? [event.silence] : [])].join(' '),

@@ -24,8 +24,10 @@ export interface ParsedSystemLog {
   readonly length: Ms;
   /** The times at which the logging node itself was slow. */
   readonly slow: readonly SlowNodeEvent[];
-  /** The number of times that another node took over from a peer. */
-  readonly failovers: number;
+  /** The times at which another node took over from a peer. */
+  readonly failovers: readonly Ms[];
+  /** The times of the lines in which the logging node reports the loss of its own leadership. */
+  readonly stepDowns: readonly Ms[];
   /** The last value that the log states for each setting. */
   readonly inForce: SettingValues;
   /** Upper bounds on timeouts, inferred from how long they took to fire, keyed by setting. */
@@ -71,8 +73,8 @@ interface ReadOptions {
 }
 
 /**
- * The event types that make a line count as recognised, because they say what happened to a peer or to the
- * node. A line that only states a setting can still be an unrecognised suspicion.
+ * The event types that say what happened to a peer or to the node. A line that only states a setting gets a
+ * warning if it also mentions a failure.
  */
 const RECOGNIZING_STATES: ReadonlySet<SystemLogEvent['state']> = new Set([
   'suspect',
@@ -82,6 +84,7 @@ const RECOGNIZING_STATES: ReadonlySet<SystemLogEvent['state']> = new Set([
   'heartbeat',
   'started',
   'failover',
+  'stepped down',
   'slow',
 ]);
 
@@ -112,7 +115,8 @@ export async function readSystemLog(
     (line) => findSystemWithEvent([line], isSuspicion) !== undefined,
   );
   let firstSuspicion: string | undefined;
-  let failovers = 0;
+  const failovers: Ms[] = [];
+  const stepDowns: Ms[] = [];
   const files: string[] = [];
   const heads: string[] = [];
   let first = Number.NaN;
@@ -133,7 +137,12 @@ export async function readSystemLog(
       }
       if (Number.isNaN(last)) throw missingTimestampsError(fields.where);
       if (event.state === 'failover') {
-        failovers++;
+        failovers.push(last - first);
+        return;
+      }
+      if (event.state === 'stepped down') {
+        stepDowns.push(last - first);
+        leftovers.explain(last);
         return;
       }
       if (event.state === 'slow') {
@@ -178,22 +187,37 @@ export async function readSystemLog(
     };
     await forEachLogLine(log, handle, MAX_LINE_LENGTH);
   }
-  const isEmpty = events.length === 0 && slow.length === 0 && failovers === 0 && !heartbeats?.count;
+  const isEmpty =
+    [events, slow, failovers, stepDowns].every((list) => list.length === 0) && !heartbeats?.count;
   const hasTimes = !Number.isNaN(last);
   if (isEmpty && !hasTimes && detectSystemsInText(heads.join('\n'), files.join(' ')).length > 0)
     throw settingsFileAsLogError(files);
   let recognized: LogRecognitionLevel = isEmpty ? 'nothing' : 'no suspicion';
-  if (firstSuspicion !== undefined || heartbeats?.areComplete) recognized = 'evidence';
+  if (firstSuspicion !== undefined || stepDowns.length > 0 || heartbeats?.areComplete)
+    recognized = 'evidence';
   const unused = leftovers.finish(recognized, system.title);
   const settle =
     suggestOtherSystem([...unused.lines.map(({ text }) => text), ...(isEmpty ? heads : [])], parser) ??
     `check that the log is from ${system.title} and that its log level includes “${parser.suspicion}”`;
   const unread = rejectOrWarnUnparsedLines({ ...unused, settle }, ignoreUnread);
-  if (isEmpty && (unread === undefined || !hasTimes)) throw noSuspicionsError(files, heads, system);
+  const acceptsUnreadLines = ignoreUnread && unread !== undefined;
+  if (isEmpty && !(acceptsUnreadLines && hasTimes)) throw noSuspicionsError(files, heads, system);
   const { hasDates, epoch } = clock;
   events.sort((a, b) => a.at - b.at);
   const length = Math.max(last - first, events.at(-1)?.at ?? 0);
-  return { events, length, slow, failovers, inForce, bounds, firstSuspicion, unread, hasDates, epoch };
+  return {
+    events,
+    length,
+    slow,
+    failovers,
+    stepDowns,
+    inForce,
+    bounds,
+    firstSuspicion,
+    unread,
+    hasDates,
+    epoch,
+  };
 }
 
 /**
@@ -314,6 +338,7 @@ const IDENTIFYING_STATES: ReadonlySet<SystemLogEvent['state']> = new Set([
   'slow',
   'heartbeat',
   'failover',
+  'stepped down',
 ]);
 
 /** Returns the first system whose parser finds an event that satisfies `isRelevant` in any of the lines. */
