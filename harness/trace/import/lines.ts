@@ -9,6 +9,7 @@ import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { TRACE_FILE_SIGNATURE } from '../format.ts';
 import { splitDuration } from './durations.ts';
 import { LocaleNumberParser } from './numbers.ts';
+import { removeLeadingPrompt } from './prompt-line.ts';
 import { convertToUtf8Text, detectUtf16Encoding } from './text.ts';
 
 /** A log that can be read once, from start to end. */
@@ -184,14 +185,18 @@ export async function openTextLog(source: Readable, path: string, stop: AbortSig
     start = await peek(gunzip, path);
   }
   requireText(start.head, path, compressed);
-  const text = await peek(convertToUtf8Text(start.bytes, start.head), path);
+  const text = await peek(convertToUtf8Text(start.bytes, start.head), path, removeLeadingPrompt);
   return { file, head: completeLines(text.head), bytes: text.bytes };
 }
 
-/** Returns the first bytes of a stream, and the whole stream. */
+/**
+ * Returns the first bytes of a stream, and the whole stream.
+ * @param editHead Changes the first bytes in both.
+ */
 async function peek(
   source: AsyncIterable<Uint8Array>,
   path: string,
+  editHead: (head: Buffer) => Buffer = (head) => head,
 ): Promise<{ head: Buffer; bytes: AsyncIterable<Uint8Array> }> {
   const rest = source[Symbol.asyncIterator]();
   const next = async (): Promise<IteratorResult<Uint8Array>> => {
@@ -210,7 +215,7 @@ async function peek(
     chunks.push(chunk.value);
     bytes += chunk.value.length;
   }
-  const head = Buffer.concat(chunks);
+  const head = editHead(Buffer.concat(chunks));
   return {
     head,
     bytes: (async function* () {

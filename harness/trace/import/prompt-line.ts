@@ -1,0 +1,27 @@
+/** Removes the shell prompt and the command with which a log starts if it was pasted from a terminal. */
+import { stripVTControlCharacters } from 'node:util';
+
+/** Matches the usual prompts of Unix shells, cmd.exe and PowerShell. */
+const PROMPTS = [
+  /^[$❯➜] /,
+  /^(?:\(\S+\) )?\[?[\w.-]+@[\w.-]+(?:[: ][^\s,;]*)? ?[$#%>] /,
+  /^(?:(?:ba)?sh-[\d.]+|[~/]\S* ?)[$#] /,
+  /^(?:PS )?[A-Z]:\\[^>]*>/,
+];
+/**
+ * A bare `#`, `%` or `>` may also start the header of a table. It is a prompt only before a well-known
+ * command, on a line without the separators of a table.
+ */
+const AMBIGUOUS_PROMPT =
+  /^[#%>] ?(?:sudo|f?ping6?|mtr|tcpdump|curl|z?cat|tail|head|grep|kubectl|docker|journalctl) [^,;\t]+$/;
+
+/**
+ * Empties the first non-blank line if it is a prompt. Its line break stays, so that line numbers do not change.
+ * @param head The start of a log, in UTF-8.
+ */
+export function removeLeadingPrompt(head: Buffer): Buffer {
+  const [start, blank = '', line = ''] = /^(\s*)(.*)/.exec(head.toString())!;
+  const text = stripVTControlCharacters(line);
+  if (![...PROMPTS, AMBIGUOUS_PROMPT].some((prompt) => prompt.test(text))) return head;
+  return Buffer.concat([Buffer.from(blank), head.subarray(Buffer.byteLength(start))]);
+}
