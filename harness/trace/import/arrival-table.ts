@@ -11,7 +11,7 @@ import { unescapeCsvFormula } from '../../base/util/escape.ts';
 import { formatTruncatedList, pluralize } from '../../base/util/text.ts';
 import { type ArrivalTableLayout, addMissingSeconds, isTimestampCell } from './arrival-columns.ts';
 import { NO_SEQUENCE_NUMBER, ProbeAttemptCollector } from './attempts.ts';
-import { containsFailureWord, EMPTY_CELL_REGEX } from './cell-values.ts';
+import { containsFailureWord, EMPTY_CELL_REGEX, isExplicitStatus } from './cell-values.ts';
 import { ColumnValueStatistics } from './column-statistics.ts';
 import { DaylightSavingCorrector, isTimeWithoutZone } from './daylight-saving.ts';
 import type { ImportJob } from './define.ts';
@@ -24,9 +24,10 @@ import {
   rejectLatency,
   reportLatencyDecision,
 } from './latencies.ts';
-import { findLatencyColumns, type LatencyColumns } from './latency-columns.ts';
+import { findLatencyColumns, holdsLatencies, type LatencyColumns } from './latency-columns.ts';
 import type { LineFieldParser } from './lines.ts';
 import { LogTimestampParser } from './log-clock.ts';
+import { MissingLatencyTally } from './missing-latencies.ts';
 import { warnAboutAbsentSenders } from './outages.ts';
 import { DEFAULT_SENDER_NAME, type LogConversionMetadata } from './rows.ts';
 import { createRedactingRowFormatter } from './secret-cells.ts';
@@ -62,6 +63,8 @@ const MAX_SINGLE_SENDER_ROW_RATIO = 1.1;
 interface RowConversion {
   readonly statuses: DetectedStatusColumns;
   readonly latencyColumns: LatencyColumns['chosen'];
+  /** All columns that look like a latency, whether or not they were chosen. */
+  readonly latencyLikeColumns: readonly number[];
   readonly latencies: LatencyReader | undefined;
   /** The columns that are no status, but might still show that a probe failed. */
   readonly unused: readonly number[];
@@ -78,6 +81,8 @@ export class ArrivalTableReader {
   /** Value statistics for each column that has no role such as time, sender or sequence number. */
   readonly #profiles: ReadonlyMap<number, ColumnValueStatistics>;
   readonly #firstRows = new Map<string, NumberedLogLine>();
+  /** The rows whose status reports a success, but whose latency cells are all empty. */
+  readonly #missingLatencies = new MissingLatencyTally();
   #hasLocalTimes: boolean;
   #hasUnknownStatus = false;
   #lacksSeconds = false;
@@ -143,7 +148,17 @@ export class ArrivalTableReader {
     const found = findLatencyColumns(table, this.#profiles, statuses.isWide ? [...used] : undefined);
     const latencyColumns = found?.chosen ?? [];
     const latencies = found && !found.problem ? this.#createLatencyReader(found, statuses) : undefined;
-    const conversion: RowConversion = { statuses, latencyColumns, latencies, unused, attempts };
+    const latencyLikeColumns = table.others.filter((column) =>
+      holdsLatencies(table.header[column] ?? '', this.#profiles.get(column)!),
+    );
+    const conversion: RowConversion = {
+      statuses,
+      latencyColumns,
+      latencyLikeColumns,
+      latencies,
+      unused,
+      attempts,
+    };
     for await (const rows of this.#spool.blocks()) for (const row of rows) this.#addRow(row, conversion);
     job.unused.resolutionHint = buildUnclearInputHint(
       table,
@@ -153,6 +168,9 @@ export class ArrivalTableReader {
     );
     const latency = found && (await this.#decideOnLatency(found, latencies));
     if (latency) reportLatencyDecision(job, latency);
+    // If the latencies are used, their decision has already reported the missing ones.
+    if (latency?.role === undefined && this.#missingLatencies.count > 0)
+      job.warn(`trusted the status of ${this.#missingLatencies.describe()}`);
     for (const column of latencyColumns) if (column !== undefined) job.unused.omitFromIgnored(column);
     const repeated = await attempts.write(table.isOwnSeq, latency?.role);
     if (repeated > 0 && this.#lacksSeconds && !job.ignoreUnread)
@@ -228,7 +246,8 @@ export class ArrivalTableReader {
     );
   }
 
-  #addRow(row: TimedRow, { statuses, latencyColumns, latencies, unused, attempts }: RowConversion): void {
+  #addRow(row: TimedRow, conversion: RowConversion): void {
+    const { statuses, latencyColumns, latencies, attempts } = conversion;
     const { columns, isWide } = statuses;
     const [line, uncorrectedAt, seq, hasArrived, cells] = row;
     const table = this.#table;
@@ -258,9 +277,37 @@ export class ArrivalTableReader {
       if (isWide && outcome !== 'absent') addAttempt(name, isLost || outcome === 'lost', latencyColumns[i]);
     }
     if (!isWide && (isLost || !outcomes.includes('absent'))) addAttempt(sender, isLost, latencyColumns[0]);
-    if (isLost || outcomes.includes('lost')) return;
-    for (const column of unused)
-      this.#job.unused.addCell(column, getColumnName(table, column), cells[column] ?? '', sender, source);
+    if (!isLost && !outcomes.includes('lost')) this.#addUnusedCells(cells, sender, source, conversion);
+  }
+
+  /**
+   * Checks the unused cells of a successful row for signs of failure. An empty latency is no such sign if
+   * another column states the success.
+   */
+  #addUnusedCells(
+    cells: readonly string[],
+    sender: string,
+    source: NumberedLogLine,
+    { statuses, latencyLikeColumns, unused }: RowConversion,
+  ): void {
+    const statesSuccess = ({ column }: { readonly column: number }): boolean =>
+      !latencyLikeColumns.includes(column) &&
+      (this.#job.options.up !== undefined || isExplicitStatus(cells[column] ?? ''));
+    const excused = latencyLikeColumns.filter(
+      (column) => EMPTY_CELL_REGEX.test(cells[column] ?? '') && statuses.columns.some(statesSuccess),
+    );
+    if (excused.length > 0 && excused.length === latencyLikeColumns.length)
+      this.#missingLatencies.add(source.line);
+    for (const column of unused) {
+      if (excused.includes(column)) continue;
+      this.#job.unused.addCell(
+        column,
+        getColumnName(this.#table, column),
+        cells[column] ?? '',
+        sender,
+        source,
+      );
+    }
   }
 
   #requireOneHostPerRow(): void {

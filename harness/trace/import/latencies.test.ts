@@ -126,6 +126,37 @@ test('a success without a latency is reported', async () => {
   expect(said[1]).toContain('line 5');
 });
 
+describe('a table row without a latency', () => {
+  const writeTable = (latencyName: string, status: string, cell: string): string =>
+    writeLog(
+      `sent_at,status,${latencyName}`,
+      ({ sent, seq, ms }) => `${sent},${status},${seq > 3 ? cell : ms}`,
+    );
+
+  test.each([
+    ['latency_ms', 'up', '', 'stamped'],
+    ['latency_ms', '200', 'N/A', 'stamped'],
+    ['latency', 'true', 'NaN', 'unknown'],
+  ])(
+    'is imported and reported if its status is a success: %s, %s, %j',
+    async (name, status, cell, sendTimes) => {
+      const { imported, said } = await importLogText(writeTable(name, status, cell));
+      expect(imported).toMatchObject({ heard: 6, lost: 0, mayOmitLatency: true, about: { sendTimes } });
+      expect(said.filter((line) => line.endsWith('without a latency, in lines 6 and 7'))).toHaveLength(1);
+    },
+  );
+
+  test.each([
+    ['up', 'timeout'],
+    ['enabled', ''],
+  ])('stops the import if it may be a failure: %s, %j', async (status, cell) => {
+    await expect(importLogText(writeTable('latency_ms', status, cell))).rejects.toMatchObject({
+      code: 'unread-input',
+      where: 'x.log:6',
+    });
+  });
+});
+
 test.each(['up for', 'OK, uptime'])('the seconds in "%s" are no latency', async (words) => {
   const { imported } = await importLogText(
     writeLog('', ({ sent, seq }) => `${sent} db1 ${words} ${seq + 2}s`),

@@ -3,12 +3,12 @@
  * heartbeats. As with ping, the whole round trip counts as the delay.
  */
 
-import { pluralize } from '../../base/util/text.ts';
 import { HOUR } from '../../base/util/units.ts';
 import type { ImportJob } from './define.ts';
 import { DURATION_UNIT, LEADING_MINUTES, splitDuration } from './durations.ts';
 import { findLatencyUnit } from './latency-names.ts';
 import { LineFieldParser, TIME_UNITS, type TimeUnit } from './lines.ts';
+import { MissingLatencyTally } from './missing-latencies.ts';
 import type { LogConversionMetadata } from './rows.ts';
 import { type TimeRole, TimeRoleEstimator } from './time-role.ts';
 import type { NumberedLogLine } from './unused.ts';
@@ -66,8 +66,8 @@ export class LatencyReader {
   readonly #context: LatencyContext;
   readonly #fields: LineFieldParser;
   readonly #estimator: TimeRoleEstimator | undefined;
-  readonly #counts = { parsed: 0, missing: 0 };
-  #firstMissing: NumberedLogLine | undefined;
+  readonly #missing = new MissingLatencyTally();
+  #replyCount = 0;
   #firstTooLong: NumberedLogLine | undefined;
   #lacksUnit = false;
   /** The first latency in each notation. Whole numbers beside `4.800` suggest that the point marks thousands. */
@@ -90,8 +90,8 @@ export class LatencyReader {
     source: NumberedLogLine,
   ): number | undefined {
     const latency = written && this.#parse(written, source);
-    this.#counts[latency === undefined ? 'missing' : 'parsed']++;
-    if (latency === undefined) this.#firstMissing ??= source;
+    this.#replyCount++;
+    if (latency === undefined) this.#missing.add(source.line);
     else if (latency > MAX_LATENCY_MICROS) this.#firstTooLong ??= source;
     this.#estimator?.add(this.#job.rows.peerIndex(sender), time, latency);
     return latency;
@@ -104,7 +104,8 @@ export class LatencyReader {
   /** Call this once, after the last probe. */
   async decide(): Promise<LatencyDecision> {
     const { place, unitFix, roleFix } = this.#context;
-    const { parsed, missing } = this.#counts;
+    const missing = this.#missing.count;
+    const parsed = this.#replyCount - missing;
     if (this.#lacksUnit) return rejectLatency(place, `its unit is unknown; ${unitFix}`);
     const ambiguous = this.#notations.get('ambiguous');
     if (ambiguous && this.#notations.has('whole') && !this.#notations.has('decimal'))
@@ -120,10 +121,7 @@ export class LatencyReader {
     if (role === undefined) return rejectLatency(place, `the times may be send or arrival times; ${roleFix}`);
     const warnings: string[] = [];
     if (this.#estimator) warnings.push(`${INFERRED_ROLE_NOTES[role]}; if that is wrong, ${roleFix}`);
-    if (this.#firstMissing)
-      warnings.push(
-        `assumed no delay for ${pluralize(missing, 'heartbeat')} without a latency, as in line ${this.#firstMissing.line}`,
-      );
+    if (missing > 0) warnings.push(`assumed no delay for ${this.#missing.describe()}`);
     const method = `${role === 'sent' ? 'arrival times add' : 'send times subtract'} the latency ${place}`;
     return { role, isComplete: missing === 0, method, warnings };
   }
