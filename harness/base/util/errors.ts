@@ -233,6 +233,16 @@ const HEAP_LIMIT_MESSAGE = /terminated due to reaching memory limit/i;
 const ALLOCATION_FAILED_MESSAGE =
   /array buffer allocation failed|out of memory|cannot allocate memory|ENOMEM/i;
 
+const REFUSED_ALLOCATION_PREFIX = 'cannot allocate more memory';
+
+/**
+ * Returns whether the operating system refused memory, as for a buffer, while the heap still had room. Only
+ * the message can tell, because an error loses its cause on the way from another thread or process.
+ */
+export function isRefusedAllocation({ message }: ErrorDetails): boolean {
+  return message.includes(REFUSED_ALLOCATION_PREFIX);
+}
+
 /**
  * Returns an `out-of-memory` error if the failure was caused by a lack of memory, and undefined otherwise.
  */
@@ -242,7 +252,7 @@ function asOutOfMemoryError(error: unknown): FlatlineError | undefined {
   if (HEAP_LIMIT_MESSAGE.test(message))
     return new FlatlineError('out-of-memory', 'the heap is full', { fix: REDUCE_WORKLOAD_HINT });
   if (!ALLOCATION_FAILED_MESSAGE.test(message)) return undefined;
-  return new FlatlineError('out-of-memory', `cannot allocate more memory (${message})`, {
+  return new FlatlineError('out-of-memory', `${REFUSED_ALLOCATION_PREFIX} (${message})`, {
     fix: `${REDUCE_WORKLOAD_HINT}, or raise the memory limit of this shell or container`,
     cause: error,
   });

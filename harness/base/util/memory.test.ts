@@ -31,6 +31,18 @@ test('a heap that fills up is an error, and garbage is none', async () => {
   expect(await fill(2)).toBe('done');
 });
 
+test('a larger heap is advised for a full heap, but not for a buffer that another thread was refused', async () => {
+  const code = `
+    const { withLargerHeapHint } = await import(${JSON.stringify(module)});
+    const { asFlatlineError, FlatlineError } = await import(${JSON.stringify(import.meta.resolve('./errors.ts'))});
+    for (const message of ['Worker terminated due to reaching memory limit', 'Array buffer allocation failed']) {
+      const received = FlatlineError.from(asFlatlineError(new Error(message)).details);
+      console.log(withLargerHeapHint(received, ['run']).fix.includes('--max-old-space-size'));
+    }`;
+  const { stdout } = await execaNode({ nodeOptions: ['--max-old-space-size=100'] })('-e', [code]);
+  expect(stdout.split('\n')).toEqual(['true', 'false']);
+});
+
 test('garbage is collected once memory exceeds 200 MB, and then after every 200 MB', async () => {
   // Untouched buffers count as used, but take no memory.
   const code = `

@@ -9,7 +9,7 @@ import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'n
 import { runInNewContext } from 'node:vm';
 import { isWindows } from '../platform/operating-system.ts';
 import { quoteShellArgument } from '../platform/quoting.ts';
-import { FlatlineError, REDUCE_WORKLOAD_HINT } from './errors.ts';
+import { FlatlineError, isRefusedAllocation, REDUCE_WORKLOAD_HINT } from './errors.ts';
 import { flatlineCommandPrefix } from './host.ts';
 
 /**
@@ -97,7 +97,7 @@ function oldGenerationLimit(): number {
 export function withLargerHeapHint(error: FlatlineError, args: readonly string[]): FlatlineError {
   const limit = oldGenerationLimit();
   const larger = Math.floor(Math.min(4 * limit, 0.75 * totalMemoryBytes()) / 2 ** 20 / 100) * 100;
-  if (error.code !== 'out-of-memory' || error.cause !== undefined || larger < (1.2 * limit) / 2 ** 20)
+  if (error.code !== 'out-of-memory' || isRefusedAllocation(error) || larger < (1.2 * limit) / 2 ** 20)
     return error;
   const command = [flatlineCommandPrefix(), ...args.map(quoteShellArgument)].join(' ');
   const option = `--max-old-space-size=${larger}`;

@@ -82,8 +82,8 @@ expect: [{ suspected: { nodes: n1, within: 11s } }]
     '2 «20s» faults[1].at: the fault never starts: the scenario ends after 10s',
     '3 «11s» expect[0].suspected.within: must not be longer than the phase',
   ]);
-  expect(await collectScenarioErrors('duration: 25h\n')).toContain(
-    '1 «25h» duration: too long: a trial can take at most 24h',
+  expect(await collectScenarioErrors('duration: 24h\nwarmup: 30s\n')).toContain(
+    '1 «24h» duration: too long: a trial can take at most 24h, including its warm-up of 30s',
   );
 });
 
