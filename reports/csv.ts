@@ -4,6 +4,7 @@ import { getReportedOrigin } from '../harness/base/model.ts';
 import type { Row } from '../harness/base/result/row.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import type { ConfidenceBounds } from '../harness/base/stats/intervals.ts';
+import { escapeForTextFile } from '../harness/base/util/escape.ts';
 import type { BenchResult, CallTimingStats } from '../harness/judge/candidates/bench/result.ts';
 import { getRowHeartbeatInterval } from '../harness/judge/scoring/row-pattern.ts';
 import {
@@ -31,9 +32,9 @@ export default defineReporter<Result | CurveResult | BenchResult>({
   }),
 });
 
-/** Serialises rows as CSV, and escapes cells that a spreadsheet would interpret as formulas. */
+/** Serialises rows as CSV, and escapes control characters and cells that a spreadsheet would evaluate. */
 function toCsv(lines: CsvRow[]): string {
-  return stringify(lines, { header: true, escape_formulas: true });
+  return stringify(lines, { header: true, escape_formulas: true, cast: { string: escapeForTextFile } });
 }
 
 function buildRows(result: Result | CurveResult | BenchResult): CsvRow[] {

@@ -34,6 +34,10 @@ test('escapes everything that could end an HTML element or attribute', () => {
   expect(escapeHtml(evil)).not.toMatch(/[<>"']/);
 });
 
+test('makes control characters visible in HTML, except tabs and line breaks', () => {
+  expect(escapeHtml('ä\u001b[2J\tb\r\n')).toBe('ä\\u001b[2J\tb\r\n');
+});
+
 test('keeps text inside its cell of a Markdown table', () => {
   expect(escapeMarkdown(`${evil}\n|next`)).not.toMatch(/\n|(?<!\\)[|`<>*]/);
 });

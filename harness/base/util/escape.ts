@@ -33,8 +33,13 @@ export function escapeToSingleLine(name: string): string {
   return escapeControlCharacters(name).replaceAll('\n', '\\u000a');
 }
 
+/** Escapes control characters in a file that somebody may print on a terminal. Tabs and line breaks stay. */
+export function escapeForTextFile(text: string): string {
+  return text.replace(/[^\t\r -~]+/g, escapeControlCharacters);
+}
+
 export function escapeHtml(text: string): string {
-  return text.replace(/[&<>"']/g, (c) => `&#${c.charCodeAt(0)};`);
+  return escapeForTextFile(text).replace(/[&<>"']/g, (c) => `&#${c.charCodeAt(0)};`);
 }
 
 /** Escapes XML text and attribute values, including the characters that XML forbids. */

@@ -2,7 +2,7 @@ import { createWriteStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { stringify } from 'csv-stringify/sync';
-import { escapeCsvFormula } from '../../base/util/escape.ts';
+import { escapeCsvFormula, escapeForTextFile } from '../../base/util/escape.ts';
 import { listObservations, type Trace } from '../trace.ts';
 import { type ExportFormat, getExportedTrialNumber, hasSenderRestarts, iterateRowBlocks } from './define.ts';
 
@@ -34,8 +34,8 @@ function* generateCsvChunks(trace: Trace): Generator<string> {
   );
   for (const { trial, observation } of observations) {
     const nameCells = formatNameCells(
-      escapeCsvFormula(observation.link.from),
-      escapeCsvFormula(observation.link.to),
+      escapeCsvFormula(escapeForTextFile(observation.link.from)),
+      escapeCsvFormula(escapeForTextFile(observation.link.to)),
       trial,
     );
     for (const { count, seq, sentAt, at, incarnation } of iterateRowBlocks(observation)) {
