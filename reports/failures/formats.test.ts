@@ -152,7 +152,7 @@ describe('the page of a connection run', () => {
     const text = await render(RUN, reporter);
     const body = text.replace(/<(style|script)>.*?<\/\1>/gs, '');
     expect(body).not.toMatch(
-      /Budget|Trade-off|ruled out|No node crashed|suspected by all|Persistent connections|received, the first/,
+      /Budget|Trade-off|ruled out|can be chosen|No node crashed|suspected by all|Persistent connections|received, the first/,
     );
   });
 

@@ -75,7 +75,7 @@ function describeDefect(
   group: FindingGroup,
 ): string {
   if (hasHigherRate(loser, winner)) return compareFalsePositives(loser, winner);
-  return loser.flaw ? listReasonPhrases(nameTimedFailure(group))[loser.flaw] : 'exceeded the budget';
+  return loser.flaw ? listReasonPhrases(group)[loser.flaw] : 'exceeded the budget';
 }
 
 function compareFalsePositives(worse: ConfigurationSummary, better: ConfigurationSummary): string {

@@ -10,7 +10,12 @@ import { formatObservedLinkTime } from '../quantities.ts';
 import { isSingleConnectionRun } from '../run-kind.ts';
 import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../text.ts';
 import { nameTimedFailure } from '../timed-failure.ts';
-import { describeRuledOut, findConfigurationName, findIncompleteConfigurations } from './ruled-out.ts';
+import {
+  describeRuledOut,
+  findConfigurationName,
+  findIncompleteConfigurations,
+  listReasonPhrases,
+} from './ruled-out.ts';
 import type { FindingGroup, FindingStatement } from './statement.ts';
 
 export type NothingToCompareFinding = Extract<Finding, { readonly kind: 'nothing to compare' }>;
@@ -112,11 +117,21 @@ export function describeNothingToCompare(
         more: `Detection times are therefore meaningless.${clean === configurationCount ? ' The table shows no false positives, because these suspicions began during the warm-up or a fault and were still within the time allowed for trusting a peer again.' : ''}`,
       };
     case 'all ruled out':
-      return {
-        text: `Every configuration was ruled out${where}: each one violated a check (a warning counts too), kept live peers suspected, or is on a cliff.`,
-        more: 'On a cliff, a small change in the timeout changes the false-positive count several-fold.',
-      };
+      return { text: `No configuration can be chosen${where}${describeFlaws(compared)}.` };
   }
+}
+
+/** Returns a clause with the reasons that ruled out a group's configurations, or nothing if they are unknown. */
+function describeFlaws(group: FindingGroup): string {
+  const phrases = listReasonPhrases(group);
+  const incomplete = findIncompleteConfigurations(group);
+  const reasons = group.configurations
+    .filter(({ modelOf }) => modelOf === undefined)
+    .map(
+      ({ flaw, label }) =>
+        phrases[flaw ?? (incomplete.includes(label) ? 'incomplete' : 'live peers suspected')],
+    );
+  return reasons.length === 0 ? '' : `: each one ${[...new Set(reasons)].join(' or ')}`;
 }
 
 function listMedians({ configurations }: FindingGroup): string[] {

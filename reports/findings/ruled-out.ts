@@ -3,7 +3,7 @@
 import type { RuledOutConfigurations } from '../../harness/base/result/findings.ts';
 import { sumBy } from '../../harness/base/stats/arrays.ts';
 import { formatNamesOrCount } from '../failed-check.ts';
-import { type FailureNoun, nameTimedFailure } from '../timed-failure.ts';
+import { nameTimedFailure } from '../timed-failure.ts';
 import type { FindingGroup } from './statement.ts';
 
 interface Reason {
@@ -11,13 +11,18 @@ interface Reason {
   readonly candidates: readonly string[];
 }
 
-export function listReasonPhrases({ many }: FailureNoun): Readonly<Record<Reason['why'], string>> {
+export function listReasonPhrases(group: FindingGroup): Readonly<Record<Reason['why'], string>> {
+  const { many } = nameTimedFailure(group);
+  const violated = group.scenarios.flatMap(({ checks }) =>
+    checks.filter(({ verdict }) => verdict === 'fail'),
+  );
+  const hasOnlyWarnings = violated.length > 0 && violated.every(({ level }) => level === 'warn');
   return {
     'false positives': 'had more false positives',
     slower: `detected ${many} later`,
     'missed crashes': `missed ${many}`,
     'not measured': 'had no measurable detection time (add trials)',
-    'failed a check': 'failed a check',
+    'failed a check': hasOnlyWarnings ? 'got a warning from a check' : 'failed a check',
     'persistent suspicion': 'kept live peers suspected',
     'breaks on a milder network': 'exceeded the budget on a milder network',
     'on a cliff': 'proved too sensitive to a small change in the timeout',
@@ -66,7 +71,7 @@ export function describeRuledOut(
   nameOf: (label: string) => string,
 ): string {
   const count = remaining.length + sumBy(ruledOut, ({ candidates }) => candidates.length);
-  const phrases = listReasonPhrases(nameTimedFailure(group));
+  const phrases = listReasonPhrases(group);
   return ruledOut
     .flatMap((entry) => splitReasons(entry, group))
     .map(({ why, candidates }) => {

@@ -6,7 +6,7 @@ import { renderReportFiles } from '../../harness/dev/testing/reports.ts';
 import { buildTimeoutRun } from '../../harness/dev/testing/timeout-run.ts';
 import { deriveFindings } from '../../harness/judge/scoring/findings.ts';
 import { decideExitCode } from '../../harness/run/exit-code.ts';
-import { formatRunHeadline } from '../findings.ts';
+import { describeFindings, formatRunHeadline } from '../findings.ts';
 import { buildRunReport } from '../sections/run.ts';
 
 const LONG_RUN = buildTimeoutRun({ times: [100] }, { times: [200] });
@@ -110,6 +110,19 @@ test('the best configuration follows the verdict', async () => {
   const { stdout } = await renderReportFiles(buildRunReport(runOf([{ checks: [check()] }])), ['terminal']);
   expect(stdout).toMatch(/^fixed 1s passed all checks\.\nBest: fixed 1s \(/);
 });
+
+test.each([
+  ['warn', 'got a warning from a check'],
+  ['fail', 'failed a check'],
+] as const)(
+  'checks with the level %s that rule out everything are the only reason given',
+  (level, reason) => {
+    const checks = SCENARIO.rows.map(({ label }) => check({ verdict: 'fail', level, row: label }));
+    expect(describeFindings(runOf([{ checks }])).map(({ text }) => text)).toContain(
+      `No configuration can be chosen: each one ${reason}.`,
+    );
+  },
+);
 
 describe('two link-minutes', () => {
   const hours = 2 / 60;

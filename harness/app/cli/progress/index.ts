@@ -67,8 +67,9 @@ export function createProgressDisplay(
     judged: (ended) => current.judged?.(shortenEnded(ended)),
     answered: (result) => {
       void current.close();
-      const [answer] = describeFindings(result);
-      const paragraphs = [answer?.text ?? '', describeLiveRepeats(scenariosOn('live'))];
+      // The early answer is for somebody who is watching. In a log, the report states it twice anyway.
+      const answers = terminal.stderr.isTTY ? describeFindings(result).slice(0, 1) : [];
+      const paragraphs = [...answers.map(({ text }) => text), describeLiveRepeats(scenariosOn('live'))];
       for (const text of paragraphs) current.log(['', ...wrapText(text, WIDTH)].join('\n'));
       current.log('');
     },

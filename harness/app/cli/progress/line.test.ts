@@ -1,6 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { afterEach, expect, test, vi } from 'vitest';
 import { describeTrialForProgress } from '../../../base/progress.ts';
+import { buildTimeoutRun } from '../../../dev/testing/timeout-run.ts';
 import { planRun } from '../../config/select.ts';
 import { Terminal } from '../terminal.ts';
 import { createProgressDisplay } from './index.ts';
@@ -61,6 +62,13 @@ test.each([
   expect(readRows()).toContain('replaying trial 1');
   await display.close();
   expect(readRows()).toEqual(rows);
+});
+
+test.each([true, false])('the answer precedes the live repeats only on a screen: %s', async (isTTY) => {
+  const { display, readRows } = await startDisplay('simulated', isTTY);
+  display.answered(buildTimeoutRun({ times: [100] }, { times: [200] }));
+  expect(readRows().some((row) => row.startsWith('Best'))).toBe(isTTY);
+  expect(readRows().join(' ')).toContain('Now running');
 });
 
 test('the trials that an early stop saves leave the total', async () => {
