@@ -78,13 +78,16 @@ function buildRunRow(
   phase: string,
   metrics: Row['metrics'],
 ): CsvRow {
+  const hasInvalidCheck = scenario.checks.some(
+    (check) => check.row === row.label && check.verdict === 'invalid',
+  );
   const cells: Record<string, CsvRow[string]> = {
     run: result.id,
     cluster: getReportedOrigin(scenario),
     engine: scenario.engine.name,
     project: scenario.project ?? '',
     scenario: scenario.name,
-    state: scenario.invalid.length > 0 ? 'invalid' : scenario.state,
+    state: scenario.invalid.length > 0 || hasInvalidCheck ? 'invalid' : scenario.state,
     seed: scenario.seed,
     interval_ms: getRowHeartbeatInterval(scenario, row) ?? scenario.interval,
     transport: scenario.transport,

@@ -2,6 +2,7 @@
 
 import type { CheckResult } from '../../harness/base/result/checks.ts';
 import type { Finding } from '../../harness/base/result/findings.ts';
+import { listInvalidReasons } from '../../harness/base/result/outcome.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { extractInvalidCause } from './invalid.ts';
 import type { FindingStatement, ResultWithFindings } from './statement.ts';
@@ -37,9 +38,11 @@ export function leadWithCheckVerdict(
   if (checks.length === 0 || hasFailed) return statements;
 
   // An invalid live repeat has no finding of the kind `invalid`, but its checks still fail the run.
-  const unusable = scenarios.find((scenario) => scenario.invalid.length > 0 && scenario.checks.length > 0);
+  const unusable = scenarios.find(
+    (scenario) => listInvalidReasons(scenario).length > 0 && scenario.checks.length > 0,
+  );
   if (unusable) {
-    const text = `Scenario ${unusable.title} is invalid: ${extractInvalidCause(unusable.invalid[0]!)}.`;
+    const text = `Scenario ${unusable.title} is invalid: ${extractInvalidCause(listInvalidReasons(unusable)[0]!)}.`;
     return [{ kind: 'check verdict', text }, ...statements];
   }
   if (checks.some(({ verdict }) => verdict !== 'pass'))

@@ -41,7 +41,7 @@ const STUB_BY_FILE: Readonly<Record<string, string>> = {
   'ioredis.js': 'redis-stub.js',
   'ioredis-password.js': 'redis-stub-password.js',
 };
-/** Enough for every trial of the corpus to run in the first wave. */
+/** Enough for every trial of the corpus to run at once. */
 const JOBS = 64;
 const EXIT_CODES_WITH_RESULT = [0, EXIT_CODES.failed, EXIT_CODES.invalid];
 /** Leaves time for trials that a busy host makes flatline repeat. */

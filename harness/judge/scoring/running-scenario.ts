@@ -1,5 +1,6 @@
 /** Records a scenario while it runs, scores it, and ends it early if a threshold has failed. */
 import type { EarlyStop, EarlyStopCheck, PlannedScenario } from '../../base/model.ts';
+import type { CheckResult } from '../../base/result/checks.ts';
 import { asFlatlineError, type FlatlineError } from '../../base/util/errors.ts';
 import { assertHeapAvailable } from '../../base/util/memory.ts';
 import {
@@ -81,8 +82,9 @@ export class RunningScenario {
 
   /**
    * Builds the request for the cluster that runs the trials, with callbacks that record and score each trial.
+   * @param mayBeAccepted whether the user's known failures may cover a failed check
    */
-  request() {
+  request(mayBeAccepted: (check: CheckResult) => boolean = () => false) {
     // Worker threads cannot load a detector that was passed as an object, so such trials are scored on this
     // thread.
     const { candidates } = this.#planned;
@@ -93,7 +95,7 @@ export class RunningScenario {
       ...this.#planned,
       look: this.#checkEarlyStop,
       findRepeatReason: hasLiveChecks(this.#planned)
-        ? (trial: RecordedTrial) => this.#scorer!.busyHost.findRepeatReason(trial)
+        ? (trial: RecordedTrial) => this.#scorer!.busyHost.findRepeatReason(trial, mayBeAccepted)
         : undefined,
       followUp: canScoreOnWorkers ? createScoringFollowUp(this.#planned) : undefined,
       ...(canAggregateOnWorkers && {

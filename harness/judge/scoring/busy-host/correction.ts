@@ -1,7 +1,7 @@
 /** Works out what a subject could have done in a trial, if the host had not delayed it. */
 import { targetsLinks } from '../../../base/effects.ts';
 import type { Expectation, Ms } from '../../../base/model.ts';
-import { lowerBound } from '../../../base/stats/arrays.ts';
+import { lowerBound, upperBound } from '../../../base/stats/arrays.ts';
 import {
   hasOverlappingSpan,
   intersectSpans,
@@ -29,6 +29,8 @@ export class DelayCorrection {
   /** The delays that can make a correct program or protocol give up a peer. */
   readonly #harmful: readonly HostDelay[];
   readonly #lateFaults: readonly HostDelay[];
+  /** The times at which faults began or ended, in order. */
+  readonly #faultChanges: Float64Array;
   readonly #reactionTime: Ms;
 
   constructor(trial: RecordedTrial) {
@@ -37,6 +39,9 @@ export class DelayCorrection {
     this.#trial = trial;
     this.#reactionTime = reactionTime;
     this.delays = listHostDelays(trial);
+    this.#faultChanges = Float64Array.from(
+      trial.faultRecords.flatMap(({ began, ended }) => [began[1], ended[1]]),
+    ).sort();
     this.#lateFaults = this.delays.filter(({ part }) => part === 'fault');
     this.#harmful = this.delays.filter((delay) => measureDelay(delay) > limit);
   }
@@ -112,18 +117,22 @@ export class DelayCorrection {
   }
 
   #explainsSuspicion(
-    { fresh }: ObserverPeerPair,
+    { fresh, truth }: ObserverPeerPair,
     { from, until }: TimeSpan,
     delays: readonly HostDelay[],
   ): boolean {
     const { plan, end } = this.#trial;
     if (plan.pattern?.counts) {
-      const neverRecovers = until > end.end && end.end - from > this.#reactionTime;
+      const timeLeft = truth.lives.findLast((life) => life.from <= from)!.until - from;
+      const neverRecovers =
+        until > end.end && timeLeft > (truth.allowance?.afterRecovery ?? this.#reactionTime);
       return !neverRecovers && this.#blame(selectDelays(this.#harmful, from - this.#reactionTime, from));
     }
     // A detector's deadline is known, so the delays must add up to the time by which the heartbeat missed it.
     const next = lowerBound(fresh.at, from);
-    const gap = { from: fresh.sentAt[next - 1] ?? 0, until: fresh.at[next] ?? end.end };
+    // Only without a protocol is it known when that heartbeat was due to be sent.
+    const dueAt = (fresh.sentAt[next - 1] ?? 0) + (plan.pattern ? 0 : plan.scenario.heartbeat.interval);
+    const gap = { from: dueAt, until: fresh.at[next] ?? end.end };
     const inGap = selectDelays(delays, gap.from, gap.until);
     const lostTime = totalSpanDuration(intersectSpans(mergeSpans(inGap), [gap]));
     return lostTime >= gap.until - from && this.#blame(inGap);
@@ -131,10 +140,8 @@ export class DelayCorrection {
 
   /** Moves a reaction up by the longest delay since the latest fault began or ended, but not to before that. */
   #moveUp(at: Ms, delays: readonly HostDelay[]): Ms {
-    const { plan, faultRecords } = this.#trial;
-    let changedAt = 0;
-    for (const { began, ended } of faultRecords)
-      for (const time of [began[1], ended[1]]) if (time <= at) changedAt = Math.max(changedAt, time);
+    const { plan } = this.#trial;
+    const changedAt = this.#faultChanges[upperBound(this.#faultChanges, at) - 1] ?? 0;
     const [longest] = selectDelays(delays, changedAt - plan.scenario.heartbeat.interval, at);
     if (!longest) return at;
     this.blamed.add(longest);

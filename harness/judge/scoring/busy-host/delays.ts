@@ -1,11 +1,20 @@
 /** Lists the delays that the host caused in a live trial, as opposed to those of planned faults. */
-import { getCrashedNode, getStalledNode, targetsHost, targetsLinks } from '../../../base/effects.ts';
-import type { Ms } from '../../../base/model.ts';
+import {
+  getCrashedNode,
+  getStalledNode,
+  targetsHost,
+  targetsLinks,
+  targetsNode,
+} from '../../../base/effects.ts';
+import type { Ms, NodeId } from '../../../base/model.ts';
+import { findLastStartedSpanIndex, findMax } from '../../../base/stats/arrays.ts';
+import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { MIN_HOST_DELAY_MS } from '../../../trace/lag.ts';
-import { hasOverlappingSpan, mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
+import { mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { DelayedPart, EventLoopLag, HostDelay, RecordedTrial } from '../../../trace/trace.ts';
 
+/** Returns the delays in the order in which they began. */
 export function listHostDelays(trial: RecordedTrial): HostDelay[] {
   if (trial.cluster === 'simulated') return [];
   const measured = [
@@ -15,21 +24,32 @@ export function listHostDelays(trial: RecordedTrial): HostDelay[] {
     ...(trial.cluster === 'real' ? toDelays(trial.harnessLags, { part: 'relay' }) : []),
     ...listLateFaults(trial),
   ];
-  return measured
-    .filter(isLongEnough)
-    .flatMap((delay) =>
-      subtractSpans([delay], listPlannedSpans(trial, delay)).map((span) => ({ ...delay, ...span })),
-    )
-    .filter(isLongEnough);
+  const byNode = Map.groupBy(measured.filter(isLongEnough), (delay) =>
+    delay.part === 'node' ? delay.node : undefined,
+  );
+  const unplanned = [...byNode].flatMap(([node, delays]) => {
+    const planned = listPlannedSpans(trial, node);
+    return delays.flatMap((delay) => subtractSpans([delay], planned).map((span) => ({ ...delay, ...span })));
+  });
+  return unplanned.filter(isLongEnough).sort((a, b) => a.from - b.from);
 }
 
 export function measureDelay({ from, until }: TimeSpan): Ms {
   return until - from;
 }
 
-/** Returns the delays that touch a period, the longest first. */
+const measureLongest: (delays: readonly HostDelay[]) => Ms = memoizeWeak((delays: readonly HostDelay[]) =>
+  findMax([0, ...delays.map(measureDelay)]),
+);
+
+/**
+ * Returns the delays that touch a period, the longest first.
+ * @param delays in the order in which they began
+ */
 export function selectDelays(delays: readonly HostDelay[], from: Ms, until: Ms): HostDelay[] {
-  return sortLongestFirst(delays.filter((delay) => hasOverlappingSpan([delay], from, until)));
+  const first = Math.max(0, findLastStartedSpanIndex(delays, from - measureLongest(delays)));
+  const nearby = delays.slice(first, findLastStartedSpanIndex(delays, until) + 1);
+  return sortLongestFirst(nearby.filter((delay) => delay.until >= from));
 }
 
 export function sortLongestFirst(delays: readonly HostDelay[]): HostDelay[] {
@@ -58,11 +78,15 @@ function toDelays(lags: readonly EventLoopLag[], part: DelayedPart): HostDelay[]
   return lags.map(({ at, late }) => ({ ...part, from: at - late, until: at }));
 }
 
-/** Most faults on a process can wait for the end of a stall or a restart, which is not the host's doing. */
+/** A fault on a process can wait for the end of a stall or a restart, which is not the host's doing. */
 function listLateFaults({ plan, faultRecords }: RecordedTrial): HostDelay[] {
+  const busyUntil = new Map<NodeId, Ms>();
   return faultRecords.flatMap(({ faultEvent, began: [before, after], ended, faultLateness }) => {
     const { effect, from, until } = plan.faultEvents[faultEvent]!;
-    const isImmediate = targetsLinks(effect) || getCrashedNode(effect) !== undefined;
+    const crashed = getCrashedNode(effect);
+    const isImmediate =
+      crashed === undefined ? targetsLinks(effect) : (busyUntil.get(crashed) ?? 0) <= before;
+    if (targetsNode(effect)) busyUntil.set(effect.node, ended[1]);
     const delays: HostDelay[] = [{ part: 'fault', from, until: isImmediate ? after : before }];
     if (targetsLinks(effect) && faultLateness.ended !== undefined)
       delays.push({ part: 'fault', from: until, until: ended[1] });
@@ -70,11 +94,11 @@ function listLateFaults({ plan, faultRecords }: RecordedTrial): HostDelay[] {
   });
 }
 
-/** Returns the periods in which the scenario loads the host, or stalls the delayed node. */
-function listPlannedSpans({ plan, faultRecords }: RecordedTrial, delay: HostDelay): TimeSpan[] {
+/** Returns the periods in which the scenario loads the host, or stalls this node. */
+function listPlannedSpans({ plan, faultRecords }: RecordedTrial, node: NodeId | undefined): TimeSpan[] {
   const causes = faultRecords.filter(({ faultEvent }) => {
     const { effect } = plan.faultEvents[faultEvent]!;
-    return targetsHost(effect) || (delay.part === 'node' && getStalledNode(effect) === delay.node);
+    return targetsHost(effect) || (node !== undefined && getStalledNode(effect) === node);
   });
   return mergeSpans(causes.map(({ began, ended }) => ({ from: began[0], until: ended[1] })));
 }

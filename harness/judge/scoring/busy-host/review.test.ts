@@ -18,12 +18,12 @@ const holding =
   (_, at) =>
     (spans.find(({ from, until }) => from <= at && at < until)?.until ?? at) + 1;
 
-async function review(scenario, timeout, script) {
+async function review(scenario, timeout, script, mayBeAccepted = () => false) {
   const detectors = [{ use: 'fixed', with: {}, grid: { timeout } }];
   const { planned, trials } = await recordScriptedTrials(scenario, { detectors, ...script });
   const { result } = await scoreScenario(planned, () => createInMemoryTrialSource(trials));
   return {
-    repeat: (await ScenarioScorer.create(planned)).busyHost.findRepeatReason(trials[0]),
+    repeat: (await ScenarioScorer.create(planned)).busyHost.findRepeatReason(trials[0], mayBeAccepted),
     verdicts: result.checks.map(({ verdict }) => verdict),
     isValid: result.invalid.length === 0,
     exit: decideExitCode({ scenarios: [result], inconclusive: 'warn' }),
@@ -65,6 +65,15 @@ describe('after Toxiproxy has stalled for 4 s', () => {
     });
   });
 
+  test('a known failure does not prevent the repeat', async () => {
+    expect((await review(CALM, ['500ms', '3s'], stalled, () => true)).repeat).toBeDefined();
+  });
+
+  test('trials that exceed a limit only together do not pass', async () => {
+    const scenario = { ...CALM, trials: 3, thresholds: { false_positives: '<= 2' } };
+    expect(await review(scenario, ['3s'], stalled)).toMatchObject({ verdicts: ['invalid'], exit: 3 });
+  });
+
   test('a false positive at another time stands', async () => {
     const network = holding(STALL, { from: 30_000, until: 34_000 });
     expect(await review(CALM, ['3s'], { ...stalled, network })).toEqual(FAILED);
@@ -96,7 +105,7 @@ test('a planned pause excuses nothing, although it makes timers late', async () 
 });
 
 test.for([
-  ['3s', 'inconclusive'],
+  ['3s', 'invalid'],
   ['6s', 'fail'],
 ])('a deadline of 4 s that a timeout of %s misses after a stall of 2 s is %s', async ([timeout, verdict]) => {
   const down = {
@@ -111,4 +120,9 @@ test.for([
     end: { hostDelays },
   });
   expect(reviewed.verdicts).toEqual([verdict]);
+});
+
+test('no delay excuses a timeout that is shorter than the interval', async () => {
+  const end = { hostDelays: [{ ...STALL, from: 0, until: 60_000 }] };
+  expect(await review(CALM, ['900ms'], { end })).toMatchObject({ repeat: undefined, verdicts: ['fail'] });
 });

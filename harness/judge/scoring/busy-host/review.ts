@@ -6,6 +6,7 @@ import type { PlannedScenario } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { HostDelay, RecordedTrial } from '../../../trace/trace.ts';
 import { runsInVirtualTime } from '../../candidates/connection-systems.ts';
+import { isSafetyViolation } from '../rules/index.ts';
 import { isCandidateInTrial } from '../trial.ts';
 import { DelayCorrection } from './correction.ts';
 import { describeDelay, listHostDelays, sortLongestFirst } from './delays.ts';
@@ -46,26 +47,27 @@ export class BusyHostReview {
     this.#createJudge = createJudge;
   }
 
-  /** Says why a trial that has just ended should be repeated, if it should. */
-  findRepeatReason(trial: RecordedTrial): string | undefined {
+  /**
+   * Says why a trial that has just ended should be repeated, if it should.
+   * @param mayBeAccepted whether the user's known failures may cover a failed check
+   */
+  findRepeatReason(trial: RecordedTrial, mayBeAccepted: (check: CheckResult) => boolean): string | undefined {
     const [longest] = sortLongestFirst(listHostDelays(trial));
     if (!longest) return undefined;
     const recorded = this.#createJudge();
     recorded.add(trial);
-    if (recorded.hasInvalidTiming()) return describeDelay(longest);
-
     const labels = this.#listLabels(trial);
     const checks = recorded.listChecks().filter(({ row }) => labels.includes(row));
+    if (recorded.hasInvalidTiming() && !checks.some(isSafetyViolation)) return describeDelay(longest);
+
     const doubts = this.#findDoubts(checks, [trial], trial.plan.scenario.trials > 1 ? mayTip : differs);
     // A repeat would discard the evidence of a failure that is not in doubt.
-    const hasFailed = checks.some(
-      (check) => isFailure(check) && !check.undecidable && !doubts.has(identifyCheck(check)),
-    );
+    const hasFailed = listStandingFailures(checks, doubts).some((check) => !mayBeAccepted(check));
     const [doubt] = doubts.values();
     return doubt && !hasFailed ? describeDelay(doubt.delay) : undefined;
   }
 
-  /** Makes each doubtful check of a scenario inconclusive, or invalid if repeating its trial did not help. */
+  /** Makes each doubtful check of a scenario invalid, or only inconclusive if the scenario fails anyway. */
   withholdDoubtfulVerdicts(
     checks: readonly CheckResult[],
     readTrials: () => Iterable<RecordedTrial>,
@@ -75,9 +77,12 @@ export class BusyHostReview {
     const recorded = this.#createJudge();
     for (const trial of readTrials()) recorded.add(trial);
     const doubts = this.#findDoubts(recorded.listChecks(), readTrials(), differs);
+    const hasFailed = listStandingFailures(checks, doubts).length > 0;
     return checks.map((check) => {
       const doubt = doubts.get(identifyCheck(check));
-      return doubt && check.verdict !== 'inconclusive' ? withholdVerdict(check, doubt) : check;
+      if (!doubt || check.verdict === 'inconclusive') return check;
+      const isInvalid = check.level === 'fail' && (doubt.isOutOfRepeats || !hasFailed);
+      return withholdVerdict(check, doubt.delay, isInvalid ? 'invalid' : 'inconclusive');
     });
   }
 
@@ -140,8 +145,13 @@ function identifyCheck({ row, condition, phase, where }: CheckResult): string {
   return JSON.stringify([row, condition, phase, where]);
 }
 
-function isFailure({ verdict, level }: CheckResult): boolean {
-  return verdict === 'fail' && level === 'fail';
+function listStandingFailures(
+  checks: readonly CheckResult[],
+  doubts: ReadonlyMap<string, Doubt>,
+): CheckResult[] {
+  return checks
+    .filter(({ verdict, level, undecidable }) => verdict === 'fail' && level === 'fail' && !undecidable)
+    .filter((check) => !doubts.has(identifyCheck(check)));
 }
 
 function differs(recorded: CheckResult, corrected: CheckResult): boolean {
@@ -157,11 +167,13 @@ function mayTip(recorded: CheckResult, corrected: CheckResult): boolean {
   );
 }
 
-function withholdVerdict(check: CheckResult, { delay, isOutOfRepeats }: Doubt): CheckResult {
+function withholdVerdict(
+  check: CheckResult,
+  delay: HostDelay,
+  verdict: 'invalid' | 'inconclusive',
+): CheckResult {
   const { undecidable: _, endless: __, ...rest } = check;
-  const cause = `a busy host: ${describeDelay(delay)}, which may have changed the verdict`;
-  if (!isOutOfRepeats || check.level === 'warn')
-    return { ...rest, verdict: 'inconclusive', why: `${cause}. Run it again`, moreObservedTime: null };
   const remedy = 'Use --jobs 1 or an idle host, and look for code that blocks the event loop';
-  return { ...rest, verdict: 'invalid', why: `${cause}, and repeating did not help. ${remedy}` };
+  const why = `a busy host: ${describeDelay(delay)}, which may have changed the verdict. ${remedy}`;
+  return { ...rest, verdict, why, moreObservedTime: null };
 }

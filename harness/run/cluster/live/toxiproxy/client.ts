@@ -1,5 +1,6 @@
 import { Agent, request } from 'node:http';
 import { Toxiproxy } from 'toxiproxy-node-client';
+import { HostInterferenceError } from '../../host-interference.ts';
 import { NetworkEngineDiedError } from '../network.ts';
 
 /** A server that exceeds this timeout has hung, and Toxiproxy 2.12.0 never recovers from that. */
@@ -64,16 +65,26 @@ export class ToxiproxyApiClient {
   }
 
   enable(proxy: string, enabled: boolean): Promise<string> {
-    return this.#call('PATCH', `/proxies/${proxy}`, { enabled });
+    return this.#injectFault(`/proxies/${proxy}`, { enabled });
   }
 
   /** Updates a toxic. Once the promise resolves, the change applies to both existing and new connections. */
   update(proxy: string, toxic: string, change: { toxicity?: number; attributes?: object }): Promise<string> {
-    return this.#call('PATCH', `/proxies/${proxy}/toxics/${toxic}`, change);
+    return this.#injectFault(`/proxies/${proxy}/toxics/${toxic}`, change);
   }
 
   close(): void {
     this.#agent.destroy();
+  }
+
+  async #injectFault(path: string, body: unknown): Promise<string> {
+    try {
+      return await this.#call('PATCH', path, body);
+    } catch (error) {
+      // If the server still responds, only this trial is spoiled, and the run can continue.
+      if (!(error instanceof NetworkEngineDiedError) || (await this.version()) === undefined) throw error;
+      throw new HostInterferenceError(`a fault could not be injected: ${error.message}`);
+    }
   }
 
   #call(method: string, path: string, body?: unknown): Promise<string> {
