@@ -25,6 +25,7 @@ import {
   createRunFolder,
   hashCandidates,
   type RunManifest,
+  releaseRunFolder,
   type ScenarioManifest,
   writeManifest,
 } from '../trace/run-folder.ts';
@@ -158,6 +159,7 @@ export async function mergeRuns({ folders, out, name, stop, say }: MergeRequest)
     stop.throwIfAborted();
     return { result, measured, run, exit: decideExitCode(result, failure), failure };
   } catch (error) {
+    releaseRunFolder(run);
     rmSync(run.folder, { recursive: true, force: true });
     throw asDiskFullError(error, run.folder) ?? error;
   }

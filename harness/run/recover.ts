@@ -7,7 +7,6 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
 import { type PlannedScenario, pickScenarioIdentity } from '../base/model.ts';
-import { isProcessRunning } from '../base/platform/signals.ts';
 import type { Result, ScenarioResult } from '../base/result.ts';
 import { findMax } from '../base/stats/arrays.ts';
 import { FlatlineError } from '../base/util/errors.ts';
@@ -18,7 +17,6 @@ import { loadSavedScenarioScore, saveScenarioScore } from '../judge/scoring/save
 import { scoreScenario } from '../judge/scoring/score.ts';
 import { readStoredResult } from '../judge/stored/result.ts';
 import {
-  findNewestRunId,
   findUnscoredRun,
   MANIFEST_FILE,
   omitSkippedScenarios,
@@ -94,15 +92,6 @@ export async function recoverRun(
   } finally {
     await inquiry.close();
   }
-}
-
-/**
- * Returns the ID of the most recent run if it was killed before it wrote a result, and undefined otherwise.
- */
-export function findLastKilledRun(out: string): string | undefined {
-  const id = findNewestRunId(out);
-  const unscored = id === undefined ? undefined : findUnscoredRun(join(out, 'runs', id), out);
-  return unscored && !isProcessRunning(unscored.manifest.pid) ? id : undefined;
 }
 
 /** Whether all planned trials and traces have results, as when a run was killed after its last trial. */

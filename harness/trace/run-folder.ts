@@ -29,6 +29,7 @@ import {
   type SkippedRow,
 } from '../base/model.ts';
 import { isLink, replaceOrRemoveLink } from '../base/platform/links.ts';
+import { acquireProcessLock, releaseProcessLock, removeProcessLock } from '../base/platform/process-lock.ts';
 import { quoteShellArgument } from '../base/platform/quoting.ts';
 import type { InconclusivePolicy } from '../base/result/checks.ts';
 import type { SkippedScenario } from '../base/result.ts';
@@ -51,7 +52,8 @@ export interface RunFolder {
 }
 
 /**
- * Creates the directory of a new run.
+ * Creates the directory of a new run, which is in progress until `markRunFinished`, `releaseRunFolder` or the
+ * end of this process.
  * @param name replaces the generated id; validate it with `checkRunName` first
  */
 export function createRunFolder(out: string, now: Date, name: string | undefined): RunFolder {
@@ -68,7 +70,13 @@ export function createRunFolder(out: string, now: Date, name: string | undefined
     const fix = 'choose another directory with --out';
     throw writeFailedError('cannot create the run directory', error, folder, fix);
   }
+  acquireProcessLock(join(folder, RUNNING_MARKER_FILE));
   return { id, folder };
+}
+
+/** Ends this process's work on a run. Unless the run was marked as finished, it then counts as killed. */
+export function releaseRunFolder({ folder }: RunFolder): void {
+  releaseProcessLock(join(folder, RUNNING_MARKER_FILE));
 }
 
 /**
@@ -102,8 +110,8 @@ function nameTakenError(name: string, folder: string): FlatlineError {
   });
 }
 
-/** An empty marker file in the directory of a run that is in progress or was killed. */
-const RUNNING_MARKER_FILE = 'running';
+/** Marks the directory of a run that is in progress or was killed. The run's process holds a lock on it. */
+export const RUNNING_MARKER_FILE = 'running';
 
 /**
  * Returns the id of the run that started last, even if it is still in progress. In contrast, `latest` is the
@@ -132,7 +140,7 @@ const LATEST_ID_FILE = 'latest.txt';
 /** Marks a run as complete: removes its temporary files, and makes it the latest run. */
 export function markRunFinished(run: RunFolder): void {
   rmSync(join(run.folder, SCORES_FOLDER), { recursive: true, force: true });
-  rmSync(join(run.folder, RUNNING_MARKER_FILE), { force: true });
+  removeProcessLock(join(run.folder, RUNNING_MARKER_FILE));
   const out = resolve(run.folder, '..', '..');
   if (replaceOrRemoveLink(resolve(run.folder), join(out, 'latest')))
     rmSync(join(out, LATEST_ID_FILE), { force: true });

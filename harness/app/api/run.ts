@@ -23,7 +23,7 @@ import { runPlanned } from '../../run/run.ts';
 import { describeLengthenedCrashes } from '../../run/scenario/at-interval.ts';
 import { collectSettingsWarnings } from '../../run/scenario/load.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
-import { checkRunName, markRunFinished } from '../../trace/run-folder.ts';
+import { checkRunName, markRunFinished, type RunFolder, releaseRunFolder } from '../../trace/run-folder.ts';
 import { fitPlannedRun } from '../config/fit.ts';
 import { inconclusivePolicySchema, runOptionDefinitions } from '../config/run-options.ts';
 import { planRun } from '../config/select.ts';
@@ -231,6 +231,7 @@ async function planAndRun(options: RunOptions): Promise<RunResult> {
     }
   };
   const folder = out ?? createTemporaryFolder();
+  let saved: RunFolder | undefined;
   try {
     const outcome = await withRemoteWorkers(
       { address: parsed.workers, where: 'run(), workers', scenarios: selected.scenarios, stop, say },
@@ -248,7 +249,8 @@ async function planAndRun(options: RunOptions): Promise<RunResult> {
           progress: { ...createProgressEmitter(emit), ...(log && { log }) },
         }),
     );
-    const { result, measured, run: saved, failure } = outcome;
+    saved = outcome.run;
+    const { result, measured, failure } = outcome;
     for (const summary of outcome.searchSummaries ?? []) say(summary);
     const reports =
       out === undefined
@@ -272,6 +274,7 @@ async function planAndRun(options: RunOptions): Promise<RunResult> {
       ? new RunResult(unsaved, labels, undefined, measured)
       : new RunResult(result, labels, saved.folder, measured);
   } finally {
+    if (saved) releaseRunFolder(saved);
     if (out === undefined) removeTemporaryFolder(folder);
   }
 }

@@ -4,6 +4,7 @@ import { Command, CommanderError, type CommandUnknownOpts } from '@commander-js/
 import { asFlatlineError, EXIT_CODES, type ExitCode } from '../../base/util/errors.ts';
 import { docsPagePath, flatlineVersion } from '../../base/util/host.ts';
 import { wrapHelp } from './help.ts';
+import { warnIfLatestIsOutdated } from './newer-runs.ts';
 import { warnIfSettingsRepeated, warnIfSystemFlagRepeated } from './repeated-settings.ts';
 import { createProcessTerminal, type Terminal } from './terminal.ts';
 import { commanderUsageError, rejectFlagsAsValues } from './usage-errors.ts';
@@ -191,6 +192,7 @@ export async function main(argv: readonly string[], terminal = createProcessTerm
     const system = command.getOptionValue('system');
     warnIfSystemFlagRepeated(system, argv, terminal);
     await warnIfSettingsRepeated(system, terminal);
+    await warnIfLatestIsOutdated(command, terminal);
   });
   try {
     for (const command of await loadCommands(argv, terminal))

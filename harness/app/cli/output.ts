@@ -29,6 +29,7 @@ import {
   markRunFinished,
   type RunFolder,
   type RunRetention,
+  releaseRunFolder,
   removeOldRuns,
 } from '../../trace/run-folder.ts';
 import { type SavedReports, saveReports } from '../api/reports.ts';
@@ -78,6 +79,7 @@ export async function saveAndReportRun(
   if (json) terminal.print(JSON.stringify(result));
   if (reports.unwritten) {
     // Stop here. Without result.json the run counts as killed, so `flatline report` can still score it later.
+    releaseRunFolder(run);
     warnIfReportUnwritten(reports, terminal);
     return;
   }

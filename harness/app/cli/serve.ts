@@ -5,14 +5,14 @@ import { constants, setPriority } from 'node:os';
 import { extname } from 'node:path';
 import { loadReporters } from '../../../reports/index.ts';
 import { buildRunReport } from '../../../reports/sections/run.ts';
-import { isProcessRunning } from '../../base/platform/signals.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { isLoopbackHost } from '../../base/util/host.ts';
 import { readStoredOverhead } from '../../judge/stored/overhead.ts';
 import { readStoredResult } from '../../judge/stored/result.ts';
 import { recoverRun } from '../../run/recover.ts';
-import { findResultFile, readManifest } from '../../trace/run-folder.ts';
+import { findResultFile } from '../../trace/run-folder.ts';
 import { fingerprintRunProgress } from '../../trace/run-traces.ts';
+import { checkRunLiveness } from '../../trace/unfinished-runs.ts';
 
 /**
  * The outer page, which polls for updates and shows the report in an iframe. The report cannot poll by
@@ -82,7 +82,7 @@ export async function serveReport(folder: string): Promise<{ url: string; close:
   let renderedProgress: string | undefined;
   const update = async (): Promise<ReportState> => {
     const ended = findResultFile(folder, '.') !== undefined;
-    const running = !ended && isProcessRunning(readManifest(folder).pid);
+    const running = !ended && checkRunLiveness(folder) !== 'dead';
     const progress = `${running} ${ended ? 'all' : fingerprintRunProgress(folder)}`;
     if (progress === renderedProgress) return state;
     const stored = ended ? readStoredResult(folder, '.') : await recoverRun(folder, '.', running);

@@ -65,3 +65,12 @@ test('a folder that cannot be written to is an error before anything starts', ()
     expect.objectContaining({ code: 'write-failed' }),
   );
 });
+
+test('a watch keeps its folder however long it has not renewed the lock', () => {
+  const folder = createTestFolder();
+  const lock = new WatchFolderLock(folder, NOW);
+  expect(() => new WatchFolderLock(folder, NOW + 1000 * LOCK_RENEWAL_INTERVAL_MS)).toThrow(
+    expect.objectContaining({ code: 'file-exists' }),
+  );
+  lock.release();
+});

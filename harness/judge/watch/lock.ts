@@ -3,18 +3,34 @@ import { existsSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync }
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Ms } from '../../base/model.ts';
-import { isProcessRunning } from '../../base/platform/signals.ts';
+import {
+  checkLiveness,
+  describeOwnProcess,
+  keepsDirectory,
+  MAX_OWNER_IDLE_MS,
+} from '../../base/platform/liveness.ts';
+import { acquireProcessLock, removeProcessLock } from '../../base/platform/process-lock.ts';
 import { asDiskFullError, FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { ensureFolder, fileSizeBytes } from '../../base/util/files.ts';
 
+/** Names the owner, in the JSON that released versions read. */
 export const WATCH_LOCK_FILE = 'watch.lock';
-/** A running watch touches its lock file at least this often. */
-export const LOCK_RENEWAL_INTERVAL_MS: Ms = 10_000;
-/** A lock file that has not been touched for this long belongs to a watch that has exited or hangs. */
-export const LOCK_EXPIRY_MS: Ms = 3 * LOCK_RENEWAL_INTERVAL_MS;
+const PROCESS_LOCK_FILE = 'watch.running';
+/** A running watch touches its lock file at least this often, for readers on other machines. */
+export const LOCK_RENEWAL_INTERVAL_MS: Ms = MAX_OWNER_IDLE_MS / 3;
+
+interface WatchOwner {
+  readonly process: number;
+  readonly host: string;
+  readonly startTime?: string | undefined;
+  /** Unless this is true, any `PROCESS_LOCK_FILE` was left by an earlier watch. */
+  readonly hasProcessLock?: boolean;
+}
 
 export class WatchFolderLock {
   readonly #path: string;
+  readonly #processLockPath: string;
+  readonly #owner: WatchOwner;
 
   /**
    * Creates the directory and takes the lock.
@@ -24,16 +40,13 @@ export class WatchFolderLock {
   constructor(folder: string, now: number) {
     runWrite(folder, () => ensureFolder(folder));
     this.#path = join(folder, WATCH_LOCK_FILE);
-    const owner = describeLiveOwner(this.#path, now);
-    if (owner !== undefined)
-      throw new FlatlineError(
-        'file-exists',
-        `another watch is already recording to this directory: ${owner}`,
-        {
-          where: this.#path,
-          fix: 'stop the other watch, or choose another directory with --out',
-        },
-      );
+    this.#processLockPath = join(folder, PROCESS_LOCK_FILE);
+    const rival = readOwner(this.#path);
+    if (rival && this.#isKeptBy(rival, now)) throw folderTakenError(this.#path, rival);
+    const outcome = acquireProcessLock(this.#processLockPath);
+    if (outcome === 'busy') throw folderTakenError(this.#path, readOwner(this.#path));
+    const { pid, host, startTime } = describeOwnProcess();
+    this.#owner = { process: pid, host, startTime, hasProcessLock: outcome === 'acquired' };
     this.#write();
     this.renew(now);
   }
@@ -47,10 +60,23 @@ export class WatchFolderLock {
 
   release(): void {
     rmSync(this.#path, { force: true });
+    removeProcessLock(this.#processLockPath);
+  }
+
+  #isKeptBy({ process: pid, host, startTime, hasProcessLock }: WatchOwner, now: number): boolean {
+    // A restarted container reuses process IDs, so an owner with this process's own ID has exited.
+    if (!hasProcessLock && host === hostname() && pid === process.pid) return false;
+    const liveness = checkLiveness(hasProcessLock ? this.#processLockPath : undefined, {
+      pid,
+      host,
+      startTime,
+    });
+    const renewedAt = statSync(this.#path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+    return keepsDirectory(liveness, Math.abs(now - renewedAt));
   }
 
   #write(): void {
-    const owner = JSON.stringify({ process: process.pid, host: hostname() });
+    const owner = JSON.stringify(this.#owner);
     runWrite(dirname(this.#path), () => writeFileSync(this.#path, owner));
   }
 }
@@ -72,23 +98,16 @@ function runWrite(folder: string, work: () => void): void {
   }
 }
 
-/**
- * Describes the process that holds the lock. Returns undefined if the lock is free or stale, as after a watch
- * was killed.
- */
-function describeLiveOwner(path: string, now: number): string | undefined {
-  const age = now - (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? Number.NEGATIVE_INFINITY);
-  if (Math.abs(age) > LOCK_EXPIRY_MS) return undefined;
-  const owner = readOwner(path);
-  if (!owner) return undefined;
-  const { process: pid, host } = owner;
-  // A restarted container reuses process ids, so a lock with this process's own id is stale.
-  const hasExited = host === hostname() && (pid === process.pid || !isProcessRunning(pid));
-  return hasExited ? undefined : `process ${pid} on ${host}`;
+function folderTakenError(path: string, owner: WatchOwner | undefined): FlatlineError {
+  const detail = owner ? `: process ${owner.process} on ${owner.host}` : '';
+  return new FlatlineError('file-exists', `another watch is already recording to this directory${detail}`, {
+    where: path,
+    fix: 'stop the other watch, or choose another directory with --out',
+  });
 }
 
 /** Reads the lock file. Returns undefined if a full disk or a power failure left it unreadable. */
-function readOwner(path: string): { readonly process: number; readonly host: string } | undefined {
+function readOwner(path: string): WatchOwner | undefined {
   try {
     return JSON.parse(readFileSync(path, 'utf8'));
   } catch {

@@ -5,12 +5,13 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Ms, NodeId } from '../../base/model.ts';
+import { MAX_OWNER_IDLE_MS } from '../../base/platform/liveness.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import { DAY } from '../../base/util/units.ts';
 import { TraceFileReader } from '../../trace/read.ts';
 import type { TraceMetadata } from '../../trace/trace.ts';
 import { EVENTS_FILE, readWatchEvents } from './events.ts';
-import { LOCK_EXPIRY_MS, WATCH_LOCK_FILE } from './lock.ts';
+import { WATCH_LOCK_FILE } from './lock.ts';
 import type { WatchEvent } from './peer.ts';
 import { loadPreviousWatch, readSuspectedPeers, restoreWatchState } from './recall.ts';
 import { listDailyTraces } from './rolling-trace.ts';
@@ -117,7 +118,7 @@ export class WatchFolderFollower {
   /** Returns a note if the followed watch has stopped or resumed since the last call. */
   #checkLiveness(date: number, savedAt: number): WatchEvent[] {
     const renewed = statSync(join(this.folder, WATCH_LOCK_FILE), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-    const isOver = date - Math.max(savedAt, renewed) > LOCK_EXPIRY_MS;
+    const isOver = date - Math.max(savedAt, renewed) > MAX_OWNER_IDLE_MS;
     if (isOver === this.isOver) return [];
     this.isOver = isOver;
     const text = isOver ? 'stopped recording: the state of its peers is unknown' : 'resumed recording';

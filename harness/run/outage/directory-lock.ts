@@ -4,33 +4,21 @@
  */
 import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../base/model.ts';
-import { readProcFile } from '../../base/platform/proc.ts';
-import { isProcessRunning } from '../../base/platform/signals.ts';
+import {
+  checkLiveness,
+  describeOwnProcess,
+  keepsDirectory,
+  type OwnerProcess,
+} from '../../base/platform/liveness.ts';
+import { acquireProcessLock, removeProcessLock } from '../../base/platform/process-lock.ts';
 import { FlatlineError, writeFailedError } from '../../base/util/errors.ts';
-import { writeFilesAtomically } from '../../base/util/files.ts';
+import { ensureFolder, writeFilesAtomically } from '../../base/util/files.ts';
 import { WRITES_JOURNAL_FILE } from '../../trace/outage/format.ts';
 
-interface LockOwner {
-  readonly pid: number;
-  readonly host: string;
-  /**
-   * The start time of the process, on Linux only. It distinguishes the owner from a later process with the
-   * same pid.
-   */
-  readonly startTime?: string | undefined;
-}
-
 const LOCK_NAME = /^outage-[\w-]+\.lock$/;
-/**
- * How long a directory may stay unchanged before its lock counts as abandoned. A running measurement records
- * its writes continuously. The limit applies only if the owner's start time cannot be checked, for example on
- * another host.
- */
-const MAX_IDLE_MS: Ms = 30_000;
 /**
  * If two processes request the lock at the same moment, one of them gives up. The other waits this long for
  * that to happen.
@@ -50,20 +38,23 @@ const FILE_IN_PATH_CODES = ['ENOTDIR', 'EEXIST'];
  */
 export async function lockDirectory(folder: string, now: number): Promise<() => void> {
   const name = `outage-${randomUUID()}.lock`;
-  const self: LockOwner = { pid: process.pid, host: hostname(), startTime: readStartTime(process.pid) };
+  const path = join(folder, name);
   try {
-    writeFilesAtomically(folder, { [name]: JSON.stringify(self) });
+    ensureFolder(folder);
+    acquireProcessLock(toProcessLockPath(path));
+    writeFilesAtomically(folder, { [name]: JSON.stringify(describeOwnProcess()) });
   } catch (error) {
+    removeProcessLock(toProcessLockPath(path));
     // The error names the directory, because the name of the lock file means nothing to the user.
     const fix = 'choose a writable directory with --out';
-    const { cause } = error as FlatlineError;
+    const cause = error instanceof FlatlineError ? error.cause : error;
     if (FILE_IN_PATH_CODES.includes((cause as NodeJS.ErrnoException).code ?? '')) {
       const message = `${existsSync(folder) ? 'this path' : 'part of this path'} is a file, not a directory`;
       throw new FlatlineError('write-failed', message, { where: `flag --out ${folder}`, fix, cause });
     }
     throw writeFailedError('cannot write to the directory', cause, folder, fix);
   }
-  const release = (): void => rmSync(join(folder, name), { force: true });
+  const release = (): void => removeLockFiles(path);
   for (let waited = 0; ; waited += POLL_INTERVAL_MS) {
     const [rival] = collectLiveLocks(folder, now).filter((lock) => lock.name !== name);
     if (!rival) return release;
@@ -81,22 +72,27 @@ export async function lockDirectory(folder: string, now: number): Promise<() => 
 }
 
 /** Returns the directory's live locks, sorted by name, and deletes the stale locks. */
-function collectLiveLocks(folder: string, now: number): { name: string; owner: LockOwner }[] {
+function collectLiveLocks(folder: string, now: number): { name: string; owner: OwnerProcess }[] {
   const names = readdirSync(folder).filter((name) => LOCK_NAME.test(name));
   return names.sort().flatMap((name) => {
     const path = join(folder, name);
     const owner = readOwner(path);
     const lastChange = Math.max(modifiedAt(path), modifiedAt(join(folder, WRITES_JOURNAL_FILE)));
-    if (owner && isAlive(owner, now - lastChange)) return [{ name, owner }];
-    rmSync(path, { force: true });
+    const liveness = checkLiveness(toProcessLockPath(path), owner);
+    if (owner && keepsDirectory(liveness, now - lastChange)) return [{ name, owner }];
+    removeLockFiles(path);
     return [];
   });
 }
 
-function isAlive({ pid, host, startTime }: LockOwner, idleTime: Ms): boolean {
-  if (host !== hostname()) return idleTime < MAX_IDLE_MS;
-  if (startTime !== undefined) return readStartTime(pid) === startTime;
-  return isProcessRunning(pid) && idleTime < MAX_IDLE_MS;
+/** A lock file names its owner, in the JSON that released versions read. The kernel locks a file beside it. */
+function toProcessLockPath(lockPath: string): string {
+  return lockPath.replace(/\.lock$/, '.running');
+}
+
+function removeLockFiles(lockPath: string): void {
+  rmSync(lockPath, { force: true });
+  removeProcessLock(toProcessLockPath(lockPath));
 }
 
 function modifiedAt(path: string): number {
@@ -107,22 +103,10 @@ function modifiedAt(path: string): number {
  * Reads a lock file. Returns undefined if the lock has just been released, or if a power failure left the
  * file empty.
  */
-function readOwner(path: string): LockOwner | undefined {
+function readOwner(path: string): OwnerProcess | undefined {
   try {
     return JSON.parse(readFileSync(path, 'utf8'));
   } catch {
     return undefined;
   }
-}
-
-/**
- * Returns the start time of a process from /proc. Returns undefined if there is no /proc, or if the process
- * has exited or is a zombie.
- */
-function readStartTime(pid: number): string | undefined {
-  const stat = readProcFile(`${pid}/stat`);
-  // The state and the start time are fields 3 and 22 in proc(5). The command name before them can contain
-  // spaces.
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return fields[0] === 'Z' ? undefined : fields[19];
 }
