@@ -5,6 +5,7 @@ import { BOOLEAN_VALUE_PATTERN, findSecrets, isSecretName, type SecretRange } fr
 import { findSecretsInProgramText, type ProgramTextKind } from './find-in-program-text.ts';
 import { isOrdinaryWord } from './ordinary-words.ts';
 import { listProgramSecrets } from './program-secrets.ts';
+import { findRandomParts } from './random-parts.ts';
 
 export type SecretRedactor = (text: string) => string;
 
@@ -53,7 +54,7 @@ export function createSecretRedactor(
   );
   const values = [
     ...Object.entries(env).flatMap(([name, value = '']) => (isSecretName(name) ? [value] : [])),
-    ...(kind === 'command' ? [] : listProgramSecrets()),
+    ...(kind === 'command' ? [] : [...listProgramSecrets(), ...listKeysInUrls(env)]),
   ];
   const variables = values.flatMap((value) =>
     value.length >= MIN_DISTINCTIVE_LENGTH && !BOOLEAN_VALUE_PATTERN.test(value) && !isOrdinaryWord(value)
@@ -88,6 +89,16 @@ export function createSecretRedactor(
     ];
     return replaceRanges(text, kind === 'source' ? splitAtLineBreaks(text, ranges) : ranges);
   };
+}
+
+/**
+ * CI or a config file may set the variables of `.env` before a program starts. Only URLs are searched, because
+ * other inherited values hold commit hashes and temporary paths.
+ */
+function listKeysInUrls(env: Readonly<Record<string, string | undefined>>): string[] {
+  return Object.values(env).flatMap((value = '') =>
+    /^(?!file:)[\w+]+:\/\//.test(value) ? findRandomParts(value) : [],
+  );
 }
 
 /**

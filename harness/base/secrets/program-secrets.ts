@@ -1,5 +1,6 @@
 /** Collects the secrets that programs have beyond flatline's own environment, as from `.env` or `bundler.env`. */
 import { isSecretName } from './find.ts';
+import { findRandomParts } from './random-parts.ts';
 
 /** Settings such as `TOKEN_TTL=86400` and `AUTH_HOST=localhost` have the name of a secret, but hold none. */
 const SETTING_VALUE = /^(?:\d{1,8}|true|false|localhost|127\.0\.0\.1|production|development)$/i;
@@ -8,11 +9,12 @@ const MAX_SECRETS = 1000;
 
 const secrets = new Set<string>();
 
+/** Returns the values with the name of a secret, and the random-looking parts of all values. */
 export function selectSecretValues(variables: Readonly<Record<string, unknown>>): string[] {
-  return Object.keys(variables)
-    .filter(isSecretName)
-    .map((name) => variables[name])
-    .filter((value): value is string => typeof value === 'string' && !SETTING_VALUE.test(value));
+  return Object.entries(variables).flatMap(([name, value]) => {
+    if (typeof value !== 'string' || SETTING_VALUE.test(value)) return [];
+    return isSecretName(name) ? [value, ...findRandomParts(value)] : findRandomParts(value);
+  });
 }
 
 /** Makes this process redact the values in all text of programs. */
@@ -29,11 +31,16 @@ export function listProgramSecrets(): string[] {
 
 /** For the process of a program. Returns a function that lists the secrets that are new since its last call. */
 export function watchProgramSecrets(): () => string[] {
-  let known = new Set(selectSecretValues(process.env));
+  const variables = new Map(Object.entries(process.env));
+  let known = new Set<string>();
   return () => {
-    const present = [...secrets, ...selectSecretValues(process.env)];
-    const added = present.filter((value) => !known.has(value));
-    known = new Set(present);
+    const added = [...secrets].filter((value) => !known.has(value));
+    known = new Set(secrets);
+    for (const [name, value] of Object.entries(process.env)) {
+      if (variables.get(name) === value) continue;
+      variables.set(name, value);
+      added.push(...selectSecretValues({ [name]: value }));
+    }
     return added;
   };
 }
