@@ -91,3 +91,8 @@ export function installContractPolyfills(): void {
     },
   });
 }
+
+/** The answer to an exercise is always a detector. */
+export function isConnectionFile(): boolean {
+  return false;
+}

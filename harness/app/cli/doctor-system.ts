@@ -33,6 +33,15 @@ export async function checkSystemPrerequisites(terminal: Terminal, request: Syst
   const { checkSandboxSupport } = await import('../../run/cluster/real/sandbox-problem.ts');
   const spec = resolveStartableSystemSpec(request.name);
   const { name, system } = await loadSystem(spec.system, process.cwd());
+  if (system.connection)
+    throw new FlatlineError(
+      'unsupported',
+      `${system.title} is a connection system, which has no programs to check`,
+      {
+        where: 'flag --system',
+        fix: 'run flatline doctor without --system, and test the file with flatline run --system <file>',
+      },
+    );
   if (!system.run)
     throw new FlatlineError('unsupported', `flatline cannot start ${system.title}`, {
       where: 'flag --system',

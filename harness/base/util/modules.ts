@@ -4,8 +4,10 @@ import { existsSync } from 'node:fs';
 import nodeModule from 'node:module';
 import { extname, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { quoteShellArgument } from '../platform/quoting.ts';
 import { type ErrorDetails, FlatlineError, getErrorMessage } from './errors.ts';
 import { CompileError } from './loading/bundle.ts';
+import { isConnectionFile } from './loading/connection-file.ts';
 import { importBundle, runAsLoader } from './loading/import-bundle.ts';
 import { isLoaderError, needsCompilerLater } from './loading/needs-compiler.ts';
 import { inspectProjectSources } from './loading/project-sources.ts';
@@ -98,6 +100,12 @@ export async function importSeparateInstance<T>(module: string, importer: string
   return (await import(url.href)) as T;
 }
 
+const CONNECTION_FILE_REASON = 'it exports a client or a server, so it is a connection system';
+
+function suggestSystemFlag(file: string): string {
+  return `pass it with --system, as in: flatline run --suite connection --system ${quoteShellArgument(file)} --simulate`;
+}
+
 /**
  * Returns the default export of a scenario, a config file or a reporter.
  * @param file the path as shown to the user
@@ -111,6 +119,11 @@ export async function importDefaultExport(
 ): Promise<unknown> {
   if (!existsSync(path))
     throw new FlatlineError('file-not-found', `cannot load the ${kind}: file not found`, { where: file });
+  if (isConnectionFile(path))
+    throw new FlatlineError('invalid-file', `cannot load the ${kind}: ${CONNECTION_FILE_REASON}`, {
+      where: file,
+      fix: suggestSystemFlag(file),
+    });
   const module = await importUserModule(path).catch((error: unknown) => {
     const { why, line, fix } = explainImportError(error, path, file);
     throw new FlatlineError('invalid-file', `cannot load the ${kind}: ${why}`, {
@@ -174,6 +187,8 @@ export async function importUserDefinition<T>(
       },
     };
   };
+  if (kind !== 'system' && isConnectionFile(file))
+    return unusable(CONNECTION_FILE_REASON, undefined, suggestSystemFlag(written));
   try {
     const value = (await load(file)) as object | undefined;
     if (isValid(value)) return { value };

@@ -7,6 +7,7 @@ export const WORKER_NODE_SHIM_PATH: string = join(packageRoot(), 'docs/learn/lab
 /** The modules that read files or inspect the heap, which a browser cannot do. */
 const NODE_ONLY_MODULES = [
   'harness/base/util/error-place.ts',
+  'harness/base/util/loading/connection-file.ts',
   'harness/base/util/memory.ts',
   'harness/base/util/package-manager.ts',
   'harness/base/util/user-frame.ts',

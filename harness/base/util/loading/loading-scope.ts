@@ -5,8 +5,11 @@ import { BUNDLE_FOLDER_VARIABLE } from './bundle-cache.ts';
 
 type Logger = (line: string) => void;
 
-/** Only for a live run may a file open connections and start processes while its exports are read. */
-export type LoadingPurpose = 'live' | 'simulation' | 'listing';
+/**
+ * Only for a live run may a connection file open connections and start processes while its exports are read.
+ * `inspection` is the purpose of the commands that start no run.
+ */
+export type LoadingPurpose = 'live' | 'simulation' | 'listing' | 'inspection';
 
 /** A process can have several runs at once. */
 let storage: AsyncLocalStorage<LoadingScope> | undefined;

@@ -152,7 +152,8 @@ test('a module that blocks while it loads ends when the harness is killed', asyn
   const folder = writeSystem({}, "import { execSync } from 'node:child_process'; execSync('sleep 600');");
   writeTestFiles(folder, {
     'harness.mjs': `import { loadSystem } from '${new URL('../model/load.ts', import.meta.url)}';
-      await loadSystem('./chat.mjs', import.meta.dirname);`,
+      import { withLoadingScope } from '${new URL('../../../base/util/loading/loading-scope.ts', import.meta.url)}';
+      await withLoadingScope(() => loadSystem('./chat.mjs', import.meta.dirname));`,
   });
   const harness = execaNode(join(folder, 'harness.mjs'), { reject: false });
   const listProcesses = () => listDescendantProcesses(harness.pid);

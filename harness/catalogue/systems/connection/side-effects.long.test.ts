@@ -5,6 +5,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
+import { withLoadingScope } from '../../../base/util/loading/loading-scope.ts';
 import { flatline } from '../../../dev/testing/cli.ts';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
 import { buildAddressEnvironment } from '../../../run/cluster/connection/command/address-channel.ts';
@@ -12,6 +13,15 @@ import { loadSystem } from '../model/load.ts';
 
 const SETTINGS = 'export const settings = { interval: 5000, timeout: 5000 };';
 const RUN = ['run', 'silent', '--system', './app.mjs', '--trials', '1'];
+const MISTAKEN_COMMANDS = [
+  'run',
+  'validate',
+  'detectors check',
+  'run --config',
+  'run crash --simulate -d',
+  'run crash --simulate -p',
+  'run crash --simulate --reporter',
+];
 
 test.each([[['client']], [['client', 'server']]])(
   'only a live import of %j reaches the mocks',
@@ -48,11 +58,18 @@ test.each([[['client']], [['client', 'server']]])(
     expect(simulated).toMatchObject({ exitCode: 64, stderr: expect.stringMatching(/stub.*live/s) });
     const listed = await flatline([...RUN, '--list'], { cwd });
     expect(listed).toMatchObject({ exitCode: 0, stderr: expect.stringContaining(`127.0.0.1:${port}`) });
+    for (const command of MISTAKEN_COMMANDS)
+      expect(await flatline([...command.split(' '), './app.mjs'], { cwd }), command).toMatchObject({
+        exitCode: 64,
+        stderr: expect.stringContaining('--system'),
+      });
+    if (ends.includes('server')) await flatline(['explain', './app.mjs'], { cwd });
+    await flatline(['run', 'crash', '-d', 'system:./app.mjs'], { cwd });
     const created = await flatline(['init', '--connection', 'app.mjs', '--no-install'], { cwd });
     expect(created).toMatchObject({ exitCode: 0 });
     expect([reached.size, existsSync(join(cwd, 'spawned'))]).toEqual([0, false]);
 
-    await loadSystem('./app.mjs', cwd);
+    await withLoadingScope(() => loadSystem('./app.mjs', cwd));
     await expect.poll(() => [reached.size, existsSync(join(cwd, 'spawned'))]).toEqual([2, true]);
   },
 );
@@ -60,7 +77,7 @@ test.each([[['client']], [['client', 'server']]])(
 test('a simulation redacts variables, and warns of SQLite but not of the vm context of a web stream', async () => {
   const cwd = createTestFolder();
   writeTestFiles(cwd, {
-    '.env': 'FEED_SECRET=madeup4711\nUSE_AUTH=enabled\n',
+    '.env': 'FEED_SECRET=madeup4711\nUSE_AUTH=enabled\nFEED_URL=wss://feed.example/v3/k3x9madeup7q2w5z\n',
     'app.mjs': `import { DatabaseSync } from 'node:sqlite';
       ${SETTINGS}
       export const bundler = { env: { VITE_KEY: process.platform + '0815' } };
@@ -71,7 +88,7 @@ test('a simulation redacts variables, and warns of SQLite but not of the vm cont
         const socket = new WebSocket('ws://' + host + ':' + port);
         socket.onopen = () => setInterval(() => {
           socket.send('ping');
-          console.log('to', process.env.FEED_SECRET, import.meta.env.VITE_KEY, process.env.USE_AUTH);
+          console.log('to', process.env.FEED_SECRET, import.meta.env.VITE_KEY, process.env.USE_AUTH, process.env.FEED_URL);
         }, 5000);
       }`,
   });
@@ -82,6 +99,7 @@ test('a simulation redacts variables, and warns of SQLite but not of the vm cont
     .filter((entry) => entry.isFile())
     .map((entry) => readFileSync(join(entry.parentPath, entry.name), 'utf8'));
   const text = [stdout, stderr, ...stored].join('\n');
+  expect([text.includes('wss://feed.example/v3/•••'), text.includes('k3x9')]).toEqual([true, false]);
   expect(['to ••• ••• enabled', 'madeup4711', 'uses vm.'].filter((part) => text.includes(part))).toEqual([
     'to ••• ••• enabled',
   ]);
