@@ -3,7 +3,7 @@
  * with them.
  */
 import { readFileSync } from 'node:fs';
-import { afterAll, expect } from 'vitest';
+import { expect } from 'vitest';
 import type { Detector } from '../../harness/base/detector.ts';
 import { detectors } from '../index.ts';
 
@@ -14,15 +14,8 @@ export const referenceVectors: any = JSON.parse(
 /** Three test traces, as lists of `[sequence number, arrival time]`. */
 export const { T1, T2, T3 } = referenceVectors.traces as Record<'T1' | 'T2' | 'T3', [number, number][]>;
 
-const compared = { count: 0, worst: 0, where: '' };
-afterAll(() => {
-  process.stdout.write(
-    `${compared.count} expected values match; largest relative error, including their rounding: ${compared.worst.toExponential(1)} (${compared.where})\n`,
-  );
-});
-
 /**
- * Asserts that `actual` matches a reference value, and tracks the largest error for the summary.
+ * Asserts that `actual` matches a reference value.
  * @param decimals the number of decimals to which `expected` was rounded
  */
 export function expectNearReference(what: string, actual: number, expected: number, decimals = 6): void {
@@ -30,9 +23,6 @@ export function expectNearReference(what: string, actual: number, expected: numb
   expect(error, `${what}: expected ${expected}, got ${actual}`).toBeLessThanOrEqual(
     0.501 * 10 ** -decimals + 1e-9 * Math.abs(expected),
   );
-  compared.count++;
-  const relative = error / Math.max(1, Math.abs(expected));
-  if (relative >= compared.worst) Object.assign(compared, { worst: relative, where: what });
 }
 
 /** Creates a built-in detector by name. */

@@ -1,12 +1,12 @@
 /** Defines a crash test for real systems, covering gossip, Raft, a replica set and Java clusters. */
 import { expect, test } from 'vitest';
 import type { Failover } from '../../base/result/failovers.ts';
-import { getErrorMessage } from '../../base/util/errors.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { run } from '../../index.ts';
-import { findOrInstallPrograms, listRequiredPrograms } from '../../run/cluster/real/install.ts';
+import { listRequiredPrograms } from '../../run/cluster/real/install.ts';
 import { checkSandboxSupport } from '../../run/cluster/real/sandbox-problem.ts';
 import { countPreciselyTimedCrashes } from './fault-checks.ts';
+import { installProgramsForTest } from './installed-programs.ts';
 import { createTestFolder } from './projects.ts';
 import { listRecordedSuspicions, readRealSystemTrials } from './suspicions.ts';
 
@@ -17,11 +17,7 @@ const problem = (await checkSandboxSupport())?.message;
  * first use.
  */
 export const findSkipReason = async (name: string): Promise<string | undefined> =>
-  problem ??
-  (await findOrInstallPrograms(listRequiredPrograms(systems[name]!), () => undefined).then(
-    () => undefined,
-    (error: unknown) => getErrorMessage(error),
-  ));
+  problem ?? (await installProgramsForTest(listRequiredPrograms(systems[name]!))).skipReason;
 
 /** Leaves time to install the system on a new machine. */
 const TEST_TIMEOUT_MS = 900_000;

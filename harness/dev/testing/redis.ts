@@ -11,7 +11,8 @@ import { expect } from 'vitest';
 import { type legacyRedisKeys, redisKeys, type WorkerInfo } from '../../base/workers/work.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { PortPool } from '../../run/cluster/live/ports.ts';
-import { findOrInstallPrograms, listRequiredPrograms } from '../../run/cluster/real/install.ts';
+import { listRequiredPrograms } from '../../run/cluster/real/install.ts';
+import { installProgramsForTest } from './installed-programs.ts';
 
 export interface TestRedisServer {
   readonly address: string;
@@ -25,14 +26,11 @@ export interface TestRedisServer {
 export const TEST_REDIS_PASSWORD = 'a b:c@d/é';
 
 /**
- * Returns the path of redis-server. Prints a note and returns undefined if Redis is missing and cannot be
- * installed.
+ * Returns the path of redis-server. Prints a note and returns undefined if both Redis and its package
+ * manager are missing.
  */
 export async function findRedisBinary(): Promise<string | undefined> {
-  const programs = await findOrInstallPrograms(
-    listRequiredPrograms(systems['redis-sentinel']!),
-    () => undefined,
-  ).catch(() => undefined);
+  const { programs } = await installProgramsForTest(listRequiredPrograms(systems['redis-sentinel']!));
   if (!programs) process.stderr.write('Skipped: workers, because there is no Redis\n');
   return programs && join(programs[0]!.folder, 'redis-server');
 }

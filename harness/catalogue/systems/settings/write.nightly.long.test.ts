@@ -48,7 +48,9 @@ function difference(before: string, after: string): [string, string] {
 }
 
 describe.skipIf(files.length === 0)('a file of real people', () => {
-  test.each(files)('%s differs in one value or one new setting, and is still valid', (path) => {
+  // Without a case, the report would not show that anything was skipped.
+  const cases = files.length > 0 ? files : ['each third-party settings file'];
+  test.each(cases)('%s differs in one value or one new setting, and is still valid', (path) => {
     const text = readFileSync(path, 'utf8');
     const wasValid = isValid(path, text);
     for (const [name, system] of Object.entries(systems)) {

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { findTippingPoints } from '../../../app/api/cliff.ts';
-import { getErrorMessage } from '../../../base/util/errors.ts';
 import redisSentinel from '../../../catalogue/systems/redis-sentinel.ts';
 import { countPreciselyTimedCrashes } from '../../../dev/testing/fault-checks.ts';
+import { installProgramsForTest } from '../../../dev/testing/installed-programs.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { listRecordedSuspicions, readRealSystemTrials } from '../../../dev/testing/suspicions.ts';
 import { run } from '../../../index.ts';
-import { findOrInstallPrograms, listRequiredPrograms } from './install.ts';
+import { listRequiredPrograms } from './install.ts';
 import { checkSandboxSupport } from './sandbox-problem.ts';
 
 const small = fileURLToPath(new URL('../../../dev/testing/real-system/system.ts', import.meta.url));
@@ -57,11 +57,7 @@ describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''
 });
 
 const missing =
-  problem?.message ??
-  (await findOrInstallPrograms(listRequiredPrograms(redisSentinel), () => undefined).then(
-    () => undefined,
-    (error: unknown) => getErrorMessage(error),
-  ));
+  problem?.message ?? (await installProgramsForTest(listRequiredPrograms(redisSentinel))).skipReason;
 
 test.skipIf(missing)(
   `Redis Sentinel replaces a master that crashed${missing ? `: ${missing}` : ''}`,

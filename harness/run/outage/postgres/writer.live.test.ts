@@ -10,10 +10,11 @@ import { getErrorMessage } from '../../../base/util/errors.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
 import { createCertificate, hasOpenssl } from '../../../dev/testing/certificates.ts';
 import { flatline } from '../../../dev/testing/cli.ts';
+import { installProgramsForTest } from '../../../dev/testing/installed-programs.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { waitForStreamOutput } from '../../../dev/testing/redis.ts';
 import { PortPool } from '../../cluster/live/ports.ts';
-import { findOrInstallPrograms, listRequiredPrograms } from '../../cluster/real/install.ts';
+import { listRequiredPrograms } from '../../cluster/real/install.ts';
 import { checkSandboxSupport } from '../../cluster/real/sandbox-problem.ts';
 import { createPostgresWriter } from './writer.ts';
 
@@ -30,8 +31,8 @@ async function findPostgresFolder(): Promise<string | undefined> {
   const wanted = listRequiredPrograms(systems['patroni']!).filter(
     ({ needed }) => needed.program === 'postgres',
   );
-  const [program] = await findOrInstallPrograms(wanted, () => undefined).catch(() => []);
-  return program?.folder;
+  const { programs } = await installProgramsForTest(wanted);
+  return programs?.[0]?.folder;
 }
 
 const programs = await findPostgresFolder();
