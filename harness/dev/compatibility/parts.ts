@@ -1,28 +1,19 @@
 /**
- * Replays what users wrote and stored with each released version, with the package of today. The files and
- * the script that replays them are not in the repository, so the tests are skipped without them.
- *
- * The releases are dealt out to the test files of this directory, which can run side by side. Each file calls
- * the script once, because every call first reads the help of all commands.
+ * Replays what users wrote and stored with each released version, with the package of today. The kits are
+ * dealt out to the files `part-*.long.test.ts`, which can run side by side.
  */
-import { existsSync, readdirSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { basename, delimiter, dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
 import { installPackedFlatline } from '../testing/package.ts';
+import { createTestFolder } from '../testing/projects.ts';
 import { getSharedBuild } from '../testing/shared-builds.ts';
+import { copyKitProject, listFullKits, listRepositoryKits, type ReleaseKit } from './kits.ts';
 
-const RELEASES_FOLDER = join(packageRoot(), '../shared/compat');
-const CHECK = join(RELEASES_FOLDER, 'check');
-
-function listReleases(): string[] {
-  if (!existsSync(CHECK)) return [];
-  return readdirSync(RELEASES_FOLDER, { withFileTypes: true })
-    .filter((entry) => !entry.isFile() && !entry.name.startsWith('.'))
-    .map(({ name }) => name)
-    .sort();
-}
+const REPLAY_SCRIPT = join(packageRoot(), 'harness/dev/compatibility', 'replay.sh');
+const MAX_QUOTED_CHARACTERS = 1500;
 
 /**
  * On one core, flatline starts no further jobs, which would only compete with the other tests. Each worker of
@@ -34,32 +25,53 @@ async function pinToOneCore(command: readonly string[]): Promise<readonly string
   return failed ? command : ['taskset', ...options, ...command];
 }
 
-/** Defines the test of the releases that fall to a test file of this directory. */
+/** Reads lines such as `report: exit 0`, and returns the exit code of each step. */
+function parseExitCodes(lines: readonly string[]): Map<string, string> {
+  const matches = lines.map((line) => /^(.+): exit (\w+)$/.exec(line)).filter((match) => match !== null);
+  return new Map(matches.map(([, step, code]) => [step!, code!]));
+}
+
+/** A later version may correct a verdict, so `verdict` accepts every exit code that is no error. */
+function listAcceptedCodes(step: string, expected: string): string[] {
+  if (expected !== 'verdict') return [expected];
+  if (step === 'baseline') return ['0', '1'];
+  return step === 'letter' || step.startsWith('tune-') ? ['0', '1', '2', '3'] : ['0', '1', '2'];
+}
+
+async function replayKit(kit: ReleaseKit): Promise<void> {
+  // Node's compile cache goes by path, so all kits share one installation.
+  const installation = await getSharedBuild('installation', installPackedFlatline);
+  const packageFolder = join(installation, 'node_modules', 'flatline');
+  const logs = createTestFolder();
+  const [command, ...args] = await pinToOneCore([
+    'bash',
+    REPLAY_SCRIPT,
+    kit.folder,
+    packageFolder,
+    packageRoot(),
+    logs,
+  ]);
+  const { stdout } = await execa(command!, args, {
+    cwd: copyKitProject(kit, packageFolder),
+    env: { PATH: `${dirname(process.execPath)}${delimiter}${process.env['PATH']}` },
+    stdin: 'ignore',
+  });
+  const codes = parseExitCodes(stdout.split('\n'));
+  expect(codes.size).toBeGreaterThan(0);
+  for (const [step, expected] of parseExitCodes(kit.expected)) {
+    const log = join(logs, step);
+    const output = existsSync(log) ? readFileSync(log, 'utf8').slice(-MAX_QUOTED_CHARACTERS) : 'did not run';
+    expect.soft(codes.get(step), `${step}: ${output}`).toBeOneOf(listAcceptedCodes(step, expected));
+  }
+}
+
+/** Defines the tests of the kits that fall to a test file of this directory. */
 export function defineCompatibilityTest(testFile: string): void {
   const parts = readdirSync(import.meta.dirname)
-    .filter((name) => name.endsWith('.test.ts'))
+    .filter((name) => name.startsWith('part-'))
     .sort();
-  const releases = listReleases().filter((_, index) => parts[index % parts.length] === basename(testFile));
-
-  test.skipIf(releases.length === 0)(
-    `programs and files of released versions still work: ${releases.join(', ')}`,
-    { timeout: 2_400_000 },
-    async () => {
-      // Node's compile cache goes by path, so all parts share one installation.
-      const project = await getSharedBuild('installation', installPackedFlatline);
-      const [command, ...args] = await pinToOneCore([
-        'bash',
-        CHECK,
-        join(project, 'node_modules', 'flatline'),
-      ]);
-      const { exitCode, all } = await execa(command!, args, {
-        env: { RELEASES: releases.join(' ') },
-        all: true,
-        reject: false,
-        stdin: 'ignore',
-      });
-      expect(all).toMatch(/^0 things that worked no longer do$/m);
-      expect(exitCode, all).toBe(0);
-    },
-  );
+  const fullKits = listFullKits();
+  const kits = fullKits.length > 0 ? fullKits : listRepositoryKits();
+  const ownKits = kits.filter((_, index) => parts[index % parts.length] === basename(testFile));
+  test.for(ownKits)('programs and files of $name still work', { timeout: 2_400_000 }, replayKit);
 }
