@@ -16,42 +16,17 @@ import { listErrorsOfScenario } from './failures/explained.ts';
 import { formatFailureText } from './failures/plain-text.ts';
 import { formatRunHeadline } from './findings.ts';
 import { adviseOnUnprovenFit } from './fit-notes.ts';
-import { renderMarkdownReport } from './markdown.ts';
+import { type Annotation, renderGitHubOutput, type SourceLocation } from './github-output.ts';
 
 /**
  * Reports to GitHub Actions: annotations on the lines of failures and of failed checks, and a job summary.
  */
 export default defineReporter<Result>({
   description: 'GitHub Actions annotations on standard output, and a job summary',
-  render(report, { pathOf, summaryRoom = MAX_SUMMARY_BYTES }) {
-    const summary = renderMarkdownReport(report, Math.min(summaryRoom, MAX_SUMMARY_BYTES));
-    return {
-      stdout: buildWorkflowCommands(report.result, pathOf).join('\n'),
-      // GitHub drops an oversized summary entirely, including what other programs wrote to it.
-      ...(Buffer.byteLength(summary) <= summaryRoom && { summary }),
-    };
-  },
+  render: (report, options) => renderGitHubOutput(report, listAnnotations(report.result), options),
 });
 
-/** The size limit of a job summary. GitHub rejects a summary above 1 MiB, counting all commands of a step. */
-const MAX_SUMMARY_BYTES = 1_000_000;
-
-type AnnotationKind = 'error' | 'warning' | 'notice';
-
-interface Annotation {
-  readonly kind: AnnotationKind;
-  readonly title: string;
-  readonly message: string;
-  readonly at?: SourceLocation | undefined;
-}
-
-interface SourceLocation {
-  readonly file: string;
-  readonly line?: string;
-  readonly col?: string;
-}
-
-function buildWorkflowCommands(result: Result, pathOf = (file: string) => file): string[] {
+function listAnnotations(result: Result): Annotation[] {
   const annotations = [
     ...(result.failures ?? []).map((failure) => annotateFailure(failure, result)),
     ...result.scenarios
@@ -67,11 +42,7 @@ function buildWorkflowCommands(result: Result, pathOf = (file: string) => file):
   const details = [adviseOnUnprovenFit(result), tally].filter(Boolean);
   const message = [formatRunHeadline(result), ...details].join('\n');
   const notice: Annotation[] = details.length > 0 ? [{ kind: 'notice', title: 'flatline', message }] : [];
-  return [
-    ...limitAnnotations(annotations, 'error'),
-    ...limitAnnotations(annotations, 'warning'),
-    ...notice,
-  ].map((annotation) => formatWorkflowCommand(pathOf, annotation));
+  return [...annotations, ...notice];
 }
 
 function annotateFailure(failure: Failure, result: Result): Annotation {
@@ -133,59 +104,4 @@ function parseLocation(where: string): SourceLocation {
   const [, exact, line, col] = /^(.*):(\d+):(\d+)$/s.exec(where) ?? [];
   if (exact !== undefined) return { file: exact, line: line!, col: col! };
   return { file: /^.*?\.[cm]?[jt]sx?(?=, )/s.exec(where)?.[0] ?? where };
-}
-
-/** GitHub shows at most this many annotations of each kind per step. */
-const MAX_ANNOTATIONS = 10;
-
-/**
- * Returns the annotations of one kind. If there are too many, the last annotation lists the titles of the
- * rest.
- */
-function limitAnnotations(annotations: readonly Annotation[], kind: AnnotationKind): Annotation[] {
-  const ofKind = annotations.filter((annotation) => annotation.kind === kind);
-  if (ofKind.length <= MAX_ANNOTATIONS) return ofKind;
-  const shown = ofKind.slice(0, MAX_ANNOTATIONS - 1);
-  const rest = ofKind.slice(MAX_ANNOTATIONS - 1);
-  const message = rest.map(({ title }) => title).join('\n');
-  return [...shown, { kind, title: `and ${rest.length} more`, message }];
-}
-
-function formatWorkflowCommand(
-  pathOf: (file: string) => string,
-  { kind, title, message, at }: Annotation,
-): string {
-  const place = at && { ...at, file: pathOf(at.file) };
-  const properties = Object.entries({ ...place, title }).map(
-    ([name, value]) => `${name}=${escapeProperty(value)}`,
-  );
-  return `::${kind} ${properties.join(',')}::${escapeMessage(truncateMessage(message))}`;
-}
-
-/** The length beyond which GitHub silently truncates the message of an annotation. */
-const MAX_MESSAGE_CHARS = 4096;
-
-/** Truncates a message to GitHub's limit at a line break, and says how many lines were left out. */
-function truncateMessage(message: string): string {
-  if (message.length <= MAX_MESSAGE_CHARS) return message;
-  const lines = message.split('\n');
-  const room = MAX_MESSAGE_CHARS - '\n… and 1000000 more lines'.length;
-  const shown: string[] = [];
-  let length = 0;
-  for (const line of lines) {
-    length += line.length + 1;
-    if (length > room) break;
-    shown.push(line);
-  }
-  // The first line alone can exceed the limit.
-  if (shown.length === 0) return `${message.slice(0, room)}…`;
-  return [...shown, `… and ${lines.length - shown.length} more lines`].join('\n');
-}
-
-function escapeMessage(text: string): string {
-  return text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
-}
-
-function escapeProperty(text: string): string {
-  return escapeMessage(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
 }

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
@@ -83,4 +83,50 @@ test('names a configuration that the run has lost, and fails it only with --fail
   await flatline([...RUN, '-d', 'phi'], { cwd });
   const disjoint = await flatline(gate, { cwd });
   expect([disjoint.exitCode, disjoint.stderr]).toEqual([64, expect.stringContaining('chen, fixed')]);
+});
+
+async function compareOnGitHub(cwd: string, ...flags: string[]) {
+  const file = join(cwd, 'summary.md');
+  writeFileSync(file, '');
+  const env = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: file };
+  const result = await flatline(['compare', 'latest', '--baseline', ...flags], { cwd, env });
+  return { ...result, summary: readFileSync(file, 'utf8') };
+}
+
+test('annotates a lost scenario, and fails it only with --fail-on-uncompared', async () => {
+  const cwd = folderWithScenario();
+  writeTestFiles(cwd, { 'b.yaml': SMALL_TEST_SCENARIO });
+  await flatline([...RUN, './b.yaml', '--update-baseline'], { cwd });
+  await flatline(RUN, { cwd });
+  expect(await compareOnGitHub(cwd, '--fail-on-missing')).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringContaining('::warning title=NOT COMPARED b::'),
+  });
+  expect(await compareOnGitHub(cwd, '--fail-on-uncompared')).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining('::error title=NOT COMPARED b::'),
+    summary: expect.stringMatching(/^# .*failed[\s\S]*❌ b: [\s\S]*delete the baseline/),
+  });
+
+  rmSync(join(cwd, 'flatline-baseline.json'));
+  await flatline([...RUN, '--update-baseline'], { cwd });
+  expect(await compareOnGitHub(cwd, '--fail-on-uncompared')).toMatchObject({ exitCode: 0 });
+});
+
+test('puts a regression and an error into the job summary, but leaves --markdown to the workflow', async () => {
+  const cwd = folderWithScenario();
+  await flatline([...RUN, '--trials', '8', '-d', 'fixed:timeout=500ms', '--update-baseline'], { cwd });
+  await flatline([...RUN, '--trials', '8', '-d', 'fixed:timeout=1500ms'], { cwd });
+  expect(await compareOnGitHub(cwd)).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringMatching(/^::error title=WORSE a::.*detection time/m),
+    summary: expect.stringContaining('❌ worse'),
+  });
+  expect(await compareOnGitHub(cwd, '--markdown')).toMatchObject({ exitCode: 1, summary: '' });
+
+  await flatline(RUN, { cwd });
+  expect(await compareOnGitHub(cwd)).toMatchObject({
+    exitCode: 64,
+    summary: expect.stringContaining('not-comparable'),
+  });
 });

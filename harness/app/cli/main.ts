@@ -209,11 +209,18 @@ export async function main(argv: readonly string[], terminal = createProcessTerm
         ? error.exitCode === 0
           ? EXIT_CODES.ok
           : EXIT_CODES.input
-        : terminal.fail(await prepareErrorForUser(error, argv));
+        : await reportError(await prepareErrorForUser(error, argv), terminal);
     // If the command has already set a failure exit code, keep that code. For example, a run may fail its
     // checks and then also fail to write its report.
     return terminal.exitCode === EXIT_CODES.ok ? exit : terminal.exitCode;
   }
+}
+
+async function reportError(error: unknown, terminal: Terminal): Promise<ExitCode> {
+  const exit = terminal.fail(error);
+  const summary = terminal.env['GITHUB_STEP_SUMMARY'];
+  if (summary) (await import('./job-summary.ts')).appendErrorToJobSummary(summary, error);
+  return exit;
 }
 
 /**

@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest';
+import { buildComparisonSide, DEFAULT_TEST_COMPARE_OPTIONS } from '../../dev/testing/comparisons.ts';
+import { compareSides } from './compare.ts';
+import type { ComparisonSide, ComparisonSideRow } from './result.ts';
+import { listUncomparedParts } from './uncompared.ts';
+
+const plain = buildComparisonSide({ fixed: {} });
+
+function listParts(a: ComparisonSide, b: ComparisonSide) {
+  return listUncomparedParts(compareSides(a, b, DEFAULT_TEST_COMPARE_OPTIONS));
+}
+
+function buildSideWith(fields: Partial<ComparisonSideRow>): ComparisonSide {
+  return buildComparisonSide({ fixed: {} }, { rows: [{ ...plain.scenarios[0].rows[0], ...fields }] });
+}
+
+test.each<[string, Partial<ComparisonSideRow>]>([
+  [
+    'a check',
+    { connection: { checks: [{ condition: 'back in 1s', phase: null, verdict: 'pass' }], detections: [] } },
+  ],
+  [
+    'a detection',
+    { connection: { checks: [], detections: [{ watcher: 'client', time: 30_000, partitions: 1 }] } },
+  ],
+  ['a metric', { metrics: { state_bytes: { value: 800 } } }],
+  ['traffic', { metrics: { messages_sent: { value: 1 } } }],
+])('lists %s only if the new side has lost it', (_, fields) => {
+  const richer = buildSideWith(fields);
+  expect(listParts(richer, plain)).toEqual([
+    { kind: 'lost metrics', scenario: 'test', labels: [expect.any(String)] },
+  ]);
+  expect(listParts(richer, richer)).toEqual([]);
+  expect(listParts(plain, richer)).toEqual([]);
+});
+
+test('lists the metrics that an upgrade has corrected', () => {
+  const current = buildComparisonSide({ fixed: {} }, { flatline: '0.8.0', hasShiftedTrials: true });
+  const withVersion = (flatline: string) => buildComparisonSide({ fixed: {} }, { flatline });
+  expect(listParts(withVersion('0.6.0'), current)).toMatchObject([{ kind: 'corrected metrics' }]);
+  expect(listParts(withVersion('0.7.0'), current)).toEqual([]);
+});

@@ -1,0 +1,37 @@
+/** Finds the parts of the old side in which a comparison could not have seen a regression. */
+import type { ComparedScenario, CompareResult } from './result.ts';
+
+export type UncomparedPart = { readonly scenario: string } & (
+  | { readonly kind: 'scenario' }
+  | {
+      readonly kind: 'configurations' | 'lost metrics' | 'corrected metrics';
+      readonly labels: readonly string[];
+    }
+);
+
+/** A metric with too little data for a verdict was compared, so it is not listed. */
+export function listUncomparedParts({ onlyA, scenarios }: CompareResult): UncomparedPart[] {
+  return [
+    ...onlyA.map((scenario): UncomparedPart => ({ kind: 'scenario', scenario })),
+    ...scenarios.flatMap(listPartsOfScenario),
+  ];
+}
+
+function listPartsOfScenario(scenario: ComparedScenario): UncomparedPart[] {
+  const { name, onlyA, rows, matched, unmeasured = [] } = scenario;
+  const lost = [
+    ...rows.flatMap(({ lostMetrics = [] }) => lostMetrics),
+    ...unmeasured.filter(({ sides }) => !sides.includes('a')).map(({ label }) => label),
+  ];
+  const comparisons = [
+    ...rows.flatMap((row) => row.comparisons),
+    ...matched.flatMap(({ comparison }) => comparison ?? []),
+  ];
+  const corrected = comparisons.filter((comparison) => comparison.corrected).map(({ label }) => label);
+  const parts = [
+    { kind: 'configurations', scenario: name, labels: onlyA },
+    { kind: 'lost metrics', scenario: name, labels: [...new Set(lost)] },
+    { kind: 'corrected metrics', scenario: name, labels: [...new Set(corrected)] },
+  ] as const;
+  return parts.filter(({ labels }) => labels.length > 0);
+}

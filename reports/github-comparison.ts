@@ -1,0 +1,35 @@
+/** Reports a comparison to GitHub Actions. */
+import type { ComparedScenario, CompareResult } from '../harness/judge/compare/result.ts';
+import { listUncomparedParts } from '../harness/judge/compare/uncompared.ts';
+import type { Reporter } from './define.ts';
+import { type Annotation, renderGitHubOutput } from './github-output.ts';
+import { describeUncomparedPart, type UncomparedPolicy } from './sections/comparison-gaps.ts';
+import { formatComparedValue, listComparisonLines } from './sections/comparison-tables.ts';
+
+export function createGitHubComparisonReporter(isFailure: UncomparedPolicy): Reporter<CompareResult> {
+  return {
+    render(report, options) {
+      const { result } = report;
+      const uncompared = listUncomparedParts(result).map(
+        (part): Annotation => ({
+          kind: isFailure(part) ? 'error' : 'warning',
+          title: `NOT COMPARED ${part.scenario}`,
+          message: describeUncomparedPart(part, result),
+        }),
+      );
+      const regressions = result.scenarios.flatMap(annotateRegressions);
+      return renderGitHubOutput(report, [...regressions, ...uncompared], options);
+    },
+  };
+}
+
+function annotateRegressions(scenario: ComparedScenario): Annotation[] {
+  const lines = listComparisonLines(scenario)
+    .filter(({ comparison }) => comparison.verdict === 'worse')
+    .map(({ row, comparison }) => {
+      const values = [comparison.a, comparison.b].map((value) => formatComparedValue(comparison, value));
+      return `${row}: ${comparison.label}: ${values.join(' → ')}`;
+    });
+  if (lines.length === 0) return [];
+  return [{ kind: 'error', title: `WORSE ${scenario.name}`, message: lines.join('\n') }];
+}
