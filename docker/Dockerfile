@@ -1,4 +1,4 @@
-# Builds and installs the flatline package. The image does not include Toxiproxy: set TOXIPROXY_URL for live runs.
+# Builds the flatline package, and installs it with Toxiproxy and Git, so that runs need no network.
 # It is not made for real systems or --kernel-network, which need namespaces and other programs.
 FROM node:24-bookworm-slim AS build
 WORKDIR /source
@@ -10,6 +10,10 @@ COPY . .
 RUN npm pack
 
 FROM node:24-bookworm-slim
+# compare and init use Git. Docker Desktop shows a mounted repository as root's, which Git would refuse.
+RUN apt-get update && apt-get install --yes --no-install-recommends git && rm -rf /var/lib/apt/lists/* \
+  && git config --system safe.directory /flatline
+COPY --from=ghcr.io/shopify/toxiproxy:2.12.0 /toxiproxy /usr/local/bin/toxiproxy-server
 COPY --from=build /source/flatline-*.tgz /tmp/
 RUN npm install --global /tmp/flatline-*.tgz && npm cache clean --force && rm /tmp/flatline-*.tgz
 # mount your project here; runs are saved in its .flatline

@@ -129,6 +129,20 @@ describe('exits with 69 if something is missing on this machine', () => {
     expect(exitCode).toBe(69);
   });
 
+  test('with a server whose proxies do not lead back to flatline', async () => {
+    const methods: string[] = [];
+    const server = createServer(({ method }, response) => {
+      methods.push(method!);
+      response.end(JSON.stringify({ version: '2.12.0', name: 'probe', listen: '127.0.0.1:0', toxics: [] }));
+    });
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const url = `http://127.0.0.1:${(server.address() as { port: number }).port}`;
+    const { exitCode, stderr } = await flatline(['run', 'crash'], { env: { TOXIPROXY_URL: url } });
+    server.close();
+    expect(stderr).toMatch(/loopback.*\[toxiproxy-unavailable\]/);
+    expect([exitCode, methods]).toEqual([69, ['GET', 'POST', 'DELETE']]);
+  });
+
   test('with a server that is not Toxiproxy, without printing its answer', async () => {
     const server = createServer((_, response) => response.writeHead(404).end(`<h1>${'x'.repeat(5000)}</h1>`));
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

@@ -48,7 +48,9 @@ export class ProjectInstaller {
         .toLowerCase()
         .replaceAll(/[^a-z0-9-]+/g, '-')
         .replaceAll(/^-+|-+$/g, '');
-      const text = { ...(name && { name }), private: true, type: 'module' };
+      // In the image, every project is mounted at /flatline. A package must not be named as its dependency is.
+      const isUsable = name !== '' && name !== 'flatline';
+      const text = { ...(isUsable && { name }), private: true, type: 'module' };
       createNewFiles(this.#folder, { 'package.json': `${JSON.stringify(text, null, 2)}\n` });
       writtenPaths.push(manifest);
     }

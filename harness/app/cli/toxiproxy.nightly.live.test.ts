@@ -2,14 +2,23 @@
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
 import { buildLiveScenarioYaml } from '../../dev/testing/live-runs.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 
 test('a run is invalid if Toxiproxy stops answering', async () => {
-  const server = createServer((request, response) => {
+  let hasPassedLoopbackCheck = false;
+  const server = createServer(async (request, response) => {
     if (request.url === '/version') response.end('{"version": "2.12.0"}\n');
+    else if (request.method === 'DELETE') {
+      hasPassedLoopbackCheck = true;
+      response.end();
+    } else if (!hasPassedLoopbackCheck) {
+      const { name, upstream } = await json(request);
+      response.end(JSON.stringify({ name, listen: upstream, toxics: [] }));
+    }
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   onTestFinished(() => void server.close());

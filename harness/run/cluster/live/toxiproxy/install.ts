@@ -14,6 +14,7 @@ import { INSTALL_MARKER_FILE, installInNewFolder } from '../../../../base/util/i
 import { runGoInstall as build, type InstallLogger } from '../../installing.ts';
 import { EXECUTABLE_EXTENSION, which } from '../../programs.ts';
 import { ToxiproxyApiClient } from './client.ts';
+import { sharesLoopback } from './loopback.ts';
 
 /**
  * The URL of a running Toxiproxy server, or the path of a binary to start. `origin` describes where it was
@@ -75,6 +76,7 @@ async function fromUrl(url: string): Promise<ToxiproxyLocation> {
         },
       );
     }
+    if (!(await sharesLoopback(control))) throw distantServerError(redactedUrl);
     return { url, origin: `TOXIPROXY_URL: ${redactedUrl}` };
   } catch (error) {
     if (error instanceof Error && error.name === 'FlatlineError') throw error;
@@ -90,6 +92,17 @@ async function fromUrl(url: string): Promise<ToxiproxyLocation> {
   } finally {
     control.close();
   }
+}
+
+function distantServerError(url: string): Error {
+  return new FlatlineError(
+    'toxiproxy-unavailable',
+    `the Toxiproxy at ${url} cannot reach flatline's loopback interface, as happens in another container or on another host`,
+    {
+      where: 'TOXIPROXY_URL',
+      fix: 'unset TOXIPROXY_URL to let flatline start its own, or run toxiproxy-server -host 127.0.0.1 beside flatline',
+    },
+  );
 }
 
 async function fromPath(): Promise<{ path: string; how: string }> {
@@ -130,7 +143,7 @@ function notFoundError(failures: readonly string[]): Error {
     where: `tried\n${failures.map((line) => `  ${line}`).join('\n')}`,
     fix: [
       'do one of these:',
-      `  TOXIPROXY_URL=http://127.0.0.1:8474   use a running server (docker run --net=host ghcr.io/shopify/toxiproxy:${TOXIPROXY_VERSION})`,
+      '  TOXIPROXY_URL=http://127.0.0.1:8474   use a server on this host (toxiproxy-server -host 127.0.0.1)',
       `  TOXIPROXY_BIN=/path/to/toxiproxy-server   from ${release}`,
       '  put toxiproxy-server on the PATH (brew tap shopify/shopify && brew install toxiproxy)',
       '  allow access to github.com, or set HTTPS_PROXY, so that flatline can download Toxiproxy',
