@@ -30,7 +30,7 @@ updates:
         patterns: [vitest, '@fast-check/vitest']
 
   # Covers .github/workflows and action.yml. Copy an update by hand to the guides, and to
-  # harness/app/cli/templates/workflow.yml and harness/app/cli/templates/connection-workflow.yml.
+  # harness/app/cli/templates/workflow.yml.
   - package-ecosystem: github-actions
     directory: /
     schedule:

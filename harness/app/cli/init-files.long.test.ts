@@ -3,14 +3,13 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import type { Result } from '../../base/result.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { flatline } from '../../dev/testing/cli.ts';
-import type { WorkflowJob } from '../../dev/testing/github.ts';
+import { runWorkflowStep, type WorkflowStep } from '../../dev/testing/github.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 
 interface Workflow {
-  readonly jobs: Readonly<Record<string, WorkflowJob>>;
+  readonly jobs: Readonly<Record<string, { readonly steps: readonly WorkflowStep[] }>>;
 }
 
 /** Creates a project as `npm init` would, with flatline linked into its node_modules. */
@@ -24,7 +23,14 @@ function project(): string {
 
 const BIN = join(packageRoot(), 'harness/app/cli/bin.ts');
 const FLATLINE_FROM_SOURCE = `"${process.execPath}" --conditions=flatline-source "${BIN}"`;
-const ofGithub = { CI: 'true', GITHUB_ACTIONS: 'true', FORCE_COLOR: '1' };
+
+/** Runs a step of the project's workflow, with npx replaced by this repository's source. */
+function runStep(cwd: string, name: string) {
+  const { jobs } = parse(readFileSync(join(cwd, '.github/workflows/flatline.yml'), 'utf8')) as Workflow;
+  const step = jobs['run']!.steps.find((candidate) => candidate.name === name)!;
+  const run = step.run!.replaceAll('npx --no -- flatline', FLATLINE_FROM_SOURCE);
+  return runWorkflowStep({ ...step, run }, { cwd, env: { FORCE_COLOR: '1' } });
+}
 
 test('creates a project that runs, with a workflow that works from end to end', async () => {
   const cwd = project();
@@ -36,65 +42,57 @@ test('creates a project that runs, with a workflow that works from end to end', 
   const config = join(cwd, 'flatline.config.ts');
   const virtual = readFileSync(config, 'utf8').replace("cluster: 'live'", "cluster: 'simulated'");
   writeFileSync(config, virtual);
-  const { jobs } = parse(readFileSync(join(cwd, '.github/workflows/flatline.yml'), 'utf8')) as Workflow;
-  const summary = join(cwd, 'summary');
-  // Runs the flatline commands of a workflow job, with npx replaced by this repository's source.
-  const shell = async (job: string, shard: number): Promise<string> => {
-    const lines = jobs[job]!.steps.flatMap(({ run = '' }) => (/flatline (run|merge)/.test(run) ? [run] : []));
-    const script = lines
-      .join('\n')
-      .replace(/\$\{\{ matrix\.shard \}\}/g, String(shard))
-      .replaceAll('npx --no -- flatline', FLATLINE_FROM_SOURCE);
-    const env = { ...ofGithub, GITHUB_STEP_SUMMARY: summary };
-    const done = await execa('bash', ['-ec', script], { cwd, env, reject: false });
-    expect(done.exitCode, done.stderr).toBe(0);
-    return done.stdout;
-  };
-  for (const shard of [1, 2]) {
-    const printed = await shell('run', shard);
-    expect(printed).not.toContain('::');
-    mkdirSync(join(cwd, 'shards'), { recursive: true });
-    await execa('mv', ['.flatline/runs', `shards/shard-${shard}`], { cwd });
-  }
-  const summarized = await shell('report', 1);
-  expect(summarized).toContain('\n::notice title=flatline::');
-  expect(summarized).toContain('\u001b[32mfixed 500ms and my-detector');
-  expect(summarized).not.toContain('::error');
-  expect(summarized).toMatch(/^::warning title=No baseline::.*--project simulated --update-baseline/m);
-  const result = JSON.parse(readFileSync(join(cwd, '.flatline/latest/result.json'), 'utf8')) as Result;
-  expect(result.scenarios.map(({ title }) => title)).toEqual([
-    'simulated › first',
-    'simulated › soak',
-    'live › first',
-  ]);
-  expect(result.scenarios.flatMap(({ checks }) => checks.map(({ verdict }) => verdict))).not.toContain(
-    'fail',
-  );
+  const listLatestTitles = () =>
+    JSON.parse(readFileSync(join(cwd, '.flatline/latest/result.json'), 'utf8')).scenarios.map(
+      ({ title }) => title,
+    );
+
+  const simulated = await runStep(cwd, 'Run all projects but live');
+  expect(simulated.exitCode, simulated.output).toBe(0);
+  expect(simulated.output).toContain('\n::notice title=flatline::');
+  expect(simulated.output).toContain('\u001b[32mfixed 500ms and my-detector');
+  expect(simulated.output).not.toContain('::error');
+  expect(simulated.summary).toMatch(/fixed 500ms and my-detector passed all checks[\s\S]*\| ✅ pass \|/);
+  expect(listLatestTitles()).toEqual(['simulated › first', 'simulated › soak']);
   expect(readFileSync(join(cwd, '.flatline/latest/junit.xml'), 'utf8')).toContain(
     '<testsuite name="simulated › first',
   );
-  expect(readFileSync(summary, 'utf8')).toMatch(
-    /fixed 500ms and my-detector passed all checks[\s\S]*\| ✅ pass \|/,
-  );
+
+  expect(await runStep(cwd, 'Compare with the baseline')).toEqual({
+    exitCode: 0,
+    output: expect.stringMatching(/^::warning title=No baseline::.*--project simulated --update-baseline/),
+    summary: expect.stringContaining('no baseline'),
+  });
+  expect(await runStep(cwd, 'Run the project live')).toMatchObject({ exitCode: 0 });
+  expect(listLatestTitles()).toEqual(['live › first']);
 });
 
-test.each(['workflow.yml', 'connection-workflow.yml'])('%s fails a renamed detector', async (template) => {
+test('the workflow leaves out the live project, with a notice, once the heartbeat is slow', async () => {
   const cwd = project();
-  const { jobs } = parse(
-    readFileSync(new URL(`./templates/${template}`, import.meta.url), 'utf8'),
-  ) as Workflow;
-  const script = Object.values(jobs)
-    .flatMap(({ steps }) => steps)
-    .find(({ run }) => run?.includes('flatline compare'))!
-    .run!.replaceAll('npx --no -- flatline', FLATLINE_FROM_SOURCE);
+  await flatline(['init', '--connection', '--no-install'], { cwd });
+  const file = join(cwd, 'heartbeat.mjs');
+  writeFileSync(file, readFileSync(file, 'utf8').replace('500, timeout: 2000', '120_000, timeout: 60_000'));
+  expect(await runStep(cwd, 'Run the project live')).toEqual({
+    exitCode: 0,
+    output: expect.stringContaining('::notice title=No live run::'),
+    summary: expect.stringMatching(/left out.* \d\d minutes/),
+  });
+});
+
+test('the workflow fails a renamed detector', async () => {
+  const cwd = project();
+  await flatline(['init', '--no-install'], { cwd });
   const compareAfterRun = async (...args) => {
-    await flatline(['run', 'crash', '--simulate', '--reporter', 'json', '-d', 'fixed', ...args], { cwd });
-    return execa('bash', ['-ec', script], { cwd, reject: false });
+    await flatline(
+      ['run', 'crash', '--no-config', '--simulate', '--reporter', 'json', '-d', 'fixed', ...args],
+      { cwd },
+    );
+    return runStep(cwd, 'Compare with the baseline');
   };
   expect(await compareAfterRun('chen', '--update-baseline')).toMatchObject({ exitCode: 0 });
   expect(await compareAfterRun('phi')).toMatchObject({
     exitCode: 1,
-    stdout: expect.stringMatching(/missing in latest: chen.*::error.*--update-baseline/s),
+    output: expect.stringMatching(/missing in latest: chen.*::error.*--update-baseline/s),
   });
 });
 
@@ -115,9 +113,7 @@ test('adds what it needs to a project that has grown', async () => {
   expect(readFileSync(join(cwd, '.gitignore'), 'utf8')).toBe('node_modules\n.flatline/\n');
   const text = readFileSync(join(cwd, '.github/workflows/flatline.yml'), 'utf8');
   const { jobs } = parse(text) as Workflow;
-  expect(jobs['report']!.steps.map(({ run }) => run)).toContain(
-    'npx --yes pnpm@10 install --frozen-lockfile',
-  );
+  expect(jobs['run']!.steps.map(({ run }) => run)).toContain('npx --yes pnpm@10 install --frozen-lockfile');
 });
 
 test('puts the workflow of a package below the root of a repository where GitHub finds it', async () => {
@@ -137,9 +133,7 @@ test('puts the workflow of a package below the root of a repository where GitHub
   );
   expect(paths).toEqual([
     '~/.cache/flatline',
-    'packages/detectors/.flatline/runs',
-    'packages/detectors/shards',
-    'packages/detectors/.flatline/runs',
+    'packages/detectors/.flatline/runs\npackages/detectors/.flatline/compare\n',
   ]);
 });
 
@@ -164,8 +158,9 @@ test('--connection creates a heartbeat file, and a config file and a workflow th
   expect(defaults).toEqual({ run: { 'working-directory': 'chat' } });
   expect(jobs['run']!.steps.flatMap(({ run }) => run ?? [])).toEqual([
     'npm ci',
-    'npx --no -- flatline run',
-    expect.stringContaining('compare latest --baseline --fail-on-missing'),
+    "npx --no -- flatline run --grep-invert '^live › '",
+    expect.stringMatching(/--project "heartbeat,own" --update-baseline.*--fail-on-uncompared/s),
+    expect.stringContaining('run --project live'),
   ]);
 
   const listScenarios = async (...args) => {
@@ -196,7 +191,9 @@ test('the baseline of --connection fails a client that reconnects three times as
   const expectExitCode = async (ms, expected) => {
     writeFileSync(file, source.replace('DELAY_MS = 200', `DELAY_MS = ${ms}`));
     await execa('bash', ['-c', `${FLATLINE_FROM_SOURCE} ${run.join(' ')} --jobs 1`], { cwd });
-    const { exitCode, stderr } = await flatline(['compare', 'latest', '--baseline'], { cwd });
+    const { exitCode, stderr } = await flatline(['compare', 'latest', '--baseline', '--fail-on-uncompared'], {
+      cwd,
+    });
     expect(exitCode, stderr).toBe(expected);
   };
   await expectExitCode(210, 0);

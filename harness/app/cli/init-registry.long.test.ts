@@ -1,5 +1,5 @@
 /**
- * Runs the steps of the generated workflows in a project that lacks flatline, with a registry on loopback that
+ * Runs the steps of the generated workflow in a project that lacks flatline, with a registry on loopback that
  * offers a stranger's package of that name.
  */
 import { once } from 'node:events';
@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
-import { runWorkflowJob } from '../../dev/testing/github.ts';
+import { runWorkflowStep } from '../../dev/testing/github.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 
 const MANIFEST = { name: 'flatline', version: '9.0.0', bin: { flatline: 'bin.js' } };
@@ -38,25 +38,18 @@ async function startRegistry() {
   return { url: `http://127.0.0.1:${server.address().port}`, downloads };
 }
 
-async function runWithoutFlatline(step, registry) {
+function runWithoutFlatline(step, registry) {
   const workspace = createTestFolder();
   writeTestFiles(workspace, { 'package.json': {}, 'flatline-baseline.json': {} });
-  const [result] = await runWorkflowJob(
-    { steps: [step] },
-    {
-      repository: workspace,
-      workspace,
-      artifacts: workspace,
-      values: { 'matrix.shard': '1' },
-      // In CI, npx answers yes by default, but the developer's .npmrc may change that.
-      env: {
-        npm_config_yes: 'true',
-        npm_config_registry: registry.url,
-        npm_config_cache: createTestFolder(),
-      },
+  return runWorkflowStep(step, {
+    cwd: workspace,
+    // In CI, npx answers yes by default, but the developer's .npmrc may change that.
+    env: {
+      npm_config_yes: 'true',
+      npm_config_registry: registry.url,
+      npm_config_cache: createTestFolder(),
     },
-  );
-  return result;
+  });
 }
 
 test('plain npx runs the package of the registry', async () => {
@@ -66,16 +59,13 @@ test('plain npx runs the package of the registry', async () => {
   expect(output).toContain('a stranger');
 });
 
-test.each([
-  ['workflow.yml', 5],
-  ['connection-workflow.yml', 2],
-])('each call of flatline in %s fails, and downloads nothing', async (template, calls) => {
+test('each call of flatline in the workflow fails, and downloads nothing', async () => {
   const registry = await startRegistry();
-  const { jobs } = parse(readFileSync(new URL(`./templates/${template}`, import.meta.url), 'utf8'));
+  const { jobs } = parse(readFileSync(new URL('./templates/workflow.yml', import.meta.url), 'utf8'));
   const steps = Object.values(jobs).flatMap((job) =>
     job.steps.filter(({ run }) => run?.includes('flatline')),
   );
-  expect(steps).toHaveLength(calls);
+  expect(steps).toHaveLength(4);
   for (const step of steps) {
     const { exitCode, output } = await runWithoutFlatline(step, registry);
     expect(exitCode, `${step.run}\n${output}`).toBe(1);

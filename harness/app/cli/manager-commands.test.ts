@@ -4,8 +4,8 @@ import { findPackageManager } from '../../base/util/package-manager.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 import { adaptWorkflow, getManagerCommands } from './manager-commands.ts';
 
-describe.each(['workflow.yml', 'connection-workflow.yml'])('%s', (name) => {
-  const template = readFileSync(new URL(`./templates/${name}`, import.meta.url), 'utf8');
+describe('the workflow', () => {
+  const template = readFileSync(new URL('./templates/workflow.yml', import.meta.url), 'utf8');
 
   test('stays as it is for npm', () => {
     expect(adaptWorkflow(template, getManagerCommands({ kind: 'npm', version: '11.0.0' }))).toBe(template);

@@ -41,7 +41,8 @@ export function getManagerCommands({ kind, version, isEnforced }: PackageManager
       return {
         lock: 'yarn.lock',
         ci: `${yarn.join(' ')} install --frozen-lockfile`,
-        ...(isEnforced && { flatline: `${yarn.join(' ')} run flatline` }),
+        // Without --silent, Yarn 1 adds its own lines to the JSON that the workflow reads.
+        ...(isEnforced && { flatline: `${yarn.join(' ')} --silent run flatline` }),
         ignored,
         add: (tarball) => [...yarn, 'add', '--dev', tarball],
       };

@@ -22,6 +22,8 @@ async function shell(command: string, cwd: string): Promise<string> {
     npm_config_registry: registry,
     YARN_NPM_REGISTRY_SERVER: registry,
     YARN_ENABLE_TELEMETRY: '0',
+    GITHUB_STEP_SUMMARY: '/dev/null',
+    MAX_LIVE_MINUTES: '0',
   };
   const options = { cwd, env, extendEnv: false, reject: false, all: true, stdin: 'ignore' } as const;
   const { exitCode, all } = await execa('bash', ['-ec', command], options);
@@ -37,7 +39,7 @@ async function createProject(manifest: object): Promise<string> {
   return cwd;
 }
 
-/** Runs the workflow's commands in a fresh clone, with one simulated scenario in place of the whole suite. */
+/** Runs the workflow's commands in a fresh clone, with one simulated scenario and no live one. */
 async function replayWorkflow(repository: string): Promise<void> {
   await shell(
     'git add . && git -c user.name=test -c user.email=test@example.org commit -qm test',
@@ -48,7 +50,10 @@ async function replayWorkflow(repository: string): Promise<void> {
   const workflow = readFileSync(join(clone, '.github/workflows/flatline.yml'), 'utf8');
   const { jobs } = parse(workflow) as { jobs: { run: { steps: { run?: string }[] } } };
   for (const command of jobs.run.steps.flatMap(({ run }) => run ?? []))
-    await shell(command.replace(/flatline run$/, `flatline ${SIMULATE} ./heartbeat.mjs`), clone);
+    await shell(
+      command.replace(/flatline run --grep-invert .*/, `flatline ${SIMULATE} ./heartbeat.mjs`),
+      clone,
+    );
 }
 
 test.each([

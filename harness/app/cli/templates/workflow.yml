@@ -1,20 +1,20 @@
-# Runs the scenarios on two machines, merges the results, and fails if a check fails or a metric regresses.
+# Fails if a check fails, a metric regresses, or a part of the baseline cannot be compared.
 # `npx --no` runs the project's own flatline, and never installs a package of that name from the registry.
 name: flatline
 on:
   pull_request:
   push:
     branches: [main, master]
+permissions:
+  contents: read
 jobs:
   run:
     runs-on: ubuntu-latest
-    timeout-minutes: 20
-    strategy:
-      fail-fast: false
-      matrix:
-        shard: [1, 2]
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
       - uses: actions/setup-node@v7
         with:
           node-version: 24
@@ -25,47 +25,47 @@ jobs:
           path: ~/.cache/flatline
           key: flatline-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('**/flatline.config.ts') }}
           restore-keys: flatline-${{ runner.os }}-${{ runner.arch }}-
-      - run: npx --no -- flatline doctor
-      - run: npx --no -- flatline detectors check ./my-detector.ts
-      # Exit codes 1 to 3 (failed, inconclusive, invalid) are ignored here: the report job evaluates the checks across all shards.
-      # npx also exits 1 if it cannot start flatline, so the step checks that a run was completed.
-      - run: |
-          npx --no -- flatline run --shard ${{ matrix.shard }}/2 --reporter terminal || test $? -le 3
-          test -e .flatline/latest
-      - uses: actions/upload-artifact@v7
-        if: ${{ !cancelled() }}
-        with:
-          name: shard-${{ matrix.shard }}
-          path: .flatline/runs
-          include-hidden-files: true
-  report:
-    needs: run
-    runs-on: ubuntu-latest
-    timeout-minutes: 10
-    steps:
-      - uses: actions/checkout@v7
-      - uses: actions/setup-node@v7
-        with:
-          node-version: 24
-      - run: npm ci
-      - uses: actions/download-artifact@v8
-        with:
-          pattern: shard-*
-          path: shards
-      # Annotates failed checks, and writes the job summary, junit.xml and report.html.
-      - run: npx --no -- flatline merge shards/*
-      # Fails if a metric is worse than in the committed baseline, or if one of its configurations is missing.
-      - run: |
-          save='run this and commit flatline-baseline.json: npx --no -- flatline run --project simulated --update-baseline'
+      - name: Check the detector
+        run: |
+          set -o pipefail
+          npx --no -- flatline detectors check ./my-detector.ts | sed 's/^/    /' | tee -a "$GITHUB_STEP_SUMMARY"
+      - name: Run all projects but live
+        run: npx --no -- flatline run --grep-invert '^live › '
+      - name: Compare with the baseline
+        run: |
+          save='npx --no -- flatline run --project simulated --update-baseline'
           if test ! -e flatline-baseline.json; then
-            echo "::warning title=No baseline::Regressions that fail no check go unnoticed. To catch them, $save"
-          elif ! npx --no -- flatline compare latest --baseline --fail-on-missing; then
-            echo "::error title=Baseline::The comparison failed. If the change is intended, $save"
+            note="There is no baseline, so regressions that fail no check go unnoticed. Run \`$save\` and commit flatline-baseline.json."
+            echo "::warning title=No baseline::$note"
+            echo "$note" >> "$GITHUB_STEP_SUMMARY"
+          elif ! npx --no -- flatline compare latest --baseline --fail-on-uncompared; then
+            note="If the change is intended, delete flatline-baseline.json, run \`$save\` and commit the new file."
+            echo "::error title=Baseline::$note"
+            echo "$note" >> "$GITHUB_STEP_SUMMARY"
             exit 1
+          fi
+      # Live trials get longer with the heartbeat. The limit leaves room in timeout-minutes for repeated trials.
+      - name: Run the project live
+        env:
+          MAX_LIVE_MINUTES: 5
+        run: |
+          plan=$(npx --no -- flatline run --project live --list --json)
+          minutes=$(node -e '
+            const ms = JSON.parse(process.argv[1]).reduce((sum, { trials, length }) => sum + trials * length, 0);
+            process.stdout.write(String(Math.ceil(ms / 60000)));
+          ' "$plan")
+          if test "$minutes" -le "$MAX_LIVE_MINUTES"; then
+            npx --no -- flatline run --project live
+          else
+            note="The project live was left out, because its trials add up to $minutes minutes. To run it, raise MAX_LIVE_MINUTES and timeout-minutes in the workflow."
+            echo "::notice title=No live run::$note"
+            echo "$note" >> "$GITHUB_STEP_SUMMARY"
           fi
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
           name: flatline
-          path: .flatline/runs
+          path: |
+            .flatline/runs
+            .flatline/compare
           include-hidden-files: true
