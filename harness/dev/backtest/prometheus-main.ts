@@ -1,6 +1,6 @@
 /**
- * `npm run backtest-prometheus` prints the table of docs/evidence/prometheus.md, computed from the first week
- * of each backtest network.
+ * `npm run backtest-prometheus` prints the comparison that docs/evidence/prometheus.md describes, computed
+ * from the first week of each backtest network.
  */
 import { EXIT_CODES } from '../../base/util/errors.ts';
 import { logToStderr, printAndSavePage } from '../scripts.ts';

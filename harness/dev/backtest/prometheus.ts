@@ -120,7 +120,7 @@ function computeResponseTimes({ about, trials }: Trace, every: number): Float64A
   return answers;
 }
 
-/** Renders the table of docs/evidence/prometheus.md. */
+/** Renders the table that compares the decisions from metrics with those from traces. */
 export function renderTraceVsPrometheusTable(comparisons: readonly TraceVsPrometheusOutcome[]): string {
   const rows = [...Map.groupBy(comparisons, ({ want }) => want), ['all', comparisons] as const].map(
     ([want, group]) => {
