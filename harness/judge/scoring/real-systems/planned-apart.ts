@@ -3,7 +3,10 @@ import type { PlannedScenario } from '../../../base/model.ts';
 import type { Row } from '../../../base/result/row.ts';
 import { lacksKnownTimeout } from '../../../base/watching.ts';
 
-/** Until 0.7.0, only connection systems had their own times, outside searches, and all had the same faults. */
+/**
+ * Whether planning each system separately gives other trials than 0.7.0 did. That version gave all systems the
+ * same faults. Only connection systems had their own durations, and never in a search.
+ */
 export function isNewlyPlannedApart(
   { scenario, candidates, skippedRows = [] }: PlannedScenario,
   rows: readonly Row[],
