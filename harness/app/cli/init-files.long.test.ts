@@ -158,7 +158,7 @@ test('--connection creates a heartbeat file, and a config file and a workflow th
   expect(defaults).toEqual({ run: { 'working-directory': 'chat' } });
   expect(jobs['run']!.steps.flatMap(({ run }) => run ?? [])).toEqual([
     'npm ci',
-    "npx --no -- flatline run --grep-invert '^live › '",
+    'npx --no -- flatline run --grep-invert "^live › "',
     expect.stringMatching(/--project "heartbeat,own" --update-baseline.*--fail-on-uncompared/s),
     expect.stringContaining('run --project live'),
   ]);

@@ -30,7 +30,7 @@ jobs:
           set -o pipefail
           npx --no -- flatline detectors check ./my-detector.ts | sed 's/^/    /' | tee -a "$GITHUB_STEP_SUMMARY"
       - name: Run all projects but live
-        run: npx --no -- flatline run --grep-invert '^live › '
+        run: npx --no -- flatline run --grep-invert "^live › "
       - name: Compare with the baseline
         run: |
           save='npx --no -- flatline run --project simulated --update-baseline'
