@@ -18,9 +18,21 @@ jobs:
           node-version: 24
       # real systems need namespaces, which AppArmor refuses to ordinary users of this image
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      # the test of the image is skipped unless its base image is present
-      - run: docker pull node:24-bookworm-slim
       # the test of Node.js for Windows is skipped without wine
       - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends wine wine64
       - run: npm ci
       - run: npm run test:nightly
+  # These tests start a Docker engine of their own, which needs root. The other job skips them.
+  containers:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      - run: go install github.com/nektos/act@v0.2.87
+      - run: npm ci
+      - run: |
+          tools="$HOME/go/bin:/usr/libexec/docker/cli-plugins"
+          sudo env "PATH=$PATH:$tools" "HOME=$HOME" npm run test:nightly -- dev/image dev/workflows
