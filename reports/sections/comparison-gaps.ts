@@ -25,7 +25,7 @@ export function describeUncomparedPart(part: UncomparedPart, { b }: CompareResul
     case 'configurations':
       return `${part.scenario}: ${b.name} lacks ${formatTruncatedList(part.labels)}`;
     case 'lost metrics':
-      return `${part.scenario}: ${b.name} has no result for ${part.labels.join('; ')}`;
+      return `${part.scenario}: ${b.name} has no comparable result for ${part.labels.join('; ')}`;
     case 'corrected metrics':
       return `${part.scenario}: the sides differ in how they compute ${part.labels.join('; ')}`;
   }

@@ -10,14 +10,15 @@ import { createTestFolder } from '../../dev/testing/projects.ts';
 
 test('a run is invalid if Toxiproxy stops answering', async () => {
   let hasPassedLoopbackCheck = false;
-  const server = createServer(async (request, response) => {
+  const server = createServer((request, response) => {
     if (request.url === '/version') response.end('{"version": "2.12.0"}\n');
     else if (request.method === 'DELETE') {
       hasPassedLoopbackCheck = true;
       response.end();
     } else if (!hasPassedLoopbackCheck) {
-      const { name, upstream } = await json(request);
-      response.end(JSON.stringify({ name, listen: upstream, toxics: [] }));
+      void json(request).then(({ name, upstream }) =>
+        response.end(JSON.stringify({ name, listen: upstream, toxics: [] })),
+      );
     }
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

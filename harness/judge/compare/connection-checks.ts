@@ -36,6 +36,23 @@ export function measureConnectionChecks({ a, b }: MatchedRowPair): UnjudgedCompa
   });
 }
 
+/** Names the checks and rules that have a verdict on the old side, but none on the new one. */
+export function listLostChecks({ a, b }: MatchedRowPair): string[] {
+  const isDecided = ({ verdict }: { verdict: CheckVerdict }): boolean => countFailure(verdict) !== null;
+  const decided = listChecks(b.connection, a.connection).filter(isDecided);
+  const { checks = [], heldRules = [] } = a.connection ?? {};
+  const lostChecks = checks
+    .filter(isDecided)
+    .filter(
+      (old) => !decided.some(({ condition, phase }) => old.condition === condition && old.phase === phase),
+    );
+  const judgedRules = [...(b.connection?.heldRules ?? []), ...decided.map(({ rule }) => rule)];
+  return [
+    ...lostChecks.map(({ condition }) => condition),
+    ...heldRules.filter((rule) => !judgedRules.includes(rule)),
+  ];
+}
+
 /** A rule that held is no check, unless the other side has one for it. */
 function listChecks(
   own: ConnectionOutcomes | undefined,

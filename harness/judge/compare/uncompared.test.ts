@@ -23,6 +23,7 @@ test.each<[string, Partial<ComparisonSideRow>]>([
     'a detection',
     { connection: { checks: [], detections: [{ watcher: 'client', time: 30_000, partitions: 1 }] } },
   ],
+  ['a rule that held', { connection: { checks: [], heldRules: ['no-leak'], detections: [] } }],
   ['a metric', { metrics: { state_bytes: { value: 800 } } }],
   ['traffic', { metrics: { messages_sent: { value: 1 } } }],
 ])('lists %s only if the new side has lost it', (_, fields) => {
@@ -39,4 +40,14 @@ test('lists the metrics that an upgrade has corrected', () => {
   const withVersion = (flatline: string) => buildComparisonSide({ fixed: {} }, { flatline });
   expect(listParts(withVersion('0.6.0'), current)).toMatchObject([{ kind: 'corrected metrics' }]);
   expect(listParts(withVersion('0.7.0'), current)).toEqual([]);
+});
+
+test.for([
+  [{ phase: 'first', verdict: 'fail' }, 0],
+  [{ phase: 'first', verdict: 'inconclusive' }, 1],
+  [{ phase: 'second', verdict: 'pass' }, 1],
+])('a check that passed in the phase `first`, and is now %o, leaves %i parts uncompared', ([now, count]) => {
+  const withCheck = (check) =>
+    buildSideWith({ connection: { checks: [{ condition: 'back in 1s', ...check }], detections: [] } });
+  expect(listParts(withCheck({ phase: 'first', verdict: 'pass' }), withCheck(now))).toHaveLength(count);
 });
