@@ -126,3 +126,15 @@ test('no delay excuses a timeout that is shorter than the interval', async () =>
   const end = { hostDelays: [{ ...STALL, from: 0, until: 60_000 }] };
   expect(await review(CALM, ['900ms'], { end })).toMatchObject({ repeat: undefined, verdicts: ['fail'] });
 });
+
+test('a stall adds nothing to the delay that a fault has delivered, if it was measured', async () => {
+  const scenario = {
+    ...CALM,
+    thresholds: {},
+    phases: [{ ...CALM.phases[0], faults: [{ fault: 'latency', delay: '80ms' }] }],
+  };
+  const stall = { ...STALL, until: 45_000 };
+  const network = (link, at) => holding(stall)(link, at) + (at < 5000 ? 0 : 80);
+  expect((await review(scenario, ['3s'], { network, end: { hostDelays: [stall] } })).isValid).toBe(true);
+  expect((await review(scenario, ['3s'], { network })).isValid).toBe(false);
+});

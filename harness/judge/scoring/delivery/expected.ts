@@ -10,6 +10,7 @@ import { maxCpuWait } from '../../../catalogue/faults/busy.ts';
 import { combineImpairments, dropsEverything } from '../../../catalogue/faults/combine.ts';
 import { mergeSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { ActualFaultTiming, RecordedTrial } from '../../../trace/trace.ts';
+import { listHostDelays } from '../busy-host/delays.ts';
 
 /**
  * A heartbeat that is sent within this time of the start or end of a network fault may or may not be affected
@@ -228,9 +229,17 @@ export function getSimulatedBaseDelay({ cluster, plan }: RecordedTrial): BaseLin
   return { middle: distribution.ofNormal(0), spread, most: most + maxCpuWait(plan.faultEvents) };
 }
 
-/** Returns the spans in which simulated nodes waited for the CPU because of a `busy` fault. */
-export function findBusyHostSpans({ cluster, plan, faultRecords }: RecordedTrial): TimeSpan[] {
-  if (cluster !== 'simulated') return [];
+/**
+ * Returns the spans in which the host adds to the delay of heartbeats: a `busy` fault in a simulation, and live
+ * the measured delays of Toxiproxy and the observers.
+ */
+export function findBusyHostSpans(trial: RecordedTrial): TimeSpan[] {
+  const { cluster, plan, faultRecords } = trial;
+  if (cluster !== 'simulated') {
+    const observers = new Set(plan.links.map(({ to }) => to));
+    const delays = listHostDelays(trial).filter(({ part }) => part !== 'fault');
+    return mergeSpans(delays.filter((delay) => delay.part !== 'node' || observers.has(delay.node)));
+  }
   const wait = maxCpuWait(plan.faultEvents);
   return faultRecords
     .filter(({ faultEvent }) => targetsHost(plan.faultEvents[faultEvent]!.effect))
