@@ -10,3 +10,8 @@ services:
     volumes:
       # your project, as an absolute path; by default, this repository
       - ${FLATLINE_PROJECT:-..}:/flatline
+  # flatline does not need this service. It starts only if a command names it.
+  toxiproxy:
+    profiles: [toxiproxy]
+    image: ghcr.io/shopify/toxiproxy:2.12.0
+    command: -host=127.0.0.1
