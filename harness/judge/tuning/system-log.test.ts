@@ -21,6 +21,7 @@ function historyWith(after: number, events: readonly TimedPeerEvent[]) {
     events,
     length: 1e9,
     slow: [],
+    stepDowns: [],
     failovers: 0,
     inForce: {},
     hasDates: true,
