@@ -25,6 +25,7 @@ async function review(scenario, timeout, script, mayBeAccepted = () => false) {
   return {
     repeat: (await ScenarioScorer.create(planned)).busyHost.findRepeatReason(trials[0], mayBeAccepted),
     verdicts: result.checks.map(({ verdict }) => verdict),
+    warned: result.warnings.find(({ id }) => id === 'doubtful-checks')?.candidate,
     isValid: result.invalid.length === 0,
     exit: decideExitCode({ scenarios: [result], inconclusive: 'warn' }),
   };
@@ -62,6 +63,7 @@ describe('after Toxiproxy has stalled for 4 s', () => {
     expect(await review(CALM, ['500ms', '3s'], stalled)).toEqual({
       ...FAILED,
       verdicts: ['fail', 'inconclusive'],
+      warned: 'fixed timeout=3s',
     });
   });
 

@@ -4,6 +4,8 @@
  */
 import type { PlannedScenario } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
+import type { ResultWarning } from '../../../base/result.ts';
+import { pluralize } from '../../../base/util/text.ts';
 import type { HostDelay, RecordedTrial } from '../../../trace/trace.ts';
 import { runsInVirtualTime } from '../../candidates/connection-systems.ts';
 import { isSafetyViolation } from '../rules/index.ts';
@@ -134,6 +136,22 @@ export class BusyHostReview {
     const { candidates } = this.#planned;
     return candidates.filter((candidate) => isCandidateInTrial(trial, candidate)).map(({ label }) => label);
   }
+}
+
+/** The report of a failed run only counts its inconclusive checks, and would hide that the host is to blame. */
+export function warnOfWithheldVerdicts(
+  recorded: readonly CheckResult[],
+  reviewed: readonly CheckResult[],
+): ResultWarning[] {
+  const withheld = reviewed.filter(
+    ({ verdict }, i) => verdict === 'inconclusive' && verdict !== recorded[i]!.verdict,
+  );
+  return [...Map.groupBy(withheld, ({ row }) => row)].map(([row, checks]) => ({
+    id: 'doubtful-checks',
+    message: `a delay of the host left ${pluralize(checks.length, 'check')} of ${row} inconclusive`,
+    advice: 'run it again on an idle host',
+    candidate: row,
+  }));
 }
 
 function hasDelayedTrial(trials: Iterable<RecordedTrial>): boolean {
