@@ -16,10 +16,7 @@ import type { ComparisonMargins } from './result.ts';
 /** A judgement call: a single partition can be an outlier. */
 const MIN_AGREEING_PARTITIONS = 2;
 
-/**
- * The fraction of a detection time that a busy host can add. A valid trial's timers can be late by up to a
- * third of the timeout, and a detection takes at least the timeout.
- */
+/** The fraction of a detection time that a busy host can add without changing a verdict. A judgement call. */
 const MAX_HOST_DELAY_FRACTION = 1 / 3;
 
 interface DetectionChange {

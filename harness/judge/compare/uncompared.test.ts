@@ -51,3 +51,19 @@ test.for([
     buildSideWith({ connection: { checks: [{ condition: 'back in 1s', ...check }], detections: [] } });
   expect(listParts(withCheck({ phase: 'first', verdict: 'pass' }), withCheck(now))).toHaveLength(count);
 });
+
+test('an estimate is unchanged although a baseline has sorted its keys', () => {
+  const [a, b] = [
+    { high: 300, low: 200, n: 72, value: 259 },
+    { value: 259, low: 200, high: 300, n: 72 },
+  ].map((estimate) => {
+    const rows = [{ ...plain.scenarios[0].rows[0], metrics: { unreachable_time_p50: estimate } }];
+    return buildComparisonSide(
+      { fixed: {} },
+      { rows, cluster: 'simulated', truth: { partitioned: 'suspect', paused: 'trust' } },
+    );
+  });
+  expect(compareSides(a, b, DEFAULT_TEST_COMPARE_OPTIONS).scenarios[0].rows[0].comparisons).toContainEqual(
+    expect.objectContaining({ metric: 'unreachable_time_p50', verdict: 'no difference' }),
+  );
+});
