@@ -46,7 +46,7 @@ test('says how much observed time a threshold needs, as run does in its warnings
   expect([text.exitCode, text.stderr]).toEqual([0, '']);
   expect(text.stdout.split('\n')).toEqual([
     '✓ mine: 1 trial of 21s, 2 configurations, 1 fault event',
-    '  false_positive_rate < 100/h needs 1.8 link-minutes without a false positive; this run has 40 link-seconds. Run it with more links (more nodes, or `shape: all-to-all`), or with --observe 1m.',
+    '  false_positive_rate < 100/h needs 1.8 link-minutes without a false positive; this run has 40 link-seconds. Run it with more links (a larger `topology`, ideally all-to-all), or with --observe 1m.',
     '    at: mine.yaml:16:24',
     '  detection_time{detector:fixed} p(99) < 1s cannot be decided: no node crashes in scored time. Add a crash, or remove the threshold.',
     '    at: mine.yaml:18:37',
