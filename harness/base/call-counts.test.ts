@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findCallChange, isSteadyInControl } from './call-counts.ts';
+import { findCallChange, isReplacement, isSteadyInControl } from './call-counts.ts';
 
 test.each([
   [[5, 0, 0, 0], 'stopped'],
@@ -17,4 +17,14 @@ test.each([
   [undefined, false],
 ])('beside 20 calls, the control %j is steady: %s', (control, isSteady) => {
   expect(isSteadyInControl([20, 0, 0, 0], control)).toBe(isSteady);
+});
+
+test.for([
+  ['decoder.onReply', [0, 30, 29], true],
+  ['', [0, 30, 30], true],
+  ['onError', [0, 30, 30], false],
+  ['onReply', [30, 30, 30], false],
+  ['onReply', [0, 30, 60], false],
+])('%s with the calls %j replaces an onReply that has stopped: %s', ([name, calls, expected]) => {
+  expect(isReplacement({ name, calls }, { name: 'onReply', calls: [30, 0, 0] })).toBe(expected);
 });

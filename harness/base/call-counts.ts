@@ -45,3 +45,12 @@ export function findCallChange([first = 0, ...later]: readonly number[]):
 export function isSteadyInControl([first = 0]: readonly number[], control: readonly number[] = [0]): boolean {
   return control.every((count) => Math.abs(count - first) <= MAX_CONTROL_DEVIATION * first);
 }
+
+type NamedCalls = Pick<ChangedFunction, 'name' | 'calls'>;
+
+/** Whether a function took over the calls of another. V8 names an assigned one `decoder.onReply`, or not at all. */
+export function isReplacement(other: NamedCalls, stopped: NamedCalls): boolean {
+  const [name, otherName] = [stopped, other].map((counted) => counted.name.split('.').at(-1));
+  const [first, ...later] = other.calls;
+  return (otherName === name || otherName === '') && first === 0 && isSteadyInControl(stopped.calls, later);
+}

@@ -43,7 +43,7 @@ const REASON_TEXTS = {
   },
   'no-send-promise': { why: 'send returned no promise', remedy: 'needs a send that returns a promise' },
   'listeners-not-reached': {
-    why: 'listeners were not judged, because the server had no message to send',
+    why: 'the server had no message to send to its listeners',
     remedy: 'listeners were not judged: export a `message`, or pass `send` to up() in your server',
   },
   'unsteady-connection': { why: 'the client did not reconnect after each deployment, and stay connected' },

@@ -32,7 +32,7 @@ export const CURRENT_COMMANDS: readonly CurrentRelease[] = [
     setup: 'The client, with a keepalive of 2 s. The broker is a stub.',
     causes: [
       {
-        checks: ['slow-upload'],
+        checks: SLOW_LINK_SCENARIOS,
         kind: 'unconfirmed',
         explanation:
           'While data arrives, the client repeats an unanswered ping instead of giving up. It times that with two ' +

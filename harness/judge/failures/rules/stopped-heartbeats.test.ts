@@ -54,3 +54,7 @@ test('a timer that only sent a greeting is not blamed', () => {
   const greeting = [client.connect(0), client.setTimeout(0, 1, 10), client.fireAndSend(10, 1)];
   expect(diagnose([...greeting, client.send(1010)])).toBeUndefined();
 });
+
+test('a timer that still sends is no cause', () => {
+  expect(diagnose([...FIRST_BEAT, client.fireAndSend(3000, 1), client.fireAndSend(4000, 1)])).toBeUndefined();
+});

@@ -27,6 +27,9 @@ export function explainStoppedHeartbeats(context: RuleContext, symptom: Symptom)
   const firings = listFirings(ofSameLine).filter((event) => isWithin(event, { after: since, until: at }));
   const isPending = ofSameLine.some((other) => findArming(other, at - index.sameMoment));
 
+  const sent = index.list('sent', node, { after: since, until: at });
+  const stillSent = sent.filter((event) => index.getTriggeringTimer(event)?.line === timer.line);
+  if (stillSent.length > firings.length / 2 && firings.length >= MIN_IDLE_FIRINGS) return undefined;
   if (firings.length >= MIN_IDLE_FIRINGS)
     return {
       diagnosis: {

@@ -4,6 +4,7 @@ import { join, relative, sep } from 'node:path';
 import {
   type ChangedFunction,
   findCallChange,
+  isReplacement,
   isSteadyInControl,
   listCallWindows,
 } from '../../../base/call-counts.ts';
@@ -97,6 +98,14 @@ function locateSuspects(counter: CallCounter): Map<string, ChangedFunction> {
     const frame = counter.locate(counted);
     if (!frame) continue;
     const file = relative('.', frame.file).replaceAll(sep, '/');
+    // node-redis sets equal callbacks anew. In an application, a second copy of a handler often lacks a part.
+    const isReplaced =
+      file.includes('node_modules/') &&
+      findCallChange(counted.calls) === 'stopped' &&
+      [...counter.functions.values()].some(
+        (other) => other.url === counted.url && isReplacement(other, counted),
+      );
+    if (isReplaced) continue;
     suspects.set(key, { name: counted.name, frame: { ...frame, file }, calls: counted.calls });
   }
   return suspects;
