@@ -50,7 +50,8 @@ type NamedCalls = Pick<ChangedFunction, 'name' | 'calls'>;
 
 /** Whether a function took over the calls of another. V8 names an assigned one `decoder.onReply`, or not at all. */
 export function isReplacement(other: NamedCalls, stopped: NamedCalls): boolean {
-  const [name, otherName] = [stopped, other].map((counted) => counted.name.split('.').at(-1));
+  const name = stopped.name.split('.').at(-1);
+  const otherName = other.name.split('.').at(-1);
   const [first, ...later] = other.calls;
   return (otherName === name || otherName === '') && first === 0 && isSteadyInControl(stopped.calls, later);
 }
