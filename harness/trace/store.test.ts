@@ -51,6 +51,20 @@ test.each([
   expect(packer.isExact).toBe(true);
 });
 
+test.each([0, 255, 256, 65_535, 65_536, 2 ** 32 - 1, 2 ** 32, 2 ** 45])(
+  'keeps heartbeats whose delays differ by %i µs',
+  (range) => {
+    const sent = [0, 1000, 2000 + range, 3000 + range];
+    const delays = [-7, range - 7, -7, -7];
+    const given = {
+      at: Float64Array.from(sent, (time, i) => (time + delays[i]) / 1000),
+      seq: Uint32Array.of(5, 2 ** 32 - 1, 0, 1),
+      sentAt: Float64Array.from(sent, (time) => time / 1000),
+    };
+    expect(unpackHeartbeats(new HeartbeatPacker(4).add(given).finish())).toEqual(given);
+  },
+);
+
 test('columns of any length are shared with other threads, and do not overlap', () => {
   const given = [1, 3, 70_001, 5].map(heartbeats).map(({ at, seq, sentAt }) => ({ at, seq, sentAt }));
   const stored = given.map(toSharedColumns);

@@ -5,7 +5,7 @@
  */
 
 import { sumBy } from '../base/stats/arrays.ts';
-import { decodeColumn, encodeColumn } from './format.ts';
+import { roundWithoutBranch } from '../base/stats/rounding.ts';
 import type { Observation, ReceivedHeartbeats } from './trace.ts';
 
 export type HeartbeatColumns = Pick<ReceivedHeartbeats, 'at' | 'seq' | 'sentAt'>;
@@ -26,8 +26,11 @@ export interface PackedHeartbeats {
 
 /** Up to `HEARTBEATS_PER_BLOCK` packed heartbeats. All times are in microseconds. */
 interface Block {
-  /** The encoded columns, concatenated. */
-  readonly bytes: Uint8Array;
+  /** How much each sequence number exceeds the one before. */
+  readonly steps: NarrowColumn;
+  /** How much the time since the previous send differs from `interval` times the step. */
+  readonly deviations: NarrowColumn;
+  readonly delays: NarrowColumn;
   /** The arrival time of the block's first heartbeat. */
   readonly at: number;
   /** The sequence number of the block's first heartbeat. */
@@ -37,6 +40,17 @@ interface Block {
   /** The mean time between the send times of consecutive sequence numbers. */
   readonly interval: number;
 }
+
+/**
+ * Whole numbers, as offsets from their minimum in the smallest array that holds them. A search unpacks each
+ * block dozens of times, and the encoding of trace files would take twice as long.
+ */
+interface NarrowColumn {
+  readonly minimum: number;
+  readonly offsets: Uint8Array | Uint16Array | Uint32Array | Float64Array;
+}
+
+const INTEGER_ARRAYS = [Uint8Array, Uint16Array, Uint32Array] as const;
 
 export function allocateHeartbeatColumns(count: number): HeartbeatColumns {
   return { at: new Float64Array(count), seq: new Uint32Array(count), sentAt: new Float64Array(count) };
@@ -62,20 +76,28 @@ export class HeartbeatPacker {
 
   /** Adds the first `rows` heartbeats of the given columns. */
   add({ at, seq, sentAt, incarnation }: ReceivedHeartbeats, rows = at.length): this {
-    let life = this.#restarts.at(-1)?.incarnation ?? 0;
-    const open = this.#open;
-    for (let i = 0; i < rows; i++) {
-      if ((incarnation ? incarnation[i] : 0) !== life) {
-        life = incarnation?.[i] ?? 0;
-        this.#restarts.push({ row: this.#count, incarnation: life });
-      }
-      const row = this.#count++ % HEARTBEATS_PER_BLOCK;
-      open.at[row] = at[i]!;
-      open.seq[row] = seq[i]!;
-      open.sentAt[row] = sentAt[i]!;
-      if (row === HEARTBEATS_PER_BLOCK - 1) this.#packBlock(HEARTBEATS_PER_BLOCK);
+    this.#noteRestarts(incarnation, rows);
+    for (let from = 0; from < rows; ) {
+      const filled = this.#count % HEARTBEATS_PER_BLOCK;
+      const to = Math.min(rows, from + HEARTBEATS_PER_BLOCK - filled);
+      this.#open.at.set(at.subarray(from, to), filled);
+      this.#open.seq.set(seq.subarray(from, to), filled);
+      this.#open.sentAt.set(sentAt.subarray(from, to), filled);
+      this.#count += to - from;
+      if (this.#count % HEARTBEATS_PER_BLOCK === 0) this.#packBlock(HEARTBEATS_PER_BLOCK);
+      from = to;
     }
     return this;
+  }
+
+  #noteRestarts(incarnations: ReceivedHeartbeats['incarnation'], rows: number): void {
+    let latest = this.#restarts.at(-1)?.incarnation ?? 0;
+    if (!incarnations && latest === 0) return;
+    for (let i = 0; i < rows; i++) {
+      const incarnation = incarnations?.[i] ?? 0;
+      if (incarnation !== latest) this.#restarts.push({ row: this.#count + i, incarnation });
+      latest = incarnation;
+    }
   }
 
   /** Packs the last block and returns the result. Can be called only once. */
@@ -88,12 +110,16 @@ export class HeartbeatPacker {
     const { at, seq, sentAt } = this.#open;
     const slots = seq[rows - 1]! - seq[0]!;
     const interval = slots > 0 ? Math.round((1000 * (sentAt[rows - 1]! - sentAt[0]!)) / slots) : 0;
-    const first = { at: Math.round(1000 * at[0]!), seq: seq[0]!, sent: Math.round(1000 * sentAt[0]!) };
+    const first = {
+      at: roundWithoutBranch(1000 * at[0]!),
+      seq: seq[0]!,
+      sent: roundWithoutBranch(1000 * sentAt[0]!),
+    };
     const [steps, deviations, delays] = scratch;
     let { seq: slot, sent: time } = first;
     for (let i = 0; i < rows; i++) {
-      const sent = Math.round(1000 * sentAt[i]!);
-      const arrival = Math.round(1000 * at[i]!);
+      const sent = roundWithoutBranch(1000 * sentAt[i]!);
+      const arrival = roundWithoutBranch(1000 * at[i]!);
       if (sent / 1000 !== sentAt[i]! || arrival / 1000 !== at[i]!) this.isExact = false;
       steps[i] = seq[i]! - slot;
       deviations[i] = sent - time - interval * steps[i]!;
@@ -101,12 +127,33 @@ export class HeartbeatPacker {
       slot = seq[i]!;
       time = sent;
     }
-    const bytes = copyToSharedMemory(scratch.map((column) => encodeColumn(column.subarray(0, rows))));
-    this.#blocks.push({ bytes, ...first, interval });
+    this.#blocks.push({
+      steps: narrowColumn(steps.subarray(0, rows)),
+      deviations: narrowColumn(deviations.subarray(0, rows)),
+      delays: narrowColumn(delays.subarray(0, rows)),
+      ...first,
+      interval,
+    });
   }
 }
 
-/** Reusable buffers for the three encoded columns of one block. */
+function narrowColumn(values: Float64Array): NarrowColumn {
+  let minimum = values[0]!;
+  let maximum = minimum;
+  for (let i = 1; i < values.length; i++) {
+    const value = values[i]!;
+    if (value < minimum) minimum = value;
+    if (value > maximum) maximum = value;
+  }
+  const Offsets =
+    INTEGER_ARRAYS.find((type) => maximum - minimum < 256 ** type.BYTES_PER_ELEMENT) ?? Float64Array;
+  const { buffer, byteOffset } = allocateSharedMemory(values.length * Offsets.BYTES_PER_ELEMENT);
+  const offsets = new Offsets(buffer as ArrayBuffer, byteOffset, values.length);
+  for (let i = 0; i < values.length; i++) offsets[i] = values[i]! - minimum;
+  return { minimum, offsets };
+}
+
+/** Reusable buffers for the three columns of one block. */
 const scratch = [
   new Float64Array(HEARTBEATS_PER_BLOCK),
   new Float64Array(HEARTBEATS_PER_BLOCK),
@@ -118,16 +165,20 @@ const SLAB_BYTES = 2 ** 20;
 let slabRemainder: Uint8Array = new Uint8Array(0);
 
 /**
- * Concatenates the parts into memory that all threads can read. Use it only for long-lived data, because V8
- * does not count shared memory when it decides to collect garbage.
+ * Returns memory that all threads can read. Use it only for long-lived data, because V8 does not count shared
+ * memory when it decides to collect garbage.
  */
-function copyToSharedMemory(parts: readonly ArrayBufferView[]): Uint8Array {
-  const size = sumBy(parts, ({ byteLength }) => byteLength);
+function allocateSharedMemory(size: number): Uint8Array {
   if (slabRemainder.length < size)
     slabRemainder = new Uint8Array(new SharedArrayBuffer(Math.max(SLAB_BYTES, 8 * Math.ceil(size / 8))));
   const bytes = slabRemainder.subarray(0, size);
   // Keep 8-byte alignment, because a typed array must start at a multiple of its element size.
   slabRemainder = slabRemainder.subarray(8 * Math.ceil(size / 8));
+  return bytes;
+}
+
+function copyToSharedMemory(parts: readonly ArrayBufferView[]): Uint8Array {
+  const bytes = allocateSharedMemory(sumBy(parts, ({ byteLength }) => byteLength));
   let next = 0;
   for (const { buffer, byteOffset, byteLength } of parts) {
     bytes.set(new Uint8Array(buffer, byteOffset, byteLength), next);
@@ -154,25 +205,27 @@ export function toSharedColumns({ at, seq, sentAt }: HeartbeatColumns): Heartbea
  * block.
  */
 export function unpackBlocksInto(
-  { at, seq, sentAt }: HeartbeatColumns,
+  columns: HeartbeatColumns,
   { blocks }: PackedHeartbeats,
   firstBlock: number,
 ): void {
-  for (let first = 0, block = firstBlock; first < at.length; first += HEARTBEATS_PER_BLOCK, block++) {
-    const rows = Math.min(HEARTBEATS_PER_BLOCK, at.length - first);
-    const { bytes, interval, ...start } = blocks[block]!;
-    const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-    let offset = 0;
-    for (const column of scratch) offset = decodeColumn(buffer, offset, column.subarray(0, rows));
-    const [steps, deviations, delays] = scratch;
-    let { seq: slot, sent: time } = start;
-    for (let i = 0; i < rows; i++) {
-      slot += steps[i]!;
-      time += deviations[i]! + interval * steps[i]!;
-      seq[first + i] = slot;
-      sentAt[first + i] = time / 1000;
-      at[first + i] = (time + delays[i]!) / 1000;
-    }
+  for (let row = 0, block = firstBlock; row < columns.at.length; row += HEARTBEATS_PER_BLOCK, block++)
+    unpackBlock(blocks[block]!, columns, row);
+}
+
+function unpackBlock(block: Block, { at, seq, sentAt }: HeartbeatColumns, firstRow: number): void {
+  const { offsets: steps, minimum: minStep } = block.steps;
+  const { offsets: deviations, minimum: minDeviation } = block.deviations;
+  const { offsets: delays, minimum: minDelay } = block.delays;
+  const { interval } = block;
+  let { seq: slot, sent: time } = block;
+  for (let i = 0, rows = steps.length; i < rows; i++) {
+    const step = minStep + steps[i]!;
+    slot += step;
+    time += minDeviation + deviations[i]! + interval * step;
+    seq[firstRow + i] = slot;
+    sentAt[firstRow + i] = time / 1000;
+    at[firstRow + i] = (time + minDelay + delays[i]!) / 1000;
   }
 }
 

@@ -6,6 +6,7 @@ import { closeSync, existsSync, openSync, readSync, renameSync, rmSync, writeSyn
 import { isDeepStrictEqual } from 'node:util';
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { type EarlyStop, type Link, linkName, type Ms } from '../base/model.ts';
+import { roundWithoutBranch } from '../base/stats/rounding.ts';
 import { FlatlineError, writeFailedError } from '../base/util/errors.ts';
 import {
   decodeSectionHeader,
@@ -630,7 +631,7 @@ function transposeToColumns(rows: readonly number[], width: number): Float64Arra
 }
 
 function toMicros(ms: Ms): number {
-  return Math.round(1000 * ms);
+  return roundWithoutBranch(1000 * ms);
 }
 
 /** Creates a trace file. With `force`, an existing file stays intact until the new one is complete. */

@@ -47,7 +47,8 @@ test.each([
 
 test('takes a quarter of the memory', () => {
   const { blocks } = toReplayableLife(life(COUNT), 0, true).heartbeats.packed!;
-  expect(blocks.reduce((sum, { bytes }) => sum + bytes.length, 0)).toBeLessThan((20 * COUNT) / 3);
+  const columns = blocks.flatMap(({ steps, deviations, delays }) => [steps, deviations, delays]);
+  expect(columns.reduce((sum, { offsets }) => sum + offsets.byteLength, 0)).toBeLessThan((20 * COUNT) / 3);
 });
 
 test('finds heartbeats by time, and shows each part with the row after it', () => {
