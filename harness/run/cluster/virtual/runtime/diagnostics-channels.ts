@@ -8,8 +8,14 @@ const METHOD_PAIRS = [
   { attach: 'bindStore', detach: 'unbindStore' },
 ] as const;
 
-/** The channels on which flatline itself watches the sockets of a program. */
-const SOCKET_CHANNELS = [channel('net.client.socket'), channel('net.server.socket')];
+/** The channels on which flatline itself watches the sockets and requests of a program. */
+const WATCHED_CHANNELS = [
+  'net.client.socket',
+  'net.server.socket',
+  'tracing:net.server.listen:asyncEnd',
+  'http.client.request.start',
+  'undici:client:sendHeaders',
+].map((name) => channel(name));
 
 type MethodPair = (typeof METHOD_PAIRS)[number];
 type AnyChannel = Record<MethodPair[keyof MethodPair], (...args: unknown[]) => unknown>;
@@ -61,7 +67,7 @@ function recordAttachments(prototype: object, methods: MethodPair): void {
 
 export function installDiagnosticsChannels(): void {
   // A channel that lost its last subscriber after each turn would change its prototype twice, which is slow.
-  for (const watched of SOCKET_CHANNELS) watched.subscribe(() => undefined);
+  for (const watched of WATCHED_CHANNELS) watched.subscribe(() => undefined);
   const prototype = findActivePrototype();
   for (const methods of METHOD_PAIRS) recordAttachments(prototype, methods);
   addContextSwitch({
