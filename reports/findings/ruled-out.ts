@@ -2,7 +2,7 @@
 
 import type { RuledOutConfigurations } from '../../harness/base/result/findings.ts';
 import { sumBy } from '../../harness/base/stats/arrays.ts';
-import { formatNamesOrCount } from '../failed-check.ts';
+import { describeCheckViolation, formatNamesOrCount } from '../failed-check.ts';
 import { nameTimedFailure } from '../timed-failure.ts';
 import type { FindingGroup } from './statement.ts';
 
@@ -13,16 +13,12 @@ interface Reason {
 
 export function listReasonPhrases(group: FindingGroup): Readonly<Record<Reason['why'], string>> {
   const { many } = nameTimedFailure(group);
-  const violated = group.scenarios.flatMap(({ checks }) =>
-    checks.filter(({ verdict }) => verdict === 'fail'),
-  );
-  const hasOnlyWarnings = violated.length > 0 && violated.every(({ level }) => level === 'warn');
   return {
     'false positives': 'had more false positives',
     slower: `detected ${many} later`,
     'missed crashes': `missed ${many}`,
     'not measured': 'had no measurable detection time (add trials)',
-    'failed a check': hasOnlyWarnings ? 'got a warning from a check' : 'failed a check',
+    'failed a check': describeCheckViolation(group.scenarios.flatMap(({ checks }) => checks)),
     'persistent suspicion': 'kept live peers suspected',
     'breaks on a milder network': 'exceeded the budget on a milder network',
     'on a cliff': 'proved too sensitive to a small change in the timeout',

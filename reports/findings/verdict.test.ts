@@ -5,7 +5,9 @@ import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { renderReportFiles } from '../../harness/dev/testing/reports.ts';
 import { buildTimeoutRun } from '../../harness/dev/testing/timeout-run.ts';
 import { deriveFindings } from '../../harness/judge/scoring/findings.ts';
+import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
 import { decideExitCode } from '../../harness/run/exit-code.ts';
+import { buildTradeoffData } from '../charts/tradeoff/data.ts';
 import { describeFindings, formatRunHeadline } from '../findings.ts';
 import { buildRunReport } from '../sections/run.ts';
 
@@ -123,6 +125,15 @@ test.each([
     );
   },
 );
+
+test.each([
+  ['warn', 'got a warning from a check'],
+  ['fail', 'failed a check'],
+] as const)('the chart says of a check with the level %s that the point %s', (level, reason) => {
+  const checks = [check({ verdict: 'fail', level, row: SCENARIO.rows[0].label })];
+  const [group] = groupScenarios(runOf([{ checks }]).scenarios);
+  expect(buildTradeoffData(group, [1]).points.map(({ flaw }) => flaw)).toEqual([reason, undefined]);
+});
 
 describe('two link-minutes', () => {
   const hours = 2 / 60;

@@ -23,6 +23,7 @@ import {
 import { isConnectionSweep } from '../../../harness/judge/scoring/real-systems/silent-failures.ts';
 import {
   type ConfigurationSummary,
+  getRowChecks,
   groupScenarios,
   hasPersistentSuspicion,
   type ScenarioGroup,
@@ -31,6 +32,7 @@ import {
   findFastestWithinBudget,
   isRunTooShortToChoose,
 } from '../../../harness/judge/scoring/within-budget.ts';
+import { describeCheckViolation } from '../../failed-check.ts';
 import { chooseHeadlineTraffic } from '../../headline-traffic.ts';
 import {
   convertHourlyEstimate,
@@ -212,7 +214,7 @@ export function summarizePointFlaws({ points }: TradeoffData, { many }: FailureN
 
 function describeFlaw(configuration: ConfigurationSummary): string | undefined {
   const { flaw, unnoticed, isComparable, crashes, observedTime } = configuration;
-  if (flaw === 'failed a check') return flaw;
+  if (flaw === 'failed a check') return describeCheckViolation(configuration.rows.flatMap(getRowChecks));
   if (hasPersistentSuspicion(configuration)) return 'kept a peer suspected';
   const scenarios = configuration.rows.map(({ scenario }) => scenario);
   const { one, many } = nameTimedFailure({ scenarios });
