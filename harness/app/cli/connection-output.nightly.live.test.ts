@@ -30,5 +30,5 @@ export function client(context, options) {
   const idle = 'warmup: 500ms\nduration: 8s\nthresholds: { false_positives: <= 0 }';
   const { exitCode, report } = await reportScenario('live', idle, SYSTEM, source);
   expect(exitCode).toBe(0);
-  expect(report).toContain('WARNING  1 trial had to be repeated, because timers were');
+  expect(report).toContain('WARNING 1 trial had to be repeated, because timers were');
 });

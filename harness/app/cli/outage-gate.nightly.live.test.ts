@@ -234,7 +234,9 @@ describe.concurrent.each(PAIRS)('a cluster that $name', ({ broken, reason, keeps
 describe.concurrent('other subjects and limits', () => {
   test('an ingress that only redirects is not broken, and the error names the target without its query', async () => {
     const { exitCode, output, summary, faults } = await measure({ answer: () => 308 });
-    expect({ exitCode, summary, faults }).toEqual({ exitCode: 3, summary: '', faults: 0 });
+    expect({ exitCode, faults }).toEqual({ exitCode: 3, faults: 0 });
+    expect(summary).toContain('308 Permanent Redirect');
+    expect(summary).not.toMatch(/Passed|login\?/);
     expect(output).toMatch(/308 Permanent Redirect to http:\/\/127\.0\.0\.1:\d+\/login /);
   });
 
@@ -307,7 +309,9 @@ describe.concurrent('other subjects and limits', () => {
       { ...subject, flags: ['--limit', '4s'] },
       limits,
     );
-    expect({ exitCode, summary, faults }, output).toEqual({ exitCode: 3, summary: '', faults: 0 });
+    expect({ exitCode, faults }, output).toEqual({ exitCode: 3, faults: 0 });
+    expect(summary).toContain('no fault was injected');
+    expect(summary).not.toContain('Passed');
     expect(output).toContain('no fault was injected');
     expect(output).toContain('flag --read');
   });

@@ -25,6 +25,7 @@ describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''
       system: small,
       step: 100,
       upTo: 800,
+      interval: 100,
       trials: 1,
       trying: () => undefined,
       out,
