@@ -1,5 +1,5 @@
 /**
- * Keeps large traces small in memory. Heartbeats are stored in packed blocks, which take a quarter of the
+ * Keeps large traces small in memory. Heartbeats are stored in packed blocks, which take under half of the
  * memory of plain columns. Callers unpack one observation at a time, and a replay unpacks only a window of
  * blocks.
  */
@@ -59,8 +59,8 @@ export function allocateHeartbeatColumns(count: number): HeartbeatColumns {
 /** Packs heartbeats into blocks incrementally. */
 export class HeartbeatPacker {
   /**
-   * False if packing has rounded a time to whole microseconds. Times read from a trace file never need
-   * rounding.
+   * False if a time was not a whole number of microseconds, and so has changed. That never happens to times
+   * from a trace file.
    */
   isExact = true;
   readonly #blocks: Block[] = [];
@@ -121,6 +121,7 @@ export class HeartbeatPacker {
       const sent = roundWithoutBranch(1000 * sentAt[i]!);
       const arrival = roundWithoutBranch(1000 * at[i]!);
       if (sent / 1000 !== sentAt[i]! || arrival / 1000 !== at[i]!) this.isExact = false;
+      if (!Number.isFinite(arrival - sent)) this.isExact = false;
       steps[i] = seq[i]! - slot;
       deviations[i] = sent - time - interval * steps[i]!;
       delays[i] = arrival - sent;

@@ -36,6 +36,7 @@ const whole = (placedLife: ReplayableSenderLife) =>
 test.each([
   ['packed', life(COUNT)],
   ['few', life(10)],
+  ['with infinite times', life(2000, (ms) => (ms > 100_000 ? Infinity : Math.round(ms)))],
   ['with fractions of microseconds', life(20_000, (ms) => ms)],
 ])('keeps every digit: %s', (_, given) => {
   const packed = toReplayableLife(given, 0, true);

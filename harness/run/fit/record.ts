@@ -16,7 +16,7 @@ import type { FitPool } from './pool.ts';
 import { BLOCKS_PER_SCENARIO, type RecordedTuningTrial } from './record-trials.ts';
 import type { TuningTrials } from './tuning-plan.ts';
 
-/** From this many heartbeats on, they are packed into a quarter of the memory, which slows each replay. */
+/** From this many heartbeats on, they are packed into under half of the memory, which slows each replay. */
 const MIN_HEARTBEATS_TO_PACK = 25_000_000;
 /** Short trials share a task, because each message to a thread has a cost. */
 const HEARTBEATS_PER_TASK = 200_000;
