@@ -12,7 +12,6 @@ const METHOD_PAIRS = [
 const WATCHED_CHANNELS = [
   'net.client.socket',
   'net.server.socket',
-  'tracing:net.server.listen:asyncEnd',
   'http.client.request.start',
   'undici:client:sendHeaders',
 ].map((name) => channel(name));
