@@ -1,11 +1,11 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { toPlannedTrials } from '../../../base/model.ts';
 import { silentProgress } from '../../../base/progress.ts';
 import { planTestTrials } from '../../../dev/testing/scenarios.ts';
 import { resolveCandidates } from '../../../judge/candidates/resolve.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { runSimulatedTrials } from './run-trials.ts';
-import { TASKS_PER_THREAD } from './threads.ts';
+import { acquireThreadPool, TASKS_PER_THREAD } from './threads.ts';
 
 /** Simulates 60 trials of ten minutes each. */
 function run(
@@ -35,6 +35,29 @@ test.each([1, 3])('ends all work if a trial cannot be recorded, with %d threads'
   await new Promise((resolve) => setImmediate(resolve));
   expect(recorded).toBe(before);
   expect(recorded).toBeLessThan(60);
+});
+
+test('a long simulation has a worker thread for each job', async () => {
+  const { plans } = planTestTrials({ phases: [{ name: 'a', for: '1h' }], trials: 200 });
+  const stop = new AbortController();
+  const record = (): [] => {
+    stop.abort();
+    return [];
+  };
+  // An earlier test of the CLI may have prestarted a pool.
+  await acquireThreadPool(1).destroy();
+  let threads = 0;
+  const countThread = () => threads++;
+  process.on('worker', countThread);
+  onTestFinished(() => void process.off('worker', countThread));
+  await runSimulatedTrials({
+    scenarios: [{ id: 'a', title: 'a', ...toPlannedTrials(plans), candidates: [], again: '', record }],
+    jobs: 2,
+    stop: stop.signal,
+    progress: silentProgress,
+    begin: () => undefined,
+  });
+  expect(threads).toBe(2);
 });
 
 test('runs nothing if it was stopped before', async () => {

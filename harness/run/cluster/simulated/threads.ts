@@ -22,7 +22,7 @@ let prestartedPool: ThreadPool | undefined;
 
 /**
  * Starts a worker thread early, so that it loads the simulator while the run is still being planned.
- * @param jobs The maximum number of threads, including the main thread.
+ * The pool leaves a core to the main thread. A long simulation replaces it with a larger one.
  */
 export function prestartThreadPool(jobs: number = availableParallelism()): void {
   if (jobs > 1) prestartedPool ??= createThreadPool(1, jobs - 1);
