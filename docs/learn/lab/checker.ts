@@ -133,7 +133,7 @@ async function scoreTrials(
     sentences: [
       ...(first!.more && !first!.check ? [first!.more] : []),
       ...others.flatMap(statementToSentences),
-      ...buildReliabilityNotes(result).map((note) => `Warning: ${note}`),
+      ...buildReliabilityNotes(result).map((note) => `WARNING ${note}`),
     ],
   };
 }
