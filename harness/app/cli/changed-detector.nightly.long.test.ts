@@ -109,7 +109,7 @@ describe('explain', () => {
     const { counts, mismatches } = await explainJson(cwd, 'latest');
     expect(mismatches).toMatchObject([{ stored: { falsePositives: 30 }, replayed: counts }]);
     expect((await flatline(cwd, 'explain', 'latest')).text).toMatch(
-      /^WARNING {2}this replay differs .* had 30 false positives in the run, .*mine\.ts has probably changed/,
+      /^WARNING this replay differs .* had 30 false positives in the run, .*mine\.ts has probably changed/,
     );
   });
 

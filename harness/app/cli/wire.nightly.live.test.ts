@@ -25,6 +25,16 @@ const HOPS = 2;
  */
 const SCRIPT = `ip link set lo mtu ${MTU} gso_max_segs 1 up && { "$@" >&2; cat /proc/net/dev; }`;
 
+const API_CLIENT = new URL('../../run/cluster/live/toxiproxy/client.ts', import.meta.url);
+/** flatline polls Toxiproxy's version to notice stalls. This preload keeps those requests out of the count. */
+const WITHOUT_POLLING = `
+  import { ToxiproxyApiClient } from '${API_CLIENT}';
+  const { version } = ToxiproxyApiClient.prototype;
+  ToxiproxyApiClient.prototype.version = async function () {
+    this.knownVersion ??= await version.call(this);
+    return this.knownVersion;
+  };`;
+
 const inNamespace = (command: readonly string[], cwd = '.') =>
   execa('unshare', ['--map-root-user', '--net', 'sh', '-c', SCRIPT, 'sh', ...command], {
     cwd,
@@ -48,7 +58,9 @@ async function liveRun(transport: Transport, bytes: number, duration: string) {
   writeFileSync(join(cwd, 'quiet.yaml'), JSON.stringify(scenario));
   const bin = fileURLToPath(new URL('bin.ts', import.meta.url));
   const args = ['run', './quiet.yaml', '-d', 'fixed:timeout=1s', '-o', 'out', ...JSON_REPORTER_ONLY_FLAGS];
-  const kernel = await kernelBytes([process.execPath, '--conditions=flatline-source', bin, ...args], cwd);
+  writeFileSync(join(cwd, 'preload.mjs'), WITHOUT_POLLING);
+  const nodeOptions = ['--conditions=flatline-source', `--import=${join(cwd, 'preload.mjs')}`];
+  const kernel = await kernelBytes([process.execPath, ...nodeOptions, bin, ...args], cwd);
   const { figures, metrics } = readLatestResult(cwd).scenarios[0]!.rows[0]!;
   const { wireBytes, seconds } = figures.traffic!;
   // Each sender has one link, so the traffic per node equals the traffic per link.
