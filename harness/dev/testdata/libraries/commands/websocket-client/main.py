@@ -10,6 +10,9 @@ import websocket
 
 host, port = sys.argv[1:3]
 interval, timeout = (int(text) / 1000 for text in sys.argv[3:5])
+# In 1.4.2, a ping between two attempts to connect ends the ping thread. With a delay shorter than the
+# interval, the bug would show only at some phases of the pings.
+reconnect_delay = 1.25 * interval
 is_up = threading.Event()
 is_stopping = threading.Event()
 
@@ -44,7 +47,7 @@ def forward_stdin():
 def stay_connected():
     # Despite `reconnect`, this call returns when the server sends a close frame.
     while not is_stopping.wait(0.2):
-        app.run_forever(ping_interval=interval, ping_timeout=timeout, reconnect=0.2)
+        app.run_forever(ping_interval=interval, ping_timeout=timeout, reconnect=reconnect_delay)
 
 
 log = logging.getLogger("websocket")
