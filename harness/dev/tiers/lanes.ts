@@ -5,6 +5,8 @@
 import { constants, getPriority, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { listDescendants, readProcessStatus } from '../../base/platform/proc.ts';
+import { signalProcesses } from '../../base/platform/process-tree.ts';
 import { packageRoot } from '../../base/util/host.ts';
 
 /**
@@ -78,10 +80,28 @@ async function runVitestProjects(
   // Through a pipe, Vitest does not redraw its progress over the lines of the other lane.
   vitest.stdout.pipe(process.stdout, { end: false });
   vitest.stderr.pipe(process.stderr, { end: false });
+  const { pid } = vitest;
+  if (pid === undefined) return !(await vitest).failed;
   // The workers, and the processes that they start, inherit the priority.
-  if (vitest.pid !== undefined)
-    setPriority(vitest.pid, Math.min(getPriority() + niceness, constants.priority.PRIORITY_LOW));
-  return !(await vitest).failed;
+  setPriority(pid, Math.min(getPriority() + niceness, constants.priority.PRIORITY_LOW));
+  const onStop = (): void => terminateDescendantsInGroup(pid);
+  stop.addEventListener('abort', onStop);
+  const { failed } = await vitest;
+  stop.removeEventListener('abort', onStop);
+  return !failed;
+}
+
+/**
+ * Ends the descendants that Ctrl-C would reach, because Vitest does not end what its tests have started. This
+ * needs Linux. The `killDescendants` option of execa would give each lane its own session, and Linux may share
+ * the CPU equally among sessions, whatever their priority.
+ */
+function terminateDescendantsInGroup(ancestor: number): void {
+  const ownGroup = readProcessStatus(process.pid)?.group;
+  const members = listDescendants(ancestor)
+    .flatMap((pid) => readProcessStatus(pid) ?? [])
+    .filter(({ group }) => group === ownGroup);
+  signalProcesses(members, 'SIGTERM');
 }
 
 async function matchesNoFile(args: readonly string[]): Promise<boolean> {

@@ -3,10 +3,12 @@ import { existsSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
+import { hasProcFiles } from '../../base/platform/proc.ts';
 import { packageRoot } from '../../base/util/host.ts';
+import { findSurvivingProcesses } from '../testing/processes.ts';
 import { createTestFolder, writeTestFiles } from '../testing/projects.ts';
 import { listChangedFiles, readRepositoryScripts } from './changes.ts';
-import { LONG_LANES, NIGHTLY_LANES, QUICK_LANES } from './lanes.ts';
+import { LONG_LANES, NIGHTLY_LANES, QUICK_LANES, runLanes } from './lanes.ts';
 import { toRepositoryPath } from './results.ts';
 
 const root = packageRoot();
@@ -53,6 +55,33 @@ test('the results count a failed test, a failed hook and a file that does not lo
     { passed: 0, failures: [{ name: 'suite' }] },
     { passed: 0, failures: [{ name: '', message: expect.stringContaining('cannot load') }] },
   ]);
+});
+
+test.skipIf(!hasProcFiles())('stopping a tier ends a busy worker and its child process', async () => {
+  const cwd = createTestFolder();
+  const startedFile = join(cwd, 'started.json');
+  symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'));
+  writeTestFiles(cwd, {
+    'vitest.config.mjs': "export default { test: { name: 'busy' } };",
+    'a.test.js': `import { spawn } from 'node:child_process';
+      import { writeFileSync } from 'node:fs';
+      const child = spawn(process.execPath, ['-e', 'setTimeout(() => {}, 60_000)']);
+      const started = [{ pid: process.pid, command: 'worker' }, { pid: child.pid, command: 'child' }];
+      writeFileSync(${JSON.stringify(startedFile)}, JSON.stringify(started));
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60_000);`,
+  });
+  const readStarted = () => JSON.parse(readFileSync(startedFile, 'utf8'));
+  const controller = new AbortController();
+  const hasPassed = runLanes(
+    { exclusive: ['busy'], realTime: [], compute: [] },
+    { args: [`--root=${cwd}`], stop: controller.signal },
+  );
+  await expect.poll(readStarted).toHaveLength(2);
+
+  controller.abort();
+
+  expect(await findSurvivingProcesses(readStarted(), 15_000)).toEqual([]);
+  expect(await hasPassed).toBe(false);
 });
 
 test('changes include edited, renamed and untracked files, and an unknown commit is an error', async () => {
