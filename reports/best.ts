@@ -161,7 +161,10 @@ export function formatAllCrashesPhrase(count: number, { one, many }: FailureNoun
   return count === 2 ? `both ${many}` : `all ${count.toLocaleString('en')} ${many}`;
 }
 
-/** A fitted configuration is named after its detector alone, which says too little if it is the only one. */
+/**
+ * Returns the label of a fitted configuration, which includes its values, and otherwise `name`. The name of a
+ * fitted configuration is only that of its detector.
+ */
 export function nameWithFittedSetting(label: string, name: string, { scenarios }: FindingGroup): string {
   return scenarios[0]?.fit ? label : name;
 }

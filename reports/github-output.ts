@@ -23,7 +23,9 @@ export interface SourceLocation {
   readonly col?: string;
 }
 
-/** Returns the output of a reporter: the annotations for standard output, and the report as the job summary. */
+/**
+ * Returns the output of a reporter: the annotations for standard output, and the report as the job summary.
+ */
 export function renderGitHubOutput(
   report: Report,
   annotations: readonly Annotation[],

@@ -1,4 +1,4 @@
-/** Words the doubt about a cluster that was judged as a hub with agents, only because its logs look like one. */
+/** Words the warning that a cluster was judged as a hub with agents only because its logs look like one. */
 import type { ScenarioResult } from '../harness/base/result.ts';
 import { formatList } from '../harness/base/util/text.ts';
 

@@ -68,7 +68,7 @@ export interface TextBlock {
   readonly tone?: DisplayedVerdict | 'aside';
   /** Marks a detail, which the terminal shows only with `--verbose`. */
   readonly more?: true;
-  /** Marks a line that stands for details, and is left out wherever they are shown. */
+  /** Marks a line that summarises details. Reports that show the details leave it out. */
   readonly isDigest?: true;
 }
 
@@ -337,7 +337,7 @@ export function compactTable(table: TableBlock, fits: (table: TableBlock) => boo
   }
 }
 
-/** Labels a warning that belongs to no check like one that does. */
+/** Gives a warning without a check the same `WARNING` label as the warning of a check. */
 export function createWarningBlock(text: string): TextBlock {
   return createTextBlock(`WARNING  ${text}`, 'warning');
 }

@@ -54,8 +54,8 @@ export function formatMessageRate(messagesPerSecond: number): string {
 }
 
 /**
- * Formats the CPU time per heartbeat that a run measured, as `under 10 µs` or `10 µs to 100 µs`. The measurement
- * is brief, and only its order of magnitude repeats.
+ * Formats the CPU time per heartbeat that a run measured, as `under 10 µs` or `10 µs to 100 µs`. The
+ * measurement is brief, and only its order of magnitude repeats.
  */
 export function formatCpuTime(nanoseconds: number): string {
   const format = (time: number): string =>

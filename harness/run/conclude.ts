@@ -1,18 +1,24 @@
 /**
- * Turns scores into final verdicts. Every result comes through here, whether its run was whole, stopped early,
- * merged or recovered.
+ * Turns scores into final verdicts. Every result comes through here, whether its run was whole, stopped
+ * early, merged or recovered.
  */
 import type { ScenarioResult } from '../base/result.ts';
 import { redirectHints, voidDependentPasses } from '../judge/scoring/real-systems/prerequisites.ts';
 import { acceptKnownFailures } from './known-failures.ts';
 
-/** Lowers the failed checks whose causes the user has listed. A run replays trials, and a merge asks its parts. */
+/**
+ * Turns failed checks into warnings if their causes are listed as known failures. A run finds the causes by
+ * replaying trials, and a merge takes them from the results that it merges.
+ */
 export type KnownCauseJudge = (scored: ScenarioResult) => ScenarioResult | Promise<ScenarioResult>;
 
-/** For scenarios whose trials cannot show a cause, such as those of detectors. */
+/** The judge for scenarios whose trials cannot show a cause, such as those of detectors. */
 export const acceptNoCause: KnownCauseJudge = (scored) => scored;
 
-/** Gives one scenario its verdicts. Causes come first, because they are sought only for checks that still fail. */
+/**
+ * Applies the known failures to one scenario. Entries that name a cause are applied first, because causes are
+ * sought only for checks that still fail.
+ */
 export async function concludeScenario(
   scored: ScenarioResult,
   knownFailures: readonly string[] | undefined,
@@ -21,7 +27,7 @@ export async function concludeScenario(
   return acceptKnownFailures([await acceptKnownCauses(scored)], knownFailures)[0]!;
 }
 
-/** Applies what concluded scenarios mean for those that build on them. */
+/** Replaces the hints and voids the passes of scenarios whose prerequisites have failed. */
 export function concludeAcrossScenarios(concluded: readonly ScenarioResult[]): ScenarioResult[] {
   return voidDependentPasses(redirectHints(concluded));
 }

@@ -78,7 +78,7 @@ export async function recoverRun(
     state: running || hasAllResults(manifest, scores.scenarios) ? 'complete' : 'interrupted',
   } as const;
   const { knownFailures = [], inconclusive } = manifest;
-  // A run that is still in progress is read again and again, and replays its failures itself.
+  // Skip the causes of a run in progress: it is read repeatedly, and its own process replays its failures.
   const withCauses = manifest.scenarios.filter(
     ({ id }) => !running && listKnownCauses(knownFailures, id).length > 0,
   );

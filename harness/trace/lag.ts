@@ -10,8 +10,8 @@ export function lagCheckPeriod(interval: Ms): Ms {
 }
 
 /**
- * Returns the event-loop lag above which a process counts as lagging. Lag beyond a tenth of the heartbeat interval
- * could be mistaken for the detector's behaviour.
+ * Returns the event-loop lag above which a process counts as lagging. Lag beyond a tenth of the heartbeat
+ * interval could be mistaken for the detector's behaviour.
  */
 export function lagThreshold(interval: Ms): Ms {
   return Math.max(2, 0.1 * interval);

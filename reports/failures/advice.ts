@@ -1,4 +1,6 @@
-/** Tells the warnings that a terminal only lists in its closing line of advice. */
+/**
+ * Decides which warnings are only advice. Without `--verbose`, a terminal names their scenarios in one line.
+ */
 
 import type { Defect } from '../../harness/base/result/defects.ts';
 import type { Failure, Symptom } from '../../harness/base/result/failure.ts';
@@ -6,14 +8,14 @@ import type { Result } from '../../harness/base/result.ts';
 import { createTextBlock, type ReportBlock } from '../model.ts';
 import { listFailuresOfScenario } from './explained.ts';
 
-/** A client that stays down is more than advice, and so is the violation of any other rule. */
+/** The symptoms that can count as advice. Any other, such as a client that stays down, is shown in full. */
 const ADVISED_SYMPTOMS: readonly (Symptom['kind'] | Defect)[] = [
   'false-positive',
   'missed-detection',
   'isolated-leader',
 ];
 
-/** A cause that an ordinary scenario shows too is shown in full. */
+/** Whether a failure is only advice. It is not if it also occurs in a scenario without `isAdvice`. */
 export function isAdvice(
   { scenarios }: Pick<Result, 'scenarios'>,
   { level, symptom, checks }: Failure,

@@ -17,8 +17,8 @@ import { findConfigurationName, listReasonPhrases } from './ruled-out.ts';
 import type { FindingGroup } from './statement.ts';
 
 /**
- * Compares the first winner with a fixed timeout, or else with the next detector. Among settings of one
- * detector, a slower one is no news, so the sentence says why the next faster one lost.
+ * Compares the first winner with a slower rival: a fixed timeout, or else the next detector. If no other
+ * detector is such a rival, the sentence prefers to say why the next faster configuration lost.
  */
 export function describeAdvantage(winnerLabels: readonly string[], group: FindingGroup): string | undefined {
   const winner = group.configurations.find(({ label }) => label === winnerLabels[0]);
@@ -93,7 +93,7 @@ function formatExcess(ratio: number, comparative: string, adjective: string): st
 
 /**
  * Names the scenario of the whole run in which a winner exceeds the budget most, with 95% confidence. A
- * scenario with a looser budget is held to its own, and one that is harsher on purpose to none.
+ * scenario with a looser budget is judged by that budget. Scenarios that are harsher on purpose are left out.
  */
 export function describeBudgetBreach(
   winnerLabels: readonly string[],
@@ -118,7 +118,10 @@ export function describeBudgetBreach(
   return `${findConfigurationName(group, label)} exceeds the budget in ${place} (${getReportedOrigin(scenario)}), with ${formatFalsePositiveRate(rate, rateUnit)} false positives per link-${rateUnit}.`;
 }
 
-/** A threshold on false positives replaces the budget, unless it has failed too. */
+/**
+ * Whether a row is proven to exceed the budget. A threshold on false positives replaces the budget, unless
+ * that threshold has failed.
+ */
 function isProvenOver(scored: RowInScenario, budget: number): boolean {
   const hasFailed = getRowChecks(scored).some(
     (check) => isFalsePositiveCheck(check) && check.verdict === 'fail',

@@ -121,7 +121,9 @@ export function describeNothingToCompare(
   }
 }
 
-/** Returns a clause with the reasons that ruled out a group's configurations, or nothing if they are unknown. */
+/**
+ * Returns a clause with the reasons that ruled out a group's configurations, or nothing if they are unknown.
+ */
 function describeFlaws(group: FindingGroup): string {
   const phrases = listReasonPhrases(group);
   const incomplete = findIncompleteConfigurations(group);

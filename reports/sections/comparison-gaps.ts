@@ -31,7 +31,10 @@ export function describeUncomparedPart(part: UncomparedPart, { b }: CompareResul
   }
 }
 
-/** `--update-baseline` keeps the scenarios that a run lacks, so only a new file is rid of them. */
+/**
+ * Says what to do about the parts that were not compared. If a scenario is missing, the baseline must be
+ * deleted first, because `--update-baseline` keeps the scenarios that a run lacks.
+ */
 export function adviseOnUncomparedParts(parts: readonly UncomparedPart[], { a }: CompareResult): string {
   const has = (kind: UncomparedPart['kind']): boolean => parts.some((part) => part.kind === kind);
   const save = has('scenario') ? 'delete the baseline and save it again' : 'save the baseline again';

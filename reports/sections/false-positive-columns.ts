@@ -57,7 +57,9 @@ function buildRateCell(configuration: ConfigurationSummary): TableCell {
   return { text, mark: BUDGET_MARKS[problem], verdict: problem === 'over' ? 'fail' : undefined };
 }
 
-/** Only a fit promises the budget, so a rate that is still open is marked only there. */
+/**
+ * Returns how to mark a rate. Only a fit promises to meet the budget, so only its rates can be `not proven`.
+ */
 function findBudgetProblem(configuration: ConfigurationSummary): keyof typeof BUDGET_MARKS | undefined {
   if (!configuration.rows[0]!.scenario.fit) return meetsBudget(configuration) === false ? 'over' : undefined;
   const isMet = provesFittedBudget(configuration);

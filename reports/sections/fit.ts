@@ -81,7 +81,9 @@ interface ComparedPart {
   readonly rows: readonly Row[];
 }
 
-/** With one scenario, the ranked table says it all. */
+/**
+ * Shows which fitted detectors lead in each scenario. With one scenario, the ranked table already shows that.
+ */
 export function buildLeaderTables(group: ScenarioGroup, { pooled }: Pick<Result, 'pooled'>): TableBlock[] {
   if (!isFitted(group) || group.scenarios.length < 2) return [];
   const contenders = findEligibleConfigurations(group).filter(

@@ -114,7 +114,10 @@ export function defineDetectorCostColumns(
   ];
 }
 
-/** Explains the empty cells of those columns. A protocol or a system need not have a detector at all. */
+/**
+ * Explains the empty cells in the columns for memory and CPU time. Protocols and systems are left out,
+ * because they need not have a detector.
+ */
 export function describeMissingCosts(
   shown: readonly ConfigurationSummary[],
   measured: MeasuredOverhead | undefined,

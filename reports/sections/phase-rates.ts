@@ -1,4 +1,6 @@
-/** Shows the false-positive rate of each phase, where the rate of the whole scenario hides a large difference. */
+/**
+ * Shows the false-positive rate of each phase, where the rate of the whole scenario hides a large difference.
+ */
 import type { Row } from '../../harness/base/result/row.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import type { ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
@@ -6,7 +8,10 @@ import type { ReportBlock } from '../model.ts';
 import { formatRateWithConfidenceInterval } from '../quantities.ts';
 import { selectConfigurationsForTable } from './table-selection.ts';
 
-/** Phases differ much if their CIs are apart, and their rates by this factor. A judgement call. */
+/**
+ * Phases are listed if one's rate is at least this multiple of another's upper confidence bound, and their
+ * CIs do not overlap. A judgement call.
+ */
 const MIN_RATE_RATIO = 3;
 /** A scenario with more phases than this gets only its best and its worst. */
 const MAX_LISTED_PHASES = 4;
@@ -46,7 +51,7 @@ function selectDifferingPhases({ phases }: Row): PhaseRate[] {
     : rates;
 }
 
-/** The lower rate counts with its upper bound, which is high if its phase is brief. */
+/** Compares `rate` with the upper bound of `other`, so that a brief phase does not look calm by chance. */
 function isFarAbove(rate: Estimate, other: Estimate): boolean {
   const upperBound = other.high ?? Number.POSITIVE_INFINITY;
   return (rate.low ?? 0) > upperBound && rate.value! >= MIN_RATE_RATIO * upperBound;

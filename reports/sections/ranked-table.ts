@@ -170,7 +170,9 @@ function buildNameCell(configuration: ConfigurationSummary): TableCell {
   };
 }
 
-/** Returns the values that a name leaves out: those that were fitted, or the defaults of a built-in detector. */
+/**
+ * Returns the values that a name leaves out: those that were fitted, or the defaults of a built-in detector.
+ */
 function findUnnamedSetting({ label, detector, rows }: ConfigurationSummary): string | undefined {
   const { row, scenario } = rows[0]!;
   const fitted = findFittedSetting(scenario, label);

@@ -17,7 +17,9 @@ const REMEDY = 'to measure false positives, use a scenario with a shorter `rewar
 export interface RewarmTimes {
   /** The time in scored phases in which both the peer and its observer were up. */
   readonly uptime: Ms;
-  /** The part of `uptime` in which false positives did not count, because one of them had restarted. */
+  /**
+   * The part of `uptime` in which false positives did not count, because the peer or observer had restarted.
+   */
   readonly rewarming: Ms;
 }
 
@@ -37,7 +39,10 @@ export function warnOfRewarm(rows: readonly RewarmTimes[]): ResultWarning[] {
   return [{ id: 'long-rewarm', message: describeRemovedTime(fraction), advice: REMEDY }];
 }
 
-/** Withholds the pass of a count of false positives that covers almost no time. A rate knows its exposure. */
+/**
+ * Makes a passed threshold on a count of false positives inconclusive if `rewarm` left almost no time scored.
+ * A rate needs no such rule, because its confidence interval already reflects the scored time.
+ */
 export function judgeRewarmedCount(
   threshold: Threshold,
   estimate: ThresholdEstimate,

@@ -62,10 +62,15 @@ export function countWarmupHeartbeats({ warmup, phases, heartbeat }: Scenario): 
   );
 }
 
-/** An initial guess that fades within this share of the time before a crash hardly affects a trial. A judgement call. */
+/**
+ * A detector's initial guess hardly affects a trial if it fades within this share of the time before the
+ * first crash. A judgement call.
+ */
 const SETTLING_SHARE = 0.1;
 
-/** Counts the heartbeats of the warm-up, or of the first tenth of the time before a crash if those are more. */
+/**
+ * Counts the heartbeats of the warm-up, or of the first tenth of the time before a crash if those are more.
+ */
 export function countHeartbeatsToSettleIn(scenario: Scenario, { faultEvents, end }: TrialPlan): number {
   const firstCrash = faultEvents.find(({ effect }) => getCrashedNode(effect) !== undefined)?.from ?? end;
   const early = Math.floor((SETTLING_SHARE * firstCrash) / scenario.heartbeat.interval);

@@ -110,7 +110,10 @@ export function findLateTimerProblems(
   ];
 }
 
-/** Invalid checks make their scenario invalid only if that costs no other configuration or failure its verdict. */
+/**
+ * Returns a reason to make the whole scenario invalid, if every configuration (apart from models) has an
+ * invalid check and no check has failed. In any other case, that would discard a valid verdict.
+ */
 export function findReasonIfAllRowsInvalid(checks: readonly CheckResult[], rows: readonly Row[]): string[] {
   const invalid = checks.filter(({ verdict }) => verdict === 'invalid');
   const isAffected = ({ label, modelOf }: Row): boolean =>

@@ -1,4 +1,7 @@
-/** Completes the checks of old results. Until 0.7.0, only their text said what they limit and who set them. */
+/**
+ * Adds `metric`, `tags` and `shared` to the checks of old results. Until 0.7.0, these were only implied by
+ * the texts in `condition` and `where`.
+ */
 import type { CheckResult } from '../../base/result/checks.ts';
 import type { ScenarioResult } from '../../base/result.ts';
 import { metricAliases } from '../scoring/metrics.ts';

@@ -298,7 +298,7 @@ export function roundToThreeDigits(value: unknown): unknown {
   return typeof value === 'number' ? Number(value.toPrecision(3)) : value;
 }
 
-/** Enough digits for any value that a person writes, and too few for the error in `1.1 * 100`. */
+/** Grid values are rounded to this many digits, which removes floating-point errors, as in `1.1 * 100`. */
 const GRID_DIGITS = 15;
 
 /** Returns a detector's grid with its values as written. */

@@ -17,12 +17,14 @@ export interface TimerFiring {
   readonly node: NodeId;
   readonly at: Ms;
   readonly delay: Ms;
-  /** Equal for the timers that one line has set for the same callers, and that did the same when they fired. */
+  /**
+   * Equal for timers that were set by the same line and callers, and had the same effects when they fired.
+   */
   readonly kind: string;
 }
 
 interface ProgramTimer {
-  /** The line with its callers, so that the timers of a helper stay apart. */
+  /** The line that set the timer, with its callers, which tell apart the timers of a shared helper. */
   readonly line: string;
   readonly delay: Ms;
 }

@@ -1,4 +1,4 @@
-/** Collects the unplanned delays of a live trial from its processes and threads, in the time of the host. */
+/** Collects the unplanned delays of a live trial from its processes and threads, on the host's clock. */
 import type { Ms } from '../../base/model.ts';
 import { MIN_HOST_DELAY_MS } from '../../trace/lag.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
@@ -19,7 +19,7 @@ export class RecentDelays {
   }
 }
 
-/** All delays of one part of a trial. Readings may repeat a delay. */
+/** All delays of one part of a trial. A delay that appears in several readings is kept once. */
 export class DelayLog {
   readonly #part: DelayedPart;
   readonly #byEnd = new Map<Ms, TimeSpan>();

@@ -1,6 +1,6 @@
 /**
- * What all trials that are recorded in directories have in common: progress, errors, repeats, stopping and kept
- * logs. Each kind of cluster schedules and runs its trials itself.
+ * What all trials that are recorded in directories have in common: progress, errors, repeats, stopping and
+ * kept logs. Each kind of cluster schedules and runs its trials itself.
  */
 import type { TrialPlan } from '../../base/model.ts';
 import { describeTrialForProgress } from '../../base/progress.ts';
@@ -34,7 +34,7 @@ interface DrivenTrial {
 /** Resolves to `not-begun` if the trial was skipped or stopped before its time 0. */
 type TrialWork = (trial: DrivenTrial) => Promise<TrialEnd['how'] | 'not-begun'>;
 
-/** How often a trial runs before a busy host makes it invalid. A judgement call. */
+/** The maximum number of attempts at a trial that a busy host disturbs. A judgement call. */
 const MAX_ATTEMPTS = 3;
 
 export class TrialDriver {

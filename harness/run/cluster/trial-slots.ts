@@ -10,11 +10,14 @@ import type { RunTrialsRequest } from './trials.ts';
 
 /** At ten heartbeats per second, this many of flatline's own nodes use about a sixth of a core. */
 const MAX_OWN_NODES_PER_CORE = 16;
-/** The ends of connections mostly sleep, so memory is their limit. A judgement call: this many need about 3 GB. */
+/**
+ * The ends of connections mostly sleep, so memory is their limit. A judgement call: this many need about 3
+ * GB.
+ */
 const MAX_CONNECTION_ENDS = 52;
 /** The nodes of a user's own cluster mostly sleep between heartbeats. A judgement call. */
 const MAX_LIGHT_NODES_PER_CORE = 12;
-/** The memory to reserve for such a node, with its share of the sandbox. A judgement call. */
+/** The memory to reserve for a node of a user's cluster, with its share of the sandbox. A judgement call. */
 const LIGHT_NODE_BYTES = 128 * 2 ** 20;
 
 /** The built-in systems whose trial, with its writers, needs well under half a core. */
@@ -38,7 +41,10 @@ type SlotScenario = Pick<PlannedScenario, 'isTimedForCluster'>;
 type SlotPlan = Pick<TrialPlan, 'nodes' | 'pattern' | 'faultEvents'>;
 type Scenarios = RunTrialsRequest['scenarios'];
 
-/** With `jobs`, a slot is a trial. Otherwise it is a process that mostly sleeps. */
+/**
+ * Limits the trials that run at once. With `jobs`, a slot stands for a trial, and otherwise for a process
+ * that mostly sleeps.
+ */
 export class TrialSlots {
   readonly #subject: LiveSubject;
   readonly #jobs: number | undefined;
@@ -56,7 +62,7 @@ export class TrialSlots {
     const fitting = Math.floor(availableBytes / LIGHT_NODE_BYTES / cores);
     this.#lightNodesPerCore = Math.max(1, Math.min(MAX_LIGHT_NODES_PER_CORE, fitting));
     const limits = {
-      // The timers of flatline's own nodes must be precise, so their trials start together, before any runs.
+      // Trials of flatline's own nodes start together, because a later start would delay the others' timers.
       'own-nodes': { size: cores * MAX_OWN_NODES_PER_CORE, starts: Number.POSITIVE_INFINITY },
       connection: { size: MAX_CONNECTION_ENDS, starts: cores },
       cluster: { size: cores * this.#lightNodesPerCore, starts: jobs ?? cores },
@@ -103,7 +109,8 @@ export class TrialSlots {
   }
 
   /**
-   * Runs a trial when it is its turn. Programs need a core while they start, so only one trial per core does.
+   * Runs a trial when enough slots are free. Programs need a core while they start, so by default only one
+   * trial of a connection or a cluster starts per core at a time.
    * @param run must call `started` when its programs are ready, unless it ends before
    */
   use(scenario: SlotScenario, plan: SlotPlan, run: (started: () => void) => Promise<void>): Promise<void> {

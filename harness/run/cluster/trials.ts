@@ -75,7 +75,9 @@ export interface RunTrialsRequest {
     readonly followUp?: TrialFollowUp | undefined;
     /** A variant that this search finds is recorded in place of its trial. Only simulated programs use it. */
     readonly findFailingVariant?: FailingVariantSearch | undefined;
-    /** Says why a busy host may have changed a verdict of a trial. Set only for live scenarios with checks. */
+    /**
+     * Says why a busy host may have changed a verdict of a trial. Set only for live scenarios with checks.
+     */
     readonly findRepeatReason?: ((trial: RecordedTrial) => string | undefined) | undefined;
     /**
      * Receives each finished trial, in any order, with the result of `followUp` if there is one. Returns the

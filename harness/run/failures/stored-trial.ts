@@ -62,7 +62,7 @@ function withNote(timeline: SequenceTimeline, note: string): SequenceTimeline {
   return { ...timeline, notes: [...timeline.notes, note] };
 }
 
-/** The summaries of earlier versions lack these. */
+/** The kinds of events that the traces of earlier versions lack. */
 const LATER_EVENT_KINDS: readonly TrialEvent['kind'][] = [
   'beat',
   'opening-messages',

@@ -43,7 +43,7 @@ export async function applyFit(
   { changes, outcome, heldOut }: DetectorFit,
 ): Promise<FittedCandidate> {
   const isReference = outcome.kind === 'not fitted' && outcome.reason === 'reference';
-  // The fitted setting of the same detector has its bare name too.
+  // Add `defaults` to a reference, because the fitted setting is also shown under the detector's bare name.
   const writtenLabel =
     isReference && written.label === written.detector ? `${written.label} defaults` : written.label;
   const label = formatConfigurationLabel(writtenLabel, toWrittenParams(changes));

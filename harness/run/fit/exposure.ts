@@ -1,6 +1,7 @@
 /**
- * Decides how many trials tune the detectors, and how many rank them. Both follow from the plan alone, so that
- * every shard and every later run gets the same. The scenarios of a group are scaled alike, and keep their weights.
+ * Decides how many trials tune the detectors, and how many rank them. Both follow from the plan alone, so
+ * that every shard and every later run gets the same. The scenarios of a group are scaled alike, and keep
+ * their weights.
  */
 import { getCrashedNode } from '../../base/effects.ts';
 import type { Ms, PlannedScenario, Threshold, TrialPlan } from '../../base/model.ts';
@@ -16,16 +17,22 @@ import { groupScenariosToFit } from './groups.ts';
 import { findLimitedQuantity, findLimitedSpan } from './thresholds.ts';
 
 /**
- * A budget needs the time in which a setting at its rate would have this many false positives. A setting at a
- * third of the budget then clears the reserve of the search in 19 of 20 fits.
+ * The trials should be so long that a setting exactly at the budget would have this many false positives. A
+ * setting at a third of the budget then clears `RESERVE_HALF_WIDTHS` in 19 of 20 fits.
  */
 const NEEDED_FALSE_POSITIVES = 50;
-/** Tuning ends at this many, also in a longer run. A rate is then known to ±16%, which moves a timeout by 1%. */
+/**
+ * A longer run lengthens tuning only until a setting at the budget would have this many false positives. A
+ * rate is then known to ±16%, which moves a timeout by 1%.
+ */
 const AMPLE_FALSE_POSITIVES = 150;
 /** A high budget needs little time, but the mean detection time still needs crashes. A judgement call. */
 const MIN_TRIALS = 8;
 
-/** The heartbeats up to which a run is lengthened unasked. Together they take about two minutes on two cores. */
+/**
+ * A fit lengthens its tuning and its ranking by itself only up to these numbers of heartbeats. Together they
+ * take about two minutes on two cores.
+ */
 const MAX_UNASKED_TUNING_HEARTBEATS = 90_000_000;
 const MAX_UNASKED_RANKING_HEARTBEATS = 30_000_000;
 /** Tuning keeps its heartbeats in memory. With the held-out trials, this many take about 2 GB. */
@@ -45,7 +52,10 @@ export function countTrialHeartbeats({ links, end, scenario, faultEvents }: Tria
   return (links.length * end) / scenario.heartbeat.interval + overhead;
 }
 
-/** Gives the simulated scenarios of a fit the trials that their budget needs, unless the user set their length. */
+/**
+ * Gives the simulated scenarios of a fit the trials that their budget needs, unless the user set their
+ * length.
+ */
 export async function lengthenRankings(scenarios: readonly PlannedScenario[]): Promise<PlannedScenario[]> {
   const groups = groupScenariosToFit(scenarios);
   const lengthened = new Map<PlannedScenario, PlannedScenario>();
@@ -72,8 +82,10 @@ function mayLengthen({ cluster, fitting, checks }: PlannedScenario): boolean {
 }
 
 /**
- * Tuning is as long as the run, unless the budget needs more or far less.
- * @param groupCount the number of groups that share the limit on unasked work
+ * Returns the number of tuning trials of each scenario: what the budget and the thresholds need, within the
+ * limits on heartbeats. If no scenario may be lengthened, a long run also gets more tuning trials, up to its
+ * own length or `AMPLE_FALSE_POSITIVES`.
+ * @param groupCount the number of groups that share `MAX_UNASKED_TUNING_HEARTBEATS`
  */
 export function countTuningTrials(costs: readonly TuningCost[], groupCount: number): number[] {
   const members = costs.map(({ planned }) => planned);
@@ -86,7 +98,10 @@ export function countTuningTrials(costs: readonly TuningCost[], groupCount: numb
   return members.map((planned) => scaleTrials(planned, factor));
 }
 
-/** A simulation that would decide a budget. A `replay` runs the fitted settings, as tuning cannot be so long. */
+/**
+ * A simulation that is long enough to decide whether a budget is met. If tuning cannot be that long, its kind
+ * is `replay`: it runs the settings that were already fitted.
+ */
 export interface DecidingRun {
   readonly kind: 'fit' | 'replay';
   readonly observe: Ms;
@@ -117,7 +132,9 @@ function scaleTrials({ scenario }: PlannedScenario, factor: number): number {
   return Math.max(1, Math.round(factor * scenario.trials));
 }
 
-/** Returns how many times their planned trials the budget and the thresholds of a group need. */
+/**
+ * Returns the factor by which to multiply a group's trials, so that they decide its budget and thresholds.
+ */
 function computeNeededFactor(members: readonly PlannedScenario[], purpose: 'tuning' | 'ranking'): number {
   const forThresholds = members.flatMap((planned) =>
     planned.checks.thresholds
@@ -132,15 +149,23 @@ function computeNeededFactor(members: readonly PlannedScenario[], purpose: 'tuni
   ]);
 }
 
-/** The mean over the scenarios. */
+/**
+ * Returns how many false positives a setting exactly at the budget would have, averaged over the scenarios.
+ */
 function countFalsePositivesAtBudget(members: readonly PlannedScenario[]): number {
   const linkTime = sumBy(members, (planned) => estimateLinkTime(planned, { from: 0, until: Infinity }));
   return (resolvePlannedBudget(members) * linkTime) / HOUR / members.length;
 }
 
-/** A setting without a false positive in this many runs meets any limit on their count in 49 of 50 others. */
+/**
+ * A threshold on a count of false positives needs at most this many runs' worth of tuning. A setting with no
+ * false positive in that time meets any such threshold in 49 of 50 further runs.
+ */
 const MAX_RUNS_FOR_COUNT_LIMIT = 50;
-/** With twice the fewest crashes that bound a quantile, one late detection does not leave it undecided. */
+/**
+ * A threshold on a quantile gets this multiple of the minimum number of crashes, so that one late detection
+ * does not leave it undecided.
+ */
 const QUANTILE_SAMPLE_FACTOR = 2;
 
 function computeThresholdFactor(planned: PlannedScenario, threshold: Threshold): number {

@@ -51,7 +51,7 @@ interface RecordedGroup extends PlannedGroup {
 
 interface FittedGroup extends PlannedGroup {
   readonly fitted: readonly FittedCandidate[];
-  /** That of the tuning trials, without the variants. */
+  /** The observed time of the tuning trials, without the variants. */
   readonly observedTime: Ms;
 }
 

@@ -19,12 +19,12 @@ const MAX_YOUNG_GENERATION_MB = 48;
 
 export class FitPool {
   readonly #jobs: number;
-  /** Bounds the plans in memory. */
+  /** Limits the recording tasks in progress, and so the number of trial plans in memory. */
   readonly #recordingSlots: Semaphore;
   readonly #stop: AbortSignal;
   #threads: Piscina<FitThreadTask, ValueOrFailure> | undefined;
 
-  /** @param heartbeats those of all tuning trials */
+  /** @param heartbeats the number of heartbeats in all tuning trials */
   constructor(jobs: number, heartbeats: number, stop: AbortSignal) {
     this.#jobs = heartbeats < MIN_HEARTBEATS_FOR_THREADS ? 1 : jobs;
     this.#recordingSlots = new Semaphore(2 * this.#jobs - 1);

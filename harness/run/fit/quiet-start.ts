@@ -40,7 +40,10 @@ export function withQuietStart(plan: TrialPlan, heartbeats: number): TrialPlan {
   };
 }
 
-/** The quiet period has what delays every heartbeat: latency with its jitter and law, slow nodes and clocks. */
+/**
+ * Extends a fault back over the quiet period, as far as it affects every heartbeat. That covers latency with
+ * its jitter and distribution, bandwidth limits, slow nodes, host load and clock faults.
+ */
 function extendIntoQuietPeriod(event: FaultEvent, onset: Ms): FaultEvent[] {
   const { effect } = event;
   if (slowsNode(effect) || targetsHost(effect) || changesClock(effect)) return [{ ...event, from: 0 }];

@@ -110,12 +110,15 @@ function findLongestGaps(arrivals: Float64Array, observed: readonly ObservedSpan
   return longest;
 }
 
-/** The next trial overwrites the buffer of this one. */
+/** Copies heartbeats out of the trial's buffer, which the next trial overwrites. */
 function copyColumns(life: IncarnationHeartbeats): IncarnationHeartbeats {
   return { ...life, at: life.at.slice(), seq: life.seq.slice(), sentAt: life.sentAt.slice() };
 }
 
-/** Cuts spans at the edges of equal blocks, on an axis on which the trials follow each other without warm-ups. */
+/**
+ * Cuts spans at the edges of blocks. A scenario's trials are laid end to end without their warm-ups, and that
+ * time is divided into `BLOCKS_PER_SCENARIO` equal blocks.
+ */
 function splitIntoBlocks(spans: readonly TimeSpan[], { plan }: RecordedTrial): ObservedSpan[] {
   const { trialIndex, scenario, end } = plan;
   const blocksPerTrial = BLOCKS_PER_SCENARIO / scenario.trials;

@@ -17,7 +17,9 @@ const COUNTED_BY_METRIC: Readonly<Record<string, CountedSuspicions>> = {
 };
 /** A fitted setting detects every crash, so these need no limit. */
 const ALWAYS_MET_METRICS = ['missed', 'undetected'];
-/** A limit on a count becomes the rate at which this share of all runs stays within it. A judgement call. */
+/**
+ * A limit on a count is converted to a rate at which a run passes with this probability. A judgement call.
+ */
 const COUNT_PASS_PROBABILITY = 0.9;
 
 /** The tuning trials of one scenario. */
@@ -70,7 +72,7 @@ export function findLimitedSpan({ planOf }: PlannedScenario, { tags }: Threshold
   return tags.phase === undefined ? { from: 0, until: end } : phases.find(({ name }) => name === tags.phase);
 }
 
-/** @param rankedTime the observed time over which the run will count */
+/** @param rankedTime the observed time of the ranking trials, to which a limit on a count applies */
 export function findLimitedQuantity(
   { metric, aggregate, op, value, tags }: Threshold,
   rankedTime: Ms,

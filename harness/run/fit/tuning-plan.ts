@@ -26,7 +26,9 @@ export interface TuningPlan {
   readonly settlingHeartbeats: number;
 }
 
-/** Held-out trials only have to refute a setting that tuning has proven, so fewer will do. A judgement call. */
+/**
+ * Held-out trials only have to refute a setting that tuning has proven, so fewer will do. A judgement call.
+ */
 const HELD_OUT_TRIAL_SHARE = 0.5;
 
 export async function planTuning(
@@ -81,7 +83,7 @@ async function findLongestWindow(candidate: Candidate, interval: Ms): Promise<nu
   return findMax(windows.filter((window): window is number => Number.isFinite(window)));
 }
 
-/** A further pass over a recording would show nothing new. */
+/** Counts the trials that replay the first half of a recording once. More would show nothing new. */
 async function countTrialsOfFirstHalf(planned: PlannedScenario): Promise<number> {
   const { scenario } = await planTrials(planned, { purpose: 'tuning', trials: 1 });
   return scenario.recording!.trialsPerPass;

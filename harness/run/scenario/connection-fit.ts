@@ -1,4 +1,7 @@
-/** Applies the keys `needs` and `adapt` to what a connection system lacks: a timeout, a heartbeat or a way to send. */
+/**
+ * Skips or adapts a scenario, as its keys `needs` and `adapt` say, if a connection system lacks a timeout, a
+ * heartbeat or a way to send.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type {
   ConnectionSystemConfiguration,

@@ -1,4 +1,6 @@
-/** Plans each real system of a run by itself, so that its trials and checks do not depend on its neighbours. */
+/**
+ * Plans each real system of a run by itself, so that its trials and checks do not depend on its neighbours.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { Candidate, PlannedScenario, ScenarioChecks, SkippedRow, TrialPlan } from '../../base/model.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
@@ -50,8 +52,9 @@ export async function planEachConfiguration(
 }
 
 /**
- * Returns the plan that identifies the scenario, and decides the number and order of the trials. It has the largest
- * settings, unless one system's interval and another's timeout are too slow together.
+ * Returns the shared plan, which identifies the scenario and decides the number and order of the trials. It
+ * is timed for the largest interval and timeout of all systems. If these are too slow together, it is timed
+ * for the first system.
  */
 async function planTogether(systems: ResolvedRealSystems, plan: SystemPlanner): Promise<PlannedScenario> {
   try {
@@ -62,7 +65,10 @@ async function planTogether(systems: ResolvedRealSystems, plan: SystemPlanner): 
   }
 }
 
-/** Any other scenario is a benchmark: all systems meet the same faults, which are stretched for the slowest. */
+/**
+ * Whether a scenario depends on the system under test. If it does not, it is a benchmark: all systems meet
+ * the same faults, which are stretched for the slowest.
+ */
 function followsSubject({ relative, body: { chaos, needs = [], adapt = [] } }: ParsedScenario): boolean {
   return (
     relative.length > 0 ||

@@ -173,7 +173,10 @@ const suitesSchema = z.record(
     live: z
       .strictObject({
         scenarios: z.array(z.string()).min(1),
-        /** Whether their faults are worse than those of the ranked scenarios, so that the budget does not apply. */
+        /**
+         * Whether the live scenarios have worse faults than the ranked ones, so that the budget does not
+         * apply.
+         */
         harsher: z.boolean().optional(),
         /** With `fit`: further settings that run only in these scenarios. */
         references: z.array(z.string()).min(1).optional(),

@@ -1,4 +1,7 @@
-/** Prepares the fit of a scenario's detectors: what `run/fit/` needs to plan the scenario again, or to name it. */
+/**
+ * Prepares the fit of a scenario's detectors: what `run/fit/` needs to plan the scenario again, or to name
+ * it.
+ */
 import type { MilderNetworks, MilderVariant } from '../../base/fit.ts';
 import type { FitCommandChanges, PendingFit, PlannedScenario } from '../../base/model.ts';
 import { faults as builtInFaults } from '../../catalogue/faults/index.ts';
@@ -12,7 +15,7 @@ import type { ScenarioLoadRequest, ScenarioOverrides } from './overrides.ts';
 import { planPhases } from './plan.ts';
 import { classifyRecurrence } from './rarer-faults.ts';
 
-/** These seeds are this much higher than the run's, beyond the reach of `--repeat-each`. */
+/** Added to the run's seed for tuning and held-out trials. `--repeat-each` does not reach such high seeds. */
 const SEED_OFFSETS = { tuning: 1_000_000, 'held out': 2_000_000 } as const;
 
 type ScenarioReloader = (cluster: ClusterCapabilities, flags: ScenarioOverrides) => Promise<PlannedScenario>;

@@ -1,6 +1,6 @@
 /**
- * Applies `adapt: [quick-return]`. After a change of network, a real client is back while the server still holds its
- * old connection. The built-in client would notice the loss only after the server has.
+ * Applies `adapt: [quick-return]`. After a change of network, a real client is back while the server still
+ * holds its old connection. The built-in client would notice the loss only after the server has.
  */
 import type { FaultSpec, Ms, PatternConfiguration, Scenario, ScenarioBody } from '../../base/model.ts';
 import type { ResolvedRealSystems } from '../../judge/candidates/real-systems.ts';
@@ -9,7 +9,9 @@ import { withPatterns } from './requirements.ts';
 type Phase = Scenario['phases'][number];
 
 const ABSENCE_MS: Ms = 200;
-/** Allows a server to refuse the first attempt, and to probe the old connection meanwhile. A judgement call. */
+/**
+ * Allows a server to refuse the first attempt, and to probe the old connection meanwhile. A judgement call.
+ */
 const MAX_RETURN_MS: Ms = 3000;
 const VANISH: FaultSpec = { fault: 'crash', node: 'client', at: 10, exact: true, sockets: 'silent' };
 
@@ -23,7 +25,10 @@ export function returnsQuickly(
   );
 }
 
-/** Without watchers, the client's opinion is scored. The server would trust it for its old connection. */
+/**
+ * Removes the watchers, so that the client's opinion is scored. The server's opinion would prove nothing,
+ * because it still trusts the client on the old connection.
+ */
 export function withReturningClient(systems: ResolvedRealSystems, body: ScenarioBody): ResolvedRealSystems {
   const patterns = systems.patterns.map((pattern) =>
     returnsQuickly(body, [pattern]) ? { ...pattern, watchers: [] } : pattern,
@@ -39,7 +44,10 @@ export function withQuickReturn(scenario: Scenario): Scenario {
   };
 }
 
-/** A limit on idle time tests heartbeats, which this client does not send. */
+/**
+ * Adapts a phase to the built-in client. Faults with `idle` are removed, because they test heartbeats, which
+ * this client does not send.
+ */
 function adaptPhase(phase: Phase): Phase {
   const faults = phase.faults.filter((spec) => spec['idle'] === undefined);
   if (faults.some(({ fault }) => fault === 'forget'))

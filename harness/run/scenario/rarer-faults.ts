@@ -1,9 +1,11 @@
 /**
- * Makes the recurring faults of a scenario ten times rarer, without changing their size. It reads only schedules
- * and effects, so it treats a user's fault like a built-in one. The first rule that applies to a fault decides:
+ * Makes the recurring faults of a scenario ten times rarer, without changing their size. It reads only
+ * schedules and effects, so it treats a user's fault like a built-in one. The first rule that applies to a
+ * fault decides:
  *
  * 1. A fault with `every` waits ten times as long.
- * 2. A fault that comes and goes by itself keeps one in ten of its *episodes*: effects that overlap or adjoin.
+ * 2. A fault that comes and goes by itself keeps one in ten of its *episodes*: effects that overlap or
+ * adjoin.
  * 3. An effect that hits each heartbeat by chance, such as a loss, gets a tenth of its probability.
  */
 import { isDeepStrictEqual } from 'node:util';
@@ -82,7 +84,10 @@ function splitIntoEpisodes(
   return { lasting, episodes };
 }
 
-/** What hits every heartbeat is no matter of chance: it is an outage, or the law of a latency. */
+/**
+ * Makes random impairments rarer. A probability of 1 stays, because it stands for an outage or for a latency
+ * distribution.
+ */
 function lowerProbabilities(timed: TimedEffect): TimedEffect {
   if (!targetsLinks(timed.effect)) return timed;
   const lower = (probability: number): number => (probability < 1 ? probability / RARITY : probability);

@@ -19,7 +19,10 @@ const TOO_LONG = 'it would take too long in real time';
 /** In each direction. Linux gives up on data that has not been acknowledged for about 15 minutes. */
 const MAX_DELAY_MS: Ms = 420_000;
 
-/** Whether a scenario aims its faults, sets a number of clients, calls close(), or needs a watcher or a timeout. */
+/**
+ * Whether a scenario aims its faults, sets a number of clients, calls close(), or needs a watcher, a timeout
+ * or the user's own client.
+ */
 export function hasConnectionKeys({ chaos, clients, phases, needs = [] }: ScenarioBody): boolean {
   if (needs.includes('watcher') || needs.includes('timeout') || needs.includes('own-client')) return true;
   const callsClose = phases.some(({ faults }) =>
@@ -56,7 +59,7 @@ export function rejectUnmetRequirements(
 
 /**
  * Throws if the slow heartbeat of a connection system makes a scenario, or its delays, too long.
- * @param length of a trial, without its warm-up
+ * @param length the length of a trial, without its warm-up
  */
 export function rejectIfHeartbeatTooSlow(
   { name, needs = [], warmup, background, phases }: Scenario,

@@ -1,4 +1,6 @@
-/** Extends a scenario with `adapt: [each-follower]`, such as a rolling restart, to every node of a cluster. */
+/**
+ * Extends a scenario with `adapt: [each-follower]`, such as a rolling restart, to every node of a cluster.
+ */
 import type { ScenarioBody } from '../../base/model.ts';
 import { asClusterSystem } from '../../base/subject.ts';
 import { FOLLOWER_TARGET_NAME } from '../../catalogue/patterns/topology.ts';
@@ -17,6 +19,6 @@ export function repeatForEachFollower(
     if (!targets.includes(FOLLOWER_TARGET_NAME)) return [phase];
     return Array.from({ length: followers }, (_, i) => ({ ...phase, name: `${phase.name}-${i + 1}` }));
   });
-  // Planning reports that a cluster has no follower to strike.
+  // If no phase is left, keep the original ones, so that planning reports that the cluster has no follower.
   return phases.length > 0 ? { ...body, phases } : body;
 }

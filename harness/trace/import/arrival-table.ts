@@ -168,7 +168,7 @@ export class ArrivalTableReader {
     );
     const latency = found && (await this.#decideOnLatency(found, latencies));
     if (latency) reportLatencyDecision(job, latency);
-    // If the latencies are used, their decision has already reported the missing ones.
+    // If the latencies are used, `reportLatencyDecision` has already reported the missing ones.
     if (latency?.role === undefined && this.#missingLatencies.count > 0)
       job.warn(`trusted the status of ${this.#missingLatencies.describe()}`);
     for (const column of latencyColumns) if (column !== undefined) job.unused.omitFromIgnored(column);

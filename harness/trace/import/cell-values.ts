@@ -35,7 +35,10 @@ export function parseStatusWord(cell: string): 'up' | 'down' | undefined {
   return DOWN_WORD.test(cell) ? 'down' : undefined;
 }
 
-/** Returns whether a cell states an outcome, as `up`, `true` and `200 OK` do, and a label such as `enabled` does not. */
+/**
+ * Returns whether a cell states an outcome, as `up`, `true` and `200 OK` do, and a label such as `enabled`
+ * does not.
+ */
 export function isExplicitStatus(cell: string): boolean {
   return parseStatusWord(cell) !== undefined || /^\d/.test(cell) || !Number.isNaN(parseCellNumber(cell));
 }

@@ -16,7 +16,8 @@ const AMBIGUOUS_PROMPT =
   /^[#%>] ?(?:sudo|f?ping6?|mtr|tcpdump|curl|z?cat|tail|head|grep|kubectl|docker|journalctl) [^,;\t]+$/;
 
 /**
- * Empties the first non-blank line if it is a prompt. Its line break stays, so that line numbers do not change.
+ * Empties the first non-blank line if it is a prompt. Its line break stays, so that line numbers do not
+ * change.
  * @param head The start of a log, in UTF-8.
  */
 export function removeLeadingPrompt(head: Buffer): Buffer {

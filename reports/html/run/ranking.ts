@@ -1,4 +1,4 @@
-/** The ranked table of the run page, with what qualifies it. */
+/** The ranked table of the run page, with its notes and warnings. */
 
 import { showsOnlyLeadership } from '../../../harness/judge/scoring/leadership/leads-only.ts';
 import { describeFindings } from '../../findings.ts';
@@ -45,7 +45,9 @@ export async function renderRankingSection(page: RunPageContext, { measured }: R
 ${renderForEachGroup(page, (_, index) => parts[index]!)}${renderLiveRepeats(page)}</section>`;
 }
 
-/** Whether the table continues the headline. It is a detail if there is nothing to choose between. */
+/**
+ * Whether the ranked table directly follows the headline. It does not if there is nothing to choose between.
+ */
 export function isRankingFirst(page: RunPageContext): boolean {
   return !isSingleSystemRun(page) && !showsOnlyLeadership(page.result.scenarios);
 }
@@ -67,7 +69,10 @@ function renderLiveRepeats({ result }: RunPageContext): Html[] {
     );
 }
 
-/** Renders what helps to act on the ranking: the leaders of each scenario, and a comparison with one's own setting. */
+/**
+ * Renders what helps to act on the ranking: the leaders of each scenario, and a comparison with one's own
+ * setting.
+ */
 export async function renderChoiceAids(page: RunPageContext): Promise<Html> {
   const { groups, result } = page;
   const hasTimesToCompare = groups.some(

@@ -1,10 +1,12 @@
-/** Finds the results that follow from the failure of a more basic scenario, which the key `buildsOn` names. */
+/**
+ * Finds the results that follow from the failure of a more basic scenario, which the key `buildsOn` names.
+ */
 import { isInvariant, type PlannedScenario, type Scenario } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ScenarioResult } from '../../../base/result.ts';
 import { listReleasedPrerequisites } from './released-prerequisites.ts';
 
-/** Returns the run without faults in which all these systems of a scenario failed, if there is one. */
+/** Returns a prerequisite without faults that all of `systems` failed, if `scenario` has one. */
 function findFailedIdle(
   scenario: ScenarioResult,
   systems: readonly string[],
@@ -21,7 +23,7 @@ function listSystems({ rows }: ScenarioResult): string[] {
   return rows.filter(({ modelOf }) => modelOf === undefined).map(({ label }) => label);
 }
 
-/** Includes the checks of the system's model. */
+/** Lists the checks of a system and of its model. */
 function listChecksOf(system: string, { rows, checks }: ScenarioResult): CheckResult[] {
   const model = rows.find(({ modelOf }) => modelOf === system);
   return checks.filter(({ row }) => row === system || row === model?.label);
@@ -33,7 +35,7 @@ function listPassingSystems(scenario: ScenarioResult): string[] {
   );
 }
 
-/** Makes the checks of each system inconclusive that passed a scenario, but failed the one without faults. */
+/** Makes a system's pass of a scenario inconclusive if the system failed a prerequisite without faults. */
 export function voidDependentPasses(scenarios: readonly ScenarioResult[]): ScenarioResult[] {
   return scenarios.map((scenario) => {
     if (scenario.cluster !== 'real') return scenario;
@@ -92,7 +94,9 @@ export function redirectHints(scenarios: readonly ScenarioResult[]): ScenarioRes
   });
 }
 
-/** Returns the prerequisite whose missed detections explain every violation of a scenario, if there is one. */
+/**
+ * Returns the prerequisite whose missed detections explain every violation of a scenario, if there is one.
+ */
 function findMissedDetection(
   scenario: ScenarioResult,
   scenarios: readonly ScenarioResult[],
@@ -110,7 +114,10 @@ function explains(cause: CheckResult, check: CheckResult): boolean {
   return isSevere(cause) || !isSevere(check);
 }
 
-/** Two scenarios that build on each other would each leave their failures to the other, so neither counts. */
+/**
+ * Lists the scenarios on which `dependent` builds. Scenarios in a cycle are left out, because each would
+ * blame its failures on the other.
+ */
 function listPrerequisites(
   dependent: ScenarioResult,
   scenarios: readonly ScenarioResult[],

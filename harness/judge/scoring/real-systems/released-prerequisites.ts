@@ -1,6 +1,7 @@
 /**
- * Until 0.7.0, the name of a scenario decided on which of its directory it built. Stored runs and users' files
- * without `buildsOn` keep that meaning. These lists record that release, and never grow.
+ * Until 0.7.0, a scenario's name decided which other scenarios in its directory were its prerequisites. That
+ * still holds for stored runs and users' files without `buildsOn`. These lists record that release, and never
+ * grow.
  */
 import type { ScenarioResult } from '../../../base/result.ts';
 

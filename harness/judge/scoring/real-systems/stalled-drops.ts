@@ -10,8 +10,9 @@ import type { RecordedTrial } from '../../../trace/trace.ts';
 type FirstClose = EventOfKind<'closed-first'>;
 
 /**
- * Lists the times at which the sender of a link closed the receiver's connection because of a stall. A receiver
- * that was also silent for the interval plus the timeout while it ran was dropped for its missing heartbeats.
+ * Lists the times at which the sender of a link closed its connection because the receiver was stalled. A
+ * close is left out if the receiver's silence, not counting its stalls, exceeded the interval plus the
+ * timeout.
  */
 export function listDropsOfStalledEnd({ plan, faultRecords, product }: RecordedTrial, link: Link): Ms[] {
   if (plan.scenario.truth.paused !== 'suspect') return [];

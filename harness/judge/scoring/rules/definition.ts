@@ -30,7 +30,7 @@ export interface RuleDefinition<Rule extends TrialRule = TrialRule> {
   readonly opinion?: Expectation['opinion'];
   /** The built-in scenario that exercises the rule. Reports advise it if no trial could judge the rule. */
   readonly scenario: string;
-  /** Set if the advice must add `--simulate`. */
+  /** Set if the advice to run `scenario` must add `--simulate`. */
   readonly needsSimulation?: true | undefined;
   /** When the rule is among the checks. A scenario for clusters shows every rule that was judged. */
   readonly shown: 'always' | 'if-judged' | 'if-violated';

@@ -1,6 +1,7 @@
 /**
- * Finds the fastest setting under all constraints of a fit. They are added one kind at a time, so that the report
- * can name the one that decided or could not be met: the budget, then the milder variants, then the thresholds.
+ * Finds the fastest setting under all constraints of a fit. They are added one kind at a time, so that the
+ * report can name the one that decided or could not be met: the budget, then the milder variants, then the
+ * thresholds.
  */
 import type { FitConstraints, UnmetThreshold } from '../../../base/fit.ts';
 import { sum } from '../../../base/stats/arrays.ts';
@@ -28,7 +29,9 @@ export interface ConstrainedFit {
   readonly constraints: FitConstraints;
 }
 
-/** A setting with this many false positives exceeds the budget hundreds of times, and is not worth keeping. */
+/**
+ * A setting with this many false positives exceeds the budget hundreds of times, and is not worth keeping.
+ */
 export const USELESS_FALSE_POSITIVES = 50_000;
 
 /** Returns undefined if no setting detects every crash without keeping a live peer suspected. */
@@ -48,7 +51,10 @@ export function withoutVariants(space: SearchSpace): SearchSpace {
   return moveToRecording(space, selectVariant(space.replayer.recording, undefined));
 }
 
-/** If no setting meets the budget, accepts the false positives of the most accurate one that detects every crash. */
+/**
+ * Finds the fastest setting within the budget. If there is none, the goal is relaxed to allow about as many
+ * false positives as the most accurate setting that detects every crash.
+ */
 async function fitToBudget(space: SearchSpace, budget: BudgetGoal): Promise<ConstrainedFit | undefined> {
   const best = await searchWithWrittenSettings(space, budget);
   if (best) return { best, goal: budget, constraints: {} };
@@ -72,7 +78,8 @@ async function addVariants(
 ): Promise<ConstrainedFit | undefined> {
   const { replayer } = space;
   const { params, score } = steady.best;
-  // The variants have not tuned this setting, and a reserve on each would often rule it out by chance.
+  // The setting was not tuned on the variants, so it needs no reserve there (see `RESERVE_HALF_WIDTHS`). A
+  // reserve on each variant would often rule it out by chance.
   const goal = { ...steady.goal, variantHalfWidths: PROOF_HALF_WIDTHS };
   let { falsePositives } = score;
   const variants = listVariants(replayer.recording).filter((variant) => {
@@ -112,12 +119,12 @@ async function addLimits(
     else givenUp.push(limit);
   }
   const unmetThresholds: UnmetThreshold[] = [];
-  // A threshold that is met too narrowly to prove it is left to the run.
+  // Report a threshold as unmet only if the estimate itself violates it. The run judges the closer cases.
   for (const limit of givenUp.filter((missed) => violatesLimit(missed, best.score, 0, true))) {
     const obstacle = await findObstacle(space, goal, limit);
     unmetThresholds.push({ condition: limit.condition, scenario: limit.exposure.name, obstacle });
   }
-  // What the variants cost says nothing about a setting that a threshold has replaced.
+  // The slowdown that the variants caused no longer applies if a threshold has led to another setting.
   const constraints = best === fit.best ? fit.constraints : {};
   return {
     best,

@@ -1,6 +1,6 @@
 /**
- * The few stretches of a recording that decide a search: the heartbeats before each crash, and before each gap
- * that is long or has ruled out a setting. Each excerpt is a life of its own, which a new detector replays.
+ * The few stretches of a recording that decide a search: the heartbeats before each crash, and before each
+ * gap that is long or has ruled out a setting. Each excerpt is replayed on a new instance of the detector.
  */
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { intersectSpans } from '../../../trace/timeline.ts';
@@ -15,7 +15,7 @@ import {
   type TuningRecording,
 } from './recording.ts';
 
-/** The heartbeats up to `row`, and the gap or crash that follows. */
+/** A gap or a crash, with the heartbeats that lead up to it. */
 export class Excerpt {
   readonly range: HeartbeatRange;
   /** The number of the latest replay in which the gap was among the worst, or 0. */
@@ -51,7 +51,7 @@ export class Excerpt {
 
 function cutLife(life: ReplayableSenderLife, row: number, memory: number): ReplayableSenderLife {
   const { at, seq, sentAt } = new HeartbeatSlidingWindow(life).moveTo(Math.max(0, row - memory), row + 1);
-  // A copy lets go of the far larger buffer into which a packed life was unpacked.
+  // Copy unpacked heartbeats, so that the far larger buffer that holds them can be garbage-collected.
   const columns = life.heartbeats.packed
     ? { at: at.slice(), seq: seq.slice(), sentAt: sentAt.slice() }
     : { at, seq, sentAt };
@@ -73,7 +73,9 @@ export const listCrashExcerpts = memoizeWeak(({ rounds }: TuningRecording): read
   rounds.map((round) => round.flatMap(getCrashExcerpts)),
 );
 
-/** So many more gaps than a scenario may have false positives also show a cliff. */
+/**
+ * Screening takes one gap for each false positive that a scenario may have, plus this many to reveal a cliff.
+ */
 const SPARE_GAPS = 6;
 
 /** The gaps that are known to be hard for one detector. */
@@ -99,7 +101,7 @@ export class DecisiveGaps {
     );
   }
 
-  /** Returns the gaps of the scenarios that a recording observes. Those that decided last come first. */
+  /** Returns the gaps of the scenarios that a recording observes, the most recently decisive first. */
   list({ scenarios }: TuningRecording): Excerpt[] {
     return this.#all.filter(({ range }) => scenarios[range.scenario]!.observedTime.length > 0);
   }

@@ -77,7 +77,8 @@ async function fitInSpace(
   unscreened: SearchSpace,
   { recording, budget, limits, settlingHeartbeats, shapesTried }: DetectorFitTask,
 ): Promise<{ readonly params: DetectorParams; readonly outcome: FitOutcome } | undefined> {
-  // A recording cannot be made longer, so a reserve would only buy a much slower setting. `tune` has none either.
+  // A recording of a real network cannot be made longer, so a reserve below the budget would only lead to a
+  // much slower setting. `tune` keeps no reserve either.
   const isRecorded = recording.scenarios.some(({ passes }) => passes !== undefined);
   const halfWidths = isRecorded ? PROOF_HALF_WIDTHS : RESERVE_HALF_WIDTHS;
   const goal: BudgetGoal = { kind: 'budget', perHour: budget, halfWidths };
@@ -86,7 +87,8 @@ async function fitInSpace(
     gaps: new DecisiveGaps(recording, listAllowedCounts(goal, recording)),
     onShape: () => void Atomics.add(shapesTried, 0, 1),
   };
-  // A timeout that is still settling can be tuned to the timetable of a trial, and would not hold in production.
+  // A timeout that is still settling can be tuned to the timetable of a trial, and would not hold in
+  // production.
   const isAllowed = (params: DetectorParams): boolean =>
     measureSettlingDistance(space.definition, params, recording.interval, settlingHeartbeats) <=
     MAX_SETTLED_TIMEOUT_DEVIATION;

@@ -23,7 +23,9 @@ export interface BudgetGoal {
   /** By the index of a scenario in which the budget cannot be met: the false positives to accept there. */
   readonly unavoidable?: ReadonlyMap<number, number>;
   readonly limits?: readonly FitLimit[];
-  /** The half-widths of its 95% CI by which an estimate must clear its limit (default: `RESERVE_HALF_WIDTHS`). */
+  /**
+   * The half-widths of its 95% CI by which an estimate must clear its limit (default: `RESERVE_HALF_WIDTHS`).
+   */
   readonly halfWidths?: number;
   /** Replaces `halfWidths` for the milder variants. */
   readonly variantHalfWidths?: number;
@@ -114,10 +116,13 @@ export function listAllowedCounts(
  * about nine of ten runs: Φ(1.96 / √2) = 0.92.
  */
 export const RESERVE_HALF_WIDTHS = 2;
-/** With this many, the 95% CI just lies within the limit. */
+/** If an estimate is this many half-widths below a limit, its 95% CI just lies within the limit. */
 export const PROOF_HALF_WIDTHS = 1;
 
-/** Each variant is pooled by itself, so that a mild one cannot make up for another. */
+/**
+ * Whether a measurement proves the budget or, if it is incomplete, still can. The rates of each variant are
+ * pooled separately, so that one variant cannot make up for another.
+ */
 function mayProveBudget(
   measurement: SettingMeasurement,
   goal: BudgetGoal,

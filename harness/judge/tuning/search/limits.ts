@@ -31,8 +31,8 @@ export type FitLimit = LimitedQuantity & {
 const STANDARD_ERRORS_PER_HALF_WIDTH = 2;
 
 /**
- * Whether a score comes closer to a limit than so many half-widths of its 95% CI.
- * @param isComplete false for the start of a replay, which violates a limit only if the rest cannot change that
+ * Whether a score exceeds a limit, or stays below it by less than `halfWidths` half-widths of its 95% CI.
+ * @param isComplete false for a partial replay, which violates a limit only if the rest cannot change that
  */
 export function violatesLimit(
   limit: FitLimit,

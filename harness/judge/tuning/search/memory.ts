@@ -1,4 +1,4 @@
-/** Measures for how long a setting of a detector remembers, whatever its definition declares. */
+/** Measures how many past heartbeats affect a detector's timeout, whatever its definition declares. */
 import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model.ts';
 import { HEARTBEATS_UNTIL_SETTLED } from '../../scoring/settling.ts';
@@ -6,16 +6,22 @@ import type { DetectorParams } from './ranges.ts';
 
 /** A memory is rounded up to one of these lengths, so that settings can share their excerpts. */
 const MEMORY_HEARTBEATS = [32, 128, 384, HEARTBEATS_UNTIL_SETTLED];
-/** What akka admits to its window depends on the window before it, so a memory reaches further than it seems. */
+/**
+ * The measured memory is multiplied by this factor, because old heartbeats can act indirectly: the gaps that
+ * akka admits to its window depend on what the window held before.
+ */
 const MEMORY_MARGIN = 3;
 const HISTORY_HEARTBEATS = 300;
-/** Two timeouts agree if they differ by less than this fraction, for so many heartbeats in a row. */
+/**
+ * Two detectors agree once their timeouts differ by at most this fraction for `AGREEING_HEARTBEATS` in a row.
+ */
 const MAX_TIMEOUT_DIFFERENCE = 1e-5;
 const AGREEING_HEARTBEATS = 16;
 
 /**
- * Returns after how many heartbeats a new detector agrees with one that has seen a rough network before. Returns
- * undefined if it never does, like one whose timeout only grows.
+ * Measures after how many heartbeats a new detector agrees with one that has seen a rough network before.
+ * Adds a margin, and returns one of `MEMORY_HEARTBEATS`. Returns undefined if they do not agree within
+ * `HEARTBEATS_UNTIL_SETTLED`, as with a timeout that only grows.
  */
 export function measureMemory(
   definition: DetectorDefinition,

@@ -60,7 +60,9 @@ export interface ParamAxis {
 const MARGIN_STEP_RATIO = 1.01;
 const MARGIN_NARROWING = 100;
 const MARGIN_WIDENING = 1000;
-/** Below φ = log10(2), deviations are subtracted from the mean gap, so that more jitter shortens the timeout. */
+/**
+ * Below φ = log10(2), deviations are subtracted from the mean gap, so that more jitter shortens the timeout.
+ */
 const MIN_SUSPICION_LEVEL = 0.302;
 /** The values that each duration gets besides its grid, in heartbeat intervals. */
 const DURATIONS_IN_INTERVALS = [0.01, 0.1, 1, 2.5, 10];

@@ -136,7 +136,7 @@ export function isGapObserved(observed: readonly TimeSpan[], { next }: Heartbeat
   return span !== undefined && span.from < next;
 }
 
-/** Returns the fewest leading rounds that have so many scored heartbeats, or all. */
+/** Shortens a recording to its first rounds, until they hold at least `heartbeats` scored heartbeats. */
 export function takeLeadingRounds(recording: TuningRecording, heartbeats: number): TuningRecording {
   const rounds: (readonly HeartbeatRange[])[] = [];
   let taken = 0;

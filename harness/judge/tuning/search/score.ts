@@ -21,7 +21,7 @@ export interface SettingScore {
   readonly detectionTimes: readonly Ms[];
   /** Whether a live peer stayed suspected for longer than its allowance. */
   readonly hasPersistentSuspicion: boolean;
-  /** The single false positives of the scenarios that have thresholds. */
+  /** The individual false positives of the scenarios that have thresholds. */
   readonly suspicions: readonly ScoredSuspicion[];
 }
 
@@ -117,8 +117,8 @@ export function toFitRate({ value, low = null, high = null }: Estimate): FitRate
 }
 
 /**
- * Whether a rate lies below a limit by so many half-widths of its 95% CI. A count of 0 passes even if the
- * recording is too short to prove the limit, because no setting can do better.
+ * Whether a rate lies below a limit by at least `halfWidths` half-widths of its 95% CI. A count of 0 passes
+ * even if the recording is too short to prove the limit, because no setting can do better.
  */
 export function isRateBelow({ value, high }: Estimate, perHour: number, halfWidths: number): boolean {
   return !value || value + halfWidths * ((high ?? Infinity) - value) <= perHour;

@@ -17,7 +17,7 @@ const MAX_EXCERPT_SHARE = 0.5;
 const EXCERPT_SETUP_HEARTBEATS = 300;
 /** After this many settings that passed the excerpts and then failed, a curve is searched in full. */
 const MAX_REFUTED_SETTINGS = 4;
-/** A replay can give up after each round. */
+/** Gaps are replayed in rounds of this size, because a replay can stop early after each round. */
 const GAPS_PER_ROUND = 16;
 
 const getHeartbeatCount = memoizeWeak(countTuningHeartbeats);
@@ -59,7 +59,9 @@ function areFew(excerpts: number, memory: number, { recording }: SettingReplayer
   return excerpts * (memory + EXCERPT_SETUP_HEARTBEATS) < MAX_EXCERPT_SHARE * getHeartbeatCount(recording);
 }
 
-/** Returns the fastest setting that the gaps do not rule out, unless the first crashes show it to be too slow. */
+/**
+ * Returns the fastest setting that the gaps do not rule out, unless the first crashes show it to be too slow.
+ */
 function screenOnGaps(
   replayer: SettingReplayer,
   gaps: readonly Excerpt[],
@@ -74,7 +76,7 @@ function screenOnGaps(
   const gapRounds = Map.groupBy(gaps, (_, i) => Math.floor(i / GAPS_PER_ROUND));
   const onSample: SettingCriteria = {
     ...criteria,
-    // So few crashes cannot tell a small gain from none.
+    // The sample has too few crashes to tell a small gain from none.
     isNearlyTooSlow: () => false,
     isTooSlow: (measurement) =>
       measurement.detectionTimes.length === crashes.length &&

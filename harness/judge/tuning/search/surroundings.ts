@@ -29,7 +29,7 @@ function findCliffDistance(space: SearchSpace, goal: BudgetGoal, { params }: Mea
       isTooFast: (measurement) => fallsOffCliff(measurement, goal, space.replayer.recording),
       isTooSlow: () => false,
     }) !== undefined;
-  // A replay ends early at a cliff, so only the first safe distance from above is expensive.
+  // Try the largest distance first. A replay ends early at a cliff, so only the first safe one is expensive.
   return CLIFF_DISTANCES[CLIFF_DISTANCES.findLastIndex(isSafe) + 1] ?? null;
 }
 
@@ -37,7 +37,7 @@ function findCliffDistance(space: SearchSpace, goal: BudgetGoal, { params }: Mea
 const CURVE_TIME_FACTORS = [0.55, 0.7, 0.85, 0.94, 1.12];
 /** A curve ends at this multiple of the budget, which bounds the memory of its replays. */
 const MAX_CURVE_BUDGETS = 300;
-/** A curve decides nothing, so it gets only the start of a long recording. */
+/** The reported trade-off curve decides nothing, so it is measured only on the start of a long recording. */
 const MAX_CURVE_HEARTBEATS = 5_000_000;
 
 function traceCurve(space: SearchSpace, goal: BudgetGoal, fitted: MeasuredSetting): FitCurvePoint[] {

@@ -1,4 +1,7 @@
-/** Holds a search to the values that the author of a detector wrote: its defaults and its grid. */
+/**
+ * Compares the result of a search with the detector's defaults and grid, and prefers these if they do as
+ * well.
+ */
 import { setImmediate as turn } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { readDetectorGrid } from '../grid.ts';
@@ -14,8 +17,10 @@ import type { SearchSpace } from './space.ts';
 const MAX_GRID_SETTINGS = 2000;
 
 /**
- * Returns the result of a search, unless the defaults or a setting of the grid are at least as fast. These were
- * not tuned to the trials, so they only have to prove the goal, without a reserve.
+ * Searches for the best setting, and also tries the detector's grid and defaults. A setting of the grid wins
+ * if it is at least as fast, and the defaults if they are at most 1% slower. The search then runs again from
+ * that winner. The grid and the defaults were not tuned to the trials, so they need no reserve below the
+ * budget.
  */
 export async function searchWithWrittenSettings(
   space: SearchSpace,
@@ -74,7 +79,9 @@ function findNoSlower(
   return findBestScreened(space, curve, criteria, near);
 }
 
-/** Returns the defaults with one changed parameter, if that does as well as the several changes of `fitted`. */
+/**
+ * Returns the defaults with one changed parameter, if that does as well as the several changes of `fitted`.
+ */
 function findSingleChange(
   space: SearchSpace,
   goal: BudgetGoal,

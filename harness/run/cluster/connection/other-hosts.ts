@@ -1,11 +1,16 @@
-/** Keeps a client's connectivity probes from counting as its connection, although they reach the same server. */
+/**
+ * Keeps a client's connectivity probes from counting as its connection, although they reach the same server.
+ */
 import { subscribe } from 'node:diagnostics_channel';
 import type { ClientRequest } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Ms } from '../../../base/model.ts';
 import { setBrowserTimer } from '../../../catalogue/systems/connection/page/browser-timer.ts';
 
-/** A probe is closed when it opens, whereas a connection that only receives stays. A judgement call. */
+/**
+ * A client closes a probe as soon as it opens. An unused socket that stays open this long therefore counts as
+ * a connection, which may only receive. A judgement call.
+ */
 const MAX_PROBE_LIFE_MS: Ms = 100;
 
 /** A socket that has opened, and may still turn out to be a probe. */
@@ -16,7 +21,10 @@ export interface OpenedSocket {
 
 export class OtherHostFilter {
   readonly #hostBySocket = new WeakMap<object, string>();
-  /** Counts as the server, unless its first WebSocket turns out to be a probe. */
+  /**
+   * The host of the first WebSocket. It counts as the server, unless the client has closed a probe of it and
+   * has used another host.
+   */
   #firstHost: { readonly name: string; isProbed: boolean } | undefined;
   /** The hosts on which a WebSocket was used, or stayed open. */
   readonly #serverHosts = new Set<string>();
@@ -38,7 +46,10 @@ export class OtherHostFilter {
     });
   }
 
-  /** Calls `reportUp` at once for a known host, and otherwise when the socket is used or stays open. */
+  /**
+   * Calls `reportUp` at once, unless the socket is a WebSocket to a host that does not count as the server
+   * yet. Such a socket is reported when it is used or stays open.
+   */
   admit(socket: Socket, reportUp: () => void): OpenedSocket | undefined {
     const host = this.#hostBySocket.get(socket);
     if (host === undefined || this.#serverHosts.has(host)) {

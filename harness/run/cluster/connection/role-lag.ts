@@ -13,7 +13,7 @@ export class EventLoopLagMeter {
   readonly recent = new RecentDelays();
   /** After a freeze, timers run before SIGCONT is handled. A delay therefore counts one sample later. */
   #unconfirmed: Ms = 0;
-  /** On the host's clock. */
+  /** When the unconfirmed delay ended, on the host's clock. */
   #unconfirmedUntil: Ms = 0;
 
   /** Starts to measure, unless it has already started. */

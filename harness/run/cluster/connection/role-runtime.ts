@@ -208,7 +208,10 @@ function isCloseFunction(value: unknown): value is () => unknown {
   return typeof value === 'function' && value.length <= 1 && Object.keys(value).length === 0;
 }
 
-/** No `catch` is the right fix for these. `fetch()` reports a network error as a `TypeError` too. */
+/**
+ * Whether an error shows a bug that adding a `catch` would not fix. A `TypeError` from `fetch()` does not
+ * count, because that is how it reports a network error.
+ */
 function isProgrammingError(thrown: unknown): boolean {
   return thrown instanceof ReferenceError || (thrown instanceof TypeError && !/fetch/i.test(thrown.message));
 }

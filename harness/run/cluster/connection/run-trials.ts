@@ -31,8 +31,8 @@ import {
 } from './trial.ts';
 
 /**
- * How long a trial that has loaded keeps its core to connect. A JVM needs about this long, and a slower program
- * is probably only waiting for a heartbeat. A judgement call.
+ * How long a trial that has loaded keeps its core to connect. A JVM needs about this long, and a slower
+ * program is probably only waiting for a heartbeat. A judgement call.
  */
 const MAX_CONNECTING_TIME_MS: Ms = 1000;
 

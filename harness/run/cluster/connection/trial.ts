@@ -171,7 +171,10 @@ export async function runConnectionTrial(
   }
 }
 
-/** A command loads only when it starts. A server can do so while its clients load, because it waits for them. */
+/**
+ * Whether an end starts while the others still load. A command cannot load without starting, which is
+ * harmless for a server, because it waits for its clients.
+ */
 function startsEarly({ node, isCommand }: ConnectionEnd): boolean {
   return isCommand && node === 'server';
 }

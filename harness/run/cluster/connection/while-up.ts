@@ -1,4 +1,7 @@
-/** Applies an impairment to the links of each client only while its connection is up, and past its opening exchange. */
+/**
+ * Applies an impairment to the links of each client only while its connection is up, and past its opening
+ * exchange.
+ */
 import type { Link, Ms, NodeId } from '../../../base/model.ts';
 import type { UndoFault } from '../cluster.ts';
 import { Semaphore } from '../semaphore.ts';

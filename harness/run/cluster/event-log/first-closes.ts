@@ -9,7 +9,9 @@ const MAX_CONNECTIONS = 500;
 export class FirstCloseFinder {
   readonly #byConnection = new Map<number, FirstClose>();
 
-  /** Takes a close frame, a FIN, a reset or a call of `down()`. Live, they can come out of order. */
+  /**
+   * Records a close frame, a FIN, a reset or a call of `down()`. In a live trial, they can come out of order.
+   */
   addClosing(closing: Omit<FirstClose, 'kind'>): void {
     const known = this.#byConnection.get(closing.connection);
     const isFirst = known ? closing.at < known.at : this.#byConnection.size < MAX_CONNECTIONS;

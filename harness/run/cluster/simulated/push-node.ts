@@ -76,7 +76,8 @@ export class SimulatedPushNode extends SimulatedNode {
     this.#offset = offset;
     this.#work = timing.work;
     this.#random = random;
-    // Batches pay only once random numbers are drawn in large chunks, and they assume a correct clock.
+    // Batches are faster only once random numbers are drawn in large chunks. They also assume a correct
+    // clock.
     this.#nextBatchSlot = timing.clock ? Number.POSITIVE_INFINITY : SLOTS_PER_GENERATOR;
     this.#timer = new HeartbeatTimer(this, () => this.#scheduler.woken(this.readClock(this.queue.now())));
   }
@@ -201,7 +202,7 @@ export class SimulatedPushNode extends SimulatedNode {
     if (this.#random.late) this.#random.late.copyTo(sentAt, slot, limit);
     else sentAt.fill(0);
     let count = 0;
-    // A very late timer skips a heartbeat, which is left to the scheduler.
+    // End the batch at a very late timer, because the scheduler decides whether it skips a heartbeat.
     for (; count < limit && sentAt[count]! < interval / 2; count++)
       sentAt[count] = addRoundedDelay(offset + (slot + count) * interval, sentAt[count]!);
     return sender ? sender.sendBatch(seq, this.incarnation, slot, count) : count;

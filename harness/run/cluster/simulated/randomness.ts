@@ -235,8 +235,8 @@ export class PerSlotRandom {
 }
 
 /**
- * Numbers are drawn in chunks, whose sizes divide `SLOTS_PER_GENERATOR`. Those of the first generator are small,
- * because a short trial can have very many links.
+ * Numbers are drawn in chunks, whose sizes divide `SLOTS_PER_GENERATOR`. Those of the first generator are
+ * small, because a short trial can have very many links.
  */
 const FIRST_CHUNK_SLOTS = 8;
 export const CHUNK_SLOTS = 256;

@@ -1,4 +1,4 @@
-/** Counts the calls of each function with V8's precise coverage, which up to doubles the time of a trial. */
+/** Counts the calls of each function with V8's precise coverage, which can double the time of a trial. */
 import type { Debugger, Profiler, Session } from 'node:inspector';
 import type { StackFrame } from '../../../base/event-log.ts';
 import { parseProgramCallSite } from '../event-log/call-stack.ts';
@@ -13,9 +13,11 @@ export interface CountedFunction {
   readonly calls: number[];
 }
 
-/** A session on its own thread answers at once, so all methods are synchronous. */
+/**
+ * All methods are synchronous, because an inspector session answers at once if it inspects its own thread.
+ */
 export class CallCounter {
-  /** By script and position, so that the instances of a module in several processes count together. */
+  /** Keyed by script and position, so that the instances of a module in several processes count together. */
   readonly functions = new Map<string, CountedFunction>();
   readonly #windowCount: number;
   readonly #session: Session = new (requireInternal<typeof import('node:inspector')>(
@@ -23,7 +25,7 @@ export class CallCounter {
   ).Session)();
   #firstLines: Map<string, number> | undefined;
 
-  /** The caller must `close` it. */
+  /** The caller must `close` the counter. */
   constructor(windowCount: number) {
     this.#windowCount = windowCount;
     this.#session.connect();
@@ -67,7 +69,10 @@ export class CallCounter {
     this.#session.disconnect();
   }
 
-  /** The debugger announces all scripts when it starts. A bundle begins one line early, with its wrapper. */
+  /**
+   * Returns the first line number of each script, which the debugger announces when it starts. A bundle
+   * begins one line early, with its wrapper.
+   */
   #readFirstLines(): Map<string, number> {
     const firstLines = new Map<string, number>();
     this.#session.on('Debugger.scriptParsed', ({ params }) =>

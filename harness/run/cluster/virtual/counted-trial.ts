@@ -1,4 +1,7 @@
-/** Runs a trial in which calls are counted, and on suspicion a control with the same seed and no faults. */
+/**
+ * Runs a trial in which function calls are counted. If some counts change, a control trial with the same seed
+ * and no faults shows whether the faults caused that.
+ */
 import { rmSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import {
@@ -17,7 +20,10 @@ import type { VirtualTrialOutcome } from './channel.ts';
 import { runVirtualConnectionTrial } from './connection-trial.ts';
 import { ProgramSimulation, type SimulationHost } from './simulation.ts';
 
-/** One lost listener stops all that it calls. These bound the time to find lines, and the size of a trace. */
+/**
+ * One lost listener changes the count of every function that it calls, so there can be many. These limits
+ * bound the time to find their lines, and the size of a trace.
+ */
 const MAX_LOCATED_FUNCTIONS = 500;
 const MAX_STORED_FUNCTIONS = 100;
 
@@ -98,7 +104,8 @@ function locateSuspects(counter: CallCounter): Map<string, ChangedFunction> {
     const frame = counter.locate(counted);
     if (!frame) continue;
     const file = relative('.', frame.file).replaceAll(sep, '/');
-    // node-redis sets equal callbacks anew. In an application, a second copy of a handler often lacks a part.
+    // A library may replace a callback with an equivalent one, as node-redis does. An application is not
+    // excused, because its second copy of a handler is often incomplete.
     const isReplaced =
       file.includes('node_modules/') &&
       findCallChange(counted.calls) === 'stopped' &&
@@ -111,7 +118,10 @@ function locateSuspects(counter: CallCounter): Map<string, ChangedFunction> {
   return suspects;
 }
 
-/** A listener runs no more often than what it calls. */
+/**
+ * Sorts the likeliest listener first: application code before libraries, and then by fewest calls, because a
+ * listener tends to run no more often than the functions that it calls.
+ */
 function compareSuspects(a: ChangedFunction, b: ChangedFunction): number {
   const isInLibrary = ({ frame }: ChangedFunction): number => Number(frame.file.includes('node_modules/'));
   return (

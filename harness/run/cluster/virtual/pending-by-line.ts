@@ -1,6 +1,6 @@
 /**
- * Counts the pending timers of a machine by the line that set them, so that one line cannot hide another's leak.
- * The line may be that of a helper, so its timers are also counted by their callers.
+ * Counts the pending timers of a machine by the line that set them, so that one line cannot hide another's
+ * leak. The line may be that of a helper, so its timers are also counted by their callers.
  */
 import { LONG_TIMER_MS } from '../../../base/event-log.ts';
 import type { Ms, TrialPlan } from '../../../base/model.ts';
@@ -50,7 +50,8 @@ export class PendingByLine {
     const [line = 'unknown'] = lines;
     const callers = lines.join(' ');
     this.#lines.add(line);
-    // Callers that begin with the same delay count together, because one may take over the other's timers.
+    // Callers of a line count together if their first timers have the same delay, because one caller may take
+    // over the other's timers.
     if (!this.#groupByCallers.has(callers) && this.#groupByCallers.size < MAX_CALLERS)
       this.#groupByCallers.set(callers, `${line} ${delay}`);
     const groups = [line, this.#groupByCallers.get(callers)].filter((group) => group !== undefined);
@@ -66,7 +67,10 @@ export class PendingByLine {
     return index;
   }
 
-  /** Groups are in the order of their first timer. Returns undefined if not all were looked up. */
+  /**
+   * Counts the pending timers of each group, in the order in which the groups first set a timer. Returns
+   * undefined if there were too many timers or lines to look up.
+   */
   count(pending: readonly ListedTimer[]): number[] | undefined {
     if (this.#isOverLimit) return undefined;
     const counts = new Array<number>(this.#indexByGroup.size).fill(0);

@@ -4,14 +4,17 @@ import { analyseFailure } from '../../../judge/failures/analyse.ts';
 import type { LoggedTrial } from '../../../trace/trace.ts';
 import { listUnplannedLosses } from './link-activity.ts';
 
-/** For a timer about which the log proves nothing more. */
+/** The default diagnosis, if the event log shows the line that closed the connection but proves no cause. */
 const UNSTOPPED_TIMER = {
   cause: 'The code at this line closed the connection.',
   evidence: 'No fault had struck it.',
   fix: 'If it sets a deadline, clear that when the connection opens or the answer arrives.',
 };
 
-/** Keeps the advice on the protocol as the alternative, because a wrong guess makes correct code give up too. */
+/**
+ * Adds the cause and the line of the drop to an error. The error's own advice stays as an alternative,
+ * because correct code also gives up if flatline has guessed its protocol wrongly.
+ */
 export function addDropDiagnosis(error: FlatlineError, logged: LoggedTrial): FlatlineError {
   const [down] = listUnplannedLosses(logged.log.events, logged.trial.product?.plannedCloses ?? []);
   if (down?.peer === undefined) return error;

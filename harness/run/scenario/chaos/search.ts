@@ -114,7 +114,7 @@ function withSearchDuration(
   const getWindow = isLive ? getLiveAimWindow : getVirtualWindow;
   const window = aim ? getWindow(Math.max(...promises)) : FAULT_WINDOW_IN_BOUNDS * detection;
   const length = window + recovery + detection;
-  // Bounds that the scenario states are its own mistake, and not that of a slow heartbeat.
+  // If the scenario states its own bounds, they are to blame for too long a trial, and the heartbeat is not.
   if (stated.detection === undefined && stated.recovery === undefined)
     rejectIfHeartbeatTooSlow(adapted.scenario, length, patterns);
   if (adapted.scenario.warmup + length > MAX_TRIAL_MS) {

@@ -21,7 +21,10 @@ export interface ThreadTimes {
 }
 
 export class CommandMeter {
-  /** The periods in which a thread is known to have waited for a core. Each is dated at the sample that saw it. */
+  /**
+   * The periods in which a thread is known to have waited for a core. Each is dated at the sample that saw
+   * it.
+   */
   readonly waits = new RecentDelays();
   readonly #listProcesses: () => number[];
   #threads = new Map<number, ThreadTimes>();

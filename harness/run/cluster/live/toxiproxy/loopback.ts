@@ -4,7 +4,9 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import type { ToxiproxyApiClient } from './client.ts';
 
 const LOOPBACK = '127.0.0.1';
-/** A judgement call. A proxy on another interface is refused at once, so only a silent port takes this long. */
+/**
+ * A judgement call. A proxy on another interface is refused at once, so only a silent port takes this long.
+ */
 const CONNECT_TIMEOUT_MS = 5000;
 
 /**
@@ -32,7 +34,9 @@ export async function sharesLoopback({ client }: ToxiproxyApiClient): Promise<bo
   }
 }
 
-/** Sends nothing, because the port of a distant proxy may belong to another program here. */
+/**
+ * Connects without sending data: if the proxy is on another host, its port may belong to any program here.
+ */
 async function connectUntilClosed(port: number): Promise<void> {
   const socket = connect({ host: LOOPBACK, port, signal: AbortSignal.timeout(CONNECT_TIMEOUT_MS) });
   await once(socket.resume(), 'close').catch(() => undefined);

@@ -20,7 +20,7 @@ export class ToxiproxyStallProbe {
     void this.#probeUntilClosed();
   }
 
-  /** Includes a stall that has not ended yet. */
+  /** Lists the stalls since `origin`, including one that has not ended yet. */
   listSince(origin: Ms): HostDelay[] {
     this.#recordWait();
     return this.#stalls.listSince(origin);
@@ -34,7 +34,7 @@ export class ToxiproxyStallProbe {
   async #probeUntilClosed(): Promise<void> {
     while (!this.#isClosed) {
       this.#unansweredSince = readHostTime();
-      // The engine reports a server that has died.
+      // Errors are ignored here, because the network engine reports a server that has died.
       await this.#control.version().catch(() => undefined);
       this.#recordWait();
       this.#unansweredSince = undefined;

@@ -8,11 +8,11 @@ export interface ContextSwitch {
 }
 
 /**
- * A costly switch of state that flatline's own code does not read. The state stays in place after a turn, until
- * the user's code runs in another process.
+ * A costly context switch, for state that flatline's own code does not read. The state stays in place after a
+ * turn, until the user's code runs in another process.
  */
 interface LazyContextSwitch extends ContextSwitch {
-  /** Called after each turn. Returns whether the state cannot stay. */
+  /** Called after each turn. Returns whether the state must be switched out at once. */
   mustLeave(owner: VirtualProcess): boolean;
 }
 

@@ -1,11 +1,11 @@
 /**
- * A global of which each process has its own value is an accessor. If it is a data property in Node.js, as
- * `setTimeout` is, programs see and redefine it as one.
+ * A global that has a separate value in each process is implemented as an accessor. If it is a data property
+ * in Node.js, as `setTimeout` is, this module lets programs inspect and redefine it as a data property.
  */
 import { defineLocalProperty, getCurrentProcess } from './current.ts';
 import type { VirtualProcess } from './process.ts';
 
-/** Unlike its replacement, the original shows the accessors. */
+/** The original `getOwnPropertyDescriptor`, which shows the accessors that are hidden from programs. */
 export const readActualDescriptor = Reflect.getOwnPropertyDescriptor;
 
 const disguisedAccessors = new Map<PropertyKey, PropertyDescriptor>();
@@ -23,8 +23,8 @@ function readApparentDescriptor(key: PropertyKey): PropertyDescriptor | undefine
 }
 
 /**
- * Makes an assignment of a definition that leaves a global with its usual attributes, so that the value stays
- * with its process.
+ * Turns a program's redefinition of a global into an assignment, so that the value stays local to its
+ * process. This works only if the definition keeps the global's usual attributes.
  * @returns the accessor to define instead, or undefined for any other definition
  */
 export function assignDefinedValue(

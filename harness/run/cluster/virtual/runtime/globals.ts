@@ -139,6 +139,7 @@ export function installGlobals(): void {
   installPageGlobals();
   installGlobalDescriptors();
   watchDefinitions();
-  // A defined global may be constant, of which its process must warn before it ends.
+  // A global that a program has defined may be constant. `leave` warns of that, so it must run before the
+  // process ends.
   addLazyContextSwitch({ enter, leave, mustLeave: () => hasDefinedGlobal });
 }

@@ -1,6 +1,7 @@
 /**
- * Lets virtual time pass during a loop of immediates, which may be waiting for the network or the clock. Such a
- * loop is paused, so that its turn can end, and goes on for a few iterations in each later turn of its process.
+ * Lets virtual time pass during a loop of immediates, which may be waiting for the network or the clock. Such
+ * a loop is paused, so that its turn can end, and goes on for a few iterations in each later turn of its
+ * process.
  */
 import type { Ms } from '../../../../base/model.ts';
 import { formatDurationSpaced } from '../../../../base/util/format-time.ts';
@@ -14,11 +15,18 @@ import type { VirtualProcess } from './process.ts';
 import { refuseProcess } from './refuse.ts';
 
 // The following numbers are judgement calls.
-/** Far more than a program needs to work through a backlog, one item per iteration. That takes no time. */
+/**
+ * A loop is paused after this many iterations, which take no virtual time. That is far more than a program
+ * needs to work through a backlog, one item per iteration.
+ */
 const MAX_BACKLOG_ITERATIONS = 200_000;
-/** For a page, which may render in each iteration, and for a process that has had a loop before. */
+/**
+ * The smaller limit for a page, which may render in each iteration, and for a process that has looped before.
+ */
 const MAX_SHORT_BACKLOG_ITERATIONS = 10_000;
-/** Enough for the ordinary immediates beside a loop to finish in their own turn. */
+/**
+ * The iterations per turn of a resumed loop. They are enough for the process's other immediates to finish.
+ */
 const MAX_RESUMED_ITERATIONS = 10;
 /** A pause grows with the age of its loop, so that waiting through a long outage stays cheap. */
 const PAUSE_SHARE_OF_AGE = 0.01;
@@ -26,7 +34,7 @@ const MIN_PAUSE_MS: Ms = 1;
 const MAX_PAUSE_MS: Ms = 1000;
 const MAX_UNREPORTED_AGE_MS: Ms = 1000;
 const MAX_AGE_WITHOUT_FAULT_MS: Ms = 5000;
-/** A loop that gives its own process input in each turn still keeps the clock from advancing. */
+/** Limits a loop that keeps the clock from advancing by giving its own process new input in each turn. */
 const MAX_PAUSES_PER_INSTANT = 20_000;
 
 /** The index in `immediateInfo` of the number of waiting immediates. */
@@ -35,7 +43,7 @@ const ENDLESS_LOOP_ADVICE =
   'end the loop, or let it wait for an event or a timer; or run it live, without --simulate';
 
 interface ImmediateLoop {
-  /** On the monotonic clock, as is `pausedAt`. */
+  /** When the loop was first paused. This and `pausedAt` are on the monotonic clock. */
   readonly startedAt: Ms;
   pausedAt: Ms;
   pausesAtInstant: number;
@@ -94,8 +102,8 @@ function registerLoop(owner: VirtualProcess): ImmediateLoop {
 }
 
 /**
- * Call this at the end of a turn. Until then, Node.js must count the paused immediates, because a callback of the
- * thread pool may still clear one.
+ * Call this at the end of a turn. Until then, Node.js must count the paused immediates, because a callback of
+ * the thread pool may still clear one.
  */
 export function detachPausedLoop(owner: VirtualProcess): void {
   const loop = loops.get(owner);

@@ -1,7 +1,8 @@
 /**
- * Keeps the globals of a page from all other processes. A DOM has hundreds, too many to define at each turn. So
- * the new ones are in one object, from which `globalThis` inherits while the page is resident. Most of those that
- * replace a global of Node.js are local to each process anyway. The rest are swapped one by one.
+ * Hides the globals of a page from all other processes. A DOM has hundreds, too many to define at each turn.
+ * The globals that a page adds are therefore in one object, from which `globalThis` inherits while the page
+ * is resident (see `current.ts`). Most globals of Node.js that a page replaces are local to each process
+ * anyway. The rest are swapped one by one.
  *
  * Each switch makes V8 forget the getters of globals, so code that handles every message imports `Buffer`.
  */
@@ -23,7 +24,10 @@ interface PageGlobals {
   readonly added: object;
   /** The globals of Node.js that have another meaning in the page. */
   readonly originals: Map<PropertyKey, PropertyDescriptor>;
-  /** The property that is not in place: that of Node.js while the page is resident, and otherwise the page's. */
+  /**
+   * The properties that are swapped out: those of Node.js while the page is resident, and otherwise the
+   * page's.
+   */
   readonly replaced: Map<PropertyKey, PropertyDescriptor | undefined>;
   /** Set once the page has redefined or deleted a global that flatline's own code may need. */
   hasChangedLocalGlobal: boolean;

@@ -104,9 +104,14 @@ export class VirtualProcess {
    * What the program did that may make the simulation differ from a live run, as sentences for the report.
    */
   readonly warnings = new Set<string>();
-  /** False if all its code is flatline's, which changes no global or built-in object, and reads none of a page. */
+  /**
+   * False if the process runs only flatline's code, which changes no global or built-in object, and reads no
+   * global of a page.
+   */
   runsUserCode = true;
-  /** True for a page, which after a stall has the order of Chromium, and not that of libuv. */
+  /**
+   * True for a page. After a stall, it handles input before overdue timers, like Chromium and unlike libuv.
+   */
   readsBeforeLateTimers = false;
   /** The wall clock when the process started. */
   readonly timeOrigin: Ms;

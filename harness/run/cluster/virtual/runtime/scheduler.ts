@@ -138,7 +138,9 @@ export class ProcessScheduler implements TurnScheduler {
   }
 }
 
-/** Except in a page, due timers come before input as in libuv, which matters after a stall. */
+/**
+ * Due timers come before input, as in libuv. The exception is a page whose timers are late, as after a stall.
+ */
 function selectWork(owner: VirtualProcess): (() => void) | undefined {
   if (owner.readsBeforeLateTimers && owner.hasWork && hasLateTimer(owner)) return owner.takeWork();
   return hasDueTimer(owner) ? () => runTimersThenInput(owner) : owner.takeWork();
@@ -158,7 +160,10 @@ function runTimersThenInput(owner: VirtualProcess): void {
   runDueTimers(owner);
 }
 
-/** A paused loop of immediates goes on in any turn, so it needs one even without timers or input. */
+/**
+ * Gives a process with a paused loop of immediates an empty turn, so that the loop continues without timers
+ * or input.
+ */
 function selectEmptyWork(owner: VirtualProcess): (() => void) | undefined {
   return hasPausedLoop(owner) ? () => undefined : undefined;
 }

@@ -33,7 +33,9 @@ export function switchProperty(target: object, key: PropertyKey, initial: unknow
   areAllInitial = undefined;
 }
 
-/** Takes the present value of a property for that of a process. Others start with undefined. */
+/**
+ * Makes a property local to each process. `owner` keeps the present value, and others start with undefined.
+ */
 export function claimProperty(owner: VirtualProcess, target: object, key: PropertyKey): void {
   switchProperty(target, key, undefined);
   if (owner === entered) return;
