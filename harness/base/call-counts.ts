@@ -3,9 +3,12 @@ import type { StackFrame } from './event-log.ts';
 import type { PlannedPhase, TrialPlan } from './model.ts';
 
 // The following numbers are judgement calls.
-/** A function that runs less often in the first window does not run regularly. */
+/** A function needs this many calls in the first window to count as running regularly. */
 const MIN_CALLS = 5;
-/** Below 2, because a period need not divide the window. */
+/**
+ * Calls have multiplied if they grow by this factor. It is below 2, because a window need not hold a whole
+ * number of periods, so a doubled rate can give less than twice the count.
+ */
 const MIN_GROWTH_FACTOR = 1.8;
 const MAX_CONTROL_DEVIATION = 0.25;
 
@@ -48,7 +51,10 @@ export function isSteadyInControl([first = 0]: readonly number[], control: reado
 
 type NamedCalls = Pick<ChangedFunction, 'name' | 'calls'>;
 
-/** Whether a function took over the calls of another. V8 names an assigned one `decoder.onReply`, or not at all. */
+/**
+ * Whether `other` took over the calls of `stopped`. Their names may differ: V8 names a function that is
+ * assigned to a property like `decoder.onReply`, or leaves it anonymous.
+ */
 export function isReplacement(other: NamedCalls, stopped: NamedCalls): boolean {
   const name = stopped.name.split('.').at(-1);
   const otherName = other.name.split('.').at(-1);

@@ -97,13 +97,13 @@ export type ObservedAction =
 
 export type EffectAfterClose = 'send' | 'error' | 'heartbeat-timer';
 
-/** What only the browser around a page can tell. */
+/** An action of a page that only its browser environment can observe. */
 export type PageAction =
   /** The page has sent a message because of the event `offline`. */
   | { readonly kind: 'pinged-on-offline' }
   /** The browser begins an attempt by itself, as it does for an `EventSource`. */
   | { readonly kind: 'browser-retried' }
-  /** The application has closed its client for good, and its effects are recorded from now on. */
+  /** The application has closed its client for good. What the page still does is recorded from now on. */
   | { readonly kind: 'page-closed' }
   | { readonly kind: 'acted-after-close'; readonly effect: EffectAfterClose };
 
@@ -196,7 +196,10 @@ export type NodeEvent = { readonly node: NodeId } & (
       readonly intervals?: number;
       /** The timers that fire once, after more than `LONG_TIMER_MS`. Only virtual time counts them. */
       readonly longTimers?: number;
-      /** The other timers, by their line, and again by its callers. Only a simulated trial with many faults has it. */
+      /**
+       * The numbers of pending timers, except long ones. Each timer is counted for the line that set it, and
+       * again for that line's callers. Set only in a simulated trial with many faults.
+       */
       readonly timersByLine?: readonly number[];
       /** The shortest delay of TCP keepalive on the node's connections. Only virtual time shows it. */
       readonly keepalive?: Ms;

@@ -28,7 +28,7 @@ export type MilderVariant = 'rarer faults' | 'quiet start';
 
 /** The milder forms of a scenario on which the budget must hold too. */
 export type MilderNetworks =
-  /** The user turned them off, or the links replay a recording, which has none. */
+  /** There are no milder forms, because the user turned them off or the links replay a recording. */
   | { readonly kind: 'steady state' | 'recording' }
   | {
       readonly kind: 'derived';
@@ -84,17 +84,23 @@ export type BudgetOutcome =
       readonly kind: 'not proven';
       /** The 95% upper bound of the false positives per link-hour, or null if there is none. */
       readonly provenPerHour: number | null;
-      /** The command that would decide. Absent if no run can, as with a recording that is too short. */
+      /**
+       * The command for a run that is long enough to decide whether the budget holds. Absent if no run can
+       * decide, as with a recording that is too short.
+       */
       readonly command?: string;
-      /** Set if gaps of a recording were too long for the tuning trials: their number. */
+      /** The number of gaps in a recording that were too long for the tuning trials. Absent if none was. */
       readonly skippedGaps?: number;
     };
 
 /** What stood in the way of a faster setting. */
 export interface FitConstraints {
-  /** The variants that ruled out a faster setting, and the fraction by which that lengthened the mean. */
+  /**
+   * The milder variants that ruled out a faster setting. `slowdown` is the fraction by which that lengthened
+   * the mean detection time.
+   */
   readonly decidedBy?: { readonly variants: readonly MilderVariant[]; readonly slowdown: number };
-  /** The thresholds that no setting within the budget meets. */
+  /** The thresholds that the fitted setting violates, because the fit had to give them up. */
   readonly unmetThresholds?: readonly UnmetThreshold[];
 }
 
@@ -103,11 +109,11 @@ export interface UnmetThreshold {
   /** The threshold, as written. */
   readonly condition: string;
   readonly scenario: string;
-  /** What rules out the settings that meet it. */
+  /** What rules out the settings that would meet the threshold. */
   readonly obstacle: 'budget' | 'milder networks' | 'other thresholds' | 'no usable setting';
 }
 
-/** Why a detector ran as it was written. A suite adds a `reference` for comparison. */
+/** Why a detector ran without being fitted. A `reference` is a setting that a suite adds for comparison. */
 export type NotFittedReason =
   | 'reference'
   | 'no grid'

@@ -9,7 +9,10 @@ export const OVERHEAD_SCHEMA = 'flatline-overhead/1';
 export const OVERHEAD_JSON_FILE = 'overhead.json';
 export const OVERHEAD_CSV_FILE = 'overhead.csv';
 
-/** Below this CPU time per heartbeat, the state of the compiler decides: phi measured 27 ns to over 1 µs. */
+/**
+ * A CPU time per heartbeat below this depends mostly on the state of the JIT compiler: measurements of phi
+ * ranged from 27 ns to over 1 µs.
+ */
 export const NEGLIGIBLE_CPU_TIME_NS = 10_000;
 
 /** The contents of `overhead.json`. */
@@ -24,7 +27,10 @@ export interface MeasuredOverhead {
 export interface DetectorOverhead {
   /** The label of the configuration's rows in the result. */
   readonly label: string;
-  /** The CPU time per heartbeat, in nanoseconds: the median of `n` rounds. Only its magnitude repeats. */
+  /**
+   * The CPU time per heartbeat, in nanoseconds: the median of `n` rounds. Only its order of magnitude is
+   * reproducible.
+   */
   readonly cpuPerHeartbeat?: Estimate;
   /**
    * The heap memory per monitored peer, in bytes: the mean of `n` instances. If the value is null, `note`

@@ -225,7 +225,7 @@ export interface PeerProtocol {
   readonly serverTimeout?: Ms;
   /** The interval of the `heartbeat` that the file gives a built-in server to send. */
   readonly heartbeatInterval?: Ms;
-  /** Set if that heartbeat is a ping frame or a comment, of which a page gets no event. */
+  /** Set if a page gets no event for the built-in server's heartbeat: a ping frame or an SSE comment. */
   readonly hasHiddenHeartbeat?: true;
   /** Set if the file exports the sample `message` of a built-in server. */
   readonly hasMessage?: true;
@@ -1169,7 +1169,7 @@ export interface SkippedRow {
   readonly row: string;
   /** Why the scenario cannot apply. */
   readonly reason: string;
-  /** Set if planning found that out, and not a trial. */
+  /** Set if the system was skipped during planning, and not because of what a trial showed. */
   readonly hasNoTrials?: true;
 }
 
@@ -1215,7 +1215,7 @@ export interface PendingFit {
   readonly hasGivenLength: boolean;
   /** The scenario as a command names it. */
   readonly argument: string;
-  /** Plans simulated trials of the scenario that share no random numbers with its own. */
+  /** Plans simulated trials for tuning. They share no random numbers with the trials for ranking. */
   planTuning(request: TuningRequest): Promise<PlannedScenario>;
   /** Plans the scenario itself with more trials. */
   planRanking(trials: number): Promise<PlannedScenario>;
@@ -1228,11 +1228,11 @@ export interface TuningRequest {
   readonly hasRarerFaults?: true;
 }
 
-/** How a command differs from the one that fits a scenario. */
+/** How a suggested command differs from the command that fits the scenario. */
 export interface FitCommandChanges {
   /** Further scenarios to name. */
   readonly others?: readonly PendingFit[];
-  /** Arguments of `-d`, which then run without fitting. */
+  /** The detectors to run without fitting, as arguments of `-d`. */
   readonly detectors?: readonly string[] | undefined;
   /** The time to simulate. */
   readonly simulate?: Ms;

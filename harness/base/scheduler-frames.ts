@@ -4,7 +4,10 @@ import type { StackFrame } from './event-log.ts';
 /** A call site keeps this many of its innermost frames, and the first one outside of RxJS and zone.js. */
 export const MAX_INNER_FRAMES = 10;
 
-/** A promise adds two frames, and so does a subclass of a timer. The third is a margin. */
+/**
+ * The most stack frames that a timer helper may add. Wrapping a timer in a promise or a subclass adds two,
+ * and the third is a margin.
+ */
 export const MAX_HELPER_FRAMES = 3;
 
 const SCHEDULER_PACKAGE = /(?:^|[\\/])node_modules[\\/](?:rxjs|zone\.js)[\\/]/;

@@ -48,7 +48,8 @@ export class ProjectInstaller {
         .toLowerCase()
         .replaceAll(/[^a-z0-9-]+/g, '-')
         .replaceAll(/^-+|-+$/g, '');
-      // In the image, every project is mounted at /flatline. A package must not be named as its dependency is.
+      // The Docker image mounts every project at /flatline, and a package cannot have the name of its
+      // dependency.
       const isUsable = name !== '' && name !== 'flatline';
       const text = { ...(isUsable && { name }), private: true, type: 'module' };
       createNewFiles(this.#folder, { 'package.json': `${JSON.stringify(text, null, 2)}\n` });

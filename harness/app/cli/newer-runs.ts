@@ -10,7 +10,7 @@ const STATE_TEXTS: Readonly<Record<Liveness, string>> = {
   unknown: 'was killed or is still in progress',
 };
 
-/** `report` is left out, because it can show the newer run instead. */
+/** Warns if a command reads an outdated `latest`. Skips `report`, which can show the newer run instead. */
 export async function warnIfLatestIsOutdated(command: CommandUnknownOpts, terminal: Terminal): Promise<void> {
   if (command.name() === 'report') return;
   const name = listRunArguments(command).find((argument) => basename(argument) === 'latest');

@@ -102,8 +102,8 @@ function fullName(command: CommandUnknownOpts): string {
 }
 
 /**
- * Makes a flag without its value an error, where Commander would take the next flag as the value. A value that
- * looks like a flag can still follow an equals sign.
+ * Reports a missing value if a flag that needs one is followed by another flag. Commander would take the
+ * second flag as the value. A value that looks like a flag can still follow an equals sign.
  */
 export function rejectFlagsAsValues(command: CommandUnknownOpts, argv: readonly string[]): void {
   for (const child of command.commands) rejectFlagsAsValues(child, argv);

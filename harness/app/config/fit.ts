@@ -40,7 +40,7 @@ export function listUnfitted(
   );
 }
 
-/** A trace has no crashes to rank by, so `tune` fits detectors to it. */
+/** Rejects `--fit` for a trace, which has no crashes to rank detectors by, and suggests `tune` instead. */
 export function rejectFittingTraces({
   named = [],
   fit,

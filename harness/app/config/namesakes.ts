@@ -1,6 +1,6 @@
 /**
- * Results are added up by label, so two files that define the same name need different labels. As within one
- * scenario, each is then labelled with its path.
+ * Labels detectors with their paths if files in different scenarios define the same name, as is done within
+ * one scenario. Results are added up by label, and would otherwise be mixed.
  */
 import type { Candidate, PlannedScenario } from '../../base/model.ts';
 import { formatDetectorReference } from '../../judge/candidates/reference.ts';
@@ -25,7 +25,7 @@ export function labelNamesakesByFile(scenarios: readonly PlannedScenario[]): Pla
 
 function labelByFile(planned: PlannedScenario, namesake: Candidate): PlannedScenario {
   const label = namesake.label.replace(namesake.detector, () => formatDetectorReference(namesake));
-  // A threshold that names the detector, and not one of its labels, goes on matching.
+  // A threshold that names the old label gets the new one. One that names the detector still matches.
   const thresholds = planned.checks.thresholds.map((threshold) =>
     threshold.tags.detector === namesake.label && namesake.label !== namesake.detector
       ? { ...threshold, tags: { ...threshold.tags, detector: label } }

@@ -8,7 +8,7 @@ export type Liveness = 'alive' | 'dead' | 'unknown';
 
 export interface OwnerProcess {
   readonly pid: number;
-  /** Runs record no host. */
+  /** The host name. Absent for the owner of a run, because runs do not record it. */
   readonly host?: string;
   /** The start time distinguishes the owner from a later process with the same ID. Only Linux has it. */
   readonly startTime?: string | undefined;
@@ -24,7 +24,7 @@ export function describeOwnProcess(): Required<OwnerProcess> {
   return { pid: process.pid, host: hostname(), startTime: readStartTime(process.pid) };
 }
 
-/** Asks the owner's lock. Only if the owner never held one does its process ID count. */
+/** Decides from the owner's lock whether it is alive, or from its process ID if it never held a lock. */
 export function checkLiveness(lockPath: string | undefined, owner: OwnerProcess | undefined): Liveness {
   switch (lockPath === undefined ? 'never-held' : readProcessLockState(lockPath)) {
     case 'held':

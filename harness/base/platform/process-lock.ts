@@ -23,7 +23,7 @@ import { readProcFile } from './proc.ts';
 type ProcessLockState = 'held' | 'released' | 'unknown' | 'never-held';
 
 const SQLITE_BUSY = 5;
-/** A process that reads the state of a lock blocks it for a moment. A judgement call. */
+/** How long to wait for a lock, which a process that reads its state blocks briefly. A judgement call. */
 const MAX_WAIT_MS = 500;
 
 const heldLocks = new Map<string, DatabaseSync>();
@@ -56,7 +56,9 @@ export function acquireProcessLock(path: string): 'acquired' | 'busy' | 'unavail
   }
 }
 
-/** Leaves the file as the end of this process would. Does nothing unless this process holds the lock. */
+/**
+ * Releases the lock and keeps its file, as an exit would. Does nothing unless this process holds the lock.
+ */
 export function releaseProcessLock(path: string): void {
   heldLocks.get(resolve(path))?.close();
   heldLocks.delete(resolve(path));
@@ -71,7 +73,7 @@ export function removeProcessLock(path: string): void {
   }
 }
 
-/** Writes nothing, so the directory may be read-only. */
+/** Reads the state of a lock without writing anything, so the directory may be read-only. */
 export function readProcessLockState(path: string): ProcessLockState {
   if (!existsSync(path)) return 'never-held';
   let database: DatabaseSync | undefined;
@@ -89,8 +91,8 @@ export function readProcessLockState(path: string): ProcessLockState {
 }
 
 /**
- * Containers share the boot ID of their kernel, and a host keeps its name after a reboot. Both are hashed,
- * because run directories get published.
+ * Identifies this machine by its boot ID, which its containers share, and by its host name, which survives a
+ * reboot. Both are hashed, because run directories get published.
  */
 function listMachineIds(): string[] {
   return [readProcFile('sys/kernel/random/boot_id'), `${getOperatingSystem()} ${hostname()}`]
@@ -105,7 +107,7 @@ function isBusyError(error: unknown): boolean {
 function openDatabase(path: string, options: { readonly readOnly: boolean }): DatabaseSync {
   if (!sqlite) {
     sqlite = loadSqliteQuietly();
-    // Other listeners delete temporary runs, and Windows cannot delete an open file.
+    // This listener must run before those that delete temporary runs: Windows cannot delete an open file.
     if (sqlite) process.prependOnceListener('exit', releaseAllLocks);
   }
   return new sqlite.DatabaseSync(resolve(path), options);

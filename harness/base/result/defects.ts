@@ -33,7 +33,7 @@ export const DEFECT_TEXTS = {
 
 export type Defect = keyof typeof DEFECT_TEXTS;
 
-/** Each follows the name of a page's client. */
+/** The wording of each effect. A message puts it after the client's name: "the client called send()". */
 export const EFFECTS_AFTER_CLOSE: Readonly<Record<EffectAfterClose, string>> = {
   send: 'called send()',
   error: 'threw an uncaught error',

@@ -244,7 +244,7 @@ export type LiveRepeatFigures = Pick<Figures, 'typical' | 'falsePositives'> &
  * How the live false-positive rate of a configuration compares with the simulated rate.
  *
  * - `compatible`: they do not differ significantly.
- * - `too short`: nor do they, but the live run is too short to confirm that the rate is within the budget.
+ * - `too short`: they are compatible, but the live run is too short to confirm that the budget holds.
  * - `higher live`, `lower live`: they differ significantly.
  * - `no interval`: there is too little data for a test.
  */

@@ -9,7 +9,7 @@ export function isSplitBrain({ symptom }: Pick<Failure, 'symptom'>): boolean {
   return symptom.kind === 'defect' && SPLIT_BRAIN_DEFECTS.includes(symptom.defect);
 }
 
-/** The worst first: a crash, a client that never notices or stays down, a duplicate, and a dropped connection. */
+/** The symptoms and defects, the most harmful first. */
 const SYMPTOMS_BY_HARM: readonly (Symptom['kind'] | Defect)[] = [
   'error',
   'missed-detection',
@@ -25,7 +25,10 @@ const SYMPTOMS_BY_HARM: readonly (Symptom['kind'] | Defect)[] = [
   'false-positive',
 ];
 
-/** The worst has the lowest rank. A drop on a slow link comes last, because a protocol may prescribe it. */
+/**
+ * Returns a lower rank for a more harmful failure. A connection that is dropped on a slow link ranks last,
+ * because a protocol may prescribe that.
+ */
 export function rankHarm({ symptom, isOnSlowLink }: Pick<Failure, 'symptom' | 'isOnSlowLink'>): number {
   if (isSplitBrain({ symptom })) return -1;
   if (isOnSlowLink) return SYMPTOMS_BY_HARM.length + 1;

@@ -92,8 +92,9 @@ export function createSecretRedactor(
 }
 
 /**
- * CI or a config file may set the variables of `.env` before a program starts. Only URLs are searched, because
- * other inherited values hold commit hashes and temporary paths.
+ * Finds the keys in inherited environment variables, because CI or a config file may set the variables of
+ * `.env` before a program starts. Only URLs are searched: other values hold commit hashes and temporary
+ * paths, which look random too.
  */
 function listKeysInUrls(env: Readonly<Record<string, string | undefined>>): string[] {
   return Object.values(env).flatMap((value = '') =>

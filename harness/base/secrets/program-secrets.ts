@@ -9,7 +9,10 @@ const MAX_SECRETS = 1000;
 
 const secrets = new Set<string>();
 
-/** Returns the values with the name of a secret, and the random-looking parts of all values. */
+/**
+ * Returns the values of the variables that are named like secrets, and the random-looking parts of any
+ * variable. Skips values that match `SETTING_VALUE`.
+ */
 export function selectSecretValues(variables: Readonly<Record<string, unknown>>): string[] {
   return Object.entries(variables).flatMap(([name, value]) => {
     if (typeof value !== 'string' || SETTING_VALUE.test(value)) return [];

@@ -9,7 +9,10 @@ const WORD_BOUNDARY = /(?<=\d)(?=[A-Za-z])|(?<=[A-Za-z])(?=\d)|(?<=[a-z])(?=[A-Z
 /** Random Base64 has a boundary at about every second character, and a name far fewer. */
 const MIN_BOUNDARIES_PER_CHARACTER = 0.25;
 const MIN_BOUNDARIES = 6;
-/** A name such as `mystorageaccount01` is not hex, has at most one short number, and can be pronounced. */
+/**
+ * Each pattern tells a key from a name such as `mystorageaccount01`: only hex digits, two separate numbers, a
+ * long number, or too many consonants in a row to pronounce.
+ */
 const SIGNS_OF_A_KEY = [/^[\da-f]+$/i, /\d\D+\d/, /\d{5}/, /[b-df-hj-np-tv-xz]{7}/i];
 
 export function findRandomParts(value: string): string[] {

@@ -27,7 +27,7 @@ interface DistributionFunctions {
    */
   ofNormal(z: number): Ms;
   sample(random: Rng): Ms;
-  /** Equals `sample` for each element, but is faster. */
+  /** Fills `values` with the same numbers as repeated calls of `sample` would, but faster. */
   readonly fill?: ((random: Rng, values: Float64Array) => void) | undefined;
 }
 

@@ -12,7 +12,10 @@ import type { Rng } from './random.ts';
 /** The chance of one or more false alarms is at most this. */
 const FAMILY_ERROR_RATE = 0.05;
 
-/** A deviation must also be this many standard deviations, which makes false alarms rarer. A judgement call. */
+/**
+ * A significant deviation counts only if it is at least this many standard deviations, which makes false
+ * alarms rarer. A judgement call.
+ */
 const MIN_DEVIATION = 3.5;
 
 const DRAWS = 1999;
@@ -55,7 +58,10 @@ export function findDeviations(
   });
 }
 
-/** One trial among n has a p-value of 1/n at best. The factor leaves room for the error of the draws. */
+/**
+ * Whether there are enough trials for a significant result. One trial among n has a p-value of 1/n at best.
+ * The factor 1.5 leaves room for the sampling error of the draws.
+ */
 function canBeSignificant(strata: readonly TrialStratum[]): boolean {
   return sumBy(strata, ({ observed, reference }) => observed + reference) >= 1.5 / FAMILY_ERROR_RATE;
 }
@@ -85,6 +91,6 @@ function createScorer(
 function drawTrials({ observed, reference }: TrialStratum, rng: Rng): number[] {
   const drawn = new Set<number>();
   while (drawn.size < observed) drawn.add(rng.below(observed + reference));
-  // In a fixed order, the same trials have exactly the same sum.
+  // A floating-point sum depends on its order. Sorting gives the same trials exactly the same sum.
   return [...drawn].sort((a, b) => a - b);
 }

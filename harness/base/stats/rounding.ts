@@ -1,4 +1,7 @@
-/** Equals `Math.round`, which V8 compiles to a branch that random fractions mispredict half of the time. */
+/**
+ * Rounds like `Math.round`. V8 compiles that function to a branch, which the CPU mispredicts half of the time
+ * for random values.
+ */
 export function roundWithoutBranch(value: number): number {
   const up = Math.ceil(value);
   return up - +(up - 0.5 > value);

@@ -266,7 +266,10 @@ export function getErrorMessage(thrown: unknown): string {
   return typeof thrown === 'object' && thrown !== null ? describeThrownObject(thrown) : String(thrown);
 }
 
-/** Libraries also reject with events and plain objects. Only the usual fields are shown, as others may be secret. */
+/**
+ * Describes an event or a plain object that a library has thrown or rejected with. Only the usual fields are
+ * shown, because others may hold secrets.
+ */
 function describeThrownObject(thrown: object): string {
   const text = typeof thrown.toString === 'function' ? String(thrown as unknown) : '';
   if (text !== '' && !text.startsWith('[object ')) return text;

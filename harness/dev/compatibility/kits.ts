@@ -53,11 +53,11 @@ export function copyKitProject(kit: ReleaseKit, packageFolder: string): string {
     if (entry.isDirectory()) continue;
     const source = join(entry.parentPath, entry.name);
     const target = join(project, relative(join(kit.folder, 'project'), source));
-    // A copy would inherit the mode of a kit that is kept read-only.
+    // The file is written anew, because a plain copy from a read-only kit would be read-only too.
     mkdirSync(dirname(target), { recursive: true });
     writeFileSync(target, readFileSync(source), { mode: statSync(source).mode | 0o200 });
   }
-  // In the repository, a package.json would hide flatline's types from the kit's programs.
+  // The kits in the repository have no package.json, which would hide flatline's types from their programs.
   const manifest = join(project, 'package.json');
   if (!existsSync(manifest)) writeFileSync(manifest, '{ "type": "module" }\n');
   mkdirSync(join(project, 'node_modules'), { recursive: true });

@@ -31,7 +31,10 @@ function parseExitCodes(lines: readonly string[]): Map<string, string> {
   return new Map(matches.map(([, step, code]) => [step!, code!]));
 }
 
-/** A later version may correct a verdict, so `verdict` accepts every exit code that is no error. */
+/**
+ * Returns the exit codes that a step may end with. If `expected` is `verdict`, the step may end with any of
+ * its verdicts, because a later version may correct one.
+ */
 function listAcceptedCodes(step: string, expected: string): string[] {
   if (expected !== 'verdict') return [expected];
   if (step === 'baseline') return ['0', '1'];
@@ -65,7 +68,7 @@ async function replayKit(kit: ReleaseKit): Promise<void> {
   }
 }
 
-/** Defines the tests of the kits that fall to a test file of this directory. */
+/** Defines a test for each kit that is assigned to `testFile`, one of the `part-*` files. */
 export function defineCompatibilityTest(testFile: string): void {
   const parts = readdirSync(import.meta.dirname)
     .filter((name) => name.startsWith('part-'))

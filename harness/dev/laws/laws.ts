@@ -29,7 +29,7 @@ import {
 
 interface Law {
   readonly title: string;
-  /** The draws take these in turn. */
+  /** The kinds of subject to test. Successive draws cycle through them. */
   readonly kinds: readonly SubjectKind[];
   readonly drawsInGate: number;
   check(random: Rng, kind: SubjectKind): Promise<void>;
@@ -118,7 +118,7 @@ function drawQuestion(random: Rng, kind: SubjectKind, health?: 'broken') {
 }
 
 /**
- * A configuration has the same checks and trials alone, first and last.
+ * A configuration has the same checks and trials whether it runs alone, before another or after it.
  *
  * Exceptions, all because rivals must meet the same faults to be ranked:
  * - A scenario in absolute times is stretched, warmed up and spread for the slowest system or interval.
@@ -154,7 +154,7 @@ function listLabels(planned: PlannedScenario | undefined): string[] {
   return planned?.candidates.map(({ label }) => label) ?? [];
 }
 
-/** The scenarios that apply to every drawn subject, and take a moment. */
+/** The scenarios that apply to every drawn subject, and are quick to simulate. */
 const SHORT_SCENARIOS = {
   detector: ['crash', 'lossy-link', 'gc-pause', 'partition-drop'],
   connection: ['silent', 'reconnect', 'server-restart', 'frozen', 'reset-mid-ping', 'clock-back'],
@@ -198,7 +198,7 @@ async function checkScenarioInSuite(random: Rng, kind: SubjectKind): Promise<voi
   const scenarios = await Promise.all(
     [question.scenario, ...names].map((scenario) => plan({ ...question, scenario, trials: 1 })),
   );
-  // The built-in scenarios for detectors have no checks.
+  // A detector takes the drawn scenario, because its `SHORT_SCENARIOS` have no checks.
   const chosen = kind === 'detector' ? scenarios[0]! : pick(random, scenarios);
   const alone = (await run([chosen])).result.scenarios[0]!;
   const { result } = await run(pick(random, [scenarios, scenarios.toReversed()]));
@@ -287,8 +287,8 @@ async function checkMergedAndRecovered(random: Rng, kind: SubjectKind): Promise<
  *   detection by up to one interval. A scenario must leave a fixed second for each restart.
  * - After a reconnect, that phase also decides whether a silence just below the timeout is noticed. A program's
  *   disturbances are therefore shorter than an interval, or longer than any timeout.
- * - The default recovery limit is 5 minutes, and the rules for connections have limits in seconds, such as the
- *   rate of a storm. They describe what servers and people bear, whatever the heartbeat.
+ * - The default recovery limit is at least 5 minutes, and the rules for connections have limits in seconds,
+ *   such as the rate of a storm. They describe what servers and people tolerate, whatever the heartbeat.
  */
 async function checkTimeScales(random: Rng, kind: SubjectKind): Promise<void> {
   const subject = drawSubject(random, kind);
@@ -336,8 +336,8 @@ const SCENARIOS_BY_BUG: Readonly<Record<string, readonly string[]>> = {
  * A program has the same findings, at the same lines, if its timers go through a helper or a promise, and if it
  * has an unrelated timer or log line.
  *
- * Exception: a helper that has set timers of only one role keeps the blame, unless it has a file to itself.
- * Nothing that it does tells it from a function such as `startHeartbeat()`.
+ * Exception: if all timers of a helper have one role, the finding names the helper's line, unless the helper
+ * has a file to itself. Such a helper behaves just like a function such as `startHeartbeat()`.
  */
 async function checkTimerStyles(random: Rng, kind: SubjectKind): Promise<void> {
   const bug = pick(random, Object.keys(SCENARIOS_BY_BUG));
@@ -391,8 +391,8 @@ async function checkLongerTimeout(random: Rng, kind: SubjectKind): Promise<void>
  *
  * Exceptions:
  * - Near its limit, a rate or a quantile fails by chance in up to 5% of runs, which more trials correct.
- * - If a detector suspects live peers for over half of the time, its detection fails as not measured while most
- *   crashes meet a suspicion. More trials can bring the crashes that measure it.
+ * - If a detector suspects live peers for over half of the time, most crashes can strike a peer that is
+ *   already suspected. Its detection time then fails as not measured, but more trials may measure it.
  */
 async function checkStricterQuestion(random: Rng, kind: SubjectKind): Promise<void> {
   const { question, interval } = drawQuestion(random, kind, 'broken');

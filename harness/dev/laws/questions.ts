@@ -12,17 +12,17 @@ export type SubjectKind = 'detector' | 'connection' | 'cluster';
 export interface Question {
   readonly kind: SubjectKind;
   readonly scenario: string | ScenarioInput;
-  /** As `-d` or `--system` takes them. */
+  /** The subjects, as arguments of `-d` or `--system`. */
   readonly subjects: readonly string[];
   readonly seed: number;
   readonly trials?: number;
 }
 
-/** A subject at any time scale. */
+/** A subject, described independently of its heartbeat interval. */
 export interface Subject {
   readonly kind: SubjectKind;
   readonly bug: string;
-  /** In heartbeat intervals. */
+  /** The timeout, in heartbeat intervals. */
   readonly timeout: number;
 }
 
@@ -61,7 +61,7 @@ export function writeSubject({ kind, bug, timeout }: Subject, interval: Ms): str
   }
 }
 
-/** The file lasts as long as the loading scope. */
+/** Writes the definition of a cluster to a file, which is deleted when the loading scope ends. */
 function writeCluster(bug: string, interval: Ms): string {
   const elects = bug !== 'gives-up';
   // Simulating a model starts a thread, so only one of the clusters has one.
@@ -97,9 +97,9 @@ export default defineSystem({
 type TimeWriter = (intervals: number) => string;
 
 /**
- * Draws a scenario with one to three disturbances, a recovery and a silent crash. Returns it for any heartbeat
- * interval. Its limits are far from what the subjects achieve.
- * @param lengths those that a disturbance can have, in heartbeat intervals
+ * Draws a scenario with one to three disturbances, a recovery and a silent crash. Its limits are far from
+ * what the subjects achieve. Returns a function that builds the scenario for a heartbeat interval.
+ * @param lengths the possible lengths of a disturbance, in heartbeat intervals
  */
 export function drawScenario(
   random: Rng,
@@ -135,7 +135,7 @@ export function drawScenario(
   };
 }
 
-/** A connection loses no packets here, because TCP repeats them on timers of its own. */
+/** Draws one fault. A connection gets a reset in place of loss, because TCP retransmits on its own timers. */
 function drawDisturbance(
   random: Rng,
   kind: SubjectKind,

@@ -18,7 +18,7 @@ import { buildLiteralScenario, buildLiteralTrial, buildTestFaultEvent } from './
 import { judgeEventRule } from './rules.ts';
 
 export interface LiteralConnectionTrial {
-  /** Replace the fields of the plan. */
+  /** Fields that replace those of the default plan. */
   readonly plan?: Partial<RecordedTrial['plan']>;
   readonly calls?: RecordedTrial['end']['calls'];
   readonly end: Ms;

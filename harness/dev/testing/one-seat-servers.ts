@@ -1,4 +1,7 @@
-/** Servers with one session: what each does to a second connection, its option and its code, and the diagnoses. */
+/**
+ * Servers that allow only one session. Each row has what the server does with a second connection, the server
+ * option and the code that do it, and the expected diagnoses.
+ */
 export const ONE_SEAT_SERVERS = [
   ['refuses the handshake', 'verifyClient: () => !seat', '', ['old-connection-held']],
   ['closes the new socket', '', 'if (seat) return socket.close();', ['old-connection-held']],

@@ -29,7 +29,7 @@ export function readClientLog(cwd: string, trial: string): string[] {
   return readFileSync(join(cwd, 'out', 'latest', 'traces', trial, 'client.log'), 'utf8').split('\n');
 }
 
-/** Simulates the source of a connection file in such a project. */
+/** Simulates the source of a connection file in a temporary project from `createPageProject`. */
 export async function simulateSource(source: string, words: string, settings = '') {
   const cwd = createPageProject('careful-page');
   writeTestFiles(cwd, { 'subject.mjs': source });

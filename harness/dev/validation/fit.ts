@@ -1,6 +1,7 @@
 /**
- * `npm run validate-fit` holds `run --fit` to a formula, to brute force, and to new seeds. The grids run as ordinary
- * configurations, so they share no code with the search. docs/reference/fitting.md has the results.
+ * `npm run validate-fit` checks `run --fit` against a formula, against a brute-force grid, and on new seeds.
+ * The grids run as ordinary configurations, so they share no code with the search. docs/reference/fitting.md
+ * has the results for the formula.
  */
 import { type RunOptions, runFromOptions } from '../../app/api/run.ts';
 import { formatThreeDigits } from '../../base/util/units.ts';
@@ -94,7 +95,7 @@ async function validateScenario(scenario: string): Promise<void> {
 }
 
 const LOSS_PERCENTAGES = [1, 2, 5];
-/** A month needs a longer run than flatline starts unasked. */
+/** A budget of 1/month needs a longer run than flatline starts by default, so it sets `observe`. */
 const FORMULA_RUNS = [{ budget: '1/h' }, { budget: '1/day' }, { budget: '1/month', observe: '1600h' }];
 /** A fitted timeout may be this much longer than the shortest whose true rate is a quarter of the budget. */
 const MAX_TIMEOUT_RATIO = 1.05;

@@ -153,7 +153,10 @@ export interface ResolvedRealSystems {
   readonly slowest: Ms;
   /** The allowance of each system, or undefined if nothing is known about its timing. */
   readonly allowances: readonly (Ms | undefined)[];
-  /** The label of the system whose settings give relative durations their lengths (default: the largest of each). */
+  /**
+   * The label of the system whose settings resolve relative durations, such as `3 interval`. By default, each
+   * setting has its largest value among all systems.
+   */
   readonly timedFor?: string;
   /** Warnings about the settings file. */
   readonly warnings: readonly string[];

@@ -27,7 +27,9 @@ export function estimateSystemTiming(system: System, values: SettingValues): Sys
   return { interval, slowest: slowest + (system.run?.slower ?? 0) };
 }
 
-/** A prediction samples many timings, and every scenario of a suite asks for the same one. */
+/**
+ * Caches a system's predictions. Each samples many timings, and every scenario of a suite asks for it again.
+ */
 const getPredictions = memoizeWeak((_: System) => new Map<string, SystemTiming>());
 
 function predictFromModel(system: System, values: SettingValues): SystemTiming {

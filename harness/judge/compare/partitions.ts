@@ -27,11 +27,11 @@ function measureMedian(pair: ScenarioPair, row: MatchedRowPair): UnjudgedCompari
     margin: 'time',
     a: a.value,
     b: b.value,
-    // Without a median, most partitions ended before they were detected.
+    // A missing median counts as infinite: most partitions ended before they were detected.
     ratio:
       a.value === b.value ? 1 : (b.value ?? Number.POSITIVE_INFINITY) / (a.value ?? Number.POSITIVE_INFINITY),
     identical: isIdenticalInSimulation(pair, pair.paired, a, b),
-    // Too few partitions for a test still decide, if both sides saw the same heartbeats.
+    // If both sides saw the same heartbeats, a difference counts even with too few partitions for a test.
     repeatable: haveSameHeartbeats(pair, row),
     evidence: `${pluralize(a.n!, 'partition')} (old), ${b.n} (new)`,
   } as const;
@@ -57,7 +57,10 @@ function measureMedian(pair: ScenarioPair, row: MatchedRowPair): UnjudgedCompari
   ];
 }
 
-/** A protocol or a cluster sends its own messages, whose timing any change can shift. */
+/**
+ * Whether both sides were scored on the same simulated heartbeats. That never holds for a protocol or a
+ * cluster, which sends its own messages, whose timing any change can shift.
+ */
 function haveSameHeartbeats({ a, b, paired, changes }: ScenarioPair, row: MatchedRowPair): boolean {
   return (
     paired &&
@@ -67,7 +70,10 @@ function haveSameHeartbeats({ a, b, paired, changes }: ScenarioPair, row: Matche
   );
 }
 
-/** The median hides a minority of missed partitions. The observers of one partition count as one sample. */
+/**
+ * Compares the fractions of missed partitions, because the median detection time hides a minority of misses.
+ * The observers of one partition count as one sample.
+ */
 function measureMisses(pair: ScenarioPair, row: MatchedRowPair): UnjudgedComparison[] {
   const a = row.a.missedPartitions;
   const b = row.b.missedPartitions;

@@ -9,7 +9,7 @@ export type UncomparedPart = { readonly scenario: string } & (
     }
 );
 
-/** A metric with too little data for a verdict was compared, so it is not listed. */
+/** Lists what was not compared. A metric with too little data for a verdict counts as compared. */
 export function listUncomparedParts({ onlyA, scenarios }: CompareResult): UncomparedPart[] {
   return [
     ...onlyA.map((scenario): UncomparedPart => ({ kind: 'scenario', scenario })),

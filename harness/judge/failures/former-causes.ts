@@ -1,4 +1,6 @@
-/** Finds the causes by which the known failures of earlier versions name a failure, so that they keep matching. */
+/**
+ * Finds the causes that earlier versions gave a failure, so that known failures that name them still match.
+ */
 import type { EventLog } from '../../base/event-log.ts';
 import type { Diagnosis } from '../../base/result/failure.ts';
 import { formatFrame } from '../../base/scheduler-frames.ts';
@@ -15,12 +17,13 @@ export interface FormerCause {
 
 /** What 0.7.0 printed for a thrown value that is no `Error`. */
 const FORMER_OBJECT_REASONS = ['Object', 'Event', 'ErrorEvent', 'CloseEvent'].map((tag) => `[object ${tag}]`);
-/** 0.7.0 took no line without such a call for a timer helper. */
+/** In 0.7.0, a line counted as a timer helper only if it had a call that matches this pattern. */
 const FORMER_HELPER_CALL = /\bset(?:Timeout|Interval)\(\s*\w+,\s*\w+\s*\)/;
 
 /**
- * Until 0.7.0, the spelling of a timer helper decided whether it was skipped, and so the file and the diagnosis.
- * Both outcomes are tried.
+ * Lists the causes that a failure may have had up to 0.7.0. Those versions recognised a timer helper by its
+ * source text, which affected the blamed file and the diagnosis. The failure is therefore diagnosed both with
+ * and without skipping the helpers.
  */
 export function listFormerCauses(
   log: EventLog,
@@ -38,7 +41,10 @@ export function listFormerCauses(
   ];
 }
 
-/** Leaves out what 0.7.0 never skipped, so that the entry of a caller's file accepts no bug of another file. */
+/**
+ * Lists the frames that 0.7.0 may have skipped as timer helpers. With any further frames, a known failure
+ * that names a caller's file could accept a bug in another file.
+ */
 function listPossibleHelpers(log: EventLog): string[] {
   const timerFiles = findTimerOnlyFiles(log);
   const reader = new SourceReader();
@@ -68,7 +74,10 @@ function nameCause({ diagnosis, call, otherCalls = [] }: FormerFinding, locator:
   return { ...(diagnosis && { diagnosis }), otherFiles };
 }
 
-/** For a crash without a stack, which is what a thrown object or event causes. */
+/**
+ * Adds a copy of each cause for each reason that 0.7.0 printed for a thrown object or event. Call this for a
+ * crash without a stack, which is what such a value causes.
+ */
 export function withFormerObjectReasons(
   log: EventLog,
   causes: readonly FormerCause[],

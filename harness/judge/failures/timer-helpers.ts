@@ -16,14 +16,19 @@ interface TimerUse {
   readonly effects: Set<number>;
   /** The uses that had a pending timer when this one set its own. */
   readonly overlapped: Set<TimerUse>;
-  /** The clears of a timer that came just before this use set its own. */
+  /**
+   * The uses whose timer was cleared just before this use set its own, each with the stack that cleared it.
+   */
   readonly replaced: Map<TimerUse, readonly StackFrame[]>;
 }
 
-/** Callers are compared in pairs, and a helper shows among its first few. A judgement call. */
+/**
+ * Limits the cost of comparing callers in pairs. The first few are enough to reveal a helper. A judgement
+ * call.
+ */
 const MAX_COMPARED_CALLERS = 30;
 
-/** Returns the frames as `formatFrame` writes them. */
+/** Returns the frames of all timer helpers, as `formatFrame` writes them. */
 export function findTimerHelpers(log: Log): Set<string> {
   const timerFiles = findTimerOnlyFiles(log);
   const setters = listUsesByNode(log).flatMap((uses) => groupByFrame(uses, 0));
@@ -63,7 +68,10 @@ function listSharedFrames(uses: readonly TimerUse[], depth: number): StackFrame[
   ];
 }
 
-/** A helper with a single caller shows only if it has a file of its own, and its timer runs the code of another. */
+/**
+ * Lists the frames of a helper that has a single caller. Such a helper is recognised only if it has a file to
+ * itself, and its timer runs code in another file.
+ */
 function listForwardingFrames(
   uses: readonly TimerUse[],
   timerFiles: ReadonlySet<string>,
@@ -73,12 +81,15 @@ function listForwardingFrames(
   const { file } = frames[0]!;
   const depth = frames.findIndex((frame) => frame.file !== file);
   if (!timerFiles.has(file) || groupByFrame(uses, depth).length !== 1) return [];
-  // A stack that was cut may have begun in the file.
+  // A truncated stack proves nothing, because its missing outer frames may be in the helper's file.
   const runsOtherCode = listEffects(uses).some((site) => sites[site]!.frames.length < MAX_INNER_FRAMES);
   return runsOtherCode ? frames.slice(0, depth) : [];
 }
 
-/** Two callers have one role if their timers did the same, or if the called function replaced one by the other. */
+/**
+ * Groups callers by the role of their timers. Two callers have the same role if their timers made a call from
+ * the same site, or if the called function cleared the timer of one to set that of the other.
+ */
 function mergeCallersOfOneRole(callers: readonly TimerUse[][], depth: number): TimerUse[][] {
   let roles: TimerUse[][] = [];
   for (const caller of callers) {
@@ -100,7 +111,10 @@ function hasReplaced(uses: readonly TimerUse[], others: readonly TimerUse[], dep
   });
 }
 
-/** No sign is enough alone: a backoff varies its delay, a check its effects, and a leak overlaps its timers. */
+/**
+ * Whether two groups of timers serve different purposes. That takes two signs, because one can also occur
+ * within a role: a backoff varies its delay, a check varies its effects, and leaked timers overlap.
+ */
 function differInRole(a: readonly TimerUse[], b: readonly TimerUse[]): boolean {
   const delaysOfA = a.flatMap(({ delays }) => delays);
   const delaysOfB = b.flatMap(({ delays }) => delays);
@@ -119,7 +133,7 @@ function listEffects(uses: readonly TimerUse[]): number[] {
   return uses.flatMap(({ effects }) => [...effects]);
 }
 
-/** Leaves out the uses whose stack ends sooner. */
+/** Groups uses by their stack frame at `depth`. Leaves out those whose stack is too short. */
 function groupByFrame(uses: readonly TimerUse[], depth: number): TimerUse[][] {
   const deepEnough = uses.filter(({ frames }) => frames[depth] !== undefined);
   return [...Map.groupBy(deepEnough, ({ frames }) => formatFrame(frames[depth]!)).values()];

@@ -54,14 +54,20 @@ export function findLiveDeviations(
   );
 }
 
-/** A run of thousands of trials stores only sums of several, which cannot be exchanged with single trials. */
+/**
+ * Returns a row's values for each trial. Returns undefined for a run of thousands of trials, which stores
+ * only sums of several: the permutation test needs single trials.
+ */
 function findTrials(scenario: ScenarioResult, label: string): PerTrialValues | undefined {
   const trials = scenario.rows.find((row) => row.label === label)?.trials;
   const { trialsPerEntry = 1 } = trials?.observed ?? scenario.trials;
   return trialsPerEntry === 1 ? trials : undefined;
 }
 
-/** An undetected crash counts for as long as it was observed. A trial without a stored crash gives NaN. */
+/**
+ * Returns the mean detection time of each trial, or NaN if it has no stored crash. An undetected crash counts
+ * for as long as it was observed.
+ */
 function listMeanWaits({ falsePositives, detection }: PerTrialValues): number[] {
   return falsePositives.map((_, trial) => {
     const waits = detection[trial] ?? [];

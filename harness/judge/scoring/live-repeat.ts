@@ -25,7 +25,7 @@ export function buildLiveRepeatFindings(
 ): Finding[] {
   const { title, scenarios, configurations, repeated } = group;
   const crossChecks = allScenarios.filter((scenario) => isLiveRepeat(scenario, scenarios));
-  // The simulator is on trial here, so its results count even if it delivered the wrong faults.
+  // This comparison tests the simulator, so its results count even if it delivered the wrong faults.
   const shortForms = crossChecks
     .filter(isSimulatedShortForm)
     .map((scenario) => ({ ...scenario, invalid: [] }));

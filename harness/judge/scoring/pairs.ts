@@ -123,7 +123,10 @@ export function buildPairScoringInput(
   return { ...view, time: computeObservedTime(view) };
 }
 
-/** A connection that takes a minute to detect a crash needs less precision than one that takes a second. */
+/**
+ * Returns how uncertain the time of a real system's crash may be. A connection that takes a minute to detect
+ * a crash needs less precision than one that takes a second.
+ */
 function findMaxSystemCrashUncertainty({ pattern }: TrialPlan): Ms {
   const detectionTime = pattern?.kind === 'connection' ? pattern.heartbeat.interval + pattern.timeout : 0;
   return Math.max(MAX_SYSTEM_CRASH_TIME_UNCERTAINTY_MS, MAX_CRASH_UNCERTAINTY_FRACTION * detectionTime);

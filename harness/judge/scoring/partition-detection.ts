@@ -1,6 +1,6 @@
 /**
- * Times detectors and protocols by the partitions that they must detect, if no node crashed. Summaries count
- * these partitions as crashes, so that tables, charts and the ranking apply to them.
+ * If no node crashed, takes the detection times of detectors and protocols from the partitions that they must
+ * detect. Summaries count these partitions as crashes, so that tables, charts and the ranking apply to them.
  */
 import type { Row } from '../../base/result/row.ts';
 import type { ScenarioResult } from '../../base/result.ts';

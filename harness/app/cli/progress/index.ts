@@ -67,7 +67,7 @@ export function createProgressDisplay(
     judged: (ended) => current.judged?.(shortenEnded(ended)),
     answered: (result) => {
       void current.close();
-      // The early answer is for somebody who is watching. In a log, the report states it twice anyway.
+      // Only a terminal gets the first finding early. A log gets it from the final report anyway.
       const answers = terminal.stderr.isTTY ? describeFindings(result).slice(0, 1) : [];
       const paragraphs = [...answers.map(({ text }) => text), describeLiveRepeats(scenariosOn('live'))];
       for (const text of paragraphs) current.log(['', ...wrapText(text, WIDTH)].join('\n'));

@@ -7,7 +7,10 @@ import { flatlineCommandPrefix } from '../../../base/util/host.ts';
 import { MINUTE } from '../../../base/util/units.ts';
 
 const MIN_LONG_RUN_MS: Ms = MINUTE;
-/** A shorter interval or timeout leaves too little room for the delays of a shared host. A judgement call. */
+/**
+ * The shortest interval or timeout to suggest. A shorter one leaves too little room for the delays of a
+ * shared host. A judgement call.
+ */
 const MIN_SHORTENED_SETTING_MS: Ms = 1000;
 
 /** @param args the arguments of the command line, or none if they are unknown */
@@ -16,7 +19,7 @@ export function describeLongRun(
   scenarios: readonly PlannedScenario[],
   args: readonly string[],
 ): string[] {
-  // A cross-check of the simulator has announced itself already.
+  // Live repeats need no estimate here, because `describeLiveRepeats` has already stated their length.
   if (wallTime < MIN_LONG_RUN_MS || scenarios.every(({ repeats }) => repeats !== undefined)) return [];
   const advice = args.length > 0 ? adviseQuickerRun(scenarios, args) : [];
   return [`estimated time: ${formatDurationCoarse(wallTime)}`, ...advice];
@@ -36,7 +39,7 @@ function adviseQuickerRun(scenarios: readonly PlannedScenario[], args: readonly 
   return [`A simulation is quicker${condition}:`, formatCommand(simulated)];
 }
 
-/** Both settings shrink by the same factor, because some bugs depend on their ratio. */
+/** Suggests a shorter interval and timeout. Their ratio stays the same, because some bugs depend on it. */
 function adviseShorterSettings(
   { file, heartbeat, timeout }: ConnectionSystemConfiguration,
   args: readonly string[],

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { isLoaderError } from './needs-compiler.ts';
 
 type Namespace = Readonly<Record<string, unknown>>;
-/** Evaluates the modules of a bundle, by their absolute paths. */
+/** Maps the absolute path of each bundled module to a function that evaluates it. */
 type ModuleLoaders = Readonly<Record<string, () => unknown>>;
 type ModuleRequire = ((specifier: string) => unknown) & Pick<NodeJS.Require, 'resolve'>;
 

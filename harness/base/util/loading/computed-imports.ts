@@ -48,7 +48,7 @@ function listPossibleSpecifiers(path: ESTree.Node, importer: string): string[] {
   });
 }
 
-/** Returns the paths from the importer's directory, with any extension of a module. */
+/** Lists the modules that match a glob, whatever their extension, relative to the importer's directory. */
 export function listMatchingModules(pattern: string, importer: string): string[] {
   if (!BUNDLED_PATTERN.test(pattern)) return [];
   const stem = pattern.replace(/\*+/g, '*').replace(MODULE_EXTENSION, '');

@@ -1,4 +1,4 @@
-/** Makes a `require()` with a computed path, and `require.resolve()`, start at the module that calls them. */
+/** Makes `require.resolve()`, and `require()` with a computed path, resolve from the calling module. */
 import { dirname, posix, resolve } from 'node:path';
 import type { ESTree } from 'rolldown/utils';
 import { SCOPE_NAME } from './bundle.ts';
@@ -7,9 +7,9 @@ import { listMatchingModules, toGlobPattern } from './computed-imports.ts';
 import { listFreeNodes } from './free-names.ts';
 import { getConstantString, getPropertyName, isIdentifier } from './syntax.ts';
 
-/** As long as the name that it replaces, so that every position stays the same. */
+/** Replaces the word `require`. Both have the same length, so that source positions stay the same. */
 const REQUIRE_GETTER = '__rq$()';
-/** Node.js loads JavaScript and JSON itself. */
+/** The extensions of the files that must be compiled. Node.js loads JavaScript and JSON itself. */
 const COMPILED_EXTENSION = /\.(?:[cm]?ts|[jt]sx)$/;
 
 export function rewriteComputedRequires(source: string, file: string, nodes: readonly ESTree.Node[]): string {
@@ -19,7 +19,7 @@ export function rewriteComputedRequires(source: string, file: string, nodes: rea
   const rewrittenCalls = [...computed, ...calls.filter(isRequireResolve)];
   if (rewrittenCalls.length === 0) return source;
   const modules = new Set(computed.flatMap((call) => listCompiledModules(call.arguments[0]!, file)));
-  // As in Node.js, `a.ts` wins over `a/index.ts`, because it comes later in the object.
+  // The reverse order puts `a.ts` after `a/index.ts` in the object, so that `a.ts` wins, as in Node.js.
   const loaders = [...modules]
     .sort()
     .reverse()
@@ -59,7 +59,7 @@ function listCompiledModules(path: ESTree.Node, importer: string): string[] {
     .map((found) => resolve(dirname(importer), found));
 }
 
-/** Understands `__dirname`, also as the first argument of `path.join()` or `path.resolve()`. */
+/** Converts `__dirname`, or a call such as `path.join(__dirname, …)`, to a glob. Anything else gives `*`. */
 function toPatternFromDirname(node: ESTree.Node): string {
   if (isIdentifier(node, '__dirname')) return '.';
   if (node.type !== 'CallExpression' || !isIdentifier(node.arguments[0], '__dirname')) return '*';

@@ -13,13 +13,15 @@ import {
   skipTypeCasts,
 } from './syntax.ts';
 
-/** What a compiler may add to an import. */
+/** The suffixes that a compiler may add to an imported path to find its file. */
 const IMPORT_SUFFIXES = ['', '.ts', '.tsx', '.js', '.jsx', '.mjs', '/index.ts', '/index.js'];
-/** Ends a cycle of files or variables that refer to each other. */
+/** The most references to follow in a row, because files or variables can refer to each other in a cycle. */
 const MAX_DEPTH = 8;
-/** Spares a process the parser if a file neither names an end nor refers to another file. */
+/**
+ * A file is parsed only if it mentions `client`, `server` or a relative path, to avoid loading the parser.
+ */
 const WORTH_PARSING = /\b(?:client|server)\b|['"`]\.\.?\//;
-/** Stands for the members of a value that only an import can tell. */
+/** Stands for the members of a value that cannot be known without importing the file. */
 const UNKNOWN_MEMBERS = '*';
 /** A detector, protocol, fault, reporter or system has one of these members. */
 const DEFINITION_MEMBERS = ['create', 'effects', 'render', 'model', UNKNOWN_MEMBERS];
@@ -29,7 +31,10 @@ interface ParsedModule {
   readonly body: readonly ESTree.Node[];
 }
 
-/** In doubt, the answer is no: a reporter or a scenario may well export a `client` beside its definition. */
+/**
+ * Whether a file defines a connection system. Returns false in doubt, because a reporter or a scenario may
+ * also export a `client` beside its definition.
+ */
 export function isConnectionFile(file: string): boolean {
   try {
     if (isOwnFile(pathToFileURL(file).href) || !WORTH_PARSING.test(readFileSync(file, 'utf8'))) return false;
@@ -39,7 +44,7 @@ export function isConnectionFile(file: string): boolean {
     if (members.length === 0) return listNamedExports(module, 0).some(isEnd);
     return members.some(isEnd) && !members.some((name) => DEFINITION_MEMBERS.includes(name));
   } catch {
-    // The import reports an unreadable file.
+    // If the file is unreadable, importing it will report that.
     return false;
   }
 }

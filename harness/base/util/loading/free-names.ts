@@ -45,7 +45,7 @@ export function listFreeNames(node: Node): Set<string> {
   return names;
 }
 
-/** Returns the names from outside that a node calls, with or without `new`, or extends. */
+/** Returns the names that a syntax node calls, constructs or extends, but does not declare itself. */
 export function listFreeCallees(node: Node): string[] {
   const names = listChildren(node).flatMap(listFreeCallees);
   if ('callee' in node && node.callee.type === 'Identifier') names.push(node.callee.name);
@@ -54,7 +54,7 @@ export function listFreeCallees(node: Node): string[] {
   return names.filter((name) => !scoped.includes(name));
 }
 
-/** Returns a node and those below it, except where an inner declaration hides a name. */
+/** Returns a syntax node and its descendants, except the scopes that declare their own `name`. */
 export function listFreeNodes(node: Node, name: string): Node[] {
   if (listScopedNames(node).includes(name)) return [];
   return [node, ...listChildren(node).flatMap((child) => listFreeNodes(child, name))];

@@ -30,18 +30,18 @@ type Measure = keyof typeof MEASURES;
 
 type Limits = Readonly<Partial<Record<Measure, number>>>;
 
-/** What a workload is held against: itself in the package of an earlier commit, or a lighter workload. */
+/** What a workload is compared with: the same workload at an earlier commit, or a lighter workload. */
 type Peer = { readonly label: string; readonly maxRatios: Limits } & (
   | { readonly kind: 'package'; readonly commit: string }
   | { readonly kind: 'workload'; readonly workload: Workload }
 );
 
-/** All limits of a goal are judged on the same runs. */
+/** A workload with performance limits, which are all judged on the same runs. */
 export interface Goal extends Workload {
   /** A short run that fills the caches of each package, with compiled code and the costs of detectors. */
   readonly warmUp: Workload;
   readonly peers: readonly Peer[];
-  /** In the units of the measures. */
+  /** Absolute limits, in the units that `MEASURES` lists. */
   readonly maxValues?: Limits;
 }
 

@@ -4,7 +4,9 @@ import type { Goal, Workload } from './comparison.ts';
 
 const RELEASE_0_7 = { kind: 'package', label: '0.7.0', commit: '486e189d' } as const;
 
-/** The first commit whose fit does today's work. It replays every setting in full. */
+/**
+ * The first commit whose fit solves the same problem as the current one. It replays every setting in full.
+ */
 const UNSCREENED = { kind: 'package', label: 'the unscreened fit', commit: 'feffeb56' } as const;
 
 const SUITE = 'run --suite connection --simulate';

@@ -50,7 +50,8 @@ export async function startDockerEngine(): Promise<DockerEngine> {
   const socket = join(folder, 'docker.sock');
   writeTestFiles(folder, { 'daemon.json': await buildDaemonConfig(folder, socket) });
   const stopping = new AbortController();
-  // No variable or file of the user may select another engine. BuildKit would ask a registry about base images.
+  // A clean environment keeps the user's variables and files from selecting another engine. BuildKit is off,
+  // because it would ask a registry about base images.
   const env = {
     PATH: process.env['PATH']!,
     HOME: folder,

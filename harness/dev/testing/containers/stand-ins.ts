@@ -33,7 +33,10 @@ export async function installStandIns(engine: DockerEngine): Promise<void> {
   requireSuccess(imported);
 }
 
-/** `npm ci` has cached the versions of the lockfile, but the packed package can get newer ones. */
+/**
+ * Adds the package's dependencies to npm's cache. `npm ci` has cached only the versions of the lockfile, and
+ * installing the packed package can select newer ones.
+ */
 async function cacheDependencies(cwd: string): Promise<void> {
   const manifest = readFileSync(join(packageRoot(), 'package.json'), 'utf8');
   const { dependencies } = JSON.parse(manifest) as { dependencies: object };

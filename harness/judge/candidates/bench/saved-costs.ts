@@ -50,7 +50,7 @@ export function readSavedCost(key: string): DetectorCpuAndMemoryCost | undefined
 }
 
 export function saveCost(key: string, cost: DetectorCpuAndMemoryCost): void {
-  // Noise only adds time. A negligible time is therefore certain, and a longer one may be that of a busy host.
+  // Only a negligible CPU time is saved. Noise can only add time, so a longer one may be due to a busy host.
   if ((cost.cpuPerHeartbeat?.value ?? Number.POSITIVE_INFINITY) >= NEGLIGIBLE_CPU_TIME_NS) return;
   try {
     ensureFolder(getFolder());

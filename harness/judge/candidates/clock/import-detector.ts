@@ -1,4 +1,4 @@
-/** Imports the file of a user's detector, so that its clocks can be supplied. */
+/** Imports the file of a user's detector in such a way that its clocks can show the trial's time. */
 import { existsSync, readFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { inspectProjectSources } from '../../../base/util/loading/project-sources.ts';
@@ -8,7 +8,10 @@ import { importWithStandIns } from './stand-ins.ts';
 
 const CLOCK_NAMES = /\b(?:Date\.now|new Date|performance\.now|hrtime)\b/g;
 
-/** The clocks that each file and its relative imports name. Each task of a simulation loads the file again. */
+/**
+ * The clocks that each file and its relative imports mention. They are cached, because each task of a
+ * simulation loads the file again.
+ */
 const namedClocks = new Map<string, readonly string[]>();
 
 export async function importDetectorFile(

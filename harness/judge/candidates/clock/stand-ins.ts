@@ -8,7 +8,7 @@ import type { Ms } from '../../../base/model.ts';
 /** The date at which each trial starts. It is not 0, which code often takes to mean "never". */
 export const TRIAL_EPOCH_MS: Ms = Date.UTC(2025, 0, 1);
 
-/** Learns what a detector does during a call. */
+/** Is notified when a detector reads a clock or sets a timer. */
 export interface ClockListener {
   onClockRead(): void;
   onTimer(name: string): void;
@@ -31,7 +31,7 @@ function setGlobals(globals: Globals): void {
 const originals = getGlobals();
 /** The globals that the stand-ins hide. In a user's test, they can be fakes. */
 let hidden = originals;
-/** Imports and calls can overlap. The last one to end restores the globals. */
+/** The number of imports and calls that are using the stand-ins. The last one to end restores the globals. */
 let installCount = 0;
 let isInCall = false;
 let listener: ClockListener | undefined;
@@ -119,7 +119,7 @@ export function callAtTrialTime<T>(now: Ms, call: () => T): T {
   }
 }
 
-/** Reports the use of clocks and timers by the calls at trial time that `run` makes. */
+/** Calls `run`, and tells the listener `added` about each clock read and timer within `callAtTrialTime`. */
 export function listenToClocks<T>(added: ClockListener, run: () => T): T {
   const outer = listener;
   listener = added;

@@ -16,7 +16,7 @@ interface ClockUse {
 }
 
 export interface ClockedDefinition extends DetectorDefinition {
-  /** Set for a user's detector. */
+  /** Finds out whether the detector reads a clock or sets a timer. Only a user's detector has this method. */
   findClockUse?(params: Params, context: DetectorContext): Readonly<ClockUse>;
 }
 
@@ -27,7 +27,8 @@ export interface ClockedDefinition extends DetectorDefinition {
 export function supplyTrialClock(definition: DetectorDefinition, namesClock = false): ClockedDefinition {
   const uses = new Map<string, ClockUse>();
   const findClockUse = (params: Params, context: DetectorContext): ClockUse => {
-    // Switches select code. Numbers rarely do, and a search tries thousands of them.
+    // Probe once for each combination of string and boolean parameters, which can select other code. Numeric
+    // parameters rarely do, and a search tries thousands of their values.
     const key = Object.values(params)
       .filter((value) => typeof value === 'string' || typeof value === 'boolean')
       .join();
@@ -59,7 +60,7 @@ export function supplyTrialClock(definition: DetectorDefinition, namesClock = fa
   };
 }
 
-/** Regular heartbeats, a lost one, and an outage. */
+/** The sequence numbers with which a detector is probed: regular heartbeats, a lost one, and an outage. */
 const PROBE_SEQUENCE = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 13, 100, 101];
 
 function probeClockUse(definition: DetectorDefinition, params: Params, context: DetectorContext): ClockUse {
@@ -80,12 +81,12 @@ function probeClockUse(definition: DetectorDefinition, params: Params, context: 
       }
     });
   } catch {
-    // An error is reported where the detector meets real input.
+    // The probe ignores errors. They are reported when the detector throws on real input.
   }
   return use;
 }
 
-/** A detector or a family's state, which is called at trial time. */
+/** Wraps a detector or a family's state, so that the clocks show the trial's time during each call. */
 class ClockedInstance<T> {
   inner: T;
   /**
@@ -127,7 +128,7 @@ function wrapSharedMethods<T extends SharedMethods>(instance: ClockedInstance<T>
 
 function createClockedDetector(create: () => Detector): Detector {
   const instance = new ClockedInstance(create);
-  // The smoke test explains a missing method.
+  // A detector without `heartbeat` is returned unwrapped, so that the smoke test can report the mistake.
   if (typeof instance.inner?.heartbeat !== 'function') return instance.inner;
   return {
     heartbeat: (at, seq, sentAt) =>
@@ -157,10 +158,13 @@ function createClockedState(create: () => FamilyState): FamilyState {
   return state;
 }
 
-/** A deadline this near to the supplied date is a date itself. A judgement call: no timeout is as long. */
+/**
+ * A deadline within this distance of the detector's `Date.now()` is taken as a date, and not as a trial time.
+ * A judgement call: no timeout is this long.
+ */
 const MAX_DATE_DISTANCE_MS: Ms = 365 * DAY;
 
-/** Converts a deadline such as `Date.now() + timeout`. Any other value is returned as it is. */
+/** Converts a deadline such as `Date.now() + timeout` to trial time. Any other value is returned as it is. */
 function toTrialTime(deadline: Ms, now: Ms): Ms {
   const isDate =
     typeof deadline === 'number' && Math.abs(deadline - now - TRIAL_EPOCH_MS) < MAX_DATE_DISTANCE_MS;

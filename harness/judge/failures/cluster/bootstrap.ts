@@ -9,7 +9,7 @@ export function diagnoseFailedBootstrap(
 ): ClusterFinding | undefined {
   const { history, stores } = context;
   const { nodes } = history.index.log;
-  // After any later fault, that one could be the cause.
+  // The crash that left all nodes down must be the latest fault, because a later one could be the cause.
   const crash = history.index.faults.findLast(({ from }) => from < at);
   if (!crash || history.listActiveFaults(at).length > 0) return undefined;
   const down = history.listActiveFaults(crash.from).map(({ effect }) => getCrashedNode(effect));

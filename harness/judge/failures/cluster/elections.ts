@@ -136,7 +136,10 @@ function explainIgnoredRival(
   };
 }
 
-/** The cause differs from `no-step-down`, so that accepting this warning hides no lasting split brain. */
+/**
+ * Diagnoses a leader that keeps leading without a majority. The diagnosis is separate from `no-step-down`, so
+ * that accepting this warning does not also accept a lasting split brain.
+ */
 export function diagnoseIsolatedLeader(
   context: ClusterContext,
   { node, peer, since, at }: Symptom,

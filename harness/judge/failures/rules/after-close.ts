@@ -106,7 +106,7 @@ function explainLastSocket(context: RuleContext, symptom: Symptom): RuleFinding 
   const up = index.list('up', node, life).find(({ connection }) => connection === socket.connection);
   const dialer = index.getTriggeringTimer(socket);
   const opening = node === 'server' ? undefined : referToAttempt(context, socket);
-  // The socket is only the effect of a retry, which `stays-closed` reports too.
+  // If a retry opened the socket, blame the retry, as the rule `stays-closed` does.
   const retry =
     socket.at > since
       ? explainAttempt(context, 'attempt-after-close', { ...symptom, at: socket.at })
@@ -126,8 +126,8 @@ function explainLastSocket(context: RuleContext, symptom: Symptom): RuleFinding 
 }
 
 /**
- * Applies if the process never exited, and still had a periodic timer that keeps it alive. The
- * log does not show a listening socket, so a server must have refused a connection.
+ * Applies if the process never exited, and still had a periodic timer that keeps it alive. A server must also
+ * have refused a connection, because nothing else in the log shows that it stopped listening.
  */
 function explainForgottenInterval(context: RuleContext, symptom: Symptom): RuleFinding | undefined {
   const { node, since } = symptom;
@@ -156,7 +156,10 @@ function explainForgottenInterval(context: RuleContext, symptom: Symptom): RuleF
   };
 }
 
-/** Needs the last timer to fire before the exit, or a single one that is still pending. */
+/**
+ * Blames the last timer that fired before the exit. Without one, points to the periodic timer that keeps the
+ * process alive, if there is exactly one, and gives no diagnosis.
+ */
 function explainLastTimer(context: RuleContext, symptom: Symptom): RuleFinding | undefined {
   const { node, since, at } = symptom;
   const { index } = context;

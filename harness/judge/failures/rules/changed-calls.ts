@@ -78,7 +78,10 @@ function followsTimer(
   );
 }
 
-/** Calls are counted for both ends together, so only the stacks of the log tell whose a file is. */
+/**
+ * Whether only the server uses the file of a function. Calls are counted for both ends together, so the
+ * answer comes from the stacks in the event log.
+ */
 function isInServer({ index: { log } }: RuleContext, { frame }: ChangedFunction): boolean {
   const isInFile = log.sites.map(({ frames }) => frames.some(({ file }) => file === frame.file));
   const events = log.events.filter((event) => isInFile[getSite(event) ?? -1]);

@@ -9,7 +9,7 @@ import { STALE_TIMER } from './shared-diagnoses.ts';
 interface StaleTimer {
   readonly timer: TimerHistory;
   readonly armed: TrialEvent;
-  /** The end of the connection on which the timer was set. */
+  /** The close of the connection during which the timer was set. */
   readonly ended: EventOfKind<'closed'>;
 }
 
@@ -18,11 +18,14 @@ export function explainStaleTimer(context: RuleContext, drop: TimedDrop): RuleFi
   return stale && describe(context, drop, stale, `It fired at ${formatTime(context, drop.fired)}, and`);
 }
 
-/** A stale timer may have set the deadline that closed, or the one that took its variable. */
+/**
+ * Applies if a timer of an earlier connection set the deadline that closed the current one, or set a later
+ * deadline that overwrote the variable of that deadline.
+ */
 export function explainStaleParent(context: RuleContext, drop: TimedDrop): RuleFinding | undefined {
   const { index } = context;
   const { node, connection, timer, fired } = drop;
-  // The timer of a retry is older than its connection too, but fires before that opens.
+  // Ignore timers that fired before the connection opened: a retry's timer is older than it, but not stale.
   const openedAt = index.list('open', node).find((open) => open.connection === connection)?.at ?? Infinity;
   const deadlines = index
     .listTimers(node)
@@ -40,7 +43,10 @@ export function explainStaleParent(context: RuleContext, drop: TimedDrop): RuleF
   return undefined;
 }
 
-/** A timer that serves all connections legitimately outlives each, but then its line runs only once. */
+/**
+ * Returns the evidence that a timer has outlived its connection, if it has. A periodic timer may serve all
+ * connections, so it is stale only if its line has set another timer since the current connection began.
+ */
 function findIfStale(
   { index }: RuleContext,
   { node, connection, fired }: TimedDrop,

@@ -23,7 +23,7 @@ const MAX_LOST_FAULT_FRACTION = 0.5;
 
 export class DelayCorrection {
   readonly delays: readonly HostDelay[];
-  /** The delays that have explained something so far. */
+  /** The delays that the corrections so far have relied on. */
   readonly blamed = new Set<HostDelay>();
   readonly #trial: RecordedTrial;
   /** The delays that can make a correct program or protocol give up a peer. */
@@ -72,7 +72,9 @@ export class DelayCorrection {
     return { ...this.#trial, nodes };
   }
 
-  /** Removes the false positives that a delay explains, and moves up the reactions to faults that one held back. */
+  /**
+   * Removes the false positives that a host delay explains, and moves delayed reactions to faults earlier.
+   */
   correctOpinion(pair: ObserverPeerPair, opinion: OpinionTimeline): OpinionTimeline {
     const { plan, end } = this.#trial;
     const { truth } = pair;
@@ -95,7 +97,11 @@ export class DelayCorrection {
     return corrected;
   }
 
-  /** Rules also read sockets and logs, which cannot be corrected, so a harmful delay excuses what follows it. */
+  /**
+   * Treats a violation as held if a host delay can explain it. Rules also read sockets and logs, which cannot
+   * be corrected, so a harmful delay shortly before is enough. Errors and violated safety rules are never
+   * excused.
+   */
   correctOutcome({ rule, until }: Expectation, outcome: RuleOutcome): RuleOutcome {
     if (outcome.kind === 'not-judged' && outcome.reason === 'doubtful-overlap')
       return this.#blame(this.#harmful) ? RULE_HELD : outcome;
@@ -105,12 +111,13 @@ export class DelayCorrection {
     const isBeforeLateFault = !rule && this.#blame(selectDelays(this.#lateFaults, at, at));
     if (isBeforeLateFault) return RULE_HELD;
     if (!this.#trial.plan.pattern?.counts) return outcome;
-    // The corrected opinions decide a stated expectation, unless its phase ended before the subject caught up.
+    // A scenario's own expectation is judged on the corrected opinions. It is excused here only if the delay
+    // came so near its end that the subject had no time to catch up.
     const from = (rule ? at : until) - this.#reactionTime;
     return from <= at && this.#blame(selectDelays(this.#harmful, from, at)) ? RULE_HELD : outcome;
   }
 
-  /** The nodes of a protocol or a system can depend on any other. */
+  /** Returns the delays that can affect a link. In a protocol or a system, those of any node can. */
   #selectOnLink({ observation: { link } }: ObserverPeerPair): readonly HostDelay[] {
     if (this.#trial.plan.pattern) return this.delays;
     return this.delays.filter((delay) => delay.part !== 'node' || [link.from, link.to].includes(delay.node));
@@ -130,7 +137,7 @@ export class DelayCorrection {
     }
     // A detector's deadline is known, so the delays must add up to the time by which the heartbeat missed it.
     const next = lowerBound(fresh.at, from);
-    // Only without a protocol is it known when that heartbeat was due to be sent.
+    // The late heartbeat was due one interval after the previous one. A protocol may send at any time.
     const dueAt = (fresh.sentAt[next - 1] ?? 0) + (plan.pattern ? 0 : plan.scenario.heartbeat.interval);
     const gap = { from: dueAt, until: fresh.at[next] ?? end.end };
     const inGap = selectDelays(delays, gap.from, gap.until);
@@ -138,7 +145,10 @@ export class DelayCorrection {
     return lostTime >= gap.until - from && this.#blame(inGap);
   }
 
-  /** Moves a reaction up by the longest delay since the latest fault began or ended, but not to before that. */
+  /**
+   * Moves a reaction earlier by the longest delay, but not to before the latest start or end of a fault.
+   * Delays count from one heartbeat interval before that start or end.
+   */
   #moveUp(at: Ms, delays: readonly HostDelay[]): Ms {
     const { plan } = this.#trial;
     const changedAt = this.#faultChanges[upperBound(this.#faultChanges, at) - 1] ?? 0;
@@ -148,7 +158,7 @@ export class DelayCorrection {
     return Math.max(changedAt, at - (Math.min(longest.until, at) - longest.from));
   }
 
-  /** Returns whether there is a delay to blame. */
+  /** Adds the delays to `blamed`, and returns whether there are any. */
   #blame(delays: readonly HostDelay[]): boolean {
     for (const delay of delays) this.blamed.add(delay);
     return delays.length > 0;

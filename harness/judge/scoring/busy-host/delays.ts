@@ -78,7 +78,10 @@ function toDelays(lags: readonly EventLoopLag[], part: DelayedPart): HostDelay[]
   return lags.map(({ at, late }) => ({ ...part, from: at - late, until: at }));
 }
 
-/** A fault on a process can wait for the end of a stall or a restart, which is not the host's doing. */
+/**
+ * Lists the delays with which faults began or ended. A fault on a process may have to wait for the end of a
+ * stall or a restart. That wait is not the host's doing, and does not count.
+ */
 function listLateFaults({ plan, faultRecords }: RecordedTrial): HostDelay[] {
   const busyUntil = new Map<NodeId, Ms>();
   return faultRecords.flatMap(({ faultEvent, began: [before, after], ended, faultLateness }) => {

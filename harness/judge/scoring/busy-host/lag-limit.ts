@@ -26,10 +26,16 @@ export function findLagLimit(faultEvents: readonly FaultEvent[], timeout: Ms): M
   return Math.min(MAX_LAG_FRACTION * timeout, Math.max(MIN_LAG_FRACTION * timeout, slackPerEnd));
 }
 
-/** A protocol's probe times out within an interval, and its suspicion lasts about this many. A judgement call. */
+/**
+ * The heartbeat intervals within which a protocol reacts to a delay. Its probe times out within one, and its
+ * suspicion lasts about this many. A judgement call.
+ */
 const PROTOCOL_REACTION_INTERVALS = 10;
 
-/** A cluster's allowance is over twice its slowest failover, and Raft's timeouts are up to twice their setting. */
+/**
+ * Dividing a cluster's allowance by this estimates its timeout. The allowance is over twice the slowest
+ * failover, and Raft's timeouts are up to twice their setting.
+ */
 const CLUSTER_TIMEOUTS_PER_ALLOWANCE = 5;
 
 /** Returns the shortest silence that a subject may take for a crash, and how long after a delay it can react. */

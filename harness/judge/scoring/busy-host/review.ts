@@ -13,7 +13,7 @@ import { isCandidateInTrial } from '../trial.ts';
 import { DelayCorrection } from './correction.ts';
 import { describeDelay, listHostDelays, sortLongestFirst } from './delays.ts';
 
-/** Judges some trials apart from the totals of their scenario. */
+/** Judges a set of trials without adding them to the totals of their scenario. */
 export interface TrialJudge {
   add(trial: RecordedTrial, correction?: DelayCorrection): void;
   listChecks(): CheckResult[];
@@ -33,7 +33,7 @@ interface Disturbance {
   isOutOfRepeats: boolean;
 }
 
-/** Only checks have verdicts, and only real processes can be late. */
+/** Whether a busy host could change a verdict: the scenario has checks, and runs in real time. */
 export function hasLiveChecks(planned: PlannedScenario): boolean {
   const { cluster, checks } = planned;
   const hasChecks = checks.thresholds.length + checks.expectations.length > 0;
@@ -69,13 +69,17 @@ export class BusyHostReview {
     return doubt && !hasFailed ? describeDelay(doubt.delay) : undefined;
   }
 
-  /** Makes each doubtful check of a scenario invalid, or only inconclusive if the scenario fails anyway. */
+  /**
+   * Makes each doubtful check of a scenario invalid. A check becomes inconclusive instead if it only warns,
+   * or if the scenario fails anyway and no trial of its configuration ran out of repeats.
+   */
   withholdDoubtfulVerdicts(
     checks: readonly CheckResult[],
     readTrials: () => Iterable<RecordedTrial>,
   ): CheckResult[] {
     if (!hasLiveChecks(this.#planned) || !hasDelayedTrial(readTrials())) return [...checks];
-    // The given checks can differ from a judge's for other reasons, such as a measurement of memory.
+    // Judge the recorded trials again, because `checks` can differ from the corrected checks for other
+    // reasons than delays, such as a measurement of memory.
     const recorded = this.#createJudge();
     for (const trial of readTrials()) recorded.add(trial);
     const doubts = this.#findDoubts(recorded.listChecks(), readTrials(), differs);
@@ -102,7 +106,7 @@ export class BusyHostReview {
       if (!disturbance) continue;
       const { shortenedFault, longestBlamed, isOutOfRepeats } = disturbance;
       const id = identifyCheck(check);
-      // Most rules are not among the checks once they hold.
+      // Most rules have no check if they hold, so a rule without a corrected check has passed.
       const twin = corrected.get(id) ?? (check.rule && { ...check, verdict: 'pass' as const });
       if (check.verdict === 'pass') {
         if (shortenedFault) doubts.set(id, { delay: shortenedFault, isOutOfRepeats });
@@ -138,7 +142,10 @@ export class BusyHostReview {
   }
 }
 
-/** The report of a failed run only counts its inconclusive checks, and would hide that the host is to blame. */
+/**
+ * Warns of the checks that a host delay made inconclusive. The report of a failed run would only count them,
+ * and hide that the host is to blame.
+ */
 export function warnOfWithheldVerdicts(
   recorded: readonly CheckResult[],
   reviewed: readonly CheckResult[],
@@ -176,7 +183,10 @@ function differs(recorded: CheckResult, corrected: CheckResult): boolean {
   return recorded.verdict !== corrected.verdict;
 }
 
-/** One of several trials is often too short for a verdict, but can tip it if the delay took it across the limit. */
+/**
+ * Whether the delays in one of several trials may change the scenario's verdict. A single trial is often
+ * inconclusive, so it is enough that the correction moves its value across the limit.
+ */
 function mayTip(recorded: CheckResult, corrected: CheckResult): boolean {
   const isAbove = ({ measured }: CheckResult): boolean => (measured?.value ?? 0) > (measured?.limit ?? 0);
   return (

@@ -65,7 +65,10 @@ function judgeOpinions(
   return markIfAfterGoodbye({ kind: 'violated', violation: description, ...details }, trial);
 }
 
-/** The browser's event can be wrong, so a page may test its connection instead of giving it up. */
+/**
+ * Whether a page answered the event `offline` with a ping in time. The event can be wrong, so a page may test
+ * its connection instead of giving it up.
+ */
 function hasPingedOnOffline(
   { opinion, phase, from: deadline }: Expectation,
   { plan, product }: RecordedTrial,
@@ -103,7 +106,8 @@ function describeViolation(
   opinions: readonly OpinionTimeline[],
 ): (DescribedViolation & Pick<ViolatedOutcome, 'symptom'>) | undefined {
   const within = expectation.from - trial.plan.phases.find(({ name }) => name === expectation.phase)!.from;
-  // The time without a connection is not scored after a fault has closed it, but the client must still come back.
+  // After a fault has closed a connection, the time without one is not scored. The client must still
+  // reconnect.
   const mustAllConnect =
     expectation.opinion === 'trust' && getSubjectTraits(trial.plan.pattern).reportsConnections;
   for (const node of expectation.nodes) {

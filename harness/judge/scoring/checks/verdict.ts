@@ -38,7 +38,9 @@ export interface ThresholdEstimate extends Estimate {
    * distance of `low` and `high` from the value shrinks with the square root of the factor.
    */
   readonly bounds?: (factor: number) => ConfidenceBounds;
-  /** Set if a longer run would get its bounds by another method, so that these do not predict them. */
+  /**
+   * Set if `bounds` cannot predict the bounds of a longer run, which would compute them by another method.
+   */
   readonly hasFixedBounds?: true;
   /** The number of events that are needed to compute a confidence bound. Set only if the run has fewer. */
   readonly fewest?: number;

@@ -201,8 +201,8 @@ function hasOtherReason(history: ConnectionHistory, socket: SocketLife, first: S
 }
 
 /**
- * Whether a fault held packets back, as a race does, and the client began no connection beside one that was
- * waiting for them. A pool would have, so this client's later duplicates are no growth of a pool.
+ * Whether a fault held packets back, and the client began no further connection while one was waiting for
+ * them. A pool would have begun one, so a growing pool does not explain this client's later duplicates.
  */
 function isHoldWithoutDemand(
   history: ConnectionHistory,

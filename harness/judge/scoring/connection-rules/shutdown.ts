@@ -102,7 +102,7 @@ function judgeExit(history: ConnectionHistory, node: NodeId, { from, effect }: I
   const wasKilled = until - from >= grace;
   const idleFrom = findLastClosing(history, node, { from, until });
   const isIdleTooLong = idleFrom !== undefined && until - idleFrom > GRACE_MS;
-  // The traces of 0.7.0 lack this event and the effects, so their pages are still judged as processes.
+  // Traces of 0.7.0 lack `page-closed` and `acted-after-close`, so their pages are judged as processes.
   const isPage = history.list('page-closed', node).length > 0;
   if (isPage && !hasSocket(history, node, wasKilled ? from + grace - 1 : until))
     return judgePageEffects(history, node, { from, until });
@@ -118,7 +118,10 @@ function judgeExit(history: ConnectionHistory, node: NodeId, { from, effect }: I
   return history.reportDefect('alive-after-close', node, { from, until }, description);
 }
 
-/** A page does not exit, and may have timers for other jobs. It may tidy up when its last socket has closed. */
+/**
+ * Judges a page by what it does after close(), because it does not exit, and may have timers for other jobs.
+ * After its last socket has closed, it has `GRACE_MS` to tidy up.
+ */
 function judgePageEffects(history: ConnectionHistory, node: NodeId, { from, until }: TimeSpan): RuleOutcome {
   const closedAt = history.list('closed', node).findLast(({ at }) => at <= until)?.at ?? from;
   const restsFrom = Math.max(from, closedAt) + GRACE_MS;

@@ -230,8 +230,8 @@ export function getSimulatedBaseDelay({ cluster, plan }: RecordedTrial): BaseLin
 }
 
 /**
- * Returns the spans in which the host adds to the delay of heartbeats: a `busy` fault in a simulation, and live
- * the measured delays of Toxiproxy and the observers.
+ * Returns the spans in which the host adds to the delay of heartbeats. In a simulation, these are the `busy`
+ * faults. In a live trial, they are the measured delays of Toxiproxy and the observers.
  */
 export function findBusyHostSpans(trial: RecordedTrial): TimeSpan[] {
   const { cluster, plan, faultRecords } = trial;

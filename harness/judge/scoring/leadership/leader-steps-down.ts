@@ -8,7 +8,7 @@ import { defineLeadershipRule, formatLeadershipTime, type LeadershipInput } from
 import { findMinoritySpans, MIN_VOTERS } from './minority.ts';
 import { findOwnTerms, type LeaderTerm } from './terms.ts';
 
-/** Raft permits such a leader, because it can commit nothing. The rule therefore only warns. */
+/** This rule only warns: Raft permits a leader without a majority, because it can commit nothing. */
 export const LEADER_STEPS_DOWN_RULE: RuleDefinition<LeadershipRule> = defineLeadershipRule({
   demands: { election: (limit) => `a leader without a majority steps down within ${limit}` },
   scenario: 'leader-isolation',

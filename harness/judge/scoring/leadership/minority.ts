@@ -4,7 +4,7 @@ import type { FaultEffect, NodeId } from '../../../base/model.ts';
 import { mergeSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 
-/** A smaller cluster needs no majority, because the survivor of a pair has to take over alone. */
+/** The smallest cluster in which a leader needs a majority. The survivor of a pair has to take over alone. */
 export const MIN_VOTERS = 3;
 
 /** Returns the periods in which a node ran, and for certain could hear at most half of the voters. */
@@ -28,7 +28,7 @@ export function findMinoritySpans(trial: RecordedTrial, voters: readonly NodeId[
 
 function runsInMinority(node: NodeId, voters: readonly NodeId[], effects: readonly FaultEffect[]): boolean {
   const stopped = effects.map((effect) => getCrashedNode(effect) ?? getStalledNode(effect));
-  // A node that wakes may find votes from before its freeze.
+  // A stopped node does not count as cut off, because on waking it may read votes from before its freeze.
   if (stopped.includes(node)) return false;
   const running = voters.filter((voter) => !stopped.includes(voter));
   const cut = effects.flatMap((effect) => getPartitionedLinks(effect));

@@ -13,7 +13,10 @@ export interface OwnerCuts {
   readonly untested: number;
 }
 
-/** Returns undefined if the logs do not show who owned a lease, and in a search, whose faults are random. */
+/**
+ * Counts the partitions that were aimed at the owner of a lease. Returns undefined if there are none, if the
+ * logs do not show the owners, or in a search, whose faults are random.
+ */
 export function countOwnerCuts(trial: RecordedTrial): OwnerCuts | undefined {
   const { plan, product, faultRecords } = trial;
   const log = product?.leadership;

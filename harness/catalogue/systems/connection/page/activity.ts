@@ -5,23 +5,31 @@ import type { Ms } from '../../../../base/model.ts';
 import { getErrorMessage } from '../../../../base/util/errors.ts';
 
 // The following numbers are judgement calls.
-/** Covers a callback with its promises, and with a message from a Worker. */
+/**
+ * What a page does within this time of a timer or an event counts as its reaction. The time covers a
+ * callback, its promises and a message from a Worker.
+ */
 const MAX_REACTION_MS: Ms = 25;
-/** A timeout continues the one that has set it if their delays differ by at most this factor. */
+/** A timeout joins the chain of the timer that set it if their delays differ by at most this factor. */
 const MAX_DELAY_RATIO = 2;
-/** A timer that sends more often carries the application's own traffic. */
+/**
+ * A timer that sends more often than this per heartbeat interval sends application traffic, not heartbeats.
+ */
 const MAX_SENDS_PER_INTERVAL = 2;
-/** The reports of an effect span more than the 60 s for which a socket can be closing. */
+/**
+ * The shortest time between two reports of one effect. It makes the limited number of reports last longer
+ * than the 60 s that a socket can take to close.
+ */
 const MIN_REPORT_GAP_MS: Ms = 1000;
 const MAX_REPORTS_PER_EFFECT = 200;
 const MAX_REMEMBERED_ERRORS = 100;
 
-/** An interval, or timeouts that set one another. */
+/** One `setInterval()` timer, or a series of timeouts of which each sets the next. */
 export interface TimerChain {
   readonly delay: Ms;
   readonly startedAt: Ms;
   readonly followsOffline: boolean;
-  /** The number of its firings that sent on a WebSocket or closed one, and the time of the last. */
+  /** How many firings of the chain sent on a WebSocket or closed one. The last did so at `lastUsedAt`. */
   socketUses: number;
   lastUsedAt: Ms;
 }
@@ -64,7 +72,8 @@ export class PageActivity {
   /** Notes that a timer is pending again after it has fired. */
   recordRepeat({ delay, socketUses, startedAt, lastUsedAt }: TimerChain): void {
     if (!this.#closed || socketUses === 0) return;
-    // One message of a fast timer, such as that of an outbox, shows no rhythm.
+    // A single use gives no period, so take the timer's delay. Otherwise, one late message of a fast timer,
+    // such as that of an outbox, would look like a heartbeat.
     const period = socketUses === 1 ? delay : (lastUsedAt - startedAt) / socketUses;
     if (period * MAX_SENDS_PER_INTERVAL >= this.#closed.heartbeatInterval)
       this.#reportEffect('heartbeat-timer');
@@ -84,7 +93,7 @@ export class PageActivity {
     this.report({ kind: 'pinged-on-offline' });
   }
 
-  /** An error that the page also threw before close() is no effect of closing. */
+  /** Reports an error after close(), unless the page also threw it before close(). */
   recordError(thrown: unknown): void {
     const message = getErrorMessage(thrown);
     if (this.#earlierErrors.has(message)) return;

@@ -1,7 +1,7 @@
 /** Whether a page is hidden, frozen or offline. Faults set these conditions, and the parts of the page follow. */
 import type { Ms, PageFault } from '../../../../base/model.ts';
 
-/** After a live stall, a page is `reading` the input that has waited, and its timers wait for that. */
+/** After a live stall, a page is `reading`: its timers wait until it has read the input that queued up. */
 export type PageCondition = PageFault['condition'] | 'reading';
 
 /** What all faults of a page add up to. */
