@@ -55,6 +55,21 @@ test('reads a baseline that an editor on Windows has saved', async () => {
   }
 });
 
+test('updates the baseline even if a report cannot be written', async () => {
+  const cwd = folderWithScenario();
+  // The second file needs a directory in the place of the first.
+  const reporter = "export default { name: 'clash', render: () => ({ a: '', 'a/b': '' }) };";
+  writeTestFiles(cwd, { 'clash.mjs': reporter });
+  const args = [...RUN, '--reporter', './clash.mjs', '--update-baseline'];
+  const { exitCode, stderr } = await flatline(args, { cwd });
+  expect(stderr).toContain('warning: cannot write a/b');
+  expect(exitCode).toBe(0);
+
+  await flatline([...RUN, '--update-baseline', './expected.json'], { cwd });
+  const read = (file) => readFileSync(join(cwd, file), 'utf8');
+  expect(read('flatline-baseline.json')).toBe(read('expected.json'));
+});
+
 test('never overwrites a scenario with a baseline', async () => {
   const cwd = folderWithScenario();
   const before = readFileSync(join(cwd, 'a.yaml'), 'utf8');

@@ -78,16 +78,17 @@ export async function saveAndReportRun(
   );
   if (json) terminal.print(JSON.stringify(result));
   if (reports.unwritten) {
-    // Stop here. Without result.json the run counts as killed, so `flatline report` can still score it later.
+    // Without result.json the run counts as killed, so `flatline report` can still score it later.
     releaseRunFolder(run);
     warnIfReportUnwritten(reports, terminal);
-    return;
+  } else {
+    markRunFinished(run);
   }
-  markRunFinished(run);
   if (baselineName !== undefined && hasBailed)
     log('the baseline was not updated, because --bail met a failure');
   else if (baselineName !== undefined)
     saveBaseline(baselineName, resultToComparisonSide(result, result.id, 'run'), log);
+  if (reports.unwritten) return;
   // Do not delete old runs that may still be needed. Other shards may be waiting to be merged, and a project
   // may replay the trace of an earlier run.
   const needsRuns = result.shard !== undefined || JSON.stringify(config?.projects ?? []).includes('runs/');
