@@ -96,13 +96,16 @@ test('the workflow fails a renamed detector', async () => {
   });
 });
 
-test('the project includes scenarios that end in .yml', async () => {
+test.each([
+  { name: 'simulated', flags: [], node: 'n1' },
+  { name: 'own', flags: ['--connection'], node: 'server' },
+])('the project $name includes scenarios that end in .yml', async ({ name, flags, node }) => {
   const cwd = project();
-  await flatline(['init', '--no-install'], { cwd });
-  const scenario = 'duration: 10s\nfaults: [{ fault: crash, node: n1, at: 5s }]\n';
+  await flatline(['init', ...flags, '--no-install'], { cwd });
+  const scenario = `duration: 10s\nfaults: [{ fault: crash, node: ${node}, at: 5s }]\n`;
   writeFileSync(join(cwd, 'scenarios/other.yml'), scenario);
   const { stdout } = await flatline(['run', '--list'], { cwd });
-  expect(stdout).toMatch(/^simulated › other /m);
+  expect(stdout).toMatch(new RegExp(`^${name} › other `, 'm'));
 });
 
 test('adds what it needs to a project that has grown', async () => {

@@ -12,7 +12,7 @@ export default defineConfig({
     // The whole suite in virtual time, which does not wait for your timers.
     { name: 'heartbeat', system, suite: 'connection', cluster: 'simulated', knownFailures },
     // Your own scenarios, and the shrunk files that you keep as regression tests.
-    { name: 'own', system, scenarios: ['./scenarios/*.yaml'], cluster: 'simulated', knownFailures },
+    { name: 'own', system, scenarios: ['./scenarios/*.{yaml,yml}'], cluster: 'simulated', knownFailures },
     // A search with random faults.
     { name: 'search', system, scenarios: ['chaos'], cluster: 'simulated', trials: 50, knownFailures },
     // Real processes through Toxiproxy, for about eight times `interval` plus `timeout`.
