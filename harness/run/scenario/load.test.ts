@@ -29,6 +29,16 @@ test('`trials` is a minimum in a scenario, and exact as an override', () => {
   });
 });
 
+test('reports the errors of a scenario that contains a function, and leaves the object unchanged', async () => {
+  const render = () => ({});
+  const build = () => ({ name: 'mistaken', render, phases: [{ name: 'a', for: 10 }] });
+  const scenario = build();
+  await expect(loadScenario(scenario, SIMULATED_CAPABILITIES)).rejects.toMatchObject({
+    code: 'invalid-scenario',
+  });
+  expect(scenario).toEqual(build());
+});
+
 test('rejects live scenarios that would take days', async () => {
   const [problem] = await collectScenarioErrors(
     `${SCENARIO_YAML_HEADER}phases: [{ name: a, for: 10s }]\nobserve: 100h\n`,

@@ -19,7 +19,7 @@ export function patchSchemaErrors(
   issues: readonly z.core.$ZodIssue[],
   allowedKeys: (path: KeyPath) => readonly string[],
 ): unknown {
-  const copy = structuredClone(scenario);
+  const copy = copyAlongIssuePaths(scenario, issues);
   for (const issue of issues) {
     const path = issue.path as KeyPath;
     const owner = valueAt(copy, path.slice(0, -1));
@@ -47,11 +47,25 @@ export function patchSchemaErrors(
  * Returns a copy of the scenario in which each fault that still fails to parse is replaced by a placeholder.
  */
 export function replaceInvalidFaults(scenario: unknown, issues: readonly z.core.$ZodIssue[]): unknown {
-  const copy = structuredClone(scenario);
+  const copy = copyAlongIssuePaths(scenario, issues);
   for (const { path } of issues) {
     const faults = path.indexOf('faults');
     const list = faults < 0 ? undefined : valueAt(copy, path.slice(0, faults + 1) as KeyPath);
     if (Array.isArray(list)) list[path[faults + 1] as number] = PLACEHOLDER_FAULT;
+  }
+  return copy;
+}
+
+/**
+ * Copies the objects on the paths of the issues, and shares all others. `structuredClone` would throw for a
+ * module that contains a function.
+ */
+function copyAlongIssuePaths(value: unknown, issues: readonly z.core.$ZodIssue[], depth = 0): unknown {
+  if (!isMap(value)) return value;
+  const copy = (Array.isArray(value) ? [...value] : { ...value }) as Record<PropertyKey, unknown>;
+  for (const [key, nestedIssues] of Map.groupBy(issues, ({ path }) => path[depth])) {
+    if (key !== undefined && Object.hasOwn(copy, key))
+      copy[key] = copyAlongIssuePaths(copy[key], nestedIssues, depth + 1);
   }
   return copy;
 }
