@@ -34,5 +34,6 @@ export function defineRealSerfSystem(profile: 'lan' | 'wan' | 'local'): RealSyst
       ];
     },
     settle: 5000,
+    announcesShutdown: true,
   };
 }
