@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { getCrashedNode, moveEffectToNode } from '../../base/effects.ts';
 import { buildAllTrialPlans, type PlannedScenario } from '../../base/model.ts';
 import { createModuleSource } from '../../base/util/source-file.ts';
-import { listUnconcernedSystems } from '../../judge/scoring/real-systems/watchers.ts';
+import { listSystemsAnnouncingShutdown } from '../../judge/scoring/real-systems/watchers.ts';
 import { REAL_SYSTEM_CAPABILITIES } from '../cluster/capabilities.ts';
 import { loadScenario } from './load.ts';
 
@@ -125,12 +125,9 @@ test('a partition can strike whoever leads', async () => {
   expect(linksOf(moveEffectToNode('n3', event!.effect, 'n2'))).toEqual(['n1-n3', 'n2-n3', 'n3-n1', 'n3-n2']);
 });
 
-test.each([
-  ['shutdown', 'memberlist', ['memberlist']],
-  ['failover', 'memberlist', []],
-  ['shutdown', 'redis-sentinel', []],
-])('only a shutdown that is announced needs no detection: %s of %s', async (scenario, system, expected) => {
-  expect(listUnconcernedSystems(await load(scenario, system))).toEqual(expected);
+test('Serf announces a shutdown, unlike its model and Redis Sentinel', async () => {
+  expect(listSystemsAnnouncingShutdown(await load('shutdown', 'memberlist'))).toEqual(['memberlist']);
+  expect(listSystemsAnnouncingShutdown(await load('shutdown', 'redis-sentinel'))).toEqual([]);
 });
 
 test('names what a real system cannot do, and nodes that it does not have', async () => {

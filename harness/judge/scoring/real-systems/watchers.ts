@@ -5,7 +5,7 @@
  * nodes. A server with clients has one role or both. Without roles, every node monitors every other node.
  */
 
-import { getCrashKind, getWallClockStep } from '../../../base/effects.ts';
+import { getWallClockStep } from '../../../base/effects.ts';
 import {
   type Link,
   linkName,
@@ -133,23 +133,21 @@ export function countMonitoringPairs({
   return roles === 0 ? undefined : roles * (nodes.length - 1);
 }
 
-/**
- * Lists the systems that need not detect any planned fault. Either their nodes monitor only the leader, which
- * gets no fault except clock steps, or every fault is a shutdown that the system announces.
- */
+/** Lists the systems whose nodes monitor only their leader, if only clock steps strike a node that leads. */
 export function listUnconcernedSystems({ candidates, trials, planOf }: PlannedScenario): string[] {
   const strikesOnlyFollowers = (): boolean =>
     planOf(trials[0]!).faultEvents.every(
       ({ effect, follower, leaderInsteadOf }) => getWallClockStep(effect) ?? (follower && !leaderInsteadOf),
     );
-  const hasOnlyShutdowns = (): boolean =>
-    planOf(trials[0]!).faultEvents.every(({ effect }) => getCrashKind(effect) === 'stopped');
   return candidates
-    .filter(({ pattern }) => {
-      const system = asClusterSystem(pattern);
-      if (system?.announcesShutdown && hasOnlyShutdowns()) return true;
-      return system?.roles.join() === 'leader' && strikesOnlyFollowers();
-    })
+    .filter(({ pattern }) => asClusterSystem(pattern)?.roles.join() === 'leader' && strikesOnlyFollowers())
+    .map(({ label }) => label);
+}
+
+/** Lists the systems whose nodes announce a graceful shutdown, so that no peer needs to detect it. */
+export function listSystemsAnnouncingShutdown({ candidates }: PlannedScenario): string[] {
+  return candidates
+    .filter(({ pattern }) => asClusterSystem(pattern)?.announcesShutdown)
     .map(({ label }) => label);
 }
 
