@@ -78,7 +78,8 @@ export async function recoverRun(
     state: running || hasAllResults(manifest, scores.scenarios) ? 'complete' : 'interrupted',
   } as const;
   const { knownFailures = [], inconclusive } = manifest;
-  // Skip the causes of a run in progress: it is read repeatedly, and its own process replays its failures.
+  // Matching known failures by cause requires replaying the failed trials. Skip that for a run in progress,
+  // which is read repeatedly, and whose own process does those replays.
   const withCauses = manifest.scenarios.filter(
     ({ id }) => !running && listKnownCauses(knownFailures, id).length > 0,
   );

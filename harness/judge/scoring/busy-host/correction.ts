@@ -111,8 +111,8 @@ export class DelayCorrection {
     const isBeforeLateFault = !rule && this.#blame(selectDelays(this.#lateFaults, at, at));
     if (isBeforeLateFault) return RULE_HELD;
     if (!this.#trial.plan.pattern?.counts) return outcome;
-    // A scenario's own expectation is judged on the corrected opinions. It is excused here only if the delay
-    // came so near its end that the subject had no time to catch up.
+    // Unlike a rule, an expectation was already judged on suspicions that are corrected for host delays.
+    // Excuse its violation only if a delay came within one reaction time of the expectation's end.
     const from = (rule ? at : until) - this.#reactionTime;
     return from <= at && this.#blame(selectDelays(this.#harmful, from, at)) ? RULE_HELD : outcome;
   }

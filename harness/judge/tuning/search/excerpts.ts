@@ -101,7 +101,10 @@ export class DecisiveGaps {
     );
   }
 
-  /** Returns the gaps of the scenarios that a recording observes, the most recently decisive first. */
+  /**
+   * Returns the collected gaps, except those of scenarios that have no observed time in the recording. Gaps
+   * that were among the worst in a more recent replay come first.
+   */
   list({ scenarios }: TuningRecording): Excerpt[] {
     return this.#all.filter(({ range }) => scenarios[range.scenario]!.observedTime.length > 0);
   }
