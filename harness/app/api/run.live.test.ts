@@ -23,7 +23,7 @@ test('scores a detector that is an object on the heartbeats of real processes', 
   const trace = scenarioTracePath(result.folder!, result.json.scenarios[0]!.id);
   const trials = [...new ScenarioTraceReader(trace).trials()];
   for (const detector of [patient, 'fixed'])
-    expectDetectionTime(trials, 500, result.candidate(detector).detectionTime.p50 ?? null);
+    expectDetectionTime(trials, 500, result.candidate(detector).detectionTime.estimate('p50').value);
   expect(result.candidate(patient).json.title).toBe('patient, replayed');
 });
 
