@@ -182,6 +182,15 @@ describe('crashes', () => {
     expect(score({ judges, crash: { node: 'n3' } }).crashes).toHaveLength(3);
   });
 
+  test('no peer misses an announced shutdown because another peer suspected the node', () => {
+    const run = { judges: { announcesShutdown: true }, crash: { node: 'n3', leaving: 30 } };
+    const byOne = { 'n1 n3': [2400] };
+    const byAll = { ...byOne, 'n2 n3': [2400], 'n4 n3': [2400] };
+    expect(score({ ...run, suspicions: byOne }).crashes).toEqual([]);
+    expect(score({ ...run, suspicions: byAll }).crashes).toEqual(['detected', 'detected', 'detected']);
+    expect(score({ ...run, crash: { node: 'n3' }, suspicions: byOne }).crashes).toContain('censored');
+  });
+
   test('all watchers know of one when the server does', () => {
     const run = { judges: ONE, crash: { node: 'n2' }, suspicions: { 'n1 n2': [2400] } };
     expect(score(run)).toMatchObject({ crashes: ['detected'], knownToAll: 400 });

@@ -185,11 +185,20 @@ function isMonitoredCrash(trial: RecordedTrial, node: NodeId, life: NodeIncarnat
   const roles = findRoles(trial);
   if (roles?.controllers.length === 0)
     return wasLeaderAt(trial, roles, node, life.until) && !wasHandedOver(trial, node, life);
+  // Scoring an announced shutdown that only some peers suspected would blame the others for a miss.
+  if (!roles && wasAnnounced(trial, life)) {
+    const { length } = listDetections(trial, node, life);
+    return length > 0 && length === observationsAt(trial, node, life.until).length;
+  }
   if (wasHandedOver(trial, node, life)) return findFirstDetectingNode(trial, node, life) !== undefined;
   // A crashed controller can be replaced by another node, but a crashed server cannot be replaced by a
   // client.
   const isUnwatchedServer = roles?.leaders.length === 0 && node === findServer(trial);
   return !isUnwatchedServer || findFirstDetectingNode(trial, node, life) !== undefined;
+}
+
+function wasAnnounced({ plan }: RecordedTrial, life: NodeIncarnation): boolean {
+  return life.leaving !== undefined && asClusterSystem(plan.pattern)?.announcesShutdown === true;
 }
 
 /**
@@ -198,7 +207,7 @@ function isMonitoredCrash(trial: RecordedTrial, node: NodeId, life: NodeIncarnat
  */
 function wasHandedOver(trial: RecordedTrial, node: NodeId, life: NodeIncarnation): boolean {
   if (life.leaving === undefined) return false;
-  if (asClusterSystem(trial.plan.pattern)?.announcesShutdown) return true;
+  if (wasAnnounced(trial, life)) return true;
   const leaders = trial.product?.leaders ?? [];
   const signalledAt = life.until - life.leaving;
   const restart = findRestartTime(trial, node, life);
@@ -212,12 +221,19 @@ function findFirstDetectingNode(
   node: NodeId,
   life: NodeIncarnation,
 ): NodeId | undefined {
+  return listDetections(trial, node, life).toSorted((a, b) => a.at - b.at)[0]?.observer;
+}
+
+function listDetections(
+  trial: RecordedTrial,
+  node: NodeId,
+  life: NodeIncarnation,
+): { observer: NodeId; at: Ms }[] {
   const restart = findRestartTime(trial, node, life);
-  const detections = observationsAt(trial, node, life.until).flatMap(({ link, opinions }) => {
+  return observationsAt(trial, node, life.until).flatMap(({ link, opinions }) => {
     const last = opinions[0]!.findLast(({ at }) => at < restart);
     return last && last.state !== 'trust' ? [{ observer: link.to, at: last.at }] : [];
   });
-  return detections.toSorted((a, b) => a.at - b.at)[0]?.observer;
 }
 
 /**
