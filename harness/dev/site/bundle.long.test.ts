@@ -3,6 +3,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import jstat from 'jstat';
 import { expect, test } from 'vitest';
+import { SCENARIO_ADAPTATIONS, SCENARIO_NEEDS } from '../../base/scenario-traits.ts';
 import { createTestFolder, writeTestFiles } from '../testing/projects.ts';
 import { bundleScript, bundleSite } from './bundle.ts';
 import { stripUnusedJstatCode } from './small-jstat.ts';
@@ -39,6 +40,10 @@ test('pages get neither the string formats of zod nor the texts of the reference
   expect(code).not.toContain('ZodEmail');
   expect(code).toContain('sender_memory');
   expect(code).not.toContain('Peak resident memory');
+  for (const [trait, description] of Object.entries({ ...SCENARIO_NEEDS, ...SCENARIO_ADAPTATIONS })) {
+    expect(code).toContain(trait);
+    expect(code).not.toContain(description);
+  }
 });
 
 test.each(['checker.js', 'patterns.js'])('%s takes the simulator and zod from shared.js', (name) => {

@@ -1,6 +1,6 @@
 /**
  * Removes from the site's scripts the texts that only the reference and the command line show: descriptions of
- * parameters and faults, definitions of metrics, meanings of error codes, and citations.
+ * parameters, faults and scenario traits, definitions of metrics, meanings of error codes, and citations.
  */
 import { relative, sep } from 'node:path';
 import type { Plugin } from 'rolldown';
@@ -17,6 +17,7 @@ const REFERENCE_TEXTS: readonly { readonly files: RegExp; readonly text: RegExp 
   { files: /^harness\/catalogue\/faults\//, text: matchTextAfter(/^ +description:/) },
   { files: /^harness\/judge\/scoring\//, text: matchTextAfter(/^ +definition:/) },
   { files: /^harness\/base\/util\/errors\.ts/, text: matchTextAfter(/\bmeaning:/) },
+  { files: /^harness\/base\/scenario-traits\.ts/, text: matchTextAfter(/^ +[\w'-]+:/) },
 ];
 
 /** Replaces each text with a dash, because some code reads a text's first character. */
