@@ -392,6 +392,11 @@ describe('timer-before-input', () => {
       [client.setTimeout(3000, 1, 1500), waiting, drop],
       stallUntil(4700),
     ],
+    [
+      'the timer was overdue, and the end of the stall was logged late',
+      [client.setTimeout(3000, 1, 1500), waiting, drop],
+      { ...LIVE, ...stallUntil(5113) },
+    ],
     ['the data was read just after the call', [...unread, client.read(5000)], stallUntil(5000)],
     ['only another connection was read', [client.read(5000, 2), ...unread], stallUntil(5000)],
     ['another stall follows at once', unread, { faults: [stallDuring(3500, 5000), stallDuring(5000, 5050)] }],
