@@ -11,9 +11,9 @@ import {
   type ReportedCheck,
 } from './checks.ts';
 import { defineReporter } from './define.ts';
-import { formatFailureSubject, getFailureScenario, getFailureVerdict } from './failures/describe.ts';
-import { listErrorsOfScenario } from './failures/explained.ts';
-import { formatFailureText } from './failures/plain-text.ts';
+import { formatFailureSubject, getFailureScenario, getFailureVerdict } from './programs/failures/describe.ts';
+import { listErrorsOfScenario } from './explained.ts';
+import { formatFailureText } from './programs/failures/plain-text.ts';
 import { formatRunHeadline } from './findings.ts';
 import { adviseOnUnprovenFit } from './fit-notes.ts';
 import { type Annotation, renderGitHubOutput, type SourceLocation } from './github-output.ts';

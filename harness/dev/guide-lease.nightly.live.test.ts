@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkSandboxSupport } from '../run/cluster/real/sandbox-problem.ts';
+import { checkSandboxSupport } from '../run/programs/real/sandbox-problem.ts';
 import { runGuideLeases } from './testing/guide-lease.ts';
 import { findRedisBinary } from './testing/redis.ts';
 

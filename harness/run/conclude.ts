@@ -3,7 +3,7 @@
  * early, merged or recovered.
  */
 import type { ScenarioResult } from '../base/result.ts';
-import { redirectHints, voidDependentPasses } from '../judge/scoring/real-systems/prerequisites.ts';
+import { redirectHints, voidDependentPasses } from '../judge/scoring/programs/prerequisites.ts';
 import { acceptKnownFailures } from './known-failures.ts';
 
 /**

@@ -14,7 +14,7 @@ import { formatSingleTraceHint } from './longer-run.ts';
 import { adviseLongerSimulation, planSimulationOfLabels } from './longer-simulation.ts';
 import { describeRuledOut } from './ruled-out.ts';
 import type { FindingStatement, ResultWithFindings } from './statement.ts';
-import { describeUndecidedSystems } from './undecided-systems.ts';
+import { describeUndecidedSystems } from '../programs/undecided-systems.ts';
 
 export type UndecidedFinding = Extract<Finding, { readonly kind: 'too short to choose' }>;
 

@@ -4,13 +4,13 @@ import type { Report } from '../model.ts';
 import { isVerdictRun } from '../run-kind.ts';
 import { renderSectionsPage } from './blocks.ts';
 import { renderHtmlDocument } from './document.ts';
-import { failuresCss } from './failures/style.ts';
+import { failuresCss } from '../programs/html/failures/style.ts';
 import { formatRunPageTitle, renderRunPage } from './run/index.ts';
 import { buildIntervalVisibilityCss } from './run/interval-switch.ts';
 import { clusterSizeInputScript } from './run/overhead/nodes.ts';
 import { runPageCss } from './run/style.ts';
-import { renderVerdictPage } from './verdicts/index.ts';
-import { verdictPageCss } from './verdicts/style.ts';
+import { renderVerdictPage } from '../programs/html/verdicts/index.ts';
+import { verdictPageCss } from '../programs/html/verdicts/style.ts';
 
 export default defineReporter<unknown>({
   description: 'report.html: tables and charts in one self-contained file',

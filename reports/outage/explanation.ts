@@ -6,7 +6,7 @@ import type { Ms } from '../../harness/base/model.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import type { OutageMeasurement, OutageResult } from '../../harness/judge/outage/result.ts';
-import { describeLossCause } from '../lost-writes.ts';
+import { describeLossCause } from '../programs/lost-writes.ts';
 import { formatOutageCheckVerdict } from './report.ts';
 import { describeUnfinishedTry } from './unfinished.ts';
 

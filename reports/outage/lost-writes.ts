@@ -8,7 +8,7 @@ import {
   formatLossHeadline,
   formatLostShare,
   type LossDescription,
-} from '../lost-writes.ts';
+} from '../programs/lost-writes.ts';
 import { createTextBlock, type ReportBlock } from '../model.ts';
 import { buildWriteLossChart } from './loss-chart.ts';
 

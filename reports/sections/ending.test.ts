@@ -5,7 +5,7 @@ import {
   SAMPLE_FAILURE,
 } from '../../harness/dev/testing/failures.ts';
 import { renderReportFiles } from '../../harness/dev/testing/reports.ts';
-import { BRIEF_FIXES } from '../failures/brief-fix.ts';
+import { BRIEF_FIXES } from '../programs/failures/brief-fix.ts';
 import { buildRunReport } from './run.ts';
 
 async function renderScreen(run, options = {}) {

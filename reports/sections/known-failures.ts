@@ -1,6 +1,6 @@
 /** Reports the scenarios that the user lists as known failures. */
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
-import { listCombinedAcceptanceFacts } from '../failures/acceptance.ts';
+import { listCombinedAcceptanceFacts } from '../programs/failures/acceptance.ts';
 import {
   findKnownFailure,
   listChecksCutShortByKnownCrash,

@@ -14,7 +14,7 @@ import { EXIT_CODES, FlatlineError } from '../../base/util/errors.ts';
 import { ensureFolder } from '../../base/util/files.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { parseDetectorFlag } from '../../judge/candidates/parse.ts';
-import { NOT_SIMULATED_MESSAGE } from '../../judge/candidates/real-systems.ts';
+import { NOT_SIMULATED_MESSAGE } from '../../judge/candidates/programs/real-systems.ts';
 import { isFilePath } from '../../judge/candidates/resolve.ts';
 import { baselineToComparisonSide, isBaselineFile, readBaseline } from '../../judge/compare/baseline.ts';
 import { type ComparisonSide, resultToComparisonSide } from '../../judge/compare/result.ts';

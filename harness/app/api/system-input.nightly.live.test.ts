@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 import star from '../../dev/testing/real-system/star.ts';
 import { run } from '../../index.ts';
-import { checkSandboxSupport } from '../../run/cluster/real/sandbox-problem.ts';
+import { checkSandboxSupport } from '../../run/programs/real/sandbox-problem.ts';
 
 const SCENARIO = `stretch: false
 warmup: 500ms

@@ -8,7 +8,7 @@ import { defineSystem, type System } from '../../catalogue/systems/model/define.
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 import star from '../../dev/testing/real-system/star.ts';
 import { run } from '../../index.ts';
-import { resolveRealSystems } from '../../judge/candidates/real-systems.ts';
+import { resolveRealSystems } from '../../judge/candidates/programs/real-systems.ts';
 import { listSystemRowLabels, resolveSystemInputs, type SystemInput } from './system-input.ts';
 
 const STAR_FILE = join(packageRoot(), 'harness/dev/testing/real-system/star.ts');

@@ -11,7 +11,7 @@ import {
   initTestProject,
   listFailedCheckMetrics,
 } from '../../dev/testing/subjects/project.ts';
-import { checkSandboxSupport } from '../../run/cluster/real/sandbox-problem.ts';
+import { checkSandboxSupport } from '../../run/programs/real/sandbox-problem.ts';
 
 const SYSTEMS = new URL('../../dev/testing/subjects/systems.ts', import.meta.url).href;
 const problem = await checkSandboxSupport();

@@ -7,8 +7,8 @@ import { flatlineVersion, getMachineInfo } from '../../base/util/host.ts';
 import type { HostTimingReport, LatencyPercentiles } from '../../run/cluster/live/self-test.ts';
 import type { ToxiproxyLocation } from '../../run/cluster/live/toxiproxy/install.ts';
 import { type ChecklistItem, formatChecklist } from './checklist.ts';
-import { buildCommandsChecklistItem, describeCommandSupport } from './doctor-commands.ts';
-import { sandboxChecklistItem, sandboxStatusJson } from './doctor-sandbox.ts';
+import { buildCommandsChecklistItem, describeCommandSupport } from './programs/doctor-commands.ts';
+import { sandboxChecklistItem, sandboxStatusJson } from './programs/doctor-sandbox.ts';
 import { runInterruptibly, type Terminal } from './terminal.ts';
 
 export function doctorCommand(terminal: Terminal) {
@@ -21,7 +21,7 @@ export function doctorCommand(terminal: Terminal) {
     .option('--json', 'print the result as JSON')
     .action(async ({ system, install, json }) => {
       if (system !== undefined) {
-        const { checkSystemPrerequisites } = await import('./doctor-system.ts');
+        const { checkSystemPrerequisites } = await import('./programs/doctor-system.ts');
         await checkSystemPrerequisites(terminal, { name: system, install, json });
       } else if (install)
         throw new FlatlineError('missing-value', '--install needs --system', {
@@ -42,10 +42,10 @@ async function examineMachine(terminal: Terminal, json: true | undefined): Promi
   });
   // Support for network namespaces is checked last, so that the check does not disturb the timing
   // measurements.
-  const { checkSandboxSupport } = await import('../../run/cluster/real/sandbox-problem.ts');
+  const { checkSandboxSupport } = await import('../../run/programs/real/sandbox-problem.ts');
   const sandbox = await checkSandboxSupport();
   const { provisionWallClockLibrary } = await import(
-    '../../run/cluster/connection/command/wall-clock-library.ts'
+    '../../run/programs/connection/command/wall-clock-library.ts'
   );
   const wallClock = await provisionWallClockLibrary();
   const commands = describeCommandSupport(wallClock, sandbox === undefined);

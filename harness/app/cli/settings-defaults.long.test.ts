@@ -5,7 +5,7 @@ import { formatRunHeadline } from '../../../reports/findings.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { buildKubeletProbeSeries, formatPrometheusApiResponse } from '../../dev/testing/metrics.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
-import { resolveRealSystems } from '../../judge/candidates/real-systems.ts';
+import { resolveRealSystems } from '../../judge/candidates/programs/real-systems.ts';
 import { describeScenarioPatterns } from '../../judge/scoring/row-pattern.ts';
 import { runFromOptions } from '../api/run.ts';
 

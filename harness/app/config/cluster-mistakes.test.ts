@@ -1,11 +1,11 @@
 /** Plans runs of cluster definitions and config files that have the mistakes of a new user. */
 import { expect, test } from 'vitest';
 import { listFixedKnownFailures } from '../../../reports/known-failures.ts';
-import { buildMissingStoreBlocks } from '../../../reports/sections/missing-store.ts';
+import { buildMissingStoreBlocks } from '../../../reports/programs/sections/missing-store.ts';
 import { logLines } from '../../catalogue/systems/logs/lines.ts';
 import { LogOpinionTracker } from '../../catalogue/systems/run/shared/opinions.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
-import { resolveRealSystems } from '../../judge/candidates/real-systems.ts';
+import { resolveRealSystems } from '../../judge/candidates/programs/real-systems.ts';
 import { describeScenarioPatterns } from '../../judge/scoring/row-pattern.ts';
 import { acceptKnownFailures } from '../../run/known-failures.ts';
 import { findAndLoadConfig } from './config.ts';

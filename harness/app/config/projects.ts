@@ -11,7 +11,7 @@ import { escapeToSingleLine } from '../../base/util/escape.ts';
 import { formatSourceLocation } from '../../base/util/source-file.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
 import { formatTruncatedList } from '../../base/util/text.ts';
-import { normalizeRequestedSystems } from '../../judge/candidates/real-systems.ts';
+import { normalizeRequestedSystems } from '../../judge/candidates/programs/real-systems.ts';
 import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
 import { readScenarioInterval } from '../../run/scenario/describe.ts';

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createTestFolder } from '../../dev/testing/projects.ts';
-import { normalizeRequestedSystems } from '../../judge/candidates/real-systems.ts';
+import { normalizeRequestedSystems } from '../../judge/candidates/programs/real-systems.ts';
 import { findUndecidableChecks } from '../../judge/scoring/checks/sample-size.ts';
 import { planRun } from './select.ts';
 

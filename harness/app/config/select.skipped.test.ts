@@ -6,7 +6,7 @@ import type { Result } from '../../base/result.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { renderReportFiles } from '../../dev/testing/reports.ts';
 import { SAMPLE_RESULT_WITH_CHECKS } from '../../dev/testing/results.ts';
-import { normalizeRequestedSystems } from '../../judge/candidates/real-systems.ts';
+import { normalizeRequestedSystems } from '../../judge/candidates/programs/real-systems.ts';
 import { readBaseline, updateBaseline } from '../../judge/compare/baseline.ts';
 import { pairScenariosAndRows } from '../../judge/compare/pairs.ts';
 import { resultToComparisonSide } from '../../judge/compare/result.ts';

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import * as z from 'zod';
-import { normalizeRequestedSystems } from '../../judge/candidates/real-systems.ts';
+import { normalizeRequestedSystems } from '../../judge/candidates/programs/real-systems.ts';
 import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { chaosSchema, isReplay } from '../../run/scenario/chaos/schema.ts';
 import { readScenario } from '../../run/scenario/find.ts';

@@ -8,7 +8,7 @@ import {
   REDACTED_THROW,
   THROW_SECRET,
 } from '../../dev/testing/planted-secrets.ts';
-import { checkSandboxSupport } from '../../run/cluster/real/sandbox-problem.ts';
+import { checkSandboxSupport } from '../../run/programs/real/sandbox-problem.ts';
 
 const THROWING_FORM = `async form() { ${THROW_SECRET} }`;
 

@@ -4,7 +4,7 @@
  */
 import type { LinkImpairment, Ms } from '../../base/model.ts';
 import { formatPercent, formatThreeDigits } from '../../base/util/units.ts';
-import { checkSandboxSupport } from '../../run/cluster/real/sandbox-problem.ts';
+import { checkSandboxSupport } from '../../run/programs/real/sandbox-problem.ts';
 import { startSandboxedTestNetwork } from '../testing/real-network/start.ts';
 import { formatMedianAndP99, printBenchmarkHeader, printLine } from './print.ts';
 

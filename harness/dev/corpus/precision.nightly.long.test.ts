@@ -1,6 +1,6 @@
 /** Pins every finding for eight well-kept libraries, so that no false one returns and no defect is lost. */
 import { expect, test } from 'vitest';
-import { isAdvice } from '../../../reports/failures/advice.ts';
+import { isAdvice } from '../../../reports/programs/failures/advice.ts';
 import { MAX_RELEASES_RUN_TIME_MS, simulateReleases } from './run-releases.ts';
 
 const LIBRARIES = {

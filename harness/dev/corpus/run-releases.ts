@@ -6,7 +6,7 @@ import type { Ms } from '../../base/model.ts';
 import type { Result } from '../../base/result.ts';
 import { EXIT_CODES } from '../../base/util/errors.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import { findOrInstallPrograms, listRequiredPrograms } from '../../run/cluster/real/install.ts';
+import { findOrInstallPrograms, listRequiredPrograms } from '../../run/programs/real/install.ts';
 import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../testing/cli.ts';
 import { extractGuideExampleFiles } from '../testing/guides.ts';
 import { writeTestFiles } from '../testing/projects.ts';

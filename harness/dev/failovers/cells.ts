@@ -11,8 +11,8 @@ import {
   type DowntimeSelector,
   selectAnyClient,
   summarizeWriteDowntimes,
-} from '../../judge/scoring/real-systems/failovers.ts';
-import { MIN_WRITE_OUTAGE_MS } from '../../trace/writes.ts';
+} from '../../judge/scoring/programs/failovers.ts';
+import { MIN_WRITE_OUTAGE_MS } from '../../trace/programs/writes.ts';
 import type { FailoverWithLoss } from './data.ts';
 
 const NOT_MEASURED = 'not measured yet';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { systems } from '../../catalogue/systems/index.ts';
-import { selectClientWithTimeout, selectFirstClient } from '../../judge/scoring/real-systems/failovers.ts';
+import { selectClientWithTimeout, selectFirstClient } from '../../judge/scoring/programs/failovers.ts';
 import { createTestFolder } from '../testing/projects.ts';
 import { formatEventTimeCell, formatSingleClientCell, formatWriteDowntimeCell } from './cells.ts';
 import { extractTrialMeasurements, readFailoverResults, writeFailoverResults } from './data.ts';

@@ -5,7 +5,7 @@ import { findMax, median, sumBy } from '../../base/stats/arrays.ts';
 import { formatDurationSpaced, formatMeasuredSeconds } from '../../base/util/format-time.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { systems } from '../../catalogue/systems/index.ts';
-import { selectClientWithTimeout, selectFirstClient } from '../../judge/scoring/real-systems/failovers.ts';
+import { selectClientWithTimeout, selectFirstClient } from '../../judge/scoring/programs/failovers.ts';
 import { replaceGeneratedSection } from '../generated-part.ts';
 import { formatEventTimeCell, formatSingleClientCell, formatWriteDowntimeCell } from './cells.ts';
 import {

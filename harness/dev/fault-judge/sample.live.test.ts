@@ -1,6 +1,6 @@
 /** Judges a sample of overlapping faults on real sockets. All runs wait at the same time. */
 import { describe, test } from 'vitest';
-import { checkSandboxSupport } from '../../run/cluster/real/sandbox-problem.ts';
+import { checkSandboxSupport } from '../../run/programs/real/sandbox-problem.ts';
 import { aimAt, BANDWIDTH_CELLS, CELLS, drawFaultPairs } from '../testing/across-tiers/fault-sample.ts';
 import { createTestFolder } from '../testing/projects.ts';
 import { FaultJudgement } from './judgement.ts';

@@ -2,7 +2,7 @@
  * Simulates groups of probes, and prints their recordings as JSON. Its arguments are the seed and the groups.
  * It is a process of its own, because the runtime of virtual time patches the process that loads it.
  */
-import '../../run/cluster/virtual/runtime/install.ts';
+import '../../run/programs/virtual/runtime/install.ts';
 import { writeSync } from 'node:fs';
 import type { ProbeRecording } from './recording.ts';
 

@@ -1,9 +1,9 @@
 /** Runs a group of probes in virtual time. The runtime of virtual time must be installed. */
 import { join } from 'node:path';
 import { EventQueue } from '../../run/cluster/simulated/event-queue.ts';
-import { VirtualNetwork } from '../../run/cluster/virtual/network/network.ts';
-import { VirtualProcess } from '../../run/cluster/virtual/runtime/process.ts';
-import { ProcessScheduler } from '../../run/cluster/virtual/runtime/scheduler.ts';
+import { VirtualNetwork } from '../../run/programs/virtual/network/network.ts';
+import { VirtualProcess } from '../../run/programs/virtual/runtime/process.ts';
+import { ProcessScheduler } from '../../run/programs/virtual/runtime/scheduler.ts';
 import { FAULT_START_SECOND, PROBE_GROUPS, type ProbeFault } from './groups.ts';
 import type { ProbeSide } from './probe-end.ts';
 import { groupEventsByProbe, type ProbeRecording } from './recording.ts';

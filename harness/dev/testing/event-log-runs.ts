@@ -1,7 +1,7 @@
 /** Simulates variants of the subject `deadline-heartbeat.js`, and reads the event logs of their failures. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readEventLog } from '../../trace/event-log/file.ts';
+import { readEventLog } from '../../trace/programs/event-log/file.ts';
 import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult, SINGLE_JOB_FLAGS } from './cli.ts';
 import { createTestFolder } from './projects.ts';
 

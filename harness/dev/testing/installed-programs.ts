@@ -6,7 +6,7 @@ import {
   type InstalledProgram,
   type RequiredProgram,
   requireInstaller,
-} from '../../run/cluster/real/install.ts';
+} from '../../run/programs/real/install.ts';
 
 type InstallOutcome =
   | { readonly programs: readonly InstalledProgram[]; readonly skipReason?: never }

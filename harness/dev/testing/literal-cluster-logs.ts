@@ -5,7 +5,7 @@ import { ClusterHistory } from '../../judge/failures/cluster/history.ts';
 import type { ClusterContext } from '../../judge/failures/cluster/rule.ts';
 import { SourceLocator } from '../../judge/failures/locate.ts';
 import { EventLogIndex } from '../../judge/failures/log-index.ts';
-import { ClusterRecord } from '../../run/cluster/event-log/cluster-record.ts';
+import { ClusterRecord } from '../../run/programs/event-log/cluster-record.ts';
 
 const TRIAL_END_MS: Ms = 100_000;
 const MESSAGE_PERIOD_MS: Ms = 1000;

@@ -2,7 +2,7 @@
 import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 import { beforeAll } from 'vitest';
-import { ChildReserve } from '../../run/cluster/virtual/child-reserve.ts';
+import { ChildReserve } from '../../run/programs/virtual/child-reserve.ts';
 
 // Other test files keep the other cores busy, so a run gets one job unless it asks for more.
 os.availableParallelism = (): number => 1;

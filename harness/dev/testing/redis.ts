@@ -11,7 +11,7 @@ import { expect } from 'vitest';
 import { type legacyRedisKeys, redisKeys, type WorkerInfo } from '../../base/workers/work.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { PortPool } from '../../run/cluster/live/ports.ts';
-import { listRequiredPrograms } from '../../run/cluster/real/install.ts';
+import { listRequiredPrograms } from '../../run/programs/real/install.ts';
 import { installProgramsForTest } from './installed-programs.ts';
 
 export interface TestRedisServer {

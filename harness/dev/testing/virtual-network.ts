@@ -1,10 +1,10 @@
 /** A virtual network of a client and a server, for tests of its kernel. */
 import type { LinkImpairment, Ms } from '../../base/model.ts';
 import { EventQueue } from '../../run/cluster/simulated/event-queue.ts';
-import type { KeepAliveSettings } from '../../run/cluster/virtual/network/keepalive.ts';
-import { VirtualNetwork } from '../../run/cluster/virtual/network/network.ts';
-import type { TcpConnection } from '../../run/cluster/virtual/network/tcp.ts';
-import type { DatagramSocket } from '../../run/cluster/virtual/network/udp-ports.ts';
+import type { KeepAliveSettings } from '../../run/programs/virtual/network/keepalive.ts';
+import { VirtualNetwork } from '../../run/programs/virtual/network/network.ts';
+import type { TcpConnection } from '../../run/programs/virtual/network/tcp.ts';
+import type { DatagramSocket } from '../../run/programs/virtual/network/udp-ports.ts';
 
 /** Vitest cannot interrupt a synchronous loop, so a timer that repeats forever would hang the whole run. */
 const MAX_EVENTS = 5_000_000;

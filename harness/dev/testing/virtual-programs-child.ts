@@ -1,13 +1,13 @@
 /** The child process of `simulatePrograms`. */
-import '../../run/cluster/virtual/runtime/install.ts';
+import '../../run/programs/virtual/runtime/install.ts';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve, sep } from 'node:path';
 import { asFlatlineError, type ErrorDetails } from '../../base/util/errors.ts';
 import { EventQueue } from '../../run/cluster/simulated/event-queue.ts';
-import { VirtualNetwork } from '../../run/cluster/virtual/network/network.ts';
-import { shouldReplaceChild } from '../../run/cluster/virtual/runtime/health.ts';
-import { VirtualProcess } from '../../run/cluster/virtual/runtime/process.ts';
-import { ProcessScheduler } from '../../run/cluster/virtual/runtime/scheduler.ts';
+import { VirtualNetwork } from '../../run/programs/virtual/network/network.ts';
+import { shouldReplaceChild } from '../../run/programs/virtual/runtime/health.ts';
+import { VirtualProcess } from '../../run/programs/virtual/runtime/process.ts';
+import { ProcessScheduler } from '../../run/programs/virtual/runtime/scheduler.ts';
 import type { ProgramAction, ProgramSetup, ProgramSetupResult } from './virtual-programs-types.ts';
 
 async function simulate(directory: string, simulation: ProgramSetup): Promise<ProgramSetupResult> {

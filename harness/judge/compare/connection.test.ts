@@ -7,7 +7,7 @@ import type { LinkTimeline } from '../../base/result/timeline.ts';
 import type { ScenarioResult } from '../../base/result.ts';
 import { DEFAULT_TEST_COMPARE_OPTIONS } from '../../dev/testing/comparisons.ts';
 import { SAMPLE_RUN_RESULT } from '../../dev/testing/results.ts';
-import { summarizeReconnects } from '../scoring/real-systems/reconnects.ts';
+import { summarizeReconnects } from '../scoring/programs/reconnects.ts';
 import { baselineToComparisonSide, readBaseline, updateBaseline } from './baseline.ts';
 import { compareSides } from './compare.ts';
 import { type ComparisonSide, resultToComparisonSide } from './result.ts';

@@ -3,7 +3,7 @@
  */
 import type { EventLog } from '../../base/event-log.ts';
 import type { Diagnosis } from '../../base/result/failure.ts';
-import { formatFrame } from '../../base/scheduler-frames.ts';
+import { formatFrame } from '../../base/programs/scheduler-frames.ts';
 import { SourceLocator } from './locate.ts';
 import type { FormerFinding, RuleFinding } from './rules/rule.ts';
 import { SourceReader } from './source-maps.ts';

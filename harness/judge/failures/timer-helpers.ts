@@ -4,7 +4,7 @@
  */
 import type { EventLog, EventOfKind, StackFrame } from '../../base/event-log.ts';
 import type { Ms } from '../../base/model.ts';
-import { formatFrame, MAX_HELPER_FRAMES, MAX_INNER_FRAMES } from '../../base/scheduler-frames.ts';
+import { formatFrame, MAX_HELPER_FRAMES, MAX_INNER_FRAMES } from '../../base/programs/scheduler-frames.ts';
 
 type Log = Pick<EventLog, 'sites' | 'events'>;
 

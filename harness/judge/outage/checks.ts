@@ -7,7 +7,7 @@ import { findMax } from '../../base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../base/util/format-time.ts';
 import { pluralize } from '../../base/util/text.ts';
 import type { RecordedOutageTries } from '../../trace/outage/format.ts';
-import { REPLICATION_GRACE_MS } from '../../trace/writes.ts';
+import { REPLICATION_GRACE_MS } from '../../trace/programs/writes.ts';
 import type { ThresholdVerdict } from '../scoring/checks/verdict.ts';
 import { sumLostWrites } from './lost-writes.ts';
 import type { ProlongedOutage } from './prolonged.ts';

@@ -2,8 +2,8 @@
 import type { Ms } from '../../base/model.ts';
 import { type JournalReader, RECORD_KIND } from '../../trace/journal.ts';
 import type { RecordedOutageTries } from '../../trace/outage/format.ts';
-import { WriteReadBacks } from '../../trace/readings.ts';
-import { REPLICATION_GRACE_MS } from '../../trace/writes.ts';
+import { WriteReadBacks } from '../../trace/programs/readings.ts';
+import { REPLICATION_GRACE_MS } from '../../trace/programs/writes.ts';
 
 export interface LostWriteCounts {
   /** The number of acknowledged writes that were missing when read back. */

@@ -6,7 +6,7 @@
 import type { Ms } from '../../base/model.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import { type TimeSpan, totalSpanDuration } from '../../trace/timeline.ts';
-import { REPLICATION_GRACE_MS } from '../../trace/writes.ts';
+import { REPLICATION_GRACE_MS } from '../../trace/programs/writes.ts';
 
 export interface ProlongedOutage {
   /**

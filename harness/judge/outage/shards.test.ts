@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Ms } from '../../base/model.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
-import { ReadBackRecorder } from '../../run/cluster/read-back.ts';
+import { ReadBackRecorder } from '../../run/programs/read-back.ts';
 import { RECORD_KIND } from '../../trace/journal.ts';
 import { BufferedWritesJournal } from '../../trace/outage/buffered-journal.ts';
 import type { RecordedOutageTries } from '../../trace/outage/format.ts';

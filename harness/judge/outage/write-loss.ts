@@ -4,9 +4,9 @@ import type { Ms } from '../../base/model.ts';
 import type { WriteLoss } from '../../base/result/write-loss.ts';
 import { type JournalReader, RECORD_KIND } from '../../trace/journal.ts';
 import type { RecordedOutageTries } from '../../trace/outage/format.ts';
-import { WriteReadBacks } from '../../trace/readings.ts';
-import { REPLICATION_GRACE_MS } from '../../trace/writes.ts';
-import { addLossCause } from '../scoring/real-systems/write-loss.ts';
+import { WriteReadBacks } from '../../trace/programs/readings.ts';
+import { REPLICATION_GRACE_MS } from '../../trace/programs/writes.ts';
+import { addLossCause } from '../scoring/programs/write-loss.ts';
 import { attributeLostWritesToTries } from './lost-writes.ts';
 import type { OutageConfigurationResult, OutageTryResult } from './tries.ts';
 

@@ -15,7 +15,7 @@ import {
   MAX_CRASH_UNCERTAINTY_FRACTION,
   type PairScoringContext,
 } from './observation.ts';
-import { shouldObserverDetectCrash } from './real-systems/watchers.ts';
+import { shouldObserverDetectCrash } from './programs/watchers.ts';
 import {
   buildPairGroundTruth,
   findNodeRestartSpans,

@@ -8,7 +8,7 @@ import { getPatternIntervalOverride } from '../../base/pattern-interval.ts';
 import type { Row } from '../../base/result/row.ts';
 import type { ScenarioResult } from '../../base/result.ts';
 import { parseDuration } from '../../base/util/units.ts';
-import { collectSystemNotes } from './real-systems/system-notes.ts';
+import { collectSystemNotes } from './programs/system-notes.ts';
 
 /**
  * Builds the fields that a result stores about a scenario's patterns. A scenario of real systems has no

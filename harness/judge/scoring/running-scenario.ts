@@ -19,7 +19,7 @@ import { hasLiveChecks } from './busy-host/review.ts';
 import { createEarlyStopCheck } from './checks/early-stop.ts';
 import { countCliffReplayHeartbeats } from './cliff.ts';
 import { buildTrialAggregationPlan, createScoringFollowUp } from './follow-up.ts';
-import { extractTrialFailovers, hasFailedToFailOver } from './real-systems/failovers.ts';
+import { extractTrialFailovers, hasFailedToFailOver } from './programs/failovers.ts';
 import { saveScenarioScore } from './saved.ts';
 import { ScenarioScorer } from './score.ts';
 import type { TrialScore } from './trial.ts';

@@ -4,7 +4,7 @@ import type { ChaosFault, Ms, PlannedScenario, TrialPlan } from '../../base/mode
 import { isInVirtualTime } from '../../base/subject.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';
 import { minimizeFaults } from './minimize.ts';
-import { listReconnects } from './reconnects.ts';
+import { listReconnects } from './programs/reconnects.ts';
 import type { ReplayOutcome, TrialReplayer } from './replayer.ts';
 import {
   type ChaosViolation,

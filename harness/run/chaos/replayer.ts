@@ -3,9 +3,9 @@ import type { TrialPlan } from '../../base/model.ts';
 import { isInVirtualTime } from '../../base/subject.ts';
 import { asFlatlineError, EXIT_CODES, FlatlineError } from '../../base/util/errors.ts';
 import type { LoggedTrial, RecordedTrial } from '../../trace/trace.ts';
-import { omitLogPath } from '../cluster/failure-text.ts';
+import { omitLogPath } from '../programs/failure-text.ts';
 import { simulateTrial } from '../cluster/simulated/simulate.ts';
-import type { VirtualTrialPool } from '../cluster/virtual/pool.ts';
+import type { VirtualTrialPool } from '../programs/virtual/pool.ts';
 
 /** A complete trial, or the message of the error with which a program failed. */
 export type ReplayOutcome = { readonly trial: RecordedTrial } | { readonly error: string };
@@ -51,7 +51,7 @@ export class TrialReplayer {
   async #openPool(): Promise<VirtualTrialPool> {
     if (this.#pool && !this.#pool.isHalted) return this.#pool;
     this.#stop.throwIfAborted();
-    const { VirtualTrialPool } = await import('../cluster/virtual/pool.ts');
+    const { VirtualTrialPool } = await import('../programs/virtual/pool.ts');
     const pool = await VirtualTrialPool.open({ jobs: 1, stop: this.#stop });
     await this.adoptPool(pool);
     return pool;

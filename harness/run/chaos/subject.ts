@@ -9,7 +9,7 @@ import { isObjectDetector } from '../../judge/candidates/kinds.ts';
 import { formatWrittenParams, toWrittenParams } from '../../judge/candidates/label.ts';
 import { SYSTEM_MODEL_PREFIX } from '../../judge/candidates/lineups.ts';
 import { getObjectDetector, loadDetector } from '../../judge/candidates/load.ts';
-import { normalizeRequestedSystems } from '../../judge/candidates/real-systems.ts';
+import { normalizeRequestedSystems } from '../../judge/candidates/programs/real-systems.ts';
 import {
   type ParsedDetectors,
   parseDetectorInputs,

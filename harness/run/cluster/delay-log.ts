@@ -3,7 +3,7 @@ import type { Ms } from '../../base/model.ts';
 import { MIN_HOST_DELAY_MS } from '../../trace/lag.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
 import type { DelayedPart, HostDelay } from '../../trace/trace.ts';
-import { readHostTime } from './connection/host-time.ts';
+import { readHostTime } from './host-time.ts';
 
 /** A meter adds at most 20 delays a second, and the harness reads them every second. */
 const MAX_RECENT_DELAYS = 100;

@@ -11,7 +11,7 @@ import { createTestFolder } from '../../dev/testing/projects.ts';
 import { createPythonClusterProject } from '../../dev/testing/python-cluster.ts';
 import { TOXIPROXY_VERSION } from './live/toxiproxy/install.ts';
 import { which } from './programs.ts';
-import { checkSandboxSupport } from './real/sandbox-problem.ts';
+import { checkSandboxSupport } from '../programs/real/sandbox-problem.ts';
 
 const CTRL_C = 'kill -INT $PPID $$';
 const RUN = ['run', 'long.yaml'];

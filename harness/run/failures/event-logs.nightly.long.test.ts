@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../dev/testing/cli.ts';
 import { HEALTHY, NEVER_GIVES_UP, simulate } from '../../dev/testing/event-log-runs.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
-import { readEventLog } from '../../trace/event-log/file.ts';
+import { readEventLog } from '../../trace/programs/event-log/file.ts';
 
 test('a trial with many messages has a bounded log and timeline, and still a diagnosis', async () => {
   const cwd = createTestFolder();

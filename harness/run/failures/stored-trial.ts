@@ -7,7 +7,7 @@ import type { SequenceTimeline } from '../../base/result/failure.ts';
 import { asClusterSystem, isInVirtualTime } from '../../base/subject.ts';
 import { buildTrialTimeline } from '../../judge/failures/analyse.ts';
 import { buildSummaryLog } from '../../judge/failures/summary-log.ts';
-import { getEventLogPath, readEventLog } from '../../trace/event-log/file.ts';
+import { getEventLogPath, readEventLog } from '../../trace/programs/event-log/file.ts';
 import { liveTrialFolder } from '../../trace/run-traces.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import { TrialReplayer } from '../chaos/replayer.ts';

@@ -4,8 +4,8 @@
 import type { Clock, Ms } from '../../base/model.ts';
 import { getErrorMessage } from '../../base/util/errors.ts';
 import { computeMinOutageDuration } from '../../trace/outage/format.ts';
-import { STUCK_WRITE_THRESHOLD_MS } from '../../trace/writes.ts';
-import type { FinishedWrite, WriteLoop } from '../cluster/write-loop.ts';
+import { STUCK_WRITE_THRESHOLD_MS } from '../../trace/programs/writes.ts';
+import type { FinishedWrite, WriteLoop } from '../programs/write-loop.ts';
 import { AcknowledgedWriteStreaks } from './streaks.ts';
 
 export class ClusterHealthTracker {

@@ -3,7 +3,7 @@ import { describeProxyUse, findProxy } from '../../base/http/proxy.ts';
 import { type HttpResponse, sendHttpRequest } from '../../base/http/request.ts';
 import { formatBasicAuthHeader, type ParsedAddress } from '../../base/secrets/address.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
-import { WRITE_INTERVAL_MS } from '../cluster/write-loop.ts';
+import { WRITE_INTERVAL_MS } from '../programs/write-loop.ts';
 import { type OutageWriter, substituteWriteNumber } from './writer.ts';
 
 /**

@@ -6,7 +6,7 @@ import type { Clock, Ms } from '../../base/model.ts';
 import { findMax, findMin } from '../../base/stats/arrays.ts';
 import type { JournalWriter } from '../../trace/journal.ts';
 import { findShardOfWrite } from '../../trace/outage/shards.ts';
-import { type FinishedWrite, WriteLoop } from '../cluster/write-loop.ts';
+import { type FinishedWrite, WriteLoop } from '../programs/write-loop.ts';
 import { ClusterHealthTracker } from './health.ts';
 import type { OutageWriter } from './writer.ts';
 

@@ -7,9 +7,9 @@ import { didYouMean } from '../../base/util/suggest.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { loadSystemOrProblem } from '../../catalogue/systems/model/load.ts';
 import type { Ask, Endpoint, Member, Say, SystemClient } from '../../catalogue/systems/run/shared/define.ts';
-import { createRequesterWithTimeout } from '../cluster/real/ask.ts';
-import { createSystemReader, createSystemWriter, readFromAnyMember } from '../cluster/system-writes.ts';
-import { WRITE_INTERVAL_MS } from '../cluster/write-loop.ts';
+import { createRequesterWithTimeout } from '../programs/real/ask.ts';
+import { createSystemReader, createSystemWriter, readFromAnyMember } from '../programs/system-writes.ts';
+import { WRITE_INTERVAL_MS } from '../programs/write-loop.ts';
 import { FIND_TIMEOUT_MS, type OutageWriter, READ_FIND_TIMEOUT_MS, READ_TIMEOUT_MS } from './writer.ts';
 
 /**

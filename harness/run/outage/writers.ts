@@ -5,7 +5,7 @@
 import type { ChildProcess } from 'node:child_process';
 import type { Ms } from '../../base/model.ts';
 import { parseUrlWithCredentials } from '../../base/secrets/address.ts';
-import { WRITE_INTERVAL_MS } from '../cluster/write-loop.ts';
+import { WRITE_INTERVAL_MS } from '../programs/write-loop.ts';
 import type { ShellCommandRunner } from './commands.ts';
 import { getFailureOutputPattern } from './exit-codes.ts';
 import { createHttpWriter } from './http.ts';

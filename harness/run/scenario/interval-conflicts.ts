@@ -2,7 +2,7 @@
 import type { PatternConfiguration } from '../../base/model.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { SYSTEM_MODEL_PREFIX } from '../../judge/candidates/lineups.ts';
-import type { RequestedRealSystems } from '../../judge/candidates/real-systems.ts';
+import type { RequestedRealSystems } from '../../judge/candidates/programs/real-systems.ts';
 
 export function rejectIntervalWithSystems({ written }: RequestedRealSystems): never {
   const [name] = written[0]!.split(':');

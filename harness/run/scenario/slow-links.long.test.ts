@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { buildFailureBlock } from '../../../reports/sections/failures.ts';
+import { buildFailureBlock } from '../../../reports/programs/sections/failures.ts';
 import type { Result } from '../../base/result.ts';
 import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../dev/testing/cli.ts';
 import { writeTestConfigFile, writeTestFiles } from '../../dev/testing/projects.ts';

@@ -3,7 +3,7 @@
  * tries, and a journal of writes next to it.
  */
 import type { Ms } from '../../base/model.ts';
-import { MIN_WRITE_OUTAGE_MS } from '../writes.ts';
+import { MIN_WRITE_OUTAGE_MS } from '../programs/writes.ts';
 
 export const WRITES_JOURNAL_FILE = 'writes.journal';
 export const TRIES_FILE = 'tries.json';

@@ -5,8 +5,8 @@ import type {
   ProgramJob,
   ProgramJobInput,
   ProgramJobResult,
-} from '../../../run/cluster/virtual/remote/messages.ts';
-import { ProgramWorker } from '../../../run/cluster/virtual/remote/worker.ts';
+} from '../../../run/programs/virtual/remote/messages.ts';
+import { ProgramWorker } from '../../../run/programs/virtual/remote/worker.ts';
 
 /** A run does not say when it has ended, so its child process ends after this time without a job. */
 const MAX_IDLE_MS: Ms = 20_000;

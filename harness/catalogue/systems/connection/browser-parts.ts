@@ -1,5 +1,5 @@
 /** Compiles the parts of a browser file in the reader. Starting a compiler for each took longer than its work. */
-import { PEER_EXPORTS } from '../../../base/connection-setup.ts';
+import { PEER_EXPORTS } from '../../../base/programs/connection-setup.ts';
 import { type BundleRequest, OPTIONS_EXPORT } from '../../../base/util/loading/bundle.ts';
 import { compileAhead } from '../../../base/util/loading/import-bundle.ts';
 import { mayExport } from './addresses/reading.ts';

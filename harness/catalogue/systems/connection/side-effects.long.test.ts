@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { withLoadingScope } from '../../../base/util/loading/loading-scope.ts';
 import { flatline } from '../../../dev/testing/cli.ts';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
-import { buildAddressEnvironment } from '../../../run/cluster/connection/command/address-channel.ts';
+import { buildAddressEnvironment } from '../../../run/programs/connection/command/address-channel.ts';
 import { loadSystem } from '../model/load.ts';
 
 const SETTINGS = 'export const settings = { interval: 5000, timeout: 5000 };';

@@ -1,5 +1,5 @@
 /** Validates a system's settings, whether they come from a file or from the command line. */
-import { STORED_INFINITY } from '../../../base/connection-setup.ts';
+import { STORED_INFINITY } from '../../../base/programs/connection-setup.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
 import { getDefaultSettingValues, type SettingValues, type System } from '../model/define.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../../../base/util/host.ts';
-import { checkSandboxSupport } from '../../../run/cluster/real/sandbox-problem.ts';
+import { checkSandboxSupport } from '../../../run/programs/real/sandbox-problem.ts';
 import { readLatestResult } from '../cli.ts';
 import { createTestFolder, writeTestFiles } from '../projects.ts';
 

@@ -4,7 +4,7 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { checkSandboxSupport } from '../../../run/cluster/real/sandbox-problem.ts';
+import { checkSandboxSupport } from '../../../run/programs/real/sandbox-problem.ts';
 import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, SINGLE_JOB_FLAGS, spawnFlatline } from '../cli.ts';
 import { PARITY_CASES, type ParityCase, type ParityOutcome } from '../parity-cases.ts';
 import { createTestFolder } from '../projects.ts';

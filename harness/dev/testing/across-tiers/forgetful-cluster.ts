@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Result } from '../../../base/result.ts';
 import { run } from '../../../index.ts';
-import { checkSandboxSupport } from '../../../run/cluster/real/sandbox-problem.ts';
+import { checkSandboxSupport } from '../../../run/programs/real/sandbox-problem.ts';
 import { createTestFolder } from '../projects.ts';
 
 const problem = await checkSandboxSupport();

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Result, ScenarioResult } from '../../../base/result.ts';
 import { type RunOptions, run } from '../../../index.ts';
-import { checkSandboxSupport } from '../../../run/cluster/real/sandbox-problem.ts';
+import { checkSandboxSupport } from '../../../run/programs/real/sandbox-problem.ts';
 import type { ScenarioInput } from '../../../run/scenario/schema.ts';
 import { createTestFolder } from '../projects.ts';
 import { writeElectingClusterDefinition } from '../virtual-cluster/define.ts';

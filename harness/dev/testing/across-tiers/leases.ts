@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { run } from '../../../index.ts';
-import { checkSandboxSupport } from '../../../run/cluster/real/sandbox-problem.ts';
+import { checkSandboxSupport } from '../../../run/programs/real/sandbox-problem.ts';
 import type { ScenarioInput } from '../../../run/scenario/schema.ts';
 import { createTestFolder } from '../projects.ts';
 import { writeLeaseDefinition } from '../virtual-cluster/define-lease.ts';

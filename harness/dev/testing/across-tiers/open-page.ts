@@ -2,7 +2,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { checkSandboxSupport } from '../../../run/cluster/real/sandbox-problem.ts';
+import { checkSandboxSupport } from '../../../run/programs/real/sandbox-problem.ts';
 import { readLatestResult, SINGLE_JOB_FLAGS, spawnFlatline } from '../cli.ts';
 import { createPageProject, readClientLog } from '../page-project.ts';
 

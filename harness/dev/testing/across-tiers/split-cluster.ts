@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Result } from '../../../base/result.ts';
 import { type RunOptions, run } from '../../../index.ts';
-import { checkSandboxSupport } from '../../../run/cluster/real/sandbox-problem.ts';
+import { checkSandboxSupport } from '../../../run/programs/real/sandbox-problem.ts';
 import { createTestFolder } from '../projects.ts';
 import { writeClusterDefinition } from '../virtual-cluster/define.ts';
 

@@ -1,7 +1,7 @@
 /** Lets a test outside the sandbox drive and measure the network that real systems run on. */
 import { fileURLToPath } from 'node:url';
 import type { LinkImpairment } from '../../../base/model.ts';
-import { startInSandbox } from '../../../run/cluster/real/sandbox.ts';
+import { startInSandbox } from '../../../run/programs/real/sandbox.ts';
 import type { NetworkTestCommand, NetworkTestProbe, ProbeArrivals } from './messages.ts';
 
 export interface SandboxedTestNetwork {

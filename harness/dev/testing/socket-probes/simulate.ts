@@ -2,9 +2,9 @@
 import { join } from 'node:path';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { EventQueue } from '../../../run/cluster/simulated/event-queue.ts';
-import { VirtualNetwork } from '../../../run/cluster/virtual/network/network.ts';
-import { VirtualProcess } from '../../../run/cluster/virtual/runtime/process.ts';
-import { ProcessScheduler } from '../../../run/cluster/virtual/runtime/scheduler.ts';
+import { VirtualNetwork } from '../../../run/programs/virtual/network/network.ts';
+import { VirtualProcess } from '../../../run/programs/virtual/runtime/process.ts';
+import { ProcessScheduler } from '../../../run/programs/virtual/runtime/scheduler.ts';
 import type { ProbeOrder, ProbeResult } from './probe.ts';
 
 const ROLE_FILE = join(import.meta.dirname, 'role.ts');

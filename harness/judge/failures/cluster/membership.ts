@@ -4,7 +4,7 @@ import type { EventOfKind } from '../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
-import { formatLength } from '../../scoring/trial-wording.ts';
+import { formatLength } from '../../scoring/programs/trial-wording.ts';
 import type { FaultSpan } from '../log-index.ts';
 import { cutsLink, spanUntil, stopsNode } from './history.ts';
 import {

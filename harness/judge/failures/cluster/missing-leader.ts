@@ -5,7 +5,7 @@ import type { Symptom } from '../../../base/result/failure.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
 import { formatTruncatedList } from '../../../base/util/text.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
-import { formatLength } from '../../scoring/trial-wording.ts';
+import { formatLength } from '../../scoring/programs/trial-wording.ts';
 import type { FaultSpan } from '../log-index.ts';
 import type { LoggedTerm, PairTraffic } from './history.ts';
 import {

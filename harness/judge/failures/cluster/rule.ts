@@ -10,7 +10,7 @@ import type { Ms, NodeId } from '../../../base/model.ts';
 import type { DiagnosisRule } from '../../../base/result/failure.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { pluralize } from '../../../base/util/text.ts';
-import { formatTrialTime } from '../../scoring/trial-wording.ts';
+import { formatTrialTime } from '../../scoring/programs/trial-wording.ts';
 import type { FormerCause } from '../former-causes.ts';
 import type { FaultSpan } from '../log-index.ts';
 import type { RuleContext, RuleFinding } from '../rules/rule.ts';

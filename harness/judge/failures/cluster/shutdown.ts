@@ -1,6 +1,6 @@
 /** Diagnoses a leader or an owner that was still shutting down when its successor began. */
 import { getCrashedNode, getCrashKind } from '../../../base/effects.ts';
-import { formatLength } from '../../scoring/trial-wording.ts';
+import { formatLength } from '../../scoring/programs/trial-wording.ts';
 import type { Rivals } from './rivals.ts';
 import { type ClusterContext, type ClusterFinding, formatClusterTime } from './rule.ts';
 

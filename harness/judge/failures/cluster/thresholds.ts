@@ -4,12 +4,12 @@ import type { Symptom } from '../../../base/result/failure.ts';
 import { formatList } from '../../../base/util/text.ts';
 import { intersectSpans } from '../../../trace/timeline.ts';
 import type { LeadershipLog, RecordedTrial } from '../../../trace/trace.ts';
-import { listLeaderChanges } from '../../scoring/leadership/elections.ts';
-import { addKeyToSymptom, splitByKey } from '../../scoring/leadership/keys.ts';
-import { findRunningTerms } from '../../scoring/leadership/owners.ts';
-import { getStores } from '../../scoring/leadership/store-access.ts';
-import { findOverlaps, findOwnTerms, listAnnouncedLeaders } from '../../scoring/leadership/terms.ts';
-import { formatLength, formatTrialTime } from '../../scoring/trial-wording.ts';
+import { listLeaderChanges } from '../../scoring/programs/leadership/elections.ts';
+import { addKeyToSymptom, splitByKey } from '../../scoring/programs/leadership/keys.ts';
+import { findRunningTerms } from '../../scoring/programs/leadership/owners.ts';
+import { getStores } from '../../scoring/programs/leadership/store-access.ts';
+import { findOverlaps, findOwnTerms, listAnnouncedLeaders } from '../../scoring/programs/leadership/terms.ts';
+import { formatLength, formatTrialTime } from '../../scoring/programs/trial-wording.ts';
 import { getActualScoredSpans } from '../../scoring/truth.ts';
 
 /** Returns the first overlap that reaches a limit. */

@@ -1,7 +1,7 @@
 /** Blames a step of a wall clock for a failure of a cluster that a replay without the step does not have. */
 import { getWallClockStep } from '../../../base/effects.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
-import { formatLength } from '../../scoring/trial-wording.ts';
+import { formatLength } from '../../scoring/programs/trial-wording.ts';
 import { type ClusterContext, type ClusterFinding, formatClusterTime } from './rule.ts';
 
 export function diagnoseClockStep(context: ClusterContext, symptom: Symptom): ClusterFinding | undefined {

@@ -3,7 +3,7 @@ import { getClosedNode, getGracePeriod } from '../../../base/effects.ts';
 import type { Ms } from '../../../base/model.ts';
 import { EFFECTS_AFTER_CLOSE } from '../../../base/result/defects.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
-import { formatLength, nameConnection, nameNodeFirst } from '../../scoring/trial-wording.ts';
+import { formatLength, nameConnection, nameNodeFirst } from '../../scoring/programs/trial-wording.ts';
 import { findArming, isPeriodic } from '../log-index.ts';
 import { findClosingCall, referToAttempt, referToCall } from './drop.ts';
 import { explainAttempt } from './offending-attempt.ts';

@@ -1,6 +1,6 @@
 /** Diagnoses a client that comes back late because of its retry delay, or of an attempt that hangs. */
 import type { Symptom } from '../../../base/result/failure.ts';
-import { formatLength, nameNode } from '../../scoring/trial-wording.ts';
+import { formatLength, nameNode } from '../../scoring/programs/trial-wording.ts';
 import { diagnoseMissingConnection } from './no-recovery.ts';
 import { formatTime, nameTimer, type RuleContext, type RuleFinding } from './rule.ts';
 

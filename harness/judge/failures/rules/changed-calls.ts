@@ -2,7 +2,7 @@
 import { type ChangedFunction, findCallChange } from '../../../base/call-counts.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import { formatList } from '../../../base/util/text.ts';
-import { formatLength } from '../../scoring/trial-wording.ts';
+import { formatLength } from '../../scoring/programs/trial-wording.ts';
 import { getSite, listFirings } from '../log-index.ts';
 import { referToOpening } from './drop.ts';
 import type { RuleContext, RuleFinding } from './rule.ts';

@@ -1,7 +1,7 @@
 /** Diagnoses a client that takes a step of a deployment as final. */
 import { answersWithHttpError, deploysServer } from '../../../base/effects.ts';
 import type { EventOfKind } from '../../../base/event-log.ts';
-import { nameConnection, nameNodeFirst } from '../../scoring/trial-wording.ts';
+import { nameConnection, nameNodeFirst } from '../../scoring/programs/trial-wording.ts';
 import { referToAttempt } from './drop.ts';
 import { formatTime, type RuleContext, type RuleFinding } from './rule.ts';
 

@@ -4,7 +4,7 @@ import type { EventOfKind } from '../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { pluralize } from '../../../base/util/text.ts';
-import { formatLength, nameNode, nameNodeFirst } from '../../scoring/trial-wording.ts';
+import { formatLength, nameNode, nameNodeFirst } from '../../scoring/programs/trial-wording.ts';
 import { type EventLogIndex, getConnection } from '../log-index.ts';
 import { findTimedDrop, listClosingCalls, type TimedDrop } from './drop.ts';
 import { nameTimer, type RuleContext, type RuleFinding } from './rule.ts';

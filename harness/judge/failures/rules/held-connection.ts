@@ -1,7 +1,7 @@
 /** Diagnoses a server that turns a returning client away. */
 import type { Symptom } from '../../../base/result/failure.ts';
 import { pluralize } from '../../../base/util/text.ts';
-import { nameConnection, nameNode } from '../../scoring/trial-wording.ts';
+import { nameConnection, nameNode } from '../../scoring/programs/trial-wording.ts';
 import { formatTime, type RuleContext, type RuleFinding } from './rule.ts';
 
 /** Applies only to the built-in client, whose attempts are known to be right. */

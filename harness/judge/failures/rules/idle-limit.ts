@@ -8,7 +8,7 @@ import {
 import type { TrialEvent } from '../../../base/event-log.ts';
 import type { ConnectionFate, Ms } from '../../../base/model.ts';
 import { pluralize } from '../../../base/util/text.ts';
-import { formatLength, nameConnection, nameNode } from '../../scoring/trial-wording.ts';
+import { formatLength, nameConnection, nameNode } from '../../scoring/programs/trial-wording.ts';
 import type { EventLogIndex, FaultSpan } from '../log-index.ts';
 import type { LostConnection, TimedDrop } from './drop.ts';
 import { formatTime, type RuleContext, type RuleFinding } from './rule.ts';

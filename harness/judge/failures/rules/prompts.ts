@@ -5,8 +5,8 @@ import type { Ms, NodeId } from '../../../base/model.ts';
 import {
   EVENTS_BY_CONDITION,
   MAX_PROMPT_DELAY_MS,
-} from '../../scoring/connection-rules/prompted-duplicates.ts';
-import { formatLength, nameConnection, nameNode } from '../../scoring/trial-wording.ts';
+} from '../../scoring/programs/connection-rules/prompted-duplicates.ts';
+import { formatLength, nameConnection, nameNode } from '../../scoring/programs/trial-wording.ts';
 import { isCausedByInput } from '../log-index.ts';
 import { referToAttempt } from './drop.ts';
 import { formatTime, nameTimer, type RuleContext, type RuleFinding } from './rule.ts';

@@ -1,6 +1,6 @@
 /** Diagnoses a client whose later connections open with other messages than its first. */
 import type { Symptom } from '../../../base/result/failure.ts';
-import { nameConnection, nameNodeFirst } from '../../scoring/trial-wording.ts';
+import { nameConnection, nameNodeFirst } from '../../scoring/programs/trial-wording.ts';
 import { referToAttempt } from './drop.ts';
 import { formatTime, type RuleContext, type RuleFinding } from './rule.ts';
 

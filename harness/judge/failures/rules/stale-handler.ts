@@ -1,5 +1,5 @@
 /** Diagnoses a client whose handlers still act on the end of a socket that it has replaced. */
-import { nameConnection, nameNodeFirst } from '../../scoring/trial-wording.ts';
+import { nameConnection, nameNodeFirst } from '../../scoring/programs/trial-wording.ts';
 import { getConnection } from '../log-index.ts';
 import { type ClosingCall, listClosingCalls, referToAttempt } from './drop.ts';
 import { formatTime, type RuleContext, type RuleFinding } from './rule.ts';

@@ -1,6 +1,6 @@
 /** Diagnoses a timer of an earlier connection that closed the current one, itself or through a deadline. */
 import type { EventOfKind, TrialEvent } from '../../../base/event-log.ts';
-import { nameConnection, nameNodeFirst } from '../../scoring/trial-wording.ts';
+import { nameConnection, nameNodeFirst } from '../../scoring/programs/trial-wording.ts';
 import { findArming, findChainOrigin, isPeriodic, type TimerHistory } from '../log-index.ts';
 import type { TimedDrop } from './drop.ts';
 import { formatTime, nameTimer, type RuleContext, type RuleFinding } from './rule.ts';

@@ -1,8 +1,8 @@
 /** Diagnoses heartbeats that have stopped, by what became of the timer that sent the first ones. */
 import type { TrialEvent } from '../../../base/event-log.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
-import { HeartbeatFinder } from '../../../trace/event-log/heartbeat-finder.ts';
-import { formatLength, nameNode } from '../../scoring/trial-wording.ts';
+import { HeartbeatFinder } from '../../../trace/programs/event-log/heartbeat-finder.ts';
+import { formatLength, nameNode } from '../../scoring/programs/trial-wording.ts';
 import { findArming, getSite, isWithin, listFirings, type TimerHistory } from '../log-index.ts';
 import { formatTime, nameTimer, type RuleContext, type RuleFinding } from './rule.ts';
 import { NO_HEARTBEATS } from './shared-diagnoses.ts';

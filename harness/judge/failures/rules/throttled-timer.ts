@@ -2,7 +2,7 @@
 import { listPageConditions } from '../../../base/effects.ts';
 import type { TrialEvent } from '../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
-import { formatLength, nameConnection, nameNode } from '../../scoring/trial-wording.ts';
+import { formatLength, nameConnection, nameNode } from '../../scoring/programs/trial-wording.ts';
 import { type FaultSpan, findArming, getConnection, type TimerHistory } from '../log-index.ts';
 import type { ClosingCall } from './drop.ts';
 import { formatTime, nameTimer, type RuleContext, type RuleFinding } from './rule.ts';

@@ -1,7 +1,7 @@
 /** Diagnoses why a promise that `send` returned has not settled. */
 import type { Symptom } from '../../../base/result/failure.ts';
 import { pluralize } from '../../../base/util/text.ts';
-import { formatLength, nameConnection, nameNode } from '../../scoring/trial-wording.ts';
+import { formatLength, nameConnection, nameNode } from '../../scoring/programs/trial-wording.ts';
 import { formatTime, type RuleContext, type RuleFinding } from './rule.ts';
 
 /** Returns undefined unless the connection on which the message was sent has ended. */

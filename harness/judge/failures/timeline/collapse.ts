@@ -2,7 +2,7 @@
 import type { Ms } from '../../../base/model.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { pluralize } from '../../../base/util/text.ts';
-import { formatLength } from '../../scoring/trial-wording.ts';
+import { formatLength } from '../../scoring/programs/trial-wording.ts';
 import {
   type CollapsedDraft,
   isActiveFault,

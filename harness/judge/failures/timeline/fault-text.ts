@@ -10,7 +10,7 @@ import type {
   PageFault,
 } from '../../../base/model.ts';
 import { formatPercent } from '../../../base/util/units.ts';
-import { formatLength } from '../../scoring/trial-wording.ts';
+import { formatLength } from '../../scoring/programs/trial-wording.ts';
 
 export interface FaultText {
   readonly start: string;

@@ -5,7 +5,7 @@ import { DEFECT_TEXTS, type Defect } from '../../../base/result/defects.ts';
 import type { RowEmphasis, SequenceTimeline, TimelineRow } from '../../../base/result/failure.ts';
 import { formatTruncatedList } from '../../../base/util/text.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
-import { formatLength, nameNodeFirst } from '../../scoring/trial-wording.ts';
+import { formatLength, nameNodeFirst } from '../../scoring/programs/trial-wording.ts';
 import type { SourceLocator } from '../locate.ts';
 import type { EventLogIndex } from '../log-index.ts';
 import { ClusterRows, type ShownCluster } from './cluster-rows.ts';

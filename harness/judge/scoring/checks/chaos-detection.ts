@@ -13,7 +13,7 @@ import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { getTrialLookups } from '../../../trace/lookups.ts';
 import { intersectSpans, mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
-import { shouldObserverDetectCrash } from '../real-systems/watchers.ts';
+import { shouldObserverDetectCrash } from '../programs/watchers.ts';
 import { notJudged, RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
 import { findMinoritySpans } from './chaos-majority.ts';
 import { formatChaosTime, type JudgedPair } from './chaos-pairs.ts';

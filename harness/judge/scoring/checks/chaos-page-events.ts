@@ -4,7 +4,7 @@ import type { Ms } from '../../../base/model.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
-import { isLossExcused } from '../real-systems/excused-losses.ts';
+import { isLossExcused } from '../programs/excused-losses.ts';
 import { RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
 import { formatChaosTime, type JudgedPair } from './chaos-pairs.ts';
 import { followsPeer } from './chaos-recovery.ts';

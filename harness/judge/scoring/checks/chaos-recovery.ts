@@ -6,10 +6,10 @@ import { getSubjectTraits, requireConnectionSystem } from '../../../base/subject
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { hasOverlappingSpan, intersectSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
-import { followsCall } from '../real-systems/calls.ts';
-import { isLossExcused, listExcusedAbsences } from '../real-systems/excused-losses.ts';
-import { lacksLoggedTrust } from '../real-systems/logged-trust.ts';
-import { findSilencing } from '../real-systems/silences.ts';
+import { followsCall } from '../programs/calls.ts';
+import { isLossExcused, listExcusedAbsences } from '../programs/excused-losses.ts';
+import { lacksLoggedTrust } from '../programs/logged-trust.ts';
+import { findSilencing } from '../programs/silences.ts';
 import { notJudged, RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
 import { formatChaosTime, type JudgedPair } from './chaos-pairs.ts';
 

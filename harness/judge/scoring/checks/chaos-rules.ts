@@ -4,7 +4,7 @@ import type { ChaosBounds, ChaosRule } from '../../../base/model.ts';
 import { getSubjectTraits, getWatchers, isInVirtualTime, isRealSystem } from '../../../base/subject.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
 import { listScoredEnds } from '../../../base/watching.ts';
-import { findDutyAfterCalls, wasClosedByCall } from '../real-systems/calls.ts';
+import { findDutyAfterCalls, wasClosedByCall } from '../programs/calls.ts';
 import type { RuleDefinition, RuleInput, RuleSubject } from '../rules/definition.ts';
 import { notJudged, RULE_HELD, type RuleOutcome } from '../rules/outcome.ts';
 import { judgeChaosDetection } from './chaos-detection.ts';

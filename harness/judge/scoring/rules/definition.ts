@@ -11,9 +11,9 @@ import type {
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
-import type { ResolvedRealSystems } from '../../candidates/real-systems.ts';
+import type { ResolvedRealSystems } from '../../candidates/programs/real-systems.ts';
 import type { JudgedPair } from '../checks/chaos-pairs.ts';
-import type { LeadershipEvidence } from '../leadership/evidence.ts';
+import type { LeadershipEvidence } from '../programs/leadership/evidence.ts';
 import type { RuleOutcome } from './outcome.ts';
 import type { OutcomeTotals } from './totals.ts';
 

@@ -3,7 +3,7 @@ import type { Scenario, TrialRule } from '../../../base/model.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import { SAMPLE_EXPECTATION } from '../../../dev/testing/failures.ts';
 import { countRuleOutcomes as count, tallyTestRow } from '../../../dev/testing/rules.ts';
-import type { LeadershipEvidence } from '../leadership/evidence.ts';
+import type { LeadershipEvidence } from '../programs/leadership/evidence.ts';
 import { notCalmEnough, notJudged, RULE_HELD, type RuleOutcome } from './outcome.ts';
 import type { TalliedRules } from './tally.ts';
 

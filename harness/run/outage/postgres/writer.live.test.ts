@@ -14,8 +14,8 @@ import { installProgramsForTest } from '../../../dev/testing/installed-programs.
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { waitForStreamOutput } from '../../../dev/testing/redis.ts';
 import { PortPool } from '../../cluster/live/ports.ts';
-import { listRequiredPrograms } from '../../cluster/real/install.ts';
-import { checkSandboxSupport } from '../../cluster/real/sandbox-problem.ts';
+import { listRequiredPrograms } from '../../programs/real/install.ts';
+import { checkSandboxSupport } from '../../programs/real/sandbox-problem.ts';
 import { createPostgresWriter } from './writer.ts';
 
 const ACCESS_RULES = `local all all trust

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import type { Ms } from '../../../base/model.ts';
 import type { ParsedAddress } from '../../../base/secrets/address.ts';
-import { createStickyWriter, rotateList } from '../../cluster/system-writes.ts';
+import { createStickyWriter, rotateList } from '../../programs/system-writes.ts';
 import type { OutageWriter } from '../writer.ts';
 import { findPostgresSession } from './search.ts';
 import { type PostgresHost, type PostgresSettings, readPostgresSettings } from './settings.ts';

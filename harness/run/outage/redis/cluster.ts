@@ -2,7 +2,7 @@
 import { Command, type Redis } from 'ioredis';
 import { sum } from '../../../base/stats/arrays.ts';
 import { formatHostAndPort, type HostAndPort } from '../../../base/util/host-and-port.ts';
-import { rotateList } from '../../cluster/system-writes.ts';
+import { rotateList } from '../../programs/system-writes.ts';
 import type { RedisAddress } from './address.ts';
 import { askRedisNodesInTurn, type RedisRequestLimits, withRedisSession } from './connection.ts';
 import { type RedisShard, resolveAnnouncedNode } from './shard.ts';

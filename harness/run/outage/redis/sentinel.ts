@@ -3,7 +3,7 @@ import type { Redis } from 'ioredis';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import type { HostAndPort } from '../../../base/util/host-and-port.ts';
 import { findNewestLeader } from '../../../catalogue/systems/run/shared/newest-leader.ts';
-import { rotateList } from '../../cluster/system-writes.ts';
+import { rotateList } from '../../programs/system-writes.ts';
 import { RejectedLoginError } from '../writer.ts';
 import type { RedisAddress } from './address.ts';
 import {

@@ -3,7 +3,7 @@ import type { Redis } from 'ioredis';
 import type { Ms } from '../../../base/model.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import type { HostAndPort } from '../../../base/util/host-and-port.ts';
-import { createStickyWriter } from '../../cluster/system-writes.ts';
+import { createStickyWriter } from '../../programs/system-writes.ts';
 import { FIND_TIMEOUT_MS, READ_FIND_TIMEOUT_MS, READ_TIMEOUT_MS } from '../writer.ts';
 import type { RedisAddress } from './address.ts';
 import { type RedisRequestLimits, withRedisSession } from './connection.ts';

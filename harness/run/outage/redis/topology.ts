@@ -2,7 +2,7 @@
 import type { Redis } from 'ioredis';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { formatHostAndPort, type HostAndPort } from '../../../base/util/host-and-port.ts';
-import { rotateList } from '../../cluster/system-writes.ts';
+import { rotateList } from '../../programs/system-writes.ts';
 import type { RedisAddress } from './address.ts';
 import { createClusterShards, fetchHashSlotRanges, type HashSlotRange } from './cluster.ts';
 import {

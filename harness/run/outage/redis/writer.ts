@@ -2,7 +2,7 @@
 import type { Ms } from '../../../base/model.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { findShardOfWrite } from '../../../trace/outage/shards.ts';
-import { WRITE_INTERVAL_MS } from '../../cluster/write-loop.ts';
+import { WRITE_INTERVAL_MS } from '../../programs/write-loop.ts';
 import { ClusterUnavailableError, type OutageWriter, READ_FIND_TIMEOUT_MS } from '../writer.ts';
 import type { RedisAddress } from './address.ts';
 import { RedisShardClient } from './shard.ts';

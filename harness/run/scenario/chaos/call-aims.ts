@@ -3,12 +3,12 @@
  * the steps of a client.
  */
 
-import { NO_OFFER } from '../../../base/connection-setup.ts';
+import { NO_OFFER } from '../../../base/programs/connection-setup.ts';
 import type { AimTarget, Callee, ChaosFault, Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';
 import { MINUTE, roundToMicroseconds } from '../../../base/util/units.ts';
 import { noticesSilence } from '../../../base/watching.ts';
-import { formatLength } from '../../../judge/scoring/trial-wording.ts';
+import { formatLength } from '../../../judge/scoring/programs/trial-wording.ts';
 import { buildLinkFault, type Exchange, getAimWindow, getSettlingTime, type TimerRival } from './aims.ts';
 
 // The following numbers are judgement calls.

@@ -10,13 +10,13 @@ import type {
 } from '../../../base/model.ts';
 import { isInVirtualTime } from '../../../base/subject.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
-import type { ResolvedRealSystems } from '../../../judge/candidates/real-systems.ts';
+import type { ResolvedRealSystems } from '../../../judge/candidates/programs/real-systems.ts';
 import { type AdaptedScenario, resolveTrialCount } from '../adapt.ts';
 import type { ScenarioLoadRequest } from '../overrides.ts';
 import { rejectScenarioProblems } from '../parse.ts';
 import { MAX_TRIAL_MS } from '../plan.ts';
 import { withRecordedExcerpt } from '../recorded-network.ts';
-import { describeAddedTime } from '../recovery-limit.ts';
+import { describeAddedTime } from '../programs/recovery-limit.ts';
 import { rejectIfHeartbeatTooSlow } from '../requirements.ts';
 import { loadCandidates, loadProtocols } from '../subjects.ts';
 import { getAimWindow } from './aims.ts';

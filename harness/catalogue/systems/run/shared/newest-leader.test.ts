@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { createSystemReader } from '../../../../run/cluster/system-writes.ts';
+import { createSystemReader } from '../../../../run/programs/system-writes.ts';
 import { realMongodbSystem } from '../mongodb.ts';
 import { realPatroniSystem } from '../patroni.ts';
 import { createSentinelClient } from '../redis-sentinel.ts';

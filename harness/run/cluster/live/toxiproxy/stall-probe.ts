@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../../../base/model.ts';
 import { MIN_HOST_DELAY_MS } from '../../../../trace/lag.ts';
 import type { HostDelay } from '../../../../trace/trace.ts';
-import { readHostTime } from '../../connection/host-time.ts';
+import { readHostTime } from '../../host-time.ts';
 import { DelayLog } from '../../delay-log.ts';
 import { ToxiproxyApiClient } from './client.ts';
 

@@ -1,0 +1,163 @@
+/** After the application's own close(), a program stops connecting and can exit, and a page comes to rest. */
+import { getClosedNode, getGracePeriod, targetsLinks } from '../../../../base/effects.ts';
+import type { Ms, NodeId } from '../../../../base/model.ts';
+import { EFFECTS_AFTER_CLOSE } from '../../../../base/result/defects.ts';
+import { isInVirtualTime } from '../../../../base/subject.ts';
+import { pluralize } from '../../../../base/util/text.ts';
+import type { TimeSpan } from '../../../../trace/timeline.ts';
+import { hidesRefusedAttempts } from '../command-caveats.ts';
+import { combineOccasions, notJudged, RULE_HELD, type RuleOutcome } from '../../rules/outcome.ts';
+import { formatLength, nameNode } from '../trial-wording.ts';
+import { type ConnectionRuleDefinition, defineConnectionRule } from './define.ts';
+import type { ConnectionHistory, InjectedFault } from './history.ts';
+
+// The following numbers are judgement calls.
+/** A program may say goodbye over a new connection, and wait for a short timer. */
+const GRACE_MS: Ms = 1000;
+/** Long enough for a library's own time limit for closing. */
+const MAX_CLOSING_TIME_MS: Ms = 120_000;
+
+type CloseJudge = (history: ConnectionHistory, node: NodeId, fault: InjectedFault) => RuleOutcome;
+
+export const STAYS_CLOSED_RULE: ConnectionRuleDefinition = defineConnectionRule({
+  demand: 'after close(), no attempt is made',
+  level: 'fail',
+  appliesTo: 'own-client',
+  scenario: 'client-close',
+  judge: judgeAttemptsAfterClose,
+});
+
+function judgeAttemptsAfterClose(history: ConnectionHistory, nodes: readonly NodeId[]): RuleOutcome {
+  const clients = nodes.filter((node) => node !== 'server');
+  // After a later call, such as connect(), a client may open again.
+  const finalCloses = clients.flatMap((node) => {
+    const lastCallAt = history.list('called', node).at(-1)?.at ?? -Infinity;
+    const close = history.list('close-called', node).find(({ at }) => at > lastCallAt);
+    return close ? judgeAttempts(history, node, { from: close.at }) : [];
+  });
+  return combineOccasions([...finalCloses, judgeEachClose(history, clients, judgeAttempts)], 'no-close');
+}
+
+export const CLEAN_SHUTDOWN_RULE: ConnectionRuleDefinition = defineConnectionRule({
+  demand: 'after close(), nothing keeps the process alive',
+  level: 'fail',
+  appliesTo: 'own-ends',
+  scenario: 'client-close',
+  // The rule is the purpose of a scenario that exercises it.
+  shown: 'if-judged',
+  judge: judgeShutdown,
+});
+
+function judgeShutdown(history: ConnectionHistory, nodes: readonly NodeId[]): RuleOutcome {
+  return judgeEachClose(history, nodes, judgeExit);
+}
+
+function judgeEachClose(
+  history: ConnectionHistory,
+  nodes: readonly NodeId[],
+  judge: CloseJudge,
+): RuleOutcome {
+  const outcomes = history.faults.flatMap((fault) => {
+    const node = getClosedNode(fault.effect);
+    return node !== undefined && nodes.includes(node) ? judge(history, node, fault) : [];
+  });
+  return combineOccasions(outcomes, 'no-close');
+}
+
+function findExit(history: ConnectionHistory, node: NodeId, from: Ms): Ms | undefined {
+  return history.list('exited', node).find(({ at }) => at >= from)?.at;
+}
+
+function judgeAttempts(
+  history: ConnectionHistory,
+  node: NodeId,
+  { from }: Pick<TimeSpan, 'from'>,
+): RuleOutcome {
+  const exitedAt = findExit(history, node, from);
+  const until = exitedAt ?? history.end;
+  const isAfter = (time: Ms, grace: Ms): boolean => time > from + grace && time <= until;
+  // A connection that is reported as up says no goodbye, however soon it was begun.
+  const up = history.list('up', node).find(({ at }) => isAfter(at, 0));
+  const attempt = history
+    .list('connect', node)
+    .find(({ at, connection }) => isAfter(at, connection === up?.connection ? 0 : GRACE_MS));
+  if (attempt) {
+    const description = `${nameNode(node)} tried to connect ${formatLength(attempt.at - from)} after close()`;
+    return history.reportDefect('attempt-after-close', node, { from, until: attempt.at }, description);
+  }
+  if (history.trial.end.early?.kind === 'crash') return notJudged('ended-early');
+  if (exitedAt === undefined && until - from <= GRACE_MS) return notJudged('ends-too-soon');
+  if (hidesRefusedAttempts(history.trial.plan)) return notJudged('refused-attempts-unseen');
+  const hasOmittedAttempts = history
+    .list('omitted')
+    .some((gap) => gap.attempts > 0 && gap.until > from && gap.at < until);
+  return hasOmittedAttempts ? notJudged('events-omitted') : RULE_HELD;
+}
+
+function judgeExit(history: ConnectionHistory, node: NodeId, { from, effect }: InjectedFault): RuleOutcome {
+  if (history.trial.end.early?.kind === 'crash') return notJudged('ended-early');
+  const exitedAt = findExit(history, node, from);
+  const until = exitedAt ?? history.end;
+  const grace = getGracePeriod(effect);
+  const wasKilled = until - from >= grace;
+  const idleFrom = findLastClosing(history, node, { from, until });
+  const isIdleTooLong = idleFrom !== undefined && until - idleFrom > GRACE_MS;
+  // Traces of 0.7.0 lack `page-closed` and `acted-after-close`, so their pages are judged as processes.
+  const isPage = history.list('page-closed', node).length > 0;
+  if (isPage && !hasSocket(history, node, wasKilled ? from + grace - 1 : until))
+    return judgePageEffects(history, node, { from, until });
+  if (exitedAt === undefined || wasKilled) {
+    if (!wasKilled && !isIdleTooLong && until - from < MAX_CLOSING_TIME_MS) return notJudged('still-closing');
+    const sockets = history.listOpenSockets(node, until).length;
+    const state = sockets > 0 ? `with ${pluralize(sockets, 'open socket')}` : 'without an open socket';
+    const description = `${nameNode(node)} was still alive ${formatLength(until - from)} after close(), ${state}`;
+    return history.reportDefect('alive-after-close', node, { from, until: from + GRACE_MS }, description);
+  }
+  if (!isIdleTooLong) return RULE_HELD;
+  const description = `after close(), a timer kept ${nameNode(node)} alive for ${formatLength(until - idleFrom)} without a socket`;
+  return history.reportDefect('alive-after-close', node, { from, until }, description);
+}
+
+/**
+ * Judges a page by what it does after close(), because it does not exit, and may have timers for other jobs.
+ * After its last socket has closed, it has `GRACE_MS` to tidy up.
+ */
+function judgePageEffects(history: ConnectionHistory, node: NodeId, { from, until }: TimeSpan): RuleOutcome {
+  const closedAt = history.list('closed', node).findLast(({ at }) => at <= until)?.at ?? from;
+  const restsFrom = Math.max(from, closedAt) + GRACE_MS;
+  const action = history.list('acted-after-close', node).find(({ at }) => restsFrom < at && at <= until);
+  if (!action) {
+    const isOver = findExit(history, node, from) !== undefined;
+    return isOver || until - restsFrom >= history.interval ? RULE_HELD : notJudged('still-closing');
+  }
+  const description = `${nameNode(node)} ${EFFECTS_AFTER_CLOSE[action.effect]} ${formatLength(action.at - from)} after close()`;
+  return history.reportDefect('alive-after-close', node, { from, until: action.at }, description);
+}
+
+/** Whether a node has an open socket at a time, or its latest attempt is under way. */
+function hasSocket(history: ConnectionHistory, node: NodeId, time: Ms): boolean {
+  const closings = history.list('closed', node).filter(({ at }) => at <= time);
+  const attempt = history.list('connect', node).findLast(({ at }) => at <= time);
+  const isConnecting = attempt && !closings.some(({ connection }) => connection === attempt.connection);
+  return isConnecting || history.listOpenSockets(node, time).some(({ closedAt }) => closedAt > time);
+}
+
+/**
+ * Returns the time from which a node had no socket. Undefined if it still has one, or may have one: a live
+ * relay takes a half-close for a close, and on a silent link that socket stays open.
+ */
+function findLastClosing(
+  history: ConnectionHistory,
+  node: NodeId,
+  { from, until }: TimeSpan,
+): Ms | undefined {
+  const { trial, faults } = history;
+  const canBeSilent = faults.some(
+    ({ effect }) => targetsLinks(effect) && !effect.impairment.reset && effect.impairment.cut !== 'refuse',
+  );
+  if (canBeSilent && !isInVirtualTime(trial.plan.pattern)) return undefined;
+  const closings = history.list('closed', node).filter(({ at }) => at <= until);
+  const isAlive = findExit(history, node, from) === undefined;
+  if (isAlive && hasSocket(history, node, until)) return undefined;
+  return Math.max(from, closings.at(-1)?.at ?? from);
+}

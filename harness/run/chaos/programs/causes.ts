@@ -1,0 +1,97 @@
+/** Diagnoses the failed trials of a search on programs, so that it reports one failure for each cause. */
+import type { PlannedScenario } from '../../../base/model.ts';
+import type { Failure } from '../../../base/result/failure.ts';
+import type { Result } from '../../../base/result.ts';
+import { isInVirtualTime } from '../../../base/subject.ts';
+import {
+  type AnalysedViolation,
+  type FailureAnalyst,
+  hasOnlyKnownCauses,
+  type Violation,
+} from '../../failures/analyst.ts';
+import { type FailureCollector, type FailureContext, withCauseEntries } from '../../failures/collector.ts';
+import { listKnownCauses } from '../../known-failures.ts';
+import type { FailedTrial } from '../reduce.ts';
+
+/** How many failed trials are diagnosed before they are shrunk. Each takes a replay. A judgement call. */
+const MAX_SCREENED_TRIALS = 16;
+
+export interface FoundFailure extends FailedTrial {
+  readonly planned: PlannedScenario;
+}
+
+export interface CauseTools {
+  readonly analyst: FailureAnalyst;
+  readonly collector: FailureCollector;
+  readonly knownFailures: readonly string[];
+}
+
+export type FoundCause =
+  | { readonly kind: 'known' }
+  | { readonly kind: 'new'; readonly analysed: AnalysedViolation }
+  | { readonly kind: 'undiagnosed'; readonly analysed: AnalysedViolation | undefined };
+
+export class CauseFinder {
+  readonly #result: Result;
+  readonly #tools: CauseTools;
+  #screenedTrials = 0;
+
+  constructor(result: Result, tools: CauseTools) {
+    this.#result = result;
+    this.#tools = tools;
+  }
+
+  /**
+   * Like `find`, for the first trials. Each later one counts as known if its rule has a diagnosed failure.
+   */
+  async screen(found: FoundFailure): Promise<FoundCause> {
+    if (this.#screenedTrials++ < MAX_SCREENED_TRIALS) return this.find(found);
+    const [check] = this.#describe(found).checks;
+    const isDiagnosed =
+      check !== undefined && this.#tools.collector.findFailure(check)?.diagnosis !== undefined;
+    return isDiagnosed ? { kind: 'known' } : { kind: 'undiagnosed', analysed: undefined };
+  }
+
+  async find(found: FoundFailure): Promise<FoundCause> {
+    const { analyst, collector } = this.#tools;
+    const violation = toViolation(found);
+    const analysed = isInVirtualTime(found.plan.pattern) ? await analyst.analyse(violation) : undefined;
+    if (analysed && this.#isAccepted(found, analysed)) return { kind: 'known' };
+    if (
+      analysed &&
+      collector.addToKnownCause(violation, analysed, withCauseEntries(this.#describe(found), analysed))
+    )
+      return { kind: 'known' };
+    return analysed?.analysis.diagnosis ? { kind: 'new', analysed } : { kind: 'undiagnosed', analysed };
+  }
+
+  /** Records the failure of a trial that has been saved as a scenario file. */
+  add(found: FoundFailure, cause: FoundCause, saved: Pick<Failure, 'shrunk' | 'reproduce'>): void {
+    if (cause.kind === 'known' || !cause.analysed) return;
+    const context = withCauseEntries({ ...this.#describe(found), ...saved }, cause.analysed);
+    this.#tools.collector.add(toViolation(found), cause.analysed, context);
+  }
+
+  #isAccepted({ planned }: FoundFailure, analysed: AnalysedViolation): boolean {
+    return hasOnlyKnownCauses(analysed, listKnownCauses(this.#tools.knownFailures, planned.id));
+  }
+
+  #describe({ planned: { id, again }, violation }: FoundFailure): FailureContext {
+    const { checks } = this.#result.scenarios.find((scenario) => scenario.id === id)!;
+    const violated = checks.filter(
+      ({ row, rule }) => row === violation.candidate.label && rule?.name === violation.rule,
+    );
+    return {
+      checks: violated.map(({ row, condition }) => ({ scenario: id, row, condition })),
+      level: violated[0]?.level ?? 'fail',
+      scenario: id,
+      reproduce: again,
+    };
+  }
+}
+
+function toViolation({ planned, plan, violation: { candidate, rule, end } }: FoundFailure): Violation {
+  const requirement =
+    rule === 'error' ? ({ kind: 'no-error' } as const) : ({ kind: 'rule', name: rule, end } as const);
+  return { planned, plan, recorded: undefined, row: candidate.label, requirement };
+}

@@ -1,0 +1,234 @@
+/**
+ * Tries a fault at each step of an exchange, and races its timers. A simulation repeats exactly until the first
+ * fault that differs, so the times can come from the event log of a trial without that fault.
+ */
+import type { EventLog } from '../../../base/event-log.ts';
+import type {
+  AimTarget,
+  ChaosFault,
+  ChaosPlanner,
+  Ms,
+  NodeId,
+  PlannedScenario,
+  TrialPlan,
+} from '../../../base/model.ts';
+import type { ResultWarning } from '../../../base/result.ts';
+import { requireConnectionSystem } from '../../../base/subject.ts';
+import { roundToMicroseconds } from '../../../base/util/units.ts';
+import { formatLength } from '../../../judge/scoring/programs/trial-wording.ts';
+import type { RecordedTrial } from '../../../trace/trace.ts';
+import type { FailingVariantSearch } from '../../cluster/trials.ts';
+import type { KnownCauseFinder } from '../../failures/known-step-causes.ts';
+import { type Aim, type Exchange, getAim, getAimWindow } from '../../scenario/chaos/aims.ts';
+import { CallAim, isCallTarget, type Offer } from '../../scenario/chaos/call-aims.ts';
+import { AFTERMATH_MS, type ExchangeSteps, findSteps, listExchange, NO_STEPS } from './exchange.ts';
+import { StepFindings } from './step-findings.ts';
+import { generateTimerRaces } from './timer-races.ts';
+import { createViolationFinder, type KnownRuleTest } from '../violations.ts';
+
+const NOT_REPLAYED = {
+  message: 'no step was judged, because the trial could not be replayed',
+  advice: 'keep the program from depending on anything outside the simulation, such as a file',
+};
+
+const TOO_MANY_TIMERS: ResultWarning = {
+  id: 'unreached-steps',
+  message: 'only the first timers of an exchange were raced, because it has too many',
+  advice: 'start only the code of the connection in the test',
+};
+
+type TriedVariant =
+  | { readonly kind: 'fails-anew'; readonly variant: TrialPlan }
+  | { readonly kind: 'goes-on'; readonly struck: RecordedTrial };
+
+/**
+ * Returns a search that finds the first step at which a fault makes the trial fail anew. Each step gets the whole
+ * trial: a program that has recovered may still hold a stale deadline, with or without a timer.
+ */
+export async function createStepSearch(
+  planned: PlannedScenario,
+  planner: ChaosPlanner,
+  target: AimTarget,
+  isKnown: KnownRuleTest,
+  findKnownCauses: KnownCauseFinder,
+): Promise<FailingVariantSearch> {
+  const findUnlistedViolations = await createViolationFinder(planned, isKnown);
+  const findViolations = await createViolationFinder(planned);
+  return async (trial, simulator) => {
+    const { plan } = trial;
+    const findings = new StepFindings(plan);
+    const judge = async (triedPlan: TrialPlan, tried: RecordedTrial): Promise<'fails-anew' | 'goes-on'> => {
+      const unlisted = findUnlistedViolations(tried);
+      const causesByViolation = await findKnownCauses(tried, unlisted, simulator);
+      if (causesByViolation.size < unlisted.length) return 'fails-anew';
+      const accepted = findViolations(tried).map(({ candidate, rule }) => {
+        const explained = unlisted.find((violation) => violation.rule === rule);
+        return { row: candidate.label, rule, causes: explained ? causesByViolation.get(explained)! : [] };
+      });
+      findings.addTrial(triedPlan, tried, accepted);
+      return 'goes-on';
+    };
+
+    const tryFaults = async (faults: readonly ChaosFault[]): Promise<TriedVariant> => {
+      const variant = planner.planWith(plan.trialIndex, faults);
+      // An error recurs when the caller records the trial, and is reported there.
+      const struck = await simulator.simulateTrial(variant).catch(() => undefined);
+      const failsAnew = !struck || (await judge(variant, struck)) === 'fails-anew';
+      return failsAnew ? { kind: 'fails-anew', variant } : { kind: 'goes-on', struck };
+    };
+    const logExchange = async (exchange: Exchange): Promise<EventLog | undefined> => {
+      const logged = await simulator.replayWithEventLog(
+        cutPlan(plan, findEndOfExchange(exchange, trial)),
+        false,
+      );
+      return logged?.log;
+    };
+    const findFailingRace = async (
+      exchange: Exchange,
+      log: EventLog,
+      steps: readonly Ms[],
+    ): Promise<TrialPlan | undefined> => {
+      const logWith = async (hold: ChaosFault): Promise<EventLog | undefined> => {
+        const held = planner.planWith(plan.trialIndex, [...exchange.prelude, hold]);
+        return (await simulator.replayWithEventLog(cutPlan(held, hold.at + hold.for!), false))?.log;
+      };
+      const events = listExchange(exchange, log, plan);
+      const races = generateTimerRaces({
+        exchange,
+        promise: getPromise(plan),
+        log,
+        events,
+        steps,
+        logWith,
+        onLimit: () => findings.addWarning(TOO_MANY_TIMERS),
+      });
+      for await (const { at, delaying } of races) {
+        for (const rival of exchange.listRivals(at)) {
+          const tried = await tryFaults([...exchange.prelude, ...delaying, ...rival]);
+          if (tried.kind === 'fails-anew') return tried.variant;
+        }
+      }
+      return undefined;
+    };
+    const readSteps = (exchange: Exchange, log: EventLog | undefined): ExchangeSteps =>
+      log ? findSteps(listExchange(exchange, log, plan), log) : NO_STEPS;
+
+    if (isCallTarget(target)) {
+      const callAim = new CallAim(target, plan);
+      const offers = listOffers(callAim, trial);
+      const skipReason = callAim.explainIfNothingOffered(offers);
+      if (skipReason !== undefined) return { variant: undefined, skipReason };
+      if ((await judge(plan, trial)) === 'fails-anew') {
+        if (target === 'event') return findings.conclude(plan);
+        // The plan was made before the names of the functions were known.
+        return findings.conclude(planner.planWith(plan.trialIndex, callAim.nameUnaimedFaults(offers[0]!)));
+      }
+      const exchangeLog = callAim.hasSteps ? await logExchange(callAim) : undefined;
+      if (callAim.hasSteps && !exchangeLog) findings.addWarning({ id: 'unreached-steps', ...NOT_REPLAYED });
+      const { pauses, longestPause } = readSteps(callAim, exchangeLog);
+      for (const faults of callAim.listVariants(pauses, longestPause, offers)) {
+        const tried = await tryFaults(faults);
+        if (tried.kind === 'fails-anew') return findings.conclude(tried.variant);
+      }
+      return findings.conclude(exchangeLog && (await findFailingRace(callAim, exchangeLog, pauses)));
+    }
+    if ((await judge(plan, trial)) === 'fails-anew') return findings.conclude(plan);
+    const aim = getAim(target, plan);
+    const log = await logExchange(aim);
+    const steps = readSteps(aim, log);
+    const faults = listAimedFaults(aim, steps);
+    const gap = describeUnreachedSteps(target, aim, log, plan);
+    if (gap && findViolations(trial).length === 0) findings.addWarning({ id: 'unreached-steps', ...gap });
+    for (const fault of faults) {
+      const tried = await tryFaults([...aim.prelude, fault]);
+      if (tried.kind === 'fails-anew') return findings.conclude(tried.variant);
+      // Some bugs need the attempt after a reset to fail too, as it does when the server restarts.
+      if (fault.fault === 'reset' && retriesDuring(fault, aim.client, tried.struck))
+        faults.push({ ...fault, fault: 'partition', kind: 'refuse' });
+    }
+    return findings.conclude(log && (await findFailingRace(aim, log, steps.pauses)));
+  };
+}
+
+/** Returns undefined if the log shows the whole exchange. */
+function describeUnreachedSteps(
+  target: AimTarget,
+  aim: Aim,
+  log: EventLog | undefined,
+  plan: TrialPlan,
+): Pick<ResultWarning, 'message' | 'advice'> | undefined {
+  if (!log) return NOT_REPLAYED;
+  const events = listExchange(aim, log, plan);
+  // A client may replace its socket without calling down(), and then calls no up() either.
+  const lastReport = log.events.findLast(
+    (event) =>
+      (event.kind === 'up' || event.kind === 'down' || event.kind === 'started') && event.node === aim.client,
+  );
+  const isConnected =
+    lastReport?.kind === 'up' || events.some((event) => event.kind === 'up' && event.node === aim.client);
+  if (aim.reconnects && events.length > 0 && !isConnected)
+    return {
+      message: `the last steps of a reconnect were not judged: the client was still not connected ${formatLength(getAimWindow(getPromise(plan)) - aim.from)} after the fault began`,
+      advice: 'give the client a shorter backoff in the test, so that a fault can strike its next attempt',
+    };
+  // Without an exchange, a call of close() has no step to disturb.
+  if (events.length > 0 || target === 'close') return undefined;
+  return aim.reconnects
+    ? {
+        message: 'no step of a reconnect was judged, because the client did not lose its connection in time',
+        advice: 'check that the settings interval and timeout are those of the client',
+      }
+    : {
+        message: 'no step of a heartbeat was judged, because neither end sent anything',
+        advice: 'if there is a heartbeat, check that the setting interval is its own',
+      };
+}
+
+/** Recording the whole event log is slow, so its trial ends with the exchange. Counts from the warm-up. */
+function findEndOfExchange(
+  { client, from, reconnects, racesDeadlines }: Exchange,
+  { plan, product }: RecordedTrial,
+): Ms {
+  const { warmup } = plan.scenario;
+  const promise = getPromise(plan);
+  const up = product?.events?.find(
+    (event) => event.kind === 'up' && event.node === client && event.at > warmup + from,
+  );
+  const aftermath = 2 * (racesDeadlines ? promise : AFTERMATH_MS);
+  const end = reconnects ? (up?.at ?? Infinity) - warmup + aftermath : from + 2 * promise;
+  return Math.min(end, getAimWindow(promise));
+}
+
+function getPromise({ pattern }: Pick<TrialPlan, 'pattern'>): Ms {
+  const { heartbeat, timeout } = requireConnectionSystem(pattern);
+  return heartbeat.interval + timeout;
+}
+
+/** @param end counts from the end of the warm-up */
+function cutPlan(plan: TrialPlan, end: Ms): TrialPlan {
+  return { ...plan, end: Math.min(plan.end, plan.scenario.warmup + Math.ceil(end)) };
+}
+
+function retriesDuring(fault: ChaosFault, client: NodeId, { plan, product }: RecordedTrial): boolean {
+  const from = roundToMicroseconds(plan.scenario.warmup + fault.at);
+  const until = from + (fault.for ?? 0);
+  return (product?.events ?? []).some(
+    (event) => event.kind === 'connect' && event.node === client && event.at >= from && event.at < until,
+  );
+}
+
+function listOffers({ client }: CallAim, { plan, product }: RecordedTrial): Offer[] {
+  return (product?.events ?? []).flatMap((event) =>
+    event.kind === 'offered' && event.node === client
+      ? { name: event.name, at: event.at - plan.scenario.warmup }
+      : [],
+  );
+}
+
+/** Returns one fault between each two events of the exchange, and one inside each of its first messages. */
+function listAimedFaults(aim: Aim, { pauses, messages }: ExchangeSteps): ChaosFault[] {
+  return [
+    ...(aim.startsAtEnd ? pauses.toReversed() : pauses).map(aim.strike),
+    ...messages.flatMap((at) => aim.strikeInMessage(at) ?? []),
+  ];
+}

@@ -1,0 +1,75 @@
+/** Captures where the user's program made a call. */
+
+import { isAbsolute, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { getCallSites } from 'node:util';
+import type { LoggedCallSite, StackFrame } from '../../../base/event-log.ts';
+import { isInSchedulerPackage, MAX_INNER_FRAMES } from '../../../base/programs/scheduler-frames.ts';
+import { findOriginalPosition } from '../../../base/util/loading/original-positions.ts';
+import { isInFlatline, parseErrorFrames } from '../../../base/util/user-frame.ts';
+import { omitBrowserFrames } from '../../../catalogue/systems/connection/page/frames.ts';
+
+/** Deep enough to reach the user's frame below those of Node.js and a library. */
+const MAX_CAPTURED_FRAMES = 31;
+/** Each operator of RxJS puts about six frames between a timer and the code that subscribed. */
+const MAX_CAPTURED_SCHEDULER_FRAMES = 200;
+const SOCKET_SCRIPTS = new Set(['node:net', 'node:internal/stream_base_commons']);
+const STACK_LINE = /^ {4}at (?:async )?(?:.*? \()?(.+?):(\d+):(\d+)\)?$/gm;
+
+/** Returns undefined if only Node.js and flatline are on the stack. */
+export function captureProgramCallSite(): LoggedCallSite | undefined {
+  const site = captureFrames(MAX_CAPTURED_FRAMES);
+  return site?.frames.every(isInSchedulerPackage) ? captureFrames(MAX_CAPTURED_SCHEDULER_FRAMES) : site;
+}
+
+function captureFrames(depth: number): LoggedCallSite | undefined {
+  const all = getCallSites(depth, { sourceMap: false }).map(
+    ({ scriptName, lineNumber, columnNumber }): StackFrame => ({
+      file: scriptName || findSourceUrl(`:${lineNumber}:${columnNumber}`, depth),
+      line: lineNumber,
+      column: columnNumber,
+    }),
+  );
+  return selectProgramFrames(all);
+}
+
+/** Evaluated code has no script name. Only the stack of an error shows its `sourceURL`, if it has one. */
+function findSourceUrl(position: string, depth: number): string {
+  const site = { stack: '' };
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = depth;
+  Error.captureStackTrace(site, captureFrames);
+  Error.stackTraceLimit = stackTraceLimit;
+  const frames = parseErrorFrames(String(site.stack));
+  return frames.find((frame) => frame.position === position && isAbsolute(frame.path))?.path ?? '';
+}
+
+/** Returns the call site in the `stack` of an error. */
+export function parseProgramCallSite(stack: string): LoggedCallSite | undefined {
+  const all = [...stack.matchAll(STACK_LINE)].map(
+    ([, file = '', line, column]): StackFrame => ({ file, line: Number(line), column: Number(column) }),
+  );
+  return selectProgramFrames(all);
+}
+
+function selectProgramFrames(all: readonly StackFrame[]): LoggedCallSite | undefined {
+  const withPaths = all.flatMap(
+    (frame) => findOriginalPosition({ ...frame, file: toPath(frame.file) }) ?? [],
+  );
+  const located = omitBrowserFrames(withPaths, ({ file }) => file);
+  const innermost = located.findIndex(isInProgram);
+  if (innermost < 0) return undefined;
+  const inProgram = located.filter(isInProgram);
+  const caller = inProgram.find((frame) => !isInSchedulerPackage(frame));
+  const frames = inProgram.filter((frame, i) => i < MAX_INNER_FRAMES || frame === caller);
+  const isInSocket = located.slice(0, innermost).some(({ file }) => SOCKET_SCRIPTS.has(file));
+  return isInSocket ? { frames, isInSocket } : { frames };
+}
+
+function toPath(script: string): string {
+  return script.startsWith('file:///') ? fileURLToPath(script) : script;
+}
+
+function isInProgram({ file }: StackFrame): boolean {
+  return file.includes(sep) && !file.startsWith('node:') && !isInFlatline(file);
+}

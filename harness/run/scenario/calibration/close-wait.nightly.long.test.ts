@@ -1,3 +1,0 @@
-import { defineCloseWaitTests } from '../../../dev/testing/across-tiers/close-wait.ts';
-
-defineCloseWaitTests('nightly');

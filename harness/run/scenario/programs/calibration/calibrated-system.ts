@@ -1,0 +1,24 @@
+/** Completes a connection system whose file leaves questions open, once for each run. */
+import { getMeasuredTimes } from '../../../../base/programs/connection-setup.ts';
+import type { ConnectionSystemConfiguration } from '../../../../base/model.ts';
+import { loadOncePerRun } from '../../../../base/util/loading/loading-scope.ts';
+import { withHeartbeatTimes } from '../../../../judge/candidates/programs/connection-systems.ts';
+import type { PlanCalibrationTrial } from './trials.ts';
+
+export async function getCalibratedSystem(
+  system: ConnectionSystemConfiguration,
+  plan: PlanCalibrationTrial,
+): Promise<ConnectionSystemConfiguration> {
+  const { setup: described, ...rest } = system;
+  if (!described?.questions) return system;
+  const { setup, watchers } = await loadOncePerRun(['setup', system.file, system.params], async () => {
+    const { calibrateWithTransport } = await import('./transport.ts');
+    return calibrateWithTransport(system, plan);
+  });
+  if (Object.keys(setup).length === 0) return rest;
+  const calibrated = { ...system, setup, watchers };
+  // The values of `--system` take precedence.
+  return setup.measured
+    ? withHeartbeatTimes(calibrated, { ...getMeasuredTimes(setup.measured), ...system.params })
+    : calibrated;
+}

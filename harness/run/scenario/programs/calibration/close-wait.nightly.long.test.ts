@@ -1,0 +1,3 @@
+import { defineCloseWaitTests } from '../../../../dev/testing/across-tiers/close-wait.ts';
+
+defineCloseWaitTests('nightly');

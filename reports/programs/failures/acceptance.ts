@@ -1,0 +1,51 @@
+/** Lists the entries of the known failures that accept a failure, or all failures of a run. */
+
+import { quoteShellArgument } from '../../../harness/base/platform/quoting.ts';
+import type { CheckResult } from '../../../harness/base/result/checks.ts';
+import type { Failure } from '../../../harness/base/result/failure.ts';
+import type { Result, ScenarioResult } from '../../../harness/base/result.ts';
+import type { LabelledValue } from '../../model.ts';
+import { listFailuresOfCheck } from '../../explained.ts';
+
+export function listAcceptanceFacts(result: Result, failure: Failure): LabelledValue[] {
+  return toFlagFacts('to accept', listEntriesOfFailure(result, failure));
+}
+
+/** Includes the failed checks that no failure explains. Returns no facts if no failure has an entry. */
+export function listCombinedAcceptanceFacts(result: Result): LabelledValue[] {
+  const ofFailures = (result.failures ?? []).flatMap((failure) => listEntriesOfFailure(result, failure));
+  if (ofFailures.length === 0) return [];
+  const ofUnexplained = result.scenarios.flatMap((scenario) =>
+    scenario.checks
+      .filter(
+        (check) => check.verdict === 'fail' && listFailuresOfCheck(result, scenario, check).length === 0,
+      )
+      .flatMap((check) => listEntriesOfCheck(scenario, check)),
+  );
+  return toFlagFacts('to accept all', [...ofFailures, ...ofUnexplained]);
+}
+
+/** A check whose cause has no entry, as in a cluster or in an old result, is accepted by its name. */
+function listEntriesOfFailure(result: Result, failure: Failure): string[] {
+  return result.scenarios.flatMap((scenario) =>
+    scenario.checks.flatMap((check) => {
+      const reference = failure.checks.find(
+        (own) => own.scenario === scenario.id && own.row === check.row && own.condition === check.condition,
+      );
+      if (!reference || check.level === 'warn') return [];
+      return reference.causes ?? listEntriesOfCheck(scenario, check);
+    }),
+  );
+}
+
+function listEntriesOfCheck(scenario: ScenarioResult, { name, level, ends }: CheckResult): string[] {
+  if (name === undefined || level === 'warn') return [];
+  const entry = `${scenario.name}/${name}`;
+  return ends?.map(({ end }) => `${entry}/${end}`) ?? [entry];
+}
+
+function toFlagFacts(label: string, entries: readonly string[]): LabelledValue[] {
+  if (entries.length === 0) return [];
+  const text = `--known-failures ${quoteShellArgument([...new Set(entries)].join(','))}`;
+  return [[label, { text, code: true }]];
+}
