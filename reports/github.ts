@@ -11,12 +11,12 @@ import {
   type ReportedCheck,
 } from './checks.ts';
 import { defineReporter } from './define.ts';
-import { formatFailureSubject, getFailureScenario, getFailureVerdict } from './programs/failures/describe.ts';
 import { listErrorsOfScenario } from './explained.ts';
-import { formatFailureText } from './programs/failures/plain-text.ts';
 import { formatRunHeadline } from './findings.ts';
 import { adviseOnUnprovenFit } from './fit-notes.ts';
 import { type Annotation, renderGitHubOutput, type SourceLocation } from './github-output.ts';
+import { formatFailureSubject, getFailureScenario, getFailureVerdict } from './programs/failures/describe.ts';
+import { formatFailureText } from './programs/failures/plain-text.ts';
 
 /**
  * Reports to GitHub Actions: annotations on the lines of failures and of failed checks, and a job summary.

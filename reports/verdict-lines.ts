@@ -2,9 +2,9 @@
 import type { EndedScenario } from '../harness/base/progress.ts';
 import type { CheckResult } from '../harness/base/result/checks.ts';
 import { escapeToSingleLine } from '../harness/base/util/escape.ts';
+import type { DisplayedVerdict } from './model.ts';
 import { isAdvice } from './programs/failures/advice.ts';
 import { describeCheckReason, formatFailureTitle, getFailureVerdict } from './programs/failures/describe.ts';
-import type { DisplayedVerdict } from './model.ts';
 import { judgeScenario, VERDICT_TONES } from './scenario-verdicts.ts';
 
 /** Returns the lost writes and the headline of each failure, or else one line with the reason for the verdict. */

@@ -6,6 +6,7 @@ import { roundUpDuration } from '../../harness/base/util/units.ts';
 import { resolveFalsePositiveBudget } from '../../harness/judge/scoring/budget.ts';
 import { MAX_SUGGESTED_RUN_MS } from '../../harness/judge/scoring/choice.ts';
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
+import { describeUndecidedSystems } from '../programs/undecided-systems.ts';
 import { formatFalsePositiveBudget } from '../quantities.ts';
 import { formatAbbreviatedList, MAX_LISTED_NAMES } from '../text.ts';
 import { nameTimedFailure } from '../timed-failure.ts';
@@ -14,7 +15,6 @@ import { formatSingleTraceHint } from './longer-run.ts';
 import { adviseLongerSimulation, planSimulationOfLabels } from './longer-simulation.ts';
 import { describeRuledOut } from './ruled-out.ts';
 import type { FindingStatement, ResultWithFindings } from './statement.ts';
-import { describeUndecidedSystems } from '../programs/undecided-systems.ts';
 
 export type UndecidedFinding = Extract<Finding, { readonly kind: 'too short to choose' }>;
 

@@ -1,16 +1,16 @@
 import { RESULT_SCHEMA, type Result } from '../../harness/base/result.ts';
 import { defineReporter } from '../define.ts';
 import type { Report } from '../model.ts';
+import { failuresCss } from '../programs/html/failures/style.ts';
+import { renderVerdictPage } from '../programs/html/verdicts/index.ts';
+import { verdictPageCss } from '../programs/html/verdicts/style.ts';
 import { isVerdictRun } from '../run-kind.ts';
 import { renderSectionsPage } from './blocks.ts';
 import { renderHtmlDocument } from './document.ts';
-import { failuresCss } from '../programs/html/failures/style.ts';
 import { formatRunPageTitle, renderRunPage } from './run/index.ts';
 import { buildIntervalVisibilityCss } from './run/interval-switch.ts';
 import { clusterSizeInputScript } from './run/overhead/nodes.ts';
 import { runPageCss } from './run/style.ts';
-import { renderVerdictPage } from '../programs/html/verdicts/index.ts';
-import { verdictPageCss } from '../programs/html/verdicts/style.ts';
 
 export default defineReporter<unknown>({
   description: 'report.html: tables and charts in one self-contained file',

@@ -2,6 +2,7 @@
 import { pluralize } from '../../harness/base/util/text.ts';
 import type { OutageResult } from '../../harness/judge/outage/result.ts';
 import type { OutageWriteLoss } from '../../harness/judge/outage/write-loss.ts';
+import { createTextBlock, type ReportBlock } from '../model.ts';
 import {
   buildLossBlocks,
   buildLossFacts,
@@ -9,7 +10,6 @@ import {
   formatLostShare,
   type LossDescription,
 } from '../programs/lost-writes.ts';
-import { createTextBlock, type ReportBlock } from '../model.ts';
 import { buildWriteLossChart } from './loss-chart.ts';
 
 /** Returns the headline about lost writes, or undefined if none are known to be lost. */

@@ -14,7 +14,6 @@ import {
   summarizeWriteDowntimes,
 } from '../../harness/judge/scoring/programs/failovers.ts';
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
-import { nameHolder } from './leadership.ts';
 import {
   buildTable,
   defineNumberColumn,
@@ -22,6 +21,7 @@ import {
   type TableBlock,
   type TableCell,
 } from '../model.ts';
+import { nameHolder } from './leadership.ts';
 import {
   type CountedDowntimes,
   formatDowntimes,

@@ -11,10 +11,10 @@ import { formatDurationSpaced, formatMeasuredSeconds } from '../../harness/base/
 import type { RateUnit } from '../../harness/base/util/rate.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { computeMedianOutage } from '../../harness/judge/scoring/programs/failovers.ts';
-import { describeFaultKind, findClientsWithLongerDowntime, formatSecondsRange } from './failovers.ts';
 import { formatObservedLinkTime, formatRateValue } from '../quantities.ts';
-import { formatLostWriteCount } from './system-losses.ts';
 import { formatMedianDowntime } from '../text.ts';
+import { describeFaultKind, findClientsWithLongerDowntime, formatSecondsRange } from './failovers.ts';
+import { formatLostWriteCount } from './system-losses.ts';
 import { formatDowntimes, getShownDowntimes, getShownDowntimesOfKind } from './write-downtime.ts';
 
 export type SystemWriteResults = Extract<Finding, { readonly kind: 'writes failed' }>['systems'][number];

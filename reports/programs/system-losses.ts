@@ -5,9 +5,9 @@ import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { sumBy } from '../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
+import { getRowWarmup } from '../row-warmup.ts';
 import { describeFaultKind, describeInjectedFault } from './failovers.ts';
 import { buildLossFacts, formatLossHeadline, formatLostShare, type LossDescription } from './lost-writes.ts';
-import { getRowWarmup } from '../row-warmup.ts';
 
 /** The write counts of one system. Results of earlier versions have only `lost`. */
 interface SystemWriteCounts {

@@ -2,7 +2,6 @@
 import type { Result } from '../../harness/base/result.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import type { ExplainedTrial, TimelineExplanation } from '../../harness/judge/explain/timelines.ts';
-import { drawTextTimeline } from './failures/text-timeline.ts';
 import {
   buildReportFileNames,
   createDrawingBlock,
@@ -10,6 +9,7 @@ import {
   type Report,
   type ReportBlock,
 } from '../model.ts';
+import { drawTextTimeline } from './failures/text-timeline.ts';
 import { buildDetailedFailureBlock } from './sections/failures.ts';
 
 /** A judgement call: a few screens. The HTML page has all rows. */

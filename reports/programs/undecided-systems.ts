@@ -12,12 +12,12 @@ import {
   reliesOnThresholds,
 } from '../../harness/judge/scoring/choice.ts';
 import type { ConfigurationSummary, ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
-import { formatFalsePositiveBudget } from '../quantities.ts';
-import { formatProvisionalBest } from '../ranking.ts';
-import { buildTuneSettingsCommand } from './system-findings.ts';
-import { formatAbbreviatedList } from '../text.ts';
 import { describeLongerRun } from '../findings/longer-run.ts';
 import type { FindingStatement } from '../findings/statement.ts';
+import { formatFalsePositiveBudget } from '../quantities.ts';
+import { formatProvisionalBest } from '../ranking.ts';
+import { formatAbbreviatedList } from '../text.ts';
+import { buildTuneSettingsCommand } from './system-findings.ts';
 
 /**
  * Says what the run has shown, and how to learn more. Real systems run in real time, so few runs are long

@@ -4,8 +4,8 @@
  */
 import type { Result } from '../../harness/base/result.ts';
 import { listReportedChecks, toDisplayedVerdict } from '../checks.ts';
-import { type FailedCheck, formatCheckTitle, formatHint } from '../failed-check.ts';
 import { isCheckExplained } from '../explained.ts';
+import { type FailedCheck, formatCheckTitle, formatHint } from '../failed-check.ts';
 import { buildCheckExplainCommandLine } from '../incident/command.ts';
 import { createTextBlock, type LabelledValue, type ReportBlock } from '../model.ts';
 

@@ -1,12 +1,12 @@
 /** Reports the scenarios that the user lists as known failures. */
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
-import { listCombinedAcceptanceFacts } from '../programs/failures/acceptance.ts';
 import {
   findKnownFailure,
   listChecksCutShortByKnownCrash,
   listFixedKnownFailures,
 } from '../known-failures.ts';
 import { createTextBlock, type ReportBlock, type ReportSection } from '../model.ts';
+import { listCombinedAcceptanceFacts } from '../programs/failures/acceptance.ts';
 import type { ScenarioVerdict } from '../scenario-verdicts.ts';
 
 /** Builds a line for each known failure that still fails. */

@@ -17,8 +17,8 @@ import { normalizeRequestedSystems } from '../../judge/candidates/programs/real-
 import { type DetectorInput, parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { thresholdsSchema } from '../../judge/scoring/checks/thresholds.ts';
 import { omitShrunkFile } from '../../run/chaos/shrunk.ts';
-import { withSharedChildren } from '../../run/programs/virtual/child-reserve.ts';
 import { omitFailureFiles } from '../../run/failures/distinct.ts';
+import { withSharedChildren } from '../../run/programs/virtual/child-reserve.ts';
 import { runPlanned } from '../../run/run.ts';
 import { describeLengthenedCrashes } from '../../run/scenario/at-interval.ts';
 import { collectSettingsWarnings } from '../../run/scenario/load.ts';

@@ -1,6 +1,5 @@
 /** Says what flatline has supplied to the file of a connection system, so that none of it happens in silence. */
 
-import { getMeasuredTimes } from './connection-setup.ts';
 import type {
   ConnectionEndName,
   ConnectionSetup,
@@ -13,6 +12,7 @@ import type {
 import type { RoleNotice } from '../notice.ts';
 import { formatDurationSpaced } from '../util/format-time.ts';
 import { MAX_UNTIMED_SILENCE_MS } from '../watching.ts';
+import { getMeasuredTimes } from './connection-setup.ts';
 
 const ANSWER_TEXTS: Readonly<Record<GuessedAnswer, string>> = {
   'text-pong': 'with the same text, and "pong" for its last "ping"',

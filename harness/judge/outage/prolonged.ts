@@ -5,8 +5,8 @@
  */
 import type { Ms } from '../../base/model.ts';
 import { findMax } from '../../base/stats/arrays.ts';
-import { type TimeSpan, totalSpanDuration } from '../../trace/timeline.ts';
 import { REPLICATION_GRACE_MS } from '../../trace/programs/writes.ts';
+import { type TimeSpan, totalSpanDuration } from '../../trace/timeline.ts';
 
 export interface ProlongedOutage {
   /**

@@ -14,10 +14,10 @@ import {
 } from './aggregation/events.ts';
 import type { Evidence } from './aggregation/evidence.ts';
 import type { ClusterEvidence } from './cluster.ts';
-import { summarizeElections } from './programs/leadership/evidence.ts';
 import type { TraceReplayMeasurements } from './metric.ts';
 import { perCandidateMetrics } from './metrics.ts';
 import { selectAnyClient, summarizeWriteDowntimes } from './programs/failovers.ts';
+import { summarizeElections } from './programs/leadership/evidence.ts';
 
 type RowWithoutFigures = Omit<Row, 'figures' | 'detectionTimes'>;
 type RowName = Pick<Row, 'label' | 'detector' | 'title' | 'params' | 'modelOf' | 'interval'>;

@@ -3,8 +3,8 @@ import type { TrialPlan } from '../../base/model.ts';
 import { isInVirtualTime } from '../../base/subject.ts';
 import { asFlatlineError, EXIT_CODES, FlatlineError } from '../../base/util/errors.ts';
 import type { LoggedTrial, RecordedTrial } from '../../trace/trace.ts';
-import { omitLogPath } from '../programs/failure-text.ts';
 import { simulateTrial } from '../cluster/simulated/simulate.ts';
+import { omitLogPath } from '../programs/failure-text.ts';
 import type { VirtualTrialPool } from '../programs/virtual/pool.ts';
 
 /** A complete trial, or the message of the error with which a program failed. */

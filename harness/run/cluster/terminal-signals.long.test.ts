@@ -9,9 +9,9 @@ import { spawnFlatline } from '../../dev/testing/cli.ts';
 import { buildLiveScenarioYaml } from '../../dev/testing/live-runs.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { createPythonClusterProject } from '../../dev/testing/python-cluster.ts';
+import { checkSandboxSupport } from '../programs/real/sandbox-problem.ts';
 import { TOXIPROXY_VERSION } from './live/toxiproxy/install.ts';
 import { which } from './programs.ts';
-import { checkSandboxSupport } from '../programs/real/sandbox-problem.ts';
 
 const CTRL_C = 'kill -INT $PPID $$';
 const RUN = ['run', 'long.yaml'];

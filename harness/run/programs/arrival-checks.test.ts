@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { TrialArrivalChecks } from './arrival-checks.ts';
 import { readHostTime } from '../cluster/host-time.ts';
+import { TrialArrivalChecks } from './arrival-checks.ts';
 import { TransitMatcher } from './connection/transits.ts';
 
 const LINK = { from: 'client', to: 'server' };

@@ -1,6 +1,9 @@
 /** Reads what only the trials of programs record: writes, leaders, dropped connections and events. */
 import { readdirSync } from 'node:fs';
 import type { Ms, NodeId } from '../../base/model.ts';
+import { openJournal, RECORD_KIND } from '../journal.ts';
+import type { NodeJournal } from '../pattern-journals.ts';
+import type { ActualFaultTiming, RealSystemRecord, RoleChange } from '../trace.ts';
 import {
   readConnectionDrops,
   readPlannedCloses,
@@ -9,10 +12,7 @@ import {
 } from './connection-drops.ts';
 import { readSummaryEvents } from './event-log/file.ts';
 import { readGreetings } from './greetings.ts';
-import { openJournal, RECORD_KIND } from '../journal.ts';
 import { readLeadershipLog } from './leadership-log.ts';
-import type { NodeJournal } from '../pattern-journals.ts';
-import type { ActualFaultTiming, RealSystemRecord, RoleChange } from '../trace.ts';
 import { findUnwritableSpans, readAttemptedWrites } from './unwritable.ts';
 import { groupAcknowledgedWrites } from './write-batches.ts';
 import { summarizeClientWrites } from './writes.ts';

@@ -1,8 +1,8 @@
 /** Condenses a client's acknowledged writes into batches, so that a trace can tell which fault lost them. */
 import type { Ms } from '../../base/model.ts';
 import { type JournalReader, RECORD_KIND } from '../journal.ts';
-import { WriteReadBacks } from './readings.ts';
 import type { WriteBatch } from '../trace.ts';
+import { WriteReadBacks } from './readings.ts';
 
 /**
  * Groups the acknowledged writes of a journal into batches. Returns no batches if no write was lost.

@@ -2,9 +2,9 @@
 
 import type { Ms } from '../../base/model.ts';
 import { type JournalReader, RECORD_KIND } from '../journal.ts';
-import { WriteReadBacks } from './readings.ts';
 import type { TimeSpan } from '../timeline.ts';
 import type { ClientWriteSummary } from '../trace.ts';
+import { WriteReadBacks } from './readings.ts';
 
 /**
  * The shortest time without an acknowledged write that counts as an outage. A judgement call: a normal write

@@ -4,8 +4,8 @@ import { quoteShellArgument } from '../../../harness/base/platform/quoting.ts';
 import type { CheckResult } from '../../../harness/base/result/checks.ts';
 import type { Failure } from '../../../harness/base/result/failure.ts';
 import type { Result, ScenarioResult } from '../../../harness/base/result.ts';
-import type { LabelledValue } from '../../model.ts';
 import { listFailuresOfCheck } from '../../explained.ts';
+import type { LabelledValue } from '../../model.ts';
 
 export function listAcceptanceFacts(result: Result, failure: Failure): LabelledValue[] {
   return toFlagFacts('to accept', listEntriesOfFailure(result, failure));

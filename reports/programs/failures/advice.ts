@@ -5,8 +5,8 @@
 import type { Defect } from '../../../harness/base/result/defects.ts';
 import type { Failure, Symptom } from '../../../harness/base/result/failure.ts';
 import type { Result } from '../../../harness/base/result.ts';
-import { createTextBlock, type ReportBlock } from '../../model.ts';
 import { listFailuresOfScenario } from '../../explained.ts';
+import { createTextBlock, type ReportBlock } from '../../model.ts';
 
 /** The symptoms that can count as advice. Any other, such as a client that stays down, is shown in full. */
 const ADVISED_SYMPTOMS: readonly (Symptom['kind'] | Defect)[] = [

@@ -7,13 +7,13 @@ import type { Ms } from '../../../harness/base/model.ts';
 import type { Failover } from '../../../harness/base/result/failovers.ts';
 import { findMax } from '../../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
+import { type Html, html } from '../../html/markup.ts';
+import type { RunPageContext } from '../../html/run/page.ts';
 import { collectValidFailovers, describeFailoverTimeline, describeInjectedFault } from '../failovers.ts';
 import { nameHolder } from '../leadership.ts';
 import { collectRunLosses } from '../system-losses.ts';
 import { getShownInterruption } from '../write-downtime.ts';
-import { type Html, html } from '../../html/markup.ts';
 import { renderFaultTimeline, type TimelineLane } from './fault-timeline.ts';
-import type { RunPageContext } from '../../html/run/page.ts';
 
 /**
  * Renders the failover timeline. Returns undefined if no fault interrupted writes or changed the leader. Faults

@@ -4,13 +4,13 @@ import type { WriteLoss } from '../../../harness/base/result/write-loss.ts';
 import { findMax } from '../../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { pluralize } from '../../../harness/base/util/text.ts';
+import { renderFactList, renderHtmlBlocks } from '../../html/blocks.ts';
+import { type Html, html } from '../../html/markup.ts';
+import type { RunPageContext } from '../../html/run/page.ts';
 import { describeInjectedFault } from '../failovers.ts';
 import { buildLossBlocks } from '../lost-writes.ts';
 import { collectRunLosses, describeTrialLoss } from '../system-losses.ts';
-import { renderFactList, renderHtmlBlocks } from '../../html/blocks.ts';
-import { type Html, html } from '../../html/markup.ts';
 import { renderFaultTimeline, type TimelineLane } from './fault-timeline.ts';
-import type { RunPageContext } from '../../html/run/page.ts';
 
 /** Returns undefined if no writes were lost, or if an earlier version did not store where. */
 export async function renderLostWritesSection({ result }: RunPageContext): Promise<Html | undefined> {

@@ -1,9 +1,9 @@
 /** The measurements that accompany the verdicts on a cluster. */
 import type { Result } from '../../../harness/base/result.ts';
 import { groupScenarios } from '../../../harness/judge/scoring/summary.ts';
+import type { ReportBlock, TableBlock } from '../../model.ts';
 import { buildFailoverTables } from '../failovers.ts';
 import { buildLossBlocks } from '../lost-writes.ts';
-import type { ReportBlock, TableBlock } from '../../model.ts';
 import { collectRunLosses, describeTrialLoss } from '../system-losses.ts';
 import { buildSystemOverheadTable } from './system-overhead.ts';
 

@@ -1,6 +1,13 @@
 /** Reports each distinct failure with its diagnosis, its timeline, its source line and its commands. */
-import type { Diagnosis, Failure, SourceLocation, TimelineRow } from '../../../harness/base/result/failure.ts';
+import type {
+  Diagnosis,
+  Failure,
+  SourceLocation,
+  TimelineRow,
+} from '../../../harness/base/result/failure.ts';
 import type { Result } from '../../../harness/base/result.ts';
+import { buildFailureExplainCommandLine } from '../../incident/command.ts';
+import { createDrawingBlock, createWarningBlock, type LabelledValue, type ReportBlock } from '../../model.ts';
 import { isAdvice } from '../failures/advice.ts';
 import { findBriefFix } from '../failures/brief-fix.ts';
 import {
@@ -15,8 +22,6 @@ import {
 } from '../failures/describe.ts';
 import { drawExcerpt } from '../failures/excerpt.ts';
 import { drawTextTimeline, isKeyRow } from '../failures/text-timeline.ts';
-import { buildFailureExplainCommandLine } from '../../incident/command.ts';
-import { createDrawingBlock, createWarningBlock, type LabelledValue, type ReportBlock } from '../../model.ts';
 
 /** @param isFirstInTitle whether the report's title states the first failure, which then needs no heading */
 export function buildFailureBlocks(result: Result, isFirstInTitle = false): ReportBlock[] {

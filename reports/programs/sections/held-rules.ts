@@ -10,10 +10,10 @@ import {
   listNeverJudgedConnectionRules,
   listNeverJudgedRules,
 } from '../../../harness/judge/scoring/checks/never-judged.ts';
-import { describeWhatWouldJudge } from '../../../harness/judge/scoring/rules/unchecked.ts';
 import { failsForLastingSuspicion } from '../../../harness/judge/scoring/programs/trust/repeated.ts';
-import { nameHolder } from '../leadership.ts';
+import { describeWhatWouldJudge } from '../../../harness/judge/scoring/rules/unchecked.ts';
 import { createTextBlock, type ReportBlock } from '../../model.ts';
+import { nameHolder } from '../leadership.ts';
 import { buildMissingStoreBlocks } from './missing-store.ts';
 
 const OVERLAP_WORDS = {

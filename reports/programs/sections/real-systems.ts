@@ -5,9 +5,9 @@ import type { Result } from '../../../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import type { RateUnit } from '../../../harness/base/util/rate.ts';
 import type { FindingStatement } from '../../findings/statement.ts';
-import { buildLossBlocks } from '../lost-writes.ts';
 import { createTextBlock, type ReportBlock } from '../../model.ts';
 import { getRowWarmup } from '../../row-warmup.ts';
+import { buildLossBlocks } from '../lost-writes.ts';
 import {
   buildDetectionFacts,
   buildWriteDowntimeFacts,

@@ -2,20 +2,20 @@
 
 import type { Result } from '../../../harness/base/result.ts';
 import { findMax } from '../../../harness/base/stats/arrays.ts';
-import { formatHint } from '../../failed-check.ts';
-import { describeCheckReason } from '../failures/describe.ts';
 import { isCheckExplained, listErrorsOfScenario } from '../../explained.ts';
+import { formatHint } from '../../failed-check.ts';
 import type { LabelledValue, ReportBlock, ReportSection } from '../../model.ts';
 import { isSingleClusterRun, isSingleConnectionRun } from '../../run-kind.ts';
 import { listScenarioVerdicts, type ScenarioVerdict, VERDICT_TONES } from '../../scenario-verdicts.ts';
+import { buildKnownFailureRemarks } from '../../sections/known-failures.ts';
+import { buildSkippedScenarioBlocks } from '../../sections/skipped.ts';
 import { buildReliabilityBlocks } from '../../trust.ts';
+import { describeCheckReason } from '../failures/describe.ts';
 import { buildClusterMeasurementBlocks, buildLostWriteBlocks } from './cluster-measurements.ts';
 import { buildConnectionMeasurementBlocks } from './connection-measurements.ts';
 import { buildFailureBlocks } from './failures.ts';
 import { buildHeldRuleBlocks } from './held-rules.ts';
-import { buildKnownFailureRemarks } from '../../sections/known-failures.ts';
 import { buildLiveCaveatBlocks } from './live-caveats.ts';
-import { buildSkippedScenarioBlocks } from '../../sections/skipped.ts';
 import { buildSetupBlocks } from './supplied-setup.ts';
 
 /**

@@ -9,8 +9,8 @@ import { resolveStartableSystemSpec } from '../../../catalogue/systems/run/share
 import type { InstalledProgram, RequiredProgram } from '../../../run/programs/real/install.ts';
 import type { ProgramInstaller } from '../../../run/programs/real/installers.ts';
 import { type ChecklistItem, formatChecklist } from '../checklist.ts';
-import { sandboxChecklistItem, sandboxStatusJson } from './doctor-sandbox.ts';
 import { runInterruptibly, type Terminal } from '../terminal.ts';
+import { sandboxChecklistItem, sandboxStatusJson } from './doctor-sandbox.ts';
 
 interface SystemRequest {
   readonly name: string;

@@ -5,10 +5,10 @@
 import { readFileSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import { Worker } from 'node:worker_threads';
-import { listPeerExports } from '../../../base/programs/connection-setup.ts';
 import { getKillOwnGroupSource, signalProcessGroup } from '../../../base/platform/signals.ts';
-import { watchProgramSecrets } from '../../../base/secrets/program-secrets.ts';
+import { listPeerExports } from '../../../base/programs/connection-setup.ts';
 import { STUB_ADVICE } from '../../../base/programs/side-effects.ts';
+import { watchProgramSecrets } from '../../../base/secrets/program-secrets.ts';
 import type { LoadingPurpose } from '../../../base/util/loading/loading-scope.ts';
 import { resolveOwnImportsDirectly } from '../../../base/util/own-imports.ts';
 import { watchConnectingImports } from './addresses/connecting-imports.ts';

@@ -4,7 +4,6 @@
  */
 
 import { basename, resolve } from 'node:path';
-import { STORED_INFINITY } from '../../../base/programs/connection-setup.ts';
 import type {
   Candidate,
   ClusterKind,
@@ -17,6 +16,7 @@ import type {
   RealSystemConfiguration,
   WrittenParams,
 } from '../../../base/model.ts';
+import { STORED_INFINITY } from '../../../base/programs/connection-setup.ts';
 import { createSettingsNotice } from '../../../base/programs/setup-notices.ts';
 import { asClusterSystem } from '../../../base/subject.ts';
 import type { UnreadInputOptions } from '../../../base/unread.ts';
@@ -41,14 +41,14 @@ import {
   formatUsingDefaultsNotice,
   listSettingsFileNotices,
 } from '../../../catalogue/systems/settings/notices.ts';
+import { formatConfigurationLabel } from '../label.ts';
+import { SYSTEM_MODEL_PREFIX } from '../lineups.ts';
+import { resolveCandidates } from '../resolve.ts';
 import {
   buildConnectionPattern,
   rejectIncompatibleSystems,
   rejectTooManyLiveClients,
 } from './connection-systems.ts';
-import { formatConfigurationLabel } from '../label.ts';
-import { SYSTEM_MODEL_PREFIX } from '../lineups.ts';
-import { resolveCandidates } from '../resolve.ts';
 import { type ConfiguredSystem, formatModelAdvice, suggestModelSimulation } from './simulation-advice.ts';
 import { estimateSystemTiming } from './system-timing.ts';
 

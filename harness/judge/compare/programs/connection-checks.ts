@@ -3,10 +3,10 @@
  * one trial that fails a check is evidence, although it is too little for a statistical test.
  */
 import type { CheckVerdict, ComparisonVerdict } from '../../../base/result/checks.ts';
-import type { ConnectionOutcomes } from './connection-rows.ts';
 import type { UnjudgedComparison } from '../measures.ts';
 import type { MatchedRowPair } from '../pairs.ts';
 import { CHECK_METRIC } from '../result.ts';
+import type { ConnectionOutcomes } from './connection-rows.ts';
 
 /**
  * Returns a comparison for each check of the new side, and for each rule that only the old side violated.

@@ -8,10 +8,10 @@ import type { Ms } from '../../../base/model.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { pluralize } from '../../../base/util/text.ts';
-import type { PartitionDetection } from './connection-rows.ts';
 import { isIdenticalInSimulation, type UnjudgedComparison } from '../measures.ts';
 import type { MatchedRowPair, ScenarioPair } from '../pairs.ts';
 import type { ComparisonMargins } from '../result.ts';
+import type { PartitionDetection } from './connection-rows.ts';
 
 /** A judgement call: a single partition can be an outlier. */
 const MIN_AGREEING_PARTITIONS = 2;

@@ -3,7 +3,11 @@
  * has no median if no fault interrupted its writes, or if most of its outages outlasted their fault. Without
  * these rules, a cluster that stops failing over would pass a comparison.
  */
-import { clopperPearsonBounds, type Estimate, minSampleSizeForQuantile } from '../../../base/stats/intervals.ts';
+import {
+  clopperPearsonBounds,
+  type Estimate,
+  minSampleSizeForQuantile,
+} from '../../../base/stats/intervals.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { perCandidateMetrics } from '../../scoring/metrics.ts';
 import type { UnjudgedComparison } from '../measures.ts';

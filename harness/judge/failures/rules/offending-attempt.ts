@@ -1,7 +1,12 @@
 /** Diagnoses an attempt to connect that came too soon, in step with others, or after close(). */
 import type { EventOfKind, TrialEvent } from '../../../base/event-log.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
-import { formatLength, nameConnection, nameNode, nameNodeFirst } from '../../scoring/programs/trial-wording.ts';
+import {
+  formatLength,
+  nameConnection,
+  nameNode,
+  nameNodeFirst,
+} from '../../scoring/programs/trial-wording.ts';
 import { referToAttempt } from './drop.ts';
 import { explainEventAfterClose } from './prompts.ts';
 import { formatTime, NO_FINDING, nameTimer, type RuleContext, type RuleFinding } from './rule.ts';

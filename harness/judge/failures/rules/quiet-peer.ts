@@ -1,7 +1,12 @@
 /** Diagnoses a connection that one end rightly gave up, because the other had stopped its heartbeats. */
 import { getCrashedNode, getStalledNode, listPageConditions } from '../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../base/model.ts';
-import { formatLength, nameConnection, nameNode, nameNodeFirst } from '../../scoring/programs/trial-wording.ts';
+import {
+  formatLength,
+  nameConnection,
+  nameNode,
+  nameNodeFirst,
+} from '../../scoring/programs/trial-wording.ts';
 import {
   findArming,
   getSite,

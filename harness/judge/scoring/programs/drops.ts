@@ -26,8 +26,8 @@ import { listCountedFalsePositives } from '../counted-false-positives.ts';
 import { scoreObservation } from '../observation.ts';
 import type { TrialPairOpinions } from '../pairs.ts';
 import { buildScoringScope } from '../scope.ts';
-import { formatTrialTime } from './trial-wording.ts';
 import { getPhaseSpans, getPlannedScoredSpans } from '../truth.ts';
+import { formatTrialTime } from './trial-wording.ts';
 
 /**
  * Adds the first wrongly dropped connection to each violated threshold on false positives.

@@ -5,14 +5,14 @@ import type { TrialWriteLoss } from '../../../base/result/write-loss.ts';
 import { findMax, findMin, sum } from '../../../base/stats/arrays.ts';
 import { mergeSpans, type OpinionTimeline } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
+import { type PairScoringContext, scoreObservation } from '../observation.ts';
+import type { ObserverPeerPair } from '../pairs.ts';
+import { extractTrialFailovers, findFirstDetectionTime } from './failovers.ts';
 import {
   collectLeadershipEvidence,
   type LeadershipEvidence,
   mergeLeadershipEvidence,
 } from './leadership/evidence.ts';
-import { type PairScoringContext, scoreObservation } from '../observation.ts';
-import type { ObserverPeerPair } from '../pairs.ts';
-import { extractTrialFailovers, findFirstDetectionTime } from './failovers.ts';
 import { sumWriteCounts, type WriteCounts } from './write-counts.ts';
 import { attributeLostWritesToFaults } from './write-loss.ts';
 

@@ -9,8 +9,8 @@ import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { getRecoveryLimit, requireConnectionSystem } from '../../../base/subject.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { Observation, PlannedClose, RecordedTrial } from '../../../trace/trace.ts';
-import { formatLength, formatTrialTime, nameNode } from './trial-wording.ts';
 import { findHiddenSpans, listHiddenCloses } from './hidden-closes.ts';
+import { formatLength, formatTrialTime, nameNode } from './trial-wording.ts';
 
 /** A client that is away for this many times the interval plus the timeout may never return. A judgement call. */
 const LONG_ABSENCE_PROMISES = 5;

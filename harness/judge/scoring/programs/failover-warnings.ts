@@ -5,7 +5,6 @@ import type { Row } from '../../../base/result/row.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
-import { isLeadsOnly } from './leadership/evidence.ts';
 import {
   type DowntimeSelector,
   selectAnyClient,
@@ -14,6 +13,7 @@ import {
   shouldTriggerFailover,
   summarizeWriteDowntimes,
 } from './failovers.ts';
+import { isLeadsOnly } from './leadership/evidence.ts';
 
 interface ScoredSystems {
   /** The evidence of each candidate, by label. */

@@ -14,12 +14,12 @@ import {
 } from '../../../base/subject.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
-import { warnOfUnclearLogs } from './leadership/gaps.ts';
 import type { TrialPairOpinions } from '../pairs.ts';
 import { buildClosedSocketWarnings } from './closed-sockets.ts';
 import { listCommandCaveats } from './command-caveats.ts';
 import { addDropsToChecks } from './drops.ts';
 import { findFailoverWarnings } from './failover-warnings.ts';
+import { warnOfUnclearLogs } from './leadership/gaps.ts';
 import { buildNoLoggedTrustWarning } from './logged-trust.ts';
 import { isNewlyPlannedApart } from './planned-apart.ts';
 import type { ProgramTally } from './tally.ts';

@@ -5,9 +5,9 @@
 import type { Ms } from '../../../base/model.ts';
 import type { WriteOutage } from '../../../base/result/failovers.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
+import { MIN_WRITE_OUTAGE_MS } from '../../../trace/programs/writes.ts';
 import { intersectSpans, type TimeSpan, totalSpanDuration } from '../../../trace/timeline.ts';
 import type { ClientWriteSummary } from '../../../trace/trace.ts';
-import { MIN_WRITE_OUTAGE_MS } from '../../../trace/programs/writes.ts';
 
 /** The times at which a fault was injected into a cluster and repaired. */
 export interface FaultTiming {

@@ -6,8 +6,8 @@ import type { TrialWriteLoss, WriteLoss } from '../../../base/result/write-loss.
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { asClusterSystem } from '../../../base/subject.ts';
 import { getTrialNumber } from '../../../base/trial-number.ts';
-import type { RecordedTrial, WriteBatch } from '../../../trace/trace.ts';
 import { REPLICATION_GRACE_MS } from '../../../trace/programs/writes.ts';
+import type { RecordedTrial, WriteBatch } from '../../../trace/trace.ts';
 
 /**
  * Returns the lost writes of a trial, by fault. Writes that no single fault accounts for come last.

@@ -7,7 +7,11 @@ import {
   buildJudgedCheck,
   type CountedExpectation,
 } from '../checks/expectation-check.ts';
-import { hasUnexplainedSilence, isLeadsOnly, type LeadershipEvidence } from '../programs/leadership/evidence.ts';
+import {
+  hasUnexplainedSilence,
+  isLeadsOnly,
+  type LeadershipEvidence,
+} from '../programs/leadership/evidence.ts';
 import type { RuleDefinition } from './definition.ts';
 import { getRuleDefinition } from './index.ts';
 import type { RuleNotJudged } from './outcome.ts';

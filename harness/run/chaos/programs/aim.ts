@@ -8,8 +8,8 @@ import { roundToMicroseconds } from '../../../base/util/units.ts';
 import { findUnfiredTimer } from '../../../judge/scoring/programs/unfired-timers.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { FailingVariantSearch } from '../../cluster/trials.ts';
-import { listReconnects } from './reconnects.ts';
 import { createViolationFinder } from '../violations.ts';
+import { listReconnects } from './reconnects.ts';
 
 /** Returns a search that runs a trial that passed once more, with a fault in one of its reconnects. */
 export async function createAimedSearch(

@@ -21,10 +21,10 @@ import type { FailingVariantSearch } from '../../cluster/trials.ts';
 import type { KnownCauseFinder } from '../../failures/known-step-causes.ts';
 import { type Aim, type Exchange, getAim, getAimWindow } from '../../scenario/chaos/aims.ts';
 import { CallAim, isCallTarget, type Offer } from '../../scenario/chaos/call-aims.ts';
+import { createViolationFinder, type KnownRuleTest } from '../violations.ts';
 import { AFTERMATH_MS, type ExchangeSteps, findSteps, listExchange, NO_STEPS } from './exchange.ts';
 import { StepFindings } from './step-findings.ts';
 import { generateTimerRaces } from './timer-races.ts';
-import { createViolationFinder, type KnownRuleTest } from '../violations.ts';
 
 const NOT_REPLAYED = {
   message: 'no step was judged, because the trial could not be replayed',

@@ -14,8 +14,8 @@ import {
   groupImpairmentsByLink,
   type PlannedImpairment,
 } from '../../../catalogue/faults/interactions.ts';
-import { listRequiredCapabilities } from '../capabilities.ts';
 import type { CallRelay, RelayThread } from '../../programs/connection/relay/handle.ts';
+import { listRequiredCapabilities } from '../capabilities.ts';
 import type { HeartbeatDelayLine } from './delay-line.ts';
 import type { NetworkEngine, NetworkLink, OpenLinkRequest } from './network.ts';
 import type { PortPool } from './ports.ts';

@@ -2,7 +2,6 @@
  * Finds the faults that the file of a connection system does not allow. Some show only once it has connected.
  */
 
-import { NO_OFFER } from '../../../base/programs/connection-setup.ts';
 import {
   deploysServer,
   findMiddleboxTraits,
@@ -16,6 +15,7 @@ import {
 } from '../../../base/effects.ts';
 import type { FaultEffect, FaultEvent, NodeId, TrialPlan } from '../../../base/model.ts';
 import { hasSignals } from '../../../base/platform/signals.ts';
+import { NO_OFFER } from '../../../base/programs/connection-setup.ts';
 import { SKIP_REASON_SEPARATOR } from '../../../base/result/skip-reasons.ts';
 import { getNodeRole } from '../../../base/watching.ts';
 import { findVirtualCommandLimitation } from '../../cluster/capabilities.ts';

@@ -9,11 +9,11 @@ import type {
   PageFault,
 } from '../../../base/model.ts';
 import { type ConnectionRole, getNodeRole } from '../../../base/watching.ts';
-import type { TrialArrivalChecks } from '../arrival-checks.ts';
 import type { ClusterWithout, UndoFault } from '../../cluster/cluster.ts';
 import { startCpuBurner } from '../../cluster/live/burners.ts';
 import type { ProcessWatcher } from '../../cluster/live/reaper.ts';
 import { ProcessFaultInjector } from '../../cluster/process-faults.ts';
+import type { TrialArrivalChecks } from '../arrival-checks.ts';
 import type { ClientLink } from './client-link.ts';
 import type { ConnectionEnd } from './end.ts';
 import type { EndRecorder } from './end-recorder.ts';

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import type { Ms, NodeId, Opinion, TrialPlan } from '../../../base/model.ts';
 import type { RoleNotice } from '../../../base/notice.ts';
 import { type ConnectionRole, getNodeRole, listScoredEnds } from '../../../base/watching.ts';
+import { JOURNAL_OPINION_STATES, JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';
 import {
   appendConnectionDrop,
   appendPlannedClose,
   appendRoleNotice,
   appendUnmatchedDown,
 } from '../../../trace/programs/connection-drops.ts';
-import { JOURNAL_OPINION_STATES, JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';
 import type { PlannedClose } from '../../../trace/trace.ts';
 import type { OpeningStep } from './opening.ts';
 import { type ClientLinks, type EndedConnection, mustTellClientsApart, PeerOpinions } from './peers.ts';

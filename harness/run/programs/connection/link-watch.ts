@@ -2,9 +2,9 @@
 import type { NetworkAction } from '../../../base/event-log.ts';
 import type { Ms } from '../../../base/model.ts';
 import type { ConnectionRole } from '../../../base/watching.ts';
+import { readHostTime } from '../../cluster/host-time.ts';
 import { ContentReader } from '../event-log/content-reader.ts';
 import { MessageTap } from '../event-log/message-tap.ts';
-import { readHostTime } from '../../cluster/host-time.ts';
 
 export interface LinkObservation {
   readonly at: Ms;

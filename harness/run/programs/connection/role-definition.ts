@@ -1,6 +1,7 @@
 /** Takes the definition and the settings of one role from the module of a connection system. */
-import { listPeerExports, STORED_INFINITY } from '../../../base/programs/connection-setup.ts';
+
 import type { ConnectionSetup } from '../../../base/model.ts';
+import { listPeerExports, STORED_INFINITY } from '../../../base/programs/connection-setup.ts';
 import type { ConnectionRole } from '../../../base/watching.ts';
 import type { ConnectionModule, ConnectionSettings } from '../../../catalogue/systems/connection/define.ts';
 import { readConnectionSettings } from '../../../catalogue/systems/connection/describe.ts';

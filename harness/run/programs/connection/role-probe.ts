@@ -6,11 +6,11 @@ import { Socket } from 'node:net';
 import { performance } from 'node:perf_hooks';
 import type { LoggedCallSite } from '../../../base/event-log.ts';
 import type { Ms } from '../../../base/model.ts';
+import { readHostTime } from '../../cluster/host-time.ts';
 import { captureProgramCallSite } from '../event-log/call-stack.ts';
 import { type ProgramObservation, ProgramProbe } from '../event-log/program-probe.ts';
 import { installSocketHooks, isSystemError, readSocketPorts } from '../event-log/socket-hooks.ts';
 import { installTimerHooks } from '../event-log/timer-hooks.ts';
-import { readHostTime } from '../../cluster/host-time.ts';
 
 /** A crash loses the events of at most this long. */
 const FLUSH_DELAY_MS: Ms = 100;

@@ -1,8 +1,8 @@
 /** The start of a trial of a connection system: time 0 is when its ends have connected. */
 
-import { NO_OFFER } from '../../../base/programs/connection-setup.ts';
 import { getCalledNode, getClosedNode, getSendingNode, needsOffer } from '../../../base/effects.ts';
 import type { ConnectionEndName, ConnectionSetup, Ms, TrialPlan } from '../../../base/model.ts';
+import { NO_OFFER } from '../../../base/programs/connection-setup.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';

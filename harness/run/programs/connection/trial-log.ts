@@ -2,12 +2,16 @@
 import type { NodeEvent } from '../../../base/event-log.ts';
 import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
 import { getNodeRole } from '../../../base/watching.ts';
-import { getEventLogPath, writeEventLog, writeSummaryEvents } from '../../../trace/programs/event-log/file.ts';
+import {
+  getEventLogPath,
+  writeEventLog,
+  writeSummaryEvents,
+} from '../../../trace/programs/event-log/file.ts';
+import { readHostTime } from '../../cluster/host-time.ts';
+import { Semaphore } from '../../cluster/semaphore.ts';
 import { TrialArrivalChecks } from '../arrival-checks.ts';
 import type { ProgramObservation } from '../event-log/program-probe.ts';
 import { EventRecorder, type NetworkObservation } from '../event-log/recorder.ts';
-import { Semaphore } from '../../cluster/semaphore.ts';
-import { readHostTime } from '../../cluster/host-time.ts';
 import type { ConnectionNetwork } from './network.ts';
 import { getTestedSystem } from './tested-system.ts';
 import { TransitMatcher } from './transits.ts';

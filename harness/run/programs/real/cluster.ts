@@ -1,8 +1,8 @@
 import type { Link, LinkImpairment, Ms, NodeId } from '../../../base/model.ts';
-import { TrialArrivalChecks } from '../arrival-checks.ts';
 import type { Cluster, UndoFault } from '../../cluster/cluster.ts';
 import { startCpuBurner } from '../../cluster/live/burners.ts';
 import { ProcessFaultInjector } from '../../cluster/process-faults.ts';
+import { TrialArrivalChecks } from '../arrival-checks.ts';
 import type { SystemNodeManager } from './members.ts';
 import type { NamespaceNetwork } from './network.ts';
 

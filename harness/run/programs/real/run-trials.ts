@@ -12,7 +12,11 @@ import { openChildLogFile } from '../../cluster/live/processes.ts';
 import { startOrphanReaper } from '../../cluster/live/reaper.ts';
 import { simulateTrial } from '../../cluster/simulated/simulate.ts';
 import { isTerminalSignal, waitForPossibleInterrupt } from '../../cluster/terminal-signals.ts';
-import { type DrivenTrialsOutcome, type DrivenTrialsRequest, TrialDriver } from '../../cluster/trial-driver.ts';
+import {
+  type DrivenTrialsOutcome,
+  type DrivenTrialsRequest,
+  TrialDriver,
+} from '../../cluster/trial-driver.ts';
 import { TrialSlots } from '../../cluster/trial-slots.ts';
 import { type RunTrialsRequest, runTrialsInRounds } from '../../cluster/trials.ts';
 import type { MessageFromSandbox, MessageToSandbox } from './messages.ts';

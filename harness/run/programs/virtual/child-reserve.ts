@@ -52,7 +52,9 @@ export class ChildReserve {
 
   /** Returns the reaper that must watch the children of this reserve. */
   getReaper(): Promise<OrphanProcessReaper> {
-    this.#reaper ??= import('../../cluster/live/reaper.ts').then(({ startOrphanReaper }) => startOrphanReaper());
+    this.#reaper ??= import('../../cluster/live/reaper.ts').then(({ startOrphanReaper }) =>
+      startOrphanReaper(),
+    );
     return this.#reaper;
   }
 

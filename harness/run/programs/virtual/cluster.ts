@@ -12,11 +12,11 @@ import type {
 import { PAUSE_SIGNAL } from '../../../base/platform/signals.ts';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
 import type { ClusterWithout, UndoFault } from '../../cluster/cluster.ts';
+import { ProcessFaultInjector } from '../../cluster/process-faults.ts';
 import type { EndRecorder } from '../connection/end-recorder.ts';
 import type { PageFaults } from '../connection/page-faults.ts';
 import { testsConnectionSystem } from '../connection/tested-system.ts';
 import { impairWhileUp } from '../connection/while-up.ts';
-import { ProcessFaultInjector } from '../../cluster/process-faults.ts';
 import type { VirtualMachine } from './machine.ts';
 import type { ProgramSimulation } from './simulation.ts';
 

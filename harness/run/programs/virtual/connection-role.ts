@@ -1,8 +1,8 @@
 /** One incarnation of the server or of a client of a connection system, in virtual time. */
 
-import { listPeerExports } from '../../../base/programs/connection-setup.ts';
 import type { SendCounts } from '../../../base/event-log.ts';
 import type { ApplicationTraffic, Callee, TrialPlan } from '../../../base/model.ts';
+import { listPeerExports } from '../../../base/programs/connection-setup.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import type { AddressRouting, ServerTraits } from '../../../catalogue/systems/connection/addresses/rules.ts';
 import type { PageConditions } from '../../../catalogue/systems/connection/page/state.ts';

@@ -7,12 +7,12 @@ import type { Ms, TrialPlan } from '../../../base/model.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { obtainBundleFolder } from '../../../base/util/loading/loading-scope.ts';
 import type { RemoteWorkers } from '../../../base/workers/work.ts';
-import { readEventLog } from '../../../trace/programs/event-log/file.ts';
 import { hasTrialEnded, readLiveTrial } from '../../../trace/live-trial.ts';
+import { readEventLog } from '../../../trace/programs/event-log/file.ts';
 import type { LoggedTrial, RecordedTrial } from '../../../trace/trace.ts';
-import type { OpeningStep } from '../connection/opening.ts';
 import type { OrphanProcessReaper } from '../../cluster/live/reaper.ts';
 import { Semaphore } from '../../cluster/semaphore.ts';
+import type { OpeningStep } from '../connection/opening.ts';
 import type { TrialOrder, VirtualTrialOutcome } from './channel.ts';
 import { ChildReserve } from './child-reserve.ts';
 import {

@@ -3,8 +3,8 @@
  * the steps of a client.
  */
 
-import { NO_OFFER } from '../../../base/programs/connection-setup.ts';
 import type { AimTarget, Callee, ChaosFault, Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+import { NO_OFFER } from '../../../base/programs/connection-setup.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';
 import { MINUTE, roundToMicroseconds } from '../../../base/util/units.ts';
 import { noticesSilence } from '../../../base/watching.ts';

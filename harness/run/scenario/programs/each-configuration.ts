@@ -2,7 +2,13 @@
  * Plans each real system of a run by itself, so that its trials and checks do not depend on its neighbours.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { Candidate, PlannedScenario, ScenarioChecks, SkippedRow, TrialPlan } from '../../../base/model.ts';
+import type {
+  Candidate,
+  PlannedScenario,
+  ScenarioChecks,
+  SkippedRow,
+  TrialPlan,
+} from '../../../base/model.ts';
 import type { ResolvedRealSystems } from '../../../judge/candidates/programs/real-systems.ts';
 import { InapplicableScenarioError } from '../inapplicable.ts';
 import type { ParsedScenario } from '../parse.ts';

@@ -2,11 +2,15 @@
  * Renders a timeline as a sequence diagram that needs no script. The rows are a list in a CSS grid, and each
  * arrow or bar spans the grid rows between its ends, so it follows when text wraps or rows are hidden.
  */
-import type { SequenceTimeline, TimelineArrow, TimelineRow } from '../../../../harness/base/result/failure.ts';
+import type {
+  SequenceTimeline,
+  TimelineArrow,
+  TimelineRow,
+} from '../../../../harness/base/result/failure.ts';
 import { formatList, pluralize } from '../../../../harness/base/util/text.ts';
+import { type Html, html } from '../../../html/markup.ts';
 import { findRowColumn, formatRowTime } from '../../failures/rows.ts';
 import { findEvidenceSpan, listConnectionSpans, type RowSpan } from '../../failures/spans.ts';
-import { type Html, html } from '../../../html/markup.ts';
 
 export interface DiagramOptions {
   /** The prefix of the IDs in the diagram, unique in the page. */

@@ -8,6 +8,8 @@ import type {
 import { isConnectionRun } from '../../../../harness/base/result/subject.ts';
 import type { Result, ScenarioResult } from '../../../../harness/base/result.ts';
 import { getFailureAnchor } from '../../../anchors.ts';
+import { renderFactList } from '../../../html/blocks.ts';
+import { type Html, html, renderInlineCode } from '../../../html/markup.ts';
 import {
   formatFailureSubject,
   getFailureScenario,
@@ -21,8 +23,6 @@ import {
 import { formatFailureLocation } from '../../failures/excerpt.ts';
 import { fillSingleRowGaps } from '../../failures/rows.ts';
 import { isKeyRow } from '../../failures/text-timeline.ts';
-import { renderFactList } from '../../../html/blocks.ts';
-import { type Html, html, renderInlineCode } from '../../../html/markup.ts';
 import { renderSequenceDiagram } from './diagram.ts';
 
 /** Which rows a diagram shows until the reader expands it to the whole trial. */

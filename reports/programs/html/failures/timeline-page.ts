@@ -1,9 +1,9 @@
 /** Renders the page that `flatline explain` writes: the failures of a run, or one of its trials. */
 import type { Result } from '../../../../harness/base/result.ts';
 import type { ExplainedTrial, TimelineExplanation } from '../../../../harness/judge/explain/timelines.ts';
-import type { Report } from '../../../model.ts';
 import { renderHtmlDocument } from '../../../html/document.ts';
 import { type Html, html } from '../../../html/markup.ts';
+import type { Report } from '../../../model.ts';
 import { verdictPageCss } from '../verdicts/style.ts';
 import { renderFailures, renderTimeline } from './index.ts';
 import { failuresCss } from './style.ts';

@@ -3,6 +3,8 @@ import type { Result } from '../../../../harness/base/result.ts';
 import { pluralize } from '../../../../harness/base/util/text.ts';
 import { listFailuresOfScenario } from '../../../explained.ts';
 import { formatRunHeadline } from '../../../findings.ts';
+import { renderWithUnbrokenNames } from '../../../html/blocks.ts';
+import { type Html, html } from '../../../html/markup.ts';
 import {
   formatScenarioTally,
   listScenarioVerdicts,
@@ -10,8 +12,6 @@ import {
   tallyScenarios,
   VERDICT_TONES,
 } from '../../../scenario-verdicts.ts';
-import { renderWithUnbrokenNames } from '../../../html/blocks.ts';
-import { type Html, html } from '../../../html/markup.ts';
 
 export function renderVerdictHeadline(result: Result): Html {
   const headline = formatRunHeadline(result);

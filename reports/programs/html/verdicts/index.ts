@@ -5,28 +5,28 @@
 import type { Result } from '../../../../harness/base/result.ts';
 import { pluralize } from '../../../../harness/base/util/text.ts';
 import { isChaosRun } from '../../../chaos.ts';
-import { buildFailoverTables } from '../../failovers.ts';
+import { renderFactList, renderHtmlBlocks, renderSection } from '../../../html/blocks.ts';
+import { type Html, html } from '../../../html/markup.ts';
+import { renderResponsiveTable } from '../../../html/run/stacked.ts';
 import type { Report, ReportBlock, TableBlock } from '../../../model.ts';
 import { isSingleClusterRun, isSingleConnectionRun } from '../../../run-kind.ts';
 import { buildChaosRemarks, buildRuleTable, buildUnexplainedRuleBlocks } from '../../../sections/chaos.ts';
+import { buildCombinedAcceptanceSections } from '../../../sections/known-failures.ts';
+import { buildShrunkFailureSections } from '../../../sections/shrunk.ts';
+import { buildFailoverTables } from '../../failovers.ts';
 import { buildClusterOverheadTable, buildLostWriteBlocks } from '../../sections/cluster-measurements.ts';
 import {
   buildConnectionMeasurementBlocks,
   buildConnectionOverheadTable,
 } from '../../sections/connection-measurements.ts';
 import { buildHeldRuleBlocks, buildUnjudgedRuleBlocks } from '../../sections/held-rules.ts';
-import { buildCombinedAcceptanceSections } from '../../../sections/known-failures.ts';
 import { buildLiveCaveatBlocks } from '../../sections/live-caveats.ts';
 import {
   buildScenarioRemarks,
   buildUnexplainedVerdictBlocks,
   omitSharedProject,
 } from '../../sections/scenario-verdicts.ts';
-import { buildShrunkFailureSections } from '../../../sections/shrunk.ts';
-import { renderFactList, renderHtmlBlocks, renderSection } from '../../../html/blocks.ts';
 import { renderFailures } from '../failures/index.ts';
-import { type Html, html } from '../../../html/markup.ts';
-import { renderResponsiveTable } from '../../../html/run/stacked.ts';
 import { renderVerdictHeadline } from './headline.ts';
 import { renderScenarioList } from './scenario-list.ts';
 

@@ -4,16 +4,16 @@ import type { Result } from '../../../../harness/base/result.ts';
 import { pluralize } from '../../../../harness/base/util/text.ts';
 import { getAnchorLookup, getFailureAnchor } from '../../../anchors.ts';
 import { isChaosRun } from '../../../chaos.ts';
-import { describeCheckReason, formatFailureSubject } from '../../failures/describe.ts';
 import { listFailuresOfScenario } from '../../../explained.ts';
+import { renderHtmlBlocks } from '../../../html/blocks.ts';
+import { type Html, html, renderInlineCode } from '../../../html/markup.ts';
 import type { TableBlock } from '../../../model.ts';
 import { isSingleConnectionRun } from '../../../run-kind.ts';
 import { listScenarioVerdicts, type ScenarioVerdict, VERDICT_TONES } from '../../../scenario-verdicts.ts';
-import { buildDetectionTimeTable } from '../../sections/connection-measurements.ts';
 import { buildScenarioBlocks } from '../../../sections/run.ts';
 import { buildSkippedScenarioBlocks } from '../../../sections/skipped.ts';
-import { renderHtmlBlocks } from '../../../html/blocks.ts';
-import { type Html, html, renderInlineCode } from '../../../html/markup.ts';
+import { describeCheckReason, formatFailureSubject } from '../../failures/describe.ts';
+import { buildDetectionTimeTable } from '../../sections/connection-measurements.ts';
 
 /** The worst verdict comes first. The passes are folded into one row, and the skips grouped by their remedy. */
 export async function renderScenarioList(result: Result): Promise<Html> {

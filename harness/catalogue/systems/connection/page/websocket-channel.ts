@@ -1,8 +1,8 @@
 /** The side of a WebSocket that the browser runs outside of the page: its TCP socket, frames and time limits. */
 
 import type { Socket } from 'node:net';
-import { MAX_BROWSER_HANDSHAKE_MS } from '../../../../base/programs/backoff.ts';
 import type { Ms } from '../../../../base/model.ts';
+import { MAX_BROWSER_HANDSHAKE_MS } from '../../../../base/programs/backoff.ts';
 import { setBrowserTimer } from './browser-timer.ts';
 import { connectLikeChromium, OFFLINE_FAILURE_DELAY_MS } from './connect.ts';
 import type { PageContext } from './context.ts';

@@ -1,7 +1,8 @@
 /** The rule that a client ends its unanswered attempts itself. */
-import { MAX_BROWSER_HANDSHAKE_MS } from '../../../../base/programs/backoff.ts';
+
 import { targetsLinks } from '../../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../../base/model.ts';
+import { MAX_BROWSER_HANDSHAKE_MS } from '../../../../base/programs/backoff.ts';
 import { isPageSystem } from '../../../../base/subject.ts';
 import { combineOccasions, notJudged, RULE_HELD, type RuleOutcome } from '../../rules/outcome.ts';
 import { formatLength, nameNode } from '../trial-wording.ts';

@@ -1,5 +1,10 @@
 /** The rule `one-connection`: a client has no more connections after a reconnect than before. */
-import { findMiddleboxTraits, getMaxAddedDelay, isSilentFate, targetsLinks } from '../../../../base/effects.ts';
+import {
+  findMiddleboxTraits,
+  getMaxAddedDelay,
+  isSilentFate,
+  targetsLinks,
+} from '../../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../../base/model.ts';
 import { findMax } from '../../../../base/stats/arrays.ts';
 import { requireConnectionSystem } from '../../../../base/subject.ts';

@@ -10,9 +10,15 @@ import type { FaultEffect, NodeId } from '../../../../base/model.ts';
 import { requireConnectionSystem } from '../../../../base/subject.ts';
 import { lacksKnownTimeout } from '../../../../base/watching.ts';
 import { formatChaosTime } from '../../checks/chaos-pairs.ts';
+import {
+  combineOccasions,
+  combineParts,
+  notJudged,
+  RULE_HELD,
+  type RuleOutcome,
+} from '../../rules/outcome.ts';
 import { isLossExcused } from '../excused-losses.ts';
 import { findStartOfSilence, hasHeardBetween } from '../silences.ts';
-import { combineOccasions, combineParts, notJudged, RULE_HELD, type RuleOutcome } from '../../rules/outcome.ts';
 import { formatLength, nameNode } from '../trial-wording.ts';
 import { type ConnectionRuleDefinition, defineConnectionRule } from './define.ts';
 import type { ConnectionHistory, InjectedFault } from './history.ts';

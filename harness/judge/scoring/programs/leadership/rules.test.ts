@@ -10,8 +10,8 @@ import {
 import { buildTestFaultEvent } from '../../../../dev/testing/literal-trials.ts';
 import { countRuleOutcomes, judgeEventRule, tallyTestRow } from '../../../../dev/testing/rules.ts';
 import type { LeadershipEvent, RecordedTrial } from '../../../../trace/trace.ts';
-import { shouldObserverDetectCrash } from '../watchers.ts';
 import { RULE_HELD } from '../../rules/outcome.ts';
+import { shouldObserverDetectCrash } from '../watchers.ts';
 import { collectLeadershipEvidence } from './evidence.ts';
 
 // The warm-up ends at 1000 ms, and the trial at 3000 ms.

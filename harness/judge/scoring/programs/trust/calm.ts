@@ -3,8 +3,8 @@ import { getCrashKind, getWallClockStep, targetsLinks } from '../../../../base/e
 import type { FaultEffect, Ms } from '../../../../base/model.ts';
 import type { TimeSpan } from '../../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../../trace/trace.ts';
-import { listDisturbances } from '../leadership/majority.ts';
 import { MAX_TCP_BACKOFF_MS } from '../../truth.ts';
+import { listDisturbances } from '../leadership/majority.ts';
 
 export interface CalmPeriod {
   /** The end of the last fault, or of the warm-up. */

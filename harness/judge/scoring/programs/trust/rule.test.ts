@@ -1,6 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { getCrashedNode } from '../../../../base/effects.ts';
-import type { ClusterSystemConfiguration, FaultEvent, Ms, NodeId, TrustRule } from '../../../../base/model.ts';
+import type {
+  ClusterSystemConfiguration,
+  FaultEvent,
+  Ms,
+  NodeId,
+  TrustRule,
+} from '../../../../base/model.ts';
 import { buildTestClusterSystem } from '../../../../dev/testing/literal-patterns.ts';
 import {
   buildLiteralObservation,

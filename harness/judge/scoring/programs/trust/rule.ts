@@ -9,7 +9,6 @@ import { isMonitoringUnknown, isQuickRestart } from '../../../../trace/programs/
 import type { RecordedTrial } from '../../../../trace/trace.ts';
 import { formatChaosTime, type JudgedPair } from '../../checks/chaos-pairs.ts';
 import { isHealthyDuring } from '../../checks/chaos-recovery.ts';
-import { lacksLoggedTrust } from '../logged-trust.ts';
 import type {
   RuleDefinition,
   RuleInput,
@@ -19,6 +18,7 @@ import type {
 } from '../../rules/definition.ts';
 import { notJudged, RULE_HELD, type RuleOutcome } from '../../rules/outcome.ts';
 import { describeOutcomeReason } from '../../rules/reasons.ts';
+import { lacksLoggedTrust } from '../logged-trust.ts';
 import { type CalmPeriod, findCalmPeriod } from './calm.ts';
 import { judgeForgottenPeers } from './forgotten-peers.ts';
 import { mayBeUnmonitored } from './monitoring.ts';

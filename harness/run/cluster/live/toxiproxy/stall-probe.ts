@@ -3,8 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../../../base/model.ts';
 import { MIN_HOST_DELAY_MS } from '../../../../trace/lag.ts';
 import type { HostDelay } from '../../../../trace/trace.ts';
-import { readHostTime } from '../../host-time.ts';
 import { DelayLog } from '../../delay-log.ts';
+import { readHostTime } from '../../host-time.ts';
 import { ToxiproxyApiClient } from './client.ts';
 
 const PROBE_PERIOD_MS: Ms = 50;

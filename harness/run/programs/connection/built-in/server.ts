@@ -2,8 +2,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { type ServerOptions, type WebSocket, WebSocketServer } from 'ws';
-import { getServerTimeout } from '../../../../base/programs/connection-setup.ts';
 import type { RoleNotice } from '../../../../base/notice.ts';
+import { getServerTimeout } from '../../../../base/programs/connection-setup.ts';
 import { createHiddenGapNotice, createServerTimeoutNotice } from '../../../../base/programs/setup-notices.ts';
 import { formatDuration } from '../../../../base/util/format-time.ts';
 import type { ConnectionFunction } from '../../../../catalogue/systems/connection/define.ts';

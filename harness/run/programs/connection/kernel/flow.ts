@@ -1,6 +1,7 @@
 /** Follows one TCP connection by its packets, and reports what each end does with it. */
 import type { ConnectionFate } from '../../../../base/model.ts';
 import type { ConnectionRole } from '../../../../base/watching.ts';
+import { readHostTime } from '../../../cluster/host-time.ts';
 import {
   getSegmentEnd,
   hasTcpFlag,
@@ -9,7 +10,6 @@ import {
   type TcpSegment,
 } from '../../real/tcp-segment.ts';
 import type { ByRole } from '../client-link.ts';
-import { readHostTime } from '../../../cluster/host-time.ts';
 import type { EndpointWatch, LinkWatch } from '../link-watch.ts';
 
 export class TcpFlow {

@@ -4,6 +4,7 @@ import type { Rng } from '../../../../base/stats/random.ts';
 import type { ConnectionRole } from '../../../../base/watching.ts';
 import { dropsEverything } from '../../../../catalogue/faults/combine.ts';
 import type { UndoFault } from '../../../cluster/cluster.ts';
+import { readHostTime } from '../../../cluster/host-time.ts';
 import { buildRawResetReply, buildRefusalPackets } from '../../real/refusal.ts';
 import { hasTcpFlag, parseTcpSegment, TCP_FLAGS, type TcpSegment } from '../../real/tcp-segment.ts';
 import {
@@ -13,7 +14,6 @@ import {
   type LinkReading,
   type MeteredTraffic,
 } from '../client-link.ts';
-import { readHostTime } from '../../../cluster/host-time.ts';
 import { type LinkObservation, LinkWatch } from '../link-watch.ts';
 import type { EventLoopLagMeter } from '../role-lag.ts';
 import { DatagramWatch } from './datagrams.ts';

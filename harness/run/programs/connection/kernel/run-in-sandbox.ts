@@ -2,8 +2,8 @@
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { childProcessScriptPath } from '../../../../base/util/host.ts';
 import { HostInterferenceError } from '../../../cluster/host-interference.ts';
-import { startInSandbox } from '../../real/sandbox.ts';
 import { isTerminalSignal, waitForPossibleInterrupt } from '../../../cluster/terminal-signals.ts';
+import { startInSandbox } from '../../real/sandbox.ts';
 import { describeExit } from '../command/supervisor.ts';
 import type { ConnectionTrialOutcome, TrialHooks } from '../trial.ts';
 import type { KernelTrialRequest, MessageFromKernelLab, MessageToKernelLab } from './messages.ts';

@@ -8,9 +8,9 @@ import {
   dropsEverything,
   withoutBandwidthLimit,
 } from '../../../../catalogue/faults/combine.ts';
-import { isHttpRequest } from '../../event-log/message-labels.ts';
 import { PacketQueue } from '../../../cluster/packet-queue.ts';
 import { addRoundedDelay, type EventQueue } from '../../../cluster/simulated/event-queue.ts';
+import { isHttpRequest } from '../../event-log/message-labels.ts';
 import { NetworkEvent, type NetworkEventHeap } from './event-heap.ts';
 import {
   buildResetInPlaceOf,

@@ -1,8 +1,8 @@
 /** A load balancer, a proxy or a NAT between two hosts, which ends single TCP connections. */
 import type { ConnectionEnding, ConnectionFate, MiddleboxAction, Ms } from '../../../../base/model.ts';
 import { TCP_HEADERS } from '../../../../base/wire.ts';
-import { MiddleboxMachine, type Transmission, takeFirstHalf } from '../../middlebox-machine.ts';
 import { addRoundedDelay } from '../../../cluster/simulated/event-queue.ts';
+import { MiddleboxMachine, type Transmission, takeFirstHalf } from '../../middlebox-machine.ts';
 import type { VirtualHost } from './host.ts';
 import type { PacketInterceptor, VirtualLink } from './link.ts';
 import { buildResetReply, getOppositeEndId, type TcpPacket } from './packet.ts';

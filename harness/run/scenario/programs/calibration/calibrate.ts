@@ -3,7 +3,6 @@
  * which answer keeps the connection alive, and what the settings are.
  */
 
-import { getMeasuredTimes } from '../../../../base/programs/connection-setup.ts';
 import type { MessageLabel } from '../../../../base/event-log.ts';
 import type {
   ConnectionEndName,
@@ -13,6 +12,7 @@ import type {
   MeasuredHeartbeat,
   PeerProtocol,
 } from '../../../../base/model.ts';
+import { getMeasuredTimes } from '../../../../base/programs/connection-setup.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { formatDurationSpaced } from '../../../../base/util/format-time.ts';
 import { MINUTE } from '../../../../base/util/units.ts';

@@ -1,6 +1,7 @@
 /** Completes a connection system whose file leaves questions open, once for each run. */
-import { getMeasuredTimes } from '../../../../base/programs/connection-setup.ts';
+
 import type { ConnectionSystemConfiguration } from '../../../../base/model.ts';
+import { getMeasuredTimes } from '../../../../base/programs/connection-setup.ts';
 import { loadOncePerRun } from '../../../../base/util/loading/loading-scope.ts';
 import { withHeartbeatTimes } from '../../../../judge/candidates/programs/connection-systems.ts';
 import type { PlanCalibrationTrial } from './trials.ts';

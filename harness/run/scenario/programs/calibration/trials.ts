@@ -1,6 +1,5 @@
 /** Runs the trials of a calibration: a healthy link that falls silent, or one that is slow at times. */
 
-import { getMeasuredTimes } from '../../../../base/programs/connection-setup.ts';
 import type { EventLog } from '../../../../base/event-log.ts';
 import type {
   ConnectionSetup,
@@ -9,6 +8,7 @@ import type {
   Ms,
   TrialPlan,
 } from '../../../../base/model.ts';
+import { getMeasuredTimes } from '../../../../base/programs/connection-setup.ts';
 import { requireConnectionSystem } from '../../../../base/subject.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { findLoadingScope } from '../../../../base/util/loading/loading-scope.ts';
