@@ -1,5 +1,5 @@
 /** Builds the sentences that describe the best configuration of a run. */
-import { getReportedOrigin } from '../harness/base/model.ts';
+import { getReportedOrigin } from '../harness/base/model/scenario-identity.ts';
 import type { Finding } from '../harness/base/result/findings.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { pluralize } from '../harness/base/util/text.ts';

@@ -1,6 +1,6 @@
 /** States the result of a run that only checks the rules of a chaos search. */
 
-import { isChaosRule } from '../harness/base/model.ts';
+import { isChaosRule } from '../harness/base/model/rules.ts';
 import type { Finding } from '../harness/base/result/findings.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import { sumBy } from '../harness/base/stats/arrays.ts';

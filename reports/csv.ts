@@ -1,6 +1,6 @@
 import { stringify } from 'csv-stringify/sync';
 import { OVERHEAD_CSV_FILE } from '../harness/base/measured.ts';
-import { getReportedOrigin } from '../harness/base/model.ts';
+import { getReportedOrigin } from '../harness/base/model/scenario-identity.ts';
 import type { Row } from '../harness/base/result/row.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';
 import type { ConfidenceBounds } from '../harness/base/stats/intervals.ts';

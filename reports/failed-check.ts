@@ -1,5 +1,5 @@
 /** Lays out a check that did not pass like a failed test: a title line, followed by labelled evidence. */
-import { isChaosRule, isLeadershipRule } from '../harness/base/model.ts';
+import { isChaosRule, isLeadershipRule } from '../harness/base/model/rules.ts';
 import type { CheckResult } from '../harness/base/result/checks.ts';
 import type { Finding } from '../harness/base/result/findings.ts';
 import type { Result, ScenarioResult } from '../harness/base/result.ts';

@@ -1,7 +1,7 @@
 /** Puts a fault of a scenario into words. */
 
 import * as z from 'zod';
-import type { FaultSpec } from '../harness/base/model.ts';
+import type { FaultSpec } from '../harness/base/model/scenario.ts';
 import { formatDurationExact } from '../harness/base/util/format-time.ts';
 import { type ParamSchema, toScenarioParamSyntax } from '../harness/base/util/params.ts';
 import { pluralize } from '../harness/base/util/text.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Transport } from '../harness/base/model.ts';
+import type { Transport } from '../harness/base/model/cluster.ts';
 import type { Traffic } from '../harness/base/result/row.ts';
 import type { Result } from '../harness/base/result.ts';
 import { buildTimeoutRun } from '../harness/dev/testing/timeout-run.ts';

@@ -2,7 +2,7 @@
  * Describes who sends heartbeats to whom, and how often. A protocol can override both the interval and the
  * topology of its scenario.
  */
-import type { Ms } from '../harness/base/model.ts';
+import type { Ms } from '../harness/base/model/cluster.ts';
 import type { ScenarioResult } from '../harness/base/result.ts';
 import { formatDurationSpaced } from '../harness/base/util/format-time.ts';
 import { formatList } from '../harness/base/util/text.ts';

@@ -1,5 +1,5 @@
 /** Tells which of the scenarios that the user lists as known failures still fail. */
-import { isChaosRule } from '../harness/base/model.ts';
+import { isChaosRule } from '../harness/base/model/rules.ts';
 import type { CheckResult } from '../harness/base/result/checks.ts';
 import type { ScenarioResult } from '../harness/base/result.ts';
 import { pluralize } from '../harness/base/util/text.ts';

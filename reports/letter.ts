@@ -3,7 +3,7 @@
  * and inline code, because Slack, Teams and Mattermost agree on little else. Names are formatted as inline
  * code, so that a chat cannot turn them into mentions or links.
  */
-import type { Ms } from '../harness/base/model.ts';
+import type { Ms } from '../harness/base/model/cluster.ts';
 import { quoteShellArgument } from '../harness/base/platform/quoting.ts';
 import { sumBy } from '../harness/base/stats/arrays.ts';
 import { escapeControlCharacters } from '../harness/base/util/escape.ts';

@@ -3,7 +3,9 @@
  * long it takes.
  */
 import { detectors } from '../detectors/index.ts';
-import { DEFAULT_SEED, getReportedOrigin, type Ms } from '../harness/base/model.ts';
+import type { Ms } from '../harness/base/model/cluster.ts';
+import { DEFAULT_SEED } from '../harness/base/model/scenario.ts';
+import { getReportedOrigin } from '../harness/base/model/scenario-identity.ts';
 import { quoteShellArgument } from '../harness/base/platform/quoting.ts';
 import type { Row } from '../harness/base/result/row.ts';
 import { sumScoredTime } from '../harness/base/result/values.ts';

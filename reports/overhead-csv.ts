@@ -4,7 +4,7 @@
  */
 
 import type { DetectorOverhead, MeasuredOverhead } from '../harness/base/measured.ts';
-import { getReportedOrigin } from '../harness/base/model.ts';
+import { getReportedOrigin } from '../harness/base/model/scenario-identity.ts';
 import type { Traffic } from '../harness/base/result/row.ts';
 import type { Result } from '../harness/base/result.ts';
 import { poolTraffic } from '../harness/judge/scoring/figures.ts';

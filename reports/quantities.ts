@@ -1,7 +1,7 @@
 /** Formats false-positive rates, traffic, CPU time and memory for reports. */
 
 import { NEGLIGIBLE_CPU_TIME_NS } from '../harness/base/measured.ts';
-import type { Ms } from '../harness/base/model.ts';
+import type { Ms } from '../harness/base/model/cluster.ts';
 import type { Estimate } from '../harness/base/stats/intervals.ts';
 import { formatDurationExact } from '../harness/base/util/format-time.ts';
 import {

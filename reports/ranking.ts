@@ -1,6 +1,6 @@
 /** Decides whether a run observed enough for its reports to call a configuration the best. */
 
-import type { Ms } from '../harness/base/model.ts';
+import type { Ms } from '../harness/base/model/cluster.ts';
 import { findMax } from '../harness/base/stats/arrays.ts';
 import { pluralize } from '../harness/base/util/text.ts';
 import { MINUTE } from '../harness/base/util/units.ts';

@@ -1,4 +1,4 @@
-import type { Ms } from '../harness/base/model.ts';
+import type { Ms } from '../harness/base/model/cluster.ts';
 import type { ScenarioResult } from '../harness/base/result.ts';
 
 /** Returns the warm-up of a configuration's trials. In a sweep, each configuration can have its own. */

@@ -1,6 +1,6 @@
 /** Stub detectors for the tests of wrappers. */
 import type { Detector } from '../../harness/base/detector.ts';
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 
 type Heartbeat = readonly [at: Ms, seq: number, sentAt: Ms];
 

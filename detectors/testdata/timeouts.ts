@@ -1,7 +1,7 @@
 /** Helpers for tests that compare a detector's timeouts with values worked out from its formula. */
 import { expect } from 'vitest';
 import type { Detector } from '../../harness/base/detector.ts';
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 
 /**
  * The first heartbeat does not arrive at 0, because that would hide a bug that adds a time instead of

@@ -1,5 +1,5 @@
 import { defineWrapper } from '../../harness/base/detector.ts';
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import { positiveDuration } from '../../harness/base/util/units.ts';
 
 /**

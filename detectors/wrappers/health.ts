@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { type Detector, defineWrapper } from '../../harness/base/detector.ts';
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 
 /**
  * Lifeguard's local health multiplier: an observer that misses heartbeats may itself be the problem, so it

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { type Detector, type DetectorContext, defineWrapper } from '../../harness/base/detector.ts';
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import { parseDuration } from '../../harness/base/util/units.ts';
 
 type Policy =

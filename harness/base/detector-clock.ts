@@ -1,5 +1,5 @@
 /** The time that a user's detector sees on the clocks of JavaScript. See `judge/candidates/clock/`. */
-import type { Ms } from './model.ts';
+import type { Ms } from './model/cluster.ts';
 
 /** A user's file can import another copy of flatline than the one that runs it. Both must share the time. */
 const KEY = Symbol.for('flatline.detector-clock');

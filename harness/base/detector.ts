@@ -1,7 +1,7 @@
 /** The interfaces that detectors and wrappers implement, and the functions that define them. */
 import type * as z from 'zod';
 import { detectorClock } from './detector-clock.ts';
-import type { Ms } from './model.ts';
+import type { Ms } from './model/cluster.ts';
 import {
   buildParamSchema,
   getParamBounds,

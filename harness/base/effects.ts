@@ -3,18 +3,17 @@
  * functions instead of comparing `effect.kind`. A new kind of effect then needs only one new row in
  * `EFFECT_KINDS`, and no caller can overlook it.
  */
+
+import type { Link, Ms, NodeId } from './model/cluster.ts';
 import type {
   ConnectionFate,
   FaultEffect,
-  Link,
   LinkImpairment,
   MiddleboxAction,
-  Ms,
-  NodeId,
   PageFault,
-  Scenario,
-  TrialPlan,
-} from './model.ts';
+} from './model/fault.ts';
+import type { Scenario } from './model/scenario.ts';
+import type { TrialPlan } from './model/trial-plan.ts';
 import { formatPercent } from './util/units.ts';
 
 interface EffectKind {

@@ -2,7 +2,9 @@
  * The event log of a trial: what the programs, the network and the faults did, on one clock.
  * docs/reference/event-log.md describes the stored form.
  */
-import type { FaultEffect, Ms, NodeId } from './model.ts';
+
+import type { Ms, NodeId } from './model/cluster.ts';
+import type { FaultEffect } from './model/fault.ts';
 
 export const EVENT_LOG_SCHEMA = 'flatline-event-log/1';
 

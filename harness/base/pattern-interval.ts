@@ -1,4 +1,5 @@
-import type { Ms, PatternConfiguration } from './model.ts';
+import type { PatternConfiguration } from './model/candidate.ts';
+import type { Ms } from './model/cluster.ts';
 import { isRealSystem } from './subject.ts';
 
 /**

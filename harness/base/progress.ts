@@ -1,6 +1,8 @@
 /** The callbacks through which a run reports its progress to the caller. */
 
-import type { EarlyStop, HeartbeatOrigin, Ms, PlannedScenario, TrialPlan } from './model.ts';
+import type { HeartbeatOrigin, Ms } from './model/cluster.ts';
+import type { EarlyStop, PlannedScenario } from './model/planned-scenario.ts';
+import type { TrialPlan } from './model/trial-plan.ts';
 import type { Failure } from './result/failure.ts';
 import type { OutcomePolicy } from './result/outcome.ts';
 import type { Result, ScenarioResult, SkippedScenario } from './result.ts';

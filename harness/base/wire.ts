@@ -3,7 +3,7 @@
  * lossless path with an MTU of 1500 bytes. The constants are Linux's, and `app/cli/wire.nightly.live.test.ts`
  * checks them against the kernel's counters.
  */
-import type { Transport } from './model.ts';
+import type { Transport } from './model/cluster.ts';
 
 /** A TCP transport of scenarios, or `datagram` for the UDP that `flatline trace send` uses. */
 export type WireTransport = Transport | 'datagram';

@@ -1,5 +1,5 @@
 /** Simulates trials of a heartbeat protocol, for tests and validation. */
-import type { Ms } from '../base/model.ts';
+import type { Ms } from '../base/model/cluster.ts';
 import { resolvePatterns } from '../judge/candidates/patterns.ts';
 import { simulateTrial } from '../run/cluster/simulated/simulate.ts';
 import { planTrials } from '../run/scenario/plan.ts';

@@ -1,6 +1,6 @@
 /** Assembles the contents of `result.json` from the manifest of a run, its scores and the way it ended. */
 
-import type { Ms } from '../base/model.ts';
+import type { Ms } from '../base/model/cluster.ts';
 import type { Finding } from '../base/result/findings.ts';
 import { type MetricInfo, RESULT_SCHEMA, type Result } from '../base/result.ts';
 import type { FlatlineError } from '../base/util/errors.ts';

@@ -4,7 +4,10 @@
  */
 import { chen, fixed, phi } from '../../detectors/index.ts';
 import { type DetectorDefinition, FamilyDetector } from '../base/detector.ts';
-import type { Candidate, Ms, Scenario, TrialPlan } from '../base/model.ts';
+import type { Candidate } from '../base/model/candidate.ts';
+import type { Ms } from '../base/model/cluster.ts';
+import type { Scenario } from '../base/model/scenario.ts';
+import type { TrialPlan } from '../base/model/trial-plan.ts';
 import { buildOpinionTimeline, replayOpinions } from '../judge/candidates/opinions.ts';
 import { type FalsePositive, scoreObservation } from '../judge/scoring/observation.ts';
 import { buildObserverPeerPairs, type ObserverPeerPair } from '../judge/scoring/pairs.ts';
@@ -16,7 +19,8 @@ import { simulatePushTrial } from './cluster/simulated/trial.ts';
 import { planTrials } from './scenario/plan.ts';
 import { type ScenarioInput, scenarioSchema } from './scenario/schema.ts';
 
-export type { Ms, TrialPlan } from '../base/model.ts';
+export type { Ms } from '../base/model/cluster.ts';
+export type { TrialPlan } from '../base/model/trial-plan.ts';
 export { Rng } from '../base/stats/random.ts';
 export type { ScenarioInput } from './scenario/schema.ts';
 

@@ -3,7 +3,7 @@
  * in which configuration is the best.
  */
 
-import type { Ms } from '../base/model.ts';
+import type { Ms } from '../base/model/cluster.ts';
 import { silentProgress } from '../base/progress.ts';
 import { asFlatlineError } from '../base/util/errors.ts';
 import { deriveFindings } from '../judge/scoring/findings.ts';

@@ -1,5 +1,8 @@
 /** Keeps the manifest of a running run up to date on disk, so that a killed run can still be scored. */
-import { getReportedOrigin, type PlannedScenario, type TrialPlan } from '../base/model.ts';
+
+import type { PlannedScenario } from '../base/model/planned-scenario.ts';
+import { getReportedOrigin } from '../base/model/scenario-identity.ts';
+import type { TrialPlan } from '../base/model/trial-plan.ts';
 import type { SkippedScenario } from '../base/result.ts';
 import {
   addSkippedScenario,

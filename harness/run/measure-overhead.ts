@@ -1,7 +1,7 @@
 /** The last step of a run: measures the CPU time and memory of its detectors, after everything is scored. */
 
 import type { MeasuredOverhead } from '../base/measured.ts';
-import type { PlannedScenario } from '../base/model.ts';
+import type { PlannedScenario } from '../base/model/planned-scenario.ts';
 import type { Result } from '../base/result.ts';
 import { measureDetectorOverhead, RUN_INTERRUPTED_REASON } from '../judge/candidates/bench/overhead.ts';
 import { findIntervalSweeps } from '../judge/scoring/frontier.ts';

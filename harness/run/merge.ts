@@ -4,14 +4,9 @@
 
 import { existsSync, rmSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
-import {
-  type EarlyStop,
-  getReportedOrigin,
-  type PlannedScenario,
-  type ScenarioIdentity,
-  type SkippedRow,
-  type TrialPlan,
-} from '../base/model.ts';
+import type { EarlyStop, PlannedScenario, SkippedRow } from '../base/model/planned-scenario.ts';
+import { getReportedOrigin, type ScenarioIdentity } from '../base/model/scenario-identity.ts';
+import type { TrialPlan } from '../base/model/trial-plan.ts';
 import type { Result, ScenarioResult } from '../base/result.ts';
 import { sumBy } from '../base/stats/arrays.ts';
 import { asDiskFullError, FlatlineError } from '../base/util/errors.ts';

@@ -6,7 +6,8 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
-import { type PlannedScenario, pickScenarioIdentity } from '../base/model.ts';
+import type { PlannedScenario } from '../base/model/planned-scenario.ts';
+import { pickScenarioIdentity } from '../base/model/scenario-identity.ts';
 import type { Result, ScenarioResult } from '../base/result.ts';
 import { findMax } from '../base/stats/arrays.ts';
 import { FlatlineError } from '../base/util/errors.ts';

@@ -1,7 +1,8 @@
 /** The input and the output of a run. */
 
 import type { MeasuredOverhead } from '../base/measured.ts';
-import type { ClusterKind, PlannedScenario, Shard } from '../base/model.ts';
+import type { ClusterKind } from '../base/model/cluster.ts';
+import type { PlannedScenario, Shard } from '../base/model/planned-scenario.ts';
 import type { Progress } from '../base/progress.ts';
 import type { InconclusivePolicy } from '../base/result/checks.ts';
 import type { Result, SkippedScenario } from '../base/result.ts';

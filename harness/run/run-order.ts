@@ -1,5 +1,6 @@
 /** Orders the scenarios of a run so that a failure shows as early as possible. No result depends on the order. */
-import type { Ms, PlannedScenario } from '../base/model.ts';
+import type { Ms } from '../base/model/cluster.ts';
+import type { PlannedScenario } from '../base/model/planned-scenario.ts';
 import { HOUR } from '../base/util/units.ts';
 
 /** Separates `day` from the other scenarios of its suite. A judgement call. */

@@ -2,7 +2,8 @@
  * Measures how fast this machine simulates scenarios, so that a report can estimate how long a longer run
  * takes.
  */
-import type { Ms, PlannedScenario } from '../base/model.ts';
+import type { Ms } from '../base/model/cluster.ts';
+import type { PlannedScenario } from '../base/model/planned-scenario.ts';
 import { buildScoringPlan, TrialScorer } from '../judge/scoring/trial.ts';
 import { simulateTrial } from './cluster/simulated/simulate.ts';
 

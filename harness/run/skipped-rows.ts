@@ -1,5 +1,5 @@
 /** Skips a scenario for one system of a run, and keeps it for the others. */
-import type { PlannedScenario, SkippedRow } from '../base/model.ts';
+import type { PlannedScenario, SkippedRow } from '../base/model/planned-scenario.ts';
 import { addSkippedScenario, type RunManifest, type ScenarioManifest } from '../trace/run-folder.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { FaultEvent } from '../base/model.ts';
+import type { FaultEvent } from '../base/model/fault.ts';
 import { fc, prop } from '../dev/testing/scenarios.ts';
 import { buildNodeClock, withNodeClocks } from './clocks.ts';
 

@@ -1,6 +1,6 @@
 /** Decodes the heartbeats and opinions in the sections of a trace file into observations. */
 import { zstdDecompressSync } from 'node:zlib';
-import type { Link, NodeId } from '../base/model.ts';
+import type { Link, NodeId } from '../base/model/cluster.ts';
 import { sumBy } from '../base/stats/arrays.ts';
 import {
   decodeColumn,

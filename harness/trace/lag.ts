@@ -1,5 +1,5 @@
 /** Defines how often a process checks for event-loop lag, and how much lag it records. */
-import type { Ms } from '../base/model.ts';
+import type { Ms } from '../base/model/cluster.ts';
 
 /**
  * Returns how often a process checks for event-loop lag: a fifth of the heartbeat interval, clamped to 5 to

@@ -1,7 +1,8 @@
 import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { type Link, linkName, toPlannedTrials } from '../base/model.ts';
+import { type Link, linkName } from '../base/model/cluster.ts';
+import { toPlannedTrials } from '../base/model/trial-plan.ts';
 import { createTestFolder } from '../dev/testing/projects.ts';
 import { planFirstTestTrial } from '../dev/testing/scenarios.ts';
 import { writeScriptedTrial } from '../dev/testing/trials.ts';

@@ -1,5 +1,5 @@
 /** Tracks when each protocol message was sent and whether it arrived, while a trial is recorded. */
-import type { Ms, NodeId } from '../base/model.ts';
+import type { Ms, NodeId } from '../base/model/cluster.ts';
 import { sumBy } from '../base/stats/arrays.ts';
 import { dropUnusedIncarnationColumn, SharedColumnAllocator } from './rows.ts';
 import type { LinkMessages } from './trace.ts';

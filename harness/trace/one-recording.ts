@@ -3,7 +3,7 @@
  * clock changes. In this file, a gap is a period in which nothing was recorded. All code that scores or
  * describes those traces starts here, and so does a restarted `flatline watch`.
  */
-import { linkName, type Ms } from '../base/model.ts';
+import { linkName, type Ms } from '../base/model/cluster.ts';
 import { findLastStartedSpanIndex, lowerBound, sumBy } from '../base/stats/arrays.ts';
 import { DAY, roundToMicroseconds } from '../base/util/units.ts';
 import { allocateHeartbeatColumns, SingleEntryCache } from './store.ts';

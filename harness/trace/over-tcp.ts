@@ -2,7 +2,7 @@
  * Estimates how recorded heartbeats would have arrived over a persistent TCP connection, which retransmits
  * lost packets.
  */
-import type { Ms } from '../base/model.ts';
+import type { Ms } from '../base/model/cluster.ts';
 import { SimulatedTcpStream } from './generate/tcp.ts';
 import { allocateHeartbeatColumns, type HeardAndLostHeartbeats, SingleEntryCache } from './store.ts';
 import type { Observation, Trace } from './trace.ts';

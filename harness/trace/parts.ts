@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { type Link, linkName, type Ms } from '../base/model.ts';
+import { type Link, linkName, type Ms } from '../base/model/cluster.ts';
 import { sumBy } from '../base/stats/arrays.ts';
 import { FlatlineError } from '../base/util/errors.ts';
 import type { DamagedFile } from './damage.ts';

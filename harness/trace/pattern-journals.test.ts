@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { ProtocolConfiguration, TrialPlan } from '../base/model.ts';
+import type { ProtocolConfiguration } from '../base/model/candidate.ts';
+import type { TrialPlan } from '../base/model/trial-plan.ts';
 import { buildTestProtocol } from '../dev/testing/literal-patterns.ts';
 import { createTestFolder } from '../dev/testing/projects.ts';
 import { planFirstTestTrial } from '../dev/testing/scenarios.ts';

@@ -1,5 +1,6 @@
 /** Reads the journals of live nodes that run a protocol. */
-import type { Ms, TrialPlan } from '../base/model.ts';
+import type { Ms } from '../base/model/cluster.ts';
+import type { TrialPlan } from '../base/model/trial-plan.ts';
 import { isInVirtualTime } from '../base/subject.ts';
 import { JOURNAL_OPINION_STATES, type JournalReader, RECORD_KIND } from './journal.ts';
 import { MessageLog } from './message-log.ts';

@@ -1,12 +1,6 @@
 /** Records in memory the messages, signs of life and opinions of nodes that run a protocol. */
-import {
-  type Link,
-  linkName,
-  type Ms,
-  type OpinionState,
-  type Transport,
-  type TrialPlan,
-} from '../base/model.ts';
+import { type Link, linkName, type Ms, type OpinionState, type Transport } from '../base/model/cluster.ts';
+import type { TrialPlan } from '../base/model/trial-plan.ts';
 import { computeWireCost } from '../base/wire.ts';
 import { MessageLog } from './message-log.ts';
 import type { TimeSpan } from './timeline.ts';

@@ -2,7 +2,8 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { zstdDecompressSync } from 'node:zlib';
-import type { EarlyStop, Link } from '../base/model.ts';
+import type { Link } from '../base/model/cluster.ts';
+import type { EarlyStop } from '../base/model/planned-scenario.ts';
 import { FlatlineError } from '../base/util/errors.ts';
 import { decodeObservations, type TraceReadOptions, type TraceSection } from './decode.ts';
 import {

@@ -1,6 +1,6 @@
 /** Gives a complete trace the plan of a scenario that differs only in its number of trials. */
 import { existsSync, renameSync, rmSync } from 'node:fs';
-import type { PlannedScenario } from '../base/model.ts';
+import type { PlannedScenario } from '../base/model/planned-scenario.ts';
 import { ScenarioTraceReader, ScenarioTraceWriter, scenarioTracePath } from './run-traces.ts';
 
 /**

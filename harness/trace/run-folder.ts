@@ -17,17 +17,15 @@ import {
 } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import * as z from 'zod';
+import type { Candidate } from '../base/model/candidate.ts';
+import type { ScenarioChecks } from '../base/model/checks.ts';
+import type { ClusterKind } from '../base/model/cluster.ts';
+import type { PlannedScenario, Shard, SkippedRow } from '../base/model/planned-scenario.ts';
 import {
-  type Candidate,
-  type ClusterKind,
   getReportedOrigin,
-  type PlannedScenario,
   pickScenarioIdentity,
-  type ScenarioChecks,
   type ScenarioIdentity,
-  type Shard,
-  type SkippedRow,
-} from '../base/model.ts';
+} from '../base/model/scenario-identity.ts';
 import { isLink, replaceOrRemoveLink } from '../base/platform/links.ts';
 import { acquireProcessLock, releaseProcessLock, removeProcessLock } from '../base/platform/process-lock.ts';
 import { quoteShellArgument } from '../base/platform/quoting.ts';

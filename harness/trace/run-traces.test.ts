@@ -1,7 +1,9 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { linkName, type PlannedScenario, type TrialPlan } from '../base/model.ts';
+import { linkName } from '../base/model/cluster.ts';
+import type { PlannedScenario } from '../base/model/planned-scenario.ts';
+import type { TrialPlan } from '../base/model/trial-plan.ts';
 import { createTestFolder } from '../dev/testing/projects.ts';
 import { planTestTrials } from '../dev/testing/scenarios.ts';
 import { buildTestPlannedScenario, simulateTestTrial } from '../dev/testing/simulated.ts';

@@ -2,7 +2,9 @@
 
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Candidate, EarlyStop, PlannedScenario, PlannedTrials, TrialPlan } from '../base/model.ts';
+import type { Candidate } from '../base/model/candidate.ts';
+import type { EarlyStop, PlannedScenario } from '../base/model/planned-scenario.ts';
+import type { PlannedTrials, TrialPlan } from '../base/model/trial-plan.ts';
 import { isInVirtualTime, isRealSystem } from '../base/subject.ts';
 import { getTrialNumber } from '../base/trial-number.ts';
 import { FlatlineError } from '../base/util/errors.ts';

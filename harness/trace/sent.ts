@@ -1,5 +1,5 @@
 /** Reconstructs all heartbeats that were sent on a link, whether or not they arrived. */
-import { type Link, linkName, type Ms } from '../base/model.ts';
+import { type Link, linkName, type Ms } from '../base/model/cluster.ts';
 import { sumBy } from '../base/stats/arrays.ts';
 import { getTrialLookups } from './lookups.ts';
 import type { LostHeartbeats, NodeHistory, ReceivedHeartbeats, RecordedTrial } from './trace.ts';

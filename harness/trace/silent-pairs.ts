@@ -3,7 +3,7 @@
  * observation, so no metric covers them.
  */
 import { getPartitionedLinks } from '../base/effects.ts';
-import type { Ms } from '../base/model.ts';
+import type { Ms } from '../base/model/cluster.ts';
 import { intersectSpans, mergeSpans, subtractSpans } from './timeline.ts';
 import type { NodeHistory, RecordedTrial, SilentPair } from './trace.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Candidate } from '../base/model.ts';
+import type { Candidate } from '../base/model/candidate.ts';
 import { buildTestProtocol } from '../dev/testing/literal-patterns.ts';
 import { resolveCandidatesByName } from '../judge/candidates/resolve.ts';
 import { hashCandidates } from './run-folder.ts';

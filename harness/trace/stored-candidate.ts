@@ -2,7 +2,7 @@
  * Converts a candidate to and from the form that traces store and that `merge` hashes. That form has what the
  * user wrote only as part of the label.
  */
-import type { Candidate } from '../base/model.ts';
+import type { Candidate } from '../base/model/candidate.ts';
 import { parseAssignments } from '../base/util/assignments.ts';
 import { type WithStoredPattern, withRestoredPattern, withStoredPattern } from './stored-pattern.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { PatternConfiguration } from '../base/model.ts';
+import type { PatternConfiguration } from '../base/model/candidate.ts';
 import {
   buildTestClusterSystem,
   buildTestConnectionSystem,

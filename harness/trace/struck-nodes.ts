@@ -1,6 +1,6 @@
 /** Moves a fault from the placeholders of its plan to the nodes that it struck. */
 import { moveEffectToNode, targetsNode } from '../base/effects.ts';
-import type { FaultEvent } from '../base/model.ts';
+import type { FaultEvent } from '../base/model/fault.ts';
 import type { FaultStartOrEnd } from './trace.ts';
 
 export type StruckNodes = Pick<FaultStartOrEnd, 'struck' | 'struckFollower'>;

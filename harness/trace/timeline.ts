@@ -1,5 +1,5 @@
 /** Represents opinions over time, and provides set operations on time spans. */
-import type { Ms, Opinion } from '../base/model.ts';
+import type { Ms, Opinion } from '../base/model/cluster.ts';
 import { findLastStartedSpanIndex, sumBy, upperBound } from '../base/stats/arrays.ts';
 
 export interface TimeSpan {

@@ -10,19 +10,11 @@ import {
   targetsHost,
   targetsLinks,
 } from '../base/effects.ts';
-import {
-  applyPatternHeartbeat,
-  type ClusterKind,
-  type FaultEffect,
-  type FaultEvent,
-  linkName,
-  type Ms,
-  type NodeId,
-  type PlannedTrials,
-  type Scenario,
-  selectClusterForPattern,
-  type TrialPlan,
-} from '../base/model.ts';
+import { applyPatternHeartbeat, selectClusterForPattern } from '../base/model/candidate.ts';
+import { type ClusterKind, linkName, type Ms, type NodeId } from '../base/model/cluster.ts';
+import type { FaultEffect, FaultEvent } from '../base/model/fault.ts';
+import type { Scenario } from '../base/model/scenario.ts';
+import type { PlannedTrials, TrialPlan } from '../base/model/trial-plan.ts';
 import { isInVirtualTime, isRealSystem } from '../base/subject.ts';
 import { restoreCandidate, type StoredCandidate, toStoredCandidate } from './stored-candidate.ts';
 import { type WithStoredPattern, withRestoredPattern, withStoredPattern } from './stored-pattern.ts';

@@ -6,7 +6,7 @@
  * through `removeWatchPauses`.
  */
 
-import type { Ms } from '../base/model.ts';
+import type { Ms } from '../base/model/cluster.ts';
 import { sumBy } from '../base/stats/arrays.ts';
 import { roundToMicroseconds } from '../base/util/units.ts';
 import {

@@ -5,7 +5,8 @@
 import { closeSync, existsSync, openSync, readSync, renameSync, rmSync, writeSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
-import { type EarlyStop, type Link, linkName, type Ms } from '../base/model.ts';
+import { type Link, linkName, type Ms } from '../base/model/cluster.ts';
+import type { EarlyStop } from '../base/model/planned-scenario.ts';
 import { roundWithoutBranch } from '../base/stats/rounding.ts';
 import { FlatlineError, writeFailedError } from '../base/util/errors.ts';
 import {

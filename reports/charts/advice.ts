@@ -2,7 +2,7 @@
  * The chart of `flatline tune --system`: detection time against false positives, for each value of a setting.
  */
 import type { TopLevelSpec } from 'vega-lite';
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import type { RowHighlight } from '../model.ts';
 import { buildLabelLayers, type Point2D, placeLabels, samplePolyline } from './labels.ts';

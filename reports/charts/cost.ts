@@ -1,5 +1,5 @@
 import type { TopLevelSpec } from 'vega-lite';
-import type { MetricUnit } from '../../harness/base/model.ts';
+import type { MetricUnit } from '../../harness/base/model/checks.ts';
 import type { MetricInfo, ScenarioResult } from '../../harness/base/result.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
 import type { BenchResult, BenchRow } from '../../harness/judge/candidates/bench/result.ts';

@@ -3,7 +3,7 @@
  * `flatline list metrics` prints.
  */
 
-import type { MetricUnit } from '../../harness/base/model.ts';
+import type { MetricUnit } from '../../harness/base/model/checks.ts';
 import type { Row } from '../../harness/base/result/row.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { FlatlineError } from '../../harness/base/util/errors.ts';

@@ -1,6 +1,6 @@
 /** States what the best configuration gains over the alternative, and at what price. */
 
-import { getReportedOrigin } from '../../harness/base/model.ts';
+import { getReportedOrigin } from '../../harness/base/model/scenario-identity.ts';
 import type { ScenarioResult } from '../../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../../harness/base/util/text.ts';

@@ -1,6 +1,6 @@
 /** Describes the longer run that would pick a winner or decide an inconclusive check. */
 
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import type { LongerRunAction } from '../../harness/base/result/findings.ts';
 import type { Result } from '../../harness/base/result.ts';
 import { formatDuration, formatDurationCoarse } from '../../harness/base/util/format-time.ts';

@@ -1,6 +1,6 @@
 /** Suggests the simulation that would settle an open choice, or says why none would. */
 
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import type { ScenarioResult } from '../../harness/base/result.ts';
 import { formatDuration } from '../../harness/base/util/format-time.ts';
 import { roundUpDuration } from '../../harness/base/util/units.ts';

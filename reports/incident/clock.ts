@@ -1,5 +1,5 @@
 /** Formats the times in the output of `flatline explain`. */
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { formatIsoInTimeZone } from '../../harness/base/util/units.ts';
 

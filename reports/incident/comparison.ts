@@ -3,7 +3,7 @@
  * detection, and which of them would have helped.
  */
 
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import type { PersistentSuspicions } from '../../harness/base/result/row.ts';
 import { formatDurationCoarse } from '../../harness/base/util/format-time.ts';
 import { pluralize, wrapText } from '../../harness/base/util/text.ts';

@@ -2,7 +2,7 @@
  * Draws the heartbeats before a false positive or a detection as an ASCII timeline of at most 80 columns.
  * Each row shows one heartbeat, the gap until the next heartbeat, and the timeout.
  */
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import type { Incident, IncidentHeartbeat } from '../../harness/base/result/incident.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
 import { formatDurationCoarse, formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';

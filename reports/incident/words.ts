@@ -1,6 +1,6 @@
 /** Builds the text of `flatline explain`: what happened in an incident from a trace, and why. */
 
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import { quoteShellArgument } from '../../harness/base/platform/quoting.ts';
 import type { Incident } from '../../harness/base/result/incident.ts';
 import {

@@ -2,7 +2,7 @@
  * Explains a measurement of `flatline outage`: its failed checks, its lost writes, and a timeline of its
  * longest outage.
  */
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import type { OutageMeasurement, OutageResult } from '../../harness/judge/outage/result.ts';

@@ -1,6 +1,6 @@
 /** Builds the report of `flatline outage`: how long writes failed, and what clients were waiting for. */
 
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import { findMax, findMin, sum } from '../../harness/base/stats/arrays.ts';
 import {
   formatDuration,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import { loadSystemWithCurrentValues } from '../../harness/catalogue/systems/settings/current.ts';
 import { findDetectionTimeSetting } from '../../harness/judge/tuning/detection-setting.ts';
 import { buildTimeoutAdvice } from './timeout-advice.ts';

@@ -2,7 +2,7 @@
  * Relates the detection time of a measured outage to the system's timeout. flatline does not read the timeout
  * from the cluster, so the text says when it is an assumption, and when the measurement contradicts it.
  */
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import { formatDurationSpaced, formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import type { OutageResult } from '../../harness/judge/outage/result.ts';
 import type { DetectionTimeSetting } from '../../harness/judge/tuning/detection-setting.ts';

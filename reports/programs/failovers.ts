@@ -1,6 +1,6 @@
 /** Describes how real systems recovered from faults, in the same words for every report format. */
 
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import type { Failover, MedianFailover, WriteInterruption } from '../../harness/base/result/failovers.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';

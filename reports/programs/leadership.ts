@@ -1,5 +1,5 @@
 /** Describes the results of a cluster whose logs show its leaders, but no suspicions. */
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import type { Row } from '../../harness/base/result/row.ts';
 import { sumBy } from '../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';

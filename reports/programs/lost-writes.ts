@@ -1,6 +1,6 @@
 /** Describes lost acknowledged writes in the same words for `run --system` and `outage`. */
 import type { WriteLossCause } from '../../harness/base/loss-causes.ts';
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import type { WriteLoss } from '../../harness/base/result/write-loss.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';

@@ -1,5 +1,5 @@
 /** Describes the acknowledged writes that a real system lost in `run --system`. */
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import type { TrialWriteLoss } from '../../harness/base/result/write-loss.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { sumBy } from '../../harness/base/stats/arrays.ts';

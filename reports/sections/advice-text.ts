@@ -1,5 +1,5 @@
 /** The sentences of a `tune --system` recommendation: the headline, and what other values would change. */
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import { formatDurationCoarse } from '../../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../../harness/base/util/text.ts';
 import type { System } from '../../harness/catalogue/systems/model/define.ts';

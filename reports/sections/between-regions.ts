@@ -2,7 +2,7 @@
  * The parts that `flatline tune --network` adds to a report: the round-trip time between regions, and the
  * system's rule for the minimum timeout.
  */
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import { formatDurationSpaced } from '../../harness/base/util/format-time.ts';
 import type { System } from '../../harness/catalogue/systems/model/define.ts';
 import { parseModelParams } from '../../harness/catalogue/systems/model/modelled-detector.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { FaultSpec } from '../../harness/base/model.ts';
+import type { FaultSpec } from '../../harness/base/model/scenario.ts';
 import type { ScenarioResult } from '../../harness/base/result.ts';
 import { renderReportFiles } from '../../harness/dev/testing/reports.ts';
 import { buildTimeoutRun } from '../../harness/dev/testing/timeout-run.ts';

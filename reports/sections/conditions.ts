@@ -1,6 +1,6 @@
 /** States what a comparison of configurations measured, for a reader who has not seen the scenario. */
 
-import type { FaultSpec } from '../../harness/base/model.ts';
+import type { FaultSpec } from '../../harness/base/model/scenario.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { formatList, pluralize } from '../../harness/base/util/text.ts';
 import { splitLabelIntoNameAndParams } from '../../harness/judge/candidates/label.ts';

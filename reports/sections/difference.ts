@@ -2,7 +2,7 @@
  * Phrases for the effect of a configuration change, such as "1 s sooner" and "with 2 more false
  * positives".
  */
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import { formatDurationCoarse } from '../../harness/base/util/format-time.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 

@@ -1,6 +1,6 @@
 /** The columns of the ranked table that say how often a configuration is wrong. */
 
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import type { Finding } from '../../harness/base/result/findings.ts';
 import { sum } from '../../harness/base/stats/arrays.ts';
 import { formatDurationCoarse } from '../../harness/base/util/format-time.ts';

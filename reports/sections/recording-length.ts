@@ -2,7 +2,7 @@
  * The messages of `flatline tune` for a trace that is too short: how long the trace must be, and how to
  * record it.
  */
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import { quoteShellArgument } from '../../harness/base/platform/quoting.ts';
 import { EXIT_CODES } from '../../harness/base/util/errors.ts';
 import { formatDurationCoarse, formatDurationExact } from '../../harness/base/util/format-time.ts';

@@ -1,5 +1,5 @@
 /** The metric columns for the configuration tables of `flatline tune`. */
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { formatDuration } from '../../harness/base/util/format-time.ts';
 import type { RateUnit } from '../../harness/base/util/rate.ts';

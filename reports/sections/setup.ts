@@ -1,6 +1,6 @@
 /** One-line summaries of a scenario's setup and overhead, shared by all report formats. */
 
-import { getReportedOrigin } from '../../harness/base/model.ts';
+import { getReportedOrigin } from '../../harness/base/model/scenario-identity.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import { countTrialsPerSystem } from '../../harness/base/trial-number.ts';

@@ -1,5 +1,5 @@
 /** Keeps the most recent events, and counts events over a period such as seven days, in bounded memory. */
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import { sumBy } from '../../harness/base/stats/arrays.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
 import { HOUR } from '../../harness/base/util/units.ts';

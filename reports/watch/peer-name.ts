@@ -1,4 +1,4 @@
-import type { NodeId } from '../../harness/base/model.ts';
+import type { NodeId } from '../../harness/base/model/cluster.ts';
 import { escapeForScreen } from './cells.ts';
 
 export function formatPeerName({ name, where }: { readonly name: NodeId; readonly where: string }): string {

@@ -1,5 +1,5 @@
 /** The peer table of the watch screen: one row per peer, with as many columns as fit. */
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import { formatDuration } from '../../harness/base/util/format-time.ts';
 import { alignLeft, alignRight, fitNameToWidth, measureTerminalWidth } from './cells.ts';
 import { getPeerKey, hadCloseCall } from './choices.ts';

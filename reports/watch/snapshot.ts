@@ -2,7 +2,7 @@
  * Captures the state of `flatline watch` as plain values, so that a paused display can still be scrolled,
  * sorted and resized.
  */
-import type { Ms, NodeId } from '../../harness/base/model.ts';
+import type { Ms, NodeId } from '../../harness/base/model/cluster.ts';
 import { sumBy } from '../../harness/base/stats/arrays.ts';
 import type { MinuteMargin, WatchEvent, WatchedPeer } from '../../harness/judge/watch/peer.ts';
 import type { HeartbeatWatcher } from '../../harness/judge/watch/watch.ts';

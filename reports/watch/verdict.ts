@@ -1,7 +1,7 @@
 /**
  * The status lines at the top of the watch screen, which say whether any peer is suspected or about to be.
  */
-import type { Ms } from '../../harness/base/model.ts';
+import type { Ms } from '../../harness/base/model/cluster.ts';
 import { formatDurationCoarse } from '../../harness/base/util/format-time.ts';
 import { measureTerminalWidth } from './cells.ts';
 import type { ScreenLine } from './line.ts';

@@ -9,7 +9,9 @@ import {
   defineDetector,
   dropFamilyIfWrapped,
 } from '../../../harness/base/detector.ts';
-import { type Candidate, type PlannedScenario, toPlannedTrials } from '../../../harness/base/model.ts';
+import type { Candidate } from '../../../harness/base/model/candidate.ts';
+import type { PlannedScenario } from '../../../harness/base/model/planned-scenario.ts';
+import { toPlannedTrials } from '../../../harness/base/model/trial-plan.ts';
 import { messageWithSourceLocation } from '../../../harness/base/util/error-place.ts';
 import type { ParsedSourceFile } from '../../../harness/base/util/source-file.ts';
 import { supplyTrialClock } from '../../../harness/judge/candidates/clock/supply.ts';

@@ -3,7 +3,9 @@
  * shared.js and is loaded on demand.
  */
 import fixed from '../../../detectors/fixed.ts';
-import type { Candidate, Ms, PatternConfiguration, Scenario } from '../../../harness/base/model.ts';
+import type { Candidate, PatternConfiguration } from '../../../harness/base/model/candidate.ts';
+import type { Ms } from '../../../harness/base/model/cluster.ts';
+import type { Scenario } from '../../../harness/base/model/scenario.ts';
 import { sumBy } from '../../../harness/base/stats/arrays.ts';
 import { patterns } from '../../../harness/catalogue/patterns/index.ts';
 import { withTrafficParams } from '../../../harness/catalogue/patterns/savings.ts';

@@ -4,7 +4,7 @@
  */
 import { detectors } from '../../../detectors/index.ts';
 import type { DetectorDefinition } from '../../../harness/base/detector.ts';
-import type { Link, Ms } from '../../../harness/base/model.ts';
+import type { Link, Ms } from '../../../harness/base/model/cluster.ts';
 import {
   dropStaleHeartbeats,
   type FreshHeartbeats,

@@ -1,6 +1,6 @@
 /** Implements `compare()` of the public API. */
 import * as z from 'zod';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { HOUR } from '../../base/util/units.ts';

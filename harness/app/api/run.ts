@@ -5,7 +5,7 @@ import type { Reporter } from '../../../reports/define.ts';
 import { loadReporters, type ReporterName } from '../../../reports/index.ts';
 import type { RunEvent } from '../../../reports/jsonl.ts';
 import { buildRunReport } from '../../../reports/sections/run.ts';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { InconclusivePolicy } from '../../base/result/checks.ts';
 import type { Result } from '../../base/result.ts';
 import { FlatlineError } from '../../base/util/errors.ts';

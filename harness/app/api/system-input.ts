@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute, relative } from 'node:path';
 import type { ESTree } from 'rolldown/utils';
-import type { Candidate } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import {
   getPropertyName,

@@ -1,7 +1,7 @@
 /** Reads a system's own logs for `tune`, as an alternative to a trace. */
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { UnreadInputOptions } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { ensureFolder } from '../../base/util/files.ts';

@@ -1,5 +1,5 @@
 /** Connects API calls and commands to workers on other machines. */
-import type { PlannedScenario } from '../../base/model.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { parseQueueAddress } from '../../base/workers/address.ts';
 import type { RemoteWorkers } from '../../base/workers/work.ts';

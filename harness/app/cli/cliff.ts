@@ -1,6 +1,6 @@
 /** `flatline cliff`: finds the shortest pause or delay at which a configuration suspects a live node. */
 import { Argument, Command, Option } from '@commander-js/extra-typings';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { pluralize } from '../../base/util/text.ts';
 import { formatPercent } from '../../base/util/units.ts';

@@ -1,5 +1,5 @@
 /** Runs `flatline detectors check --like` for one detector, and describes the result. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { escapeForTerminal } from '../../base/util/escape.ts';
 import { formatList, pluralize } from '../../base/util/text.ts';
 import type { CheckedDetector, RuleVerdict } from '../../judge/candidates/contract/checked-detector.ts';

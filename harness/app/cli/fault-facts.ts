@@ -5,7 +5,7 @@
 import { stringify } from 'yaml';
 import * as z from 'zod';
 import { getCrashedNode, getPartitionedLinks, getStalledNode } from '../../base/effects.ts';
-import type { FaultEffect } from '../../base/model.ts';
+import type { FaultEffect } from '../../base/model/fault.ts';
 import { explainSchemaIssues, type ValidationProblem } from '../../base/util/problems.ts';
 import { combineProblemsIntoError } from '../../base/util/source-file.ts';
 import type { FaultDefinition } from '../../catalogue/faults/define.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { FaultEvent } from '../../base/model.ts';
+import type { FaultEvent } from '../../base/model/fault.ts';
 import { describeActiveFault, summarizeTrialFaults } from './fault-now.ts';
 
 const crash = (node: string, from: number): FaultEvent => ({

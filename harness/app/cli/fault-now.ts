@@ -3,7 +3,9 @@
  * fault that is currently active.
  */
 import { describeEffectState, targetsLinks, targetsNode } from '../../base/effects.ts';
-import type { FaultEffect, FaultEvent, Ms, TrialPlan } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { FaultEffect, FaultEvent } from '../../base/model/fault.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 
 /** Lists the faults of a trial in order, with their counts, as in "18 × pause, 4 × crash". */
 export function summarizeTrialFaults({ faultEvents }: Pick<TrialPlan, 'faultEvents'>): string {

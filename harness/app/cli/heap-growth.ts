@@ -3,7 +3,7 @@
  * young generation to 128 MB, and let the old one reach four times its live size between two collections.
  */
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 
 /** A larger one made `run crash --simulate 3h` no faster. */
 const MAX_YOUNG_GENERATION_BYTES = 30 * 2 ** 20;

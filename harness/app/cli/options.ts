@@ -3,7 +3,7 @@ import { relative, resolve } from 'node:path';
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type * as z from 'zod';
 import { builtInReporters, type ReporterName, validateReporterName } from '../../../reports/index.ts';
-import type { Shard } from '../../base/model.ts';
+import type { Shard } from '../../base/model/planned-scenario.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { parseDuration } from '../../base/util/units.ts';
 import { DEFAULT_OUTPUT_FOLDER, type RunRetention } from '../../trace/run-folder.ts';

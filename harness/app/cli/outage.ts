@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { Command, Option } from '@commander-js/extra-typings';
 import type { Reporter } from '../../../reports/define.ts';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { InconclusivePolicy } from '../../base/result/checks.ts';
 import { EXIT_CODES, type ExitCode, FlatlineError } from '../../base/util/errors.ts';
 import { formatDateIso, formatMeasuredSeconds } from '../../base/util/format-time.ts';

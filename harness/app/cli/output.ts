@@ -7,7 +7,7 @@ import type { RenderOptions, Reporter } from '../../../reports/define.ts';
 import { loadReporters, type ReporterName } from '../../../reports/index.ts';
 import type { Report } from '../../../reports/model.ts';
 import { buildRunReport } from '../../../reports/sections/run.ts';
-import type { Shard } from '../../base/model.ts';
+import type { Shard } from '../../base/model/planned-scenario.ts';
 import type { Result } from '../../base/result.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { escapeToSingleLine } from '../../base/util/escape.ts';

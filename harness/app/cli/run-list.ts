@@ -1,13 +1,8 @@
 /** Formats the output of `flatline run --list`, and the message that a shard prints when it finishes. */
-import {
-  type Candidate,
-  getReportedOrigin,
-  type HeartbeatOrigin,
-  type PlannedScenario,
-  type ScenarioIdentity,
-  type Shard,
-  selectClusterForPattern,
-} from '../../base/model.ts';
+import { type Candidate, selectClusterForPattern } from '../../base/model/candidate.ts';
+import type { HeartbeatOrigin } from '../../base/model/cluster.ts';
+import type { PlannedScenario, Shard } from '../../base/model/planned-scenario.ts';
+import { getReportedOrigin, type ScenarioIdentity } from '../../base/model/scenario-identity.ts';
 import type { SkippedScenario } from '../../base/result.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { formatDuration } from '../../base/util/format-time.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import type { Transport } from '../../base/model.ts';
+import type { Transport } from '../../base/model/cluster.ts';
 import { computeWireCost, MTU } from '../../base/wire.ts';
 import { JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../dev/testing/cli.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';

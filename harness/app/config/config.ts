@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import * as z from 'zod';
 import { isReporterPath, validateReporterName } from '../../../reports/index.ts';
-import type { HeartbeatOrigin } from '../../base/model.ts';
+import type { HeartbeatOrigin } from '../../base/model/cluster.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { escapeToSingleLine } from '../../base/util/escape.ts';
 import { readTextFile } from '../../base/util/files.ts';

@@ -1,5 +1,6 @@
 /** Applies `--fit` to a planned run, and accounts for the parts that it cannot apply to. */
-import type { PlannedScenario, ScenarioIdentity } from '../../base/model.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
+import type { ScenarioIdentity } from '../../base/model/scenario-identity.ts';
 import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { flatlineCommandPrefix } from '../../base/util/host.ts';

@@ -2,7 +2,8 @@
  * Labels detectors with their paths if files in different scenarios define the same name, as is done within
  * one scenario. Results are added up by label, and would otherwise be mixed.
  */
-import type { Candidate, PlannedScenario } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import { formatDetectorReference } from '../../judge/candidates/reference.ts';
 
 export function labelNamesakesByFile(scenarios: readonly PlannedScenario[]): PlannedScenario[] {

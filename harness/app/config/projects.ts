@@ -5,7 +5,7 @@
 
 import { existsSync, globSync } from 'node:fs';
 import { basename, isAbsolute, relative, resolve, sep } from 'node:path';
-import type { ClusterKind, HeartbeatOrigin, Ms } from '../../base/model.ts';
+import type { ClusterKind, HeartbeatOrigin, Ms } from '../../base/model/cluster.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { escapeToSingleLine } from '../../base/util/escape.ts';
 import { formatSourceLocation } from '../../base/util/source-file.ts';

@@ -1,7 +1,9 @@
 /**
  * Assigns trials to shards. The assignment is deterministic, so machines agree on it without communicating.
  */
-import type { ClusterKind, HeartbeatOrigin, Shard, TrialPlan } from '../../base/model.ts';
+import type { ClusterKind, HeartbeatOrigin } from '../../base/model/cluster.ts';
+import type { Shard } from '../../base/model/planned-scenario.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import type { PlannedTraceReplay } from '../../run/recorded.ts';
 import type { SelectedRunPlan } from './select.ts';
 

@@ -1,5 +1,7 @@
 /** The values that flatline supplies when the file of a connection system leaves something out. */
-import type { MeasuredHeartbeat, Ms, PeerProtocol } from '../model.ts';
+
+import type { Ms } from '../model/cluster.ts';
+import type { MeasuredHeartbeat, PeerProtocol } from '../model/connection.ts';
 
 /**
  * The interval and the timeout by which faults are timed if no ping is seen. Five times their sum, the usual

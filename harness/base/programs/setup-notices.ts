@@ -1,14 +1,14 @@
 /** Says what flatline has supplied to the file of a connection system, so that none of it happens in silence. */
 
+import type { Ms } from '../model/cluster.ts';
 import type {
   ConnectionEndName,
   ConnectionSetup,
   GuessedAnswer,
   MeasuredHeartbeat,
   MeasuredWatcher,
-  Ms,
   PeerProtocol,
-} from '../model.ts';
+} from '../model/connection.ts';
 import type { RoleNotice } from '../notice.ts';
 import { formatDurationSpaced } from '../util/format-time.ts';
 import { MAX_UNTIMED_SILENCE_MS } from '../watching.ts';

@@ -1,5 +1,5 @@
 /** Defines a storm of attempts to connect, for the rule `no-storm` and for the simulator that ends one. */
-import type { Ms } from '../model.ts';
+import type { Ms } from '../model/cluster.ts';
 
 export const STORM_WINDOW_MS: Ms = 2000;
 

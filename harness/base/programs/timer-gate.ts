@@ -2,7 +2,7 @@
  * Lets a timer of Node.js run later than it is due, and still be the same timer to the event log and to the
  * counts of pending timers.
  */
-import type { Ms } from '../model.ts';
+import type { Ms } from '../model/cluster.ts';
 
 /** A registered symbol, because each process in virtual time may have its own instance of this module. */
 export const TIMER_GATE: unique symbol = Symbol.for('flatline.timerGate');

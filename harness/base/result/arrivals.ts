@@ -1,4 +1,4 @@
-import type { Ms } from '../model.ts';
+import type { Ms } from '../model/cluster.ts';
 
 /** Compares the arrival of each message with the earliest time that the faults of its link allow. */
 export interface ArrivalCheck {

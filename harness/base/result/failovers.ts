@@ -1,5 +1,5 @@
 /** The failovers and write downtime of a real system, as they are stored in `result.json`. */
-import type { Ms, NodeId } from '../model.ts';
+import type { Ms, NodeId } from '../model/cluster.ts';
 
 /** How long writes failed after each of several faults. */
 export type WriteDowntimes = {

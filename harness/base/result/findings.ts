@@ -1,6 +1,6 @@
 /** The findings of a run: the conclusions that every report states, as they are stored in `result.json`. */
 
-import type { Ms } from '../model.ts';
+import type { Ms } from '../model/cluster.ts';
 import type { RateUnit } from '../util/rate.ts';
 import type { MedianFailover, MedianWriteOutage } from './failovers.ts';
 import type { BudgetVerdict, Figures, PersistentSuspicions } from './row.ts';

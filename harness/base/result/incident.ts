@@ -1,5 +1,5 @@
 /** One suspicion with the heartbeats before it and its likely cause, as it is stored in results. */
-import type { Ms, NodeId } from '../model.ts';
+import type { Ms, NodeId } from '../model/cluster.ts';
 
 /**
  * The explanation of one false positive or one slow detection: the gap, its cause, and the heartbeats that

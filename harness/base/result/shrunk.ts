@@ -1,5 +1,5 @@
 /** A failure of a chaos search, reduced to a few faults. */
-import type { TrialRule } from '../model.ts';
+import type { TrialRule } from '../model/rules.ts';
 
 /** A failure of a chaos search, reduced to a scenario that flatline has seen fail in the same way. */
 export interface ShrunkFailure {

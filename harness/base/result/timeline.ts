@@ -1,5 +1,5 @@
 /** The timeline of one link, which reports draw: the ground truth and each configuration's opinions. */
-import type { Ms, NodeId } from '../model.ts';
+import type { Ms, NodeId } from '../model/cluster.ts';
 
 /** The data for the timeline chart of one link during the first trial. Spans are `[from, until]` pairs. */
 export interface LinkTimeline {

@@ -1,6 +1,6 @@
 /** Helpers for the numbers in a result. */
 
-import type { Ms } from '../model.ts';
+import type { Ms } from '../model/cluster.ts';
 import { sumBy } from '../stats/arrays.ts';
 import type { Estimate } from '../stats/intervals.ts';
 

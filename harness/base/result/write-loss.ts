@@ -1,6 +1,6 @@
 /** The acknowledged writes that one fault lost, as they are stored in `result.json` and `outage.json`. */
 import type { WriteLossCause } from '../loss-causes.ts';
-import type { Ms } from '../model.ts';
+import type { Ms } from '../model/cluster.ts';
 import type { Failover } from './failovers.ts';
 
 /** The acknowledged writes that one fault lost. Times are measured from the fault, and can be negative. */

@@ -1,5 +1,5 @@
 /** Frequency tables of durations, in bounded memory. */
-import type { Ms } from '../model.ts';
+import type { Ms } from '../model/cluster.ts';
 
 /** A frequency table: `counts[i]` is how often the duration `times[i]` occurred. */
 export interface DurationFrequencyTable {

@@ -3,7 +3,7 @@
  * replays and comparisons all use these formulas. The observed time is the time in which a suspicion would be
  * a false positive, summed over all observer–peer pairs.
  */
-import type { Ms } from '../model.ts';
+import type { Ms } from '../model/cluster.ts';
 import { HOUR } from '../util/units.ts';
 
 /** Returns the false-positive rate (λ_M) per hour of observed time. */

@@ -2,7 +2,7 @@
  * The restricted mean of detection times (the area under the survival curve up to a limit), and a fast way to
  * recompute it for bootstrap resamples.
  */
-import type { Ms } from '../model.ts';
+import type { Ms } from '../model/cluster.ts';
 import { findMax, sumBy } from './arrays.ts';
 import {
   type CrashOutcome,

@@ -2,7 +2,7 @@
  * The variance reduction that comes from spreading crashes evenly over the heartbeat period (systematic
  * sampling).
  */
-import type { Ms } from '../model.ts';
+import type { Ms } from '../model/cluster.ts';
 import { CI_TAIL_PROBABILITY, kishEffectiveSampleSize, normalQuantile } from './intervals.ts';
 import { memoizeWeak } from './memoize.ts';
 import { type CrashOutcomeColumns, DETECTED_OUTCOME_CODE } from './restricted-mean.ts';

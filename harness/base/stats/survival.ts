@@ -6,7 +6,7 @@
  * end of the run does not depend on the detector, so either event right-censors the detection time. The
  * number of crashes that ended too soon to be detected is a separate metric.
  */
-import type { Ms } from '../model.ts';
+import type { Ms } from '../model/cluster.ts';
 import { partitionPoint, sum } from './arrays.ts';
 import { type DurationFrequencyTable, FrequencyTally } from './frequencies.ts';
 import {

@@ -3,7 +3,7 @@
  * keys that they still need.
  */
 import type { Redis } from 'ioredis';
-import type { Ms } from '../model.ts';
+import type { Ms } from '../model/cluster.ts';
 import { REDIS_KEY_TTL_MS } from './work.ts';
 
 /**

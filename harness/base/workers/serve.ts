@@ -5,7 +5,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { type Job, Worker } from 'bullmq';
 import type { Redis } from 'ioredis';
 import { Piscina } from 'piscina';
-import type { Ms } from '../model.ts';
+import type { Ms } from '../model/cluster.ts';
 import { asFlatlineError, FlatlineError, getErrorMessage } from '../util/errors.ts';
 import { pluralize } from '../util/text.ts';
 import type { QueueAddress } from './address.ts';

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { targetsHost } from '../../base/effects.ts';
-import type { FaultEvent, Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { FaultEvent } from '../../base/model/fault.ts';
 import { findMax, sumBy } from '../../base/stats/arrays.ts';
 import { applyThroughoutFault, defineFault } from './define.ts';
 

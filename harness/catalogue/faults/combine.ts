@@ -1,5 +1,7 @@
 /** Combines the impairments that apply to one link at the same time. */
-import type { LinkImpairment, Ms, RandomImpairment } from '../../base/model.ts';
+
+import type { Ms } from '../../base/model/cluster.ts';
+import type { LinkImpairment, RandomImpairment } from '../../base/model/fault.ts';
 
 /** All impairments of a link at one moment. */
 export interface CombinedImpairment extends LinkImpairment {

@@ -3,7 +3,7 @@
  * JavaScript, and types cannot check numeric ranges.
  */
 import * as z from 'zod';
-import type { FaultEffect, LinkImpairment, MiddleboxAction } from '../../base/model.ts';
+import type { FaultEffect, LinkImpairment, MiddleboxAction } from '../../base/model/fault.ts';
 import { formatKeyPath, formatSchemaIssue } from '../../base/util/problems.ts';
 import type { TimedEffect } from './define.ts';
 

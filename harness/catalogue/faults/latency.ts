@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { LinkImpairment } from '../../base/model.ts';
+import type { LinkImpairment } from '../../base/model/fault.ts';
 import { distributionTextSchema } from '../../base/stats/distributions.ts';
 import { delayParam as anyDelay, applyThroughoutFault, defineFault, positiveDelayParam } from './define.ts';
 

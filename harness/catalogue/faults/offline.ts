@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { FaultEffect } from '../../base/model.ts';
+import type { FaultEffect } from '../../base/model/fault.ts';
 import { applyThroughoutFault, defineFault } from './define.ts';
 
 export default defineFault({

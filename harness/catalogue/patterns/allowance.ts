@@ -1,7 +1,9 @@
 /**
  * Computes a protocol's allowance: the time that it needs to trust, or hear from, a peer that has recovered.
  */
-import type { Ms, PatternAllowance, PatternConfiguration } from '../../base/model.ts';
+
+import type { PatternAllowance, PatternConfiguration } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { type ClusterSizeAndInterval, defaultAllowance, type Pattern } from './define.ts';
 import { createStubNode } from './idle-node.ts';
 

@@ -1,4 +1,4 @@
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { defineIntegerParam, defineParam } from '../../base/util/params.ts';
 import { defaultAllowance, definePattern, type NodeNumber, type PatternNode } from './define.ts';
 

@@ -1,4 +1,4 @@
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { NodeNumber, PatternNode } from './define.ts';
 
 const ENTRY_BYTES = 12;

@@ -2,7 +2,7 @@
  * The interface that heartbeat protocols implement: which node sends what to whom, and what the receiver
  * concludes. A protocol is a state machine without I/O, so the same code runs in live and simulated clusters.
  */
-import type { Ms, OpinionState } from '../../base/model.ts';
+import type { Ms, OpinionState } from '../../base/model/cluster.ts';
 import {
   buildParamSchema,
   type ParamFields,

@@ -2,7 +2,7 @@
  * Dynatune adapts Raft to the network: followers measure round-trip times and loss, and the leader sends
  * heartbeats to each follower at the interval that it requests.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { PatternNode } from './define.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { definePositiveParam } from '../../base/util/params.ts';
 import {
   defaultAllowance,

@@ -1,6 +1,7 @@
 /** Loads a built-in or user-defined protocol, and adds the parameters that every protocol accepts. */
 import { basename, extname } from 'node:path';
-import type { Ms, PatternConfiguration } from '../../base/model.ts';
+import type { PatternConfiguration } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { importUserModule } from '../../base/util/modules.ts';
 import { JOURNAL_OPINION_STATES } from '../../trace/journal.ts';

@@ -3,7 +3,7 @@
  * in `push:batch=50ms`.
  */
 import * as z from 'zod';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import type { ParamSchema } from '../../base/util/params.ts';
 import { percent, positiveDuration } from '../../base/util/units.ts';

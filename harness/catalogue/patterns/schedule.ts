@@ -1,4 +1,4 @@
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 
 /**
  * Computes when a node's periodic timers fire, and the sequence number of each heartbeat. Live and simulated

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { defineIntegerParam, defineParam, definePositiveParam } from '../../base/util/params.ts';
 import {
   defaultAllowance,

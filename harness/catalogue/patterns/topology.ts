@@ -1,5 +1,6 @@
 /** Builds the nodes and links of a scenario, and resolves the node and group names that the scenario uses. */
-import type { Link, NodeId, ScenarioBody } from '../../base/model.ts';
+import type { Link, NodeId } from '../../base/model/cluster.ts';
+import type { ScenarioBody } from '../../base/model/scenario.ts';
 import type { ValidationProblem } from '../../base/util/problems.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
 import { formatTruncatedList } from '../../base/util/text.ts';

@@ -1,4 +1,4 @@
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { logLines } from './logs/lines.ts';
 import { defineSystem, numberSetting, type System, secondsSetting } from './model/define.ts';
 import { unmodelledKey } from './model/unmodelled.ts';

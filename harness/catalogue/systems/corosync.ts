@@ -1,4 +1,4 @@
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { logLines } from './logs/lines.ts';
 import {
   defineSystem,

@@ -1,4 +1,4 @@
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { defineSystem, durationSetting } from './model/define.ts';
 import { DISABLED, unmodelledKey } from './model/unmodelled.ts';
 

@@ -1,4 +1,4 @@
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { logLines } from './logs/lines.ts';
 import {

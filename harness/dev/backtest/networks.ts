@@ -1,5 +1,5 @@
 /** Generates heartbeat traces for the backtest, on networks with different kinds of faults. */
-import type { Link, Ms } from '../../base/model.ts';
+import type { Link, Ms } from '../../base/model/cluster.ts';
 import { lowerBound } from '../../base/stats/arrays.ts';
 import { createDistribution } from '../../base/stats/distributions.ts';
 import { Rng } from '../../base/stats/random.ts';

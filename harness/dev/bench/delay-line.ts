@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runFromOptions } from '../../app/api/run.ts';
-import type { Ms, NodeId, Transport } from '../../base/model.ts';
+import type { Ms, NodeId, Transport } from '../../base/model/cluster.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import { formatThreeDigits } from '../../base/util/units.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';

@@ -1,5 +1,5 @@
 /** Output helpers for the benchmarks. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { getMachineInfo } from '../../base/util/host.ts';
 import { formatThreeDigits } from '../../base/util/units.ts';
 

@@ -2,7 +2,9 @@
  * Compares the relay, which impairs packets between real systems, with the kernel, which forwards packets on
  * unimpaired links (`npm run bench`). The two paths are measured in alternating rounds.
  */
-import type { LinkImpairment, Ms } from '../../base/model.ts';
+
+import type { Ms } from '../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../base/model/fault.ts';
 import { formatPercent, formatThreeDigits } from '../../base/util/units.ts';
 import { checkSandboxSupport } from '../../run/programs/real/sandbox-problem.ts';
 import { startSandboxedTestNetwork } from '../testing/real-network/start.ts';

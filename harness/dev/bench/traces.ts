@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { detectors } from '../../../detectors/index.ts';
 import type { Detector, DetectorDefinition } from '../../base/detector.ts';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { formatDurationSpaced } from '../../base/util/format-time.ts';
 import { formatThreeDigits } from '../../base/util/units.ts';

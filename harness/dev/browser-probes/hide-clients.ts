@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { ConnectionFunction, ConnectionSettings } from '../../catalogue/systems/connection/define.ts';
 import { ProbeBrowser, prepareNewNamespace } from './chromium.ts';
 

@@ -1,5 +1,5 @@
 /** Real bugs in reconnecting and closing, each as a release that has the bug and one that does not. */
-import type { TrialRule } from '../../base/model.ts';
+import type { TrialRule } from '../../base/model/rules.ts';
 import type { DiagnosisRule } from '../../base/result/failure.ts';
 import type { PackageVersions } from './packages.ts';
 

@@ -2,7 +2,7 @@
 import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { Result } from '../../base/result.ts';
 import { EXIT_CODES } from '../../base/util/errors.ts';
 import { systems } from '../../catalogue/systems/index.ts';

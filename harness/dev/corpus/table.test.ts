@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { CONNECTION_RULE_NAMES } from '../../base/model.ts';
+import { CONNECTION_RULE_NAMES } from '../../base/model/rules.ts';
 import { findSuite } from '../../run/scenario/find.ts';
 import { CHECKS_BY_COLUMN } from './columns.ts';
 import type { CurrentRelease } from './current-release.ts';

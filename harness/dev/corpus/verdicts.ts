@@ -1,5 +1,5 @@
 /** Summarizes a run of releases: one word for each scenario, and how many of its trials were valid. */
-import { isConnectionRule } from '../../base/model.ts';
+import { isConnectionRule } from '../../base/model/rules.ts';
 import type { Result, ScenarioResult } from '../../base/result.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import type { ReleasesRun } from './run-releases.ts';

@@ -2,7 +2,7 @@
  * Formats the cells of the failover tables. In `3.20 s (2.90–3.40, 5)`, the numbers are the median, the range
  * and the number of faults. The faults of one cell must be of the same kind, such as crashes.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { Failover } from '../../base/result/failovers.ts';
 import { findMax, findMin } from '../../base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../base/util/format-time.ts';

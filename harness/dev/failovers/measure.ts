@@ -1,6 +1,6 @@
 /** Installs a system, and describes its remaining failover trials to the scheduler. */
 import { execaNode } from 'execa';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { hashJson } from '../../base/util/hash.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { getDefaultSettingValues, type System } from '../../catalogue/systems/model/define.ts';

@@ -1,5 +1,5 @@
 /** The systems and faults that `npm run failovers` measures. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { Failover } from '../../base/result/failovers.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { parseDuration } from '../../base/util/units.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';

@@ -1,5 +1,5 @@
 /** Decides which failover trials run when, and discards those during which the host was too busy. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { getErrorMessage } from '../../base/util/errors.ts';
 import { MAX_CONCURRENT_SYSTEMS, MAX_LOAD_PER_CORE } from './products.ts';

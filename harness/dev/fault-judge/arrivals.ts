@@ -1,5 +1,5 @@
 /** Compares what happened to a message with what had to happen. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import { describeLawSum, rankInLawSum } from './delay-laws.ts';
 import type { TracedMessage } from './evidence.ts';

@@ -1,5 +1,5 @@
 /** Finds the faults that end a program's TCP connection. A cut of either direction ends both. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { findMin } from '../../base/stats/arrays.ts';
 import type { JudgedRoute } from './expectation.ts';
 import { type LinkStretch, mayOverlap, type TimeBounds } from './link-timeline.ts';

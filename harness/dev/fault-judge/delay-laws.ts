@@ -1,5 +1,5 @@
 /** The distributions of random delays, written from their definitions in docs/reference/cli.md. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { lowerBound, sumBy, upperBound } from '../../base/stats/arrays.ts';
 import { parseWrittenDuration } from './quantities.ts';
 

@@ -1,5 +1,5 @@
 /** What the judge takes from a trace. It never sees what a fault was planned to do to its target. */
-import type { Link, Ms, NodeId } from '../../base/model.ts';
+import type { Link, Ms, NodeId } from '../../base/model/cluster.ts';
 
 export interface TracedMessage {
   readonly sentAt: Ms;

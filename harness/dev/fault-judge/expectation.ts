@@ -1,5 +1,5 @@
 /** What must happen to one message. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { TracedMessage } from './evidence.ts';
 import type { DelayExcuse, LossExcuse } from './judgement.ts';
 import type { TimeBounds } from './link-timeline.ts';

@@ -1,5 +1,5 @@
 /** Gives a window to each message that flatline's own nodes send, on `oneshot` or on `stream`. */
-import type { Ms, Transport } from '../../base/model.ts';
+import type { Ms, Transport } from '../../base/model/cluster.ts';
 import type { TracedMessage } from './evidence.ts';
 import {
   applyReceiverFaults,

@@ -3,7 +3,7 @@
  * arrive, or says that it must not arrive. The judge is written from docs/reference/faults.md, and shares no
  * code with the faults, the planner or the links: two of those that agree would prove nothing.
  */
-import { type Link, linkName } from '../../base/model.ts';
+import { type Link, linkName } from '../../base/model/cluster.ts';
 import { judgeArrival } from './arrivals.ts';
 import type { TrialEvidence } from './evidence.ts';
 import { expectHeartbeats } from './heartbeat-windows.ts';

@@ -1,5 +1,5 @@
 /** What each fault does to a link, as docs/reference/faults.md describes it. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { createOccasionalLaw, createUniformLaw, type DelayLaw, parseDelayLaw } from './delay-laws.ts';
 import {
   addExponentialDraw,

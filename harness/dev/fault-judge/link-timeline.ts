@@ -1,5 +1,5 @@
 /** Combines the faults of a link into a sequence of conditions. Changes at the same instant are one change. */
-import { type Link, linkName, type Ms } from '../../base/model.ts';
+import { type Link, linkName, type Ms } from '../../base/model/cluster.ts';
 import { findMax, findMin, sumBy } from '../../base/stats/arrays.ts';
 import type { DelayLaw } from './delay-laws.ts';
 import type { TracedFault, TrialEvidence } from './evidence.ts';

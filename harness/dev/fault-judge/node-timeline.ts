@@ -1,5 +1,5 @@
 /** Finds when a node is down, paused or overloaded, as docs/reference/faults.md describes its faults. */
-import type { Ms, NodeId } from '../../base/model.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
 import { findMin } from '../../base/stats/arrays.ts';
 import type { TrialEvidence } from './evidence.ts';
 import type { FaultJudgement } from './judgement.ts';

@@ -1,5 +1,5 @@
 /** Finds when a fault is active: from the scenario's text, or from the trace if the seed decides. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { TracedFault } from './evidence.ts';
 import type { FaultJudgement } from './judgement.ts';
 import type { WrittenFault, WrittenSpan } from './written-scenario.ts';

@@ -5,7 +5,7 @@
  *
  * Every moment is known only within bounds, so a message near a change can take several routes.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { findMax, findMin, sumBy } from '../../base/stats/arrays.ts';
 import { type LinkStretch, mayOverlap, type TimeBounds } from './link-timeline.ts';
 import type { LinkTolerances } from './tolerances.ts';

@@ -1,5 +1,5 @@
 /** Parses the durations and percentages of a scenario, without the parsers that a run uses. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 
 const MS_PER_UNIT: Readonly<Record<string, Ms>> = { us: 0.001, ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 

@@ -1,5 +1,5 @@
 /** Checks that a node sends while it runs, and only then. A trace that omits heartbeats fails here. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { ArrivalContext } from './arrivals.ts';
 import type { TracedMessage } from './evidence.ts';
 import { overlapsAny } from './node-timeline.ts';

@@ -3,7 +3,7 @@
  * loses, and can hold data back while earlier data is unacknowledged. Such a message enters the link at an
  * unknown later time, so it has only a lower bound: the earliest arrival from any such time.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { findMax, sumBy } from '../../base/stats/arrays.ts';
 import { findConnectionEnd } from './connection-cuts.ts';
 import type { TracedMessage } from './evidence.ts';

@@ -1,5 +1,5 @@
 /** How far each kind of cluster may deviate from an ideal link. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { createUniformLaw, type DelayLaw, parseDelayLaw } from './delay-laws.ts';
 import type { TrialEvidence } from './evidence.ts';
 import type { WrittenScenario } from './written-scenario.ts';

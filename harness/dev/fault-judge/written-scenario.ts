@@ -1,5 +1,5 @@
 /** Reads the text of a scenario as docs/reference/scenario-keys.md defines it. */
-import type { Link, Ms, NodeId, Transport } from '../../base/model.ts';
+import type { Link, Ms, NodeId, Transport } from '../../base/model/cluster.ts';
 import { type DelayLaw, parseDelayLaw } from './delay-laws.ts';
 import { parseWrittenDuration, type RelativeUnits } from './quantities.ts';
 

@@ -2,7 +2,7 @@
 
 import { expect } from 'vitest';
 import { selectShard } from '../../app/config/shards.ts';
-import type { PlannedScenario, Shard } from '../../base/model.ts';
+import type { PlannedScenario, Shard } from '../../base/model/planned-scenario.ts';
 import { silentProgress } from '../../base/progress.ts';
 import type { ScenarioResult } from '../../base/result.ts';
 import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';

@@ -1,7 +1,7 @@
 /** Draws the questions on which the laws are tested: a scenario, and healthy and broken subjects for it. */
 
 import { join } from 'node:path';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { Rng } from '../../base/stats/random.ts';
 import { obtainBundleFolder } from '../../base/util/loading/loading-scope.ts';
 import type { FaultInput, ScenarioInput } from '../../run/scenario/schema.ts';

@@ -2,7 +2,7 @@
 
 import type { TuneOptions } from '../../app/api/tune.ts';
 import { withRemoteWorkers } from '../../app/api/workers.ts';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { loadDetector } from '../../judge/candidates/load.ts';
 import { formatDetectorParamValues } from '../../judge/tuning/grid.ts';
 import { runReplayTasks } from '../../judge/tuning/pool.ts';

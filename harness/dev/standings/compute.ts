@@ -10,7 +10,7 @@ import { detectors } from '../../../detectors/index.ts';
 import { tuneFromTraces } from '../../app/api/tune.ts';
 import { main } from '../../app/cli/main.ts';
 import { Terminal } from '../../app/cli/terminal.ts';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { HOUR, parseDuration } from '../../base/util/units.ts';
 import { systems } from '../../catalogue/systems/index.ts';

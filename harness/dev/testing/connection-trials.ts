@@ -3,15 +3,11 @@
  * The interval and the timeout are 1 s, so a promise is 2 s. There is no warm-up.
  */
 import type { TrialEvent } from '../../base/event-log.ts';
-import type {
-  ConnectionEndName,
-  ConnectionRule,
-  ConnectionSystemConfiguration,
-  FaultEvent,
-  LinkImpairment,
-  Ms,
-  NodeId,
-} from '../../base/model.ts';
+import type { ConnectionSystemConfiguration } from '../../base/model/candidate.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
+import type { ConnectionEndName } from '../../base/model/connection.ts';
+import type { FaultEvent, LinkImpairment } from '../../base/model/fault.ts';
+import type { ConnectionRule } from '../../base/model/rules.ts';
 import type { Symptom } from '../../base/result/failure.ts';
 import type { EarlyEnd, PlannedClose, RecordedTrial } from '../../trace/trace.ts';
 import { buildLiteralScenario, buildLiteralTrial, buildTestFaultEvent } from './literal-trials.ts';

@@ -3,7 +3,7 @@
  * processes of a trial ran.
  */
 import { expect } from 'vitest';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { collectSentHeartbeats } from '../../trace/sent.ts';
 import { hasOverlappingSpan, type TimeSpan } from '../../trace/timeline.ts';
 import type { ActualFaultTiming, Observation, RecordedTrial } from '../../trace/trace.ts';

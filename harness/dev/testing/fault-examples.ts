@@ -1,7 +1,7 @@
 /** An example of each built-in fault, for tests that cover all of them. */
 import { parse } from 'yaml';
 import { deriveFaultFacts } from '../../app/cli/fault-facts.ts';
-import type { FaultEffect } from '../../base/model.ts';
+import type { FaultEffect } from '../../base/model/fault.ts';
 import { Rng } from '../../base/stats/random.ts';
 import type { FaultDefinition } from '../../catalogue/faults/define.ts';
 import { RESERVED_PARAM_NAMES } from '../../catalogue/faults/entry.ts';

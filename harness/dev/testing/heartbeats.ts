@@ -2,7 +2,7 @@
 import { detectors } from '../../../detectors/index.ts';
 import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
 import { type Detector, withWrapperParams } from '../../base/detector.ts';
-import type { Clock, Ms } from '../../base/model.ts';
+import type { Clock, Ms } from '../../base/model/cluster.ts';
 import { fc } from './scenarios.ts';
 
 /** A heartbeat's sequence number and arrival time. Heartbeats are sent every 100 ms. */

@@ -1,6 +1,6 @@
 /** Writes small traces that contain an incident, such as an outage or an observer pause. */
 import { join } from 'node:path';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { TraceWriter } from '../../trace/write.ts';
 

@@ -1,6 +1,6 @@
 /** Suspicion levels of the shapes that accrual detectors have, for tests of the search for their deadlines. */
 import type { LevelDetector } from '../../base/detector.ts';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { sum } from '../../base/stats/arrays.ts';
 
 export interface LevelShape {

@@ -1,6 +1,7 @@
 /** Builds the event logs of clusters from short lists of events, for the tests of their diagnoses and timelines. */
 import { EVENT_LOG_SCHEMA, type EventLog, type TrialEvent } from '../../base/event-log.ts';
-import type { FaultEffect, Ms, NodeId } from '../../base/model.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
+import type { FaultEffect } from '../../base/model/fault.ts';
 import { ClusterHistory } from '../../judge/failures/cluster/history.ts';
 import type { ClusterContext } from '../../judge/failures/cluster/rule.ts';
 import { SourceLocator } from '../../judge/failures/locate.ts';

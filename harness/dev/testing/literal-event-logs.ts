@@ -12,7 +12,8 @@ import {
   type ObservedAction,
   type TrialEvent,
 } from '../../base/event-log.ts';
-import type { FaultEffect, Ms, NodeId } from '../../base/model.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
+import type { FaultEffect } from '../../base/model/fault.ts';
 import { SourceLocator } from '../../judge/failures/locate.ts';
 import { EventLogIndex } from '../../judge/failures/log-index.ts';
 import type { RuleContext, RuleFinding } from '../../judge/failures/rules/rule.ts';

@@ -1,5 +1,5 @@
 /** Builds `Evidence` from plain data, for tests whose expected estimates are computed by hand. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import type { TimeBlockSeries } from '../../base/stats/blocks.ts';
 import { Rng } from '../../base/stats/random.ts';

@@ -1,6 +1,8 @@
 /** Builds trials of a cluster of three nodes with `leads` by hand. The warm-up ends at 1000 ms, and the trial at 3000 ms. */
 import { getCrashedNode } from '../../base/effects.ts';
-import type { ClusterSystemConfiguration, FaultEvent, LinkImpairment, Ms, NodeId } from '../../base/model.ts';
+import type { ClusterSystemConfiguration } from '../../base/model/candidate.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
+import type { FaultEvent, LinkImpairment } from '../../base/model/fault.ts';
 import type { LeadershipEvent, LeadershipLog, NodeHistory, RecordedTrial } from '../../trace/trace.ts';
 import { buildTestClusterSystem } from './literal-patterns.ts';
 import {

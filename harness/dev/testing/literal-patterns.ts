@@ -3,7 +3,7 @@ import type {
   ClusterSystemConfiguration,
   ConnectionSystemConfiguration,
   ProtocolConfiguration,
-} from '../../base/model.ts';
+} from '../../base/model/candidate.ts';
 
 export function buildTestProtocol(
   name: string,

@@ -4,7 +4,11 @@
  * By default, n1 and n2 send to an observer every 100 ms. The first second is the warm-up, and the next two
  * are scored.
  */
-import type { FaultEffect, FaultEvent, Link, Ms, NodeId, Scenario, TrialPlan } from '../../base/model.ts';
+
+import type { Link, Ms, NodeId } from '../../base/model/cluster.ts';
+import type { FaultEffect, FaultEvent } from '../../base/model/fault.ts';
+import type { Scenario } from '../../base/model/scenario.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import type {
   ActualFaultTiming,
   NodeHistory,

@@ -3,7 +3,7 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Toxiproxy } from 'toxiproxy-node-client';
 import { expect, onTestFinished } from 'vitest';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { PortPool } from '../../run/cluster/live/ports.ts';
 import { startOrphanReaper } from '../../run/cluster/live/reaper.ts';
 import { startToxiproxy } from '../../run/cluster/live/toxiproxy/engine.ts';

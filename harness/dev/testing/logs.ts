@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { expect } from 'vitest';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { ImportFormatOptions } from '../../trace/import/define.ts';
 import { type ImportFormatsByName, type ImportSummary, importLog } from '../../trace/import/index.ts';
 import { createLogReadStream } from '../../trace/import/lines.ts';

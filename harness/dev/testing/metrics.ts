@@ -2,7 +2,7 @@
  * Builds the Prometheus metrics that a kubelet would export for a liveness probe, and the API responses that
  * carry them.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { PrometheusSeries } from '../../judge/tuning/prometheus/counters.ts';
 
 /** The upper bounds in seconds of Prometheus's default histogram buckets, which the kubelet uses. */

@@ -1,7 +1,7 @@
 /**
  * Checks that a scenario gives the same detection results with plain heartbeats as with the `push` protocol.
  */
-import { linkName, type Ms } from '../../base/model.ts';
+import { linkName, type Ms } from '../../base/model/cluster.ts';
 import { median } from '../../base/stats/arrays.ts';
 import { loadDetector } from '../../judge/candidates/load.ts';
 import { buildOpinionTimeline, replayOpinions } from '../../judge/candidates/opinions.ts';

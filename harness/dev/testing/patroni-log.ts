@@ -2,7 +2,7 @@
  * Generates the log of a PostgreSQL node managed by Patroni. The format is that of versions up to 2.0, which
  * write two lines for each pass of their main loop.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { Rng } from '../../base/stats/random.ts';
 
 /** The events that the log contains. Times are relative to `start`. */

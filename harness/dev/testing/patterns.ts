@@ -1,5 +1,7 @@
 /** Simulates heartbeat protocols, and lets tests check which nodes trust or suspect which peers. */
-import type { Link, Ms, NodeId, Opinion, PatternConfiguration } from '../../base/model.ts';
+
+import type { PatternConfiguration } from '../../base/model/candidate.ts';
+import type { Link, Ms, NodeId, Opinion } from '../../base/model/cluster.ts';
 import { patterns } from '../../catalogue/patterns/index.ts';
 import { buildOpinionTimeline } from '../../judge/candidates/opinions.ts';
 import { combinePatternsWithDetectors } from '../../judge/candidates/patterns.ts';

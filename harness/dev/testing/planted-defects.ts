@@ -1,6 +1,6 @@
 /** Defects that violate the rules for connection systems, as edits of the system that `init` writes. */
 import { readFileSync } from 'node:fs';
-import type { ConnectionRule } from '../../base/model.ts';
+import type { ConnectionRule } from '../../base/model/rules.ts';
 import type { DiagnosisRule } from '../../base/result/failure.ts';
 
 type SourceEdit = readonly [before: string, after: string];

@@ -9,7 +9,7 @@ import { type ConfigInput, findAndLoadConfig, type LoadedConfig } from '../../ap
 import { resolveScenarioRefs, type ScenarioSelection } from '../../app/config/projects.ts';
 import { planScenarioRefs, type SelectedRunPlan } from '../../app/config/select.ts';
 import { selectShard } from '../../app/config/shards.ts';
-import type { PlannedScenario, Shard } from '../../base/model.ts';
+import type { PlannedScenario, Shard } from '../../base/model/planned-scenario.ts';
 import { silentProgress } from '../../base/progress.ts';
 import { writeFilesAtomically } from '../../base/util/files.ts';
 import type { RunOutcome } from '../../run/request.ts';

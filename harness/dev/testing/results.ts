@@ -1,5 +1,5 @@
 /** Result fixtures: a small result with every kind of data, and a variant with checks of every verdict. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { CheckResult } from '../../base/result/checks.ts';
 import type { Incident } from '../../base/result/incident.ts';
 import type { PerTrialValues, Row } from '../../base/result/row.ts';

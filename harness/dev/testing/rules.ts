@@ -1,5 +1,6 @@
 /** Judges and tallies rules without a scenario file, for their tests. */
-import type { ConnectionEndName, TrialRule } from '../../base/model.ts';
+import type { ConnectionEndName } from '../../base/model/connection.ts';
+import type { TrialRule } from '../../base/model/rules.ts';
 import type { CountedExpectation } from '../../judge/scoring/checks/expectation-check.ts';
 import { judgeRule } from '../../judge/scoring/rules/index.ts';
 import type { RuleOutcome } from '../../judge/scoring/rules/outcome.ts';

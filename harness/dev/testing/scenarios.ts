@@ -1,6 +1,7 @@
 /** Test helpers that build small scenarios and generate random scenarios. */
 import { fc, test as prop } from '@fast-check/vitest';
-import { buildAllTrialPlans, type Scenario } from '../../base/model.ts';
+import type { Scenario } from '../../base/model/scenario.ts';
+import { buildAllTrialPlans } from '../../base/model/trial-plan.ts';
 import type { UnsupportedCapabilityCheck } from '../../run/cluster/capabilities.ts';
 import { planTrials } from '../../run/scenario/plan.ts';
 import { type FaultInput, type ScenarioInput, scenarioSchema } from '../../run/scenario/schema.ts';

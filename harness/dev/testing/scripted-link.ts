@@ -1,5 +1,7 @@
 /** A simulated link that a test drives step by step, without random numbers. */
-import type { LinkImpairment, Ms } from '../../base/model.ts';
+
+import type { Ms } from '../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../base/model/fault.ts';
 import { EventQueue } from '../../run/cluster/simulated/event-queue.ts';
 import { InFlightMessage, type LinkCallbacks, type SimulatedLink } from '../../run/cluster/simulated/link.ts';
 

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Ms, NodeId } from '../../base/model.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
 import type { Result } from '../../base/result.ts';
 import { buildOpinionTimeline } from '../../judge/candidates/opinions.ts';
 import { ScenarioTraceReader, scenarioTracePath } from '../../trace/run-traces.ts';

@@ -1,7 +1,7 @@
 /** Test helpers that build small traces, and locate recorded traces outside the repository. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { linkName, type Ms } from '../../base/model.ts';
+import { linkName, type Ms } from '../../base/model/cluster.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import {

@@ -1,5 +1,7 @@
 /** A virtual network of a client and a server, for tests of its kernel. */
-import type { LinkImpairment, Ms } from '../../base/model.ts';
+
+import type { Ms } from '../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../base/model/fault.ts';
 import { EventQueue } from '../../run/cluster/simulated/event-queue.ts';
 import type { KeepAliveSettings } from '../../run/programs/virtual/network/keepalive.ts';
 import { VirtualNetwork } from '../../run/programs/virtual/network/network.ts';

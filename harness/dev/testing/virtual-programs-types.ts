@@ -1,5 +1,5 @@
 /** What `simulatePrograms` and its child process exchange. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { ErrorDetails } from '../../base/util/errors.ts';
 
 export interface ProgramAction {

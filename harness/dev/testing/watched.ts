@@ -1,5 +1,5 @@
 /** Writes the directory that `flatline watch` would leave behind after a simulated period. */
-import type { Ms, NodeId } from '../../base/model.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { RollingTraceWriter } from '../../judge/watch/rolling-trace.ts';
 

@@ -1,5 +1,5 @@
 /** Compares measured values with what published formulas predict. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { CheckVerdict } from '../../base/result/checks.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { poissonBounds } from '../../base/stats/intervals.ts';

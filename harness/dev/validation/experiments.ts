@@ -2,7 +2,7 @@
  * Defines the validation experiments: detector configurations with a known formula, and the networks on which
  * they are measured.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { parseDistribution } from '../../base/stats/distributions.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { formatPercent } from '../../base/util/units.ts';

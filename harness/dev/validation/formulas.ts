@@ -1,6 +1,6 @@
 /** Formulas that predict the quality of service of detectors, for comparison with simulated values. */
 import jstat from 'jstat';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { deviationsOfPhi, logNormalUpperTail } from '../../base/stats/normal.ts';
 import { computeNfdQuality, type DelayDistribution } from '../../judge/tuning/chen-quality.ts';
 

@@ -2,16 +2,12 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
 import { dropFamilyIfWrapped } from '../../base/detector.ts';
-import {
-  buildAllTrialPlans,
-  type Candidate,
-  type Ms,
-  type Scenario,
-  type ScenarioChecks,
-  type ScenarioIdentity,
-  type TrialPlan,
-  toPlannedTrials,
-} from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { ScenarioChecks } from '../../base/model/checks.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { Scenario } from '../../base/model/scenario.ts';
+import type { ScenarioIdentity } from '../../base/model/scenario-identity.ts';
+import { buildAllTrialPlans, type TrialPlan, toPlannedTrials } from '../../base/model/trial-plan.ts';
 import { silentProgress } from '../../base/progress.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import { Rng } from '../../base/stats/random.ts';

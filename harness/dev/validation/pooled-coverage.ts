@@ -2,8 +2,8 @@
  * Measures how often the 95% confidence interval of a false-positive rate, pooled over several scenarios,
  * contains the true rate. Three ways to compute the interval are compared.
  */
-import type { Candidate } from '../../base/model.ts';
-import { buildAllTrialPlans } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import { buildAllTrialPlans } from '../../base/model/trial-plan.ts';
 import type { Figures } from '../../base/result/row.ts';
 import { median, sum } from '../../base/stats/arrays.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';

@@ -2,7 +2,7 @@
  * Repeats the leader-election experiment of the Raft paper (USENIX ATC 2014, extended version, §9.3, Figure
  * 16) with the built-in `raft` protocol.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { findMax, median, sum } from '../../base/stats/arrays.ts';
 import { listOpinionChanges, simulatePatternTrials } from '../pattern-trials.ts';
 

@@ -1,6 +1,7 @@
 /** Creates a candidate from a loaded detector. The site runs this code in a browser, so it loads no files. */
 import type { Detector, DetectorDefinition } from '../../base/detector.ts';
-import type { Candidate, Ms } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { messageWithSourceLocation } from '../../base/util/error-place.ts';
 import { explainSchemaIssues, type ValidationProblem } from '../../base/util/problems.ts';
 import { didYouMean } from '../../base/util/suggest.ts';

@@ -1,5 +1,5 @@
 /** Formats configuration labels, such as `phi threshold=8`, and splits them for display. */
-import type { Candidate, WrittenParams } from '../../base/model.ts';
+import type { Candidate, WrittenParams } from '../../base/model/candidate.ts';
 
 export function toWrittenParams(values: Readonly<Record<string, unknown>>): WrittenParams {
   return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]));

@@ -1,6 +1,6 @@
 /** Turns an external program that reports suspicion levels into detectors that return deadlines. */
 import type { Detector, LevelDetector } from '../../base/detector.ts';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { findLevelCrossing, type LevelCrossing } from './level-search.ts';
 
 /** The number of one peer's heartbeats that are kept for a restart, in 24 MB. It is a judgement call. */

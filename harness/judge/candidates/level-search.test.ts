@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { type Detector, defineDetector, type LevelDetector } from '../../base/detector.ts';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { createLevelDetector, LEVEL_SHAPES, type LevelShape } from '../../dev/testing/level-shapes.ts';
 import { generateHeartbeatsWithOutage, generateJitteryHeartbeats } from './contract/heartbeats.ts';
 import { LevelProgram } from './level-program.ts';

@@ -5,7 +5,7 @@
  * The search starts at the previous timeout, and interpolates. It ends only when it has seen the level below
  * the threshold at one tick and not below it at the next, so a poor estimate costs time but not precision.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 
 /** A silence, measured in ticks of about 1 µs since the last heartbeat. */
 type Ticks = number;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Detector } from '../../base/detector.ts';
-import type { Opinion } from '../../base/model.ts';
+import type { Opinion } from '../../base/model/cluster.ts';
 import { FreshnessFilter } from '../../trace/trace.ts';
 import { PeerMonitor } from './monitor.ts';
 

@@ -1,5 +1,6 @@
 import type { Detector } from '../../base/detector.ts';
-import { type Link, linkName, type Ms, type Opinion, type TrialPlan } from '../../base/model.ts';
+import { type Link, linkName, type Ms, type Opinion } from '../../base/model/cluster.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { getStreamName } from '../../base/stream-name.ts';
 

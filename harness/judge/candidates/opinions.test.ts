@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { planTestTrials } from '../../dev/testing/scenarios.ts';
 import { buildTestPlannedScenario, simulateTestTrial } from '../../dev/testing/simulated.ts';
 import { createInMemoryTrialSource } from '../../dev/testing/trials.ts';

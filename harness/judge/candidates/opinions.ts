@@ -4,7 +4,8 @@
  */
 import type { Detector, DetectorDefinition } from '../../base/detector.ts';
 import { blocksEventLoop, getStalledNode } from '../../base/effects.ts';
-import type { Candidate, Link, Ms } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { Link, Ms } from '../../base/model/cluster.ts';
 import { buildNodeClock, withNodeClocks } from '../../trace/clocks.ts';
 import { findIncarnation, getTrialLookups } from '../../trace/lookups.ts';
 import { OpinionTimeline, TIME_EPSILON_MS, type TimeSpan } from '../../trace/timeline.ts';

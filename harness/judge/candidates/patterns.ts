@@ -1,6 +1,7 @@
 /** Resolves the protocols that a scenario compares, and derives the candidates to score for each. */
 import { resolve } from 'node:path';
-import type { Candidate, Ms, PatternConfiguration } from '../../base/model.ts';
+import type { Candidate, PatternConfiguration } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { importUserDefinition } from '../../base/util/modules.ts';
 import { explainSchemaIssues, type ValidationProblem } from '../../base/util/problems.ts';
 import { didYouMean } from '../../base/util/suggest.ts';

@@ -1,6 +1,6 @@
 /** Names a loaded detector as `-d` does: by its built-in name, or by its path from the working directory. */
 import { isAbsolute, relative, sep } from 'node:path';
-import type { Candidate } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
 import { isObjectDetector } from './kinds.ts';
 import { SYSTEM_MODEL_PREFIX } from './lineups.ts';
 

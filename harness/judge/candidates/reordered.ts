@@ -3,7 +3,7 @@
  * detectors use them and most links have none.
  */
 import type { Detector } from '../../base/detector.ts';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 
 /** The reordered heartbeats of one link, as columns in arrival order. */
 export interface ReorderedHeartbeats {

@@ -3,7 +3,7 @@
  * that count false positives are checked.
  */
 import { expect, test } from 'vitest';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { planFirstTestTrial } from '../../dev/testing/scenarios.ts';
 import { replayCandidateOpinions, simulateTestTrial } from '../../dev/testing/simulated.ts';
 import { TradeoffCurveAccumulator } from '../tuning/curve.ts';

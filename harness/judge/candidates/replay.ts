@@ -4,7 +4,7 @@
  * `importReplayClassCopy`), so keep other code out of it.
  */
 import { type Detector, FamilyDetector } from '../../base/detector.ts';
-import type { Link, Ms } from '../../base/model.ts';
+import type { Link, Ms } from '../../base/model/cluster.ts';
 import { TIME_EPSILON_MS, type TimeSpan } from '../../trace/timeline.ts';
 import {
   createReorderedHeartbeatFeed,

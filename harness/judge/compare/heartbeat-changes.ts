@@ -3,7 +3,7 @@
  * heartbeats on purpose, so such results are compared instead of rejected.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { findHeartbeatSize } from './heartbeat-size.ts';
 import type { ChangedValue, ComparisonSideScenario, HeartbeatChanges } from './result.ts';

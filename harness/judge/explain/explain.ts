@@ -3,7 +3,7 @@
  * and reports which configuration would have prevented it.
  */
 
-import type { Ms, NodeId } from '../../base/model.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
 import type { Incident, IncidentCause } from '../../base/result/incident.ts';
 import { partitionPoint } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';

@@ -1,6 +1,6 @@
 /** Finds the rules of a chaos search that failed in a run. Such a failure need not be an incident. */
 import { basename, extname } from 'node:path';
-import type { Candidate } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
 import type { Result } from '../../base/result.ts';
 import type { FailedRule, TraceFileInfo } from './explain.ts';
 

@@ -1,5 +1,5 @@
 /** Parses the `--at` flag: an offset into the trace (`3h12m`), a time of day (`03:12`) or an ISO time. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDateIso } from '../../base/util/format-time.ts';
 import {

@@ -2,7 +2,7 @@
  * Finds the persistent suspicions that a configuration would have had, so that a recommendation cannot hide
  * them.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { PersistentSuspicions } from '../../base/result/row.ts';
 import { findMax, sum } from '../../base/stats/arrays.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';

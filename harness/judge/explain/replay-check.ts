@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import * as z from 'zod';
-import type { Candidate } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
 import type { Result } from '../../base/result.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { isObjectDetector } from '../candidates/kinds.ts';

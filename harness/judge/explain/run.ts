@@ -1,6 +1,7 @@
 /** Explains an event in a flatline run, using the configurations that the run tested. */
 
-import type { Candidate, Ms } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { Result } from '../../base/result.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { getTrialNumber } from '../../base/trial-number.ts';

@@ -2,7 +2,7 @@
  * Finds the event to explain: the last gap that a configuration handled badly, or the event closest to a
  * given time.
  */
-import type { Ms, NodeId } from '../../base/model.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
 import type { Incident } from '../../base/result/incident.ts';
 import type { PersistentSuspicions } from '../../base/result/row.ts';
 import { lowerBound, median } from '../../base/stats/arrays.ts';

@@ -1,7 +1,8 @@
 /** Describes the configuration that `explain` analyses, and the alternatives that it is compared with. */
 
 import type { DetectorDefinition } from '../../base/detector.ts';
-import type { Candidate, Ms, WrittenParams } from '../../base/model.ts';
+import type { Candidate, WrittenParams } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { IncidentCause } from '../../base/result/incident.ts';
 import { formatDuration, formatDurationExact } from '../../base/util/format-time.ts';
 import { toScenarioParamSyntax } from '../../base/util/params.ts';

@@ -2,7 +2,7 @@
  * Builds peer histories (the heartbeats and faults of one incarnation of a peer) from a trace that does not
  * come from a run.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { HeartbeatObstacle } from '../../base/result/incident.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import type { GroundTruthEvent, Observation, Trace, Trial } from '../../trace/trace.ts';

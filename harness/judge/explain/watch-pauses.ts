@@ -3,7 +3,7 @@
  * if no heartbeat was waiting after a pause, the peer was silent during it, and an observer that does not
  * pause would have seen the whole gap.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { Incident } from '../../base/result/incident.ts';
 import { partitionPoint, sumBy } from '../../base/stats/arrays.ts';
 import { findRecordingGaps, type MergedWatchTrace, toWallClockTime } from '../../trace/one-recording.ts';

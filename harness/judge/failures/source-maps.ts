@@ -4,7 +4,7 @@ import { SourceMap, type SourceMapPayload } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { StackFrame } from '../../base/event-log.ts';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { resolveMapSource } from '../../base/util/loading/map-sources.ts';
 
 /** Larger than the bundles and maps of libraries. */

@@ -3,7 +3,7 @@
  * It goes by what the timers did, so the spelling of a helper does not matter.
  */
 import type { EventLog, EventOfKind, StackFrame } from '../../base/event-log.ts';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { formatFrame, MAX_HELPER_FRAMES, MAX_INNER_FRAMES } from '../../base/programs/scheduler-frames.ts';
 
 type Log = Pick<EventLog, 'sites' | 'events'>;

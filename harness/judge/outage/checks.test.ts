@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ThresholdCondition } from '../../base/model.ts';
+import type { ThresholdCondition } from '../../base/model/checks.ts';
 import {
   isDownAfterEachFault,
   type OutageFixtureOptions,

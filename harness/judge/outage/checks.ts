@@ -2,7 +2,9 @@
  * Checks the tries (fault injections) of `flatline outage` against the user's limits on downtime and lost
  * writes.
  */
-import type { Ms, ThresholdCondition } from '../../base/model.ts';
+
+import type { ThresholdCondition } from '../../base/model/checks.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../base/util/format-time.ts';
 import { pluralize } from '../../base/util/text.ts';

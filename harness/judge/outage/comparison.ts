@@ -1,5 +1,5 @@
 /** Compares two measurements of `flatline outage`, or two configurations within one measurement. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { MedianWriteOutage } from '../../base/result/failovers.ts';
 import { centredRankSum, wilcoxonRankSumTest } from '../../base/stats/rank-test.ts';
 import { type LostWriteCounts, sumLostWrites } from './lost-writes.ts';

@@ -1,5 +1,5 @@
 /** Attributes lost acknowledged writes to the tries of `flatline outage`. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { type JournalReader, RECORD_KIND } from '../../trace/journal.ts';
 import type { RecordedOutageTries } from '../../trace/outage/format.ts';
 import { WriteReadBacks } from '../../trace/programs/readings.ts';

@@ -3,7 +3,7 @@
  * succeeded in between or because acknowledged writes were not stored. The limits of `flatline outage` apply
  * to these outages too.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import { REPLICATION_GRACE_MS } from '../../trace/programs/writes.ts';
 import { type TimeSpan, totalSpanDuration } from '../../trace/timeline.ts';

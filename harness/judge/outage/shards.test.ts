@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { ReadBackRecorder } from '../../run/programs/read-back.ts';
 import { RECORD_KIND } from '../../trace/journal.ts';

@@ -2,7 +2,7 @@
  * Scores each shard of a cluster on its own, and reports the worst one for each try. Scored together, the
  * writes to healthy shards would hide the outage of another.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { findMax, sum } from '../../base/stats/arrays.ts';
 import type { JournalReader } from '../../trace/journal.ts';
 import type { RecordedOutageTries } from '../../trace/outage/format.ts';

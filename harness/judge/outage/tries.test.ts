@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { Clock, Ms } from '../../base/model.ts';
+import type { Clock, Ms } from '../../base/model/cluster.ts';
 import { VirtualClock } from '../../dev/testing/heartbeats.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { ReadBackRecorder } from '../../run/programs/read-back.ts';

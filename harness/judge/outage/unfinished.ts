@@ -1,5 +1,5 @@
 /** Summarises the try that was in progress when `flatline outage` was killed or its disk filled up. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { JournalReader } from '../../trace/journal.ts';
 import type { RecordedOutageTries } from '../../trace/outage/format.ts';
 import { summarizeOutageShards } from './shards.ts';

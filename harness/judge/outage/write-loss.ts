@@ -1,6 +1,6 @@
 /** Finds why a try of `flatline outage` lost acknowledged writes, as far as the recording shows it. */
 import type { WriteLossCause, WriteLossMitigations } from '../../base/loss-causes.ts';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { WriteLoss } from '../../base/result/write-loss.ts';
 import { type JournalReader, RECORD_KIND } from '../../trace/journal.ts';
 import type { RecordedOutageTries } from '../../trace/outage/format.ts';

@@ -1,5 +1,5 @@
 /** Tells the author of a protocol which limit applied, if it has persistent suspicions and declares none. */
-import type { PlannedScenario } from '../../base/model.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import type { Row } from '../../base/result/row.ts';
 import type { ResultWarning } from '../../base/result.ts';
 import { formatDurationSpaced } from '../../base/util/format-time.ts';

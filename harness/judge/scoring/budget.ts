@@ -2,7 +2,8 @@
  * The false-positive budget: how many false positives per link-hour a configuration may have and still be
  * chosen.
  */
-import type { PlannedScenario, ScenarioIdentity } from '../../base/model.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
+import type { ScenarioIdentity } from '../../base/model/scenario-identity.ts';
 import type { CheckResult } from '../../base/result/checks.ts';
 import type { ScenarioResult } from '../../base/result.ts';
 import { findMin } from '../../base/stats/arrays.ts';

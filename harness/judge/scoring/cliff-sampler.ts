@@ -3,7 +3,7 @@
  * is plain data, because it may come from another thread.
  */
 import { type DetectorDefinition, withAdjustedDeadline } from '../../base/detector.ts';
-import type { Candidate } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import type { TimeBlockSeries } from '../../base/stats/blocks.ts';
 import { intersectSpans, type OpinionTimeline } from '../../trace/timeline.ts';

@@ -2,7 +2,8 @@
  * Finds configurations that are on a cliff, which means that a slightly shorter or longer timeout changes
  * their false positives several-fold.
  */
-import type { Candidate, TrialPlan } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import type { TimeBlockSeries } from '../../base/stats/blocks.ts';
 import { isProportionSignificantlyBelow } from '../../base/stats/intervals.ts';

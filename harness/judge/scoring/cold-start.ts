@@ -5,7 +5,10 @@
 
 import type { DetectorDefinition } from '../../base/detector.ts';
 import { targetsLinks } from '../../base/effects.ts';
-import type { Candidate, FaultEffect, Ms, PlannedPhase, TrialPlan } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { FaultEffect } from '../../base/model/fault.ts';
+import type { PlannedPhase, TrialPlan } from '../../base/model/trial-plan.ts';
 import type { ResultWarning } from '../../base/result.ts';
 import { sum, sumBy } from '../../base/stats/arrays.ts';
 import { clopperPearsonBounds } from '../../base/stats/intervals.ts';

@@ -2,7 +2,7 @@
  * Lists the false positives that count for an observer–peer pair, in the form that reports and `explain`
  * need.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
 import type { FalsePositive, PairScore } from './observation.ts';
 

@@ -1,6 +1,7 @@
 /** Checks that replaying a live trial reproduces the opinions that the detectors formed during the trial. */
 import type { DetectorDefinition } from '../../base/detector.ts';
-import type { Candidate, Ms } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { OpinionChange, RecordedTrial } from '../../trace/trace.ts';
 import { replaySuspicionSpans } from '../candidates/fresh.ts';
 import {

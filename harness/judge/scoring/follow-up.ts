@@ -2,7 +2,7 @@
  * Scores simulated trials on the worker threads that ran them. A follow-up is a function that a worker
  * applies to each trial that it finishes.
  */
-import type { PlannedScenario } from '../../base/model.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import type { TrialFollowUp, TrialFollowUpFactory, TrialGroupAccumulator } from '../../trace/follow-up.ts';
 import type { ScenarioScoringInput } from './aggregation/candidate-tally.ts';
 import { dropIndividualCrashes, ScenarioTally } from './aggregation/scenario-tally.ts';

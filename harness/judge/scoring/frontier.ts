@@ -2,7 +2,7 @@
  * The interval frontier: for each heartbeat interval of a sweep, the fastest configuration within the
  * false-positive budget, and its traffic.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { ScenarioResult } from '../../base/result.ts';
 import { memoizeWeak } from '../../base/stats/memoize.ts';
 import { resolveFalsePositiveBudget } from './budget.ts';

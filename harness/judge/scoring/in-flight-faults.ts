@@ -3,7 +3,7 @@
  * such faults wrongly, so `compare` must know them.
  */
 import { targetsLinks } from '../../base/effects.ts';
-import type { FaultEvent } from '../../base/model.ts';
+import type { FaultEvent } from '../../base/model/fault.ts';
 import {
   type FaultInteraction,
   findFaultInteractions,

@@ -3,7 +3,7 @@
  * the likely cause. Uses only the heartbeats that the observer received and the known pauses and partitions.
  */
 import type { Detector } from '../../base/detector.ts';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type {
   HeartbeatObstacle,
   Incident,

@@ -1,5 +1,5 @@
 /** Finds the configurations that are the fastest at one quantile of the detection time, and those that tie. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { Row } from '../../base/result/row.ts';
 import { TIE_RATIO } from './choice.ts';
 

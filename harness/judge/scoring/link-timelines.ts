@@ -1,5 +1,6 @@
 /** Collects the data for the timeline charts of a scenario, while its trials are scored. */
-import type { Ms, PlannedScenario } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import type { LinkTimeline } from '../../base/result/timeline.ts';
 import { isRealSystem } from '../../base/subject.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';

@@ -3,7 +3,7 @@
  * The stored findings have only the minimum length, after which `choice.ts` calls the rest a tie.
  */
 
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { findMax, sumBy } from '../../base/stats/arrays.ts';
 import { HOUR } from '../../base/util/units.ts';
 import {

@@ -1,6 +1,7 @@
 /** Tracks a candidate's longest false positive, together with the heartbeats that preceded it. */
 import type { DetectorDefinition } from '../../base/detector.ts';
-import type { Candidate, Ms } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { Incident } from '../../base/result/incident.ts';
 import type { Row } from '../../base/result/row.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';

@@ -2,7 +2,9 @@
  * The shape of a metric definition, and the functions that derive result columns, thresholds and targets from
  * a definition.
  */
-import type { Ms, Threshold, ThresholdAggregate, ThresholdMetricInfo } from '../../base/model.ts';
+
+import type { Threshold, ThresholdAggregate, ThresholdMetricInfo } from '../../base/model/checks.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { PersistentSuspicions } from '../../base/result/row.ts';
 import type { MetricInfo } from '../../base/result.ts';
 import type { ConfidenceBounds, Estimate } from '../../base/stats/intervals.ts';

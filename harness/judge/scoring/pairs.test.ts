@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { MonitoringRole } from '../../base/model.ts';
+import type { MonitoringRole } from '../../base/model/candidate.ts';
 import { buildTestClusterSystem } from '../../dev/testing/literal-patterns.ts';
 import { buildObserverPeerPairs } from './pairs.ts';
 

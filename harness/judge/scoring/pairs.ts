@@ -3,7 +3,8 @@
  * with the ground truth.
  */
 
-import type { Ms, TrialPlan } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { isRealSystem } from '../../base/subject.ts';
 import { getTrialLookups } from '../../trace/lookups.ts';
 import { intersectSpans, type OpinionTimeline, type TimeSpan } from '../../trace/timeline.ts';

@@ -1,7 +1,7 @@
 /**
  * Measures how long an observer takes to suspect a partitioned peer, and to trust it again after the heal.
  */
-import type { Ms, Opinion } from '../../base/model.ts';
+import type { Ms, Opinion } from '../../base/model/cluster.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';
 import type { OpinionTimeline, TimeSpan } from '../../trace/timeline.ts';

@@ -1,5 +1,5 @@
 /** Finds suspicions that outlast their allowance although the peer is up and reachable. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { findLastStartedSpanIndex } from '../../base/stats/arrays.ts';
 import {
   intersectSpans,

@@ -1,5 +1,5 @@
 /** Formats observed time for use in messages. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { chooseExposureUnit, RATE_UNITS, type RateUnit } from '../../base/util/rate.ts';
 import { pluralize } from '../../base/util/text.ts';
 import { formatThreeDigits, MINUTE } from '../../base/util/units.ts';

@@ -2,7 +2,10 @@
  * Describes what randomly timed faults could have done in a trial. The CI of a run without false positives
  * must allow for faults that happened not to occur.
  */
-import type { FaultSpec, Ms, NodeId, TrialPlan } from '../../base/model.ts';
+
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
+import type { FaultSpec } from '../../base/model/scenario.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { memoizeWeak } from '../../base/stats/memoize.ts';
 
 /** The faults that take a node down. They are ignored here because they cause no false positives. */

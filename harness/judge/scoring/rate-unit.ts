@@ -1,5 +1,7 @@
 /** Chooses the unit in which reports for people show false-positive rates. */
-import type { ScenarioIdentity, ThresholdCondition } from '../../base/model.ts';
+
+import type { ThresholdCondition } from '../../base/model/checks.ts';
+import type { ScenarioIdentity } from '../../base/model/scenario-identity.ts';
 import type { Rate, RateUnit } from '../../base/util/rate.ts';
 
 type WithRateUnit = Pick<ScenarioIdentity, 'rateUnit'>;

@@ -1,5 +1,7 @@
 /** Accounts for the time that `rewarm` keeps from being scored. */
-import type { Ms, Threshold } from '../../base/model.ts';
+
+import type { Threshold } from '../../base/model/checks.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { ResultWarning } from '../../base/result.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import { formatPercent } from '../../base/util/units.ts';

@@ -3,7 +3,9 @@
  * interval, as in `-p push:interval=50ms`.
  */
 
-import type { Candidate, Ms, Scenario } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { Scenario } from '../../base/model/scenario.ts';
 import { getPatternIntervalOverride } from '../../base/pattern-interval.ts';
 import type { Row } from '../../base/result/row.ts';
 import type { ScenarioResult } from '../../base/result.ts';

@@ -1,6 +1,6 @@
 /** Builds a candidate's row in a result from its evidence. */
 
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { Figures, Row } from '../../base/result/row.ts';
 import { EMPTY_ESTIMATE } from '../../base/result/values.ts';
 import { type DurationFrequencyTable, FrequencyTally } from '../../base/stats/frequencies.ts';

@@ -1,5 +1,5 @@
 /** Records a scenario while it runs, scores it, and ends it early if a threshold has failed. */
-import type { EarlyStop, EarlyStopCheck, PlannedScenario } from '../../base/model.ts';
+import type { EarlyStop, EarlyStopCheck, PlannedScenario } from '../../base/model/planned-scenario.ts';
 import type { CheckResult } from '../../base/result/checks.ts';
 import { asFlatlineError, type FlatlineError } from '../../base/util/errors.ts';
 import { assertHeapAvailable } from '../../base/util/memory.ts';

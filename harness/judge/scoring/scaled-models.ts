@@ -1,6 +1,8 @@
 /** Warns if the model of a system was scaled to the scenario's heartbeat interval, which faults never are. */
 import { getCrashedNode } from '../../base/effects.ts';
-import type { Candidate, Ms, PlannedScenario } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import type { ResultWarning } from '../../base/result.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { formatConfigurationLabel } from '../candidates/label.ts';

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { FaultEffect, TrialPlan } from '../../base/model.ts';
+import type { FaultEffect } from '../../base/model/fault.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { buildTestProtocol } from '../../dev/testing/literal-patterns.ts';
 import {
   buildLiteralScenario,

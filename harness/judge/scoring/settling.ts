@@ -1,7 +1,10 @@
 /** Whether a warm-up is long enough for a detector to forget its initial guess. */
 import type { DetectorDefinition } from '../../base/detector.ts';
 import { getCrashedNode } from '../../base/effects.ts';
-import type { Candidate, Ms, Scenario, TrialPlan } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { Scenario } from '../../base/model/scenario.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 
 /**

@@ -2,7 +2,7 @@
  * Finds the periods in which the nodes of a cluster disagreed about a peer. Opinions can change a million
  * times in a trial, so the code sorts arrays of numbers rather than objects.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { intersectSpans, type OpinionTimeline, type TimeSpan } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
 import type { ObserverPeerPair } from './pairs.ts';

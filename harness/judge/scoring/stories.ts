@@ -1,6 +1,6 @@
 /** Builds the history of each peer in a trial, one incarnation at a time, for explaining incidents. */
 import type { Detector } from '../../base/detector.ts';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { getPatternIntervalOverride } from '../../base/pattern-interval.ts';
 import type { HeartbeatObstacle } from '../../base/result/incident.ts';
 import { buildNodeClock, withNodeClocks } from '../../trace/clocks.ts';

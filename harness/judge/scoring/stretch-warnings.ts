@@ -1,5 +1,5 @@
 /** Tells the author of a scenario that its times were stretched, or no longer are. */
-import type { ScenarioIdentity, ScenarioStretch } from '../../base/model.ts';
+import type { ScenarioIdentity, ScenarioStretch } from '../../base/model/scenario-identity.ts';
 import type { CheckResult } from '../../base/result/checks.ts';
 import type { ResultWarning } from '../../base/result.ts';
 

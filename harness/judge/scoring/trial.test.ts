@@ -1,5 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { Candidate, Expectation, PlannedScenario, TrialPlan } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { Expectation } from '../../base/model/checks.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { buildTestProtocol } from '../../dev/testing/literal-patterns.ts';
 import {
   buildHeartbeatColumns,

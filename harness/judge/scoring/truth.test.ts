@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { type TruthPolicy, toPlannedTrials } from '../../base/model.ts';
+import type { TruthPolicy } from '../../base/model/scenario.ts';
+import { toPlannedTrials } from '../../base/model/trial-plan.ts';
 import { planTestTrials } from '../../dev/testing/scenarios.ts';
 import {
   buildTestPlannedScenario,

@@ -1,7 +1,8 @@
 /** Detects conditions that make a run invalid: broken scoring, or a machine that was too slow. */
 
 import type { Detector } from '../../base/detector.ts';
-import type { Ms, Scenario } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { Scenario } from '../../base/model/scenario.ts';
 import type { CheckResult } from '../../base/result/checks.ts';
 import type { Row } from '../../base/result/row.ts';
 import { formatTrialName } from '../../base/trial-number.ts';

@@ -4,7 +4,7 @@
  * whole trace and on each half of it.
  */
 
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { flatlineVersion, getMachineInfo } from '../../base/util/host.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import { listTunableSettings } from '../../catalogue/systems/model/suggested-values.ts';

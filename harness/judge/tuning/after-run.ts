@@ -2,7 +2,7 @@
  * Decides after a run whether to keep the current configuration, or whether a winner of the run is clearly
  * better.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { findHeadlineAnswer } from '../scoring/answer.ts';
 import { type ConfigurationSummary, passesChecks, type ScenarioGroup } from '../scoring/summary.ts';
 import {

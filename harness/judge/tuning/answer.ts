@@ -1,5 +1,5 @@
 /** Computes what a system's settings imply from its model alone, without a trace. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { flatlineVersion } from '../../base/util/host.ts';
 import { HOUR } from '../../base/util/units.ts';

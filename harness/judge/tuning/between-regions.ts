@@ -2,7 +2,7 @@
  * Evaluates a system's settings for a cluster that spans regions. Some vendors require that a timeout is at
  * least a multiple of the round-trip time, and that rule is applied.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { RoundTripTimeoutRule, SettingValues, System } from '../../catalogue/systems/model/define.ts';
 import type { SelectedRegions } from '../../trace/generate/regions/regions.ts';
 import { evaluateSettingsWithoutTrace } from './answer.ts';

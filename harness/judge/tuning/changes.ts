@@ -1,6 +1,6 @@
 /** Generates configurations that differ from a given configuration in a single parameter. */
 import type { DetectorDefinition } from '../../base/detector.ts';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { loadDetector } from '../candidates/load.ts';
 import { formatDetectorParamValues, isIntegerParameter, roundToThreeDigits } from './grid.ts';
 import type { DetectorConfigurationToReplay, ReplayTask } from './replay-input.ts';

@@ -2,7 +2,7 @@
  * Chen's configuration procedure, which finds the longest heartbeat interval that satisfies the QoS
  * requirements.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import {
   cantelliTailBound,
   createNonArrivalProbability,

@@ -2,7 +2,7 @@
  * Computes the quality of service of Chen's detector NFD-S: exactly if the delay distribution is known, and
  * as worst-case bounds otherwise.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 
 /** Distribution of network delays. */
 export interface DelayDistribution {

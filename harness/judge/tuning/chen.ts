@@ -3,7 +3,7 @@
  * configuration procedure (Chen, Toueg, Aguilera, On the Quality of Service of Failure Detectors, IEEE ToC
  * 51(5), 2002).
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { HOUR } from '../../base/util/units.ts';
 import {

@@ -5,7 +5,7 @@
  * separate replay of that configuration.
  */
 import type { FamilyState } from '../../base/detector.ts';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { TIME_EPSILON_MS } from '../../trace/timeline.ts';
 import type { ReorderedHeartbeatFeed } from '../candidates/reordered.ts';
 import { type IncarnationHeartbeats, meanOfClampedUniform } from '../candidates/replay.ts';

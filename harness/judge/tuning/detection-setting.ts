@@ -1,5 +1,5 @@
 /** Finds the setting that determines a system's detection time. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { SettingValues, System } from '../../catalogue/systems/model/define.ts';
 import {
   applySettingChange,

@@ -8,7 +8,7 @@
  * Similar components are merged into one with their weighted means, so memory does not grow with the trace.
  * Quantiles stay exact to a small part of a heartbeat interval.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 
 /**
  * The precision, in bits of the mantissa, to which the upper ends of two uniform distributions of detection

@@ -2,7 +2,7 @@
  * Removes clock drift from send times. The clocks of two machines drift apart by seconds per week, which a
  * system with a response timeout would mistake for slow responses.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { IncarnationHeartbeats } from '../candidates/replay.ts';
 
 /** Clocks rarely drift by more than 200 ppm, so a faster change in delay is attributed to the network. */

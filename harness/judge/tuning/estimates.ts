@@ -1,5 +1,5 @@
 /** Computes the metrics of a configuration from the counts of its replay, with 95% confidence intervals. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { countObservedBlocks, type TimeBlockSeries } from '../../base/stats/blocks.ts';
 import {

@@ -4,7 +4,7 @@
  * values, `tune` could only search a fixed list of common values, and could wrongly report that nothing meets
  * the targets.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { SettingValues, System, SystemSettingDefinition } from '../../catalogue/systems/model/define.ts';
 import {
   computeSteadyStateTimeout,

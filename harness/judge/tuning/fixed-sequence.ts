@@ -4,7 +4,7 @@
  * A wrong result needs the first bad configuration in that order to pass, so the whole sequence has the error
  * rate of a single test.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { MIN_QUERY_ACCURACY } from './frontier.ts';
 import { meetsTargets } from './judge.ts';
 import type { ConfigurationReplayResult } from './result.ts';

@@ -2,7 +2,8 @@
 import * as z from 'zod';
 import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
 import { type DetectorDefinition, dropFamilyIfWrapped } from '../../base/detector.ts';
-import type { Candidate, Ms } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { memoizeWeak } from '../../base/stats/memoize.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';

@@ -2,7 +2,7 @@
  * Stores the heartbeats of one incarnation of a sender, compressed (packed) if there are many. A replay reads
  * them through a sliding window.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { lowerBound, partitionPoint } from '../../base/stats/arrays.ts';
 import {
   allocateHeartbeatColumns,

@@ -2,7 +2,7 @@
  * Finds persistent suspicions in a replay, which are those that outlast their allowance. In a trace, a sender
  * counts as up and reachable while its heartbeats arrive.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { PersistentSuspicions } from '../../base/result/row.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';

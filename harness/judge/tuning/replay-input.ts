@@ -3,7 +3,7 @@
  * which confidence intervals are estimated.
  */
 import { createHash } from 'node:crypto';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { findMax, findMin, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import type { Trace } from '../../trace/trace.ts';

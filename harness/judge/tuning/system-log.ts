@@ -1,5 +1,5 @@
 /** Analyses a system's log to find which suspicions a longer timeout would have avoided. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { findMax, lowerBound } from '../../base/stats/arrays.ts';
 import type { ParsedSystemLog, SlowNodeEvent } from '../../catalogue/systems/logs/read.ts';
 import type { SettingValues, System, SystemDetectorModel } from '../../catalogue/systems/model/define.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { MetricUnit } from '../../base/model.ts';
+import type { MetricUnit } from '../../base/model/checks.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';
 import { formatAggregate } from '../scoring/checks/limit-expression.ts';

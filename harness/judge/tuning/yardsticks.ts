@@ -2,7 +2,7 @@
  * Published measurements of silences on real networks, for comparison with a timeout. Every value here was
  * confirmed against its source.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { HOUR } from '../../base/util/units.ts';
 
 /** How often silences exceeded a given length in one environment, according to a published source. */

@@ -14,7 +14,7 @@ import {
   readSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { FlatlineError } from '../../base/util/errors.ts';
 import { fileSizeBytes, writeFilesAtomically } from '../../base/util/files.ts';
 import { DAY } from '../../base/util/units.ts';

@@ -1,5 +1,5 @@
 /** Extracts Kubernetes lease renewals from kubectl output: JSON or YAML, with or without `--watch`. */
-import type { NodeId } from '../../base/model.ts';
+import type { NodeId } from '../../base/model/cluster.ts';
 import {
   extractLeases,
   isJsonObjectEndLine,

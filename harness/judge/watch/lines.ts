@@ -3,7 +3,7 @@
  * program that prints one line per heartbeat.
  */
 import { basename } from 'node:path';
-import type { NodeId } from '../../base/model.ts';
+import type { NodeId } from '../../base/model/cluster.ts';
 import type { SystemLogEvent } from '../../catalogue/systems/logs/events.ts';
 import { unwrapLogMessage } from '../../catalogue/systems/logs/read.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';

@@ -4,7 +4,7 @@
  */
 import { resolve } from 'node:path';
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import type { WatchEvent, WatchedPeer } from './peer.ts';
 import type { WatchSession } from './session.ts';

@@ -2,7 +2,7 @@
  * Estimates a sender's heartbeat interval from its first heartbeats, and downsamples them to the interval of
  * the watched system.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import {
   computeDownsamplingFactor,
   isKeptAfterDownsampling,

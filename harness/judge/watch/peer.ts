@@ -2,7 +2,7 @@
  * Runs the current configuration and its alternatives on the heartbeats of one peer. All times are passed in;
  * this module reads no clock.
  */
-import type { Ms, NodeId } from '../../base/model.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
 import { MINUTE } from '../../base/util/units.ts';
 import { FreshnessFilter } from '../../trace/trace.ts';
 import { PeerMonitor } from '../candidates/monitor.ts';

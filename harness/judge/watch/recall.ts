@@ -3,7 +3,7 @@
  * peers therefore stay suspected, and detectors need no new warm-up.
  */
 import { existsSync } from 'node:fs';
-import type { Ms, NodeId } from '../../base/model.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { DAY } from '../../base/util/units.ts';
 import { type MergedWatchTrace, mergeWatchTrace, toWallClockTime } from '../../trace/one-recording.ts';

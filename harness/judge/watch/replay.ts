@@ -1,5 +1,5 @@
 /** Replays the recorded heartbeats of one peer into a watch, as if they were arriving live. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { Observation } from '../../trace/trace.ts';
 import type { ListeningBreak } from '../../trace/without-pauses.ts';
 import type { HeartbeatWatcher } from './watch.ts';

@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Link, Ms } from '../../base/model.ts';
+import type { Link, Ms } from '../../base/model/cluster.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { ensureFolder, hasFreeDiskSpace } from '../../base/util/files.ts';
 import { formatDateIso } from '../../base/util/format-time.ts';

@@ -1,7 +1,7 @@
 import { readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { readTrace } from '../../trace/read.ts';
 import type { WatchEvent } from './peer.ts';

@@ -2,7 +2,7 @@
  * The core of `flatline watch`: evaluates and records incoming heartbeats, and emits events. All times are
  * passed in; this module reads no clock.
  */
-import type { Ms, NodeId } from '../../base/model.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { flatlineVersion } from '../../base/util/host.ts';
 import { DAY } from '../../base/util/units.ts';

@@ -3,7 +3,8 @@
  * shorter and longer timeouts.
  */
 import type { Detector } from '../../base/detector.ts';
-import type { Candidate, Ms } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { toScenarioParamSyntax } from '../../base/util/params.ts';
 import type { SettingValues, System } from '../../catalogue/systems/model/define.ts';
 import { parseModelParams } from '../../catalogue/systems/model/modelled-detector.ts';

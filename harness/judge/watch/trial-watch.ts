@@ -6,14 +6,9 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Detector } from '../../base/detector.ts';
 import { getPartitionedLinks, getStalledNode } from '../../base/effects.ts';
-import {
-  type Candidate,
-  type Link,
-  linkName,
-  type Ms,
-  type NodeId,
-  type TrialPlan,
-} from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import { type Link, linkName, type Ms, type NodeId } from '../../base/model/cluster.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { JournalReader, RECORD_KIND } from '../../trace/journal.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
 import { isScoredByReplay } from '../candidates/kinds.ts';

@@ -5,7 +5,7 @@
  * A restarted watch decides by the gaps of the recording, and `explain` by the peer's own heartbeats. The two
  * rules differ near the edges of a gap, and if the trace lacks heartbeats outside a gap: see the tests.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { findRecordingGaps, type MergedWatchTrace, toWallClockTime } from '../../trace/one-recording.ts';
 import type { ClockOffset } from '../../trace/trace.ts';
 import type { WatchEvent } from './peer.ts';

@@ -2,7 +2,7 @@
  * Runs failure detectors on the heartbeats of all peers as they arrive. Times are converted to a separate
  * timeline for each peer, which omits the periods in which flatline was not listening.
  */
-import type { Ms, NodeId } from '../../base/model.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { DAY } from '../../base/util/units.ts';
 import type { RecordedHeartbeat } from '../../trace/record/recorder.ts';

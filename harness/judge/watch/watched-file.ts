@@ -2,7 +2,7 @@
  * Feeds the heartbeats from a file or pipe into a watch. When the input ends, its peers are forgotten rather
  * than suspected, because their state is unknown.
  */
-import type { Ms, NodeId } from '../../base/model.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import type { HeartbeatFields } from '../../trace/record/receiver.ts';
 import { type HeartbeatLineListener, HeartbeatLineParser } from './lines.ts';

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { writeSimulatedWatchFolder } from '../../dev/testing/watched.ts';
 import { WatchFolderLock } from './lock.ts';

@@ -4,7 +4,7 @@
  */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Ms, NodeId } from '../../base/model.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
 import { MAX_OWNER_IDLE_MS } from '../../base/platform/liveness.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import { DAY } from '../../base/util/units.ts';

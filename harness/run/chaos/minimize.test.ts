@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ChaosFault } from '../../base/model.ts';
+import type { ChaosFault } from '../../base/model/trial-plan.ts';
 import { minimizeFaults } from './minimize.ts';
 
 type Faults = readonly ChaosFault[];

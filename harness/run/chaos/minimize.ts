@@ -1,5 +1,7 @@
 /** Searches for a shorter and simpler list of faults that still fails. */
-import type { ChaosFault, Ms } from '../../base/model.ts';
+
+import type { Ms } from '../../base/model/cluster.ts';
+import type { ChaosFault } from '../../base/model/trial-plan.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { parseDuration } from '../../base/util/units.ts';
 

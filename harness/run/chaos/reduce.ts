@@ -1,6 +1,8 @@
 /** Reduces one failed trial of a chaos search, by replaying it with other faults. */
 import { isDeepStrictEqual } from 'node:util';
-import type { ChaosFault, Ms, PlannedScenario, TrialPlan } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
+import type { ChaosFault, TrialPlan } from '../../base/model/trial-plan.ts';
 import { isInVirtualTime } from '../../base/subject.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';
 import { minimizeFaults } from './minimize.ts';

@@ -1,5 +1,5 @@
 /** Simulates single trials that belong to no run, of detectors, protocols or programs. */
-import type { TrialPlan } from '../../base/model.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { isInVirtualTime } from '../../base/subject.ts';
 import { asFlatlineError, EXIT_CODES, FlatlineError } from '../../base/util/errors.ts';
 import type { LoggedTrial, RecordedTrial } from '../../trace/trace.ts';

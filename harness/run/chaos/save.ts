@@ -1,7 +1,9 @@
 /** Saves a reduced trial as a scenario file, and verifies the file with the command that reports print. */
 import { rmSync } from 'node:fs';
 import { relative } from 'node:path';
-import { type ChaosBounds, CONNECTION_RULE_NAMES, type Ms, type TrialPlan } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import { type ChaosBounds, CONNECTION_RULE_NAMES } from '../../base/model/rules.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import type { ShrunkFailure } from '../../base/result/shrunk.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { writeFilesAtomically } from '../../base/util/files.ts';

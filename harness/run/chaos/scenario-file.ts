@@ -2,7 +2,10 @@
 import { isAbsolute, relative, sep } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Document, isCollection, isMap, isSeq } from 'yaml';
-import type { ChaosBounds, FaultSpec, Ms, Scenario, TrialPlan } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { ChaosBounds } from '../../base/model/rules.ts';
+import type { FaultSpec, Scenario } from '../../base/model/scenario.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { toScenarioParamSyntax } from '../../base/util/params.ts';
 import type { FaultDefinition } from '../../catalogue/faults/define.ts';

@@ -2,7 +2,8 @@
 import { relative, sep } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
-import type { Candidate, Ms, PatternConfiguration, WrittenParams } from '../../base/model.ts';
+import type { Candidate, PatternConfiguration, WrittenParams } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { isRealSystem } from '../../base/subject.ts';
 import { toScenarioParamSyntax } from '../../base/util/params.ts';
 import { isObjectDetector } from '../../judge/candidates/kinds.ts';

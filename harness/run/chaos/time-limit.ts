@@ -1,5 +1,6 @@
 /** Decides how many trials of a timed search still fit into its time. */
-import type { Ms, TimedSearchPlan } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { TimedSearchPlan } from '../../base/model/planned-scenario.ts';
 import type { TrialTimeLimit } from '../cluster/trials.ts';
 
 /** Cores are idle at the end of each batch, and a long batch can overrun the time. A judgement call. */

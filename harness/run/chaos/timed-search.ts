@@ -2,7 +2,8 @@
  * Runs a search for a time. It reports failures as they occur, and afterwards becomes the search that
  * `--trials` would have run, with the same trace.
  */
-import type { Ms, PlannedScenario, TimedSearchPlan } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { PlannedScenario, TimedSearchPlan } from '../../base/model/planned-scenario.ts';
 import type { Progress } from '../../base/progress.ts';
 import { getTrialNumber } from '../../base/trial-number.ts';
 import { formatDuration } from '../../base/util/format-time.ts';

@@ -1,13 +1,7 @@
 /** The interface through which faults act on a cluster. */
-import type {
-  ApplicationTraffic,
-  Callee,
-  Link,
-  LinkImpairment,
-  Ms,
-  NodeId,
-  PageFault,
-} from '../../base/model.ts';
+
+import type { Link, Ms, NodeId } from '../../base/model/cluster.ts';
+import type { ApplicationTraffic, Callee, LinkImpairment, PageFault } from '../../base/model/fault.ts';
 
 /**
  * Injects faults into nodes and links. Each method resolves once the fault has taken effect, with a function

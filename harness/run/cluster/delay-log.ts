@@ -1,5 +1,5 @@
 /** Collects the unplanned delays of a live trial from its processes and threads, on the host's clock. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { MIN_HOST_DELAY_MS } from '../../trace/lag.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
 import type { DelayedPart, HostDelay } from '../../trace/trace.ts';

@@ -1,6 +1,7 @@
 /** Orders the starts and ends of link faults, so that those of one instant act as one change. */
 import { targetsLinks } from '../../base/effects.ts';
-import type { Clock, FaultEvent, Ms } from '../../base/model.ts';
+import type { Clock, Ms } from '../../base/model/cluster.ts';
+import type { FaultEvent } from '../../base/model/fault.ts';
 import type { FaultStartOrEnd } from '../../trace/trace.ts';
 
 interface LinkChange {

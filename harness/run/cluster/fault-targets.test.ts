@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { FaultEffect, FaultEvent } from '../../base/model.ts';
+import type { FaultEffect, FaultEvent } from '../../base/model/fault.ts';
 import { moveToStruckNodes } from '../../trace/struck-nodes.ts';
 import { chooseStruckNodes } from './fault-targets.ts';
 

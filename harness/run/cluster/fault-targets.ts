@@ -1,6 +1,7 @@
 /** Chooses the nodes that `leader` and `follower` stand for when a fault starts. */
 import { getCrashedNode, getStalledNode } from '../../base/effects.ts';
-import type { FaultEffect, FaultEvent, FollowerTarget, NodeId } from '../../base/model.ts';
+import type { NodeId } from '../../base/model/cluster.ts';
+import type { FaultEffect, FaultEvent, FollowerTarget } from '../../base/model/fault.ts';
 import type { StruckNodes } from '../../trace/struck-nodes.ts';
 
 /**

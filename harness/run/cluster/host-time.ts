@@ -1,5 +1,5 @@
 /** The monotonic clock of the host, which all its processes and threads share. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 
 /** The user's code may replace the function. */
 const readNanoseconds = process.hrtime.bigint;

@@ -1,5 +1,7 @@
 import { blocksEventLoop, getSendingNode, targetsLinks } from '../../base/effects.ts';
-import type { Clock, FaultEffect, FaultEvent, Ms, TrialPlan } from '../../base/model.ts';
+import type { Clock, Ms } from '../../base/model/cluster.ts';
+import type { FaultEffect, FaultEvent } from '../../base/model/fault.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { moveToStruckNodes, type StruckNodes } from '../../trace/struck-nodes.ts';
 import type { FaultStartOrEnd } from '../../trace/trace.ts';
 import type { Cluster, UndoFault } from './cluster.ts';

@@ -3,7 +3,8 @@
  * longer than starting traffic, so a burst would otherwise cross the link before a bandwidth limit applies.
  */
 import { getSendingNode, targetsLinks } from '../../base/effects.ts';
-import type { FaultEvent, Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { FaultEvent } from '../../base/model/fault.ts';
 
 export class LinkFaultStarts {
   readonly #starts = new Map<FaultEvent, PromiseWithResolvers<void>>();

@@ -1,5 +1,6 @@
 import type { DetectorDefinition } from '../../base/detector.ts';
-import type { Candidate, Clock, Ms, NodeId } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { Clock, Ms, NodeId } from '../../base/model/cluster.ts';
 import { PeerMonitor } from '../../judge/candidates/monitor.ts';
 import { type JournalWriter, OPINION_FLAG, RECORD_KIND } from '../../trace/journal.ts';
 import { FreshnessFilter } from '../../trace/trace.ts';

@@ -2,7 +2,7 @@
  * What all trials that are recorded in directories have in common: progress, errors, repeats, stopping and
  * kept logs. Each kind of cluster schedules and runs its trials itself.
  */
-import type { TrialPlan } from '../../base/model.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { describeTrialForProgress } from '../../base/progress.ts';
 import { asFlatlineError, EXIT_CODES, FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { amendTrialEnd, discardLiveTrial, isLiveTrialFolder, readLiveTrial } from '../../trace/live-trial.ts';

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import type { ClusterSystemConfiguration } from '../../base/model.ts';
+import type { ClusterSystemConfiguration } from '../../base/model/candidate.ts';
 import { TrialSlots } from './trial-slots.ts';
 
 const HOST = { cores: 2, availableBytes: 8 * 2 ** 30 };

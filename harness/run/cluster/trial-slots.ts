@@ -2,7 +2,9 @@
 import { availableParallelism } from 'node:os';
 import { availableMemory } from 'node:process';
 import { targetsHost } from '../../base/effects.ts';
-import type { Ms, PlannedScenario, TrialPlan } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { findMax, sumBy } from '../../base/stats/arrays.ts';
 import { asClusterSystem } from '../../base/subject.ts';
 import { Semaphore } from './semaphore.ts';

@@ -2,13 +2,10 @@
  * The request type that all trial runners share, and the loop that runs trials in rounds to allow early
  * stopping.
  */
-import type {
-  Candidate,
-  EarlyStopCheck,
-  PlannedTrials,
-  ScenarioStretch,
-  TrialPlan,
-} from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { EarlyStopCheck } from '../../base/model/planned-scenario.ts';
+import type { ScenarioStretch } from '../../base/model/scenario-identity.ts';
+import type { PlannedTrials, TrialPlan } from '../../base/model/trial-plan.ts';
 import type { Progress } from '../../base/progress.ts';
 import type { RemoteWorkers } from '../../base/workers/work.ts';
 import type { TrialFollowUp } from '../../trace/follow-up.ts';

@@ -1,6 +1,6 @@
 /** The step of a run that accepts the failed checks whose causes the user lists as known failures. */
 import { setImmediate as turn } from 'node:timers/promises';
-import type { PlannedScenario } from '../../base/model.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import type { CheckResult } from '../../base/result/checks.ts';
 import type { Symptom } from '../../base/result/failure.ts';
 import type { ScenarioResult } from '../../base/result.ts';

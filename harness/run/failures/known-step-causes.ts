@@ -1,5 +1,5 @@
 /** Tells a search of steps which of its failed trials have only causes that the user accepts. */
-import type { PlannedScenario } from '../../base/model.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import { getErrorMessage } from '../../base/util/errors.ts';
 import { splitRequirementByEnd } from '../../judge/failures/symptoms.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import type { TrialEvent } from '../../base/event-log.ts';
-import type { Candidate } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
 import type { SequenceTimeline } from '../../base/result/failure.ts';
 import { asClusterSystem, isInVirtualTime } from '../../base/subject.ts';
 import { buildTrialTimeline } from '../../judge/failures/analyse.ts';

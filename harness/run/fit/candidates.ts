@@ -1,7 +1,8 @@
 /** Converts between the candidates of a run and the subjects and results of a search. */
 
 import type { FittedSetting, NotFittedReason } from '../../base/fit.ts';
-import type { Candidate, Ms } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import {
   formatConfigurationLabel,
   formatWrittenParams,

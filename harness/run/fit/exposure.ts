@@ -4,7 +4,10 @@
  * their weights.
  */
 import { getCrashedNode } from '../../base/effects.ts';
-import type { Ms, PlannedScenario, Threshold, TrialPlan } from '../../base/model.ts';
+import type { Threshold } from '../../base/model/checks.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { findMax, findMin, sumBy } from '../../base/stats/arrays.ts';
 import { minSampleSizeForQuantile } from '../../base/stats/intervals.ts';
 import { HOUR, roundUpDuration } from '../../base/util/units.ts';

@@ -5,7 +5,9 @@
 
 import { availableParallelism } from 'node:os';
 import type { NotFittedReason, ScenarioFit } from '../../base/fit.ts';
-import type { Candidate, Ms, PlannedScenario } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import { sum, sumBy } from '../../base/stats/arrays.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { formatList, pluralize } from '../../base/util/text.ts';

@@ -1,6 +1,7 @@
 /** Rejects a user's `grid` that a fit would misread. */
 import type { DetectorDefinition } from '../../base/detector.ts';
-import type { Candidate, Ms } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
 import { isObjectDetector } from '../../judge/candidates/kinds.ts';

@@ -1,5 +1,5 @@
 /** Divides a run into the groups of scenarios that share their fitted settings. */
-import type { PlannedScenario } from '../../base/model.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 
 /** A cross-check belongs to no group: it gets the settings of the scenario that it repeats. */
 export function groupScenariosToFit(scenarios: readonly PlannedScenario[]): PlannedScenario[][] {

@@ -1,5 +1,5 @@
 /** Estimates how much of a fit is done. Work is counted in simulated heartbeats. */
-import type { Candidate } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 
 /** Searching costs about this share of simulating the tuning trials, for each free parameter. Measured. */

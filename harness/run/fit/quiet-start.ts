@@ -1,7 +1,9 @@
 /** Lets the faults of a trial begin after a quiet period, in which detectors have learned a calm network. */
 
 import { changesClock, slowsNode, targetsHost, targetsLinks } from '../../base/effects.ts';
-import type { FaultEvent, Ms, TrialPlan } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { FaultEvent } from '../../base/model/fault.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { getRewarmDuration } from '../../judge/scoring/truth.ts';
 
 /**

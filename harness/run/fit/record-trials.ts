@@ -1,7 +1,8 @@
 /** Simulates tuning trials, and keeps what a search needs to replay them. */
 
 import { setImmediate as turn } from 'node:timers/promises';
-import type { Ms, TrialPlan } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { splitByIncarnation } from '../../judge/candidates/fresh.ts';
 import { derivePeriodicCheckPhase } from '../../judge/candidates/monitor.ts';
 import type { IncarnationHeartbeats } from '../../judge/candidates/replay.ts';

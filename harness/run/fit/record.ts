@@ -1,6 +1,6 @@
 /** Spreads the tuning trials of a fit over threads, and joins them into the recording of a search. */
 
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { findMin, sumBy } from '../../base/stats/arrays.ts';
 import { resolveAllowance } from '../../judge/scoring/allowance.ts';
 import {

@@ -1,5 +1,8 @@
 /** Turns the thresholds of a scenario into the limits of a search. */
-import type { Candidate, Ms, PlannedScenario, Threshold } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { Threshold } from '../../base/model/checks.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { poissonBounds } from '../../base/stats/intervals.ts';
 import { HOUR } from '../../base/util/units.ts';

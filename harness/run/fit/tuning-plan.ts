@@ -1,6 +1,8 @@
 /** Plans the trials that tune the detectors of a group, and those that check them on milder networks. */
 import type { MilderVariant } from '../../base/fit.ts';
-import type { Candidate, Ms, PlannedScenario, TuningRequest } from '../../base/model.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { PlannedScenario, TuningRequest } from '../../base/model/planned-scenario.ts';
 import { findMax, findMin, sumBy } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { loadDetector } from '../../judge/candidates/load.ts';

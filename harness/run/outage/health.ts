@@ -1,7 +1,7 @@
 /**
  * Judges from the writes so far whether a cluster has recovered, and whether it is ready for the next fault.
  */
-import type { Clock, Ms } from '../../base/model.ts';
+import type { Clock, Ms } from '../../base/model/cluster.ts';
 import { getErrorMessage } from '../../base/util/errors.ts';
 import { computeMinOutageDuration } from '../../trace/outage/format.ts';
 import { STUCK_WRITE_THRESHOLD_MS } from '../../trace/programs/writes.ts';

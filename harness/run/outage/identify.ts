@@ -1,5 +1,5 @@
 /** Asks the measured server what it is, for the top of the report. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { OutageWriter } from './writer.ts';
 
 /** A judgement call: the cluster is healthy at this point, and the first fault waits for the answer. */

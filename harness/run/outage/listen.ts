@@ -2,7 +2,7 @@
  * Follows a cluster's logs during an outage measurement, to find when a node was suspected and when another
  * took over.
  */
-import type { Clock, Ms } from '../../base/model.ts';
+import type { Clock, Ms } from '../../base/model/cluster.ts';
 import { unwrapLogMessage } from '../../catalogue/systems/logs/read.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import { LogTimestampParser } from '../../trace/import/log-clock.ts';

@@ -2,7 +2,7 @@
  * The errors with which `flatline outage` refuses to inject a fault, because writes cannot be read back even
  * from the healthy cluster.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 

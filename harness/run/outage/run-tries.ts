@@ -4,7 +4,7 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import type { Rng } from '../../base/stats/random.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';

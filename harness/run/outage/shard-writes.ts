@@ -2,7 +2,7 @@
  * Writes to each shard of a cluster on its own schedule, and judges the health of all shards together. A
  * cluster without shards counts as one shard.
  */
-import type { Clock, Ms } from '../../base/model.ts';
+import type { Clock, Ms } from '../../base/model/cluster.ts';
 import { findMax, findMin } from '../../base/stats/arrays.ts';
 import type { JournalWriter } from '../../trace/journal.ts';
 import { findShardOfWrite } from '../../trace/outage/shards.ts';

@@ -1,5 +1,5 @@
 /** Checks whether a cluster stores the writes that it acknowledges. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 
 export interface AcknowledgedWrite {
   readonly seq: number;

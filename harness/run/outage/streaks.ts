@@ -1,7 +1,7 @@
 /**
  * Tracks streaks of consecutive writes that were all acknowledged. A failed or pending write ends a streak.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { FinishedWrite } from '../programs/write-loop.ts';
 
 interface Streak {

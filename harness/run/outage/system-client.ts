@@ -1,5 +1,5 @@
 /** Adapts the clients of the systems that flatline can start to clusters that already run, on any port. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { ParsedAddress } from '../../base/secrets/address.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { splitHostAndPort } from '../../base/util/host-and-port.ts';

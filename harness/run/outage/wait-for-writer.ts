@@ -1,6 +1,6 @@
 /** Waits for a cluster that is still starting, if its writer must connect to learn where to write. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { suggestFixForUnhealthyAddress } from './unhealthy-advice.ts';

@@ -3,7 +3,7 @@
  * built-in client for an address.
  */
 import type { ChildProcess } from 'node:child_process';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { parseUrlWithCredentials } from '../../base/secrets/address.ts';
 import { WRITE_INTERVAL_MS } from '../programs/write-loop.ts';
 import type { ShellCommandRunner } from './commands.ts';

@@ -3,7 +3,9 @@
  * messages.
  */
 import { targetsLinks } from '../../base/effects.ts';
-import { type Link, type LinkImpairment, linkName, type Ms, type TrialPlan } from '../../base/model.ts';
+import { type Link, linkName, type Ms } from '../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../base/model/fault.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import type { ArrivalCheck, CheckedArrival } from '../../base/result/arrivals.ts';
 import { roundToMicroseconds } from '../../base/util/units.ts';
 import {

@@ -2,7 +2,7 @@
  * Linux's rule for delayed acknowledgements, at one end of a TCP connection (`tcp_event_data_recv`,
  * `__tcp_ack_snd_check` and `tcp_cleanup_rbuf`). It assumes that the program reads its input at once.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { MTU, TCP_HEADERS } from '../../base/wire.ts';
 
 /** Linux's `TCP_DELACK_MIN`. Data that is sent within this time after input also counts as a reply. */

@@ -1,5 +1,5 @@
 /** The idle timeout of a proxy, which closes each connection that carries no data for a time. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 
 /**
  * Data that follows a restart within this share of the limit does not restart the timeout again. That is the

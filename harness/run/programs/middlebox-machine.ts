@@ -3,7 +3,8 @@
  * share these decisions, and each carries them out with its own packets or sockets.
  */
 import { getMiddleboxTraits, type MiddleboxTraits } from '../../base/effects.ts';
-import type { ConnectionEnding, ConnectionFate, MiddleboxAction, Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { ConnectionEnding, ConnectionFate, MiddleboxAction } from '../../base/model/fault.ts';
 import { IdleTimeout, type IdleTimeoutNetwork } from './idle-timeout.ts';
 
 const BAD_GATEWAY_RESPONSE = Buffer.from(

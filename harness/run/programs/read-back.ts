@@ -1,5 +1,5 @@
 /** Records in a journal which writes a client finds when it reads the data back. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { type JournalWriter, RECORD_KIND } from '../../trace/journal.ts';
 
 export class ReadBackRecorder {

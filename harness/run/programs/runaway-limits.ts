@@ -1,5 +1,5 @@
 /** The limits at which a program counts as crashed, both live and in virtual time. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 
 const MEBIBYTE = 2 ** 20;

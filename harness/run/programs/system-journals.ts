@@ -5,7 +5,7 @@
 
 import { join } from 'node:path';
 import type { LeadershipScope, NodeEvent } from '../../base/event-log.ts';
-import type { Clock, Ms, OpinionState } from '../../base/model.ts';
+import type { Clock, Ms, OpinionState } from '../../base/model/cluster.ts';
 import { cleanProgramOutput } from '../../base/secrets/clean-text.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { escapeForTerminal } from '../../base/util/escape.ts';

@@ -3,7 +3,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { quotePosixArgument } from '../../base/platform/quoting.ts';
 import { cleanProgramOutput } from '../../base/secrets/clean-text.ts';
 import { findSecretsInProgramText } from '../../base/secrets/find-in-program-text.ts';

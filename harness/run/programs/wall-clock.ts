@@ -1,5 +1,5 @@
 /** Replaces the wall clock of a process that runs the user's code, live or in virtual time. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 
 /** The parts of `Temporal` that are used here. Older versions of Node.js lack it. */
 interface TemporalApi {

@@ -6,7 +6,7 @@
  * result shows when any client can write again. With one write at a time, the result shows how long a
  * blocking client is unable to write.
  */
-import type { Clock, Ms } from '../../base/model.ts';
+import type { Clock, Ms } from '../../base/model/cluster.ts';
 import { type JournalWriter, RECORD_KIND } from '../../trace/journal.ts';
 import { MIN_WRITE_OUTAGE_MS } from '../../trace/programs/writes.ts';
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { buildAllTrialPlans, type Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import { buildAllTrialPlans } from '../../base/model/trial-plan.ts';
 import { buildTestScenario } from '../../dev/testing/scenarios.ts';
 import { adaptScenarioToInterval } from './at-interval.ts';
 import { planTrials } from './plan.ts';

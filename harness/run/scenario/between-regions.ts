@@ -2,7 +2,9 @@
  * Places a scenario's nodes in regions, and delays each link by half the round-trip time between its two
  * regions.
  */
-import type { FaultSpec, NodeId, ScenarioBody } from '../../base/model.ts';
+
+import type { NodeId } from '../../base/model/cluster.ts';
+import type { FaultSpec, ScenarioBody } from '../../base/model/scenario.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { buildTopology } from '../../catalogue/patterns/topology.ts';

@@ -11,7 +11,9 @@ import {
   getStalledNode,
   targetsLinks,
 } from '../../base/effects.ts';
-import type { FaultEffect, Ms, NodeId, ScenarioBody } from '../../base/model.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
+import type { FaultEffect } from '../../base/model/fault.ts';
+import type { ScenarioBody } from '../../base/model/scenario.ts';
 import { findMax, sumBy } from '../../base/stats/arrays.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { formatDuration } from '../../base/util/format-time.ts';

@@ -1,6 +1,6 @@
 /** Answers questions about a scenario without loading its detectors and checks. */
 
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { ClusterCapabilities } from '../cluster/capabilities.ts';
 import { referToBuiltInScenario } from './find.ts';
 import { parseScenario } from './parse.ts';

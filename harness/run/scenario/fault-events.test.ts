@@ -3,7 +3,9 @@
  * lasts from 1 s to 5 s, and phase b until 11 s.
  */
 import { describe, expect, test } from 'vitest';
-import type { FaultEffect, FaultSpec, Link, ScenarioBody } from '../../base/model.ts';
+import type { Link } from '../../base/model/cluster.ts';
+import type { FaultEffect } from '../../base/model/fault.ts';
+import type { FaultSpec, ScenarioBody } from '../../base/model/scenario.ts';
 import type { ValidationProblem } from '../../base/util/problems.ts';
 import {
   applyThroughoutFault,

@@ -1,14 +1,8 @@
 /** Expands the fault entries of a scenario into a flat list, and resolves their parameters and targets. */
 import { getCrashedNode } from '../../base/effects.ts';
-import {
-  type FaultSpec,
-  type Link,
-  linkName,
-  type Ms,
-  type NodeId,
-  type PlannedPhase,
-  type ScenarioBody,
-} from '../../base/model.ts';
+import { type Link, linkName, type Ms, type NodeId } from '../../base/model/cluster.ts';
+import type { FaultSpec, ScenarioBody } from '../../base/model/scenario.ts';
+import type { PlannedPhase } from '../../base/model/trial-plan.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { messageWithSourceLocation } from '../../base/util/error-place.ts';
 import { explainSchemaIssues, formatKeyPath, type ValidationProblem } from '../../base/util/problems.ts';

@@ -3,7 +3,7 @@
  * ms.
  */
 import { describe, expect, test } from 'vitest';
-import type { FaultEffect } from '../../base/model.ts';
+import type { FaultEffect } from '../../base/model/fault.ts';
 import { Rng } from '../../base/stats/random.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
 import {

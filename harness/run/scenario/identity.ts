@@ -3,7 +3,10 @@
  * faults.
  */
 
-import type { Ms, PlannedScenario, Scenario, ScenarioIdentity } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
+import type { Scenario } from '../../base/model/scenario.ts';
+import type { ScenarioIdentity } from '../../base/model/scenario-identity.ts';
 import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { formatUnreadInputFlags } from '../../base/unread.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';

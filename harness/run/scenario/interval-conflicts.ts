@@ -1,5 +1,5 @@
 /** Rejects `--interval` for subjects that set their own heartbeat interval. */
-import type { PatternConfiguration } from '../../base/model.ts';
+import type { PatternConfiguration } from '../../base/model/candidate.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { SYSTEM_MODEL_PREFIX } from '../../judge/candidates/lineups.ts';
 import type { RequestedRealSystems } from '../../judge/candidates/programs/real-systems.ts';

@@ -3,7 +3,7 @@
  * this file, so keep its imports light.
  */
 import * as z from 'zod';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { parseDuration } from '../../base/util/units.ts';
 

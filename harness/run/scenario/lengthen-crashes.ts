@@ -1,6 +1,7 @@
 /** Lengthens the crashes of a scenario, so that detectors with slow heartbeats have time to detect them. */
 import { getCrashedNode } from '../../base/effects.ts';
-import type { FaultSpec, Ms, ScenarioBody } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { FaultSpec, ScenarioBody } from '../../base/model/scenario.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
 import type { ScheduledFault } from './fault-events.ts';

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { buildAllTrialPlans, type PlannedScenario } from '../../base/model.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
+import { buildAllTrialPlans } from '../../base/model/trial-plan.ts';
 import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { doesThresholdApplyToRow } from '../../judge/scoring/checks/checks.ts';
 import { LIVE_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';

@@ -2,7 +2,9 @@
  * Runs the model of a system at the heartbeat interval that the user's settings give it, as in
  * `system:keepalived:advert_int=2`. Each interval gets trials of its own, which all have the same faults.
  */
-import type { Candidate, Ms, PlannedTrials, TrialPlan, UnscaledModels } from '../../base/model.ts';
+import type { Candidate, UnscaledModels } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { PlannedTrials, TrialPlan } from '../../base/model/trial-plan.ts';
 import { MINUTE } from '../../base/util/units.ts';
 import { expandDetectorPreset, SYSTEM_MODEL_PREFIX } from '../../judge/candidates/lineups.ts';
 import { resolveCandidates } from '../../judge/candidates/resolve.ts';

@@ -2,7 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { buildAllTrialPlans, type PlannedScenario } from '../../base/model.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
+import { buildAllTrialPlans } from '../../base/model/trial-plan.ts';
 import { defineFault } from '../../catalogue/faults/define.ts';
 import { faults } from '../../catalogue/faults/index.ts';
 import { collectScenarioErrors } from '../../dev/testing/invalid-scenarios.ts';

@@ -1,6 +1,6 @@
 /** Reads a scenario and validates it against the schema. */
 
-import type { ScenarioBody } from '../../base/model.ts';
+import type { ScenarioBody } from '../../base/model/scenario.ts';
 import {
   explainSchemaIssues,
   formatKeyPath,

@@ -3,7 +3,7 @@
  * it.
  */
 import type { MilderNetworks, MilderVariant } from '../../base/fit.ts';
-import type { FitCommandChanges, PendingFit, PlannedScenario } from '../../base/model.ts';
+import type { FitCommandChanges, PendingFit, PlannedScenario } from '../../base/model/planned-scenario.ts';
 import { faults as builtInFaults } from '../../catalogue/faults/index.ts';
 import { parseDetectorInputs, resolveCandidatesOrThrow } from '../../judge/candidates/resolve.ts';
 import { type ClusterCapabilities, SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';

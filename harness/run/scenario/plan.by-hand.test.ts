@@ -3,14 +3,10 @@
  * lasts from 1 s to 11 s.
  */
 import { describe, expect, test } from 'vitest';
-import type {
-  FaultEffect,
-  FaultEvent,
-  FaultSpec,
-  Link,
-  LinkImpairment,
-  PatternConfiguration,
-} from '../../base/model.ts';
+import type { PatternConfiguration } from '../../base/model/candidate.ts';
+import type { Link } from '../../base/model/cluster.ts';
+import type { FaultEffect, FaultEvent, LinkImpairment } from '../../base/model/fault.ts';
+import type { FaultSpec } from '../../base/model/scenario.ts';
 import { Rng } from '../../base/stats/random.ts';
 import { defineFault, type FaultContext, type TimedEffect } from '../../catalogue/faults/define.ts';
 import { faults } from '../../catalogue/faults/index.ts';

@@ -10,7 +10,8 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { getCrashedNode, targetsLinks } from '../../base/effects.ts';
-import type { FaultEffect, Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import type { FaultEffect } from '../../base/model/fault.ts';
 import type { TimedEffect } from '../../catalogue/faults/define.ts';
 import { TIME_EPSILON_MS } from '../../trace/timeline.ts';
 import type { ScheduledFault } from './fault-events.ts';

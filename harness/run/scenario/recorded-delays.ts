@@ -1,6 +1,6 @@
 /** Reads the delays of a trace for `--network`. A lost heartbeat counts as delayed until the next one arrived. */
 import { createHash } from 'node:crypto';
-import { linkName, type Ms } from '../../base/model.ts';
+import { linkName, type Ms } from '../../base/model/cluster.ts';
 import { median, sumBy } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { openTraces } from '../../trace/find.ts';

@@ -2,7 +2,7 @@
  * Cuts a recording into successive parts, one for each *window*: a span of a trial in which a gap would cause
  * a false positive. A part runs from one arrival to a later one, so each gap lies whole in exactly one part.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { findMax, lowerBound, sumBy } from '../../base/stats/arrays.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
 import { type DelaySeries, getRecordedDelay } from './recorded-delays.ts';

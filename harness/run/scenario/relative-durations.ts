@@ -1,5 +1,5 @@
 /** Replaces durations such as `5 promise` or `2 allowance + 30s` in a scenario with plain durations. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import type { ValidationProblem } from '../../base/util/problems.ts';
 import { parseDuration } from '../../base/util/units.ts';

@@ -3,7 +3,7 @@
  * by a hash of its faults, so a stored baseline would no longer match. `compare/corrections.ts` reports the
  * change.
  */
-import type { FaultSpec, Scenario } from '../../base/model.ts';
+import type { FaultSpec, Scenario } from '../../base/model/scenario.ts';
 import { isBuiltInScenarioFile } from './find.ts';
 
 /** In flatline 0.4, the partitions of these scenarios had the kind `hold`. */

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { FaultEvent, TrialPlan } from '../../base/model.ts';
+import type { FaultEvent } from '../../base/model/fault.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { planFirstTestTrial, planTestTrials } from '../../dev/testing/scenarios.ts';
 import { SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { loadScenario } from './load.ts';

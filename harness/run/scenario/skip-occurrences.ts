@@ -3,7 +3,8 @@
  * way, and this file removes their conflicting occurrences from one trial.
  */
 import { blocksEventLoop, getCrashedNode, getStalledNode } from '../../base/effects.ts';
-import type { FaultEvent, NodeId } from '../../base/model.ts';
+import type { NodeId } from '../../base/model/cluster.ts';
+import type { FaultEvent } from '../../base/model/fault.ts';
 import { intersectSpans, mergeSpans, type TimeSpan } from '../../trace/timeline.ts';
 import { listScheduleLevels, type ScheduledFault } from './fault-events.ts';
 import { hasRandomTiming, NODE_RESTART_MS } from './fault-times.ts';

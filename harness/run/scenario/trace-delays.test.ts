@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { buildAllTrialPlans } from '../../base/model.ts';
+import { buildAllTrialPlans } from '../../base/model/trial-plan.ts';
 import { parseDistribution } from '../../base/stats/distributions.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { writeSimulatedScenarioTrace } from '../../dev/testing/simulated.ts';

@@ -1,6 +1,6 @@
 /** Replaces `trace:mine.fltrace` in a scenario with the distribution of the delays in that trace. */
 import { resolve } from 'node:path';
-import { linkName, type Ms } from '../../base/model.ts';
+import { linkName, type Ms } from '../../base/model/cluster.ts';
 import { formatEmpiricalDistribution } from '../../base/stats/distributions.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import type { ValidationProblem } from '../../base/util/problems.ts';

@@ -2,7 +2,7 @@
  * The interface that export formats implement, and helpers that turn a trace's heartbeats into table rows.
  */
 
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { getTrialNumber } from '../../base/trial-number.ts';
 import { listModelledSystems } from '../model-heartbeats.ts';
 import type { Observation, Trace, Trial } from '../trace.ts';

@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { type Link, linkName } from '../../base/model.ts';
+import { type Link, linkName } from '../../base/model/cluster.ts';
 import { FlatlineError, writeFailedError } from '../../base/util/errors.ts';
 import { ensureFolder } from '../../base/util/files.ts';
 import { didYouMean } from '../../base/util/suggest.ts';

@@ -1,7 +1,7 @@
 import { closeSync, mkdirSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { scheduler } from 'node:timers/promises';
-import { linkName } from '../../base/model.ts';
+import { linkName } from '../../base/model/cluster.ts';
 import { listObservations, type Observation, type Trace } from '../trace.ts';
 import { getGroundTruth, getTimelineMarks } from '../trial.ts';
 import {

@@ -1,6 +1,6 @@
 import { scheduler } from 'node:timers/promises';
 import type { ColumnSource } from 'hyparquet-writer';
-import type { Link } from '../../base/model.ts';
+import type { Link } from '../../base/model/cluster.ts';
 import type { Trace } from '../trace.ts';
 import {
   type ExportFormat,

@@ -1,5 +1,5 @@
 /** Generates heartbeats from a network model. */
-import type { Link, Ms } from '../../base/model.ts';
+import type { Link, Ms } from '../../base/model/cluster.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import type { Rng } from '../../base/stats/random.ts';
 import type { GroundTruthEvent } from '../trace.ts';

@@ -1,5 +1,5 @@
 /** Network models for generated traces. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { createDistribution, type Distribution } from '../../base/stats/distributions.ts';
 import { deviationsOfPhi, phiOfDeviations } from '../../base/stats/normal.ts';

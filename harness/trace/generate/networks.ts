@@ -3,7 +3,7 @@
  * system that sends every ten seconds sees the same outages as a system that sends every 100 ms. Most of the
  * failure rates are assumptions.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { createDistribution, type Distribution } from '../../base/stats/distributions.ts';
 import { HOUR, MINUTE } from '../../base/util/units.ts';
 import type { RecurrenceRule } from './recurrence.ts';

@@ -1,5 +1,5 @@
 /** Schedules recurring outages and pauses over time, for example for generated traces. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { Distribution } from '../../base/stats/distributions.ts';
 import type { Rng } from '../../base/stats/random.ts';
 import type { TimeSpan } from '../timeline.ts';

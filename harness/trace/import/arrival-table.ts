@@ -3,7 +3,7 @@
  * row is one attempt (a probe or heartbeat that succeeded or failed). The first pass profiles the columns,
  * because the first failure may be in the last row. The second pass reads the attempts.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import { quoteInputLine } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';

@@ -2,7 +2,7 @@
  * Assigns sequence numbers to the attempts (probes) in a table, and adds them to the trace as received or
  * lost heartbeats.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { PeerHeartbeatTracker } from '../record/peer-log.ts';
 import type { ImportJob } from './define.ts';
 import type { HeartbeatRowCollector } from './rows.ts';

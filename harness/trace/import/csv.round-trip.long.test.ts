@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { linkName } from '../../base/model.ts';
+import { linkName } from '../../base/model/cluster.ts';
 import { importLogText } from '../../dev/testing/logs.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { fc, prop } from '../../dev/testing/scenarios.ts';

@@ -1,7 +1,7 @@
 import { pipeline } from 'node:stream/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { CsvError, parse } from 'csv-parse';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { unescapeCsvFormula } from '../../base/util/escape.ts';
 import { detectArrivalTableLayout, splitUnitFromColumnName } from './arrival-columns.ts';

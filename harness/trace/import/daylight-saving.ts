@@ -2,7 +2,7 @@
  * Detects and corrects daylight saving changes in local timestamps, which skip an hour in spring and repeat
  * an hour in autumn.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { DAY, HOUR, MINUTE } from '../../base/util/units.ts';
 
 type Change = 'forward' | 'back';

@@ -1,5 +1,5 @@
 /** The interface that import formats implement, and the job that they receive. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { TextLogSource, TimeUnit } from './lines.ts';
 import type { HeartbeatRowCollector, LogConversionMetadata } from './rows.ts';
 import type { ScratchFile } from './scratch.ts';

@@ -1,4 +1,4 @@
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import type { GroundTruthEvent } from '../trace.ts';
 import type { ImportFormat, ImportJob } from './define.ts';

@@ -2,7 +2,7 @@
  * Converts a JSON export from a log store, such as Loki, into one record per line, oldest first. The export
  * can be a single JSON value with its records in any order.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { TextLogSource } from './lines.ts';
 import { LogTimestampParser } from './log-clock.ts';
 

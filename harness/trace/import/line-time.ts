@@ -1,5 +1,5 @@
 /** Finds and parses the time that a script wrote on a line, in the usual spellings of `date`. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { DAY, HOUR, MINUTE } from '../../base/util/units.ts';
 import { DateWordTranslator, ENGLISH_MONTH_ABBREVIATIONS, isWeekdayName } from './date-words.ts';
 import { findPossibleDstChange, isTimeWithoutZone } from './daylight-saving.ts';

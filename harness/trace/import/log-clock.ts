@@ -1,6 +1,6 @@
 /** Parses the timestamps of log lines in all common formats. */
 import { stripVTControlCharacters } from 'node:util';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { findMax } from '../../base/stats/arrays.ts';
 import { DAY, HOUR, MINUTE } from '../../base/util/units.ts';
 import { DateWordTranslator, ENGLISH_MONTH_ABBREVIATIONS } from './date-words.ts';

@@ -1,5 +1,5 @@
 /** Finds outages at the edges of a log, which do not show up as a gap between two received heartbeats. */
-import type { Ms, NodeId } from '../../base/model.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { formatTruncatedList } from '../../base/util/text.ts';
 import type { ImportJob } from './define.ts';

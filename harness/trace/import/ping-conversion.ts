@@ -1,5 +1,5 @@
 /** Turns the runs of ping in a log into heartbeats, with one sender per host. Times are in microseconds. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { median } from '../../base/stats/arrays.ts';
 import { quoteInputLine } from '../../base/unread.ts';
 import { FlatlineError } from '../../base/util/errors.ts';

@@ -1,5 +1,5 @@
 /** Collects the heartbeats of a log, and writes them as a trace. */
-import type { Link, Ms } from '../../base/model.ts';
+import type { Link, Ms } from '../../base/model/cluster.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import type { GroundTruthEvent, TraceMetadata } from '../trace.ts';

@@ -1,5 +1,5 @@
 /** Estimates the heartbeat interval, and adds the lost heartbeats that a log leaves out. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import type { ImportJob } from './define.ts';
 import { formatMicros, type LineFieldParser, type TextLogSource } from './lines.ts';

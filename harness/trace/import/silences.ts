@@ -1,4 +1,4 @@
-import type { Ms, NodeId } from '../../base/model.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
 import { FreshnessFilter } from '../trace.ts';
 
 /** A gap between two received heartbeats of a sender that did not restart in between. */

@@ -1,5 +1,5 @@
 /** Sorts the lines of a status log into checks, headings and remarks, and gives each check its time. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { MINUTE } from '../../base/util/units.ts';
 import type { ImportFormatOptions } from './define.ts';
 import type { HostResult, HostsOnLine } from './host-results.ts';

@@ -2,7 +2,7 @@
  * Imports a log in which a script wrote a time and the result of a check on each line. The first pass reads
  * the lines, because only the whole log shows which words name senders, and what a 0 or a latency means.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { escapeToSingleLine } from '../../base/util/escape.ts';
 import { formatTruncatedList } from '../../base/util/text.ts';

@@ -2,7 +2,7 @@
  * Notices that the checks of several senders were taken for those of one. They then come in rounds: a few
  * close together, and a long pause. One sender's successes would hide another's outage.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { MINUTE } from '../../base/util/units.ts';
 import type { NumberedLogLine } from './unused.ts';
 

@@ -3,7 +3,7 @@
  * TTL. Each line between the header and the statistics therefore counts as one request. A line without a
  * round-trip time is an unanswered request.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { quoteInputLine } from '../../base/unread.ts';
 import { containsFailureWord } from './cell-values.ts';
 import type { ImportJob } from './define.ts';

@@ -1,6 +1,6 @@
 /** Computes the statistics of a trace: losses, gaps, delays, and whether the nominal interval is right. */
 
-import { linkName, type Ms } from '../../base/model.ts';
+import { linkName, type Ms } from '../../base/model/cluster.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import type { Histogram } from '../../base/stats/histogram.ts';
 import { formatDuration } from '../../base/util/format-time.ts';

@@ -1,5 +1,5 @@
 /** Computes the loss, gap and delay statistics of one link, or of several links combined. */
-import { linkName, type Ms } from '../../base/model.ts';
+import { linkName, type Ms } from '../../base/model/cluster.ts';
 import { Histogram } from '../../base/stats/histogram.ts';
 import { wilsonInterval } from '../../base/stats/intervals.ts';
 import { intersectSpans, subtractSpans, type TimeSpan, totalSpanDuration } from '../timeline.ts';

@@ -1,5 +1,5 @@
 /** Measures how regular the heartbeats of a link are, and whether losses come in bursts. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { LostHeartbeats } from '../trace.ts';
 
 /**

@@ -2,7 +2,7 @@
  * The files that `flatline outage` saves when it repeatedly injects a fault into a running cluster: a list of
  * tries, and a journal of writes next to it.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { MIN_WRITE_OUTAGE_MS } from '../programs/writes.ts';
 
 export const WRITES_JOURNAL_FILE = 'writes.journal';

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { findMax, sum } from '../../base/stats/arrays.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { JournalReader, type JournalRecord, RECORD_KIND } from '../journal.ts';

@@ -1,7 +1,7 @@
 /** The files in which a running trial of a connection system lists the calls of `down()`, and notices. */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { RoleNotice } from '../../base/notice.ts';
 import type { ConnectionDrop, PlannedClose, UnmatchedDown } from '../trace.ts';
 

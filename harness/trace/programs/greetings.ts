@@ -1,5 +1,5 @@
 /** Reads from the journals of a cluster which peers its nodes logged as up, at first and after a restart. */
-import type { Ms, NodeId } from '../../base/model.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
 import { RECORD_KIND } from '../journal.ts';
 import type { NodeJournal } from '../pattern-journals.ts';
 import type { ForgottenPeer, Greetings } from '../trace.ts';

@@ -1,6 +1,8 @@
 /** Decides which nodes of a cluster that declares `leads` owe an opinion of which others. */
 import { getCrashedNode } from '../../base/effects.ts';
-import type { FaultEvent, NodeId, TrialPlan } from '../../base/model.ts';
+import type { NodeId } from '../../base/model/cluster.ts';
+import type { FaultEvent } from '../../base/model/fault.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { asClusterSystem } from '../../base/subject.ts';
 import type { RealSystemRecord, RecordedTrial } from '../trace.ts';
 

@@ -1,6 +1,6 @@
 /** Reads from the journals of a cluster's nodes what they logged about leadership. */
 import type { LeadershipScope } from '../../base/event-log.ts';
-import type { NodeId } from '../../base/model.ts';
+import type { NodeId } from '../../base/model/cluster.ts';
 import { type JournalReader, type JournalRecord, RECORD_KIND } from '../journal.ts';
 import type { LeadershipEvent, LeadershipLog } from '../trace.ts';
 

@@ -2,7 +2,7 @@
  * Determines which acknowledged writes were missing when a client read them back. A read-back is one pass in
  * which the client reads all its writes.
  */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { type JournalReader, RECORD_KIND } from '../journal.ts';
 
 export class WriteReadBacks {

@@ -1,6 +1,6 @@
 /** Reads what only the trials of programs record: writes, leaders, dropped connections and events. */
 import { readdirSync } from 'node:fs';
-import type { Ms, NodeId } from '../../base/model.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
 import { openJournal, RECORD_KIND } from '../journal.ts';
 import type { NodeJournal } from '../pattern-journals.ts';
 import type { ActualFaultTiming, RealSystemRecord, RoleChange } from '../trace.ts';

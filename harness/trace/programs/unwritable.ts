@@ -1,5 +1,5 @@
 /** Finds the periods in which a real system acknowledged the writes of none of its clients. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { type JournalReader, RECORD_KIND } from '../journal.ts';
 import type { TimeSpan } from '../timeline.ts';
 import { MIN_WRITE_OUTAGE_MS, STUCK_WRITE_THRESHOLD_MS } from './writes.ts';

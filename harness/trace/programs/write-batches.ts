@@ -1,5 +1,5 @@
 /** Condenses a client's acknowledged writes into batches, so that a trace can tell which fault lost them. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { type JournalReader, RECORD_KIND } from '../journal.ts';
 import type { WriteBatch } from '../trace.ts';
 import { WriteReadBacks } from './readings.ts';

@@ -1,6 +1,6 @@
 /** Summarises the writes that a client made to a real system while faults were injected. */
 
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { type JournalReader, RECORD_KIND } from '../journal.ts';
 import type { TimeSpan } from '../timeline.ts';
 import type { ClientWriteSummary } from '../trace.ts';

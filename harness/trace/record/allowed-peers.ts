@@ -1,7 +1,7 @@
 /** Parses `--peers`, the allowlist of peer names and networks that may send heartbeats. */
 import { existsSync } from 'node:fs';
 import { BlockList, isIP } from 'node:net';
-import type { NodeId } from '../../base/model.ts';
+import type { NodeId } from '../../base/model/cluster.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { readTextFile } from '../../base/util/files.ts';
 import { isPeerName, PEER_NAME_DESCRIPTION } from './receiver.ts';

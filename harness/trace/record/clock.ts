@@ -1,5 +1,5 @@
 /** The host's monotonic clock, and a probe that detects event-loop lag and stalls in this process. */
-import type { Clock, Ms } from '../../base/model.ts';
+import type { Clock, Ms } from '../../base/model/cluster.ts';
 import { type JournalWriter, RECORD_KIND } from '../journal.ts';
 import { lagCheckPeriod, lagThreshold, MIN_HOST_DELAY_MS } from '../lag.ts';
 

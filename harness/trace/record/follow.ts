@@ -1,7 +1,7 @@
 /** Reads lines as they arrive from pipes and from growing files, including files that are rotated. */
 import { closeSync, constants, existsSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { STDIN_DISPLAY_NAME } from '../import/lines.ts';
 import { type HeartbeatReceiver, LineSplitter, type OnHeartbeat } from './receiver.ts';

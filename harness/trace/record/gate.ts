@@ -2,7 +2,7 @@
  * Decides which senders on a port are peers. A sender must be allowed, and must have sent a few heartbeats in
  * sequence. The caller supplies all times.
  */
-import type { Ms, NodeId } from '../../base/model.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
 import { MINUTE } from '../../base/util/units.ts';
 import type { AllowedPeers } from './allowed-peers.ts';
 import type { IgnoredMessageCounter } from './ignored.ts';

@@ -1,5 +1,5 @@
 /** Runs the loop that receives heartbeats from all sources, and detects pauses of this process. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { DAY } from '../../base/util/units.ts';
 import { LagProbe, type LiveClock } from './clock.ts';
 import type { HeartbeatReceiver, OnHeartbeat } from './receiver.ts';

@@ -1,5 +1,5 @@
 /** Counts messages that are not heartbeats of a peer, and logs their senders at a limited rate. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { HOUR } from '../../base/util/units.ts';
 
 /**

@@ -1,5 +1,5 @@
 /** Finds restarts, duplicates and losses of one sender, and aligns its clock with the recorder's. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { HOUR } from '../../base/util/units.ts';
 import type { HeartbeatFields } from './receiver.ts';
 

@@ -1,7 +1,7 @@
 /** Receives heartbeats over UDP and TCP: one per datagram or line, as `peer seq sent_ms`. */
 import { createSocket } from 'node:dgram';
 import { createServer, isIPv6, type Socket } from 'node:net';
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 
 /**

@@ -1,5 +1,5 @@
 /** Records heartbeats from external senders into a trace. */
-import type { Ms } from '../../base/model.ts';
+import type { Ms } from '../../base/model/cluster.ts';
 import type { TraceMetadata } from '../trace.ts';
 import type { TraceWriter } from '../write.ts';
 import type { AllowedPeers } from './allowed-peers.ts';

@@ -1,5 +1,5 @@
 /** Turns received heartbeats into a trace. The caller supplies the times and owns the sockets. */
-import type { Ms, NodeId } from '../../base/model.ts';
+import type { Ms, NodeId } from '../../base/model/cluster.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import type { TimeSpan } from '../timeline.ts';
 import type { TimelineMark, TraceMetadata } from '../trace.ts';

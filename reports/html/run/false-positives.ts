@@ -3,7 +3,7 @@
  * command that explains the event in full.
  */
 
-import type { Ms } from '../../../harness/base/model.ts';
+import type { Ms } from '../../../harness/base/model/cluster.ts';
 import type { Incident } from '../../../harness/base/result/incident.ts';
 import type { Row } from '../../../harness/base/result/row.ts';
 import type { ScenarioResult } from '../../../harness/base/result.ts';

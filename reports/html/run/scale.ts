@@ -1,4 +1,4 @@
-import type { Ms } from '../../../harness/base/model.ts';
+import type { Ms } from '../../../harness/base/model/cluster.ts';
 import { findMax, findMin } from '../../../harness/base/stats/arrays.ts';
 import { chooseLogTicks } from '../../charts/scale.ts';
 

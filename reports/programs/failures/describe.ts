@@ -1,6 +1,6 @@
 /** Words a failure's title, evidence and commands, the same way in every format. */
 
-import { isInvariant } from '../../../harness/base/model.ts';
+import { isInvariant } from '../../../harness/base/model/rules.ts';
 import type { CheckResult } from '../../../harness/base/result/checks.ts';
 import type { Failure } from '../../../harness/base/result/failure.ts';
 import type { Result, ScenarioResult } from '../../../harness/base/result.ts';

@@ -1,5 +1,5 @@
 /** Places and labels the rows of a timeline, the same way in text and in HTML. */
-import type { Ms, NodeId } from '../../../harness/base/model.ts';
+import type { Ms, NodeId } from '../../../harness/base/model/cluster.ts';
 import type { TimelineRow } from '../../../harness/base/result/failure.ts';
 import { formatList } from '../../../harness/base/util/text.ts';
 

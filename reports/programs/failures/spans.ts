@@ -1,5 +1,5 @@
 /** Finds the stretches of rows that a sequence diagram marks with a bar or a bracket. */
-import type { NodeId } from '../../../harness/base/model.ts';
+import type { NodeId } from '../../../harness/base/model/cluster.ts';
 import type { TimelineRow } from '../../../harness/base/result/failure.ts';
 
 /** Indexes of rows. */

@@ -3,7 +3,7 @@
  * when writes recovered.
  */
 
-import type { Ms } from '../../../harness/base/model.ts';
+import type { Ms } from '../../../harness/base/model/cluster.ts';
 import type { Failover } from '../../../harness/base/result/failovers.ts';
 import { findMax } from '../../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';

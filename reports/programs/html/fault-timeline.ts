@@ -1,5 +1,5 @@
 /** Draws what happened around one fault as lanes of labelled bars on a common time axis. */
-import type { Ms } from '../../../harness/base/model.ts';
+import type { Ms } from '../../../harness/base/model/cluster.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { type Html, html } from '../../html/markup.ts';
 

@@ -1,6 +1,6 @@
 /** The times to detect and to reconnect, and the overhead of a connection system. */
 
-import type { Ms } from '../../../harness/base/model.ts';
+import type { Ms } from '../../../harness/base/model/cluster.ts';
 import type { TruthSpan } from '../../../harness/base/result/timeline.ts';
 import type { Result, ScenarioResult } from '../../../harness/base/result.ts';
 import { findMax, findMin, sumBy } from '../../../harness/base/stats/arrays.ts';

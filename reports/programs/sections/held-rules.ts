@@ -1,5 +1,5 @@
 /** Names the rules that always hold: those that held throughout a run, and those that it could not check. */
-import { INVARIANT_NAMES } from '../../../harness/base/model.ts';
+import { INVARIANT_NAMES } from '../../../harness/base/model/rules.ts';
 import type { UncheckedRule } from '../../../harness/base/result/checks.ts';
 import { showsOnlyLeadership } from '../../../harness/base/result/subject.ts';
 import type { Result, ScenarioResult } from '../../../harness/base/result.ts';

@@ -1,6 +1,6 @@
 /** Loads a system's metrics from Prometheus or from a file, and derives a recommendation from them. */
 import { existsSync } from 'node:fs';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { UnreadInputOptions } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { fileSizeBytes, readTextFile } from '../../../base/util/files.ts';

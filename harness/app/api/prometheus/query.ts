@@ -1,5 +1,5 @@
 /** Builds PromQL queries, and parses and applies label matchers. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { quoteShellArgument } from '../../../base/platform/quoting.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import type { SystemPrometheusMetrics } from '../../../catalogue/systems/model/define.ts';

@@ -6,7 +6,7 @@ import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { describeProxyUse, findProxy } from '../../../base/http/proxy.ts';
 import { type HttpResponse, sendHttpRequest } from '../../../base/http/request.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import {
   formatBasicAuthHeader,
   parseUrlWithCredentials,

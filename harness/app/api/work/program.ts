@@ -1,5 +1,5 @@
 /** The worker job that runs a trial of programs in virtual time. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { JobHandlerFactory } from '../../../base/workers/work.ts';
 import type {
   ProgramJob,

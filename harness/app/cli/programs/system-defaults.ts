@@ -1,5 +1,5 @@
 /** Tells the user when `flatline run` starts a real system with its default settings. */
-import type { Candidate } from '../../../base/model.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
 import { asClusterSystem } from '../../../base/subject.ts';
 import { loadSystem } from '../../../catalogue/systems/model/load.ts';
 import { formatSettingValue } from '../../../catalogue/systems/settings/value.ts';

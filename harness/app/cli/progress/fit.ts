@@ -1,5 +1,5 @@
 /** Shows how much of a fit is done, and how long the rest will take. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { formatDurationCoarse } from '../../../base/util/format-time.ts';
 import type { FitControl } from '../../../run/fit/fit-run.ts';
 import type { Terminal } from '../terminal.ts';

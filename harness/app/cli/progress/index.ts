@@ -1,7 +1,9 @@
 /** Shows the progress of a run on standard error: as one line on a screen, and as a log elsewhere. */
 import { describeFindings } from '../../../../reports/findings.ts';
 import { formatAbbreviatedList } from '../../../../reports/text.ts';
-import { getReportedOrigin, type HeartbeatOrigin, type PlannedScenario } from '../../../base/model.ts';
+import type { HeartbeatOrigin } from '../../../base/model/cluster.ts';
+import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
+import { getReportedOrigin } from '../../../base/model/scenario-identity.ts';
 import { type EndedScenario, silentProgress } from '../../../base/progress.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { formatDuration, formatDurationCoarse } from '../../../base/util/format-time.ts';

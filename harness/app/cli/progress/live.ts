@@ -1,11 +1,9 @@
 /** Shows the progress of live trials. They take minutes, so a log also gets the start and end of each. */
-import {
-  type HeartbeatOrigin,
-  type Ms,
-  type PlannedScenario,
-  selectClusterForPattern,
-  type TrialPlan,
-} from '../../../base/model.ts';
+
+import { selectClusterForPattern } from '../../../base/model/candidate.ts';
+import type { HeartbeatOrigin, Ms } from '../../../base/model/cluster.ts';
+import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { describeTrialForProgress } from '../../../base/progress.ts';
 import { KERNEL_NETWORK_ENGINE } from '../../../base/subject.ts';
 import { escapeToSingleLine } from '../../../base/util/escape.ts';

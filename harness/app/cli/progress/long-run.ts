@@ -1,6 +1,8 @@
 /** Tells the user how long a live run will take, and which command is quicker. */
 import { relative, resolve } from 'node:path';
-import type { ConnectionSystemConfiguration, Ms, PlannedScenario } from '../../../base/model.ts';
+import type { ConnectionSystemConfiguration } from '../../../base/model/candidate.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import { quoteShellArgument } from '../../../base/platform/quoting.ts';
 import { formatDurationCoarse, formatDurationExact } from '../../../base/util/format-time.ts';
 import { flatlineCommandPrefix } from '../../../base/util/host.ts';

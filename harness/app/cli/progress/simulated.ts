@@ -1,5 +1,6 @@
 /** Shows how much virtual time has been simulated, and how much faster than real time. */
-import type { Ms, PlannedScenario } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import type { EndedScenario, SearchProgress } from '../../../base/progress.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { escapeToSingleLine } from '../../../base/util/escape.ts';

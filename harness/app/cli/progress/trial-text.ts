@@ -1,5 +1,5 @@
 /** Words the end of a trial, or of a scenario that stops early, for the progress of a run. */
-import type { EarlyStop } from '../../../base/model.ts';
+import type { EarlyStop } from '../../../base/model/planned-scenario.ts';
 import type { TrialProgressInfo } from '../../../base/progress.ts';
 import { pluralize } from '../../../base/util/text.ts';
 

@@ -1,7 +1,7 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import { basename, dirname, extname } from 'node:path';
 import { Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { formatDuration, formatDurationExact } from '../../../base/util/format-time.ts';

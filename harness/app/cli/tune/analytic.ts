@@ -3,7 +3,7 @@
  * method of Chen et al. It needs no trace.
  */
 import { InvalidArgumentError } from '@commander-js/extra-typings';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
 import { EXIT_CODES, type ExitCode, FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { escapeForTerminal } from '../../../base/util/escape.ts';

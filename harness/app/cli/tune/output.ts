@@ -6,7 +6,7 @@ import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ReporterName } from '../../../../reports/index.ts';
 import type { Report } from '../../../../reports/model.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { UnreadInputOptions } from '../../../base/unread.ts';
 import { EXIT_CODES, type ExitCode, FlatlineError } from '../../../base/util/errors.ts';
 import { writeFilesAtomically } from '../../../base/util/files.ts';

@@ -1,6 +1,6 @@
 /** Selects the mode of `flatline tune`, checks the flags against it, and runs it. */
 import { join } from 'node:path';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { UnreadInputOptions } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { escapeToSingleLine } from '../../../base/util/escape.ts';

@@ -4,7 +4,7 @@
  */
 import { setPriority } from 'node:os';
 import { execa } from 'execa';
-import type { NodeId } from '../../../base/model.ts';
+import type { NodeId } from '../../../base/model/cluster.ts';
 import { quoteShellArgument } from '../../../base/platform/quoting.ts';
 
 /** The nice value of the child process: the lowest scheduling priority. */

@@ -1,7 +1,7 @@
 /** `flatline watch --metrics`: serves metrics over HTTP for Prometheus to scrape. */
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { isLoopbackHost } from '../../../base/util/host.ts';
 import type { WatchSession } from '../../../judge/watch/session.ts';

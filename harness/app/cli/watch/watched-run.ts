@@ -5,7 +5,9 @@ import {
   takeWatchSnapshot,
   type WatchSnapshot,
 } from '../../../../reports/watch/snapshot.ts';
-import type { Ms, NodeId, PlannedScenario, TrialPlan } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import type { TrialProgressInfo } from '../../../base/progress.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import type { WatchedConfigurations } from '../../../judge/watch/settings.ts';

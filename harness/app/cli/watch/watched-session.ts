@@ -1,7 +1,7 @@
 /** Connects a `flatline watch` session to the interactive terminal view. */
 import { WatchEventHistory } from '../../../../reports/watch/history.ts';
 import { type PeerSnapshot, takeWatchSnapshot } from '../../../../reports/watch/snapshot.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { raiseSignal } from '../../../base/platform/signals.ts';
 import { WEEK } from '../../../base/util/units.ts';
 import { readWatchEvents } from '../../../judge/watch/events.ts';

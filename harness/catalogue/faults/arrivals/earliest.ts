@@ -3,7 +3,9 @@
  * starts faults late, but delivers nothing early. The bound therefore counts a fault only from the recorded
  * moment at which it certainly applied, and until its removal began.
  */
-import type { LinkImpairment, Ms } from '../../../base/model.ts';
+
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../../base/model/fault.ts';
 import { findLastStartedSpanIndex, sumBy } from '../../../base/stats/arrays.ts';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
 import { combineImpairments, dropsEverything } from '../combine.ts';

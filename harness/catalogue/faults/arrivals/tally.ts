@@ -1,5 +1,5 @@
 /** Counts the messages that arrived earlier than their faults allow. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { ArrivalCheck, CheckedArrival } from '../../../base/result/arrivals.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
 import type { ArrivalBound, MessageTransit } from './earliest.ts';

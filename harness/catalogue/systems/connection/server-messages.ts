@@ -3,7 +3,8 @@
  * for its own purposes, so an export that does not fit gets a warning, and no error.
  */
 import type { ESTree } from 'rolldown/utils';
-import type { Ms, PeerProtocol } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { PeerProtocol } from '../../../base/model/connection.ts';
 import { isIdentifier, listSyntaxNodes, mentionsName } from '../../../base/util/loading/syntax.ts';
 import { parseDuration } from '../../../base/util/units.ts';
 import { parseFunctionSource } from './context-use.ts';

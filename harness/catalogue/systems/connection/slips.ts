@@ -1,5 +1,5 @@
 /** Finds what is valid in the file of a connection system, but probably not what its author meant. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { findMisspeltExports } from './misspelt-exports.ts';
 
 export interface ConnectionFileSlip {

@@ -2,7 +2,7 @@
  * Infers the value of a timeout setting from log lines such as "session timed out after 10012 ms". A timeout
  * never fires early, so each such line gives an upper bound on the setting.
  */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 
 /** An upper bound on a timeout setting, inferred from how long the timeout took to fire. */
 export interface TimeoutUpperBound {

@@ -1,5 +1,5 @@
 /** Types for the events that flatline extracts from a system's log, such as suspicions of peers. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 
 /** The parser for a system's log. Most systems build it with `logLines()`. */
 export interface SystemLogParser {

@@ -1,7 +1,7 @@
 /**
  * Imports the logs of systems that write a line for each heartbeat, so that such a log can serve as a trace.
  */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { quoteShellArgument } from '../../../base/platform/quoting.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { HOUR, MINUTE } from '../../../base/util/units.ts';

@@ -2,7 +2,7 @@
  * Inspects the log lines that the parser did not recognise, and decides which of them could change the
  * result. The inspection takes one pass and constant memory.
  */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { hideSecretsInLine, type UnparsedLine, type UnparsedLines } from '../../../base/unread.ts';
 import { MINUTE } from '../../../base/util/units.ts';
 import type { SystemLogParser } from './events.ts';

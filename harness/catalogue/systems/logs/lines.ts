@@ -1,5 +1,5 @@
 /** Builds the parser for a system's log from regular expressions with named groups. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { parseDuration } from '../../../base/util/units.ts';
 import { assertPatternList } from '../model/pattern-lists.ts';
 import type { LoggedPeer, SystemLogEvent, SystemLogParser } from './events.ts';

@@ -1,7 +1,7 @@
 /**
  * Reads a system's log, and extracts its suspicions of peers, the node's own slow periods and any heartbeats.
  */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { quoteShellArgument } from '../../../base/platform/quoting.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { rejectOrWarnUnparsedLines } from '../../../base/unread.ts';

@@ -2,7 +2,7 @@
  * Describes how a system recovers from a crash. `tune` uses this to predict the failover time without a
  * trace.
  */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 
 /** What a system does after a crash, and how long that takes. */
 export interface CrashRecovery {

@@ -5,7 +5,7 @@
 import { detectors } from '../../../../detectors/index.ts';
 import { detectorWrappers } from '../../../../detectors/wrappers/index.ts';
 import { type DetectorDefinition, withWrapperParams } from '../../../base/detector.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { listDurationParams, toScenarioParamSyntax } from '../../../base/util/params.ts';
 import { parseDuration } from '../../../base/util/units.ts';
 import {

@@ -3,7 +3,7 @@
  * without a trace. The results depend on chance, such as how much of a heartbeat interval has passed when the
  * disruption begins.
  */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { maxOutageRecoveredBefore } from '../../../trace/generate/tcp.ts';
 import type { ModelledDetectorSpec, SettingValues, System } from './define.ts';

@@ -1,5 +1,5 @@
 /** Simulates a scenario for the judge, as `flatline run --simulate` plans it. */
-import { buildAllTrialPlans } from '../../../base/model.ts';
+import { buildAllTrialPlans } from '../../../base/model/trial-plan.ts';
 import { SIMULATED_CAPABILITIES } from '../../../run/cluster/capabilities.ts';
 import { loadScenario } from '../../../run/scenario/load.ts';
 import type { ScenarioOverrides } from '../../../run/scenario/overrides.ts';

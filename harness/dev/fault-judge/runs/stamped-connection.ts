@@ -1,7 +1,7 @@
 /** Runs the connection system of stamps.js, and judges the messages in its logs. */
 import { copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { findMax, findMin } from '../../../base/stats/arrays.ts';
 import { isInVirtualTime, isOnKernelNetwork } from '../../../base/subject.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';

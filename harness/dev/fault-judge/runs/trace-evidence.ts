@@ -1,5 +1,5 @@
 /** Reads the evidence for the judge from a recorded trial. */
-import { type Link, linkName, type Ms } from '../../../base/model.ts';
+import { type Link, linkName, type Ms } from '../../../base/model/cluster.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
 import type { LostHeartbeats, ReceivedHeartbeats, RecordedTrial } from '../../../trace/trace.ts';
 import type { TracedFault, TracedLink, TracedMessage, TrialEvidence } from '../evidence.ts';

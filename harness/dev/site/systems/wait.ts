@@ -2,7 +2,7 @@
  * Computes each system's failover time with its default settings, as `flatline tune` does, and renders the
  * bar chart of those times.
  */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import { systems } from '../../../catalogue/systems/index.ts';

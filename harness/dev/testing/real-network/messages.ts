@@ -2,7 +2,9 @@
  * The IPC messages of a network test. They pass between the test, the process in its sandbox that creates the
  * network (lab.ts), and the nodes. All processes share a clock.
  */
-import type { LinkImpairment, Ms } from '../../../base/model.ts';
+
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../../base/model/fault.ts';
 
 /** A series of evenly spaced messages from one node to another. */
 export interface NetworkTestProbe {

@@ -1,6 +1,6 @@
 /** Lets a test outside the sandbox drive and measure the network that real systems run on. */
 import { fileURLToPath } from 'node:url';
-import type { LinkImpairment } from '../../../base/model.ts';
+import type { LinkImpairment } from '../../../base/model/fault.ts';
 import { startInSandbox } from '../../../run/programs/real/sandbox.ts';
 import type { NetworkTestCommand, NetworkTestProbe, ProbeArrivals } from './messages.ts';
 

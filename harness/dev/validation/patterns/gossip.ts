@@ -2,7 +2,7 @@
  * Compares the gossip protocol, with a fixed timeout as T_fail, with an independent simulation of the paper’s
  * protocol.
  */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { dropStaleHeartbeats } from '../../../judge/candidates/fresh.ts';
 import { loadDetector } from '../../../judge/candidates/load.ts';

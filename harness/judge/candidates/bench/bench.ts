@@ -4,7 +4,7 @@ import { Worker } from 'node:worker_threads';
 import * as z from 'zod';
 import { detectors } from '../../../../detectors/index.ts';
 import type { DetectorDefinition } from '../../../base/detector.ts';
-import type { Candidate } from '../../../base/model.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { flatlineVersion, getMachineInfo } from '../../../base/util/host.ts';
 import { formatProblemList } from '../../../base/util/text.ts';

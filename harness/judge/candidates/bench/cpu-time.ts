@@ -1,4 +1,4 @@
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 
 /**
  * Returns the CPU time that this process has used. Measurements are limited by CPU time because, on a busy

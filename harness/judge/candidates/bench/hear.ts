@@ -3,7 +3,7 @@
  * code out of it.
  */
 import type { Detector } from '../../../base/detector.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 
 export interface SyntheticHeartbeats {
   readonly at: Float64Array;

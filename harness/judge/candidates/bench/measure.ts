@@ -2,7 +2,8 @@
 import { freemem } from 'node:os';
 import { Bench, type Task } from 'tinybench';
 import type { Detector } from '../../../base/detector.ts';
-import type { Candidate, Ms } from '../../../base/model.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { loadDetector } from '../load.ts';
 import { createHeartbeatFeeder, feedHeartbeats, type SyntheticHeartbeats } from './hear.ts';

@@ -6,7 +6,7 @@ import { Bench } from 'tinybench';
 import type * as detectorModule from '../../../base/detector.ts';
 import { type Detector, type DetectorDefinition, FamilyDetector } from '../../../base/detector.ts';
 import type { DetectorOverhead } from '../../../base/measured.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { findMax, findMin, median } from '../../../base/stats/arrays.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { Rng } from '../../../base/stats/random.ts';

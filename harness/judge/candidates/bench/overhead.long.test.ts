@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { Candidate } from '../../../base/model.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
 import { buildTestClusterSystem, buildTestProtocol } from '../../../dev/testing/literal-patterns.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { loadDetector } from '../load.ts';

@@ -5,7 +5,8 @@
 import { extname } from 'node:path';
 import { Piscina } from 'piscina';
 import type { DetectorOverhead, MeasuredOverhead } from '../../../base/measured.ts';
-import type { Candidate, Ms } from '../../../base/model.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { isRealSystem } from '../../../base/subject.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import { isExternalProgram, isObjectDetector } from '../kinds.ts';

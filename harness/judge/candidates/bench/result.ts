@@ -1,5 +1,5 @@
 /** The result of `flatline bench`, as plain JSON. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { MachineInfo } from '../../../base/util/host.ts';
 
 export const BENCH_RESULT_SCHEMA_ID = 'flatline-bench/1';

@@ -3,7 +3,7 @@
  * stand-in, so outside such a call it behaves like the original.
  */
 import { detectorClock } from '../../../base/detector-clock.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 
 /** The date at which each trial starts. It is not 0, which code often takes to mean "never". */
 export const TRIAL_EPOCH_MS: Ms = Date.UTC(2025, 0, 1);

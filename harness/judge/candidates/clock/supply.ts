@@ -3,7 +3,7 @@
  * wrapped, so they lose no speed.
  */
 import type { Detector, DetectorContext, DetectorDefinition, FamilyState } from '../../../base/detector.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { DAY } from '../../../base/util/units.ts';
 import { callAtTrialTime, listenToClocks, TRIAL_EPOCH_MS } from './stand-ins.ts';
 

@@ -1,5 +1,6 @@
 /** Warns of a user's detector that sets a timer, which never fires. */
-import type { Candidate, Ms } from '../../../base/model.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import { formatCallLocation } from '../../../base/util/user-frame.ts';
 import type { ClockedDefinition } from './supply.ts';

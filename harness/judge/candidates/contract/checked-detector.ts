@@ -1,7 +1,8 @@
 /** A detector that `flatline detectors check` runs, and the explanation of its exception or NaN. */
 import { detectorWrappers } from '../../../../detectors/wrappers/index.ts';
 import { type DetectorDefinition, dropFamilyIfWrapped, withWrapperParams } from '../../../base/detector.ts';
-import type { Candidate, Ms } from '../../../base/model.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { toScenarioParamSyntax } from '../../../base/util/params.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { isExternalProgram } from '../kinds.ts';

@@ -1,5 +1,5 @@
 import type { Detector, DetectorContext, DetectorDefinition } from '../../../base/detector.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
 
 export interface HeartbeatArrival {

@@ -1,6 +1,6 @@
 /** Measures whether the memory of one detector keeps growing. Its own thread gives it a quiet heap. */
 import type { Detector } from '../../../base/detector.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { type DetectorMeasurementRequest, readSettledMemory } from '../bench/memory.ts';
 import { loadDetector } from '../load.ts';

@@ -1,6 +1,6 @@
 /** Turns a detector's exception or NaN into a failure that carries the input which caused it. */
 import type { Detector, DetectorContext, DetectorDefinition } from '../../../base/detector.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { messageWithSourceLocation } from '../../../base/util/error-place.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { ProgramExitError } from '../program-pipe.ts';

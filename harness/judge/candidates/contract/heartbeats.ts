@@ -1,6 +1,6 @@
 /** Deterministic heartbeat sequences for checking the detector contract. */
 import type { Detector } from '../../../base/detector.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import type { HeartbeatArrival } from './clause.ts';
 import { DetectorSlowdownGuard } from './pace.ts';

@@ -1,6 +1,6 @@
 /** The contract that every detector must follow. Tests and `flatline detectors check` verify it. */
 import type { DetectorDefinition } from '../../../base/detector.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { supplyTrialClock } from '../clock/supply.ts';
 import type { ContractClause, DetectorUnderTest } from './clause.ts';
 import { deadlineClauses } from './deadlines.ts';

@@ -1,5 +1,5 @@
 /** Judges all rules of the contract for `flatline detectors check`, and reports an exception or a NaN once. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { messageWithSourceLocation } from '../../../base/util/error-place.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { smokeTestDetector } from '../create.ts';

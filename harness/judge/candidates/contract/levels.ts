@@ -2,7 +2,7 @@
  * The contract's clauses about suspicion levels and detector families, which charts and `flatline tune` rely
  * on.
  */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { DAY } from '../../../base/util/units.ts';
 import { BrokenClause, type ContractClause, formatExactMs, formatHeartbeat } from './clause.ts';
 import {

@@ -2,7 +2,7 @@
  * The seeded heartbeats on which two detectors are compared. All times are whole milliseconds, so that an
  * implementation with a millisecond clock, such as Akka's, sees exactly the same gaps.
  */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import type { HeartbeatArrival } from './clause.ts';
 import { FIRST_ARRIVAL_MS, type HeartbeatStep, ROUND_GAPS, stepsToHeartbeats } from './shrink.ts';

@@ -1,6 +1,6 @@
 /** Compares the deadlines of a port with those of its original, for `flatline detectors check --like`. */
 import type { Detector } from '../../../base/detector.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { DAY } from '../../../base/util/units.ts';
 import type { CheckedDetector, RuleVerdict } from './checked-detector.ts';
 import type { HeartbeatArrival } from './clause.ts';

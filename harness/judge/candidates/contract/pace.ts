@@ -2,7 +2,7 @@
  * Detects a detector whose time per heartbeat keeps growing. A check with a million heartbeats would
  * otherwise never finish.
  */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { median } from '../../../base/stats/arrays.ts';
 import { BrokenClause } from './clause.ts';
 

@@ -1,5 +1,5 @@
 /** Shrinks a sequence of heartbeats to the fewest heartbeats and the roundest gaps that still show a finding. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { HeartbeatArrival } from './clause.ts';
 
 /** The arrival time of the first heartbeat. It is not 0, which many detectors take for "no heartbeat yet". */

@@ -1,5 +1,9 @@
 /** Describes connection systems as the subjects of a run. */
-import type { ConnectionSystemConfiguration, Ms, RealSystemConfiguration } from '../../../base/model.ts';
+import type {
+  ConnectionSystemConfiguration,
+  RealSystemConfiguration,
+} from '../../../base/model/candidate.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { CONNECTION_ROLES } from '../../../base/watching.ts';
 import type { ConnectionDescription } from '../../../catalogue/systems/connection/define.ts';

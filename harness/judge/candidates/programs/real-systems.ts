@@ -6,16 +6,15 @@
 import { basename, resolve } from 'node:path';
 import type {
   Candidate,
-  ClusterKind,
   ClusterSystemConfiguration,
   ConnectionMode,
   ConnectionSystemConfiguration,
   ModelConfiguration,
   MonitoringRole,
-  Ms,
   RealSystemConfiguration,
   WrittenParams,
-} from '../../../base/model.ts';
+} from '../../../base/model/candidate.ts';
+import type { ClusterKind, Ms } from '../../../base/model/cluster.ts';
 import { STORED_INFINITY } from '../../../base/programs/connection-setup.ts';
 import { createSettingsNotice } from '../../../base/programs/setup-notices.ts';
 import { asClusterSystem } from '../../../base/subject.ts';

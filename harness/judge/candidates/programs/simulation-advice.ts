@@ -1,5 +1,5 @@
 /** Tells the user how to simulate the model of a real system, with the system's real timeouts. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { quoteShellArgument } from '../../../base/platform/quoting.ts';
 import type { UnreadInputOptions } from '../../../base/unread.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';

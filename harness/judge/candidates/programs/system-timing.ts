@@ -1,5 +1,5 @@
 /** Estimates the times by which a run of a real system is planned. They never appear as measurements. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import type { SettingValues, System } from '../../../catalogue/systems/model/define.ts';

@@ -4,7 +4,7 @@
  * most partitions of the run, over all scenarios, show it. A median with a confidence interval needs no such
  * support.
  */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { pluralize } from '../../../base/util/text.ts';

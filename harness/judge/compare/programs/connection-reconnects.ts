@@ -1,5 +1,5 @@
 /** Compares the median time that the clients of a connection system take to reconnect. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { isIdenticalInSimulation, type UnjudgedComparison } from '../measures.ts';
 import type { MatchedRowPair, ScenarioPair } from '../pairs.ts';
 import type { ComparisonMargins } from '../result.ts';

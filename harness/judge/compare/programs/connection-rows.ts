@@ -1,5 +1,5 @@
 /** Extracts the data that is compared only for connection systems: checks, and times to detect and to reconnect. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ReconnectTimes, Row } from '../../../base/result/row.ts';
 import type { ScenarioResult } from '../../../base/result.ts';

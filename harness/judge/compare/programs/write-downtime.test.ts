@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { Row } from '../../../base/result/row.ts';
 import { buildComparisonSide, DEFAULT_TEST_COMPARE_OPTIONS } from '../../../dev/testing/comparisons.ts';
 import { buildTestEvidence } from '../../../dev/testing/literal-evidence.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { TrialEvent } from '../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { Defect } from '../../../base/result/defects.ts';
 import type { Diagnosis, Symptom } from '../../../base/result/failure.ts';
 import {

@@ -1,5 +1,5 @@
 /** Diagnoses a cluster without a store that had two leaders, or a needless election. */
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { Diagnosis, Symptom } from '../../../base/result/failure.ts';
 import { cutsLink, stopsNode } from './history.ts';
 import type { Rivals } from './rivals.ts';

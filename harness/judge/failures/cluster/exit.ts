@@ -1,6 +1,6 @@
 /** Diagnoses a node of a cluster whose process ended on its own. */
 import type { EventOfKind } from '../../../base/event-log.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { formatLength } from '../../scoring/programs/trial-wording.ts';
 import type { EventLogIndex } from '../log-index.ts';
 import { listFaultNodes } from '../timeline/fault-text.ts';

@@ -8,7 +8,7 @@ import {
   targetsNode,
 } from '../../../base/effects.ts';
 import type { EventOfKind, TrafficPeriod, TrialEvent } from '../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { findMax, sum } from '../../../base/stats/arrays.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { EventLogIndex, FaultSpan } from '../log-index.ts';

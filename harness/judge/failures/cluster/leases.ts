@@ -1,6 +1,6 @@
 /** Diagnoses a system with a store that had two owners, or none. */
 import { getCrashedNode } from '../../../base/effects.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import { formatLength } from '../../scoring/programs/trial-wording.ts';

@@ -1,7 +1,7 @@
 /** Diagnoses a wrong opinion of a peer: a suspicion that lasts, one that is missing, and one without a reason. */
 import { getStalledNode } from '../../../base/effects.ts';
 import type { EventOfKind } from '../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import { formatLength } from '../../scoring/programs/trial-wording.ts';

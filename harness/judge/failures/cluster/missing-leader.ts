@@ -1,6 +1,6 @@
 /** Diagnoses a cluster without a store in which a connected majority had no leader. */
 import { getCrashKind } from '../../../base/effects.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
 import { formatTruncatedList } from '../../../base/util/text.ts';

@@ -6,7 +6,7 @@ import {
   targetsLinks,
   targetsNode,
 } from '../../../base/effects.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { DiagnosisRule } from '../../../base/result/failure.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { pluralize } from '../../../base/util/text.ts';

@@ -1,5 +1,5 @@
 /** Proves that nodes have stopped sending, and are not merely waiting for their next message or retry. */
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { formatTruncatedList } from '../../../base/util/text.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import { MAX_TCP_BACKOFF_MS } from '../../scoring/truth.ts';

@@ -1,5 +1,5 @@
 /** Tells a node that has given up on its store from one that is silent by design, as with a blocking lock. */
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { type ClusterContext, MIN_CONTACT_MESSAGES } from './rule.ts';
 import type { NodeSilence } from './silence.ts';
 

@@ -1,5 +1,5 @@
 /** Finds where in a trial a threshold on `leader_overlap` or `needless_elections` was exceeded. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import { formatList } from '../../../base/util/text.ts';
 import { intersectSpans } from '../../../trace/timeline.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { TrialEvent } from '../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import {
   buildClusterContext,

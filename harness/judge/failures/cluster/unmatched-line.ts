@@ -1,6 +1,6 @@
 /** Finds a log line that would refute a cluster's failure, if a pattern of the definition is wrong. */
 import type { EventOfKind } from '../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import type { EventLogIndex } from '../log-index.ts';
 import { type ClusterContext, type ClusterFinding, formatClusterTime } from './rule.ts';

@@ -1,6 +1,6 @@
 /** Diagnoses a program that is still active after its close(). */
 import { getClosedNode, getGracePeriod } from '../../../base/effects.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { EFFECTS_AFTER_CLOSE } from '../../../base/result/defects.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import { formatLength, nameConnection, nameNodeFirst } from '../../scoring/programs/trial-wording.ts';

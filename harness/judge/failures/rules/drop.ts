@@ -1,6 +1,6 @@
 /** Finds the call with which a program gave a connection up, and the timer that led to it. */
 import type { EventOfKind, TrialEvent } from '../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { CallReference } from '../locate.ts';
 import {
   type EventLogIndex,

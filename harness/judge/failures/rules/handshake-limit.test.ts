@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { LinkImpairment, Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../../base/model/fault.ts';
 import {
   buildRuleContext,
   type LiteralEvents,

@@ -1,7 +1,7 @@
 /** Diagnoses a time limit that ends every attempt to connect on a slow link. */
 import { getMaxAddedDelay, targetsLinks } from '../../../base/effects.ts';
 import type { EventOfKind } from '../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { formatLength, nameNode, nameNodeFirst } from '../../scoring/programs/trial-wording.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { MessageLabel, TrialEvent } from '../../../base/event-log.ts';
-import type { MiddleboxAction } from '../../../base/model.ts';
+import type { MiddleboxAction } from '../../../base/model/fault.ts';
 import {
   buildRuleContext,
   type LiteralEvents,

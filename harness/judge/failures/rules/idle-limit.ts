@@ -6,7 +6,8 @@ import {
   targetsLinks,
 } from '../../../base/effects.ts';
 import type { TrialEvent } from '../../../base/event-log.ts';
-import type { ConnectionFate, Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { ConnectionFate } from '../../../base/model/fault.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { formatLength, nameConnection, nameNode } from '../../scoring/programs/trial-wording.ts';
 import type { EventLogIndex, FaultSpan } from '../log-index.ts';

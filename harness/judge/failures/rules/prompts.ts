@@ -1,7 +1,7 @@
 /** Diagnoses what a call of the application, or an event of a page, did or failed to do. */
 import { listPageConditions } from '../../../base/effects.ts';
 import type { EventOfKind, TrialEvent } from '../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import {
   EVENTS_BY_CONDITION,
   MAX_PROMPT_DELAY_MS,

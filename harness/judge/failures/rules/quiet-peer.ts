@@ -1,6 +1,6 @@
 /** Diagnoses a connection that one end rightly gave up, because the other had stopped its heartbeats. */
 import { getCrashedNode, getStalledNode, listPageConditions } from '../../../base/effects.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import {
   formatLength,
   nameConnection,

@@ -1,6 +1,6 @@
 /** Finds the times in which a connection carried no data. */
 import type { TrialEvent } from '../../../base/event-log.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { type EventLogIndex, getConnection } from '../log-index.ts';
 
 /** The time between two events of a connection. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { PageFault } from '../../../base/model.ts';
+import type { PageFault } from '../../../base/model/fault.ts';
 import {
   buildRuleContext,
   type LiteralEvents,

@@ -1,7 +1,7 @@
 /** Diagnoses a connection that either end gave up because a hidden page ran a timer late. */
 import { listPageConditions } from '../../../base/effects.ts';
 import type { TrialEvent } from '../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { formatLength, nameConnection, nameNode } from '../../scoring/programs/trial-wording.ts';
 import { type FaultSpan, findArming, getConnection, type TimerHistory } from '../log-index.ts';
 import type { ClosingCall } from './drop.ts';

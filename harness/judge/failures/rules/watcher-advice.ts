@@ -1,5 +1,7 @@
 /** Adds to a diagnosis that an end without a timeout may be meant to have none. */
-import type { ConnectionEndName, PatternConfiguration } from '../../../base/model.ts';
+
+import type { PatternConfiguration } from '../../../base/model/candidate.ts';
+import type { ConnectionEndName } from '../../../base/model/connection.ts';
 import type { Diagnosis } from '../../../base/result/failure.ts';
 
 const RULES_WITHOUT_TIMEOUT: readonly Diagnosis['rule'][] = ['no-timer', 'unanswered-heartbeats'];

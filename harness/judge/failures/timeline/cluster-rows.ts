@@ -2,7 +2,7 @@
 
 import { getPartitionedLinks, targetsLinks } from '../../../base/effects.ts';
 import type { EventOfKind, LoggedFault, TrafficPeriod, TrialEvent } from '../../../base/event-log.ts';
-import type { Link, Ms, NodeId } from '../../../base/model.ts';
+import type { Link, Ms, NodeId } from '../../../base/model/cluster.ts';
 import { formatTruncatedList, pluralize } from '../../../base/util/text.ts';
 import { NamedLeaders } from '../../../trace/programs/event-log/named-leaders.ts';
 import { formatLength } from '../../scoring/programs/trial-wording.ts';

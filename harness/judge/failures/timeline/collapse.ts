@@ -1,5 +1,5 @@
 /** Shortens a timeline: rows that repeat become one, and a long time without rows becomes a row. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { formatLength } from '../../scoring/programs/trial-wording.ts';

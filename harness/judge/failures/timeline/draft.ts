@@ -3,7 +3,8 @@
  * final.
  */
 import type { TrialEvent } from '../../../base/event-log.ts';
-import type { FaultEffect, Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { FaultEffect } from '../../../base/model/fault.ts';
 import type { Symptom, TimelineRow } from '../../../base/result/failure.ts';
 
 /** A fact that a diagnosis rests on and that has no event of its own, such as the start of a silence. */

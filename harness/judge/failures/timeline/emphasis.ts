@@ -1,5 +1,5 @@
 /** Chooses the dozen rows that matter for a failure, and the rows that the diagram shows around them. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { RowEmphasis } from '../../../base/result/failure.ts';
 import { isActiveFault, isClusterMilestone, isEvidence, type RowDraft } from './draft.ts';
 

@@ -1,14 +1,8 @@
 /** Describes the start and the end of a fault in a timeline. */
 import { targetsLinks, targetsNode } from '../../../base/effects.ts';
 import type { EventLog, LoggedFault } from '../../../base/event-log.ts';
-import type {
-  FaultEffect,
-  Link,
-  LinkImpairment,
-  MiddleboxAction,
-  NodeId,
-  PageFault,
-} from '../../../base/model.ts';
+import type { Link, NodeId } from '../../../base/model/cluster.ts';
+import type { FaultEffect, LinkImpairment, MiddleboxAction, PageFault } from '../../../base/model/fault.ts';
 import { formatPercent } from '../../../base/util/units.ts';
 import { formatLength } from '../../scoring/programs/trial-wording.ts';
 

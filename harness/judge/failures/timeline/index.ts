@@ -1,6 +1,6 @@
 /** Builds the sequence diagram of a trial from its event log. */
 import type { EventLog, RecordingGap } from '../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { DEFECT_TEXTS, type Defect } from '../../../base/result/defects.ts';
 import type { RowEmphasis, SequenceTimeline, TimelineRow } from '../../../base/result/failure.ts';
 import { formatTruncatedList } from '../../../base/util/text.ts';

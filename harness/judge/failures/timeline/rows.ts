@@ -3,7 +3,7 @@
  */
 import { getCalledNode } from '../../../base/effects.ts';
 import type { EventOfKind, KernelEvent, TrialEvent } from '../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { EFFECTS_AFTER_CLOSE } from '../../../base/result/defects.ts';
 import { formatLength } from '../../scoring/programs/trial-wording.ts';
 import type { SourceLocator } from '../locate.ts';

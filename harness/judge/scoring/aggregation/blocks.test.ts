@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { FaultEffect, FaultEvent } from '../../../base/model.ts';
+import type { FaultEffect, FaultEvent } from '../../../base/model/fault.ts';
 import {
   buildLiteralScenario,
   buildLiteralTrialPlan,

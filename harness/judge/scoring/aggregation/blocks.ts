@@ -3,7 +3,8 @@
  * show how strongly false positives cluster.
  */
 import { getCrashedNode, targetsHost, targetsLinks } from '../../../base/effects.ts';
-import { linkName, type Ms, type TrialPlan } from '../../../base/model.ts';
+import { linkName, type Ms } from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import type { TimeBlockSeries } from '../../../base/stats/blocks.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { mergeSpans, type TimeSpan } from '../../../trace/timeline.ts';

@@ -1,7 +1,7 @@
 /** Workers each add up some trials of a run. The result must not depend on how the trials were divided. */
 import { deserialize, serialize } from 'node:v8';
 import { beforeAll, expect } from 'vitest';
-import type { Candidate } from '../../../base/model.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
 import { createModuleSource } from '../../../base/util/source-file.ts';
 import { buildTestScenario, fc, planTestTrials, prop } from '../../../dev/testing/scenarios.ts';
 import { buildTestPlannedScenario, simulateTestTrial } from '../../../dev/testing/simulated.ts';

@@ -3,7 +3,7 @@
  * scenarios and machines.
  */
 
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
 import type { FalsePositiveCause } from '../observation.ts';
 import { type PeerReadmissionCounts, ZERO_READMISSION_COUNTS } from '../persistence.ts';

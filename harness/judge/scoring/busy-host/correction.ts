@@ -1,6 +1,7 @@
 /** Works out what a subject could have done in a trial, if the host had not delayed it. */
 import { targetsLinks } from '../../../base/effects.ts';
-import type { Expectation, Ms } from '../../../base/model.ts';
+import type { Expectation } from '../../../base/model/checks.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { lowerBound, upperBound } from '../../../base/stats/arrays.ts';
 import {
   hasOverlappingSpan,

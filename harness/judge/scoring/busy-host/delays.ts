@@ -6,7 +6,7 @@ import {
   targetsLinks,
   targetsNode,
 } from '../../../base/effects.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { findLastStartedSpanIndex, findMax } from '../../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';

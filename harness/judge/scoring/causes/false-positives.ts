@@ -1,5 +1,5 @@
 /** Likely causes of false positives: what triggered them, and where most of them happened. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { findMax, median, sum } from '../../../base/stats/arrays.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import {

@@ -2,7 +2,7 @@
  * Finds the likely cause of each failed or inconclusive check. To add a cause, add an entry to a list in
  * `false-positives.ts` or `slow-detection.ts`.
  */
-import type { Expectation, ScenarioChecks, Threshold } from '../../../base/model.ts';
+import type { Expectation, ScenarioChecks, Threshold } from '../../../base/model/checks.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
 import { requireMetric } from '../metrics.ts';

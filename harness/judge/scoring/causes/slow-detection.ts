@@ -1,5 +1,5 @@
 /** Likely causes of slow detections, and of crashes that were never detected. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { median } from '../../../base/stats/arrays.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import {

@@ -5,7 +5,9 @@
  * If too many events are censored, a quantile has no upper bound. More trials do not change that, so the
  * check fails instead of staying inconclusive.
  */
-import type { Ms, ThresholdCondition } from '../../../base/model.ts';
+
+import type { ThresholdCondition } from '../../../base/model/checks.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { findMax, sum } from '../../../base/stats/arrays.ts';
 import { clopperPearsonBounds } from '../../../base/stats/intervals.ts';
 import { computeMedianDetectionTime, findCurveQuantile } from '../../../base/stats/survival.ts';

@@ -6,7 +6,8 @@ import {
   targetsLinks,
   targetsNode,
 } from '../../../base/effects.ts';
-import type { Link, LinkImpairment, Ms } from '../../../base/model.ts';
+import type { Link, Ms } from '../../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../../base/model/fault.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { getSubjectTraits } from '../../../base/subject.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';

@@ -1,6 +1,7 @@
 /** Finds when faults cut a node off from the majority that many protocols need to declare a peer dead. */
 import { getCrashedNode, getPartitionedLinks, getStalledNode } from '../../../base/effects.ts';
-import type { FaultEffect, Link, NodeId } from '../../../base/model.ts';
+import type { Link, NodeId } from '../../../base/model/cluster.ts';
+import type { FaultEffect } from '../../../base/model/fault.ts';
 import { mergeSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 

@@ -1,6 +1,6 @@
 /** The rule on stability for a trial whose only faults are the events of a page. */
 import { getPageCondition } from '../../../base/effects.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';

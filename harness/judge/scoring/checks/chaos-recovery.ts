@@ -1,6 +1,6 @@
 /** The chaos rules on the quiet time after the last fault. */
 import { getSendingNode, targetsLinks } from '../../../base/effects.ts';
-import { type Link, linkName, type Ms } from '../../../base/model.ts';
+import { type Link, linkName, type Ms } from '../../../base/model/cluster.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import { getSubjectTraits, requireConnectionSystem } from '../../../base/subject.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';

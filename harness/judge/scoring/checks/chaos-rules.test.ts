@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { ChaosRule, FaultEvent, Link, Ms } from '../../../base/model.ts';
+import type { Link, Ms } from '../../../base/model/cluster.ts';
+import type { FaultEvent } from '../../../base/model/fault.ts';
+import type { ChaosRule } from '../../../base/model/rules.ts';
 import {
   buildTestClusterSystem,
   buildTestConnectionSystem,

@@ -1,6 +1,6 @@
 /** The rules of a chaos search. Each covers the whole trial, and finds its own nodes and times. */
 
-import type { ChaosBounds, ChaosRule } from '../../../base/model.ts';
+import type { ChaosBounds, ChaosRule } from '../../../base/model/rules.ts';
 import { getSubjectTraits, getWatchers, isInVirtualTime, isRealSystem } from '../../../base/subject.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
 import { listScoredEnds } from '../../../base/watching.ts';

@@ -1,6 +1,6 @@
 /** Tests how thresholds become checks, using hand-written estimates instead of trials. */
 import { describe, expect, test } from 'vitest';
-import type { Candidate } from '../../../base/model.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import { createModuleSource } from '../../../base/util/source-file.ts';
 import { HOUR } from '../../../base/util/units.ts';

@@ -1,5 +1,5 @@
 /** Ends a scenario early if a threshold has failed. */
-import type { EarlyStop, EarlyStopCheck, PlannedScenario } from '../../../base/model.ts';
+import type { EarlyStop, EarlyStopCheck, PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import type { ScenarioScorer } from '../score.ts';
 
 /**

@@ -2,7 +2,7 @@
  * Fails thresholds that would pass only because of an endless suspicion. A peer that stays suspected cannot
  * be suspected again, so it causes a single false positive, and its crash counts as detected at once.
  */
-import type { Threshold } from '../../../base/model.ts';
+import type { Threshold } from '../../../base/model/checks.ts';
 import type { PersistentSuspicions } from '../../../base/result/row.ts';
 import { computeQueryAccuracy } from '../../../base/stats/mistakes.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';

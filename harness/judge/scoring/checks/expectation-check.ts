@@ -1,5 +1,5 @@
 /** Writes the outcomes of a rule or an expectation as a check. */
-import type { Expectation, WithSourceLocation } from '../../../base/model.ts';
+import type { Expectation, WithSourceLocation } from '../../../base/model/checks.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import { describeOutcomeReason } from '../rules/reasons.ts';
 import { findMainNotJudged, type OutcomeTotals } from '../rules/totals.ts';

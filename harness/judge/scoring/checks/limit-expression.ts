@@ -5,7 +5,7 @@ import type {
   ThresholdCondition,
   ThresholdMetricInfo,
   ThresholdOperator,
-} from '../../../base/model.ts';
+} from '../../../base/model/checks.ts';
 import { parseRate, RATE_EXAMPLES } from '../../../base/util/rate.ts';
 import { findClosestName } from '../../../base/util/suggest.ts';
 import { formatList } from '../../../base/util/text.ts';

@@ -1,5 +1,5 @@
 /** Deals with trials that the simulation cut short, because their programs had sent too many messages. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import { findMin } from '../../../base/stats/arrays.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';

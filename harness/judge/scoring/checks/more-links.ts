@@ -1,5 +1,5 @@
 /** Suggests more links rather than a longer run, if that decides a check sooner. */
-import type { HeartbeatOrigin } from '../../../base/model.ts';
+import type { HeartbeatOrigin } from '../../../base/model/cluster.ts';
 
 export const MORE_LINKS = 'more links (a larger `topology`, ideally all-to-all)';
 

@@ -1,5 +1,6 @@
 /** The names by which a known failure refers to a check. Unlike a condition, they hold no limit or time. */
-import { type Expectation, IMPLICIT_PHASE_NAME, type Threshold } from '../../../base/model.ts';
+import type { Expectation, Threshold } from '../../../base/model/checks.ts';
+import { IMPLICIT_PHASE_NAME } from '../../../base/model/trial-plan.ts';
 
 /** Returns the metric, with the phase if there is one: `false_positives@recovery`. */
 export function nameThreshold({ metric, tags }: Threshold): string {

@@ -2,7 +2,7 @@
  * Finds thresholds that a protocol would pass only because something was not measured, such as a pair of
  * nodes that exchanged no messages.
  */
-import type { Threshold } from '../../../base/model.ts';
+import type { Threshold } from '../../../base/model/checks.ts';
 import { formatThreeDigits } from '../../../base/util/units.ts';
 import type { ClusterEvidence } from '../cluster.ts';
 import { requireMetric } from '../metrics.ts';

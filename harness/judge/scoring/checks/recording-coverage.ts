@@ -1,5 +1,5 @@
 /** Keeps a run with `--network` from claiming more about false positives than its part of the recording shows. */
-import type { RecordingCoverage, Scenario } from '../../../base/model.ts';
+import type { RecordingCoverage, Scenario } from '../../../base/model/scenario.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Candidate } from '../../../base/model.ts';
-import { toPlannedTrials } from '../../../base/model.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
+import { toPlannedTrials } from '../../../base/model/trial-plan.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { parseYamlSource } from '../../../base/util/source-file.ts';
 import { buildTestClusterSystem, buildTestProtocol } from '../../../dev/testing/literal-patterns.ts';

@@ -3,7 +3,7 @@
  * their wording.
  */
 import { describe, expect, test } from 'vitest';
-import type { MetricUnit, ThresholdMetricInfo } from '../../../base/model.ts';
+import type { MetricUnit, ThresholdMetricInfo } from '../../../base/model/checks.ts';
 import {
   formatAggregate,
   formatExampleLimit,

@@ -1,6 +1,7 @@
 /** Reads thresholds: limits on metrics, such as `detection_time{detector:phi}: p(99) < 1s`. */
 import * as z from 'zod';
-import type { Ms, Threshold, ThresholdTags } from '../../../base/model.ts';
+import type { Threshold, ThresholdTags } from '../../../base/model/checks.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { ValidationProblem } from '../../../base/util/problems.ts';
 import { didYouMean } from '../../../base/util/suggest.ts';
 import { formatTruncatedList } from '../../../base/util/text.ts';

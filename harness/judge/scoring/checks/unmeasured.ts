@@ -2,7 +2,8 @@
  * Explains why some kinds of run never measure certain metrics. A threshold on such a metric fails, because
  * no number of trials would decide it.
  */
-import type { Candidate, ClusterKind } from '../../../base/model.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
+import type { ClusterKind } from '../../../base/model/cluster.ts';
 import { isRealSystem } from '../../../base/subject.ts';
 import { isExternalProgram } from '../../candidates/kinds.ts';
 

@@ -1,6 +1,6 @@
 /** Tests verdicts on estimates with given bounds, so that each result can be computed by hand. */
 import { describe, expect, test } from 'vitest';
-import type { MetricUnit, ThresholdCondition, ThresholdOperator } from '../../../base/model.ts';
+import type { MetricUnit, ThresholdCondition, ThresholdOperator } from '../../../base/model/checks.ts';
 import { judgeThreshold, rescaleConfidenceBounds, type ThresholdEstimate } from './verdict.ts';
 
 function limit(op: ThresholdOperator, value: number, unit: MetricUnit = 'ms'): ThresholdCondition {

@@ -9,7 +9,7 @@
  * If the true rate equals the threshold, up to 5% of runs pass wrongly at 95% confidence. Simulations show a
  * higher error with few clusters of events: 6% with ten clusters, and 9% with six.
  */
-import type { ThresholdCondition } from '../../../base/model.ts';
+import type { ThresholdCondition } from '../../../base/model/checks.ts';
 import type { CheckVerdict } from '../../../base/result/checks.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { type ConfidenceBounds, normalQuantile } from '../../../base/stats/intervals.ts';

@@ -3,7 +3,8 @@
  * took effect.
  */
 import { targetsHost } from '../../../base/effects.ts';
-import type { LinkImpairment, Ms, Transport } from '../../../base/model.ts';
+import type { Ms, Transport } from '../../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../../base/model/fault.ts';
 import { findLastStartedSpanIndex, findMax, sumBy } from '../../../base/stats/arrays.ts';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
 import { maxCpuWait } from '../../../catalogue/faults/busy.ts';

@@ -1,4 +1,4 @@
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { EMPTY_ESTIMATE } from '../../../base/result/values.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 

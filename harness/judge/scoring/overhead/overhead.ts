@@ -3,7 +3,7 @@
  * harness.
  */
 import { getCrashedNode } from '../../../base/effects.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { EMPTY_ESTIMATE } from '../../../base/result/values.ts';
 import type { MetricInfo } from '../../../base/result.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';

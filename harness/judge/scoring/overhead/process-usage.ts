@@ -1,5 +1,5 @@
 /** Defines the CPU utilization and the memory of the nodes' processes, from their usage samples. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { Figures } from '../../../base/result/row.ts';
 import { EMPTY_ESTIMATE } from '../../../base/result/values.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Link, Transport } from '../../../base/model.ts';
+import type { Link, Transport } from '../../../base/model/cluster.ts';
 import {
   buildLiteralTrial,
   N1_TO_OBSERVER_LINK,

@@ -1,7 +1,7 @@
 /** Says what a client owes after the calls of its application. */
 import { getCalledNode, targetsLinks } from '../../../base/effects.ts';
 import type { EventOfKind, TrialEvent } from '../../../base/event-log.ts';
-import type { Link, Ms, NodeId } from '../../../base/model.ts';
+import type { Link, Ms, NodeId } from '../../../base/model/cluster.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 

@@ -1,6 +1,6 @@
 /** Finds where a live trial treats a command differently from a function, which reports must say. */
 import { blocksEventLoop, getCrashedNode, getStalledNode, targetsLinks } from '../../../base/effects.ts';
-import type { TrialPlan } from '../../../base/model.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import type { CommandCaveat } from '../../../base/result.ts';
 import { isInVirtualTime, isOnKernelNetwork, listCommandEnds } from '../../../base/subject.ts';
 import { getNodeRole } from '../../../base/watching.ts';

@@ -10,7 +10,7 @@ import {
   listPageConditions,
   targetsLinks,
 } from '../../../base/effects.ts';
-import type { Link, Ms } from '../../../base/model.ts';
+import type { Link, Ms } from '../../../base/model/cluster.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';
 import { getTrialLookups } from '../../../trace/lookups.ts';
 import { mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';

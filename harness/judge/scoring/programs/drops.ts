@@ -1,14 +1,10 @@
 /** Says which end of a connection system violated a check, when, and for which reason. */
 
 import { getStalledNode } from '../../../base/effects.ts';
-import type {
-  ConnectionEndName,
-  Expectation,
-  Link,
-  Ms,
-  NodeId,
-  PlannedScenario,
-} from '../../../base/model.ts';
+import type { Expectation } from '../../../base/model/checks.ts';
+import type { Link, Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { ConnectionEndName } from '../../../base/model/connection.ts';
+import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import type { CheckResult, ExpectationViolation } from '../../../base/result/checks.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import {

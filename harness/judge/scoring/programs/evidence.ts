@@ -1,5 +1,5 @@
 /** The evidence that only real systems give: failovers, writes and leadership. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { Failover } from '../../../base/result/failovers.ts';
 import type { TrialWriteLoss } from '../../../base/result/write-loss.ts';
 import { findMax, findMin, sum } from '../../../base/stats/arrays.ts';

@@ -2,7 +2,7 @@
  * Finds the losses of a connection that no check counts: those that an end has planned, and those in the time
  * that the recovery limit adds to a scenario, which tests only whether a client comes back.
  */
-import { type Link, linkName, type Ms } from '../../../base/model.ts';
+import { type Link, linkName, type Ms } from '../../../base/model/cluster.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import { lowerBound } from '../../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';

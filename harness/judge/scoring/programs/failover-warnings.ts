@@ -1,5 +1,6 @@
 /** Warns of faults whose effect on a real system could not be measured. */
-import type { ConnectionSystemConfiguration, NodeId } from '../../../base/model.ts';
+import type { ConnectionSystemConfiguration } from '../../../base/model/candidate.ts';
+import type { NodeId } from '../../../base/model/cluster.ts';
 import type { Failover } from '../../../base/result/failovers.ts';
 import type { Row } from '../../../base/result/row.ts';
 import type { ResultWarning } from '../../../base/result.ts';

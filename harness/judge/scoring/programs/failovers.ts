@@ -9,7 +9,8 @@ import {
   getStalledNode,
   targetsLinks,
 } from '../../../base/effects.ts';
-import type { FaultEffect, FaultEvent, Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { FaultEffect, FaultEvent } from '../../../base/model/fault.ts';
 import type {
   Failover,
   MedianFailover,

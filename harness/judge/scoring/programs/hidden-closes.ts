@@ -3,7 +3,7 @@
  * so if it is only observed, so this goes by what it does.
  */
 import { listPageConditions } from '../../../base/effects.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { isPageSystem, requireConnectionSystem } from '../../../base/subject.ts';
 import { mergeSpans, type TimeSpan } from '../../../trace/timeline.ts';
 import type { PlannedClose, RecordedTrial } from '../../../trace/trace.ts';

@@ -1,6 +1,6 @@
 /** Says when the kernel, and not the program, detected that a connection had gone silent. */
 import type { EventOfKind, KernelTimeLimit, TrialEvent } from '../../../base/event-log.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';
 import { getNodeRole } from '../../../base/watching.ts';

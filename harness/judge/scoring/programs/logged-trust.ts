@@ -1,6 +1,7 @@
 /** Tells a cluster whose nodes trust each other from one that never formed, and therefore suspects nobody. */
 import { getCrashedNode, getPartitionedLinks } from '../../../base/effects.ts';
-import { type Expectation, linkName } from '../../../base/model.ts';
+import type { Expectation } from '../../../base/model/checks.ts';
+import { linkName } from '../../../base/model/cluster.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import { asClusterSystem } from '../../../base/subject.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';

@@ -1,5 +1,5 @@
 /** Marks the results of several systems whose trials differ from those of flatline 0.7.0, for `compare`. */
-import type { PlannedScenario } from '../../../base/model.ts';
+import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import type { Row } from '../../../base/result/row.ts';
 import { lacksKnownTimeout } from '../../../base/watching.ts';
 

@@ -1,7 +1,10 @@
 /**
  * Finds the results that follow from the failure of a more basic scenario, which the key `buildsOn` names.
  */
-import { isInvariant, type PlannedScenario, type Scenario } from '../../../base/model.ts';
+
+import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
+import { isInvariant } from '../../../base/model/rules.ts';
+import type { Scenario } from '../../../base/model/scenario.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ScenarioResult } from '../../../base/result.ts';
 import { listReleasedPrerequisites } from './released-prerequisites.ts';

@@ -1,6 +1,7 @@
 /** Measures how long the clients of a connection system take to come back. */
 import { excusesDisconnection, targetsLinks } from '../../../base/effects.ts';
-import type { FaultEffect, Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { FaultEffect } from '../../../base/model/fault.ts';
 import type { ReconnectTimes } from '../../../base/result/row.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
 import { CI_TAIL_PROBABILITY } from '../../../base/stats/intervals.ts';

@@ -1,7 +1,7 @@
 /** What programs add to the result of a scenario: fields, details of checks, and warnings. */
 
 import { hasSocketClosingCrash } from '../../../base/effects.ts';
-import type { PlannedScenario } from '../../../base/model.ts';
+import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { Row } from '../../../base/result/row.ts';
 import { lacksSuspicions, showsOnlyLeadership } from '../../../base/result/subject.ts';

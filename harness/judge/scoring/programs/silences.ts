@@ -1,6 +1,6 @@
 /** Tells when data really stopped reaching an end of a connection system. A fault alone does not prove that. */
 import { silencesOpenConnections, targetsLinks } from '../../../base/effects.ts';
-import type { Link, Ms } from '../../../base/model.ts';
+import type { Link, Ms } from '../../../base/model/cluster.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';

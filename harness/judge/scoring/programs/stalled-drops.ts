@@ -1,7 +1,7 @@
 /** Finds when a peer rightly gave up an end that the scenario had stalled. */
 import { getStalledNode } from '../../../base/effects.ts';
 import type { EventOfKind, TrialEvent } from '../../../base/event-log.ts';
-import type { Link, Ms } from '../../../base/model.ts';
+import type { Link, Ms } from '../../../base/model/cluster.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';
 import { intersectSpans, mergeSpans } from '../../../trace/timeline.ts';

@@ -1,6 +1,8 @@
 /** Applies an expectation about `leader` or `follower` to the node that a fault on that target struck. */
 import { getCrashKind, getStalledNode } from '../../../base/effects.ts';
-import type { Expectation, FaultEvent, Ms, NodeId } from '../../../base/model.ts';
+import type { Expectation } from '../../../base/model/checks.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { FaultEvent } from '../../../base/model/fault.ts';
 import { asClusterSystem } from '../../../base/subject.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';

@@ -1,5 +1,5 @@
 /** Passes what planning noticed about the real systems of a scenario on to its result. */
-import type { Candidate } from '../../../base/model.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
 import type { ScenarioResult } from '../../../base/result.ts';
 import { asClusterSystem } from '../../../base/subject.ts';
 

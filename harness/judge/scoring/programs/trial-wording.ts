@@ -1,6 +1,6 @@
 /** How diagnoses and timelines name times, nodes and connections. */
 import type { EventLog } from '../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 
 /** Formats a time of a trial, counted from the end of the warm-up, as in `11.306 s`. */

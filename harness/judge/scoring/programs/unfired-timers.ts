@@ -1,6 +1,6 @@
 /** Finds the timers that outlived their connection, and that a trial was too short to see fire. */
 import type { TrialEvent } from '../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import { findMin } from '../../../base/stats/arrays.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';

@@ -1,5 +1,6 @@
 /** Finds out which ends of a connection system violated a check, so that each can be accepted alone. */
-import type { ConnectionEndName, PlannedScenario } from '../../../base/model.ts';
+import type { ConnectionEndName } from '../../../base/model/connection.ts';
+import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import type { CheckResult, EndViolation } from '../../../base/result/checks.ts';
 import { getSubjectTraits } from '../../../base/subject.ts';
 import { formatTrialName } from '../../../base/trial-number.ts';

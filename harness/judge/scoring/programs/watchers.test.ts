@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { ClusterSystemConfiguration, Ms, NodeId } from '../../../base/model.ts';
+import type { ClusterSystemConfiguration } from '../../../base/model/candidate.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { countMonitoringPairs } from '../../../base/watching.ts';
 import { buildTestEvidence } from '../../../dev/testing/literal-evidence.ts';
 import { buildTestClusterSystem } from '../../../dev/testing/literal-patterns.ts';

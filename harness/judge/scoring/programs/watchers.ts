@@ -6,7 +6,8 @@
  */
 
 import { getWallClockStep } from '../../../base/effects.ts';
-import { type Link, linkName, type Ms, type NodeId, type PlannedScenario } from '../../../base/model.ts';
+import { type Link, linkName, type Ms, type NodeId } from '../../../base/model/cluster.ts';
+import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';

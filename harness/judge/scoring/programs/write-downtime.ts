@@ -2,7 +2,7 @@
  * Computes the write downtime after each fault. Only writes and fault times are needed, so the faults may
  * come from a scenario or from the user's own commands.
  */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { WriteOutage } from '../../../base/result/failovers.ts';
 import { findMax } from '../../../base/stats/arrays.ts';
 import { MIN_WRITE_OUTAGE_MS } from '../../../trace/programs/writes.ts';

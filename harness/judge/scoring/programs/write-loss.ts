@@ -1,6 +1,6 @@
 /** Finds which fault of a trial lost acknowledged writes, and why, as far as the recording shows it. */
 import type { WriteLossCause, WriteLossMitigations } from '../../../base/loss-causes.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { Failover } from '../../../base/result/failovers.ts';
 import type { TrialWriteLoss, WriteLoss } from '../../../base/result/write-loss.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { CONNECTION_RULE_NAMES, RULE_NAMES } from '../../../base/model.ts';
+import { CONNECTION_RULE_NAMES, RULE_NAMES } from '../../../base/model/rules.ts';
 import { packageRoot } from '../../../base/util/host.ts';
 import { CHECKS_BY_COLUMN } from '../../../dev/corpus/columns.ts';
 import { PLANTED_DEFECTS } from '../../../dev/testing/planted-defects.ts';

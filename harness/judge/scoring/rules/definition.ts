@@ -1,13 +1,10 @@
 /** What every rule declares. Planning, scoring and reports derive their behaviour from this. */
-import type {
-  Candidate,
-  ChaosBounds,
-  ConnectionEndName,
-  Expectation,
-  Ms,
-  Scenario,
-  TrialRule,
-} from '../../../base/model.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
+import type { Expectation } from '../../../base/model/checks.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { ConnectionEndName } from '../../../base/model/connection.ts';
+import type { ChaosBounds, TrialRule } from '../../../base/model/rules.ts';
+import type { Scenario } from '../../../base/model/scenario.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';

@@ -1,6 +1,6 @@
 /** The three results of a rule or an expectation in one trial, and how the results of its parts add up. */
 
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { ExpectationViolation } from '../../../base/result/checks.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import { type OutcomeReason, selectOutcomeReason } from './reasons.ts';

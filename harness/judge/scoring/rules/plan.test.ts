@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
-import { type Candidate, CONNECTION_RULE_NAMES, type Expectation } from '../../../base/model.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
+import type { Expectation } from '../../../base/model/checks.ts';
+import { CONNECTION_RULE_NAMES } from '../../../base/model/rules.ts';
 import { buildLiteralScenario } from '../../../dev/testing/literal-trials.ts';
 import { planRules } from './plan.ts';
 

@@ -1,5 +1,7 @@
 /** States the rules that apply to a scenario as expectations, which its manifest stores. */
-import { type Candidate, type Expectation, RULE_NAMES, type TrialRule } from '../../../base/model.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
+import type { Expectation } from '../../../base/model/checks.ts';
+import { RULE_NAMES, type TrialRule } from '../../../base/model/rules.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import type { RulePlanningContext, RuleSubject } from './definition.ts';
 import { getRuleDefinition } from './index.ts';

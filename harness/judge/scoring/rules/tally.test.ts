@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { Scenario, TrialRule } from '../../../base/model.ts';
+import type { TrialRule } from '../../../base/model/rules.ts';
+import type { Scenario } from '../../../base/model/scenario.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import { SAMPLE_EXPECTATION } from '../../../dev/testing/failures.ts';
 import { countRuleOutcomes as count, tallyTestRow } from '../../../dev/testing/rules.ts';

@@ -1,5 +1,7 @@
 /** Decides what a scenario's result says about each rule. No rule is known here by its name. */
-import { isInvariant, type PlannedScenario, type TrialRule } from '../../../base/model.ts';
+
+import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
+import { isInvariant, type TrialRule } from '../../../base/model/rules.ts';
 import type { CheckResult, HeldRule, UncheckedRule } from '../../../base/result/checks.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import {

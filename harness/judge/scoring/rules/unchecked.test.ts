@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { CONNECTION_RULE_NAMES } from '../../../base/model.ts';
+import { CONNECTION_RULE_NAMES } from '../../../base/model/rules.ts';
 import type { NotJudgedReason } from '../../../base/result/not-judged.ts';
 import { notJudged } from './outcome.ts';
 import { describeUncheckedRule, describeWhatWouldJudge } from './unchecked.ts';

@@ -1,5 +1,5 @@
 /** Says why a rule was not judged, and what would judge it. */
-import { type Invariant, RULE_NAMES } from '../../../base/model.ts';
+import { type Invariant, RULE_NAMES } from '../../../base/model/rules.ts';
 import type { UncheckedRule } from '../../../base/result/checks.ts';
 import { getReasonText } from '../../../base/result/not-judged.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';

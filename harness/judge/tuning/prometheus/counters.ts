@@ -2,7 +2,7 @@
  * Computes how much counters grew between samples. Unlike `increase()` in Prometheus, this does not
  * extrapolate.
  */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { findMax, findMin, median, sum } from '../../../base/stats/arrays.ts';
 import type { GuaranteedBounds } from './result.ts';
 

@@ -2,7 +2,7 @@
  * Derives guaranteed bounds from histogram buckets. Unlike `histogram_quantile()`, this assumes nothing about
  * the distribution within a bucket.
  */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { findMax, findMin } from '../../../base/stats/arrays.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';

@@ -2,7 +2,7 @@
  * Derives bounds on false positives from probe counters. Unlike histograms, the counters include every probe,
  * but they do not show the order of successes and failures.
  */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { type CounterIncreases, sumCountBounds, ZERO_COUNT_BOUNDS } from './counters.ts';
 import type { GuaranteedBounds } from './result.ts';

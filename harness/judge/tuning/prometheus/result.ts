@@ -1,5 +1,5 @@
 /** The result of `flatline tune --prometheus`. docs/json.md documents the format. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { SettingValues } from '../../../catalogue/systems/model/define.ts';
 import type {
   KeepOrChangeDecision,

@@ -3,7 +3,7 @@
  * a score. Each detector gets its own copy of this module (see `../loops.ts`), so keep other code out of it.
  */
 import type { Detector, FamilyState } from '../../../base/detector.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { createReorderedHeartbeatFeed, type ReorderedHeartbeatFeed } from '../../candidates/reordered.ts';
 import type { HeartbeatSlidingWindow } from '../heartbeats.ts';
 import type { HeartbeatRange, TuningCrash } from './recording.ts';

@@ -1,5 +1,5 @@
 /** What a search looks for. A goal says whether a setting is too fast, too slow, both or neither. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import { CLIFF_TIMEOUT_SHIFT_FRACTION, MIN_CLIFF_FACTOR } from '../../scoring/cliff.ts';

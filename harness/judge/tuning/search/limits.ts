@@ -1,5 +1,7 @@
 /** The thresholds of a scenario, in the form in which a search applies them to the score of a setting. */
-import type { Ms, ThresholdAggregate } from '../../../base/model.ts';
+
+import type { ThresholdAggregate } from '../../../base/model/checks.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { sum, sumBy } from '../../../base/stats/arrays.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';

@@ -1,6 +1,6 @@
 /** Measures how many past heartbeats affect a detector's timeout, whatever its definition declares. */
 import type { DetectorDefinition } from '../../../base/detector.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { HEARTBEATS_UNTIL_SETTLED } from '../../scoring/settling.ts';
 import type { DetectorParams } from './ranges.ts';
 

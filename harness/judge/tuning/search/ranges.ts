@@ -5,7 +5,7 @@
 
 import { detectorWrappers } from '../../../../detectors/wrappers/index.ts';
 import type { DetectorDefinition } from '../../../base/detector.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { findMax, partitionPoint } from '../../../base/stats/arrays.ts';
 import { listDurationParams } from '../../../base/util/params.ts';
 import { smokeTestDetector } from '../../candidates/create.ts';

@@ -1,7 +1,8 @@
 /** The heartbeats on which a search tries its settings. They are plain data, so that threads can share them. */
 
 import type { MilderVariant } from '../../../base/fit.ts';
-import type { FaultEvent, Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { FaultEvent } from '../../../base/model/fault.ts';
 import { partitionPoint, sumBy } from '../../../base/stats/arrays.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { Allowance } from '../../scoring/allowance.ts';

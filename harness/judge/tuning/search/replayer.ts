@@ -1,7 +1,7 @@
 /** Measures the settings of one detector on a recording, and gives up on each as soon as it has lost. */
 import { detectorWrappers } from '../../../../detectors/wrappers/index.ts';
 import { type DetectorDefinition, dropFamilyIfWrapped, type Family } from '../../../base/detector.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { partitionPoint, searchFromGuess } from '../../../base/stats/arrays.ts';
 import { buildNodeClock, withNodeClocks } from '../../../trace/clocks.ts';
 import { HeartbeatSlidingWindow } from '../heartbeats.ts';

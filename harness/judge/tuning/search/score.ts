@@ -4,7 +4,7 @@
  */
 
 import type { FitRate } from '../../../base/fit.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { partitionPoint, sum } from '../../../base/stats/arrays.ts';
 import type { Estimate } from '../../../base/stats/intervals.ts';
 import { TIME_EPSILON_MS } from '../../../trace/timeline.ts';

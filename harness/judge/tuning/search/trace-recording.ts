@@ -1,5 +1,5 @@
 /** Turns the input of a trace replay into the recording of a search. */
-import { linkName } from '../../../base/model.ts';
+import { linkName } from '../../../base/model/cluster.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { defaultDetectorAllowance } from '../../scoring/allowance.ts';

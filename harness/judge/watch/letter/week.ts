@@ -1,6 +1,6 @@
 /** Summarises one week for each peer, from the event log and the traces of a watch. */
 import { basename } from 'node:path';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { lowerBound } from '../../../base/stats/arrays.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { type MergedWatchTrace, mergeWatchTrace, toWallClockTime } from '../../../trace/one-recording.ts';

@@ -2,7 +2,8 @@
  * Aims a fault at a reconnect. A handshake takes milliseconds, so a fault at a random time rarely hits one.
  * A simulation repeats exactly until the first fault that differs, so the time can come from an earlier run.
  */
-import type { ChaosPlanner, PlannedScenario, TrialPlan } from '../../../base/model.ts';
+import type { ChaosPlanner, PlannedScenario } from '../../../base/model/planned-scenario.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
 import { findUnfiredTimer } from '../../../judge/scoring/programs/unfired-timers.ts';

@@ -1,5 +1,5 @@
 /** Diagnoses the failed trials of a search on programs, so that it reports one failure for each cause. */
-import type { PlannedScenario } from '../../../base/model.ts';
+import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import type { Failure } from '../../../base/result/failure.ts';
 import type { Result } from '../../../base/result.ts';
 import { isInVirtualTime } from '../../../base/subject.ts';

@@ -1,6 +1,7 @@
 /** Reads the steps of an exchange from an event log. */
 import type { EventLog, EventOfKind, TrialEvent } from '../../../base/event-log.ts';
-import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
 import type { Exchange } from '../../scenario/chaos/aims.ts';

@@ -1,5 +1,5 @@
 /** Finds the moments of a trial in which a program connected again. */
-import { linkName, type Ms } from '../../../base/model.ts';
+import { linkName, type Ms } from '../../../base/model/cluster.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 

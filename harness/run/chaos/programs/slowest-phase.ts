@@ -2,7 +2,7 @@
  * Finds the head start after which detection takes longest, without trying them all. On a program's own clock, a
  * later fault is never detected sooner. Each try therefore bounds the detection times of all shorter head starts.
  */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { LinkDetection } from '../../../trace/trace.ts';
 
 /** Enough to bisect 2,000 messages in one interval. */

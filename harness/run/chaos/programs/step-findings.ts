@@ -1,5 +1,5 @@
 /** Remembers what a search of steps has seen in the trials that have no new failure. */
-import type { TrialPlan } from '../../../base/model.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import type { AcceptedStepFailure } from '../../../base/result/checks.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import {

@@ -3,15 +3,10 @@
  * fault that differs, so the times can come from the event log of a trial without that fault.
  */
 import type { EventLog } from '../../../base/event-log.ts';
-import type {
-  AimTarget,
-  ChaosFault,
-  ChaosPlanner,
-  Ms,
-  NodeId,
-  PlannedScenario,
-  TrialPlan,
-} from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { ChaosPlanner, PlannedScenario } from '../../../base/model/planned-scenario.ts';
+import type { AimTarget } from '../../../base/model/scenario.ts';
+import type { ChaosFault, TrialPlan } from '../../../base/model/trial-plan.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';

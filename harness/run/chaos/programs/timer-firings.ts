@@ -1,6 +1,6 @@
 /** Reads from an event log when the timers of each line fire, and which answers keep them from firing. */
 import type { EventLog, EventOfKind, TrialEvent } from '../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { listTimerLines } from '../../../base/programs/scheduler-frames.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 

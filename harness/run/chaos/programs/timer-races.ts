@@ -3,7 +3,8 @@
  * late, so further trials hold the packets of the link back, and show when that is.
  */
 import type { EventLog, TrialEvent } from '../../../base/event-log.ts';
-import type { ChaosFault, Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { ChaosFault } from '../../../base/model/trial-plan.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import { buildLinkFault, type Exchange, getAimWindow } from '../../scenario/chaos/aims.ts';

@@ -10,7 +10,11 @@ import {
   silencesOpenConnections,
   targetsLinks,
 } from '../../../base/effects.ts';
-import type { Expectation, FaultEffect, Ms, PlannedScenario, TrialPlan } from '../../../base/model.ts';
+import type { Expectation } from '../../../base/model/checks.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { FaultEffect } from '../../../base/model/fault.ts';
+import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { isInVirtualTime } from '../../../base/subject.ts';
 import { sumSuspicionCounts } from '../../../judge/scoring/estimates.ts';
 import { TrialScorer } from '../../../judge/scoring/trial.ts';

@@ -1,4 +1,5 @@
-import { type Link, type LinkImpairment, linkName, type Ms, type NodeId } from '../../../base/model.ts';
+import { type Link, linkName, type Ms, type NodeId } from '../../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../../base/model/fault.ts';
 import { combineImpairments } from '../../../catalogue/faults/combine.ts';
 import type { Cluster, UndoFault } from '../cluster.ts';
 import { ProcessFaultInjector } from '../process-faults.ts';

@@ -1,5 +1,5 @@
 /** The interface to the network between live nodes. Toxiproxy implements it. */
-import type { ClusterCapability, Ms, Transport } from '../../../base/model.ts';
+import type { ClusterCapability, Ms, Transport } from '../../../base/model/cluster.ts';
 import type { CombinedImpairment } from '../../../catalogue/faults/combine.ts';
 import type { HostDelay } from '../../../trace/trace.ts';
 

@@ -1,6 +1,6 @@
 /** A live node that runs a protocol, such as SWIM, with real timers and TCP connections. */
 import { deserialize, serialize } from 'node:v8';
-import type { Ms, OpinionState } from '../../../base/model.ts';
+import type { Ms, OpinionState } from '../../../base/model/cluster.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { HeartbeatSequencer } from '../../../catalogue/patterns/beats.ts';
 import type {

@@ -4,7 +4,7 @@ import { createWriteStream, openSync, readFileSync, type WriteStream } from 'nod
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { execaNode } from 'execa';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import {
   INDEPENDENT_CHILD_OPTIONS,
   type PauseOrResumeSignal,

@@ -2,7 +2,8 @@
  * A live node that sends periodic heartbeats to its observers. If the node is an observer, it also runs all
  * detectors.
  */
-import type { Candidate, Ms, NodeId } from '../../../base/model.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { isScoredByReplay } from '../../../judge/candidates/kinds.ts';
 import { JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';
 import { LagProbe, type LiveClock } from '../../../trace/record/clock.ts';

@@ -1,5 +1,5 @@
 /** Runs live trials, as many at once as the CPU cores can handle. */
-import type { TrialPlan } from '../../../base/model.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { RelayThread } from '../../programs/connection/relay/handle.ts';
 import { type DrivenTrialsOutcome, type RequestedScenario, TrialDriver } from '../trial-driver.ts';
 import { TrialSlots } from '../trial-slots.ts';

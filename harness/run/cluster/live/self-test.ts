@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { countFreePorts, PortPool } from './ports.ts';
 import { startOrphanReaper } from './reaper.ts';
 import { openToxiproxyEngine } from './toxiproxy/engine.ts';

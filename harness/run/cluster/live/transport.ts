@@ -1,6 +1,6 @@
 /** Sends and receives the messages of live nodes over TCP. */
 import { connect, createServer, type Socket } from 'node:net';
-import type { Ms, Transport } from '../../../base/model.ts';
+import type { Ms, Transport } from '../../../base/model/cluster.ts';
 import { MAX_IN_FLIGHT_HEARTBEATS } from '../cluster.ts';
 import { FrameDecoder, type MessageFrame } from './frames.ts';
 

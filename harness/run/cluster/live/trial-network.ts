@@ -6,8 +6,8 @@ import {
   linkName,
   type NodeId,
   type Transport,
-  type TrialPlan,
-} from '../../../base/model.ts';
+} from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import {
   findFaultInteractions,

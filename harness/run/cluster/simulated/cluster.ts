@@ -1,13 +1,7 @@
 import { changesClock, slowsNode } from '../../../base/effects.ts';
-import type {
-  FaultEvent,
-  Link,
-  LinkImpairment,
-  Ms,
-  NodeId,
-  RandomImpairment,
-  TrialPlan,
-} from '../../../base/model.ts';
+import type { Link, Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { FaultEvent, LinkImpairment, RandomImpairment } from '../../../base/model/fault.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import type { Cluster, UndoFault } from '../cluster.ts';
 import type { SimulatedHost } from './host.ts';
 import type { SimulatedNetwork } from './network.ts';

@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { expect, test } from 'vitest';
-import { linkName, type Ms } from '../../../base/model.ts';
+import { linkName, type Ms } from '../../../base/model/cluster.ts';
 import { pickReproducibleFields } from '../../../base/result/reproducible.ts';
 import type { Result } from '../../../base/result.ts';
 import { flatline } from '../../../dev/testing/cli.ts';

@@ -1,7 +1,8 @@
 /**
  * Models the machine that all simulated nodes share: its CPU contention, and the time that a restart takes.
  */
-import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { type Distribution, parseDistribution } from '../../../base/stats/distributions.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { CPU_WAIT_PER_CORE_MS } from '../../../catalogue/faults/busy.ts';

@@ -1,5 +1,5 @@
 /** Queues the messages that a simulated node cannot handle yet, because it is slow or paused. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { ceilToMicrosecond, QueuedEvent, type VirtualTimeScheduler } from './event-queue.ts';
 
 /** A message that a node cannot handle yet. */

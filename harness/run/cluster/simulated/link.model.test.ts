@@ -1,6 +1,6 @@
 /** Tests the behaviour that all simulated links share, regardless of transport. */
 import { describe, expect, test } from 'vitest';
-import type { LinkImpairment, RandomImpairment } from '../../../base/model.ts';
+import type { LinkImpairment, RandomImpairment } from '../../../base/model/fault.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import type { VirtualTimeScheduler } from './event-queue.ts';
 import {

@@ -1,6 +1,7 @@
 /** Tests that simulated links follow the model of a link. */
 import { describe, expect, test } from 'vitest';
-import type { LinkImpairment, Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../../base/model/fault.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { fc, prop } from '../../../dev/testing/scenarios.ts';
 import { EventQueue } from './event-queue.ts';

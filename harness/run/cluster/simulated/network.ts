@@ -1,5 +1,7 @@
 /** Holds the links of a simulated cluster, and applies impairments to them. */
-import type { Link, LinkImpairment, NodeId, TrialPlan } from '../../../base/model.ts';
+import type { Link, NodeId } from '../../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../../base/model/fault.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { combineImpairments } from '../../../catalogue/faults/combine.ts';
 import type { SimulatedLink } from './link.ts';
 

@@ -1,6 +1,6 @@
 /** Tests slow nodes and clock faults, which only simulated clusters have. */
 import { describe, expect, test } from 'vitest';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { planFirstTestTrial } from '../../../dev/testing/scenarios.ts';
 import {
   getFirstLinkHeartbeats,

@@ -4,7 +4,9 @@
  */
 import { describe, expect, test } from 'vitest';
 import { detectors } from '../../../../detectors/index.ts';
-import { type Candidate, linkName, type TrialPlan } from '../../../base/model.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
+import { linkName } from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { fc, planTestTrials, prop, scenarioArbitrary } from '../../../dev/testing/scenarios.ts';
 import { replayCandidateOpinions, simulateWithLiveDetectors } from '../../../dev/testing/simulated.ts';
 import { buildOpinionTimeline } from '../../../judge/candidates/opinions.ts';

@@ -3,7 +3,7 @@
  * ms.
  */
 import { describe, expect, test } from 'vitest';
-import type { LinkImpairment } from '../../../base/model.ts';
+import type { LinkImpairment } from '../../../base/model/fault.ts';
 import { ScriptedLink } from '../../../dev/testing/scripted-link.ts';
 import { OneShotLink } from './oneshot.ts';
 

@@ -1,6 +1,6 @@
 /** Tests that the network treats heartbeats identically with and without a protocol. */
 import { expect } from 'vitest';
-import { linkName } from '../../../base/model.ts';
+import { linkName } from '../../../base/model/cluster.ts';
 import { definePushParityTests } from '../../../dev/testing/clusters.ts';
 import { buildTestProtocol } from '../../../dev/testing/literal-patterns.ts';
 import { computeParityMetrics, listParityDifferences } from '../../../dev/testing/parity.ts';

@@ -1,5 +1,5 @@
 /** A simulated node that runs a protocol, such as SWIM. */
-import type { Ms, NodeId, OpinionState } from '../../../base/model.ts';
+import type { Ms, NodeId, OpinionState } from '../../../base/model/cluster.ts';
 import type { Distribution } from '../../../base/stats/distributions.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { HeartbeatSequencer } from '../../../catalogue/patterns/beats.ts';

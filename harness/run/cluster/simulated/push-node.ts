@@ -2,7 +2,7 @@
  * A simulated node that sends periodic heartbeats to its observers, and records the heartbeats that it
  * receives.
  */
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { TrialRecorder } from '../../../trace/trial-recorder.ts';
 import { type Heartbeat, PushHeartbeatScheduler, type PushSchedulerContext } from '../push.ts';
 import { addRoundedDelay, QueuedEvent } from './event-queue.ts';

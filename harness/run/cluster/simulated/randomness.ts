@@ -2,7 +2,9 @@
  * Random numbers for simulated heartbeats. They are indexed by slot, which is a heartbeat's position in its
  * sender's schedule, so that a fault does not change the random numbers of other heartbeats.
  */
-import type { FaultEvent, Ms, RandomImpairment } from '../../../base/model.ts';
+
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { FaultEvent, RandomImpairment } from '../../../base/model/fault.ts';
 import { type Distribution, parseDistribution } from '../../../base/stats/distributions.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 

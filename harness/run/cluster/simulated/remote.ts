@@ -1,5 +1,6 @@
 /** Simulates trials on remote workers. */
-import type { Candidate, TrialPlan } from '../../../base/model.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import type { ErrorDetails } from '../../../base/util/errors.ts';
 import { collectFilesForWorkers, type UserSourceFiles } from '../../../base/workers/user-files.ts';
 import type { RemoteJobRunner, RemoteWorkers } from '../../../base/workers/work.ts';

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { toPlannedTrials } from '../../../base/model.ts';
+import { toPlannedTrials } from '../../../base/model/trial-plan.ts';
 import { silentProgress } from '../../../base/progress.ts';
 import { planTestTrials } from '../../../dev/testing/scenarios.ts';
 import { resolveCandidates } from '../../../judge/candidates/resolve.ts';

@@ -3,7 +3,7 @@
  * bytes and the link itself takes 1 ms.
  */
 import { describe, expect, test } from 'vitest';
-import type { LinkImpairment } from '../../../base/model.ts';
+import type { LinkImpairment } from '../../../base/model/fault.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { ScriptedLink } from '../../../dev/testing/scripted-link.ts';
 import type { InFlightMessage } from './link.ts';

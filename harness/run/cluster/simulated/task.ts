@@ -1,5 +1,5 @@
 /** A task is a batch of consecutive trials of one scenario, which one thread simulates. */
-import type { TrialPlan } from '../../../base/model.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { asFlatlineError, type ErrorDetails } from '../../../base/util/errors.ts';
 import type { TrialFollowUp, TrialFollowUpFactory } from '../../../trace/follow-up.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { linkName } from '../../../base/model.ts';
+import { linkName } from '../../../base/model/cluster.ts';
 import { flatline } from '../../../dev/testing/cli.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { planFirstTestTrial } from '../../../dev/testing/scenarios.ts';

@@ -1,7 +1,7 @@
 /** Turns a `postgres://` address into validated settings: which servers to try, and how to log in. */
 import { isIP } from 'node:net';
 import { join } from 'node:path';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { isWindows } from '../../../base/platform/operating-system.ts';
 import { homeFolder } from '../../../base/platform/user-folders.ts';
 import type { ParsedAddress } from '../../../base/secrets/address.ts';

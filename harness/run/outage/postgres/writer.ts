@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { ParsedAddress } from '../../../base/secrets/address.ts';
 import { createStickyWriter, rotateList } from '../../programs/system-writes.ts';
 import type { OutageWriter } from '../writer.ts';

@@ -8,7 +8,7 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { checkServerIdentity, connect as connectWithTls } from 'node:tls';
 import { AbstractConnector, Redis, ReplyError } from 'ioredis';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import { formatHostAndPort, type HostAndPort } from '../../../base/util/host-and-port.ts';
 import { sharedLookup } from '../../../base/util/shared-lookup.ts';

@@ -1,6 +1,6 @@
 /** Writes to and reads from one Redis master, whichever node has that role at the moment. */
 import type { Redis } from 'ioredis';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import type { HostAndPort } from '../../../base/util/host-and-port.ts';
 import { createStickyWriter } from '../../programs/system-writes.ts';

@@ -1,5 +1,5 @@
 /** The built-in writer for Redis and Valkey: plain servers, Sentinels or a Redis Cluster. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { findShardOfWrite } from '../../../trace/outage/shards.ts';
 import { WRITE_INTERVAL_MS } from '../../programs/write-loop.ts';

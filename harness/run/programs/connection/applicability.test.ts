@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { FaultEffect } from '../../../base/model.ts';
+import type { FaultEffect } from '../../../base/model/fault.ts';
 import { buildTestConnectionSystem } from '../../../dev/testing/literal-patterns.ts';
 import { pretendOperatingSystem } from '../../../dev/testing/operating-system.ts';
 import { LIVE_CONNECTION_CAPABILITIES, VIRTUAL_CONNECTION_CAPABILITIES } from '../../cluster/capabilities.ts';

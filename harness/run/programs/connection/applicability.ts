@@ -13,7 +13,9 @@ import {
   isSilentFate,
   targetsNode,
 } from '../../../base/effects.ts';
-import type { FaultEffect, FaultEvent, NodeId, TrialPlan } from '../../../base/model.ts';
+import type { NodeId } from '../../../base/model/cluster.ts';
+import type { FaultEffect, FaultEvent } from '../../../base/model/fault.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { hasSignals } from '../../../base/platform/signals.ts';
 import { NO_OFFER } from '../../../base/programs/connection-setup.ts';
 import { SKIP_REASON_SEPARATOR } from '../../../base/result/skip-reasons.ts';

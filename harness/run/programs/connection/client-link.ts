@@ -1,5 +1,7 @@
 /** What a live trial needs from the network that carries it: Toxiproxy, or the kernel's own. */
-import type { LinkImpairment, Ms, NodeId } from '../../../base/model.ts';
+
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../../base/model/fault.ts';
 import type { ConnectionRole } from '../../../base/watching.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { UndoFault } from '../../cluster/cluster.ts';

@@ -1,13 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type {
-  ApplicationTraffic,
-  Callee,
-  Link,
-  LinkImpairment,
-  Ms,
-  NodeId,
-  PageFault,
-} from '../../../base/model.ts';
+import type { Link, Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { ApplicationTraffic, Callee, LinkImpairment, PageFault } from '../../../base/model/fault.ts';
 import { type ConnectionRole, getNodeRole } from '../../../base/watching.ts';
 import type { ClusterWithout, UndoFault } from '../../cluster/cluster.ts';
 import { startCpuBurner } from '../../cluster/live/burners.ts';

@@ -1,7 +1,8 @@
 /** Turns what one end of a connection system reports into opinions, and records them in its journals. */
 
 import { join } from 'node:path';
-import type { Ms, NodeId, Opinion, TrialPlan } from '../../../base/model.ts';
+import type { Ms, NodeId, Opinion } from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import type { RoleNotice } from '../../../base/notice.ts';
 import { type ConnectionRole, getNodeRole, listScoredEnds } from '../../../base/watching.ts';
 import { JOURNAL_OPINION_STATES, JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';

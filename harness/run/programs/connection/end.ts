@@ -1,6 +1,6 @@
 /** One end of a connection in a live trial: its process, which crashes replace, and its overhead. */
 
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { hasProcFiles } from '../../../base/platform/proc.ts';
 import { hasSignals, PAUSE_SIGNAL } from '../../../base/platform/signals.ts';
 import { RECORD_KIND } from '../../../trace/journal.ts';

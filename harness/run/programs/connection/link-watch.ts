@@ -1,6 +1,6 @@
 /** Turns what a link sees of a connection into events. This needs nothing inside the programs. */
 import type { NetworkAction } from '../../../base/event-log.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { ConnectionRole } from '../../../base/watching.ts';
 import { readHostTime } from '../../cluster/host-time.ts';
 import { ContentReader } from '../event-log/content-reader.ts';

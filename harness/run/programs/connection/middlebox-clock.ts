@@ -1,5 +1,5 @@
 /** Real time, for the middleboxes of live links. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 
 /** The longest delay that a timer of Node.js accepts. The middlebox sets another timer for the rest. */
 const MAX_DELAY_MS: Ms = 2 ** 31 - 1;

@@ -1,6 +1,7 @@
 /** The network of a live trial: a host for each node, and a link from each client to the server. */
 
-import type { NodeId, TrialPlan } from '../../../base/model.ts';
+import type { NodeId } from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { getNodeRole } from '../../../base/watching.ts';
 import type { ServerTraits } from '../../../catalogue/systems/connection/addresses/rules.ts';

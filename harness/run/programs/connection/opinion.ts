@@ -1,5 +1,5 @@
 /** Turns the `up()` and `down()` calls of one end into its opinion of the other end. */
-import type { Ms, Opinion } from '../../../base/model.ts';
+import type { Ms, Opinion } from '../../../base/model/cluster.ts';
 
 /** An end trusts its peer while it has a current connection. */
 export class ConnectionOpinion {

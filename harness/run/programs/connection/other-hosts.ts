@@ -4,7 +4,7 @@
 import { subscribe } from 'node:diagnostics_channel';
 import type { ClientRequest } from 'node:http';
 import type { Socket } from 'node:net';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { setBrowserTimer } from '../../../catalogue/systems/connection/page/browser-timer.ts';
 
 /**

@@ -1,5 +1,5 @@
 /** Turns the measurements of one end into journal records. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { type JournalRecord, RECORD_KIND } from '../../../trace/journal.ts';
 import type { MeteredTraffic } from './client-link.ts';
 import type { RoleUsage } from './role-messages.ts';

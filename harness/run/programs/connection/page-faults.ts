@@ -1,5 +1,5 @@
 /** Adds up the faults of one page, which may overlap and may outlast its process. */
-import type { PageFault } from '../../../base/model.ts';
+import type { PageFault } from '../../../base/model/fault.ts';
 import type { PageConditions } from '../../../catalogue/systems/connection/page/state.ts';
 import type { UndoFault } from '../../cluster/cluster.ts';
 

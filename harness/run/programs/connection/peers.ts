@@ -1,7 +1,8 @@
 /**
  * The opinions that one process has of its peers: a client's of the server, or the server's of each client.
  */
-import type { Ms, NodeId, Opinion, TrialPlan } from '../../../base/model.ts';
+import type { Ms, NodeId, Opinion } from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { toHostTime } from '../../cluster/host-time.ts';
 import { ConnectionOpinion } from './opinion.ts';

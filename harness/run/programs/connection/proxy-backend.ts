@@ -1,5 +1,6 @@
 /** Carries a trial over loopback, with one Toxiproxy proxy for each client. */
-import { linkName, type NodeId, type TrialPlan } from '../../../base/model.ts';
+import { linkName, type NodeId } from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { groupImpairmentsByLink, type PlannedImpairment } from '../../../catalogue/faults/interactions.ts';
 import type { PortPool } from '../../cluster/live/ports.ts';

@@ -4,7 +4,8 @@
  */
 import { randomUUID } from 'node:crypto';
 import type { ICreateToxicBody, Proxy as ServerProxy } from 'toxiproxy-node-client';
-import type { LinkImpairment, Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../../base/model/fault.ts';
 import type { ConnectionRole } from '../../../base/watching.ts';
 import {
   type CombinedImpairment,

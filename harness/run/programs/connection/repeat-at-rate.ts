@@ -2,7 +2,7 @@
  * Calls a function at any rate, although timers count only whole milliseconds. It uses the global timers, so in
  * a page it is throttled and frozen, and deepens the timers that it leads to, as an application's interval does.
  */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 
 const TIMER_RESOLUTION_MS: Ms = 1;
 /**

@@ -1,7 +1,7 @@
 /**
  * Tracks the connections that the user's code reports with `up()` and `down()`, and sends traffic on them.
  */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { RoleNotice } from '../../../base/notice.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import { repeatAtRate } from './repeat-at-rate.ts';

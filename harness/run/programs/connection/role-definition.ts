@@ -1,6 +1,6 @@
 /** Takes the definition and the settings of one role from the module of a connection system. */
 
-import type { ConnectionSetup } from '../../../base/model.ts';
+import type { ConnectionSetup } from '../../../base/model/connection.ts';
 import { listPeerExports, STORED_INFINITY } from '../../../base/programs/connection-setup.ts';
 import type { ConnectionRole } from '../../../base/watching.ts';
 import type { ConnectionModule, ConnectionSettings } from '../../../catalogue/systems/connection/define.ts';

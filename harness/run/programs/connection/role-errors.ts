@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { RoleNotice } from '../../../base/notice.ts';
 import { cleanLogTail, cleanProgramOutput, createLineCleaner } from '../../../base/secrets/clean-text.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';

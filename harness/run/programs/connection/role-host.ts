@@ -3,7 +3,7 @@ import { subscribe } from 'node:diagnostics_channel';
 import { flushCompileCache } from 'node:module';
 import type { Socket } from 'node:net';
 import { setImmediate as nextCheckPhase } from 'node:timers/promises';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { listDescendantsOutsideGroup, signalProcesses } from '../../../base/platform/process-tree.ts';
 import { signalProcessGroup } from '../../../base/platform/signals.ts';
 import { createOutsideAddressNotice } from '../../../base/programs/side-effects.ts';

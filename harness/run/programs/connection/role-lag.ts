@@ -1,6 +1,6 @@
 /** Measures how late the timers of a role's process are, which shows whether the machine was too busy. */
 import { setInterval, setTimeout } from 'node:timers';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { RESUME_SIGNAL } from '../../../base/platform/signals.ts';
 import { MIN_HOST_DELAY_MS } from '../../../trace/lag.ts';
 import { RecentDelays } from '../../cluster/delay-log.ts';

@@ -1,5 +1,5 @@
 /** Notices that the process of a live role loops forever or fills the memory. Only Linux shows that. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { CLOCK_TICK_MS, readProcessStatus, readProcFile } from '../../../base/platform/proc.ts';
 import { type ExceededLimit, MAX_START_GROWTH_BYTES, MAX_TURN_CPU_TIME_MS } from '../runaway-limits.ts';
 

@@ -1,6 +1,7 @@
 /** The messages between the harness and the process of a role. */
 import type { ObservedAction, SendCounts } from '../../../base/event-log.ts';
-import type { Callee, Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { Callee } from '../../../base/model/fault.ts';
 import type { RoleNotice } from '../../../base/notice.ts';
 import type { ServerTraits } from '../../../catalogue/systems/connection/addresses/rules.ts';
 import type { PageConditions } from '../../../catalogue/systems/connection/page/state.ts';

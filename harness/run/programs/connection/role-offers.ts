@@ -1,6 +1,6 @@
 /** Keeps the functions that a client passes to `offer()`, and calls them as its application would. */
 import type { ObservedAction } from '../../../base/event-log.ts';
-import type { Callee } from '../../../base/model.ts';
+import type { Callee } from '../../../base/model/fault.ts';
 import type { RoleNotice } from '../../../base/notice.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 

@@ -5,7 +5,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { Socket } from 'node:net';
 import { performance } from 'node:perf_hooks';
 import type { LoggedCallSite } from '../../../base/event-log.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { readHostTime } from '../../cluster/host-time.ts';
 import { captureProgramCallSite } from '../event-log/call-stack.ts';
 import { type ProgramObservation, ProgramProbe } from '../event-log/program-probe.ts';

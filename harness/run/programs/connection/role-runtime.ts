@@ -2,7 +2,8 @@
 import { dirname } from 'node:path';
 import { clearInterval, setInterval } from 'node:timers';
 import type { ObservedAction } from '../../../base/event-log.ts';
-import type { Callee, Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { Callee } from '../../../base/model/fault.ts';
 import type { RoleNotice } from '../../../base/notice.ts';
 import { listSetupNotices } from '../../../base/programs/setup-notices.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';

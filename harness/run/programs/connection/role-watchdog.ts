@@ -1,5 +1,5 @@
 /** Notices that the process of a role has stopped answering. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 
 /** Silence is counted in checks, so that the time in which flatline itself was suspended does not count. */
 const CHECK_PERIOD_MS: Ms = 250;

@@ -1,7 +1,8 @@
 /** Starts and controls the process that runs the server or a client of a connection system. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
-import type { Callee, Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { Callee } from '../../../base/model/fault.ts';
 import type { RoleNotice } from '../../../base/notice.ts';
 import {
   listDescendantsOutsideGroup,

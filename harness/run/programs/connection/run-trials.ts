@@ -1,7 +1,8 @@
 /** Runs the trials of connection systems side by side, through one Toxiproxy server or on kernel networks. */
 import { release } from 'node:os';
 import { getWallClockStep } from '../../../base/effects.ts';
-import type { Ms, TrialPlan } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { KERNEL_NETWORK_ENGINE } from '../../../base/subject.ts';
 import { PortPool } from '../../cluster/live/ports.ts';
 import { startOrphanReaper } from '../../cluster/live/reaper.ts';

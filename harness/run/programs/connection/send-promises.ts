@@ -1,6 +1,6 @@
 /** Follows the promises that the user's `send` returns, in memory that does not grow with their number. */
 import type { SendCounts } from '../../../base/event-log.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 
 /** The calls on one connection within this time are followed together. Far below any recovery limit. */
 const MAX_BATCH_MS: Ms = 100;

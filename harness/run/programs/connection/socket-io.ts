@@ -1,7 +1,7 @@
 /** Recognises socket.io, which no built-in peer speaks, and says how the user's packages supply the other end. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { Server } from 'node:net';
-import type { ConnectionEndName, ConnectionSetup } from '../../../base/model.ts';
+import type { ConnectionEndName, ConnectionSetup } from '../../../base/model/connection.ts';
 import type { OpeningStep } from './opening.ts';
 import { SWITCHING_PROTOCOLS } from './opening-observer.ts';
 import type { StartupProblem } from './role-errors.ts';

@@ -1,7 +1,9 @@
 /** The start of a trial of a connection system: time 0 is when its ends have connected. */
 
 import { getCalledNode, getClosedNode, getSendingNode, needsOffer } from '../../../base/effects.ts';
-import type { ConnectionEndName, ConnectionSetup, Ms, TrialPlan } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { ConnectionEndName, ConnectionSetup } from '../../../base/model/connection.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { NO_OFFER } from '../../../base/programs/connection-setup.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';

@@ -1,5 +1,8 @@
 /** The connection system that a trial tests. */
-import type { ConnectionSetup, Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { ConnectionSetup } from '../../../base/model/connection.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';
 import type { ConnectionRole } from '../../../base/watching.ts';
 

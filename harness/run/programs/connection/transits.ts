@@ -1,5 +1,5 @@
 /** Pairs the events `sent` and `delivered` of a live trial, to find how long each message took. */
-import type { Link, Ms } from '../../../base/model.ts';
+import type { Link, Ms } from '../../../base/model/cluster.ts';
 import type { MessageTransit } from '../../../catalogue/faults/arrivals/earliest.ts';
 import type { NetworkObservation } from '../event-log/recorder.ts';
 

@@ -1,6 +1,7 @@
 /** Records the event log of a live trial, from the probes of its roles and its links. */
 import type { NodeEvent } from '../../../base/event-log.ts';
-import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { getNodeRole } from '../../../base/watching.ts';
 import {
   getEventLogPath,

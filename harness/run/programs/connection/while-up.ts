@@ -2,7 +2,7 @@
  * Applies an impairment to the links of each client only while its connection is up, and past its opening
  * exchange.
  */
-import type { Link, Ms, NodeId } from '../../../base/model.ts';
+import type { Link, Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { UndoFault } from '../../cluster/cluster.ts';
 import { Semaphore } from '../../cluster/semaphore.ts';
 import type { EndRecorder } from './end-recorder.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { TrialPlan } from '../../../base/model.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { ClusterRecord } from './cluster-record.ts';
 import { EventRecorder } from './recorder.ts';
 

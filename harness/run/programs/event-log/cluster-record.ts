@@ -4,7 +4,7 @@
  */
 
 import type { TrafficPeriod, TrialEvent } from '../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { NamedLeaders } from '../../../trace/programs/event-log/named-leaders.ts';
 
 /** About 2 MB in a file. A judgement call. */

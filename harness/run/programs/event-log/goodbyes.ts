@@ -1,6 +1,6 @@
 /** Finds the last words of a server that a client may take as an order to stay away. */
 import type { EventOfKind, WriteContent } from '../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 
 // RFC 6455, section 7.4.

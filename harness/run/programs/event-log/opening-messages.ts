@@ -1,6 +1,6 @@
 /** Counts the messages with which a client opens each connection. */
 import type { EventOfKind, WriteContent } from '../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 
 // The following numbers are judgement calls.

@@ -2,7 +2,7 @@
  * Records what one process of the user's program does, and in which callback. It runs inside that process.
  */
 import type { LoggedCallSite, ObservedAction } from '../../../base/event-log.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 
 /** The ports of a socket, by which the recorder finds its connection. */
 export type SocketPorts = readonly number[];

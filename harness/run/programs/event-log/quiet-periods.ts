@@ -1,6 +1,6 @@
 /** Finds the long times in which no data of a peer reached a node, without keeping every arrival. */
 import type { EventOfKind } from '../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 
 /** Bounds the trace of a connection that is nearly always quiet. Later periods leave their rule not judged. */
 const MAX_PERIODS = 2000;

@@ -17,7 +17,9 @@ import {
   type TrialEvent,
   type WriteContent,
 } from '../../../base/event-log.ts';
-import type { ConnectionEndName, Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { ConnectionEndName } from '../../../base/model/connection.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { createLineCleaner } from '../../../base/secrets/clean-text.ts';
 import { PrivateKeyMask } from '../../../base/secrets/private-keys.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';

@@ -1,6 +1,6 @@
 /** Finds the connections that a server ends while they are silent, and their client has another. */
 import type { EventOfKind } from '../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 
 // The following numbers are judgement calls.
 /** The messages that close a connection follow each other within this time. */

@@ -3,7 +3,7 @@
  * watches the fields that Node.js assigns on its timer objects. `async_hooks` would slow down every promise,
  * and reports neither a refresh nor the moment of a clear.
  */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { type GatedTimer, TIMER_GATE } from '../../../base/programs/timer-gate.ts';
 import type { ProgramProbe } from './program-probe.ts';
 

@@ -1,6 +1,6 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectWithTls } from 'node:tls';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { sharedLookup } from '../../../base/util/shared-lookup.ts';
 import type { Ask, Endpoint, Say } from '../../../catalogue/systems/run/shared/define.ts';
 

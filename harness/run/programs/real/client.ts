@@ -3,7 +3,7 @@
  * targets, writes continuously, and records each outcome in a journal.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { Member, SystemClient } from '../../../catalogue/systems/run/shared/define.ts';
 import { JournalWriter } from '../../../trace/journal.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';

@@ -1,4 +1,5 @@
-import type { Link, LinkImpairment, Ms, NodeId } from '../../../base/model.ts';
+import type { Link, Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../../base/model/fault.ts';
 import type { Cluster, UndoFault } from '../../cluster/cluster.ts';
 import { startCpuBurner } from '../../cluster/live/burners.ts';
 import { ProcessFaultInjector } from '../../cluster/process-faults.ts';

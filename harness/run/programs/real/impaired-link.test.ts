@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { LinkImpairment, Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../../base/model/fault.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { VirtualClock } from '../../../dev/testing/heartbeats.ts';
 import { buildTestTcpPacket, buildTestUdpPacket } from '../../../dev/testing/packets.ts';

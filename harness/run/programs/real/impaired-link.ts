@@ -1,5 +1,5 @@
 /** Applies delay, loss, bandwidth limits and other impairments to the IP packets of a link. */
-import type { Clock } from '../../../base/model.ts';
+import type { Clock } from '../../../base/model/cluster.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { type CombinedImpairment, dropsEverything } from '../../../catalogue/faults/combine.ts';
 import { PacketQueue } from '../../cluster/packet-queue.ts';

@@ -5,7 +5,7 @@ import { delimiter, join } from 'node:path';
 import { env } from 'node:process';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Clock, Ms, NodeId } from '../../../base/model.ts';
+import type { Clock, Ms, NodeId } from '../../../base/model/cluster.ts';
 import { type FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import type { SettingValues, System } from '../../../catalogue/systems/model/define.ts';
 import type { Member, NodeProcessSpec } from '../../../catalogue/systems/run/shared/define.ts';

@@ -1,5 +1,5 @@
 /** IPC messages between the harness and the lab, which is the process that runs a trial inside a sandbox. */
-import type { TrialPlan } from '../../../base/model.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import type { ErrorDetails } from '../../../base/util/errors.ts';
 
 export type MessageToSandbox =

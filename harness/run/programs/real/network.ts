@@ -6,7 +6,8 @@ import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process'
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { execa } from 'execa';
-import type { LinkImpairment, Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../../base/model/fault.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import type { MessageTransit } from '../../../catalogue/faults/arrivals/earliest.ts';

@@ -1,5 +1,5 @@
 /** Measures the traffic, CPU time and memory of one incarnation of a real system's node. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { type JournalRecord, RECORD_KIND } from '../../../trace/journal.ts';
 import { type PacketCounts, readProcessUsage, readReceivedPackets, readSentDatagrams } from './counters.ts';
 import type { NamespaceNetwork } from './network.ts';

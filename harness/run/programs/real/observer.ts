@@ -2,7 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { EventLog, NodeEvent } from '../../../base/event-log.ts';
-import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { getEventLogPath, writeEventLog } from '../../../trace/programs/event-log/file.ts';
 import type { FaultStartOrEnd } from '../../../trace/trace.ts';
 import { EventRecorder } from '../event-log/recorder.ts';

@@ -1,11 +1,8 @@
 /**
  * Checks the sandbox and finds or installs the programs for a run with real systems, before any trial starts.
  */
-import type {
-  ClusterSystemConfiguration,
-  PatternConfiguration,
-  PlannedScenario,
-} from '../../../base/model.ts';
+import type { ClusterSystemConfiguration, PatternConfiguration } from '../../../base/model/candidate.ts';
+import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import type { SettingValues } from '../../../catalogue/systems/model/define.ts';
 import { loadSystem } from '../../../catalogue/systems/model/load.ts';
 import type { TracedScenarioRun } from '../../../trace/trace.ts';

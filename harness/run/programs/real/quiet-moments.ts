@@ -1,4 +1,5 @@
-import type { FaultEvent, Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { FaultEvent } from '../../../base/model/fault.ts';
 
 /**
  * How long before each fault the client starts to read back its writes. The value is a judgement call: the

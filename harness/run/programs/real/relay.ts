@@ -5,7 +5,7 @@
  */
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
-import type { Clock, Ms } from '../../../base/model.ts';
+import type { Clock, Ms } from '../../../base/model/cluster.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import type { MessageTransit } from '../../../catalogue/faults/arrivals/earliest.ts';

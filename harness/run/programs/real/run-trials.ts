@@ -1,6 +1,7 @@
 /** Runs each trial of a real system in its own sandbox, and simulates the trials of the systems' models. */
 import { join } from 'node:path';
-import { selectClusterForPattern, type TrialPlan } from '../../../base/model.ts';
+import { selectClusterForPattern } from '../../../base/model/candidate.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { describeTrialForProgress } from '../../../base/progress.ts';
 import { requireClusterSystem } from '../../../base/subject.ts';
 import { asFlatlineError, FlatlineError } from '../../../base/util/errors.ts';

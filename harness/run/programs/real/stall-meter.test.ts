@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { Clock } from '../../../base/model.ts';
+import type { Clock } from '../../../base/model/cluster.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { JournalReader, RECORD_KIND } from '../../../trace/journal.ts';
 import { HARNESS_JOURNAL_FILE } from '../../../trace/live-trial.ts';

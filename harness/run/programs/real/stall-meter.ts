@@ -1,6 +1,6 @@
 /** Records the stalls of the host during a trial of a real cluster. */
 import { join } from 'node:path';
-import type { Clock, Ms } from '../../../base/model.ts';
+import type { Clock, Ms } from '../../../base/model/cluster.ts';
 import { JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';
 import { HARNESS_JOURNAL_FILE } from '../../../trace/live-trial.ts';
 import { readThreadTimes, type ThreadTimes } from '../connection/command/meter.ts';

@@ -1,6 +1,6 @@
 /** Starts the write and read clients of a real system, in a network namespace that no fault targets. */
 import { join } from 'node:path';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { childProcessScriptPath } from '../../../base/util/host.ts';
 import type { SystemClient } from '../../../catalogue/systems/run/shared/define.ts';

@@ -4,7 +4,8 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { targetsLinks } from '../../../base/effects.ts';
-import type { Ms, TrialPlan } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { redactProgramError } from '../../../base/secrets/hide.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { requireClusterSystem } from '../../../base/subject.ts';

@@ -1,6 +1,6 @@
 /** Bounds the time that a replay spends on call sites. Capturing one takes about 0.1 ms. */
 import type { LoggedCallSite } from '../../../base/event-log.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { ObservedCall } from '../event-log/program-probe.ts';
 
 // The following numbers are judgement calls.

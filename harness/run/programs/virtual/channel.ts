@@ -3,7 +3,7 @@
  * reads and writes synchronously: an IPC channel would keep its event loop from ever becoming idle.
  */
 
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { ErrorDetails } from '../../../base/util/errors.ts';
 import type { OpeningStep } from '../connection/opening.ts';
 

@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Duplex } from 'node:stream';
 import { isDeepStrictEqual } from 'node:util';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { INDEPENDENT_CHILD_OPTIONS } from '../../../base/platform/signals.ts';
 import { cleanProgramOutput } from '../../../base/secrets/clean-text.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';

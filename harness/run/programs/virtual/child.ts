@@ -4,7 +4,7 @@
  */
 import { readSync, writeSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { asFlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { resolveOwnImportsDirectly } from '../../../base/util/own-imports.ts';
 import {

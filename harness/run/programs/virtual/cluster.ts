@@ -1,14 +1,7 @@
 /** Injects faults into programs that run in virtual time, and into the network between them. */
 
-import type {
-  ApplicationTraffic,
-  Callee,
-  Link,
-  LinkImpairment,
-  Ms,
-  NodeId,
-  PageFault,
-} from '../../../base/model.ts';
+import type { Link, Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { ApplicationTraffic, Callee, LinkImpairment, PageFault } from '../../../base/model/fault.ts';
 import { PAUSE_SIGNAL } from '../../../base/platform/signals.ts';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
 import type { ClusterWithout, UndoFault } from '../../cluster/cluster.ts';

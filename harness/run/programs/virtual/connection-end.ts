@@ -1,7 +1,8 @@
 /** One end of a connection in virtual time: its machine, its role, which crashes replace, and its traffic. */
 
 import { closeSync, openSync, writeSync } from 'node:fs';
-import type { ApplicationTraffic, Callee, Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { ApplicationTraffic, Callee } from '../../../base/model/fault.ts';
 import type { ServerTraits } from '../../../catalogue/systems/connection/addresses/rules.ts';
 import { type JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';
 import { EndRecorder } from '../connection/end-recorder.ts';

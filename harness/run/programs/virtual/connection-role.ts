@@ -1,7 +1,8 @@
 /** One incarnation of the server or of a client of a connection system, in virtual time. */
 
 import type { SendCounts } from '../../../base/event-log.ts';
-import type { ApplicationTraffic, Callee, TrialPlan } from '../../../base/model.ts';
+import type { ApplicationTraffic, Callee } from '../../../base/model/fault.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { listPeerExports } from '../../../base/programs/connection-setup.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import type { AddressRouting, ServerTraits } from '../../../catalogue/systems/connection/addresses/rules.ts';

@@ -1,6 +1,7 @@
 /** Runs one trial of a connection system in virtual time. */
 
-import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import type { EndRecorder } from '../connection/end-recorder.ts';
 import { type ClientLinks, mustTellClientsApart, unknownClientError } from '../connection/peers.ts';

@@ -1,5 +1,5 @@
 /** A user may want to stop a program that writes files, so the warnings of a trial cannot wait for the report. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { cleanProgramOutput } from '../../../base/secrets/clean-text.ts';
 import { escapeToSingleLine } from '../../../base/util/escape.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';

@@ -2,7 +2,8 @@
 
 import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import type { Ms, TrialPlan } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { ensureFolder } from '../../../base/util/files.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';

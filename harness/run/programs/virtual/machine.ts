@@ -1,5 +1,5 @@
 /** The machine of one node. Its address, its wall clock and the faults on it outlive its processes. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
 import type { PendingTimer, StrayDatagrams } from '../../../trace/trace.ts';

@@ -1,6 +1,7 @@
 /** Records the event log of a trial in virtual time. Observing changes nothing that a program can see. */
 import type { NetworkAction, NodeEvent, ObservedAction, WriteContent } from '../../../base/event-log.ts';
-import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { writeEventLog, writeSummaryEvents } from '../../../trace/programs/event-log/file.ts';
 import { testsConnectionSystem } from '../connection/tested-system.ts';
 import { captureProgramCallSite, parseProgramCallSite } from '../event-log/call-stack.ts';

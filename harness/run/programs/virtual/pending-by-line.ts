@@ -3,7 +3,8 @@
  * leak. The line may be that of a helper, so its timers are also counted by their callers.
  */
 import { LONG_TIMER_MS } from '../../../base/event-log.ts';
-import type { Ms, TrialPlan } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { listTimerLines } from '../../../base/programs/scheduler-frames.ts';
 import { captureProgramCallSite } from '../event-log/call-stack.ts';
 import type { VirtualHost } from './network/host.ts';

@@ -3,7 +3,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import type { Ms, TrialPlan } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { obtainBundleFolder } from '../../../base/util/loading/loading-scope.ts';
 import type { RemoteWorkers } from '../../../base/workers/work.ts';

@@ -1,5 +1,5 @@
 /** Ends a trial of a connection system as a crash, if a program loops forever or fills the memory. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { getNodeRole } from '../../../base/watching.ts';
 import { roleThrewError } from '../connection/role-errors.ts';
 import { getTestedSystem } from '../connection/tested-system.ts';

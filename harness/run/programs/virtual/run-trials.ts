@@ -1,6 +1,8 @@
 /** Runs the trials of systems in virtual time. The results do not depend on the number of child processes. */
 import { rmSync } from 'node:fs';
-import { type Ms, selectClusterForPattern, type TrialPlan } from '../../../base/model.ts';
+import { selectClusterForPattern } from '../../../base/model/candidate.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { asDiskFullError, asFlatlineError, FlatlineError } from '../../../base/util/errors.ts';
 import {
   hasEndedBeforeTimeZero,

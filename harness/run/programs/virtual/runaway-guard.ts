@@ -1,6 +1,6 @@
 /** Ends a trial whose programs have run away, because simulating them further would take too long. */
 import { getSendingNode } from '../../../base/effects.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { getStormLimit, STORM_WINDOW_MS } from '../../../base/programs/storm.ts';
 import { getTestedSystem } from '../connection/tested-system.ts';
 import type { VirtualMachine } from './machine.ts';

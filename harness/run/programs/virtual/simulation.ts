@@ -1,6 +1,7 @@
 /** What every trial of programs in virtual time has: its events, its network, its machines and its end. */
 
-import type { Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { getStreamName } from '../../../base/stream-name.ts';
 import { asFlatlineError, getErrorMessage } from '../../../base/util/errors.ts';

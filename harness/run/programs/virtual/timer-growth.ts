@@ -1,6 +1,6 @@
 /** Recognises the timers of a node as growing without bound. It reads only counts, so a replay agrees. */
 import { LONG_TIMER_MS } from '../../../base/event-log.ts';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import type { TimerCounts } from './runtime/timers.ts';
 
 // The following numbers are judgement calls.

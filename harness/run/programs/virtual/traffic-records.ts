@@ -1,5 +1,5 @@
 /** Turns the traffic of a machine into journal records. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { type JournalRecord, RECORD_KIND } from '../../../trace/journal.ts';
 import type { HostTraffic } from './network/host.ts';
 

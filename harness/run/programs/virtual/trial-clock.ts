@@ -1,5 +1,5 @@
 /** The clock of a trial in virtual time. Programs may run before its time 0, for example to connect. */
-import type { Clock, Ms } from '../../../base/model.ts';
+import type { Clock, Ms } from '../../../base/model/cluster.ts';
 import { addRoundedDelay, ceilToMicrosecond, type EventQueue } from '../../cluster/simulated/event-queue.ts';
 
 export class VirtualTrialClock implements Clock {

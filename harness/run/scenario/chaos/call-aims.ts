@@ -3,7 +3,10 @@
  * the steps of a client.
  */
 
-import type { AimTarget, Callee, ChaosFault, Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { Callee } from '../../../base/model/fault.ts';
+import type { AimTarget } from '../../../base/model/scenario.ts';
+import type { ChaosFault, TrialPlan } from '../../../base/model/trial-plan.ts';
 import { NO_OFFER } from '../../../base/programs/connection-setup.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';
 import { MINUTE, roundToMicroseconds } from '../../../base/util/units.ts';

@@ -5,7 +5,8 @@
  */
 
 import { WAKE_UP_PERIOD_MS } from '../../../base/effects.ts';
-import type { ChaosFault, Link, Ms, NodeId } from '../../../base/model.ts';
+import type { Link, Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { ChaosFault } from '../../../base/model/trial-plan.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
 import { HOUR } from '../../../base/util/units.ts';

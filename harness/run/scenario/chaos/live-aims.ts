@@ -2,7 +2,11 @@
  * Aims faults as well as a live run can. Its timing does not repeat, so it cannot hit the gap between two
  * packets. But the relays can count messages, and strike in the middle of one.
  */
-import type { AimTarget, ChaosFault, ConnectionEnding, Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { ConnectionEnding } from '../../../base/model/fault.ts';
+import type { AimTarget } from '../../../base/model/scenario.ts';
+import type { ChaosFault, TrialPlan } from '../../../base/model/trial-plan.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';
 import { buildCloseFault, buildLinkFault, buildRestartFault, getSettlingTime } from './aims.ts';
 import { isCallTarget } from './call-aims.ts';

@@ -3,7 +3,9 @@
  * in a handshake or keep it retrying. The names of the offered functions are not known before the trial, so
  * they are called by position.
  */
-import type { ChaosFault, Ms, NodeId, TrialPlan } from '../../../base/model.ts';
+
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { ChaosFault, TrialPlan } from '../../../base/model/trial-plan.ts';
 import { requireConnectionSystem } from '../../../base/subject.ts';
 import { buildLinkFault, getSettlingTime } from './aims.ts';
 import {

@@ -2,7 +2,9 @@
  * Draws the application's messages and a slow link for some trials of a connection system. They are added to
  * the other faults of a trial, because they break nothing on their own, and matter when a fault meets them.
  */
-import type { ChaosFault, Ms, NodeId } from '../../../base/model.ts';
+
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { ChaosFault } from '../../../base/model/trial-plan.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { type ChaosSpace, drawChaosFault, drawLogUniform, pickAtRandom } from './draw.ts';
 

@@ -1,6 +1,6 @@
 /** Skips the searches that call offered functions, before any trial, if no client can offer one. */
 
-import type { PatternConfiguration } from '../../../base/model.ts';
+import type { PatternConfiguration } from '../../../base/model/candidate.ts';
 import { NO_OFFER } from '../../../base/programs/connection-setup.ts';
 import { InapplicableScenarioError } from '../inapplicable.ts';
 import type { ScenarioLoadRequest } from '../overrides.ts';

@@ -1,5 +1,6 @@
 /** Turns the faults of a chaos trial into an ordinary scenario. */
-import type { ChaosBounds, ChaosFault, TrialPlan } from '../../../base/model.ts';
+import type { ChaosBounds } from '../../../base/model/rules.ts';
+import type { ChaosFault, TrialPlan } from '../../../base/model/trial-plan.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
 import type { FaultInput, ScenarioInput } from '../schema.ts';
 

@@ -1,13 +1,10 @@
 /** Prepares a scenario that has the key `chaos`: its bounds, its duration and its trials. */
 
-import type {
-  Candidate,
-  ChaosBounds,
-  Ms,
-  PatternConfiguration,
-  PlannedScenario,
-  PlannedTrials,
-} from '../../../base/model.ts';
+import type { Candidate, PatternConfiguration } from '../../../base/model/candidate.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
+import type { ChaosBounds } from '../../../base/model/rules.ts';
+import type { PlannedTrials } from '../../../base/model/trial-plan.ts';
 import { isInVirtualTime } from '../../../base/subject.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import type { ResolvedRealSystems } from '../../../judge/candidates/programs/real-systems.ts';

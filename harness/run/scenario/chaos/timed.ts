@@ -1,5 +1,7 @@
 /** Plans a search that is given a time instead of a number of trials. */
-import type { Ms, PlannedScenario, ScenarioBody } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
+import type { ScenarioBody } from '../../../base/model/scenario.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { type ClusterCapabilities, VIRTUAL_CONNECTION_CAPABILITIES } from '../../cluster/capabilities.ts';
 import type { ScenarioOverrides } from '../overrides.ts';

@@ -1,5 +1,5 @@
 /** Decides what a scenario that is timed in allowances can ask of the subject, and leaves out the rest. */
-import type { FaultSpec, ScenarioBody } from '../../../base/model.ts';
+import type { FaultSpec, ScenarioBody } from '../../../base/model/scenario.ts';
 import type { ScenarioNeed } from '../../../base/scenario-traits.ts';
 import { asClusterSystem } from '../../../base/subject.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';

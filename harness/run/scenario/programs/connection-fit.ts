@@ -3,13 +3,9 @@
  * heartbeat or a way to send.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type {
-  ConnectionSystemConfiguration,
-  FaultSpec,
-  Ms,
-  PatternConfiguration,
-  Scenario,
-} from '../../../base/model.ts';
+import type { ConnectionSystemConfiguration, PatternConfiguration } from '../../../base/model/candidate.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { FaultSpec, Scenario } from '../../../base/model/scenario.ts';
 import { lacksKnownTimeout, MAX_UNTIMED_SILENCE_MS, noticesSilence } from '../../../base/watching.ts';
 import { createSkipError } from '../inapplicable.ts';
 import { MAX_TRIAL_MS } from '../plan.ts';

@@ -2,13 +2,10 @@
  * Plans each real system of a run by itself, so that its trials and checks do not depend on its neighbours.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type {
-  Candidate,
-  PlannedScenario,
-  ScenarioChecks,
-  SkippedRow,
-  TrialPlan,
-} from '../../../base/model.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
+import type { ScenarioChecks } from '../../../base/model/checks.ts';
+import type { PlannedScenario, SkippedRow } from '../../../base/model/planned-scenario.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import type { ResolvedRealSystems } from '../../../judge/candidates/programs/real-systems.ts';
 import { InapplicableScenarioError } from '../inapplicable.ts';
 import type { ParsedScenario } from '../parse.ts';

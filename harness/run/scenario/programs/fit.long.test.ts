@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { getCrashedNode, moveEffectToNode } from '../../../base/effects.ts';
-import { buildAllTrialPlans, type PlannedScenario } from '../../../base/model.ts';
+import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
+import { buildAllTrialPlans } from '../../../base/model/trial-plan.ts';
 import { createModuleSource } from '../../../base/util/source-file.ts';
 import { listSystemsAnnouncingShutdown } from '../../../judge/scoring/programs/watchers.ts';
 import { REAL_SYSTEM_CAPABILITIES } from '../../cluster/capabilities.ts';

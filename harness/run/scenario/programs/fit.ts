@@ -4,7 +4,8 @@
  */
 
 import { getCrashedNode } from '../../../base/effects.ts';
-import type { FaultSpec, Ms, Scenario, ScenarioBody, ScenarioTimes } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { FaultSpec, Scenario, ScenarioBody, ScenarioTimes } from '../../../base/model/scenario.ts';
 import { asClusterSystem } from '../../../base/subject.ts';
 import { faults as builtIn } from '../../../catalogue/faults/index.ts';
 import { LEADER_TARGET_NAME, STORE_TARGET_NAME } from '../../../catalogue/patterns/topology.ts';

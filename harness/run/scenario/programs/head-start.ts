@@ -2,7 +2,10 @@
  * Spreads the trials of programs over the phases of their heartbeat. Detectors and protocols need none of this,
  * because each trial draws the time of their first heartbeat.
  */
-import type { Ms, PatternConfiguration, Scenario } from '../../../base/model.ts';
+
+import type { PatternConfiguration } from '../../../base/model/candidate.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { Scenario } from '../../../base/model/scenario.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { isRealSystem } from '../../../base/subject.ts';
 import { isSteadyBackground, listScheduleLevels, type ScheduledFault } from '../fault-events.ts';

@@ -1,6 +1,8 @@
 /** Marks the faults whose targets depend on who leads a real cluster when they start. */
 import { targetsLinks, targetsNode } from '../../../base/effects.ts';
-import type { FaultEffect, FaultEvent, NodeId, ScenarioBody } from '../../../base/model.ts';
+import type { NodeId } from '../../../base/model/cluster.ts';
+import type { FaultEffect, FaultEvent } from '../../../base/model/fault.ts';
+import type { ScenarioBody } from '../../../base/model/scenario.ts';
 import {
   FOLLOWER_TARGET_NAME,
   HALF_TARGET_NAME,

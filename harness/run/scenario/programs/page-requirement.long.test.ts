@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { planRun } from '../../../app/config/select.ts';
-import { buildAllTrialPlans } from '../../../base/model.ts';
+import { buildAllTrialPlans } from '../../../base/model/trial-plan.ts';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
 import { normalizeRequestedSystems } from '../../../judge/candidates/programs/real-systems.ts';
 

@@ -1,5 +1,6 @@
 /** Keeps the scenarios that hide, freeze or disconnect a page from subjects that are no pages. */
-import type { PatternConfiguration, ScenarioBody } from '../../../base/model.ts';
+import type { PatternConfiguration } from '../../../base/model/candidate.ts';
+import type { ScenarioBody } from '../../../base/model/scenario.ts';
 import { isPageSystem } from '../../../base/subject.ts';
 import { NeedsPageError } from '../inapplicable.ts';
 import type { ScenarioLoadRequest } from '../overrides.ts';

@@ -2,7 +2,10 @@
  * Applies `adapt: [quick-return]`. After a change of network, a real client is back while the server still
  * holds its old connection. The built-in client would notice the loss only after the server has.
  */
-import type { FaultSpec, Ms, PatternConfiguration, Scenario, ScenarioBody } from '../../../base/model.ts';
+
+import type { PatternConfiguration } from '../../../base/model/candidate.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { FaultSpec, Scenario, ScenarioBody } from '../../../base/model/scenario.ts';
 import type { ResolvedRealSystems } from '../../../judge/candidates/programs/real-systems.ts';
 import { withPatterns } from '../requirements.ts';
 

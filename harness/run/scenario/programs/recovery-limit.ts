@@ -1,5 +1,8 @@
 /** Gives a connection system the same time to come back in all scenarios with `adapt: [recovery-limit]`. */
-import type { Ms, PatternConfiguration, Scenario } from '../../../base/model.ts';
+
+import type { PatternConfiguration } from '../../../base/model/candidate.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { Scenario } from '../../../base/model/scenario.ts';
 import { getRecoveryLimit, isInVirtualTime } from '../../../base/subject.ts';
 
 type Phase = Scenario['phases'][number];

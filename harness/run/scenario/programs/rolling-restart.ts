@@ -1,7 +1,7 @@
 /**
  * Extends a scenario with `adapt: [each-follower]`, such as a rolling restart, to every node of a cluster.
  */
-import type { ScenarioBody } from '../../../base/model.ts';
+import type { ScenarioBody } from '../../../base/model/scenario.ts';
 import { asClusterSystem } from '../../../base/subject.ts';
 import { FOLLOWER_TARGET_NAME } from '../../../catalogue/patterns/topology.ts';
 import type { ResolvedRealSystems } from '../../../judge/candidates/programs/real-systems.ts';

@@ -1,7 +1,7 @@
 /**
  * Refuses, before any trial starts, the parts of a `defineSystem` cluster that cannot run in virtual time.
  */
-import type { ScenarioChecks } from '../../../base/model.ts';
+import type { ScenarioChecks } from '../../../base/model/checks.ts';
 import { type FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { buildNodeProcesses, listPlaceholderNodes } from '../../../catalogue/systems/run/shared/processes.ts';
 import type { ResolvedRealSystems } from '../../../judge/candidates/programs/real-systems.ts';

@@ -3,7 +3,7 @@
  */
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { type ErrorCode, FlatlineError } from '../../../base/util/errors.ts';
 import { didYouMean } from '../../../base/util/suggest.ts';
 import { AZURE_DATA_ATTRIBUTION, loadAzureRoundTripTable } from './azure.ts';

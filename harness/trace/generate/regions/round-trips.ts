@@ -1,5 +1,5 @@
 /** A lookup table of round-trip times between regions. */
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 
 /**
  * Normalizes a region name, so that `West Europe`, `west-europe` and `westeurope` get the same id. A

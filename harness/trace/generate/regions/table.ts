@@ -3,7 +3,7 @@
  * first row and column.
  */
 import { CsvError, parse } from 'csv-parse/sync';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { fileSizeBytes, readTextFile } from '../../../base/util/files.ts';
 import { MINUTE, roundToMicroseconds } from '../../../base/util/units.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Ms } from '../../../base/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
 import { HeartbeatFinder } from './heartbeat-finder.ts';
 
 /** Returns the times and gaps of the possible heartbeats. The interval and the timeout are 1 s. */

@@ -1,6 +1,6 @@
 /** Finds the first messages of each end that may be heartbeats, by their timing alone. */
 import type { EventOfKind } from '../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../base/model.ts';
+import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 
 // The following numbers are judgement calls.
 /** Enough to show a rhythm, also if some of them were attempts to reconnect. */

@@ -1,6 +1,6 @@
 /** Recognises a repeated announcement of a leader. Some systems log one with every heartbeat. */
 import type { EventOfKind, TrialEvent } from '../../../base/event-log.ts';
-import type { NodeId } from '../../../base/model.ts';
+import type { NodeId } from '../../../base/model/cluster.ts';
 
 export class NamedLeaders {
   /** Each node's latest announcement, by key. */

@@ -1,6 +1,6 @@
 /** Lets a socket act as if it had connected, or had failed to, without any network below it. */
 import type { Socket } from 'node:net';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { formatSocketTarget, type SocketTarget } from './rules.ts';
 
 /** Without a delay, a program that repeats a request at once would never let virtual time pass. */

@@ -1,7 +1,7 @@
 /** Tells why a page sends, and what it still does after close(). Neither shows on the network. */
 import { performance } from 'node:perf_hooks';
 import type { EffectAfterClose, PageAction } from '../../../../base/event-log.ts';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { getErrorMessage } from '../../../../base/util/errors.ts';
 
 // The following numbers are judgement calls.

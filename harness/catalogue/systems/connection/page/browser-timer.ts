@@ -1,6 +1,6 @@
 /** The timers of the browser itself, which are neither throttled nor counted as those of the page. */
 import { clearTimeout, setTimeout } from 'node:timers';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 
 const browserTimers = new WeakSet<object>();
 

@@ -1,6 +1,6 @@
 /** Opens the TCP connections of a page, with the socket options of Chromium. */
 import { connect, type Socket } from 'node:net';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import type { PageServer } from './context.ts';
 
 /** How long Chromium 156 took to fail a WebSocket while the machine was offline. */

@@ -1,6 +1,6 @@
 /** The `EventSource` of a page, which happy-dom lacks. That of Node.js would send its requests anywhere. */
 import { Buffer } from 'node:buffer';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { setBrowserTimer } from './browser-timer.ts';
 import type { PageContext } from './context.ts';
 import { defineEventHandlers, defineReadyStates } from './event-handlers.ts';

@@ -1,5 +1,5 @@
 /** Parses the format `text/event-stream` of the HTML standard. */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import type { PageResponse } from './http-client.ts';
 
 export type EventStreamItem =

@@ -1,6 +1,6 @@
 /** Sends a page's HTTP requests to the user's server, or answers them locally. None goes anywhere else. */
 import { request as createRequest, type IncomingMessage } from 'node:http';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { setBrowserTimer } from './browser-timer.ts';
 import { connectLikeChromium, OFFLINE_FAILURE_DELAY_MS } from './connect.ts';
 import type { PageContext, PageServer } from './context.ts';

@@ -1,5 +1,6 @@
 /** Whether a page is hidden, frozen or offline. Faults set these conditions, and the parts of the page follow. */
-import type { Ms, PageFault } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
+import type { PageFault } from '../../../../base/model/fault.ts';
 
 /** After a live stall, a page is `reading`: its timers wait until it has read the input that queued up. */
 export type PageCondition = PageFault['condition'] | 'reading';

@@ -3,7 +3,7 @@
  * `harness/dev/browser-probes/`, and not from Chromium's documentation, which gives others.
  */
 import { WAKE_UP_PERIOD_MS } from '../../../../base/effects.ts';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 
 /** A hidden page runs its timers only at multiples of this time. */
 const TICK_MS: Ms = 1000;

@@ -7,7 +7,7 @@ import { nextTick } from 'node:process';
 import nodeTimers from 'node:timers';
 import { runInThisContext } from 'node:vm';
 import { WAKE_UP_PERIOD_MS } from '../../../../base/effects.ts';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { type GatedTimer, rescheduleTimer, TIMER_GATE } from '../../../../base/programs/timer-gate.ts';
 import type { PageActivity, TimerChain } from './activity.ts';
 import type { PageContext } from './context.ts';

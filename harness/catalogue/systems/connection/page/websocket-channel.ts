@@ -1,7 +1,7 @@
 /** The side of a WebSocket that the browser runs outside of the page: its TCP socket, frames and time limits. */
 
 import type { Socket } from 'node:net';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { MAX_BROWSER_HANDSHAKE_MS } from '../../../../base/programs/backoff.ts';
 import { setBrowserTimer } from './browser-timer.ts';
 import { connectLikeChromium, OFFLINE_FAILURE_DELAY_MS } from './connect.ts';

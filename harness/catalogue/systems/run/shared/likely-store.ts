@@ -1,5 +1,5 @@
 /** Recognises a node that looks like the store of a lease, in a definition that names no store. */
-import type { NodeId } from '../../../../base/model.ts';
+import type { NodeId } from '../../../../base/model/cluster.ts';
 import type { NodeProcessSpec } from './define.ts';
 
 const SCRIPT = /\.(?:[cm]?[jt]s|py|rb|php|sh|jar)$/;

@@ -1,5 +1,5 @@
 /** Reads which nodes of a cluster are the store that hands out its lease or lock. */
-import type { NodeId } from '../../../../base/model.ts';
+import type { NodeId } from '../../../../base/model/cluster.ts';
 import type { RealSystemDefinition } from './define.ts';
 
 /** With fewer, `single-owner` cannot fail. */

@@ -1,6 +1,6 @@
 /** The rules on how often and when clients try to connect. */
 import type { EventOfKind } from '../../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../../base/model.ts';
+import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import { getStormLimit, STORM_WINDOW_MS } from '../../../../base/programs/storm.ts';
 import { isInVirtualTime } from '../../../../base/subject.ts';
 import type { TimeSpan } from '../../../../trace/timeline.ts';

@@ -1,6 +1,6 @@
 /** The rules on how the delay between a client's attempts grows, and starts again. */
 import { targetsLinks } from '../../../../base/effects.ts';
-import type { Ms, NodeId } from '../../../../base/model.ts';
+import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import { getRecoveryLimit, requireConnectionSystem } from '../../../../base/subject.ts';
 import type { TimeSpan } from '../../../../trace/timeline.ts';
 import { combineOccasions, notJudged, RULE_HELD, type RuleOutcome } from '../../rules/outcome.ts';

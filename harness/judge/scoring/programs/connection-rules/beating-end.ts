@@ -1,6 +1,6 @@
 /** Tells which end of a link sends the heartbeats. */
 import type { EventOfKind } from '../../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../../base/model.ts';
+import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import { isPageSystem, requireConnectionSystem } from '../../../../base/subject.ts';
 import { getNodeRole } from '../../../../base/watching.ts';
 import type { ConnectionHistory } from './history.ts';

@@ -1,7 +1,7 @@
 /** The rule that a client ends its unanswered attempts itself. */
 
 import { targetsLinks } from '../../../../base/effects.ts';
-import type { Ms, NodeId } from '../../../../base/model.ts';
+import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import { MAX_BROWSER_HANDSHAKE_MS } from '../../../../base/programs/backoff.ts';
 import { isPageSystem } from '../../../../base/subject.ts';
 import { combineOccasions, notJudged, RULE_HELD, type RuleOutcome } from '../../rules/outcome.ts';

@@ -1,5 +1,7 @@
 /** Defines a rule that holds for a connection system in every scenario, whatever its own checks are. */
-import type { ConnectionRule, NodeId } from '../../../../base/model.ts';
+
+import type { NodeId } from '../../../../base/model/cluster.ts';
+import type { ConnectionRule } from '../../../../base/model/rules.ts';
 import { requireConnectionSystem } from '../../../../base/subject.ts';
 import { getNodeRole } from '../../../../base/watching.ts';
 import type { RecordedTrial } from '../../../../trace/trace.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { FaultEvent, LinkImpairment } from '../../../../base/model.ts';
+import type { FaultEvent, LinkImpairment } from '../../../../base/model/fault.ts';
 import {
   closeSocketAt,
   connectAt,

@@ -5,7 +5,7 @@ import {
   isSilentFate,
   targetsLinks,
 } from '../../../../base/effects.ts';
-import type { Ms, NodeId } from '../../../../base/model.ts';
+import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import { findMax } from '../../../../base/stats/arrays.ts';
 import { requireConnectionSystem } from '../../../../base/subject.ts';
 import {

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { TrialEvent } from '../../../../base/event-log.ts';
-import type { FaultEffect, Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
+import type { FaultEffect } from '../../../../base/model/fault.ts';
 import {
   closeSocketAt,
   connectAt,

@@ -3,7 +3,7 @@
  * a heartbeat, and an interval may grow, so only a silence of both ends that never ends violates the rule.
  */
 import type { EventOfKind } from '../../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../../base/model.ts';
+import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import { findMax, sumBy } from '../../../../base/stats/arrays.ts';
 import {
   DEFAULT_RECOVERY_LIMIT_MS,

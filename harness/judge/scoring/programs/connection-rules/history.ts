@@ -6,7 +6,8 @@ import {
   silencesOpenConnections,
 } from '../../../../base/effects.ts';
 import type { EventOfKind, TrialEvent } from '../../../../base/event-log.ts';
-import type { FaultEffect, Ms, NodeId } from '../../../../base/model.ts';
+import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
+import type { FaultEffect } from '../../../../base/model/fault.ts';
 import type { Defect } from '../../../../base/result/defects.ts';
 import { requireConnectionSystem } from '../../../../base/subject.ts';
 import type { TimeSpan } from '../../../../trace/timeline.ts';

@@ -1,6 +1,6 @@
 /** When a client was connected with nothing to disturb it, and when no data flowed in those times. */
 import { getCalledNode, listPageConditions, needsOffer, targetsLinks } from '../../../../base/effects.ts';
-import type { Ms, NodeId } from '../../../../base/model.ts';
+import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import { findMax } from '../../../../base/stats/arrays.ts';
 import { intersectSpans, mergeSpans, subtractSpans, type TimeSpan } from '../../../../trace/timeline.ts';
 import type { ConnectionHistory, InjectedFault, SocketLife } from './history.ts';

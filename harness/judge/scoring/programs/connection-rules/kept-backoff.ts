@@ -1,6 +1,6 @@
 /** Tells a backoff that was never reset from unlucky jitter. */
 
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { findMax, findMin, sum } from '../../../../base/stats/arrays.ts';
 
 // The following numbers are judgement calls. `kept-backoff.test.ts` measures their errors.

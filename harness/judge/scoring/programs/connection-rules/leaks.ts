@@ -1,6 +1,6 @@
 /** The rule `no-leak`: open sockets, pending timers and idle traffic do not grow with each reconnect. */
 import { type EventOfKind, LONG_TIMER_MS } from '../../../../base/event-log.ts';
-import type { Ms, NodeId } from '../../../../base/model.ts';
+import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import { findMax } from '../../../../base/stats/arrays.ts';
 import { isPageSystem, listCommandEnds, requireConnectionSystem } from '../../../../base/subject.ts';
 import { pluralize } from '../../../../base/util/text.ts';

@@ -6,7 +6,8 @@ import {
   targetsLinks,
   targetsNode,
 } from '../../../../base/effects.ts';
-import type { FaultEffect, NodeId } from '../../../../base/model.ts';
+import type { NodeId } from '../../../../base/model/cluster.ts';
+import type { FaultEffect } from '../../../../base/model/fault.ts';
 import { requireConnectionSystem } from '../../../../base/subject.ts';
 import { lacksKnownTimeout } from '../../../../base/watching.ts';
 import { formatChaosTime } from '../../checks/chaos-pairs.ts';

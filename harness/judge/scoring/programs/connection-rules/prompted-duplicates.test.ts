@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { TrialEvent } from '../../../../base/event-log.ts';
-import type { FaultEvent } from '../../../../base/model.ts';
+import type { FaultEvent } from '../../../../base/model/fault.ts';
 import {
   connectAt,
   countEachSecond,

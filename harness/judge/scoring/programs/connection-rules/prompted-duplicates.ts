@@ -1,6 +1,6 @@
 /** The part of `one-connection` that concerns the application's calls and the events of a page. */
 import { listPageConditions } from '../../../../base/effects.ts';
-import type { Ms, NodeId } from '../../../../base/model.ts';
+import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import type { ConnectionHistory, SocketLife } from './history.ts';
 
 /** A client may wait this long before it acts on a call or an event. A judgement call. */

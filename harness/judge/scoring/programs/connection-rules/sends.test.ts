@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { SendCounts, TrialEvent } from '../../../../base/event-log.ts';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import {
   connectAt,
   disconnectAt,

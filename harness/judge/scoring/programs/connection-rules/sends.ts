@@ -1,7 +1,8 @@
 /** The rule `send-settles`: a promise that `send` returns settles within the recovery limit. */
 import { targetsLinks } from '../../../../base/effects.ts';
 import type { EventOfKind } from '../../../../base/event-log.ts';
-import type { FaultEffect, Ms, NodeId } from '../../../../base/model.ts';
+import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
+import type { FaultEffect } from '../../../../base/model/fault.ts';
 import { getRecoveryLimit, requireConnectionSystem } from '../../../../base/subject.ts';
 import type { TimeSpan } from '../../../../trace/timeline.ts';
 import { combineParts, notJudged, RULE_HELD, type RuleOutcome } from '../../rules/outcome.ts';

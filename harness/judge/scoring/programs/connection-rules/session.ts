@@ -1,7 +1,7 @@
 /** The rule `session-restored`: a client opens its later connections with as many messages as its first. */
 import { getCalledNode, getPageCondition, targetsLinks } from '../../../../base/effects.ts';
 import type { EventOfKind } from '../../../../base/event-log.ts';
-import type { NodeId } from '../../../../base/model.ts';
+import type { NodeId } from '../../../../base/model/cluster.ts';
 import { pluralize } from '../../../../base/util/text.ts';
 import { combineOccasions, notJudged, RULE_HELD, type RuleOutcome } from '../../rules/outcome.ts';
 import { nameNode } from '../trial-wording.ts';

@@ -1,6 +1,6 @@
 /** After the application's own close(), a program stops connecting and can exit, and a page comes to rest. */
 import { getClosedNode, getGracePeriod, targetsLinks } from '../../../../base/effects.ts';
-import type { Ms, NodeId } from '../../../../base/model.ts';
+import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import { EFFECTS_AFTER_CLOSE } from '../../../../base/result/defects.ts';
 import { isInVirtualTime } from '../../../../base/subject.ts';
 import { pluralize } from '../../../../base/util/text.ts';

@@ -1,6 +1,7 @@
 /** When the application sent messages in a trial, which leaves the other parts of the trial to be judged. */
 import { countSentMessages, getSendingNode } from '../../../../base/effects.ts';
-import type { FaultEffect, Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
+import type { FaultEffect } from '../../../../base/model/fault.ts';
 import { sumBy } from '../../../../base/stats/arrays.ts';
 import type { TimeSpan } from '../../../../trace/timeline.ts';
 

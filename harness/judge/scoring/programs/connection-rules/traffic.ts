@@ -1,5 +1,5 @@
 /** Judges what the ends send while the application sends nothing. */
-import type { NodeId } from '../../../../base/model.ts';
+import type { NodeId } from '../../../../base/model/cluster.ts';
 import {
   combineParts,
   notJudged,

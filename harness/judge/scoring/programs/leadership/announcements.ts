@@ -1,5 +1,5 @@
 /** Reduces the lines that name a leader to those that say something new. */
-import type { Ms, NodeId } from '../../../../base/model.ts';
+import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import type { LeadershipEvent, LeadershipLog, RecordedTrial } from '../../../../trace/trace.ts';
 import { findNextCrash } from './terms.ts';
 

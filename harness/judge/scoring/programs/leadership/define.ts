@@ -1,6 +1,7 @@
 /** Defines a rule for a cluster that declares `leads`. */
 import { getWallClockStep } from '../../../../base/effects.ts';
-import { isChaosRule, type LeadershipRule, type Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
+import { isChaosRule, type LeadershipRule } from '../../../../base/model/rules.ts';
 import { formatDurationSpaced } from '../../../../base/util/format-time.ts';
 import type { LeadsGroup } from '../../../../catalogue/systems/run/shared/leadership-scope.ts';
 import type { RecordedTrial } from '../../../../trace/trace.ts';

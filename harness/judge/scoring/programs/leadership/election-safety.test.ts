@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { FaultEvent, LeadershipRule } from '../../../../base/model.ts';
+import type { FaultEvent } from '../../../../base/model/fault.ts';
+import type { LeadershipRule } from '../../../../base/model/rules.ts';
 import {
   announceLeader as announce,
   buildLeadershipTrial,

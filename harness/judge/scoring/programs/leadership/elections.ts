@@ -1,6 +1,7 @@
 /** Lists the changes of leader in a trial, and tells which of them a fault explains. */
 import { getCrashedNode, getStalledNode, targetsLinks, targetsNode } from '../../../../base/effects.ts';
-import type { FaultEffect, Ms, NodeId } from '../../../../base/model.ts';
+import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
+import type { FaultEffect } from '../../../../base/model/fault.ts';
 import type { LeadershipEvent, LeadershipLog, RecordedTrial } from '../../../../trace/trace.ts';
 import { getSystemAllowance } from '../../allowance.ts';
 import { listDisturbances } from './majority.ts';

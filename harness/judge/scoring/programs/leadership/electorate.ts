@@ -1,5 +1,5 @@
 /** Finds out which nodes owe a leader, and when they have none. */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { mergeSpans, subtractSpans, type TimeSpan } from '../../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../../trace/trace.ts';
 import { findMajoritySpans, type MajoritySpan } from './majority.ts';

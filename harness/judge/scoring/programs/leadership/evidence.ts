@@ -1,5 +1,5 @@
 /** Measures the leadership of a cluster that declares `leads`. */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import type { Row } from '../../../../base/result/row.ts';
 import { asClusterSystem } from '../../../../base/subject.ts';
 import { roundToMicroseconds } from '../../../../base/util/units.ts';

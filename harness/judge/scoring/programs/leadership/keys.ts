@@ -1,5 +1,5 @@
 /** Separates the leases or roles of a cluster that has several. */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import type { Symptom } from '../../../../base/result/failure.ts';
 import type { LeadershipEvent, LeadershipLog } from '../../../../trace/trace.ts';
 

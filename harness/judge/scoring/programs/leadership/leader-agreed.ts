@@ -1,5 +1,5 @@
 /** The rule `leader-agreed`: in the end, connected nodes name the same leader. */
-import type { LeadershipRule } from '../../../../base/model.ts';
+import type { LeadershipRule } from '../../../../base/model/rules.ts';
 import { formatDurationSpaced } from '../../../../base/util/format-time.ts';
 import type { RuleDefinition } from '../../rules/definition.ts';
 import { notJudged, RULE_HELD, type RuleOutcome } from '../../rules/outcome.ts';

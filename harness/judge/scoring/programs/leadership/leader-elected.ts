@@ -1,5 +1,7 @@
 /** The rule `leader-elected`: nodes that can elect a leader, or get a lease, do so in time. */
-import type { LeadershipRule, Ms } from '../../../../base/model.ts';
+
+import type { Ms } from '../../../../base/model/cluster.ts';
+import type { LeadershipRule } from '../../../../base/model/rules.ts';
 import type { ResultWarning } from '../../../../base/result.ts';
 import { formatDurationSpaced } from '../../../../base/util/format-time.ts';
 import { formatList } from '../../../../base/util/text.ts';

@@ -1,5 +1,7 @@
 /** The rule `leader-steps-down`: a leader that hears no majority does not go on beside its successor. */
-import type { LeadershipRule, Ms } from '../../../../base/model.ts';
+
+import type { Ms } from '../../../../base/model/cluster.ts';
+import type { LeadershipRule } from '../../../../base/model/rules.ts';
 import { formatDurationSpaced } from '../../../../base/util/format-time.ts';
 import type { TimeSpan } from '../../../../trace/timeline.ts';
 import type { RuleDefinition } from '../../rules/definition.ts';

@@ -1,11 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type {
-  ClusterSystemConfiguration,
-  FaultEvent,
-  LeadershipRule,
-  Ms,
-  NodeId,
-} from '../../../../base/model.ts';
+import type { ClusterSystemConfiguration } from '../../../../base/model/candidate.ts';
+import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
+import type { FaultEvent } from '../../../../base/model/fault.ts';
+import type { LeadershipRule } from '../../../../base/model/rules.ts';
 import {
   announceLeader as announce,
   buildLeadershipTrial,

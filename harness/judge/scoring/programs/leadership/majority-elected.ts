@@ -1,5 +1,5 @@
 /** The rule `majority-elected`: a node that hears no majority does not become the leader. */
-import type { LeadershipRule } from '../../../../base/model.ts';
+import type { LeadershipRule } from '../../../../base/model/rules.ts';
 import { formatDurationSpaced } from '../../../../base/util/format-time.ts';
 import type { RuleDefinition } from '../../rules/definition.ts';
 import { notJudged, RULE_HELD, type RuleOutcome } from '../../rules/outcome.ts';

@@ -10,7 +10,8 @@ import {
   targetsLinks,
   targetsNode,
 } from '../../../../base/effects.ts';
-import { type FaultEffect, linkName, type Ms, type NodeId } from '../../../../base/model.ts';
+import { linkName, type Ms, type NodeId } from '../../../../base/model/cluster.ts';
+import type { FaultEffect } from '../../../../base/model/fault.ts';
 import type { TimeSpan } from '../../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../../trace/trace.ts';
 import { MAX_TCP_BACKOFF_MS } from '../../truth.ts';

@@ -1,6 +1,7 @@
 /** Finds the periods in which the faults of a trial keep a running node from a majority. */
 import { getCrashedNode, getPartitionedLinks, getStalledNode } from '../../../../base/effects.ts';
-import type { FaultEffect, NodeId } from '../../../../base/model.ts';
+import type { NodeId } from '../../../../base/model/cluster.ts';
+import type { FaultEffect } from '../../../../base/model/fault.ts';
 import { mergeSpans, type TimeSpan } from '../../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../../trace/trace.ts';
 

@@ -1,6 +1,7 @@
 /** The rule `one-leader-per-term`, which Raft calls election safety. */
 import { losesState } from '../../../../base/effects.ts';
-import type { LeadershipRule, Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
+import type { LeadershipRule } from '../../../../base/model/rules.ts';
 import type { RecordedTrial } from '../../../../trace/trace.ts';
 import type { RuleDefinition } from '../../rules/definition.ts';
 import { notJudged, RULE_HELD, type RuleOutcome } from '../../rules/outcome.ts';

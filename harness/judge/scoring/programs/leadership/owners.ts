@@ -5,7 +5,8 @@ import {
   getNodeWithKilledProcess,
   getStalledNode,
 } from '../../../../base/effects.ts';
-import type { FaultEffect, Ms, NodeId } from '../../../../base/model.ts';
+import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
+import type { FaultEffect } from '../../../../base/model/fault.ts';
 import { sumBy } from '../../../../base/stats/arrays.ts';
 import { isInVirtualTime } from '../../../../base/subject.ts';
 import { mergeSpans, subtractSpans, type TimeSpan } from '../../../../trace/timeline.ts';

@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { FaultEvent, LeadershipRule, Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
+import type { FaultEvent } from '../../../../base/model/fault.ts';
+import type { LeadershipRule } from '../../../../base/model/rules.ts';
 import {
   announceLeader as announce,
   buildLeadershipTrial as buildTrial,

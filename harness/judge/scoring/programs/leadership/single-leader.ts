@@ -1,5 +1,7 @@
 /** The rule `single-leader`: a split brain ends in time. */
-import type { LeadershipRule, NodeId } from '../../../../base/model.ts';
+
+import type { NodeId } from '../../../../base/model/cluster.ts';
+import type { LeadershipRule } from '../../../../base/model/rules.ts';
 import { formatDurationSpaced } from '../../../../base/util/format-time.ts';
 import { formatList } from '../../../../base/util/text.ts';
 import { intersectSpans, type TimeSpan } from '../../../../trace/timeline.ts';

@@ -1,5 +1,7 @@
 /** The rule `single-owner`: a lease excludes all other nodes. */
-import type { LeadershipRule, NodeId } from '../../../../base/model.ts';
+
+import type { NodeId } from '../../../../base/model/cluster.ts';
+import type { LeadershipRule } from '../../../../base/model/rules.ts';
 import { formatDurationSpaced } from '../../../../base/util/format-time.ts';
 import { formatList } from '../../../../base/util/text.ts';
 import type { RuleDefinition } from '../../rules/definition.ts';

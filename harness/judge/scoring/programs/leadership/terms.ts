@@ -1,5 +1,5 @@
 /** Derives from the logs of a cluster when each node led, for certain or possibly. */
-import type { Ms, NodeId } from '../../../../base/model.ts';
+import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import { intersectSpans, mergeSpans, type TimeSpan } from '../../../../trace/timeline.ts';
 import type { LeadershipEvent, LeadershipLog, RecordedTrial } from '../../../../trace/trace.ts';
 import { listDisturbances } from './majority.ts';

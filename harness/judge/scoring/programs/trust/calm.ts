@@ -1,6 +1,7 @@
 /** Finds the time from which nothing keeps the nodes of a cluster from trusting each other. */
 import { getCrashKind, getWallClockStep, targetsLinks } from '../../../../base/effects.ts';
-import type { FaultEffect, Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
+import type { FaultEffect } from '../../../../base/model/fault.ts';
 import type { TimeSpan } from '../../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../../trace/trace.ts';
 import { MAX_TCP_BACKOFF_MS } from '../../truth.ts';

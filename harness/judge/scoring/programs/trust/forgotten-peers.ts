@@ -1,5 +1,5 @@
 /** Finds a restarted node that suspects nobody only because it no longer knows its peers. */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { asClusterSystem } from '../../../../base/subject.ts';
 import { formatDurationSpaced } from '../../../../base/util/format-time.ts';
 import { formatList } from '../../../../base/util/text.ts';

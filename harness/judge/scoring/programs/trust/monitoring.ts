@@ -1,5 +1,5 @@
 /** Tells whether a lasting suspicion may only mean that nobody monitors the peer any longer. */
-import type { NodeId } from '../../../../base/model.ts';
+import type { NodeId } from '../../../../base/model/cluster.ts';
 import { asClusterSystem } from '../../../../base/subject.ts';
 import type { RecordedTrial } from '../../../../trace/trace.ts';
 import type { JudgedPair } from '../../checks/chaos-pairs.ts';

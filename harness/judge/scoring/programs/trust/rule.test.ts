@@ -1,12 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { getCrashedNode } from '../../../../base/effects.ts';
-import type {
-  ClusterSystemConfiguration,
-  FaultEvent,
-  Ms,
-  NodeId,
-  TrustRule,
-} from '../../../../base/model.ts';
+import type { ClusterSystemConfiguration } from '../../../../base/model/candidate.ts';
+import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
+import type { FaultEvent } from '../../../../base/model/fault.ts';
+import type { TrustRule } from '../../../../base/model/rules.ts';
 import { buildTestClusterSystem } from '../../../../dev/testing/literal-patterns.ts';
 import {
   buildLiteralObservation,

@@ -1,5 +1,6 @@
 /** The rule that, after the last fault, every node of a cluster trusts every other that it monitors. */
-import type { Ms, NodeId, TrustRule } from '../../../../base/model.ts';
+import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
+import type { TrustRule } from '../../../../base/model/rules.ts';
 import { getReasonText, type NotJudgedReason } from '../../../../base/result/not-judged.ts';
 import type { ResultWarning } from '../../../../base/result.ts';
 import { asClusterSystem } from '../../../../base/subject.ts';

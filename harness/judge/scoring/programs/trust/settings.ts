@@ -1,5 +1,7 @@
 /** Finds the limit for suspicions of each cluster that logs them. */
-import type { Scenario, TrustRule } from '../../../../base/model.ts';
+
+import type { TrustRule } from '../../../../base/model/rules.ts';
+import type { Scenario } from '../../../../base/model/scenario.ts';
 import type { ResolvedRealSystems } from '../../../candidates/programs/real-systems.ts';
 import { FALLBACK_LIMIT_MS } from '../../allowance.ts';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { execa } from 'execa';
 import { openDownload } from '../../../../base/http/download.ts';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { getOperatingSystem } from '../../../../base/platform/operating-system.ts';
 import { userCacheFolder } from '../../../../base/platform/user-folders.ts';
 import { createSecretRedactor } from '../../../../base/secrets/hide.ts';

@@ -1,6 +1,6 @@
 /** Measures when Toxiproxy stalls. A server that does not answer its API forwards no heartbeat either. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { MIN_HOST_DELAY_MS } from '../../../../trace/lag.ts';
 import type { HostDelay } from '../../../../trace/trace.ts';
 import { DelayLog } from '../../delay-log.ts';

@@ -1,6 +1,6 @@
 /** The client of a file that exports only a server. It sends no heartbeats of its own. */
 import { WebSocket } from 'ws';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import type { ConnectionFunction } from '../../../../catalogue/systems/connection/define.ts';
 import { converse, type PeerScript } from './conversation.ts';
 import { watchSilence } from './silence.ts';

@@ -1,7 +1,7 @@
 /** What a built-in peer says: its greeting, and its answers. */
 import { Buffer } from 'node:buffer';
 import type { WebSocket } from 'ws';
-import type { GuessedAnswer, PeerProtocol } from '../../../../base/model.ts';
+import type { GuessedAnswer, PeerProtocol } from '../../../../base/model/connection.ts';
 import type { ConnectionModule } from '../../../../catalogue/systems/connection/define.ts';
 
 export type PeerExports = Pick<ConnectionModule, 'greeting' | 'answer' | 'path' | 'heartbeat' | 'message'>;

@@ -1,6 +1,6 @@
 /** The deadline of a built-in peer. */
 import type { WebSocket } from 'ws';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 
 interface Deadline {
   readonly postpone: () => void;

@@ -1,5 +1,5 @@
 /** What the process of a role does for a command: it runs it, measures it and injects its faults. */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import type { ConnectionRole } from '../../../../base/watching.ts';
 import type { AddressRouting } from '../../../../catalogue/systems/connection/addresses/rules.ts';
 import type { TimeSpan } from '../../../../trace/timeline.ts';

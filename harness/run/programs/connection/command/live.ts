@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { listDescendants, listSocketInodes, type ProcessStatus } from '../../../../base/platform/proc.ts';
 import { listDescendantsOutsideGroup, signalProcesses } from '../../../../base/platform/process-tree.ts';
 import { signalProcessGroup } from '../../../../base/platform/signals.ts';

@@ -1,5 +1,5 @@
 /** Measures the CPU time and the memory of a command's processes, and how long they wait for a core. */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import {
   CLOCK_TICK_MS,
   listThreads,

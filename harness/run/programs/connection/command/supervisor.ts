@@ -1,5 +1,5 @@
 /** Runs a role that is a command, and starts it again if it reports a lost connection by exiting. */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import type {
   ConnectionCommand,
   ConnectionContext,

@@ -1,7 +1,8 @@
 /** Proves, before time 0, that the faults of a trial will reach the ends that are commands. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { getSendingNode, getWallClockStep } from '../../../../base/effects.ts';
-import type { Ms, NodeId, TrialPlan } from '../../../../base/model.ts';
+import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../../base/model/trial-plan.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { formatDuration } from '../../../../base/util/format-time.ts';
 import { HostInterferenceError } from '../../../cluster/host-interference.ts';

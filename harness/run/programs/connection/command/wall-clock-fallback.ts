@@ -1,6 +1,6 @@
 /** Tells a command that cannot run with the preloaded library from one that cannot run at all. */
 import { getWallClockStep } from '../../../../base/effects.ts';
-import type { TrialPlan } from '../../../../base/model.ts';
+import type { TrialPlan } from '../../../../base/model/trial-plan.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { getNodeRole } from '../../../../base/watching.ts';
 import { getTestedSystem } from '../tested-system.ts';

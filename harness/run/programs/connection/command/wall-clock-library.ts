@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { isLinux } from '../../../../base/platform/operating-system.ts';
 import { readProcFile } from '../../../../base/platform/proc.ts';
 import { userCacheFolder } from '../../../../base/platform/user-folders.ts';

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { closeSync, openSync, readFileSync, readSync, unlinkSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { listSocketInodes, readProcFile, readProcLink, toProcPath } from '../../../../base/platform/proc.ts';
 import { listNetworkSockets } from '../socket-table.ts';
 import { WALL_CLOCK_FILE_VARIABLE } from './wall-clock-source.ts';

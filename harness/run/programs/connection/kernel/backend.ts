@@ -1,5 +1,6 @@
 /** Carries a trial inside a sandbox, with a network namespace for each node. */
-import type { NodeId, TrialPlan } from '../../../../base/model.ts';
+import type { NodeId } from '../../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../../base/model/trial-plan.ts';
 import { Rng } from '../../../../base/stats/random.ts';
 import { LiveClock } from '../../../../trace/record/clock.ts';
 import { NamespaceNetwork } from '../../real/network.ts';

@@ -1,5 +1,6 @@
 /** One direction of a link on the kernel network, with the faults that impair it. */
-import type { Clock, LinkImpairment } from '../../../../base/model.ts';
+import type { Clock } from '../../../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../../../base/model/fault.ts';
 import type { Rng } from '../../../../base/stats/random.ts';
 import {
   type CombinedImpairment,

@@ -1,5 +1,5 @@
 /** Follows one TCP connection by its packets, and reports what each end does with it. */
-import type { ConnectionFate } from '../../../../base/model.ts';
+import type { ConnectionFate } from '../../../../base/model/fault.ts';
 import type { ConnectionRole } from '../../../../base/watching.ts';
 import { readHostTime } from '../../../cluster/host-time.ts';
 import {

@@ -1,5 +1,6 @@
 /** The link between a client and its server on the kernel network. Every packet passes through it. */
-import type { Clock, LinkImpairment, Ms } from '../../../../base/model.ts';
+import type { Clock, Ms } from '../../../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../../../base/model/fault.ts';
 import type { Rng } from '../../../../base/stats/random.ts';
 import type { ConnectionRole } from '../../../../base/watching.ts';
 import { dropsEverything } from '../../../../catalogue/faults/combine.ts';

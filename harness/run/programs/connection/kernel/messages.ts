@@ -1,5 +1,5 @@
 /** The messages between the harness and the process that runs one trial inside a sandbox. */
-import type { TrialPlan } from '../../../../base/model.ts';
+import type { TrialPlan } from '../../../../base/model/trial-plan.ts';
 import type { ErrorDetails } from '../../../../base/util/errors.ts';
 import type { TrialWallClock } from '../command/wall-clock-fallback.ts';
 import type { ConnectionTrialOutcome } from '../trial.ts';

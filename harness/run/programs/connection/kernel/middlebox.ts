@@ -1,5 +1,7 @@
 /** A load balancer, a proxy or a NAT on a link of the kernel network, which forges packets to end connections. */
-import type { ConnectionEnding, ConnectionFate, MiddleboxAction, Ms } from '../../../../base/model.ts';
+
+import type { Ms } from '../../../../base/model/cluster.ts';
+import type { ConnectionEnding, ConnectionFate, MiddleboxAction } from '../../../../base/model/fault.ts';
 import type { ConnectionRole } from '../../../../base/watching.ts';
 import { isHttpRequest } from '../../event-log/message-labels.ts';
 import { MiddleboxMachine, takeFirstHalf } from '../../middlebox-machine.ts';

@@ -2,7 +2,7 @@
  * Finds the sockets that a program has closed without a packet that says so: an attempt that it gave up, or a
  * connection whose FIN waits behind data that cannot be sent.
  */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { listSocketInodes } from '../../../../base/platform/proc.ts';
 import { hasProgramClosed, readSocketTable } from '../socket-table.ts';
 import type { FlowEnd } from './flow.ts';

@@ -2,7 +2,8 @@
  * One connection from a client to the server: a socket to each program, and two streams through Toxiproxy.
  */
 import type { Socket } from 'node:net';
-import type { ConnectionEnding, Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
+import type { ConnectionEnding } from '../../../../base/model/fault.ts';
 import type { Rng } from '../../../../base/stats/random.ts';
 import type { ConnectionRole } from '../../../../base/watching.ts';
 import type { ByRole, MeteredTraffic } from '../client-link.ts';

@@ -6,7 +6,8 @@
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
-import type { MiddleboxAction, Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
+import type { MiddleboxAction } from '../../../../base/model/fault.ts';
 import { hasProcFiles } from '../../../../base/platform/proc.ts';
 import { sumBy } from '../../../../base/stats/arrays.ts';
 import { parseDistribution } from '../../../../base/stats/distributions.ts';

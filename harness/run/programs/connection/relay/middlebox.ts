@@ -1,5 +1,5 @@
 /** A load balancer, a proxy or a NAT in the relays of a link, which ends single connections. */
-import type { MiddleboxAction } from '../../../../base/model.ts';
+import type { MiddleboxAction } from '../../../../base/model/fault.ts';
 import type { ConnectionRole } from '../../../../base/watching.ts';
 import { isHttpRequest } from '../../event-log/message-labels.ts';
 import { MiddleboxMachine, type Transmission, takeFirstHalf } from '../../middlebox-machine.ts';

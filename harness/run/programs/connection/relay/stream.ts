@@ -4,7 +4,7 @@
  * data before it, and whose meaning is looked up by its position.
  */
 import type { Socket } from 'node:net';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import type { Rng } from '../../../../base/stats/random.ts';
 import type { CombinedImpairment } from '../../../../catalogue/faults/combine.ts';
 import { StreamDelayLine } from './stream-delay-line.ts';

@@ -2,7 +2,7 @@
  * The entry point of the thread that runs the relays of all links, so that scoring cannot delay their data.
  */
 import { parentPort } from 'node:worker_threads';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { getErrorMessage } from '../../../../base/util/errors.ts';
 import { HeartbeatDelayLine } from '../../../cluster/live/delay-line.ts';
 import type { RelayAnswer, RelayCall, RelaysByKind } from './handle.ts';

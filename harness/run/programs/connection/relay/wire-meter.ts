@@ -3,7 +3,7 @@
  * program sends and receives. Loopback has no MTU to speak of, so the packets are computed for Linux on a
  * lossless path.
  */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import type { ConnectionRole } from '../../../../base/watching.ts';
 import { MTU, SYN_BYTES, TCP_HEADERS } from '../../../../base/wire.ts';
 import { ACK_DELAY_MS, DelayedAcks } from '../../delayed-acks.ts';

@@ -2,7 +2,7 @@
  * Reno's congestion control (RFC 5681). As in Linux, the window counts segments of any size, so after a
  * timeout even a small write waits for the next acknowledgement.
  */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 
 /** RFC 6928. */
 const INITIAL_WINDOW_SEGMENTS = 10;

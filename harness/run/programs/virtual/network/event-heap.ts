@@ -1,5 +1,5 @@
 /** The arrivals and kernel timers of a virtual network. */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { type EventQueue, QueuedEvent } from '../../../cluster/simulated/event-queue.ts';
 
 export abstract class NetworkEvent {

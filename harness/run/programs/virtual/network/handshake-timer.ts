@@ -1,5 +1,5 @@
 /** Repeats a SYN or a SYN-ACK until the handshake is complete. */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { KernelTimer, type TimerHost } from './kernel-timer.ts';
 
 /**

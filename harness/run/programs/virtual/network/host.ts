@@ -1,5 +1,5 @@
 /** The kernel of a virtual host: its ports, its TCP connections and UDP. */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { computeWireCost } from '../../../../base/wire.ts';
 import type { EventQueue } from '../../../cluster/simulated/event-queue.ts';
 import type { NetworkEventHeap } from './event-heap.ts';

@@ -1,5 +1,5 @@
 /** Linux's limit on the ICMP errors that a host sends to each peer (`inet_peer_xrlim_allow`). */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 
 /** The default of `icmp_ratelimit`, and `XRLIM_BURST_FACTOR`. */
 const ERROR_INTERVAL: Ms = 1000;

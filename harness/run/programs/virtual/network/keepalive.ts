@@ -1,5 +1,5 @@
 /** TCP keepalive: probes on an idle connection, which end it if none is answered. */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { KernelTimer, type TimerHost } from './kernel-timer.ts';
 
 export interface KeepAliveSettings {

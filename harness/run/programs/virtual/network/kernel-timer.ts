@@ -1,5 +1,5 @@
 /** A timer of a virtual host's kernel. */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { addRoundedDelay } from '../../../cluster/simulated/event-queue.ts';
 import { NetworkEvent, type NetworkEventHeap } from './event-heap.ts';
 

@@ -1,5 +1,7 @@
 /** One direction of the path between two virtual hosts. */
-import type { LinkImpairment, Ms } from '../../../../base/model.ts';
+
+import type { Ms } from '../../../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../../../base/model/fault.ts';
 import type { Rng } from '../../../../base/stats/random.ts';
 import {
   type CombinedImpairment,

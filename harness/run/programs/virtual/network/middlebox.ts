@@ -1,5 +1,7 @@
 /** A load balancer, a proxy or a NAT between two hosts, which ends single TCP connections. */
-import type { ConnectionEnding, ConnectionFate, MiddleboxAction, Ms } from '../../../../base/model.ts';
+
+import type { Ms } from '../../../../base/model/cluster.ts';
+import type { ConnectionEnding, ConnectionFate, MiddleboxAction } from '../../../../base/model/fault.ts';
 import { TCP_HEADERS } from '../../../../base/wire.ts';
 import { addRoundedDelay } from '../../../cluster/simulated/event-queue.ts';
 import { MiddleboxMachine, type Transmission, takeFirstHalf } from '../../middlebox-machine.ts';

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { LinkImpairment, Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../../../base/model/fault.ts';
 import {
   buildDatagramSocket,
   buildKeepAlive,

@@ -1,5 +1,6 @@
 /** The network between the hosts on which programs run in virtual time. */
-import type { Link, LinkImpairment, Ms } from '../../../../base/model.ts';
+import type { Link, Ms } from '../../../../base/model/cluster.ts';
+import type { LinkImpairment } from '../../../../base/model/fault.ts';
 import { Rng } from '../../../../base/stats/random.ts';
 import type { EventQueue } from '../../../cluster/simulated/event-queue.ts';
 import { NetworkEventHeap } from './event-heap.ts';

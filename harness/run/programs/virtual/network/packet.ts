@@ -1,5 +1,5 @@
 /** The packets of the virtual network. */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { MTU, TCP_HEADERS } from '../../../../base/wire.ts';
 
 export const MAX_SEGMENT_BYTES = MTU - TCP_HEADERS;

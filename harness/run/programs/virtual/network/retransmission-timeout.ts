@@ -1,5 +1,5 @@
 /** The retransmission timeout of RFC 6298, with the limits and the estimator of Linux. */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 
 /** `TCP_TIMEOUT_INIT`, `TCP_RTO_MIN` and `TCP_RTO_MAX` of Linux. */
 const INITIAL_TIMEOUT: Ms = 1000;

@@ -1,7 +1,7 @@
 /**
  * The timers of a TCP sender: for retransmissions, tail loss probes, reordered segments and window probes.
  */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { KernelTimer, type TimerHost } from './kernel-timer.ts';
 import { RetransmissionTimeout } from './retransmission-timeout.ts';
 import type { TcpSender } from './tcp-sender.ts';

@@ -2,7 +2,7 @@
  * The segments that a sender has sent and that are not yet acknowledged in order. Selective acknowledgements
  * (RFC 2018) show which have arrived, and RACK (RFC 8985) infers which are lost.
  */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { MAX_SEGMENT_BYTES, type SequenceRange, type TcpPacket } from './packet.ts';
 
 /** The share of the shortest round trip by which a segment may be late (RFC 8985, section 6.2). */

@@ -1,6 +1,6 @@
 /** A property of TCP: whatever a link does, a stream arrives once and in order. */
 import { expect, test } from 'vitest';
-import type { LinkImpairment } from '../../../../base/model.ts';
+import type { LinkImpairment } from '../../../../base/model/fault.ts';
 import { Rng } from '../../../../base/stats/random.ts';
 import { StreamReader, TestNetwork } from '../../../../dev/testing/virtual-network.ts';
 import type { TcpConnection } from './tcp.ts';

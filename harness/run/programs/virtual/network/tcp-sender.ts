@@ -1,5 +1,5 @@
 /** The sending half of a TCP connection: it cuts the stream into segments, and decides which to send. */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { CongestionWindow } from './congestion-window.ts';
 import { MAX_SEGMENT_BYTES, type TcpPacket } from './packet.ts';
 import { Scoreboard, type SentSegment } from './scoreboard.ts';

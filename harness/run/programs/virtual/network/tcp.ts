@@ -1,6 +1,6 @@
 /** One end of a TCP connection, with the default timers of Linux. */
 import type { KernelTimeLimit } from '../../../../base/event-log.ts';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { SYN_BYTES, TCP_HEADERS } from '../../../../base/wire.ts';
 import { ACK_DELAY_MS, DelayedAcks } from '../../delayed-acks.ts';
 import { HandshakeTimer } from './handshake-timer.ts';

@@ -1,5 +1,5 @@
 /** What a run and its workers exchange for trials of programs. */
-import type { TrialPlan } from '../../../../base/model.ts';
+import type { TrialPlan } from '../../../../base/model/trial-plan.ts';
 import type { EventLogOrder, VirtualTrialOutcome } from '../channel.ts';
 import type { ProgramSources } from './sources.ts';
 import type { TrialFiles } from './trial-files.ts';

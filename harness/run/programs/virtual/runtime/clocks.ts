@@ -1,6 +1,6 @@
 /** The wall clock and the monotonic clock, as programs read them. The harness reads the real ones. */
 import os from 'node:os';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { replaceWallClock } from '../../wall-clock.ts';
 import { addContextSwitch, getCurrentProcess } from './current.ts';
 import { countTurns } from './event-loop.ts';

@@ -1,5 +1,5 @@
 /** Warns of a turn that computes for so long that it would delay heartbeats in a live run. */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { addContextSwitch } from './current.ts';
 
 /** Well above a garbage collection or the first use of TLS, which are no fault of the program. */

@@ -4,7 +4,7 @@
  * work left.
  */
 import { AsyncResource } from 'node:async_hooks';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { mayHaveBackgroundWork } from './background-work.ts';
 import { drainTicksAndPromises, runInCallbackScope } from './callback-scope.ts';
 import { enterProcess, getCurrentProcess, leaveProcess } from './current.ts';

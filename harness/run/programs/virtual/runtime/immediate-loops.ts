@@ -3,7 +3,7 @@
  * a loop is paused, so that its turn can end, and goes on for a few iterations in each later turn of its
  * process.
  */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { formatDurationSpaced } from '../../../../base/util/format-time.ts';
 import { findUserFrame } from '../../../../base/util/user-frame.ts';
 import { type CallSite, captureCallSite, locateProgram } from './call-site.ts';

@@ -3,7 +3,7 @@
  * them, so the child process starts with a self-test.
  */
 import { createRequire } from 'node:module';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 
 const require = createRequire(import.meta.url);
 

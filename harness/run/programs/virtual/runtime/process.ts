@@ -1,7 +1,7 @@
 /** One run of a Node.js program on a virtual host, from its start to its exit. */
 import { EventEmitter } from 'node:events';
 import type { ObservedAction } from '../../../../base/event-log.ts';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { Rng } from '../../../../base/stats/random.ts';
 import { importUserModule } from '../../../../base/util/modules.ts';
 import type { ProgramProbe, SocketPorts } from '../../event-log/program-probe.ts';

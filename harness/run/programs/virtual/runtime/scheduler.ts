@@ -1,5 +1,5 @@
 /** Alternates between the events of the virtual clock and the turns of the processes that they make ready. */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { type EventQueue, QueuedEvent } from '../../../cluster/simulated/event-queue.ts';
 import { type BuiltinPatch, restoreBuiltins, watchBuiltins } from './builtin-patches.ts';
 import { evictResidentProcess } from './current.ts';

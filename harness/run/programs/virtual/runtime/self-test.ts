@@ -1,7 +1,7 @@
 /** Checks that the patches work on this version of Node.js, before any result depends on them. */
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { getErrorMessage } from '../../../../base/util/errors.ts';
 import { EventQueue } from '../../../cluster/simulated/event-queue.ts';
 import { VirtualNetwork } from '../network/network.ts';

@@ -1,6 +1,6 @@
 /** Node's own timers, with separate lists for each process and its monotonic clock in place of libuv's. */
 import { LONG_TIMER_MS } from '../../../../base/event-log.ts';
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { isBrowserTimer } from '../../../../catalogue/systems/connection/page/browser-timer.ts';
 import { addContextSwitch, getCurrentProcess, ProcessLocal } from './current.ts';
 import {

@@ -2,7 +2,7 @@
  * A thread that interrupts the main thread when a turn computes for long or the memory grows. The inspector
  * calls the handler on top of the interrupted code, even in a loop that never returns to the event loop.
  */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { addContextSwitch } from './current.ts';
 import { requireInternal, setFlagsFromString } from './internals.ts';
 

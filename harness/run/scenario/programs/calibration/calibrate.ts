@@ -4,14 +4,14 @@
  */
 
 import type { MessageLabel } from '../../../../base/event-log.ts';
+import type { ConnectionSystemConfiguration } from '../../../../base/model/candidate.ts';
 import type {
   ConnectionEndName,
   ConnectionSetup,
-  ConnectionSystemConfiguration,
   GuessedAnswer,
   MeasuredHeartbeat,
   PeerProtocol,
-} from '../../../../base/model.ts';
+} from '../../../../base/model/connection.ts';
 import { getMeasuredTimes } from '../../../../base/programs/connection-setup.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { formatDurationSpaced } from '../../../../base/util/format-time.ts';

@@ -1,6 +1,6 @@
 /** Completes a connection system whose file leaves questions open, once for each run. */
 
-import type { ConnectionSystemConfiguration } from '../../../../base/model.ts';
+import type { ConnectionSystemConfiguration } from '../../../../base/model/candidate.ts';
 import { getMeasuredTimes } from '../../../../base/programs/connection-setup.ts';
 import { loadOncePerRun } from '../../../../base/util/loading/loading-scope.ts';
 import { withHeartbeatTimes } from '../../../../judge/candidates/programs/connection-systems.ts';

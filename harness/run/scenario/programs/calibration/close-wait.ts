@@ -4,7 +4,8 @@
  * event comes.
  */
 import type { EventLog } from '../../../../base/event-log.ts';
-import type { ConnectionSetup, Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
+import type { ConnectionSetup } from '../../../../base/model/connection.ts';
 import type { CalibrationPhases } from './trials.ts';
 
 /** How long Chromium and ws wait for the answer to a close frame. */

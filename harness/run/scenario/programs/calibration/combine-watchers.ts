@@ -1,5 +1,9 @@
 /** Turns what was measured for each watcher into one result for the system. */
-import type { ConnectionEndName, MeasuredHeartbeat, MeasuredWatcher } from '../../../../base/model.ts';
+import type {
+  ConnectionEndName,
+  MeasuredHeartbeat,
+  MeasuredWatcher,
+} from '../../../../base/model/connection.ts';
 import { findMax, findMin } from '../../../../base/stats/arrays.ts';
 import { type LinkActivity, roundMeasuredTime } from './link-activity.ts';
 

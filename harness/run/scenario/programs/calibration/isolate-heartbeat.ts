@@ -2,7 +2,13 @@
  * Tells each watcher's heartbeat from other traffic, by silencing the link at chosen moments. Trials have the
  * same seed, so each repeats the first one until its link falls silent.
  */
-import type { ConnectionEndName, MeasuredHeartbeat, MeasuredWatcher, Ms } from '../../../../base/model.ts';
+
+import type { Ms } from '../../../../base/model/cluster.ts';
+import type {
+  ConnectionEndName,
+  MeasuredHeartbeat,
+  MeasuredWatcher,
+} from '../../../../base/model/connection.ts';
 import { findMax, lowerBound } from '../../../../base/stats/arrays.ts';
 import { combineWatchers, describeAmbiguity } from './combine-watchers.ts';
 import {

@@ -1,6 +1,7 @@
 /** Reduces the event log of a calibration trial to what each end of one link sent, heard and gave up. */
 import type { EventLog, EventOfKind, MessageLabel, TrialEvent } from '../../../../base/event-log.ts';
-import type { ConnectionEndName, Ms, NodeId } from '../../../../base/model.ts';
+import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
+import type { ConnectionEndName } from '../../../../base/model/connection.ts';
 import { lowerBound, upperBound } from '../../../../base/stats/arrays.ts';
 import { getNodeRole } from '../../../../base/watching.ts';
 

@@ -1,5 +1,5 @@
 /** Tells whether a client without a heartbeat may only be waiting for the built-in server to log it in. */
-import type { PeerProtocol } from '../../../../base/model.ts';
+import type { PeerProtocol } from '../../../../base/model/connection.ts';
 import { EXCHANGE_TIME_MS, type LinkActivity } from './link-activity.ts';
 
 /** Only the messages of the application count, which have no label. */

@@ -1,5 +1,5 @@
 /** Shows what the user's code threw during a calibration, which leaves no report to look it up in. */
-import type { NodeId } from '../../../../base/model.ts';
+import type { NodeId } from '../../../../base/model/cluster.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { parseErrorFrames } from '../../../../base/util/user-frame.ts';
 import { nameNode } from '../../../../judge/scoring/programs/trial-wording.ts';

@@ -1,5 +1,11 @@
 /** Reads what a single calibration trial shows about the heartbeat of a connection system. */
-import type { ConnectionEndName, MeasuredHeartbeat, MeasuredWatcher, Ms } from '../../../../base/model.ts';
+
+import type { Ms } from '../../../../base/model/cluster.ts';
+import type {
+  ConnectionEndName,
+  MeasuredHeartbeat,
+  MeasuredWatcher,
+} from '../../../../base/model/connection.ts';
 import { findMin } from '../../../../base/stats/arrays.ts';
 import { combineWatchers, describeAmbiguity } from './combine-watchers.ts';
 import { isPingFrame, type LinkActivity, roundMeasuredTime, SAME_MOMENT_MS } from './link-activity.ts';

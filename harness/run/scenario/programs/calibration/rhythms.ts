@@ -1,5 +1,7 @@
 /** Finds the messages that an end sends unprompted at a steady pace. Each such rhythm may be a heartbeat. */
-import type { ConnectionEndName, Ms } from '../../../../base/model.ts';
+
+import type { Ms } from '../../../../base/model/cluster.ts';
+import type { ConnectionEndName } from '../../../../base/model/connection.ts';
 import { median, upperBound } from '../../../../base/stats/arrays.ts';
 import {
   EXCHANGE_TIME_MS,

@@ -1,5 +1,5 @@
 /** Reports the progress of a slow calibration, and ends one that takes too long. */
-import type { Ms } from '../../../../base/model.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { formatDurationSpaced } from '../../../../base/util/format-time.ts';
 import { findLoadingScope } from '../../../../base/util/loading/loading-scope.ts';

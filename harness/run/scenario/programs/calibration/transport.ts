@@ -2,7 +2,9 @@
  * Finds out whether the connection of a system is an event stream. That is tried only if the ends do not connect
  * otherwise, because a stream beside a WebSocket would hide the loss of that WebSocket.
  */
-import type { ConnectionSetup, ConnectionSystemConfiguration } from '../../../../base/model.ts';
+
+import type { ConnectionSystemConfiguration } from '../../../../base/model/candidate.ts';
+import type { ConnectionSetup } from '../../../../base/model/connection.ts';
 import { requireConnectionSystem } from '../../../../base/subject.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { VirtualTrialPool } from '../../../programs/virtual/pool.ts';

@@ -1,13 +1,10 @@
 /** Runs the trials of a calibration: a healthy link that falls silent, or one that is slow at times. */
 
 import type { EventLog } from '../../../../base/event-log.ts';
-import type {
-  ConnectionSetup,
-  ConnectionSystemConfiguration,
-  MeasuredHeartbeat,
-  Ms,
-  TrialPlan,
-} from '../../../../base/model.ts';
+import type { ConnectionSystemConfiguration } from '../../../../base/model/candidate.ts';
+import type { Ms } from '../../../../base/model/cluster.ts';
+import type { ConnectionSetup, MeasuredHeartbeat } from '../../../../base/model/connection.ts';
+import type { TrialPlan } from '../../../../base/model/trial-plan.ts';
 import { getMeasuredTimes } from '../../../../base/programs/connection-setup.ts';
 import { requireConnectionSystem } from '../../../../base/subject.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';

@@ -1,0 +1,122 @@
+/** What identifies a scenario in a run, its manifest and its result. */
+
+import type { ScenarioFit } from '../fit.ts';
+import type { RateUnit } from '../util/rate.ts';
+import type { HeartbeatOrigin, Ms } from './cluster.ts';
+
+/** How flatline changed the times of a user's scenario. */
+export interface ScenarioStretch {
+  /** `withheld` means that the times apply as written, although flatline 0.6.0 stretched them. */
+  readonly kind: 'all' | 'crashes' | 'withheld';
+  /** For `crashes`, the factor of the shortest crash. */
+  readonly factor: number;
+}
+
+/**
+ * Identifies a scenario within a run, which can run the same file in several projects and with several seeds.
+ */
+export interface ScenarioIdentity {
+  /**
+   * An ID that is unique within the run and valid as a file name: `crash`, `nightly.crash`,
+   * `nightly.crash.s43`.
+   */
+  readonly id: string;
+  /** The display name, such as `nightly › crash, seed 43`. */
+  readonly title: string;
+  /** The project in `flatline.config.ts` to which the scenario belongs. */
+  readonly project?: string;
+  /** The scenario's name, which defaults to its file name. */
+  readonly name: string;
+  /** Where the heartbeats came from, such as a live or a simulated cluster. */
+  readonly cluster: HeartbeatOrigin;
+  /** Set if the programs of a real system were simulated. `cluster` is then `real`. */
+  readonly virtualTime?: true;
+  /** The seed for all random numbers. */
+  readonly seed: number;
+  /** The command that reproduces this scenario. */
+  readonly again: string;
+  /**
+   * Set if this scenario reruns a simulated scenario on real processes, as a cross-check: the ID of that
+   * simulated scenario. Only the simulated results decide which configuration is the best. If a suite runs
+   * shorter scenarios live, those and their simulations all have the ID of the suite's first scenario.
+   */
+  readonly repeats?: string;
+  /** Set for a cross-check whose faults are deliberately worse than those to which the budget applies. */
+  readonly isHarsher?: true;
+  /**
+   * Set if the run tests this scenario at several heartbeat intervals. `written` is the interval in the
+   * scenario file.
+   */
+  readonly sweep?: { readonly intervals: readonly Ms[]; readonly written: Ms };
+  /**
+   * Set if the run or a model overrode the scenario's heartbeat interval. If crashes had to last longer to be
+   * detectable at the new interval, `minCrashLength` is their new minimum duration.
+   */
+  readonly retimed?: { readonly minCrashLength?: Ms };
+  /** Set only for a user's scenario. */
+  readonly stretch?: ScenarioStretch;
+  /** The false-positive budget per link-hour, if the run set one. */
+  readonly budget?: number;
+  /** The unit in which reports show false-positive rates, unless it is an hour. Stored rates are per hour. */
+  readonly rateUnit?: RateUnit;
+  /** Set if the run fitted its detectors to the budget. */
+  readonly fit?: ScenarioFit;
+  /** Set if the detectors have the values of a preset, such as `standard`, and could have been fitted. */
+  readonly usesPreset?: true;
+  /** Set if the scenario has durations in allowances, as those of the suite `cluster` do. */
+  readonly isTimedForCluster?: true;
+}
+
+/**
+ * Returns the kind of cluster as the user chose it and as reports name it: programs in virtual time are
+ * `simulated`.
+ */
+export function getReportedOrigin({
+  cluster,
+  virtualTime,
+}: Pick<ScenarioIdentity, 'cluster' | 'virtualTime'>): HeartbeatOrigin {
+  return virtualTime ? 'simulated' : cluster;
+}
+
+/** Returns a copy of a scenario with only the fields of `ScenarioIdentity`. */
+export function pickScenarioIdentity<C extends HeartbeatOrigin>({
+  id,
+  title,
+  project,
+  name,
+  cluster,
+  virtualTime,
+  seed,
+  again,
+  repeats,
+  isHarsher,
+  sweep,
+  retimed,
+  stretch,
+  budget,
+  rateUnit,
+  fit,
+  usesPreset,
+  isTimedForCluster,
+}: ScenarioIdentity & { readonly cluster: C }): ScenarioIdentity & { readonly cluster: C } {
+  return {
+    id,
+    title,
+    ...(project !== undefined && { project }),
+    name,
+    cluster,
+    ...(virtualTime && { virtualTime }),
+    ...(isTimedForCluster && { isTimedForCluster }),
+    seed,
+    again,
+    ...(repeats !== undefined && { repeats }),
+    ...(isHarsher && { isHarsher }),
+    ...(sweep && { sweep }),
+    ...(retimed && { retimed }),
+    ...(stretch && { stretch }),
+    ...(budget !== undefined && { budget }),
+    ...(rateUnit && { rateUnit }),
+    ...(fit && { fit }),
+    ...(usesPreset && { usesPreset }),
+  };
+}
