@@ -78,6 +78,8 @@ export function childProcessScriptPath(
   name:
     | 'node'
     | 'burner'
+    | 'delay-line-thread'
+    | 'relay/thread'
     | 'reaper-process'
     | 'changes-process'
     | 'lab'

@@ -1,11 +1,13 @@
 /** Runs live trials, as many at once as the CPU cores can handle. */
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
-import { RelayThread } from '../../programs/connection/relay/handle.ts';
+import { childProcessScriptPath } from '../../../base/util/host.ts';
 import { type DrivenTrialsOutcome, type RequestedScenario, TrialDriver } from '../trial-driver.ts';
 import { TrialSlots } from '../trial-slots.ts';
 import { type RunTrialsRequest, runTrialsInRounds } from '../trials.ts';
+import type { HeartbeatDelayLine } from './delay-line.ts';
 import { PortPool } from './ports.ts';
 import { startOrphanReaper } from './reaper.ts';
+import { RelayThread } from './relay-handle.ts';
 import { openToxiproxyEngine } from './toxiproxy/engine.ts';
 import type { ToxiproxyLocation } from './toxiproxy/install.ts';
 import { runLiveTrial, type SharedTrialResources } from './trial.ts';
@@ -26,8 +28,9 @@ export async function runLiveTrials(request: LiveRequest, folder: string): Promi
     const { name, origin } = engine;
     request.begin({ name, origin });
     // Most runs need no delay line, and so no thread.
-    let relays: RelayThread | undefined;
-    const getRelays = (): RelayThread => (relays ??= new RelayThread());
+    let relays: RelayThread<HeartbeatDelayLine> | undefined;
+    const getRelays = (): RelayThread<HeartbeatDelayLine> =>
+      (relays ??= new RelayThread(childProcessScriptPath('delay-line-thread', import.meta.url)));
     try {
       const driver = new TrialDriver(request, folder);
       await runAll(request, driver, { engine, ports, getRelays, reaper, stop: driver.stop });

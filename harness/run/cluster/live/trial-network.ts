@@ -14,11 +14,11 @@ import {
   groupImpairmentsByLink,
   type PlannedImpairment,
 } from '../../../catalogue/faults/interactions.ts';
-import type { CallRelay, RelayThread } from '../../programs/connection/relay/handle.ts';
 import { listRequiredCapabilities } from '../capabilities.ts';
 import type { HeartbeatDelayLine } from './delay-line.ts';
 import type { NetworkEngine, NetworkLink, OpenLinkRequest } from './network.ts';
 import type { PortPool } from './ports.ts';
+import type { CallRelay, RelayThread } from './relay-handle.ts';
 
 /** What a delay line takes over from its proxy. The proxy keeps loss, drops, refusals and resets. */
 const DELAY_LINE_CAPABILITIES: ReadonlySet<ClusterCapability> = new Set(['delay', 'hold', 'bandwidth']);
@@ -27,7 +27,7 @@ export interface NetworkResources {
   readonly engine: NetworkEngine;
   readonly ports: PortPool;
   /** Returns the thread that runs the delay lines. */
-  getRelays(): RelayThread;
+  getRelays(): RelayThread<HeartbeatDelayLine>;
 }
 
 export interface TrialNetwork {
@@ -58,7 +58,7 @@ export async function openTrialNetwork(plan: TrialPlan, resources: NetworkResour
     if (crashedNodes.has(link.from)) needs.add('kill');
     const request = { name, upstream: listens.get(link.to)!, transport: scenario.heartbeat.transport, needs };
     if (!needsDelayLine(planned, request.transport)) return request;
-    const line = getRelays().addLink('heartbeats');
+    const line = getRelays().addLink();
     lines.set(link, line);
     const upstream = await line('open', request.upstream, new Rng(seed, 'network', trialIndex, name).float());
     return {

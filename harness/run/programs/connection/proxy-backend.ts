@@ -4,15 +4,16 @@ import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { groupImpairmentsByLink, type PlannedImpairment } from '../../../catalogue/faults/interactions.ts';
 import type { PortPool } from '../../cluster/live/ports.ts';
+import type { RelayThread } from '../../cluster/live/relay-handle.ts';
 import type { ToxiproxyApiClient } from '../../cluster/live/toxiproxy/client.ts';
 import type { ClientLink, NetworkBackend, NodeHost } from './client-link.ts';
 import { ProxyLink } from './proxy-link.ts';
-import type { RelayThread } from './relay/handle.ts';
+import type { LinkRelay } from './relay/link-relay.ts';
 
 /** What all trials of a run share. */
 export interface ProxyResources {
   readonly control: ToxiproxyApiClient;
-  readonly relays: RelayThread;
+  readonly relays: RelayThread<LinkRelay>;
   readonly ports: PortPool;
   readonly keepsPayloads: boolean;
 }
@@ -40,7 +41,7 @@ export class ProxyBackend implements NetworkBackend {
   async addClient(client: NodeId): Promise<{ host: NodeHost; link: ClientLink }> {
     const { control, relays, keepsPayloads } = this.#resources;
     const ports = { client: await this.#takePort(), proxy: await this.#takePort(), server: this.#serverPort };
-    const link = new ProxyLink(control, relays.addLink('connection'), {
+    const link = new ProxyLink(control, relays.addLink(), {
       client: this.#impairmentsByLink.get(linkName({ from: client, to: 'server' })) ?? [],
       server: this.#impairmentsByLink.get(linkName({ from: 'server', to: client })) ?? [],
     });

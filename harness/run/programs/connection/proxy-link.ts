@@ -18,11 +18,11 @@ import {
   type PlannedImpairment,
 } from '../../../catalogue/faults/interactions.ts';
 import type { UndoFault } from '../../cluster/cluster.ts';
+import type { CallRelay } from '../../cluster/live/relay-handle.ts';
 import type { ToxiproxyApiClient } from '../../cluster/live/toxiproxy/client.ts';
 import { Semaphore } from '../../cluster/semaphore.ts';
 import { BOTH_SENDERS, type ByRole, type ClientLink, type LinkReading } from './client-link.ts';
 import type { LinkObservation } from './link-watch.ts';
-import type { CallRelay } from './relay/handle.ts';
 import type { LinkPorts, LinkRelay } from './relay/link-relay.ts';
 import type { StreamCondition } from './relay/stream.ts';
 import { filterKeepaliveSockets } from './socket-table.ts';

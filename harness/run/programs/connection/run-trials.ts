@@ -4,8 +4,10 @@ import { getWallClockStep } from '../../../base/effects.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { KERNEL_NETWORK_ENGINE } from '../../../base/subject.ts';
+import { childProcessScriptPath } from '../../../base/util/host.ts';
 import { PortPool } from '../../cluster/live/ports.ts';
 import { startOrphanReaper } from '../../cluster/live/reaper.ts';
+import { RelayThread } from '../../cluster/live/relay-handle.ts';
 import { ToxiproxyApiClient } from '../../cluster/live/toxiproxy/client.ts';
 import { openToxiproxyServer } from '../../cluster/live/toxiproxy/engine.ts';
 import { TOXIPROXY_VERSION, type ToxiproxyLocation } from '../../cluster/live/toxiproxy/install.ts';
@@ -22,7 +24,7 @@ import { findWallClockFallback, type TrialWallClock } from './command/wall-clock
 import { provisionWallClockLibrary, type WallClockSupport } from './command/wall-clock-library.ts';
 import { runKernelTrial } from './kernel/run-in-sandbox.ts';
 import { ProxyBackend } from './proxy-backend.ts';
-import { RelayThread } from './relay/handle.ts';
+import type { LinkRelay } from './relay/link-relay.ts';
 import { getTestedSystem } from './tested-system.ts';
 import {
   type ConnectionTrialOutcome,
@@ -56,7 +58,7 @@ export async function runProxiedTrials(
     const server = await openToxiproxyServer(toxiproxy, ports, reaper, runFolder);
     const control = new ToxiproxyApiClient(server.url);
     const proxyStalls = new ToxiproxyStallProbe(server.url);
-    const relays = new RelayThread();
+    const relays = new RelayThread<LinkRelay>(childProcessScriptPath('relay/thread', import.meta.url));
     try {
       request.begin({ name: `toxiproxy ${TOXIPROXY_VERSION}`, origin: toxiproxy.origin });
       const keepsPayloads = request.keepPayloads ?? false;

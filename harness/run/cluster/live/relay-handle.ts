@@ -1,17 +1,11 @@
-/** Starts the thread of the relays, and calls their methods from the main thread. */
+/**
+ * Runs the relays of all links in a thread, so that scoring cannot delay their data, and calls their methods
+ * from the main thread.
+ */
 import { Worker } from 'node:worker_threads';
-import { getErrorMessage } from '../../../../base/util/errors.ts';
-import { childProcessScriptPath } from '../../../../base/util/host.ts';
-import type { HeartbeatDelayLine } from '../../../cluster/live/delay-line.ts';
-import { NetworkEngineDiedError } from '../../../cluster/live/network.ts';
-import { PortTakenError } from '../../../cluster/live/processes.ts';
-import type { LinkRelay } from './link-relay.ts';
-
-/** What the thread can run for a link: the relays of a connection system, or a delay line for heartbeats. */
-export interface RelaysByKind {
-  readonly connection: LinkRelay;
-  readonly heartbeats: HeartbeatDelayLine;
-}
+import { getErrorMessage } from '../../../base/util/errors.ts';
+import { NetworkEngineDiedError } from './network.ts';
+import { PortTakenError } from './processes.ts';
 
 type MethodOf<Relay, Name extends keyof Relay> = Extract<Relay[Name], (...values: never[]) => unknown>;
 
@@ -24,7 +18,6 @@ export type CallRelay<Relay> = <Name extends keyof Relay & string>(
 export interface RelayCall {
   readonly id: number;
   readonly link: number;
-  readonly kind: keyof RelaysByKind;
   readonly method: string;
   readonly values: readonly unknown[];
 }
@@ -35,22 +28,24 @@ export type RelayAnswer = { readonly id: number } & (
   | { readonly kind: 'threw'; readonly message: string }
 );
 
-export class RelayThread {
-  readonly #worker = new Worker(childProcessScriptPath('thread', import.meta.url));
+export class RelayThread<Relay> {
+  readonly #worker: Worker;
   readonly #pending = new Map<number, PromiseWithResolvers<unknown>>();
   #failure: Error | undefined;
   #callCount = 0;
   #linkCount = 0;
 
-  constructor() {
+  /** @param script the path of a module that calls `serveRelays` */
+  constructor(script: string) {
+    this.#worker = new Worker(script);
     this.#worker.on('message', (answer: RelayAnswer) => this.#settle(answer));
     this.#worker.on('error', (error) => this.#fail(getErrorMessage(error)));
     this.#worker.on('exit', () => this.#fail('its thread has ended'));
   }
 
-  addLink<Kind extends keyof RelaysByKind>(kind: Kind): CallRelay<RelaysByKind[Kind]> {
+  addLink(): CallRelay<Relay> {
     const link = this.#linkCount++;
-    return (method, ...values) => this.#call({ id: this.#callCount++, link, kind, method, values }) as never;
+    return (method, ...values) => this.#call({ id: this.#callCount++, link, method, values }) as never;
   }
 
   async close(): Promise<void> {
