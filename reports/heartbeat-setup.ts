@@ -4,6 +4,7 @@
  */
 import type { Ms } from '../harness/base/model/cluster.ts';
 import type { ScenarioResult } from '../harness/base/result.ts';
+import { unique } from '../harness/base/stats/arrays.ts';
 import { formatDurationSpaced } from '../harness/base/util/format-time.ts';
 import { formatList } from '../harness/base/util/text.ts';
 import { getRowHeartbeatInterval, getRowPatternName } from '../harness/judge/scoring/row-pattern.ts';
@@ -104,8 +105,4 @@ function formatAlternatives(texts: readonly string[]): string {
 
 function uniqueAscending(values: readonly number[]): number[] {
   return unique(values).sort((a, b) => a - b);
-}
-
-function unique<T>(values: readonly T[]): T[] {
-  return [...new Set(values)];
 }

@@ -1,6 +1,7 @@
 /** How often the functions of a program ran before and after its reconnects, and what counts as a change. */
-import type { StackFrame } from './event-log.ts';
+
 import type { PlannedPhase, TrialPlan } from './model/trial-plan.ts';
+import type { StackFrame } from './util/stack-frames.ts';
 
 // The following numbers are judgement calls.
 /** A function needs this many calls in the first window to count as running regularly. */

@@ -5,6 +5,7 @@
 
 import type { Ms, NodeId } from './model/cluster.ts';
 import type { FaultEffect } from './model/fault.ts';
+import type { StackFrame } from './util/stack-frames.ts';
 
 export const EVENT_LOG_SCHEMA = 'flatline-event-log/1';
 
@@ -39,12 +40,6 @@ export type RecordingGap =
   | { readonly kind: 'traffic' }
   /** A cluster changed too often, so some of its changes and periods of traffic are missing. */
   | { readonly kind: 'changes' };
-
-export interface StackFrame {
-  readonly file: string;
-  readonly line: number;
-  readonly column: number;
-}
 
 export interface LoggedCallSite {
   /** The frames of the program and its libraries, from the innermost. */

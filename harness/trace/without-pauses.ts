@@ -173,7 +173,7 @@ export class PauseCompensator {
         : this.time(sentAt);
     // Round to whole microseconds, like all times in a trace.
     this.#at = Math.max(this.#at, Math.round(1000 * this.time(at)) / 1000);
-    return { at: this.#at, seq: this.#seq, sentAt: Math.round(1000 * sent) / 1000 };
+    return { at: this.#at, seq: this.#seq, sentAt: roundToMicroseconds(sent) };
   }
 
   /**

@@ -2,6 +2,7 @@
 
 import type { FaultSpec } from '../../harness/base/model/scenario.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
+import { unique } from '../../harness/base/stats/arrays.ts';
 import { formatList, pluralize } from '../../harness/base/util/text.ts';
 import { splitLabelIntoNameAndParams } from '../../harness/judge/candidates/label.ts';
 import { type ConfigurationSummary, groupScenarios } from '../../harness/judge/scoring/summary.ts';
@@ -98,8 +99,4 @@ function describeParameters(configurations: readonly ConfigurationSummary[]): st
 
 function formatValues(values: readonly string[]): string {
   return (values.length > MAX_LISTED_VALUES ? [values[0], '…', values.at(-1)] : values).join('|');
-}
-
-function unique(texts: readonly string[]): string[] {
-  return [...new Set(texts)];
 }

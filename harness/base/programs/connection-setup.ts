@@ -2,6 +2,7 @@
 
 import type { Ms } from '../model/cluster.ts';
 import type { MeasuredHeartbeat, PeerProtocol } from '../model/connection.ts';
+import { getPromise } from '../subject.ts';
 
 /**
  * The interval and the timeout by which faults are timed if no ping is seen. Five times their sum, the usual
@@ -20,7 +21,7 @@ export function getMeasuredTimes(measured: MeasuredHeartbeat): {
   switch (measured.kind) {
     case 'gives-up': {
       const { interval, other = measured, faultTimeout: timeout = measured.timeout } = measured;
-      const slowest = Math.max(interval + measured.timeout, other.interval + other.timeout);
+      const slowest = Math.max(getPromise(measured), getPromise(other));
       const promise = slowest / MAX_PROMISES_OF_SLOWER_END;
       return {
         interval: Math.max(interval, Math.round(Number((promise - timeout).toPrecision(2)))),

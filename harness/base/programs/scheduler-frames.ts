@@ -1,5 +1,6 @@
 /** Identifies a timer by its stack, in which helpers and libraries can precede the code that asked for it. */
-import type { StackFrame } from '../event-log.ts';
+import type { StackFrame } from '../util/stack-frames.ts';
+import { formatFrame } from '../util/stack-frames.ts';
 
 /** A call site keeps this many of its innermost frames, and the first one outside of RxJS and zone.js. */
 export const MAX_INNER_FRAMES = 10;
@@ -14,10 +15,6 @@ const SCHEDULER_PACKAGE = /(?:^|[\\/])node_modules[\\/](?:rxjs|zone\.js)[\\/]/;
 
 export function isInSchedulerPackage({ file }: StackFrame): boolean {
   return SCHEDULER_PACKAGE.test(file);
-}
-
-export function formatFrame({ file, line, column }: StackFrame): string {
-  return `${file}:${line}:${column}`;
 }
 
 /** Returns the line that has set a timer, followed by enough of its callers to reach past a helper. */

@@ -183,3 +183,8 @@ export function searchFromGuess(
     index = Math.max(index - step, Math.min(index + step, (low + high) >>> 1));
   }
 }
+
+/** Keeps the first occurrence of each value. */
+export function unique<T>(values: Iterable<T>): T[] {
+  return [...new Set(values)];
+}

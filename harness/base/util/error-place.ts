@@ -1,6 +1,7 @@
 /** Locates an error in the user's own source file. */
 import { getNodeBuiltinModule } from './builtin.ts';
 import { getErrorMessage } from './errors.ts';
+import { formatFrame, parseStackFrames } from './stack-frames.ts';
 
 /** The root directory of flatline's own code. */
 const FLATLINE_ROOT = getNodeBuiltinModule?.('node:url').fileURLToPath(new URL('../../../', import.meta.url));
@@ -11,11 +12,10 @@ const FLATLINE_ROOT = getNodeBuiltinModule?.('node:url').fileURLToPath(new URL('
  */
 export function messageWithSourceLocation(thrown: unknown): string {
   const path = getNodeBuiltinModule?.('node:path');
-  const url = getNodeBuiltinModule?.('node:url');
-  if (!path || !url || !FLATLINE_ROOT) return getErrorMessage(thrown);
+  if (!path || !FLATLINE_ROOT) return getErrorMessage(thrown);
   const stack = thrown instanceof Error ? (thrown.stack ?? '') : '';
-  const [, script = '', position = ''] = /^ {4}at (?:.*? \(|async )?(.+?)(:\d+:\d+)\)?$/m.exec(stack) ?? [];
-  const place = `${script.startsWith('file:///') ? url.fileURLToPath(script) : script}${position}`;
+  const [innermost] = parseStackFrames(stack);
+  const place = innermost ? formatFrame(innermost) : '';
   const isUserCode =
     path.isAbsolute(place) && !place.startsWith(FLATLINE_ROOT) && !place.includes('node_modules');
   return isUserCode ? `${getErrorMessage(thrown)} (${path.relative('.', place)})` : getErrorMessage(thrown);

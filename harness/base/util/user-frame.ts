@@ -1,27 +1,12 @@
 /** Finds the user's own code in the stack of an error. */
 import { isAbsolute, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { formatFrame, parseStackFrames } from './stack-frames.ts';
 
 /** The layers of flatline that call a user's code. An installed package lies in `node_modules` anyway. */
 const HOST_FOLDERS = ['base', 'catalogue', 'chunks', 'judge', 'run', '../packages'].map((name) =>
   fileURLToPath(new URL(`../../${name}/`, import.meta.url)),
 );
-const STACK_FRAME = /^ {4}at (?:async )?(?:.*? \()?(.+?)(:\d+:\d+)\)?$/gm;
-
-interface ErrorFrame {
-  readonly text: string;
-  readonly path: string;
-  /** Such as `:3:7`. */
-  readonly position: string;
-}
-
-export function parseErrorFrames(stack: string): ErrorFrame[] {
-  return [...stack.matchAll(STACK_FRAME)].map(([text, location = '', position = '']) => ({
-    text,
-    path: location.startsWith('file:') ? fileURLToPath(location) : location,
-    position,
-  }));
-}
 
 export function isInFlatline(path: string): boolean {
   return HOST_FOLDERS.some((folder) => path.startsWith(folder));
@@ -34,8 +19,8 @@ export function isInFlatline(path: string): boolean {
 export function findUserFrame(stack: string, entryFile: string): string | undefined {
   const isOwn = (path: string): boolean =>
     isAbsolute(path) && !path.includes(`${sep}node_modules${sep}`) && !isInFlatline(path);
-  const frame = parseErrorFrames(stack).find(({ path }) => path === entryFile || isOwn(path));
-  return frame && `${frame.path}${frame.position}`;
+  const frame = parseStackFrames(stack).find(({ file }) => file === entryFile || isOwn(file));
+  return frame && formatFrame(frame);
 }
 
 /** Formats the user's line that led to a call, as in ` at mine.ts:3:7`. Empty if the stack has none. */

@@ -4,6 +4,7 @@ import type { PatternConfiguration } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { importUserModule } from '../../base/util/modules.ts';
+import { formatFrame, parseStackFrames } from '../../base/util/stack-frames.ts';
 import { JOURNAL_OPINION_STATES } from '../../trace/journal.ts';
 import { type Handlers, isPattern, type NodeNumber, type Pattern } from './define.ts';
 import { patterns } from './index.ts';
@@ -104,11 +105,11 @@ export function patternError(
   error: unknown,
 ): FlatlineError | undefined {
   if (file === undefined || !(error instanceof Error)) return undefined;
-  const [, line] = /^(:\d+:\d+)/.exec(error.stack?.split(file)[1] ?? '') ?? [];
-  if (line === undefined) return undefined;
+  const frame = parseStackFrames(error.stack ?? '').find((candidate) => candidate.file.endsWith(file));
+  if (!frame) return undefined;
   const message = `the protocol threw an error: ${getErrorMessage(error)}`;
   return new FlatlineError('pattern-failed', message, {
-    where: `${file}${line}`,
+    where: formatFrame(frame),
     fix: 'fix this line of your protocol',
     cause: error,
   });

@@ -2,8 +2,8 @@
  * Finds the causes that earlier versions gave a failure, so that known failures that name them still match.
  */
 import type { EventLog } from '../../base/event-log.ts';
-import { formatFrame } from '../../base/programs/scheduler-frames.ts';
 import type { Diagnosis } from '../../base/result/failure.ts';
+import { formatFrame } from '../../base/util/stack-frames.ts';
 import { SourceLocator } from './locate.ts';
 import type { FormerFinding, RuleFinding } from './rules/rule.ts';
 import { SourceReader } from './source-maps.ts';

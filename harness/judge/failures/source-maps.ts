@@ -3,9 +3,9 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { StackFrame } from '../../base/event-log.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { resolveMapSource } from '../../base/util/loading/map-sources.ts';
+import type { StackFrame } from '../../base/util/stack-frames.ts';
 
 /** Larger than the bundles and maps of libraries. */
 const MAX_FILE_BYTES = 30_000_000;

@@ -2,9 +2,11 @@
  * Finds the frames that only set timers for their callers, as those of `sleep(ms)` or `later(action, ms)` do.
  * It goes by what the timers did, so the spelling of a helper does not matter.
  */
-import type { EventLog, EventOfKind, StackFrame } from '../../base/event-log.ts';
+import type { EventLog, EventOfKind } from '../../base/event-log.ts';
 import type { Ms } from '../../base/model/cluster.ts';
-import { formatFrame, MAX_HELPER_FRAMES, MAX_INNER_FRAMES } from '../../base/programs/scheduler-frames.ts';
+import { MAX_HELPER_FRAMES, MAX_INNER_FRAMES } from '../../base/programs/scheduler-frames.ts';
+import type { StackFrame } from '../../base/util/stack-frames.ts';
+import { formatFrame } from '../../base/util/stack-frames.ts';
 
 type Log = Pick<EventLog, 'sites' | 'events'>;
 

@@ -5,7 +5,7 @@
 
 import type { Ms } from '../../base/model/cluster.ts';
 import type { TrialPlan } from '../../base/model/trial-plan.ts';
-import { isRealSystem } from '../../base/subject.ts';
+import { getPromise, isRealSystem } from '../../base/subject.ts';
 import { getTrialLookups } from '../../trace/lookups.ts';
 import { intersectSpans, type OpinionTimeline, type TimeSpan } from '../../trace/timeline.ts';
 import type { Observation, RecordedTrial } from '../../trace/trace.ts';
@@ -129,6 +129,6 @@ export function buildPairScoringInput(
  * a crash needs less precision than one that takes a second.
  */
 function findMaxSystemCrashUncertainty({ pattern }: TrialPlan): Ms {
-  const detectionTime = pattern?.kind === 'connection' ? pattern.heartbeat.interval + pattern.timeout : 0;
+  const detectionTime = pattern?.kind === 'connection' ? getPromise(pattern) : 0;
   return Math.max(MAX_SYSTEM_CRASH_TIME_UNCERTAINTY_MS, MAX_CRASH_UNCERTAINTY_FRACTION * detectionTime);
 }

@@ -1,5 +1,6 @@
 /** Computes the metrics of a configuration from the counts of its replay, with 95% confidence intervals. */
 import type { Ms } from '../../base/model/cluster.ts';
+import { finiteOrNull } from '../../base/result/values.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { countObservedBlocks, type TimeBlockSeries } from '../../base/stats/blocks.ts';
 import {
@@ -142,7 +143,6 @@ function buildDetectionMetrics(
   quantiles: readonly Ms[],
   worst: Ms,
 ): ReplayedDetectionTimes {
-  const finiteOrNull = (value: Ms): Ms | null => (Number.isFinite(value) ? value : null);
   const named = getQuantileIds(shares).map((id, i) => [id, finiteOrNull(quantiles[i]!)] as const);
   const quantilesById = Object.fromEntries(named) as Pick<ReplayedDetectionTimes, 'p50' | 'p90' | 'p99'>;
   return { mean: finiteOrNull(mean), ...quantilesById, worst: finiteOrNull(worst) };

@@ -1,5 +1,6 @@
 /** Replaces durations such as `5 promise` or `2 allowance + 30s` in a scenario with plain durations. */
 import type { Ms } from '../../base/model/cluster.ts';
+import { getPromise } from '../../base/subject.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import type { ValidationProblem } from '../../base/util/problems.ts';
 import { parseDuration } from '../../base/util/units.ts';
@@ -55,7 +56,7 @@ export function inlineRelativeDurations(
   timing: SubjectTiming = { interval: readOwnInterval(scenario) },
 ): { value: unknown; relative: RelativeDuration[] } {
   const { interval, timeout = interval, allowance = interval } = timing;
-  const lengths = { interval, timeout, promise: interval + timeout, allowance };
+  const lengths = { interval, timeout, promise: getPromise({ interval, timeout }), allowance };
   const relative: RelativeDuration[] = [];
   const replace = (value: unknown, path: (string | number)[]): unknown => {
     if (Array.isArray(value)) return value.map((item, i) => replace(item, [...path, i]));

@@ -1,7 +1,9 @@
 /** Computes the loss, gap and delay statistics of one link, or of several links combined. */
 import { linkName, type Ms } from '../../base/model/cluster.ts';
+import { finiteOrNull } from '../../base/result/values.ts';
 import { Histogram } from '../../base/stats/histogram.ts';
 import { wilsonInterval } from '../../base/stats/intervals.ts';
+import { roundToMicroseconds } from '../../base/util/units.ts';
 import { intersectSpans, subtractSpans, type TimeSpan, totalSpanDuration } from '../timeline.ts';
 import { FreshnessFilter, type Observation, type TraceMetadata } from '../trace.ts';
 import { HeartbeatIntervalEstimator, type LossBurst, LossBurstCounter } from './regularity.ts';
@@ -256,11 +258,7 @@ function summarise(values: Histogram): DurationStatistics {
 }
 
 function roundToMicros(ms: Ms): Ms | null {
-  return finiteOrNull(Math.round(1000 * ms) / 1000);
-}
-
-function finiteOrNull(value: number): number | null {
-  return Number.isFinite(value) ? value : null;
+  return finiteOrNull(roundToMicroseconds(ms));
 }
 
 /** Tracks the longest silence in each time slice. */

@@ -1,25 +1,20 @@
 /** Maps positions in the bundles that this process has loaded to the files that they were built from. */
 import { SourceMap, type SourceMapPayload } from 'node:module';
-
-interface FilePosition {
-  readonly file: string;
-  readonly line: number;
-  readonly column: number;
-}
+import type { StackFrame } from '../stack-frames.ts';
+import { formatFrame, replaceFramePositions } from '../stack-frames.ts';
 
 type StackFormatter = (error: Error, sites: NodeJS.CallSite[]) => unknown;
 
 /** A map is decoded at its first use. */
 const mapsByScript = new Map<string, { readonly payload: SourceMapPayload; decoded?: SourceMap }>();
 const mappingFormatters = new WeakSet<StackFormatter>();
-const BUNDLE_FRAME = /^( {4}at (?:async )?(?:.*? \()?)(.+\.bundle):(\d+):(\d+)(\)?)$/gm;
 
 export function registerBundleMap(scriptName: string, payload: SourceMapPayload): void {
   mapsByScript.set(scriptName, { payload });
 }
 
 /** Returns undefined for code that the compiler has added. A position outside of every bundle stays as it is. */
-export function findOriginalPosition(position: FilePosition): FilePosition | undefined {
+export function findOriginalPosition(position: StackFrame): StackFrame | undefined {
   const map = mapsByScript.get(position.file);
   if (!map) return position;
   map.decoded ??= new SourceMap(map.payload);
@@ -45,12 +40,8 @@ export function mapStacksOfErrors(): void {
 }
 
 function mapStack(stack: string): string {
-  return stack.replace(
-    BUNDLE_FRAME,
-    (_, before: string, file: string, line: string, column: string, after: string) => {
-      const original = findOriginalPosition({ file, line: Number(line), column: Number(column) });
-      const place = original ? `${original.file}:${original.line}:${original.column}` : '<anonymous>';
-      return `${before}${place}${after}`;
-    },
-  );
+  return replaceFramePositions(stack, (frame) => {
+    const original = findOriginalPosition(frame);
+    return original ? formatFrame(original) : '<anonymous>';
+  });
 }

@@ -4,6 +4,7 @@ import type {
   RealSystemConfiguration,
 } from '../../../base/model/candidate.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
+import { getPromise } from '../../../base/subject.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { CONNECTION_ROLES } from '../../../base/watching.ts';
 import type { ConnectionDescription } from '../../../catalogue/systems/connection/define.ts';
@@ -63,7 +64,10 @@ function buildTiming({
 }: HeartbeatTimes): Pick<ConnectionSystemConfiguration, 'heartbeat' | 'allowance' | 'timeout'> {
   return {
     heartbeat: { interval, transport: 'stream' },
-    allowance: { duration: RECONNECT_ALLOWANCE_FACTOR * (interval + timeout), isEstimate: false },
+    allowance: {
+      duration: RECONNECT_ALLOWANCE_FACTOR * getPromise({ interval, timeout }),
+      isEstimate: false,
+    },
     timeout,
   };
 }

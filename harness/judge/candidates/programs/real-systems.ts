@@ -17,7 +17,7 @@ import type {
 import type { ClusterKind, Ms } from '../../../base/model/cluster.ts';
 import { STORED_INFINITY } from '../../../base/programs/connection-setup.ts';
 import { createSettingsNotice } from '../../../base/programs/setup-notices.ts';
-import { asClusterSystem } from '../../../base/subject.ts';
+import { asClusterSystem, getPromise } from '../../../base/subject.ts';
 import type { UnreadInputOptions } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
@@ -255,7 +255,7 @@ async function resolveRealSystem(
     const realSystem = { label, detector: name, params, pattern } satisfies Candidate;
     const members = 1 + system.connection.clients;
     // A periodic check can take a second period to find that a reply is missing.
-    const slowest = 2 * (pattern.heartbeat.interval + pattern.timeout);
+    const slowest = 2 * getPromise(pattern);
     const slips = formatConnectionFileWarnings(basename(file!), system.connection.slips ?? [], names);
     const measured = pattern.setup?.measured && createSettingsNotice(pattern.setup);
     const warnings = [...common.warnings, ...slips, ...(measured ? [`${label}: ${measured.message}`] : [])];

@@ -1,6 +1,7 @@
 /** Diagnoses a connection that one end rightly gave up, because the other had stopped its heartbeats. */
 import { getCrashedNode, getStalledNode, listPageConditions } from '../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import { getPromise } from '../../../base/subject.ts';
 import {
   formatLength,
   nameConnection,
@@ -57,7 +58,7 @@ export function explainQuietPeer(context: RuleContext, drop: TimedDrop): RuleFin
 /** Whether the peer sent nothing for about as long as the settings tolerate, so that the deadline was right. */
 export function wasDeadlineRight(context: RuleContext, drop: TimedDrop): boolean {
   const window = findQuietPeriod(context, drop)?.window;
-  const promise = context.interval + context.timeout;
+  const promise = getPromise(context);
   return window !== undefined && window.until - window.after >= FULL_DEADLINE_SHARE * promise;
 }
 

@@ -1,7 +1,7 @@
 /** The rule on stability for a trial whose only faults are the events of a page. */
 import { getPageCondition } from '../../../base/effects.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
-import { requireConnectionSystem } from '../../../base/subject.ts';
+import { getPromise, requireConnectionSystem } from '../../../base/subject.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { isLossExcused } from '../programs/excused-losses.ts';
@@ -34,8 +34,9 @@ export function judgeRepeatedPageEvent(
   );
   const last = events.at(-1);
   if (!last || !hasOnlyEvents) return undefined;
-  const { heartbeat, timeout } = requireConnectionSystem(trial.plan.pattern);
-  const promise = heartbeat.interval + timeout;
+  const system = requireConnectionSystem(trial.plan.pattern);
+  const { timeout } = system;
+  const promise = getPromise(system);
   const control = events.find(({ fault, from }) => fault === last.fault && from + promise < last.from);
   if (!control) return undefined;
 

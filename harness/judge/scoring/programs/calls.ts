@@ -2,7 +2,7 @@
 import { getCalledNode, targetsLinks } from '../../../base/effects.ts';
 import type { EventOfKind, TrialEvent } from '../../../base/event-log.ts';
 import type { Link, Ms, NodeId } from '../../../base/model/cluster.ts';
-import { requireConnectionSystem } from '../../../base/subject.ts';
+import { getPromise, requireConnectionSystem } from '../../../base/subject.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 
 /** A client may learn of a failed attempt this long after its kernel. A judgement call. */
@@ -47,13 +47,12 @@ export function wasClosedByCall({ product }: RecordedTrial): boolean {
 
 /** Whether a connection ended within one promise after a call. `reconnect()` drops it on purpose. */
 export function followsCall({ plan, product }: RecordedTrial, link: Link, lostAt: Ms): boolean {
-  const { heartbeat, timeout } = requireConnectionSystem(plan.pattern);
   return (product?.events ?? []).some(
     (event) =>
       event.kind === 'called' &&
       (event.node === link.from || event.node === link.to) &&
       event.at <= lostAt &&
-      lostAt <= event.at + heartbeat.interval + timeout,
+      lostAt <= event.at + getPromise(requireConnectionSystem(plan.pattern)),
   );
 }
 

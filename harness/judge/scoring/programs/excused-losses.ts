@@ -6,7 +6,7 @@ import { type Link, linkName, type Ms } from '../../../base/model/cluster.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import { lowerBound } from '../../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
-import { getRecoveryLimit, requireConnectionSystem } from '../../../base/subject.ts';
+import { getPromise, getRecoveryLimit, requireConnectionSystem } from '../../../base/subject.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { Observation, PlannedClose, RecordedTrial } from '../../../trace/trace.ts';
 import { findHiddenSpans, listHiddenCloses } from './hidden-closes.ts';
@@ -22,8 +22,9 @@ const getPlannedDrops = memoizeWeak((trial: RecordedTrial): Map<string, Ms[]> =>
   const { plan, product } = trial;
   const closes = [...(product?.plannedCloses ?? []), ...listHiddenCloses(trial)].sort((a, b) => a.at - b.at);
   if (closes.length === 0) return new Map();
-  const { heartbeat, timeout, setup } = requireConnectionSystem(plan.pattern);
-  const promise = heartbeat.interval + timeout;
+  const system = requireConnectionSystem(plan.pattern);
+  const { timeout, setup } = system;
+  const promise = getPromise(system);
   const times = closes.map(({ at }) => at);
   // The end that says so may report before or after the other one, as after a graceful close.
   const planned = (product!.drops ?? []).filter(({ node, peer, at, upAt = -Infinity }) => {
@@ -82,8 +83,7 @@ export function listExcusedAbsences(
 export function warnOfUnjudgedReturn(trial: RecordedTrial): ResultWarning | undefined {
   const { plan, product, observations, faultRecords, end } = trial;
   if (!product?.plannedCloses) return undefined;
-  const { heartbeat, timeout } = requireConnectionSystem(plan.pattern);
-  const latest = end.end - LONG_ABSENCE_PROMISES * (heartbeat.interval + timeout);
+  const latest = end.end - LONG_ABSENCE_PROMISES * getPromise(requireConnectionSystem(plan.pattern));
   for (const observation of observations) {
     const absence = listExcusedAbsences(trial, observation).at(-1);
     if (!absence || absence.until < end.end || absence.from > latest) continue;

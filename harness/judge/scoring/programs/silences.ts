@@ -1,7 +1,7 @@
 /** Tells when data really stopped reaching an end of a connection system. A fault alone does not prove that. */
 import { silencesOpenConnections, targetsLinks } from '../../../base/effects.ts';
 import type { Link, Ms } from '../../../base/model/cluster.ts';
-import { requireConnectionSystem } from '../../../base/subject.ts';
+import { getPromise, requireConnectionSystem } from '../../../base/subject.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 
@@ -14,17 +14,12 @@ function listQuietPeriods({ product }: RecordedTrial, link: Link): TimeSpan[] {
     .map(({ at, until = Infinity }) => ({ from: at, until }));
 }
 
-function getPromise({ plan }: RecordedTrial): Ms {
-  const { heartbeat, timeout } = requireConnectionSystem(plan.pattern);
-  return heartbeat.interval + timeout;
-}
-
 /**
  * Returns the time from which a fault kept data from a link's receiver, or undefined if data kept arriving.
  * What was under way when the fault struck may still arrive.
  */
 export function findStartOfSilence(trial: RecordedTrial, link: Link, fault: TimeSpan): Ms | undefined {
-  const latestStart = fault.until + getPromise(trial);
+  const latestStart = fault.until + getPromise(requireConnectionSystem(trial.plan.pattern));
   const quiet = listQuietPeriods(trial, link).find(
     ({ from, until }) => from <= latestStart && until > fault.from,
   );

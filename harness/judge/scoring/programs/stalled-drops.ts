@@ -3,7 +3,7 @@ import { getStalledNode } from '../../../base/effects.ts';
 import type { EventOfKind, TrialEvent } from '../../../base/event-log.ts';
 import type { Link, Ms } from '../../../base/model/cluster.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
-import { requireConnectionSystem } from '../../../base/subject.ts';
+import { getPromise, requireConnectionSystem } from '../../../base/subject.ts';
 import { intersectSpans, mergeSpans } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 
@@ -16,8 +16,7 @@ type FirstClose = EventOfKind<'closed-first'>;
  */
 export function listDropsOfStalledEnd({ plan, faultRecords, product }: RecordedTrial, link: Link): Ms[] {
   if (plan.scenario.truth.paused !== 'suspect') return [];
-  const { heartbeat, timeout } = requireConnectionSystem(plan.pattern);
-  const promise = heartbeat.interval + timeout;
+  const promise = getPromise(requireConnectionSystem(plan.pattern));
   const events = product?.events ?? [];
   const stalls = mergeSpans(
     faultRecords

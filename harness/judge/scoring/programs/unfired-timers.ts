@@ -3,7 +3,7 @@ import type { TrialEvent } from '../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { ResultWarning } from '../../../base/result.ts';
 import { findMin } from '../../../base/stats/arrays.ts';
-import { requireConnectionSystem } from '../../../base/subject.ts';
+import { getPromise, requireConnectionSystem } from '../../../base/subject.ts';
 import type { PendingTimer, RecordedTrial } from '../../../trace/trace.ts';
 import { formatLength, formatTrialTime, nameNode } from './trial-wording.ts';
 
@@ -18,8 +18,7 @@ const TIMER_RESOLUTION_MS: Ms = 1;
  */
 export function findUnfiredTimer({ plan, product, end }: RecordedTrial): PendingTimer | undefined {
   if (!end.pendingTimers) return undefined;
-  const { heartbeat, timeout } = requireConnectionSystem(plan.pattern);
-  const latest = end.end - MIN_AGE_IN_PROMISES * (heartbeat.interval + timeout);
+  const latest = end.end - MIN_AGE_IN_PROMISES * getPromise(requireConnectionSystem(plan.pattern));
   return end.pendingTimers.find(({ node, setAt }) => {
     if (setAt > latest) return false;
     const { firstBeganAt, oldestOpenBeganAt } = summarizeSockets(product?.events ?? [], node);

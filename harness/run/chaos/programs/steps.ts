@@ -8,7 +8,7 @@ import type { ChaosPlanner, PlannedScenario } from '../../../base/model/planned-
 import type { AimTarget } from '../../../base/model/scenario.ts';
 import type { ChaosFault, TrialPlan } from '../../../base/model/trial-plan.ts';
 import type { ResultWarning } from '../../../base/result.ts';
-import { requireConnectionSystem } from '../../../base/subject.ts';
+import { getPromise, requireConnectionSystem } from '../../../base/subject.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
 import { formatLength } from '../../../judge/scoring/programs/trial-wording.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
@@ -90,7 +90,7 @@ export async function createStepSearch(
       const events = listExchange(exchange, log, plan);
       const races = generateTimerRaces({
         exchange,
-        promise: getPromise(plan),
+        promise: getPromise(requireConnectionSystem(plan.pattern)),
         log,
         events,
         steps,
@@ -163,7 +163,7 @@ function describeUnreachedSteps(
     lastReport?.kind === 'up' || events.some((event) => event.kind === 'up' && event.node === aim.client);
   if (aim.reconnects && events.length > 0 && !isConnected)
     return {
-      message: `the last steps of a reconnect were not judged: the client was still not connected ${formatLength(getAimWindow(getPromise(plan)) - aim.from)} after the fault began`,
+      message: `the last steps of a reconnect were not judged: the client was still not connected ${formatLength(getAimWindow(getPromise(requireConnectionSystem(plan.pattern))) - aim.from)} after the fault began`,
       advice: 'give the client a shorter backoff in the test, so that a fault can strike its next attempt',
     };
   // Without an exchange, a call of close() has no step to disturb.
@@ -185,18 +185,13 @@ function findEndOfExchange(
   { plan, product }: RecordedTrial,
 ): Ms {
   const { warmup } = plan.scenario;
-  const promise = getPromise(plan);
+  const promise = getPromise(requireConnectionSystem(plan.pattern));
   const up = product?.events?.find(
     (event) => event.kind === 'up' && event.node === client && event.at > warmup + from,
   );
   const aftermath = 2 * (racesDeadlines ? promise : AFTERMATH_MS);
   const end = reconnects ? (up?.at ?? Infinity) - warmup + aftermath : from + 2 * promise;
   return Math.min(end, getAimWindow(promise));
-}
-
-function getPromise({ pattern }: Pick<TrialPlan, 'pattern'>): Ms {
-  const { heartbeat, timeout } = requireConnectionSystem(pattern);
-  return heartbeat.interval + timeout;
 }
 
 /** @param end counts from the end of the warm-up */

@@ -3,6 +3,7 @@
  */
 import type { Ms, NodeId, Opinion } from '../../../base/model/cluster.ts';
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
+import { getPromise } from '../../../base/subject.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { toHostTime } from '../../cluster/host-time.ts';
 import { ConnectionOpinion } from './opinion.ts';
@@ -68,8 +69,8 @@ export class PeerOpinions {
   readonly #open = new Map<number, Omit<EndedConnection, 'at'>>();
 
   constructor(options: PeerOpinionsOptions) {
-    const { node, peers, network, interval, timeout, onChange, onDrop, onPlannedClose } = options;
-    const probation = node === 'server' ? SERVER_PROBATION_PROMISES * (interval + timeout) : timeout;
+    const { node, peers, network, timeout, onChange, onDrop, onPlannedClose } = options;
+    const probation = node === 'server' ? SERVER_PROBATION_PROMISES * getPromise(options) : timeout;
     this.#node = node;
     this.#network = network;
     this.#onDrop = onDrop;

@@ -27,7 +27,7 @@ const REFUSAL_NOTICE: RoleNotice = {
   advice: 'if it does not refuse them on purpose, as a full queue does, log the error in your send()',
 };
 
-const isObject = (value: unknown): value is object => Object(value) === value;
+const isObjectOrFunction = (value: unknown): value is object => Object(value) === value;
 
 export class ReportedConnections {
   readonly sends: SendPromiseTracker;
@@ -53,7 +53,7 @@ export class ReportedConnections {
   }
 
   up(connection: unknown, sender?: Send): void {
-    if (isObject(connection)) this.#seenObjects.add(connection);
+    if (isObjectOrFunction(connection)) this.#seenObjects.add(connection);
     else this.#seenPrimitives.add(connection);
     if (this.isMuted) return;
     this.upCalls++;
@@ -76,7 +76,7 @@ export class ReportedConnections {
   down(connection: unknown, reason?: unknown, isPlanned = false): void {
     const known = this.#open.get(connection);
     if (!known) {
-      const wasUp = isObject(connection)
+      const wasUp = isObjectOrFunction(connection)
         ? this.#seenObjects.has(connection)
         : this.#seenPrimitives.has(connection);
       if (!wasUp && this.#open.size > 0) this.#listener.onUnmatchedDown();

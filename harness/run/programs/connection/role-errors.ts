@@ -8,7 +8,8 @@ import type { RoleNotice } from '../../../base/notice.ts';
 import { cleanLogTail, cleanProgramOutput, createLineCleaner } from '../../../base/secrets/clean-text.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
-import { findUserFrame, isInFlatline, parseErrorFrames } from '../../../base/util/user-frame.ts';
+import { parseStackFrames } from '../../../base/util/stack-frames.ts';
+import { findUserFrame, isInFlatline } from '../../../base/util/user-frame.ts';
 import type { ConnectionRole } from '../../../base/watching.ts';
 import { omitBrowserFrames } from '../../../catalogue/systems/connection/page/frames.ts';
 import type { EarlyEnd } from '../../../trace/trace.ts';
@@ -124,8 +125,8 @@ export function appendQuote(headline: string, quote: string): string {
 function listFrames(stack: string): string[] {
   const cleanLine = createLineCleaner(process.env);
   const folders = [`${pathToFileURL(process.cwd()).href}/`, process.cwd() + sep];
-  return omitBrowserFrames(parseErrorFrames(stack), ({ path }) => path)
-    .filter(({ path }) => !isInFlatline(path))
+  return omitBrowserFrames(parseStackFrames(stack), ({ file }) => file)
+    .filter(({ file }) => !isInFlatline(file))
     .map(({ text }) => text)
     .slice(0, MAX_SHOWN_FRAMES)
     .map((frame) => folders.reduce((text, folder) => text.replace(folder, ''), frame.trim()))

@@ -5,7 +5,7 @@ import type { Ms } from '../../../base/model/cluster.ts';
 import type { ConnectionEndName, ConnectionSetup } from '../../../base/model/connection.ts';
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { NO_OFFER } from '../../../base/programs/connection-setup.ts';
-import { requireConnectionSystem } from '../../../base/subject.ts';
+import { getPromise, requireConnectionSystem } from '../../../base/subject.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import { explainIfInapplicable, explainIfUnnoticeable } from './applicability.ts';
@@ -99,8 +99,9 @@ async function waitUntilConnected(
   plan: TrialPlan,
   clock: StartupClock,
 ): Promise<void> {
-  const { interval, timeout, setup } = getTestedSystem(plan);
-  const limit = Math.max(MAX_CONNECT_TIME_MS, 5 * (interval + timeout));
+  const system = getTestedSystem(plan);
+  const { setup } = system;
+  const limit = Math.max(MAX_CONNECT_TIME_MS, 5 * getPromise(system));
   const deadline = clock.now() + limit;
   for (;;) {
     const waiting = ends.findLast(
@@ -126,14 +127,13 @@ async function staysConnected(
   plan: TrialPlan,
   clock: StartupClock,
 ): Promise<boolean> {
-  const { interval, timeout } = getTestedSystem(plan);
   try {
     await waitUntilConnected(ends, plan, clock);
   } catch (error) {
     if (error instanceof FlatlineError) return false;
     throw error;
   }
-  await clock.sleep(2 * (interval + timeout));
+  await clock.sleep(2 * getPromise(getTestedSystem(plan)));
   return ends.every(({ recorder: { role, drops } }) => role === 'server' || drops === 0);
 }
 

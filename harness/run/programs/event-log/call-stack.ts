@@ -1,12 +1,13 @@
 /** Captures where the user's program made a call. */
 
 import { isAbsolute, sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { getCallSites } from 'node:util';
-import type { LoggedCallSite, StackFrame } from '../../../base/event-log.ts';
+import type { LoggedCallSite } from '../../../base/event-log.ts';
 import { isInSchedulerPackage, MAX_INNER_FRAMES } from '../../../base/programs/scheduler-frames.ts';
 import { findOriginalPosition } from '../../../base/util/loading/original-positions.ts';
-import { isInFlatline, parseErrorFrames } from '../../../base/util/user-frame.ts';
+import type { StackFrame } from '../../../base/util/stack-frames.ts';
+import { parseStackFrames, toScriptPath } from '../../../base/util/stack-frames.ts';
+import { isInFlatline } from '../../../base/util/user-frame.ts';
 import { omitBrowserFrames } from '../../../catalogue/systems/connection/page/frames.ts';
 
 /** Deep enough to reach the user's frame below those of Node.js and a library. */
@@ -14,7 +15,6 @@ const MAX_CAPTURED_FRAMES = 31;
 /** Each operator of RxJS puts about six frames between a timer and the code that subscribed. */
 const MAX_CAPTURED_SCHEDULER_FRAMES = 200;
 const SOCKET_SCRIPTS = new Set(['node:net', 'node:internal/stream_base_commons']);
-const STACK_LINE = /^ {4}at (?:async )?(?:.*? \()?(.+?):(\d+):(\d+)\)?$/gm;
 
 /** Returns undefined if only Node.js and flatline are on the stack. */
 export function captureProgramCallSite(): LoggedCallSite | undefined {
@@ -25,7 +25,7 @@ export function captureProgramCallSite(): LoggedCallSite | undefined {
 function captureFrames(depth: number): LoggedCallSite | undefined {
   const all = getCallSites(depth, { sourceMap: false }).map(
     ({ scriptName, lineNumber, columnNumber }): StackFrame => ({
-      file: scriptName || findSourceUrl(`:${lineNumber}:${columnNumber}`, depth),
+      file: scriptName || findSourceUrl(lineNumber, columnNumber, depth),
       line: lineNumber,
       column: columnNumber,
     }),
@@ -34,27 +34,27 @@ function captureFrames(depth: number): LoggedCallSite | undefined {
 }
 
 /** Evaluated code has no script name. Only the stack of an error shows its `sourceURL`, if it has one. */
-function findSourceUrl(position: string, depth: number): string {
+function findSourceUrl(line: number, column: number, depth: number): string {
   const site = { stack: '' };
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = depth;
   Error.captureStackTrace(site, captureFrames);
   Error.stackTraceLimit = stackTraceLimit;
-  const frames = parseErrorFrames(String(site.stack));
-  return frames.find((frame) => frame.position === position && isAbsolute(frame.path))?.path ?? '';
+  const frames = parseStackFrames(String(site.stack));
+  return (
+    frames.find((frame) => frame.line === line && frame.column === column && isAbsolute(frame.file))?.file ??
+    ''
+  );
 }
 
 /** Returns the call site in the `stack` of an error. */
 export function parseProgramCallSite(stack: string): LoggedCallSite | undefined {
-  const all = [...stack.matchAll(STACK_LINE)].map(
-    ([, file = '', line, column]): StackFrame => ({ file, line: Number(line), column: Number(column) }),
-  );
-  return selectProgramFrames(all);
+  return selectProgramFrames(parseStackFrames(stack));
 }
 
 function selectProgramFrames(all: readonly StackFrame[]): LoggedCallSite | undefined {
   const withPaths = all.flatMap(
-    (frame) => findOriginalPosition({ ...frame, file: toPath(frame.file) }) ?? [],
+    ({ file, line, column }) => findOriginalPosition({ file: toScriptPath(file), line, column }) ?? [],
   );
   const located = omitBrowserFrames(withPaths, ({ file }) => file);
   const innermost = located.findIndex(isInProgram);
@@ -64,10 +64,6 @@ function selectProgramFrames(all: readonly StackFrame[]): LoggedCallSite | undef
   const frames = inProgram.filter((frame, i) => i < MAX_INNER_FRAMES || frame === caller);
   const isInSocket = located.slice(0, innermost).some(({ file }) => SOCKET_SCRIPTS.has(file));
   return isInSocket ? { frames, isInSocket } : { frames };
-}
-
-function toPath(script: string): string {
-  return script.startsWith('file:///') ? fileURLToPath(script) : script;
 }
 
 function isInProgram({ file }: StackFrame): boolean {

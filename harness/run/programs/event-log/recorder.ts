@@ -22,6 +22,7 @@ import type { ConnectionEndName } from '../../../base/model/connection.ts';
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { createLineCleaner } from '../../../base/secrets/clean-text.ts';
 import { PrivateKeyMask } from '../../../base/secrets/private-keys.ts';
+import { getPromise } from '../../../base/subject.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
 import { getNodeRole } from '../../../base/watching.ts';
 import { withActualTargets } from '../../../trace/live-trial.ts';
@@ -98,7 +99,7 @@ export class EventRecorder {
     const { pattern } = plan;
     if (pattern?.kind === 'cluster') this.#cluster = new ClusterRecord();
     if (pattern?.kind !== 'connection') return;
-    this.#quietPeriods = new QuietPeriodFinder(pattern.heartbeat.interval + pattern.timeout);
+    this.#quietPeriods = new QuietPeriodFinder(getPromise(pattern));
     this.#heartbeats = new HeartbeatFinder(pattern.heartbeat.interval, pattern.timeout);
     this.#silentDrops = new SilentDropFinder();
     this.#builtInPeer = pattern.setup?.builtInPeer;

@@ -1,6 +1,6 @@
 /** Counts the calls of each function with V8's precise coverage, which can double the time of a trial. */
 import type { Debugger, Profiler, Session } from 'node:inspector';
-import type { StackFrame } from '../../../base/event-log.ts';
+import type { StackFrame } from '../../../base/util/stack-frames.ts';
 import { parseProgramCallSite } from '../event-log/call-stack.ts';
 import { requireInternal } from './runtime/internals.ts';
 

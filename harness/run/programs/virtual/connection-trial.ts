@@ -3,6 +3,7 @@
 import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
+import { getPromise } from '../../../base/subject.ts';
 import type { EndRecorder } from '../connection/end-recorder.ts';
 import { type ClientLinks, mustTellClientsApart, unknownClientError } from '../connection/peers.ts';
 import { waitUntilReady } from '../connection/startup.ts';
@@ -60,8 +61,7 @@ export async function runVirtualConnectionTrial(
 
 /** Returns when to count timers and traffic: evenly over the trial, and just before its first fault. */
 function listSampleTimes(plan: TrialPlan): Ms[] {
-  const { interval, timeout } = getTestedSystem(plan);
-  const period = Math.ceil(Math.max(interval + timeout, plan.end / MAX_SAMPLES));
+  const period = Math.ceil(Math.max(getPromise(getTestedSystem(plan)), plan.end / MAX_SAMPLES));
   const even = Array.from({ length: Math.ceil(plan.end / period) - 1 }, (_, i) => (i + 1) * period);
   return [...even, ...plan.faultEvents.slice(0, 1).map(({ from }) => Math.max(0, from - 1))];
 }

@@ -8,7 +8,7 @@ import type { Callee } from '../../../base/model/fault.ts';
 import type { AimTarget } from '../../../base/model/scenario.ts';
 import type { ChaosFault, TrialPlan } from '../../../base/model/trial-plan.ts';
 import { NO_OFFER } from '../../../base/programs/connection-setup.ts';
-import { requireConnectionSystem } from '../../../base/subject.ts';
+import { getPromise, requireConnectionSystem } from '../../../base/subject.ts';
 import { MINUTE, roundToMicroseconds } from '../../../base/util/units.ts';
 import { noticesSilence } from '../../../base/watching.ts';
 import { formatLength } from '../../../judge/scoring/programs/trial-wording.ts';
@@ -99,11 +99,10 @@ export class CallAim implements Exchange {
 
   constructor(target: CallTarget, { pattern, nodes, trialIndex, repetition = trialIndex }: TrialPlan) {
     const system = requireConnectionSystem(pattern);
-    const { heartbeat, timeout } = system;
     this.#target = target;
     const situation = SITUATIONS[target][repetition % SITUATIONS[target].length]!;
     this.#situation = situation.fault === 'drop' && !noticesSilence(system) ? { fault: 'refuse' } : situation;
-    this.#promise = heartbeat.interval + timeout;
+    this.#promise = getPromise(system);
     this.client = nodes.find(({ id }) => id !== 'server')!.id;
     this.reconnects = this.#situation.fault !== undefined;
     this.from = getSettlingTime(this.#promise) * (this.#isConnectedPage ? 2 : 1);

@@ -7,7 +7,7 @@ import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { ConnectionEnding } from '../../../base/model/fault.ts';
 import type { AimTarget } from '../../../base/model/scenario.ts';
 import type { ChaosFault, TrialPlan } from '../../../base/model/trial-plan.ts';
-import { requireConnectionSystem } from '../../../base/subject.ts';
+import { getPromise, requireConnectionSystem } from '../../../base/subject.ts';
 import { buildCloseFault, buildLinkFault, buildRestartFault, getSettlingTime } from './aims.ts';
 import { isCallTarget } from './call-aims.ts';
 import { countLiveCallTrials, listLiveCallFaults } from './live-call-aims.ts';
@@ -45,8 +45,7 @@ export function getLiveAimWindow(promise: Ms): Ms {
 export function listLiveFaults(target: AimTarget, plan: TrialPlan): ChaosFault[] {
   if (isCallTarget(target)) return listLiveCallFaults(target, plan);
   const { pattern, nodes, trialIndex, repetition = trialIndex } = plan;
-  const { heartbeat, timeout } = requireConnectionSystem(pattern);
-  const promise = heartbeat.interval + timeout;
+  const promise = getPromise(requireConnectionSystem(pattern));
   const client = nodes.find(({ id }) => id !== 'server')!.id;
   const from = getSettlingTime(promise);
   const truncate = (at: Ms, ending: ConnectionEnding, skip: number): ChaosFault => ({

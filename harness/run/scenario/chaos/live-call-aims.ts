@@ -6,7 +6,7 @@
 
 import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { ChaosFault, TrialPlan } from '../../../base/model/trial-plan.ts';
-import { requireConnectionSystem } from '../../../base/subject.ts';
+import { getPromise, requireConnectionSystem } from '../../../base/subject.ts';
 import { buildLinkFault, getSettlingTime } from './aims.ts';
 import {
   buildClosingCall,
@@ -53,8 +53,7 @@ export function listLiveCallFaults(
   target: CallTarget,
   { pattern, nodes, trialIndex, repetition = trialIndex }: TrialPlan,
 ): ChaosFault[] {
-  const { heartbeat, timeout } = requireConnectionSystem(pattern);
-  const promise = heartbeat.interval + timeout;
+  const promise = getPromise(requireConnectionSystem(pattern));
   const client = nodes.find(({ id }) => id !== 'server')!.id;
   const start = getSettlingTime(promise);
   // A second function would revive a client that the first has left down, so each has a trial of its own.

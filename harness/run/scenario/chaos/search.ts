@@ -5,7 +5,7 @@ import type { Ms } from '../../../base/model/cluster.ts';
 import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import type { ChaosBounds } from '../../../base/model/rules.ts';
 import type { PlannedTrials } from '../../../base/model/trial-plan.ts';
-import { isInVirtualTime } from '../../../base/subject.ts';
+import { getPromise, isInVirtualTime } from '../../../base/subject.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
 import type { ResolvedRealSystems } from '../../../judge/candidates/programs/real-systems.ts';
 import { type AdaptedScenario, resolveTrialCount } from '../adapt.ts';
@@ -101,9 +101,7 @@ function withSearchDuration(
   { detection, recovery }: ChaosBounds,
   patterns: readonly PatternConfiguration[],
 ): AdaptedScenario {
-  const promises = patterns.map((pattern) =>
-    pattern.kind === 'connection' ? pattern.heartbeat.interval + pattern.timeout : 0,
-  );
+  const promises = patterns.map((pattern) => (pattern.kind === 'connection' ? getPromise(pattern) : 0));
   const { aim, ...stated } = adapted.scenario.chaos!;
   const isLive = !patterns.some(isInVirtualTime);
   const getVirtualWindow = (promise: Ms): Ms =>

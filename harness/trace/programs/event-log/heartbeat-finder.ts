@@ -1,6 +1,7 @@
 /** Finds the first messages of each end that may be heartbeats, by their timing alone. */
 import type { EventOfKind } from '../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../base/model/cluster.ts';
+import { getPromise } from '../../../base/subject.ts';
 
 // The following numbers are judgement calls.
 /** Enough to show a rhythm, also if some of them were attempts to reconnect. */
@@ -24,7 +25,7 @@ export class HeartbeatFinder {
 
   constructor(interval: Ms, timeout: Ms) {
     this.#minPause = MIN_PAUSE_INTERVALS * interval;
-    this.#maxGap = MAX_GAP_PROMISES * (interval + timeout);
+    this.#maxGap = MAX_GAP_PROMISES * getPromise({ interval, timeout });
   }
 
   /** The time to the first heartbeat of a connection counts from its opening. */

@@ -2,6 +2,7 @@
 import { syncBuiltinESMExports } from 'node:module';
 import net, { type Server, type Socket } from 'node:net';
 import tls, { type ConnectionOptions } from 'node:tls';
+import { isObject } from '../../../../base/util/objects.ts';
 import { guardDatagrams, guardNameLookups, removeProxyVariables } from './guards.ts';
 import { takeConnectionPurpose, watchConnectionPurposes } from './purposes.ts';
 import { AddressRouter, type SocketRoute } from './router.ts';
@@ -138,8 +139,4 @@ function connectWithoutTls(options: ConnectionOptions, callbacks: readonly (() =
   });
   for (const callback of callbacks) socket.once('secureConnect', callback);
   return socket.once('connect', () => socket.emit('secureConnect'));
-}
-
-function isObject(value: unknown): value is object {
-  return typeof value === 'object' && value !== null;
 }

@@ -9,7 +9,7 @@ import type { EventOfKind, TrialEvent } from '../../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import type { FaultEffect } from '../../../../base/model/fault.ts';
 import type { Defect } from '../../../../base/result/defects.ts';
-import { requireConnectionSystem } from '../../../../base/subject.ts';
+import { getPromise, requireConnectionSystem } from '../../../../base/subject.ts';
 import type { TimeSpan } from '../../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../../trace/trace.ts';
 import { findEndOfFaults } from '../../checks/chaos-recovery.ts';
@@ -56,10 +56,11 @@ export class ConnectionHistory {
 
   constructor(trial: RecordedTrial) {
     const { plan, faultRecords, product, end } = trial;
-    const { heartbeat, timeout } = requireConnectionSystem(plan.pattern);
+    const system = requireConnectionSystem(plan.pattern);
+    const { heartbeat } = system;
     this.trial = trial;
     this.interval = heartbeat.interval;
-    this.promise = heartbeat.interval + timeout;
+    this.promise = getPromise(system);
     this.end = end.end;
     this.nodes = plan.nodes.map(({ id }) => id);
     this.clients = this.nodes.filter((node) => node !== 'server');

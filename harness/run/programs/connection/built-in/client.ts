@@ -1,6 +1,7 @@
 /** The client of a file that exports only a server. It sends no heartbeats of its own. */
 import { WebSocket } from 'ws';
 import type { Ms } from '../../../../base/model/cluster.ts';
+import { getPromise } from '../../../../base/subject.ts';
 import type { ConnectionFunction } from '../../../../catalogue/systems/connection/define.ts';
 import { converse, type PeerScript } from './conversation.ts';
 import { watchSilence } from './silence.ts';
@@ -14,7 +15,7 @@ export const MAX_RETRY_DELAY_MS: Ms = 1000;
 
 export function createBuiltInClient(script: PeerScript): ConnectionFunction {
   return ({ host, port, up, down }, { interval, timeout }) => {
-    const promise = interval + timeout;
+    const promise = getPromise({ interval, timeout });
     const retryDelay = Math.min(MAX_RETRY_DELAY_MS, interval);
 
     const open = (): void => {

@@ -5,6 +5,7 @@ import { type ServerOptions, type WebSocket, WebSocketServer } from 'ws';
 import type { RoleNotice } from '../../../../base/notice.ts';
 import { getServerTimeout } from '../../../../base/programs/connection-setup.ts';
 import { createHiddenGapNotice, createServerTimeoutNotice } from '../../../../base/programs/setup-notices.ts';
+import { getPromise } from '../../../../base/subject.ts';
 import { formatDuration } from '../../../../base/util/format-time.ts';
 import type { ConnectionFunction } from '../../../../catalogue/systems/connection/define.ts';
 import { converse, encodeMessage, type PeerScript } from './conversation.ts';
@@ -58,7 +59,7 @@ export function createBuiltInServer(
         // A client need not ping while data arrives, unless its real server demands that.
         if (isStated || !hasSentData) drop(socket);
       });
-      const promise = interval + timeout;
+      const promise = getPromise({ interval, timeout });
       if (!isStated) watchMessageGaps(socket, promise, () => notify(createHiddenGapNotice(promise, limit)));
     });
     await once(http.listen(port, host), 'listening');

@@ -1,5 +1,6 @@
 /** The client of a file whose server sends an event stream. */
 import { get, type IncomingMessage } from 'node:http';
+import { getPromise } from '../../../../base/subject.ts';
 import type { ConnectionFunction } from '../../../../catalogue/systems/connection/define.ts';
 import { MAX_RETRY_DELAY_MS, PATIENCE_FACTOR } from './client.ts';
 import type { PeerScript } from './conversation.ts';
@@ -9,7 +10,7 @@ const HEADERS = { accept: 'text/event-stream', connection: 'keep-alive' };
 
 export function createStreamClient({ protocol, exports }: PeerScript): ConnectionFunction {
   return ({ host, port, up, down }, { interval, timeout }) => {
-    const promise = interval + timeout;
+    const promise = getPromise({ interval, timeout });
 
     const open = (): void => {
       const request = get(`http://${host}:${port}${exports.path ?? '/'}`, { headers: HEADERS, agent: false });

@@ -1,5 +1,6 @@
 /** Finds the program's own code in a stack trace. */
 import { fileURLToPath } from 'node:url';
+import { parseStackFrames } from '../../../../base/util/stack-frames.ts';
 import { omitBrowserFrames } from '../../../../catalogue/systems/connection/page/frames.ts';
 
 /** Deep enough to reach the program's frame below those of Node.js. */
@@ -8,7 +9,6 @@ const MAX_STACK_FRAMES = 50;
 const SIMULATOR_PATHS = ['./', '../network/', '../../delayed-acks.', '../../wall-clock.'].map((path) =>
   fileURLToPath(new URL(path, import.meta.url)),
 );
-const FRAME_LOCATION = /^\s+at (?:async )?(?:.*? \()?(.+?):(\d+):\d+\)?$/;
 
 /** A stack trace, which is formatted only if it is read. */
 export interface CallSite {
@@ -27,11 +27,7 @@ export function captureCallSite(): CallSite {
 /** Returns the `file:line` of each frame, from the innermost. */
 function listLocations({ stack }: CallSite): string[] {
   if (typeof stack !== 'string') return [];
-  return stack.split('\n').flatMap((frame) => {
-    const [, file, line] = FRAME_LOCATION.exec(frame) ?? [];
-    if (file === undefined) return [];
-    return `${file.startsWith('file:///') ? fileURLToPath(file) : file}:${line}`;
-  });
+  return parseStackFrames(stack).map(({ file, line }) => `${file}:${line}`);
 }
 
 function isInSimulator(location: string): boolean {

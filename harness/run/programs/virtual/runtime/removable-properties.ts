@@ -2,6 +2,8 @@
  * Packages such as `graceful-fs` and `signal-exit` define constants on `globalThis` and on built-in objects. Those
  * could not be removed after a turn, so they are made configurable. They stay read-only.
  */
+
+import { isObject } from '../../../../base/util/objects.ts';
 import { isWatchedBuiltin } from './builtin-patches.ts';
 import { getCurrentProcess, isLocalProperty } from './current.ts';
 import { assignDefinedValue, readActualDescriptor } from './global-descriptors.ts';
@@ -33,8 +35,4 @@ function makeConfigurable(target: object, key: PropertyKey, descriptor: unknown)
   if (present && isLocalProperty(present) && 'value' in descriptor && !('writable' in descriptor))
     overrides['writable'] = { value: true };
   return Object.create(descriptor, overrides);
-}
-
-function isObject(value: unknown): value is object {
-  return typeof value === 'object' && value !== null;
 }

@@ -13,6 +13,7 @@ import type {
   PeerProtocol,
 } from '../../../../base/model/connection.ts';
 import { getMeasuredTimes } from '../../../../base/programs/connection-setup.ts';
+import { getPromise } from '../../../../base/subject.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { formatDurationSpaced } from '../../../../base/util/format-time.ts';
 import { MINUTE } from '../../../../base/util/units.ts';
@@ -114,8 +115,9 @@ function completeProtocol(protocol: PeerProtocol, attempt: Attempt): PeerProtoco
 
 async function waitsForClose(trials: Trials, { setup, heartbeat, lostAfter }: Attempt): Promise<boolean> {
   if (!('timeout' in heartbeat) || lostAfter !== undefined) return false;
-  const { interval, timeout } = getMeasuredTimes(heartbeat);
-  return await waitsForCloseEvent(setup, interval + timeout, (phases) => trials.recordPhases(setup, phases));
+  return await waitsForCloseEvent(setup, getPromise(getMeasuredTimes(heartbeat)), (phases) =>
+    trials.recordPhases(setup, phases),
+  );
 }
 
 function cannotSimulate(error: unknown): error is FlatlineError {
@@ -235,7 +237,7 @@ function isFast(reading: HeartbeatReading): boolean {
   const { heartbeat } = reading;
   return (
     heartbeat.kind === 'gives-up' &&
-    heartbeat.interval + heartbeat.timeout <= MAX_SHORT_SHARE * SHORT.healthy &&
+    getPromise(heartbeat) <= MAX_SHORT_SHARE * SHORT.healthy &&
     haveAllGivenUp(reading)
   );
 }

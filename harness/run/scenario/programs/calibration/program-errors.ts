@@ -1,7 +1,7 @@
 /** Shows what the user's code threw during a calibration, which leaves no report to look it up in. */
 import type { NodeId } from '../../../../base/model/cluster.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
-import { parseErrorFrames } from '../../../../base/util/user-frame.ts';
+import { formatFrame, parseStackFrames } from '../../../../base/util/stack-frames.ts';
 import { nameNode } from '../../../../judge/scoring/programs/trial-wording.ts';
 import type { RecordedTrial } from '../../../../trace/trace.ts';
 import { UNCAUGHT_ERROR_NOTICE_ID } from '../../../programs/connection/role-errors.ts';
@@ -33,10 +33,10 @@ export function readProgramErrors({ end: { early }, product }: RecordedTrial): P
 /** Prefers the user's own code to a library. */
 function findThrowingLine(stack: readonly string[]): string | undefined {
   const frames = stack
-    .flatMap((text) => parseErrorFrames(`    ${text}`))
-    .filter(({ path }) => !path.startsWith('node:'));
-  const frame = frames.find(({ path }) => !path.includes('node_modules')) ?? frames[0];
-  return frame && `${frame.path}${frame.position}`;
+    .flatMap((text) => parseStackFrames(`    ${text}`))
+    .filter(({ file }) => !file.startsWith('node:'));
+  const frame = frames.find(({ file }) => !file.includes('node_modules')) ?? frames[0];
+  return frame && formatFrame(frame);
 }
 
 /**
