@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findCallChange, isReplacement, isSteadyInControl } from './call-counts.ts';
+import { classifyCallCountChange, isReplacement, isSteadyInControl } from './call-counts.ts';
 
 test.each([
   [[5, 0, 0, 0], 'stopped'],
@@ -8,7 +8,7 @@ test.each([
   [[10, 18, 18, 40], 'multiplied'],
   [[10, 17, 30, 40], undefined],
 ])('the calls %j count as %s', (calls, change) => {
-  expect(findCallChange(calls)).toBe(change);
+  expect(classifyCallCountChange(calls)).toBe(change);
 });
 
 test.each([

@@ -37,7 +37,7 @@ export function listCallWindows({ scenario, phases }: TrialPlan): PlannedPhase[]
   return windows.length > 1 ? windows : [];
 }
 
-export function findCallChange([first = 0, ...later]: readonly number[]):
+export function classifyCallCountChange([first = 0, ...later]: readonly number[]):
   | 'stopped'
   | 'multiplied'
   | undefined {

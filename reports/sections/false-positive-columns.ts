@@ -67,7 +67,7 @@ function findBudgetProblem(configuration: ConfigurationSummary): keyof typeof BU
   return isMet ? undefined : 'over';
 }
 
-export function explainBudgetMarks(shown: readonly ConfigurationSummary[], group: ScenarioGroup): string[] {
+export function buildBudgetFootnotes(shown: readonly ConfigurationSummary[], group: ScenarioGroup): string[] {
   const problems = new Set(shown.map(findBudgetProblem));
   const rate = formatRateValue(resolveFalsePositiveBudget(group), group.rateUnit);
   const budget = `budget of ${rate} per link-${group.rateUnit}`;

@@ -25,7 +25,7 @@ export function buildLiveRepeatFindings(
 ): Finding[] {
   const { title, scenarios, configurations, repeated } = group;
   const crossChecks = allScenarios.filter((scenario) => isLiveRepeat(scenario, scenarios));
-  // This comparison tests the simulator, so its results count even if it delivered the wrong faults.
+  // Invalid simulations are compared too, because a live repeat is meant to expose a wrong simulator.
   const shortForms = crossChecks
     .filter(isSimulatedShortForm)
     .map((scenario) => ({ ...scenario, invalid: [] }));

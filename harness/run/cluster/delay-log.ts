@@ -2,7 +2,7 @@
 import type { Ms } from '../../base/model/cluster.ts';
 import { MIN_HOST_DELAY_MS } from '../../trace/lag.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
-import type { DelayedPart, HostDelay } from '../../trace/trace.ts';
+import type { HostDelay, HostDelaySource } from '../../trace/trace.ts';
 import { readHostTime } from './host-time.ts';
 
 /** A meter adds at most 20 delays a second, and the harness reads them every second. */
@@ -21,10 +21,10 @@ export class RecentDelays {
 
 /** All delays of one part of a trial. A delay that appears in several readings is kept once. */
 export class DelayLog {
-  readonly #part: DelayedPart;
+  readonly #part: HostDelaySource;
   readonly #byEnd = new Map<Ms, TimeSpan>();
 
-  constructor(part: DelayedPart) {
+  constructor(part: HostDelaySource) {
     this.#part = part;
   }
 

@@ -21,7 +21,7 @@ import { findLimitedQuantity, findLimitedSpan } from './thresholds.ts';
 
 /**
  * The trials should be so long that a setting exactly at the budget would have this many false positives. A
- * setting at a third of the budget then clears `RESERVE_HALF_WIDTHS` in 19 of 20 fits.
+ * setting at a third of the budget then clears `PREFERRED_MARGIN_CI_HALF_WIDTHS` in 19 of 20 fits.
  */
 const NEEDED_FALSE_POSITIVES = 50;
 /**
@@ -50,7 +50,7 @@ export interface TuningCost {
   readonly heartbeatsPerTrial: number;
 }
 
-export function countTrialHeartbeats({ links, end, scenario, faultEvents }: TrialPlan): number {
+export function estimateTrialCostInHeartbeats({ links, end, scenario, faultEvents }: TrialPlan): number {
   const overhead = HEARTBEATS_PER_TRIAL_SETUP + HEARTBEATS_PER_FAULT_EVENT * faultEvents.length;
   return (links.length * end) / scenario.heartbeat.interval + overhead;
 }
@@ -65,7 +65,7 @@ export async function lengthenRankings(scenarios: readonly PlannedScenario[]): P
   for (const members of groups) {
     const heartbeats = sumBy(
       members,
-      (planned) => planned.scenario.trials * countTrialHeartbeats(planned.planOf(0)),
+      (planned) => planned.scenario.trials * estimateTrialCostInHeartbeats(planned.planOf(0)),
     );
     const affordable = MAX_UNASKED_RANKING_HEARTBEATS / groups.length / heartbeats;
     const factor = Math.min(computeNeededFactor(members, 'ranking'), affordable);

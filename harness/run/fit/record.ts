@@ -11,7 +11,7 @@ import {
   type TuningScenario,
   withAssumedCrashes,
 } from '../../judge/tuning/search/recording.ts';
-import { countTrialHeartbeats } from './exposure.ts';
+import { estimateTrialCostInHeartbeats } from './exposure.ts';
 import type { FitPool } from './pool.ts';
 import { BLOCKS_PER_SCENARIO, type RecordedTuningTrial } from './record-trials.ts';
 import type { TuningTrials } from './tuning-plan.ts';
@@ -22,7 +22,7 @@ const MIN_HEARTBEATS_TO_PACK = 25_000_000;
 const HEARTBEATS_PER_TASK = 200_000;
 
 export function countPlannedHeartbeats(planned: readonly TuningTrials[]): number {
-  return sumBy(planned, ({ trials, planOf }) => trials.length * countTrialHeartbeats(planOf(0)));
+  return sumBy(planned, ({ trials, planOf }) => trials.length * estimateTrialCostInHeartbeats(planOf(0)));
 }
 
 /**
@@ -41,7 +41,7 @@ export async function recordTuningTrials(
     { trials, planOf, variant, checks }: TuningTrials,
     scenario: number,
   ): Promise<RecordedTuningTrial[]> => {
-    const heartbeats = countTrialHeartbeats(planOf(0));
+    const heartbeats = estimateTrialCostInHeartbeats(planOf(0));
     const ofWritten = checks.thresholds.length > 0 ? 'crashes and thresholds' : 'crashes';
     const scores = variant ? 'nothing else' : ofWritten;
     const batches = Map.groupBy(trials, (_, i) => Math.floor((i * heartbeats) / HEARTBEATS_PER_TASK));

@@ -12,7 +12,7 @@ import {
   HEARTBEATS_UNTIL_SETTLED,
 } from '../../judge/scoring/settling.ts';
 import { readDetectorGrid } from '../../judge/tuning/grid.ts';
-import { countTrialHeartbeats, countTuningTrials, type TuningCost } from './exposure.ts';
+import { countTuningTrials, estimateTrialCostInHeartbeats, type TuningCost } from './exposure.ts';
 import { withQuietStart } from './quiet-start.ts';
 
 /** Simulated trials of a scenario as it is written, or of a milder variant. */
@@ -71,7 +71,7 @@ function estimateTuningCost(planned: PlannedScenario, quietHeartbeats: number): 
   const ofVariants = listVariantsOf(planned).map((variant) =>
     variant === 'quiet start' ? withQuietStart(plan, quietHeartbeats) : plan,
   );
-  return { planned, heartbeatsPerTrial: sumBy([plan, ...ofVariants], countTrialHeartbeats) };
+  return { planned, heartbeatsPerTrial: sumBy([plan, ...ofVariants], estimateTrialCostInHeartbeats) };
 }
 
 /** Returns the most heartbeats that a detector declares to remember, or that its `window` can hold. */

@@ -1,4 +1,4 @@
-/** Completes the outcome of the settings whose tuning trials could not prove the budget. */
+/** Works out how long a run must be to prove the budget for a setting whose tuning trials were too short. */
 import type { FittedSetting } from '../../base/fit.ts';
 import { findMax, findMin } from '../../base/stats/arrays.ts';
 import { sumScoredPhases } from '../scenario/adapt.ts';

@@ -120,7 +120,7 @@ export function callAtTrialTime<T>(now: Ms, call: () => T): T {
 }
 
 /** Calls `run`, and tells the listener `added` about each clock read and timer within `callAtTrialTime`. */
-export function listenToClocks<T>(added: ClockListener, run: () => T): T {
+export function withClockListener<T>(added: ClockListener, run: () => T): T {
   const outer = listener;
   listener = added;
   try {

@@ -5,7 +5,7 @@
 import type { Detector, DetectorContext, DetectorDefinition, FamilyState } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { DAY } from '../../../base/util/units.ts';
-import { callAtTrialTime, listenToClocks, TRIAL_EPOCH_MS } from './stand-ins.ts';
+import { callAtTrialTime, TRIAL_EPOCH_MS, withClockListener } from './stand-ins.ts';
 
 type Params = Record<string, unknown>;
 
@@ -72,7 +72,7 @@ function probeClockUse(definition: DetectorDefinition, params: Params, context: 
     use.timer ??= { name, stack: new Error().stack ?? '' };
   };
   try {
-    listenToClocks({ onClockRead, onTimer }, () => {
+    withClockListener({ onClockRead, onTimer }, () => {
       const detector = callAtTrialTime(0, () => definition.create(params, context));
       for (const seq of PROBE_SEQUENCE) {
         const at = seq * context.interval;
@@ -99,7 +99,9 @@ class ClockedInstance<T> {
     const onClockRead = (): void => {
       this.#recreate = create;
     };
-    this.inner = listenToClocks({ onClockRead, onTimer: () => undefined }, () => callAtTrialTime(0, create));
+    this.inner = withClockListener({ onClockRead, onTimer: () => undefined }, () =>
+      callAtTrialTime(0, create),
+    );
   }
 
   callAt<R>(now: Ms, call: (inner: T) => R): R {

@@ -1,5 +1,5 @@
 /** Names one of the functions that stopped or multiplied after the reconnects. */
-import { type ChangedFunction, findCallChange } from '../../../base/call-counts.ts';
+import { type ChangedFunction, classifyCallCountChange } from '../../../base/call-counts.ts';
 import type { Symptom } from '../../../base/result/failure.ts';
 import { formatList } from '../../../base/util/text.ts';
 import { formatLength } from '../../scoring/programs/trial-wording.ts';
@@ -48,7 +48,7 @@ export function explainChangedCalls(
     unexplained[0];
   if (!chosen) return ofTimers[0];
 
-  const { rule, effect, fix } = DIAGNOSES[findCallChange(chosen.calls)!];
+  const { rule, effect, fix } = DIAGNOSES[classifyCallCountChange(chosen.calls)!];
   const [first, ...later] = chosen.calls;
   return {
     diagnosis: {
@@ -73,7 +73,7 @@ function followsTimer(
   const change = diagnosis?.rule === 'leaked-timer' ? 'multiplied' : 'stopped';
   return (
     timer !== undefined &&
-    findCallChange(calls) === change &&
+    classifyCallCountChange(calls) === change &&
     Math.abs(calls[0]! - window / timer.set.delay) <= 1
   );
 }

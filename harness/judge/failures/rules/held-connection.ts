@@ -5,7 +5,10 @@ import { nameConnection, nameNode } from '../../scoring/programs/trial-wording.t
 import { formatTime, type RuleContext, type RuleFinding } from './rule.ts';
 
 /** Applies only to the built-in client, whose attempts are known to be right. */
-export function explainHeldConnection(context: RuleContext, { node, at }: Symptom): RuleFinding | undefined {
+export function explainReconnectBlockedByOldConnection(
+  context: RuleContext,
+  { node, at }: Symptom,
+): RuleFinding | undefined {
   const { index, builtInPeer } = context;
   const before = { after: -Infinity, until: at + index.sameMoment };
   const vanished = index.list('exited', node, before).at(-1);

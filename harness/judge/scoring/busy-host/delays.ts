@@ -12,7 +12,7 @@ import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { MIN_HOST_DELAY_MS } from '../../../trace/lag.ts';
 import { mergeSpans, subtractSpans, type TimeSpan } from '../../../trace/timeline.ts';
-import type { DelayedPart, EventLoopLag, HostDelay, RecordedTrial } from '../../../trace/trace.ts';
+import type { EventLoopLag, HostDelay, HostDelaySource, RecordedTrial } from '../../../trace/trace.ts';
 
 /** Returns the delays in the order in which they began. */
 export function listHostDelays(trial: RecordedTrial): HostDelay[] {
@@ -74,7 +74,7 @@ function isLongEnough(delay: TimeSpan): boolean {
   return measureDelay(delay) >= MIN_HOST_DELAY_MS;
 }
 
-function toDelays(lags: readonly EventLoopLag[], part: DelayedPart): HostDelay[] {
+function toDelays(lags: readonly EventLoopLag[], part: HostDelaySource): HostDelay[] {
   return lags.map(({ at, late }) => ({ ...part, from: at - late, until: at }));
 }
 

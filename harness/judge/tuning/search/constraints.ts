@@ -11,11 +11,11 @@ import {
   createCriteria,
   listAllowedCounts,
   MIN_GAIN_RATIO,
-  PROOF_HALF_WIDTHS,
-  RESERVE_HALF_WIDTHS,
+  MIN_MARGIN_CI_HALF_WIDTHS,
+  PREFERRED_MARGIN_CI_HALF_WIDTHS,
 } from './goals.ts';
 import { type FitLimit, violatesLimit } from './limits.ts';
-import { listVariants, selectVariant } from './recording.ts';
+import { filterRecordingByVariant, listVariants } from './recording.ts';
 import type { MeasuredSetting } from './replayer.ts';
 import { computeScoreMean } from './score.ts';
 import { searchBestSetting } from './search.ts';
@@ -48,7 +48,7 @@ export async function fitUnderConstraints(
 }
 
 export function withoutVariants(space: SearchSpace): SearchSpace {
-  return moveToRecording(space, selectVariant(space.replayer.recording, undefined));
+  return moveToRecording(space, filterRecordingByVariant(space.replayer.recording, undefined));
 }
 
 /**
@@ -78,12 +78,12 @@ async function addVariants(
 ): Promise<ConstrainedFit | undefined> {
   const { replayer } = space;
   const { params, score } = steady.best;
-  // The setting was not tuned on the variants, so it needs no reserve there (see `RESERVE_HALF_WIDTHS`). A
+  // The setting was not tuned on the variants, so it needs no reserve there (see `PREFERRED_MARGIN_CI_HALF_WIDTHS`). A
   // reserve on each variant would often rule it out by chance.
-  const goal = { ...steady.goal, variantHalfWidths: PROOF_HALF_WIDTHS };
+  const goal = { ...steady.goal, variantHalfWidths: MIN_MARGIN_CI_HALF_WIDTHS };
   let { falsePositives } = score;
   const variants = listVariants(replayer.recording).filter((variant) => {
-    const recording = selectVariant(replayer.recording, variant);
+    const recording = filterRecordingByVariant(replayer.recording, variant);
     const onVariant = replayer
       .withRecording(recording)
       .measure(params, createCriteria(goal, recording, undefined));
@@ -113,7 +113,7 @@ async function addLimits(
   const givenUp: FitLimit[] = [];
   for (const limit of limits) {
     const stricter = { ...goal, limits: [...(goal.limits ?? []), limit] };
-    const isMet = !violatesLimit(limit, best.score, goal.halfWidths ?? RESERVE_HALF_WIDTHS, true);
+    const isMet = !violatesLimit(limit, best.score, goal.halfWidths ?? PREFERRED_MARGIN_CI_HALF_WIDTHS, true);
     const met = isMet ? { best, goal: stricter } : await searchWithOrWithoutReserve(space, stricter);
     if (met) ({ best, goal } = met);
     else givenUp.push(limit);
@@ -137,7 +137,10 @@ async function searchWithOrWithoutReserve(
   space: SearchSpace,
   wanted: BudgetGoal,
 ): Promise<Pick<ConstrainedFit, 'best' | 'goal'> | undefined> {
-  for (const halfWidths of new Set([wanted.halfWidths ?? RESERVE_HALF_WIDTHS, PROOF_HALF_WIDTHS])) {
+  for (const halfWidths of new Set([
+    wanted.halfWidths ?? PREFERRED_MARGIN_CI_HALF_WIDTHS,
+    MIN_MARGIN_CI_HALF_WIDTHS,
+  ])) {
     const goal = { ...wanted, halfWidths };
     const best = await searchWithWrittenSettings(space, goal);
     if (best) return { best, goal };
@@ -152,7 +155,7 @@ async function findObstacle(
   limit: FitLimit,
 ): Promise<UnmetThreshold['obstacle']> {
   const { recording } = space.replayer;
-  const alone = { ...goal, limits: [limit], halfWidths: PROOF_HALF_WIDTHS };
+  const alone = { ...goal, limits: [limit], halfWidths: MIN_MARGIN_CI_HALF_WIDTHS };
   if (goal.limits && (await searchBestSetting(space, alone))) return 'other thresholds';
   const steady = withoutVariants(space);
   if (listVariants(recording).length > 0 && (await searchBestSetting(steady, alone)))

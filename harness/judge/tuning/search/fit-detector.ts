@@ -10,7 +10,12 @@ import { MAX_SETTLED_TIMEOUT_DEVIATION, measureSettlingDistance } from '../../sc
 import { formatDetectorParamValues } from '../grid.ts';
 import { fitUnderConstraints, withoutVariants } from './constraints.ts';
 import { DecisiveGaps } from './excerpts.ts';
-import { type BudgetGoal, listAllowedCounts, PROOF_HALF_WIDTHS, RESERVE_HALF_WIDTHS } from './goals.ts';
+import {
+  type BudgetGoal,
+  listAllowedCounts,
+  MIN_MARGIN_CI_HALF_WIDTHS,
+  PREFERRED_MARGIN_CI_HALF_WIDTHS,
+} from './goals.ts';
 import { measureHeldOutRates } from './held-out.ts';
 import type { FitLimit } from './limits.ts';
 import type { DetectorParams, SearchSubject } from './ranges.ts';
@@ -80,7 +85,7 @@ async function fitInSpace(
   // A recording of a real network cannot be made longer, so a reserve below the budget would only lead to a
   // much slower setting. `tune` keeps no reserve either.
   const isRecorded = recording.scenarios.some(({ passes }) => passes !== undefined);
-  const halfWidths = isRecorded ? PROOF_HALF_WIDTHS : RESERVE_HALF_WIDTHS;
+  const halfWidths = isRecorded ? MIN_MARGIN_CI_HALF_WIDTHS : PREFERRED_MARGIN_CI_HALF_WIDTHS;
   const goal: BudgetGoal = { kind: 'budget', perHour: budget, halfWidths };
   const space = {
     ...unscreened,

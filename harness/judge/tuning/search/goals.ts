@@ -24,7 +24,7 @@ export interface BudgetGoal {
   readonly unavoidable?: ReadonlyMap<number, number>;
   readonly limits?: readonly FitLimit[];
   /**
-   * The half-widths of its 95% CI by which an estimate must clear its limit (default: `RESERVE_HALF_WIDTHS`).
+   * The half-widths of its 95% CI by which an estimate must clear its limit (default: `PREFERRED_MARGIN_CI_HALF_WIDTHS`).
    */
   readonly halfWidths?: number;
   /** Replaces `halfWidths` for the milder variants. */
@@ -68,7 +68,7 @@ export function createCriteria(
   best: SettingScore | undefined,
 ): SettingCriteria {
   if (goal.kind === 'budget') {
-    const { limits = [], halfWidths = RESERVE_HALF_WIDTHS } = goal;
+    const { limits = [], halfWidths = PREFERRED_MARGIN_CI_HALF_WIDTHS } = goal;
     const onDetection = limits.filter(({ kind }) => kind === 'detection time');
     const onSuspicions = limits.filter(({ kind }) => kind !== 'detection time');
     const violatesAny = (some: readonly FitLimit[], measurement: SettingMeasurement): boolean =>
@@ -115,9 +115,9 @@ export function listAllowedCounts(
  * length would prove the budget only every other time, and chance would pick the winner. With 2, they do so in
  * about nine of ten runs: Φ(1.96 / √2) = 0.92.
  */
-export const RESERVE_HALF_WIDTHS = 2;
+export const PREFERRED_MARGIN_CI_HALF_WIDTHS = 2;
 /** If an estimate is this many half-widths below a limit, its 95% CI just lies within the limit. */
-export const PROOF_HALF_WIDTHS = 1;
+export const MIN_MARGIN_CI_HALF_WIDTHS = 1;
 
 /**
  * Whether a measurement proves the budget or, if it is incomplete, still can. The rates of each variant are
@@ -136,13 +136,14 @@ function mayProveBudget(
   if (measurement.falsePositives.map(sum).some(isOver)) return false;
   if (measurement.extent !== 'complete') return true;
   const isEachWithin = estimateScenarioRates(measurement, recording).every(
-    (rate, i) => !hasBudget(i) || isRateBelow(rate, goal.perHour, PROOF_HALF_WIDTHS),
+    (rate, i) => !hasBudget(i) || isRateBelow(rate, goal.perHour, MIN_MARGIN_CI_HALF_WIDTHS),
   );
   if (!isEachWithin) return false;
   return [undefined, ...listVariants(recording)].every((variant) => {
     const isPooled = (i: number): boolean => hasBudget(i) && recording.scenarios[i]!.variant === variant;
     const pooled = estimatePooledRate(measurement, recording, isPooled);
-    const halfWidths = (variant && goal.variantHalfWidths) ?? goal.halfWidths ?? RESERVE_HALF_WIDTHS;
+    const halfWidths =
+      (variant && goal.variantHalfWidths) ?? goal.halfWidths ?? PREFERRED_MARGIN_CI_HALF_WIDTHS;
     return isRateBelow(pooled, goal.perHour, halfWidths);
   });
 }

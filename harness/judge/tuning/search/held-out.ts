@@ -4,7 +4,7 @@ import { sum, sumBy } from '../../../base/stats/arrays.ts';
 import { HOUR, roundToMicroseconds } from '../../../base/util/units.ts';
 import { USELESS_FALSE_POSITIVES } from './constraints.ts';
 import type { DetectorParams } from './ranges.ts';
-import { listVariants, selectVariant } from './recording.ts';
+import { filterRecordingByVariant, listVariants } from './recording.ts';
 import type { SettingReplayer } from './replayer.ts';
 import { countScoreFalsePositives, estimatePooledRate, estimateScenarioRates, toFitRate } from './score.ts';
 
@@ -15,7 +15,7 @@ export function measureHeldOutRates(
   budget: number,
 ): HeldOutRate[] {
   return listVariants(replayer.recording).map((variant) => {
-    const recording = selectVariant(replayer.recording, variant);
+    const recording = filterRecordingByVariant(replayer.recording, variant);
     const observedTime = roundToMicroseconds(
       sumBy(recording.scenarios, (scenario) => sum(scenario.observedTime)),
     );

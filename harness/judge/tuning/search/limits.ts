@@ -6,7 +6,12 @@ import { sum, sumBy } from '../../../base/stats/arrays.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { TuningScenario } from './recording.ts';
-import { estimateBlockRate, isRateBelow, type ScoredSuspicion, type SettingScore } from './score.ts';
+import {
+  estimateRateFromBlockCounts,
+  isRateBelow,
+  type ScoredSuspicion,
+  type SettingScore,
+} from './score.ts';
 
 /** The false positives that a limit counts: all, those of one cause, or those at healthy observers. */
 export type CountedSuspicions = 'all' | 'healthy' | ScoredSuspicion['cause'];
@@ -61,7 +66,7 @@ export function violatesLimit(
       if (!isComplete || halfWidths === 0) return false;
       const counts = limit.exposure.observedTime.map(() => 0);
       for (const { block } of counted) counts[block]!++;
-      return !isRateBelow(estimateBlockRate(counts, limit.exposure), limit.perHour, halfWidths);
+      return !isRateBelow(estimateRateFromBlockCounts(counts, limit.exposure), limit.perHour, halfWidths);
     }
     case 'suspected time': {
       const lengths = selectSuspicions(limit, score).map(

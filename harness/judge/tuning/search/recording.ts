@@ -81,7 +81,9 @@ const GOLDEN_RATIO_CONJUGATE = (Math.sqrt(5) - 1) / 2;
 
 /** Replaces the crashes of a recording with crashes that are spread evenly over its observed time. */
 export function withAssumedCrashes(recording: TuningRecording): TuningRecording {
-  const stride = Math.ceil(countTuningHeartbeats(selectVariant(recording, undefined)) / ASSUMED_CRASH_COUNT);
+  const stride = Math.ceil(
+    countTuningHeartbeats(filterRecordingByVariant(recording, undefined)) / ASSUMED_CRASH_COUNT,
+  );
   let skip = 0;
   let count = 0;
   const addCrashes = (range: HeartbeatRange): HeartbeatRange => {
@@ -116,7 +118,7 @@ export function listVariants({ scenarios }: TuningRecording): MilderVariant[] {
 }
 
 /** Keeps the heartbeats of one variant, or of the scenarios as written. All scenarios keep their index. */
-export function selectVariant(
+export function filterRecordingByVariant(
   recording: TuningRecording,
   variant: MilderVariant | undefined,
 ): TuningRecording {

@@ -96,11 +96,11 @@ export function estimateScenarioRates(
   { falsePositives }: SettingScore,
   { scenarios }: TuningRecording,
 ): Estimate[] {
-  return scenarios.map((scenario, i) => estimateBlockRate(falsePositives[i]!, scenario));
+  return scenarios.map((scenario, i) => estimateRateFromBlockCounts(falsePositives[i]!, scenario));
 }
 
 /** Estimates the false positives per link-hour from their count in each block of a scenario. */
-export function estimateBlockRate(
+export function estimateRateFromBlockCounts(
   counts: readonly number[],
   { observedTime, maxPairsPerFault, passes = 1 }: TuningScenario,
 ): Estimate {

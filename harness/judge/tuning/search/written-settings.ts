@@ -5,7 +5,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { readDetectorGrid } from '../grid.ts';
-import { type BudgetGoal, createCriteria, MIN_GAIN_RATIO, PROOF_HALF_WIDTHS } from './goals.ts';
+import { type BudgetGoal, createCriteria, MIN_GAIN_RATIO, MIN_MARGIN_CI_HALF_WIDTHS } from './goals.ts';
 import { type DetectorParams, ParamRanges, type SettingCurve, toSingleSetting } from './ranges.ts';
 import type { MeasuredSetting } from './replayer.ts';
 import type { SettingScore } from './score.ts';
@@ -27,7 +27,7 @@ export async function searchWithWrittenSettings(
   goal: BudgetGoal,
 ): Promise<MeasuredSetting | undefined> {
   const { subject, ranges, stop, isAllowed = () => true } = space;
-  const proof = { ...goal, halfWidths: PROOF_HALF_WIDTHS };
+  const proof = { ...goal, halfWidths: MIN_MARGIN_CI_HALF_WIDTHS };
   const searched = await searchBestSetting(space, goal);
   let best = searched;
   for (const params of listGridSettings(space)) {

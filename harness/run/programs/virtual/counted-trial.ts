@@ -6,7 +6,7 @@ import { rmSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import {
   type ChangedFunction,
-  findCallChange,
+  classifyCallCountChange,
   isReplacement,
   isSteadyInControl,
   listCallWindows,
@@ -98,7 +98,7 @@ async function countCalls<Counted>(
 function locateSuspects(counter: CallCounter): Map<string, ChangedFunction> {
   const suspects = new Map<string, ChangedFunction>();
   const changed = [...counter.functions]
-    .filter(([, { calls }]) => findCallChange(calls))
+    .filter(([, { calls }]) => classifyCallCountChange(calls))
     .sort(([keyA, a], [keyB, b]) => a.calls[0]! - b.calls[0]! || keyA.localeCompare(keyB, 'en'));
   for (const [key, counted] of changed.slice(0, MAX_LOCATED_FUNCTIONS)) {
     const frame = counter.locate(counted);
@@ -108,7 +108,7 @@ function locateSuspects(counter: CallCounter): Map<string, ChangedFunction> {
     // excused, because its second copy of a handler is often incomplete.
     const isReplaced =
       file.includes('node_modules/') &&
-      findCallChange(counted.calls) === 'stopped' &&
+      classifyCallCountChange(counted.calls) === 'stopped' &&
       [...counter.functions.values()].some(
         (other) => other.url === counted.url && isReplacement(other, counted),
       );

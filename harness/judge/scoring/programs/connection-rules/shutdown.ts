@@ -1,4 +1,7 @@
-/** After the application's own close(), a program stops connecting and can exit, and a page comes to rest. */
+/**
+ * The rules `stays-closed` and `clean-shutdown`. After the application's own close(), it must not reconnect,
+ * nor leave sockets or timers that keep it running.
+ */
 import { getClosedNode, getGracePeriod, targetsLinks } from '../../../../base/effects.ts';
 import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import { EFFECTS_AFTER_CLOSE } from '../../../../base/result/defects.ts';

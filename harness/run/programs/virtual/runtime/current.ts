@@ -8,8 +8,8 @@ export interface ContextSwitch {
 }
 
 /**
- * A costly context switch, for state that flatline's own code does not read. The state stays in place after a
- * turn, until the user's code runs in another process.
+ * A context switch that is deferred because it is slow. A process's state, such as its globals, stays installed
+ * until the user's code runs in another process. Use it only for state that flatline itself does not read.
  */
 interface LazyContextSwitch extends ContextSwitch {
   /** Called after each turn. Returns whether the state must be switched out at once. */

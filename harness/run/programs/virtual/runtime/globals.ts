@@ -37,7 +37,7 @@ export const DISPATCHER_KEYS: readonly symbol[] = [1, 2].map((version) =>
 const { defineProperty } = Reflect;
 const createdGlobals = new ProcessLocal(() => new Map<PropertyKey, PropertyDescriptor>());
 let sharedKeys = new Set<PropertyKey>();
-/** The result of `countVisibleGlobals` if the resident process has created nothing since it entered. */
+/** The number of enumerable globals after the last context switch. It changes if the program adds one. */
 let expectedCount = 0;
 let sharedCount = 0;
 /** Set when a program defines a global, which need not be enumerable. */
