@@ -10,8 +10,8 @@ import { buildLiveScenarioYaml } from '../../dev/testing/live-runs.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { createPythonClusterProject } from '../../dev/testing/python-cluster.ts';
 import { checkSandboxSupport } from '../programs/real/sandbox-problem.ts';
+import { which } from './executables.ts';
 import { TOXIPROXY_VERSION } from './live/toxiproxy/install.ts';
-import { which } from './programs.ts';
 
 const CTRL_C = 'kill -INT $PPID $$';
 const RUN = ['run', 'long.yaml'];

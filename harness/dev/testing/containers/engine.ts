@@ -9,7 +9,7 @@ import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { packageRoot } from '../../../base/util/host.ts';
-import { which } from '../../../run/cluster/programs.ts';
+import { which } from '../../../run/cluster/executables.ts';
 import { writeTestFiles } from '../projects.ts';
 
 const NAMESPACE_FLAGS = ['--net', '--mount', '--pid', '--mount-proc', '--kill-child'];

@@ -3,8 +3,8 @@ import { readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { packageRoot } from '../../../base/util/host.ts';
+import { which } from '../../../run/cluster/executables.ts';
 import { provisionToxiproxy, TOXIPROXY_VERSION } from '../../../run/cluster/live/toxiproxy/install.ts';
-import { which } from '../../../run/cluster/programs.ts';
 import { writeTestFiles } from '../projects.ts';
 import { type DockerEngine, requireSuccess } from './engine.ts';
 

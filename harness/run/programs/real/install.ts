@@ -18,8 +18,8 @@ import {
   listProgramDependencies,
   type ProgramDependency,
 } from '../../../catalogue/systems/run/shared/processes.ts';
+import { which } from '../../cluster/executables.ts';
 import type { InstallLogger } from '../../cluster/installing.ts';
-import { which } from '../../cluster/programs.ts';
 import { IMAGE_FIX, isInFlatlineImage } from './image.ts';
 import { type ProgramInstaller, selectInstaller } from './installers.ts';
 import { isOlderVersion, matchesVersionPrefix } from './versions.ts';

@@ -2,8 +2,8 @@
 import { chmod, mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ProgramInstallSource } from '../../../catalogue/systems/run/shared/define.ts';
+import { which } from '../../cluster/executables.ts';
 import { runGoInstall, runInstaller } from '../../cluster/installing.ts';
-import { which } from '../../cluster/programs.ts';
 
 /** A way to install one program. */
 export interface ProgramInstaller {

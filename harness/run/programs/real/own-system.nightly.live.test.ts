@@ -8,7 +8,7 @@ import type { Member } from '../../../catalogue/systems/run/shared/define.ts';
 import { LogOpinionTracker } from '../../../catalogue/systems/run/shared/opinions.ts';
 import { buildNodeProcesses } from '../../../catalogue/systems/run/shared/processes.ts';
 import { createPythonClusterProject } from '../../../dev/testing/python-cluster.ts';
-import { which } from '../../cluster/programs.ts';
+import { which } from '../../cluster/executables.ts';
 
 test.skipIf(process.platform !== 'linux' || !(await which('python3')))(
   'the Python members of a custom system notice a crash, and a restart',

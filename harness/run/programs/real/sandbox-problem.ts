@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { which } from '../../cluster/programs.ts';
+import { which } from '../../cluster/executables.ts';
 import { waitForPossibleInterrupt } from '../../cluster/terminal-signals.ts';
 import { IMAGE_FIX, IMAGE_REASON, isInFlatlineImage } from './image.ts';
 import { buildSandboxCommand } from './sandbox.ts';

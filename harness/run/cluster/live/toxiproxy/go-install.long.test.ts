@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { createTestFolder } from '../../../../dev/testing/projects.ts';
-import { which } from '../../programs.ts';
+import { which } from '../../executables.ts';
 import {
   buildToxiproxyWithGo,
   findCachedToxiproxy,

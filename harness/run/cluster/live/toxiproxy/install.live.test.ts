@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { createTestFolder } from '../../../../dev/testing/projects.ts';
-import { which } from '../../programs.ts';
+import { which } from '../../executables.ts';
 import { downloadToxiproxyRelease, toxiproxyCacheFolder } from './install.ts';
 
 const silent = (): void => undefined;

@@ -11,8 +11,8 @@ import { userCacheFolder } from '../../../../base/platform/user-folders.ts';
 import { createSecretRedactor } from '../../../../base/secrets/hide.ts';
 import { FlatlineError, getErrorMessage } from '../../../../base/util/errors.ts';
 import { INSTALL_MARKER_FILE, installInNewFolder } from '../../../../base/util/install-folder.ts';
+import { EXECUTABLE_EXTENSION, which } from '../../executables.ts';
 import { runGoInstall as build, type InstallLogger } from '../../installing.ts';
-import { EXECUTABLE_EXTENSION, which } from '../../programs.ts';
 import { ToxiproxyApiClient } from './client.ts';
 import { sharesLoopback } from './loopback.ts';
 

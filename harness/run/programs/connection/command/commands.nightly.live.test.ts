@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { readLatestResult, spawnFlatline } from '../../../../dev/testing/cli.ts';
 import { extractGuideExampleFiles } from '../../../../dev/testing/guides.ts';
 import { writeTestFiles } from '../../../../dev/testing/projects.ts';
-import { which } from '../../../cluster/programs.ts';
+import { which } from '../../../cluster/executables.ts';
 import { checkSandboxSupport } from '../../real/sandbox-problem.ts';
 
 const GUIDE = extractGuideExampleFiles('docs/languages.md');

@@ -3,7 +3,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../../../dev/testing/cli.ts';
 import { createTestFolder, writeTestFiles } from '../../../../dev/testing/projects.ts';
-import { which } from '../../../cluster/programs.ts';
+import { which } from '../../../cluster/executables.ts';
 
 const isLinux = process.platform === 'linux';
 const [compiler, muslCompiler] = await Promise.all(['cc', 'musl-gcc'].map((name) => which(name)));

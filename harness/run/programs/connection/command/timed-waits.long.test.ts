@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { HOUR } from '../../../../base/util/units.ts';
 import { createTestFolder, writeTestFiles } from '../../../../dev/testing/projects.ts';
-import { which } from '../../../cluster/programs.ts';
+import { which } from '../../../cluster/executables.ts';
 import { CommandWallClock } from './wall-clock.ts';
 import { provisionWallClockLibrary } from './wall-clock-library.ts';
 

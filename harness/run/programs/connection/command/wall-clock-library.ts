@@ -10,7 +10,7 @@ import { readProcFile } from '../../../../base/platform/proc.ts';
 import { userCacheFolder } from '../../../../base/platform/user-folders.ts';
 import { getErrorMessage } from '../../../../base/util/errors.ts';
 import { ensureFolder } from '../../../../base/util/files.ts';
-import { which } from '../../../cluster/programs.ts';
+import { which } from '../../../cluster/executables.ts';
 import { WALL_CLOCK_SOURCE } from './wall-clock-source.ts';
 
 const COMPILERS = ['cc', 'gcc', 'clang'];

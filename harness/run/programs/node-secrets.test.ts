@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { cleanProgramOutput } from '../../base/secrets/clean-text.ts';
 import type { NodeProcessSpec } from '../../catalogue/systems/run/shared/define.ts';
 import { buildLeadershipTrial } from '../../dev/testing/literal-leadership.ts';
-import { EventRecorder } from '../programs/event-log/recorder.ts';
-import { formatCommandWithVariables, OutputTail } from '../programs/system-processes.ts';
+import { EventRecorder } from './event-log/recorder.ts';
+import { formatCommandWithVariables, OutputTail } from './system-processes.ts';
 
 const SPEC: NodeProcessSpec = {
   command: ['server'],

@@ -7,7 +7,7 @@ import type { System } from '../../catalogue/systems/model/define.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { JournalReader } from '../../trace/journal.ts';
 import { readLeadershipLog } from '../../trace/programs/leadership-log.ts';
-import { SystemJournals } from '../programs/system-journals.ts';
+import { SystemJournals } from './system-journals.ts';
 
 /** The first line comes before the trial. */
 function record(system: System, first: string, ...later: string[]) {

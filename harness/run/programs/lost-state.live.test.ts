@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 import { run } from '../../index.ts';
-import { checkSandboxSupport } from '../programs/real/sandbox-problem.ts';
 import type { ScenarioInput } from '../scenario/schema.ts';
+import { checkSandboxSupport } from './real/sandbox-problem.ts';
 
 const problem = await checkSandboxSupport();
 
