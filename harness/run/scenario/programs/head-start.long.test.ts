@@ -7,7 +7,7 @@ import { createProject } from '../../../dev/testing/heartbeat-runs.ts';
 
 function createClientProject(files = {}) {
   const cwd = createProject(files);
-  cpSync(new URL('../../dev/testdata/phases', import.meta.url), cwd, { recursive: true });
+  cpSync(new URL('../../../dev/testdata/phases', import.meta.url), cwd, { recursive: true });
   return cwd;
 }
 

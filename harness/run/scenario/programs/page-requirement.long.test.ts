@@ -6,7 +6,7 @@ import { buildAllTrialPlans } from '../../../base/model/trial-plan.ts';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
 import { normalizeRequestedSystems } from '../../../judge/candidates/programs/real-systems.ts';
 
-const SUBJECTS = join(import.meta.dirname, '../../dev/testing/subjects');
+const SUBJECTS = join(import.meta.dirname, '../../../dev/testing/subjects');
 const PAGE_SCENARIOS = ['hidden', 'hidden-sending', 'page-freeze', 'offline', 'page-event-steps'];
 
 function plan(subject: 'heartbeat' | 'background-page', selection: object) {
