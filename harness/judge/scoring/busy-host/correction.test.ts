@@ -10,7 +10,7 @@ import { OpinionTimeline } from '../../../trace/timeline.ts';
 import { DelayCorrection } from './correction.ts';
 
 const WHOLE = { from: 0, until: 600_000 };
-const CONNECTION = { kind: 'connection', counts: 'suspect', timeout: 60_000 };
+const CONNECTION = { kind: 'connection', counts: 'suspect', heartbeat: { interval: 100 }, timeout: 60_000 };
 const CLUSTER = { kind: 'cluster', counts: 'suspect', allowance: { duration: 5000 } };
 const PAIR = { observation: {}, truth: { lives: [WHOLE], observed: WHOLE, blocked: [], senderStalls: [] } };
 

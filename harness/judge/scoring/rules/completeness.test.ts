@@ -9,7 +9,7 @@ import { PLANTED_DEFECTS } from '../../../dev/testing/planted-defects.ts';
 import { getRuleDefinition } from './index.ts';
 
 const PAGES_WITH_RULE_TABLE = ['docs/connections.md', 'docs/reference/connection-rules.md'];
-const CONNECTION_RULES_FOLDER = join(import.meta.dirname, '../connection-rules');
+const CONNECTION_RULES_FOLDER = join(import.meta.dirname, '../programs/connection-rules');
 
 const handWrittenTrialTests = readdirSync(CONNECTION_RULES_FOLDER)
   .filter((file) => file.endsWith('.test.ts'))
