@@ -31,11 +31,17 @@ export function listFullKits(): ReleaseKit[] {
   return existsSync(FULL_KITS_FOLDER) ? readKits(FULL_KITS_FOLDER) : [];
 }
 
+/** Returns one kit of each release: the full one, if it is there. */
+export function listFullestKits(): ReleaseKit[] {
+  const fullKits = listFullKits();
+  return fullKits.length > 0 ? fullKits : listRepositoryKits();
+}
+
 function readKits(parent: string): ReleaseKit[] {
   return readdirSync(parent, { withFileTypes: true })
     .filter((entry) => !entry.isFile() && !entry.name.startsWith('.'))
     .map(({ name }) => name)
-    .sort()
+    .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
     .map((name) => {
       const folder = join(parent, name);
       return {

@@ -1,7 +1,4 @@
-/**
- * Replays what users wrote and stored with each released version, with the package of today. The kits are
- * dealt out to the files `part-*.long.test.ts`, which can run side by side.
- */
+/** Replays what users wrote and stored with a released version, with the package of today. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { execa } from 'execa';
@@ -10,7 +7,7 @@ import { packageRoot } from '../../base/util/host.ts';
 import { installPackedFlatline } from '../testing/package.ts';
 import { createTestFolder } from '../testing/projects.ts';
 import { getSharedBuild } from '../testing/shared-builds.ts';
-import { copyKitProject, listFullKits, listRepositoryKits, type ReleaseKit } from './kits.ts';
+import { copyKitProject, listFullestKits, type ReleaseKit } from './kits.ts';
 
 const REPLAY_SCRIPT = join(packageRoot(), 'harness/dev/compatibility', 'replay.sh');
 const MAX_QUOTED_CHARACTERS = 1500;
@@ -26,7 +23,7 @@ async function pinToOneCore(command: readonly string[]): Promise<readonly string
 }
 
 /** Reads lines such as `report: exit 0`, and returns the exit code of each step. */
-function parseExitCodes(lines: readonly string[]): Map<string, string> {
+export function parseExitCodes(lines: readonly string[]): Map<string, string> {
   const matches = lines.map((line) => /^(.+): exit (\w+)$/.exec(line)).filter((match) => match !== null);
   return new Map(matches.map(([, step, code]) => [step!, code!]));
 }
@@ -35,13 +32,13 @@ function parseExitCodes(lines: readonly string[]): Map<string, string> {
  * Returns the exit codes that a step may end with. If `expected` is `verdict`, the step may end with any of
  * its verdicts, because a later version may correct one.
  */
-function listAcceptedCodes(step: string, expected: string): string[] {
+export function listAcceptedCodes(step: string, expected: string): string[] {
   if (expected !== 'verdict') return [expected];
   if (step === 'baseline') return ['0', '1'];
   return step === 'letter' || step.startsWith('tune-') ? ['0', '1', '2', '3'] : ['0', '1', '2'];
 }
 
-async function replayKit(kit: ReleaseKit): Promise<void> {
+export async function replayKit(kit: ReleaseKit): Promise<void> {
   // Node's compile cache goes by path, so all kits share one installation.
   const installation = await getSharedBuild('installation', installPackedFlatline);
   const packageFolder = join(installation, 'node_modules', 'flatline');
@@ -68,13 +65,11 @@ async function replayKit(kit: ReleaseKit): Promise<void> {
   }
 }
 
-/** Defines a test for each kit that is assigned to `testFile`, one of the `part-*` files. */
+/** Tests the kits that are assigned to `testFile`, one of the `part-*` files that run side by side. */
 export function defineCompatibilityTest(testFile: string): void {
   const parts = readdirSync(import.meta.dirname)
     .filter((name) => name.startsWith('part-'))
     .sort();
-  const fullKits = listFullKits();
-  const kits = fullKits.length > 0 ? fullKits : listRepositoryKits();
-  const ownKits = kits.filter((_, index) => parts[index % parts.length] === basename(testFile));
+  const ownKits = listFullestKits().filter((_, index) => parts[index % parts.length] === basename(testFile));
   test.for(ownKits)('programs and files of $name still work', { timeout: 2_400_000 }, replayKit);
 }

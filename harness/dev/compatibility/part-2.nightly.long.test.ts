@@ -1,0 +1,3 @@
+import { defineCompatibilityTest } from './replay.ts';
+
+defineCompatibilityTest(import.meta.filename);

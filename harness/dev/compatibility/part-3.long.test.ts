@@ -1,3 +1,0 @@
-import { defineCompatibilityTest } from './parts.ts';
-
-defineCompatibilityTest(import.meta.filename);
