@@ -1,10 +1,11 @@
 /** Follows the README and Getting started, with the package installed from a fresh clone. */
-import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, describe, expect, test } from 'vitest';
 import { packageRoot } from '../base/util/host.ts';
+import { readGuideText } from './testing/guides.ts';
 import {
   defineNewUserTests,
   followSteps,
@@ -30,10 +31,27 @@ async function createClone() {
 describe.skipIf(!existsSync(join(root, '.git')))('a new user', () => {
   defineNewUserTests(createClone, 'both');
 
-  test('runs the demo in a clone', async () => {
+  test('runs the demo in a clone, which prints what the README shows and repeats its settings live', async () => {
     // Skip the README's `npm test` step, because `.ci/run` runs it.
     const steps = README_STEPS.inClone.filter((step) => !isCommandStep(step, 'npm test'));
-    await followSteps(steps, clone);
+    const [, output] = /^```\n(Best with a heartbeat.*?)\n```$/ms.exec(readGuideText('README.md'));
+    await followSteps(
+      steps.map((step) => ({ ...step, output: `…\n${output}` })),
+      clone,
+    );
+    const { scenarios, findings } = JSON.parse(
+      readFileSync(join(clone, '.flatline/latest/result.json'), 'utf8'),
+    );
+    const listLabels = ({ rows }) => rows.map(({ label }) => label);
+    const ranked = listLabels(scenarios.find(({ id }) => id === 'two-regions.1s'));
+    expect(ranked.slice(5)).toEqual(['phi defaults', 'akka defaults', 'cassandra defaults']);
+    expect(scenarios.filter(({ cluster }) => cluster === 'live').map(listLabels)).toEqual([
+      [...ranked, 'fixed timeout=1500ms', 'fixed timeout=2500ms'],
+    ]);
+    expect(findings.find(({ kind }) => kind === 'repeated live')).toMatchObject({
+      planned: 1,
+      isHarsher: true,
+    });
     expect(existsSync(join(clone, '.flatline/latest/report.html'))).toBe(true);
   });
 });
