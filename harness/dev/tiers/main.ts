@@ -1,7 +1,4 @@
-/**
- * The entry point of `npm test`, `test:long`, `test:nightly`, `test:changed`, `test:times` and `check`, and
- * of the summary of `.ci/run`.
- */
+/** The entry point of `npm test`, `test:long`, `test:nightly`, `test:times`, `check` and the gate's summary. */
 
 import { execa } from 'execa';
 import { createProcessTerminal, runInterruptibly } from '../../app/cli/terminal.ts';
@@ -9,8 +6,7 @@ import { FlatlineError } from '../../base/util/errors.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { pluralize } from '../../base/util/text.ts';
 import { openSharedBuilds } from '../testing/shared-builds.ts';
-import { findAffectedTests } from './affected.ts';
-import { listChangedFiles, readRepositoryScripts } from './changes.ts';
+import { formatGateTimes } from './gate-times.ts';
 import { LONG_LANES, NIGHTLY_LANES, QUICK_LANES, runLanes } from './lanes.ts';
 import { mergeRecordedTimes, readRecordedTimes, saveRecordedTimes } from './recorded-times.ts';
 import { readTestResults, type TestFileResult } from './results.ts';
@@ -79,40 +75,13 @@ async function runCheckScript(script: string, stop: AbortSignal): Promise<boolea
   return !failed;
 }
 
-/** @param args an optional commit, `--list`, and flags of Vitest in the form `--name=value` */
-async function runChangedTests(args: readonly string[]): Promise<boolean> {
-  const flags = args.filter((arg) => arg.startsWith('-'));
-  const [commit = 'HEAD', surplus] = args.filter((arg) => !arg.startsWith('-'));
-  if (surplus !== undefined) {
-    throw new FlatlineError(
-      'conflicting-options',
-      `expected one commit, but got "${commit}" and "${surplus}"`,
-      {
-        where: 'npm run test:changed',
-        fix: 'write the flags of Vitest with an equals sign, as in --bail=1',
-      },
-    );
-  }
-  const changed = await listChangedFiles(packageRoot(), commit);
-  const { tests, unreached } = findAffectedTests(await readRepositoryScripts(packageRoot()), changed);
-  terminal.log(
-    `${pluralize(changed.length, 'file')} changed since ${commit}: ${pluralize(tests.length, 'test file')} to run`,
-  );
-  for (const path of unreached) terminal.warn({ message: 'no test is known to read this file', where: path });
-  if (tests.length === 0) return true;
-  if (flags.includes('--list')) {
-    terminal.print(tests.join('\n'));
-    return true;
-  }
-  return runAndSummarise(async (stop) => {
-    const request = { args: [...tests, ...flags], stop };
-    // A slower tier would only repeat the failure of a quicker one, much later.
-    return (
-      (await runLanes(QUICK_LANES, request)) &&
-      (await runLanes(LONG_LANES, request)) &&
-      (await runLanes(NIGHTLY_LANES, request))
-    );
-  });
+/** @param args `--failed`, and the seconds of each stage that ran, as in `quick=150` */
+function printGateSummary(args: readonly string[]): void {
+  const stages = args
+    .filter((arg) => arg !== '--failed')
+    .map((arg) => arg.split('='))
+    .map(([name = '', seconds]) => ({ name, seconds: Number(seconds) }));
+  terminal.print(formatTestSummary(readTestResults(), args.includes('--failed'), formatGateTimes(stages)));
 }
 
 async function runCommand(command: string, args: readonly string[]): Promise<boolean> {
@@ -125,8 +94,6 @@ async function runCommand(command: string, args: readonly string[]): Promise<boo
       return runAndSummarise((stop) => runLanes(LONG_LANES, { args, stop }));
     case 'nightly':
       return runAndSummarise((stop) => runLanes(NIGHTLY_LANES, { args, stop }));
-    case 'changed':
-      return runChangedTests(args);
     case 'times': {
       const results = readTestResults();
       saveRecordedTimes(mergeRecordedTimes(readRecordedTimes(), results));
@@ -134,7 +101,7 @@ async function runCommand(command: string, args: readonly string[]): Promise<boo
       return true;
     }
     case 'summary':
-      terminal.print(formatTestSummary(readTestResults(), args.includes('--failed')));
+      printGateSummary(args);
       return true;
     default:
       throw new Error(`unknown command ${command}`);

@@ -10,7 +10,11 @@ const MAX_MESSAGE_LINES = 12;
  * @param hasStepFailed whether a command failed. If no test did, as after a lint error or an unhandled
  * rejection, that counts as one failure.
  */
-export function formatTestSummary(results: readonly TestFileResult[], hasStepFailed: boolean): string {
+export function formatTestSummary(
+  results: readonly TestFileResult[],
+  hasStepFailed: boolean,
+  times: readonly string[] = [],
+): string {
   const slowest = results
     .toSorted((a, b) => b.seconds - a.seconds)
     .slice(0, MAX_SLOWEST_FILES)
@@ -26,6 +30,7 @@ export function formatTestSummary(results: readonly TestFileResult[], hasStepFai
   return [
     ...formatList('Slowest test files:', slowest),
     ...formatList('Skipped tests:', skips),
+    ...formatList('Time:', times),
     ...failures,
     `${sumBy(results, ({ passed }) => passed)} passed, ${failures.length} failed`,
   ].join('\n');

@@ -7,7 +7,6 @@ import { hasProcFiles } from '../../base/platform/proc.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { findSurvivingProcesses } from '../testing/processes.ts';
 import { createTestFolder, writeTestFiles } from '../testing/projects.ts';
-import { listChangedFiles, readRepositoryScripts } from './changes.ts';
 import { LONG_LANES, NIGHTLY_LANES, QUICK_LANES, runLanes } from './lanes.ts';
 import { toRepositoryPath } from './results.ts';
 
@@ -21,13 +20,18 @@ test.skipIf(!existsSync(join(root, '.git')))(
       preferLocal: true,
     });
     const listed = JSON.parse(stdout);
-    const files = (await readRepositoryScripts(root)).filter(({ path }) => path.endsWith('.test.ts'));
+    const files = await execa('git', ['ls-files', '-co', '--exclude-standard', '*.test.ts'], {
+      cwd: root,
+      lines: true,
+    });
     expect(listed.map(({ file }) => toRepositoryPath(file)).sort()).toEqual(
-      files.map(({ path }) => path).sort(),
+      files.stdout.filter((path) => existsSync(join(root, path))).sort(),
     );
 
     const inTiers = [QUICK_LANES, LONG_LANES, NIGHTLY_LANES].flatMap((lanes) => Object.values(lanes).flat());
-    expect([...new Set(listed.map(({ projectName }) => projectName))].sort()).toEqual(inTiers.sort());
+    expect([...new Set(listed.map(({ projectName }) => projectName))].sort()).toEqual(
+      ['lint', ...inTiers].sort(),
+    );
   },
 );
 
@@ -82,19 +86,4 @@ test.skipIf(!hasProcFiles())('stopping a tier ends a busy worker and its child p
 
   expect(await findSurvivingProcesses(readStarted(), 15_000)).toEqual([]);
   expect(await hasPassed).toBe(false);
-});
-
-test('changes include edited, renamed and untracked files, and an unknown commit is an error', async () => {
-  const cwd = createTestFolder();
-  const git = (...args) =>
-    execa('git', ['-c', 'user.name=test', '-c', 'user.email=test@localhost', ...args], { cwd });
-  writeTestFiles(cwd, { '.gitignore': 'ignored.ts', 'same.ts': '1', 'edited.ts': '2', 'old.ts': '3' });
-  await git('init');
-  await git('add', '.');
-  await git('commit', '-m', 'first');
-  await git('mv', 'old.ts', 'new.ts');
-  await git('commit', '-m', 'second');
-  writeTestFiles(cwd, { 'edited.ts': '4', 'ü ntracked.ts': '', 'ignored.ts': '' });
-  expect(await listChangedFiles(cwd, 'HEAD~1')).toEqual(['edited.ts', 'new.ts', 'old.ts', 'ü ntracked.ts']);
-  await expect(listChangedFiles(cwd, 'mian')).rejects.toMatchObject({ code: 'unknown-name' });
 });
