@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
-description: Heartbeats are lost at the same rate as in lossy-link, but in bursts of about 300 ms, as on a radio link or behind a full queue.
+description: Heartbeats are lost at the same rate as in lossy-link, but in bursts, as on a radio link or behind a full queue.
 stretch: true
+scale: { above: 250ms, from: 100ms }
 topology: { shape: star, senders: 5 }
 warmup: 3s
 phases:

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
 description: Other processes keep four cores of the host busy for 8 s, which delays all heartbeats on a small host. This scenario never runs in parallel with others.
 stretch: true
+scale: { above: 250ms }
 warmup: 4s
 phases:
   - name: busy

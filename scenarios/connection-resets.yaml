@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
 description: A load balancer resets connections occasionally. Each reset interrupts the link for one or two heartbeats. The senders crash only in the last phase.
 stretch: true
+scale: { above: 250ms }
 heartbeat: { transport: stream }
 warmup: 4s
 phases:

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
-description: One crash happens before an 8 s partition, and another after it. A detector that learns from the partition’s long gap raises its timeout, and detects the second crash late.
+description: One crash happens before a long partition, and another after it. A detector that learns from the partition’s long gap raises its timeout, and detects the second crash late.
 stretch: true
+scale: { above: 250ms }
 topology: { shape: star, senders: 8 }
 groups:
   first: [n1, n2, n3, n4]

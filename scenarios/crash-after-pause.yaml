@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
-description: One node pauses for several seconds. Another node crashes just after the first resumes.
+description: One node pauses for several seconds. Another node crashes soon after the first resumes.
 stretch: true
+scale: { above: 1s }
 topology: { shape: all-to-all, nodes: 3 }
 heartbeat: { interval: 1s }
 warmup: 5s

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
 description: Senders crash repeatedly, at different points between two heartbeats. Measures detection time.
 stretch: true
+scale: { above: 250ms }
 topology: { shape: star, senders: 4 }
 warmup: 4s
 phases:

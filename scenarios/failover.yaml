@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
 description: The leader suffers a crash, a host failure, a partition and a graceful shutdown. Measures the write downtime of a real system (--system). Without --system, the faults target a sender.
 stretch: true
+scale: { above: 500ms }
 topology: { shape: star, senders: 4 }
 warmup: 4s
 truth: { partitioned: suspect }

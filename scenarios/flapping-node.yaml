@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=./schema.json
-description: One node crashes and restarts every 30 s.
+description: One node crashes and restarts repeatedly.
 adapt: [settling]
 stretch: true
+scale: { above: 1s }
 topology: { shape: all-to-all, nodes: 10 }
 heartbeat: { interval: 1s, pattern: [swim, gossip, ring, push] }
 warmup: 20s

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
-description: A link alternates between 400 ms down and 1.2 s up, as with a loose cable.
+description: A link keeps going down for a few heartbeats, as with a loose cable.
 stretch: true
+scale: { above: 250ms, from: 100ms }
 warmup: 4s
 phases:
   - name: flapping

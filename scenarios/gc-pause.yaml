@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
 description: Senders have occasional GC pauses of 0.5 s. They are slow, not dead.
 stretch: true
+scale: { above: 250ms }
 topology: { shape: star, senders: 4 }
 warmup: 4s
 phases:

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
-description: The cluster splits into three partitions, and heals after 30 s.
+description: The cluster splits into three partitions, and then heals.
 adapt: [settling]
+scale: { above: 1s }
 topology: { shape: all-to-all, nodes: 9 }
 groups:
   north: [n1, n2, n3]

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
-description: Each node in turn is partitioned from the others for several seconds, and then rejoins.
+description: Each node in turn is partitioned from the others, and then rejoins.
 adapt: [settling]
+scale: { above: 250ms }
 topology: { shape: all-to-all, nodes: 3 }
 heartbeat: { interval: 100ms }
 warmup: 5s

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: Each pair of nodes in turn is partitioned in both directions. Both nodes can still reach the third.
+scale: { above: 1s }
 topology: { shape: all-to-all, nodes: 3 }
 heartbeat: { interval: 1s }
 warmup: 5s

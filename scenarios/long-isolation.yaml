@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
-description: One node is partitioned from all others for 40 s, and then rejoins.
+description: One node is partitioned from all others for a long time, and then rejoins.
 adapt: [settling]
+scale: { above: 1s }
 topology: { shape: all-to-all, nodes: 5 }
 heartbeat: { interval: 1s }
 warmup: 5s

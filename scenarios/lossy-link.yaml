@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
 description: The link drops 10% of heartbeats at random. Two or three consecutive losses look like a crash.
 stretch: true
+scale: { above: 250ms }
 topology: { shape: star, senders: 9 }
 warmup: 3s
 phases:

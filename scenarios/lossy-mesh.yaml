@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
 description: Nine nodes watch each other through latency, 15% loss and a partition. Three of them then crash.
 stretch: false
+scale: { above: 1s }
 heartbeat: { interval: 1s }
 topology: { shape: all-to-all, nodes: 9 }
 warmup: 3s

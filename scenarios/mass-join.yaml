@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
 description: Five nodes join a cluster of five at the same time.
 stretch: true
+scale: { above: 1s }
 topology: { shape: all-to-all, nodes: 10 }
 heartbeat: { interval: 1s, pattern: [swim, gossip, ring, push] }
 background:

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
 description: The links of mixed-links with two near peers and one distant peer, in a trial that is short enough to run live.
 stretch: true
+scale: { above: 250ms }
 topology: { shape: star, senders: 3 }
 groups:
   near: [n1, n2]

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
-description: Messages from n1 to n2 are dropped for several seconds. Both nodes can still reach n3.
+description: Messages from n1 to n2 are dropped for a while. Both nodes can still reach n3.
+scale: { above: 1s }
 topology: { shape: all-to-all, nodes: 3 }
 heartbeat: { interval: 1s }
 warmup: 5s

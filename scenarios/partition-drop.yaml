@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
-description: The link drops all heartbeats for 3 s. Connections stay open, so neither side gets an error.
+description: The link drops all heartbeats for a while, twice. Connections stay open, so neither side gets an error.
 stretch: true
+scale: { above: 250ms }
 heartbeat: { transport: stream }
 warmup: 4s
 truth: { partitioned: suspect }

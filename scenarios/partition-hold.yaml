@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
-description: The link holds all heartbeats for 3 s and then delivers them in a burst, as TCP does after an outage.
+description: The link holds all heartbeats for a while and then delivers them in a burst, as TCP does after an outage.
 stretch: true
+scale: { above: 250ms }
 heartbeat: { transport: stream }
 warmup: 4s
 truth: { partitioned: suspect }

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
-description: The link closes its connections and refuses new ones for 3 s. Senders get an error at once, but the observer only sees the heartbeats stop.
+description: The link closes its connections and refuses new ones for a while. Senders get an error at once, but the observer only sees the heartbeats stop.
 stretch: true
+scale: { above: 250ms }
 heartbeat: { transport: stream }
 warmup: 4s
 truth: { partitioned: suspect }

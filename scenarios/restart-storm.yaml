@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=./schema.json
-description: Nodes crash at random and restart within about a second. Slow detectors miss these crashes.
+description: Nodes crash at random and restart within a few heartbeats. Slow detectors miss these crashes.
 adapt: [settling]
 stretch: true
+scale: { above: 250ms, from: 100ms }
 topology: { shape: star, senders: 4 }
 warmup: 4s
 rewarm: 500ms

@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=./schema.json
-description: Five nodes restart one after another, as in a rolling upgrade. Each node is down for 2 s.
+description: Five nodes restart one after another, as in a rolling upgrade. Each node is down only briefly.
 adapt: [settling]
 stretch: true
+scale: { above: 1s }
 topology: { shape: all-to-all, nodes: 10 }
 heartbeat: { interval: 1s, pattern: [swim, gossip, ring, push] }
 warmup: 20s

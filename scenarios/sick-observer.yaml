@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
 description: The observer's event loop blocks occasionally, so the observer suspects healthy peers.
 stretch: true
+scale: { above: 250ms }
 topology: { shape: all-to-all, nodes: 4 }
 warmup: 4s
 phases:

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
 description: Hosts fail repeatedly without closing their sockets. Intended for a real system (--system). Without --system, it behaves like the crash scenario.
 stretch: true
+scale: { above: 250ms }
 topology: { shape: star, senders: 4 }
 warmup: 4s
 phases:

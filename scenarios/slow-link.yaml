@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
-description: For 6 s, heartbeats need 20% more bandwidth than the link has, so the queueing delay keeps growing.
+description: For 6 s, the link carries only 1 kB/s. Heartbeats every 100 ms need 20% more, so their queueing delay keeps growing.
 stretch: true
+scale: { above: 250ms }
 heartbeat: { transport: stream, bytes: 120 }
 warmup: 4s
 phases:

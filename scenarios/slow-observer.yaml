@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
 description: An overloaded observer processes every heartbeat, but falls behind for 4 s at a time. The senders crash only in the last phase.
 stretch: true
+scale: { above: 250ms }
 topology: { shape: star, senders: 8 }
 phases:
   - name: overload

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
-description: A partition separates three nodes from the other seven, and heals after 30 s.
+description: A partition separates three nodes from the other seven, and then heals.
 adapt: [settling]
+scale: { above: 1s }
 topology: { shape: all-to-all, nodes: 10 }
 groups:
   minority: [n1, n2, n3]

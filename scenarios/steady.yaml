@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
 description: Nothing fails until the end of the trial. Any suspicion before then is a false positive.
 stretch: true
+scale: { above: 250ms }
 warmup: 4s
 phases:
   - { name: calm, for: 15s }

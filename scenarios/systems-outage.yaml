@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
 description: A link fails for 50 heartbeats, and then senders crash. Measures the false positives and detection time of system models, scaled to a 50 ms heartbeat interval.
 stretch: true
+scale: { above: 250ms, from: 50ms }
 heartbeat: { interval: 50ms }
 warmup: 8s
 detectors: [systems]

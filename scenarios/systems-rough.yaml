@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 description: Measures the false positives of system models under packet loss, jitter, and pauses of the observer or a sender. The models are scaled to a 50 ms heartbeat interval.
+scale: { above: 250ms }
 heartbeat: { interval: 50ms }
 warmup: 8s
 detectors: [systems]

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./schema.json
 description: A long-distance link has delays of 80 ms ± 60 ms, so heartbeats arrive out of order.
 stretch: true
+scale: { above: 250ms }
 topology: { shape: star, senders: 4 }
 background:
   - { fault: latency, delay: 80ms, jitter: 60ms }

@@ -20,7 +20,7 @@ import { omitShrunkFile } from '../../run/chaos/shrunk.ts';
 import { omitFailureFiles } from '../../run/failures/distinct.ts';
 import { withSharedChildren } from '../../run/programs/virtual/child-reserve.ts';
 import { runPlanned } from '../../run/run.ts';
-import { describeLengthenedCrashes } from '../../run/scenario/at-interval.ts';
+import { describeLengthenedTimes } from '../../run/scenario/at-interval.ts';
 import { collectSettingsWarnings } from '../../run/scenario/load.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { checkRunName, markRunFinished, type RunFolder, releaseRunFolder } from '../../trace/run-folder.ts';
@@ -217,7 +217,7 @@ async function planAndRun(options: RunOptions): Promise<RunResult> {
   const selected = await fitPlannedRun(planned, { stop: signal ?? new AbortController().signal, log: say });
   for (const warning of collectSettingsWarnings(selected.scenarios)) log?.(warning);
   // The result itself names the user's own scenarios.
-  const lengthened = describeLengthenedCrashes(selected.scenarios.filter(({ stretch }) => !stretch));
+  const lengthened = describeLengthenedTimes(selected.scenarios.filter(({ stretch }) => !stretch));
   if (lengthened !== undefined) log?.(lengthened);
 
   // An exception in the caller's `onProgress` aborts the run.

@@ -10,7 +10,7 @@ import { flatlineCommandPrefix } from '../../base/util/host.ts';
 import { pluralize } from '../../base/util/text.ts';
 import { CAPABILITIES_BY_CLUSTER } from '../../run/cluster/capabilities.ts';
 import type { PlannedTraceReplay } from '../../run/recorded.ts';
-import { describeLengthenedCrashes } from '../../run/scenario/at-interval.ts';
+import { describeLengthenedTimes } from '../../run/scenario/at-interval.ts';
 import type { SelectedRunPlan } from '../config/select.ts';
 import { estimateTrialHeartbeats } from '../config/shards.ts';
 
@@ -105,7 +105,7 @@ export function formatRunListText(selected: SelectedRunPlan): string {
     totals.push(
       `recorded: ${pluralize(traces.length, 'trace')}, ${sum(traces.map((entry) => entry.heartbeats))} heartbeats`,
     );
-  const lengthened = describeLengthenedCrashes(selected.scenarios);
+  const lengthened = describeLengthenedTimes(selected.scenarios);
   if (lengthened !== undefined) totals.push(lengthened);
   if (selected.scenarios.some(({ fitting }) => fitting))
     totals.push('the detectors are fitted first, on simulated trials that these totals leave out');

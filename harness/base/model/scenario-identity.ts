@@ -50,9 +50,10 @@ export interface ScenarioIdentity {
   readonly sweep?: { readonly intervals: readonly Ms[]; readonly written: Ms };
   /**
    * Set if the run or a model overrode the scenario's heartbeat interval. If crashes had to last longer to be
-   * detectable at the new interval, `minCrashLength` is their new minimum duration.
+   * detectable at the new interval, `minCrashLength` is their new minimum duration. `scaledBy` is the factor
+   * of the key `scale`, if that applied.
    */
-  readonly retimed?: { readonly minCrashLength?: Ms };
+  readonly retimed?: { readonly minCrashLength?: Ms; readonly scaledBy?: number };
   /** Set only for a user's scenario. */
   readonly stretch?: ScenarioStretch;
   /** The false-positive budget per link-hour, if the run set one. */

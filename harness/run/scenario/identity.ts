@@ -34,7 +34,7 @@ export function identifyScenario(
   const buildNames = (name: string): ReturnType<typeof buildScenarioNames> =>
     buildScenarioNames(name, context.project, seedStep === undefined ? undefined : seed, sweptInterval);
   const names = buildNames(scenario.name);
-  const minCrashLength = retimed?.minCrashLength;
+  const { minCrashLength, scaledBy } = retimed ?? {};
   return {
     ...names,
     ...(context.repeatsSimulated && {
@@ -48,7 +48,7 @@ export function identifyScenario(
     ...(jobs !== undefined && { jobs }),
     seed,
     ...(isSweep && { sweep: { intervals, written: parsed.body.heartbeat.interval } }),
-    ...(retimed && { retimed: minCrashLength === undefined ? {} : { minCrashLength } }),
+    ...(retimed && { retimed: { ...(minCrashLength && { minCrashLength }), ...(scaledBy && { scaledBy }) } }),
     ...(stretch && { stretch }),
     ...(budget && { budget: budget.perHour }),
     again: describeRerun(request, scenario, seed, sweptInterval),
