@@ -136,7 +136,7 @@ export function formatWinnerEvidence(finding: WinnerFinding, group: FindingGroup
       : `max ${formatMeasuredSeconds(slowest)}`;
   const times = `(p50 ${formatMeasuredSeconds(typical)}, ${tail})`;
   const detection =
-    crashes > 0
+    crashes > 0 && !finding.hasCompletedTimes
       ? `detected ${formatAllCrashesPhrase(crashes, nameTimedFailure(group))} ${times}`
       : `would detect every crash ${times}`;
   const isCountStated = configurationCount === 1 || isUnprovenSoleWinner(finding, group);

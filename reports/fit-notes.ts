@@ -159,7 +159,7 @@ function listProblems({ outcome, heldOut = [], configuration }: FittedConfigurat
       : [`ran without fitting, because ${NOT_FITTED_REASONS[outcome.reason]}.`, ...problems];
   if (outcome.kind === 'over budget')
     problems.push(
-      `cannot both meet the budget and detect every crash: too many false positives remain in ${formatAbbreviatedList(outcome.scenarios)}. The fit keeps the fewest. Raise the budget, lengthen the crashes, or allow these suspicions with \`truth\`.`,
+      `cannot both meet the budget and detect every crash: too many false positives remain in ${formatAbbreviatedList(outcome.scenarios)}. The fit keeps the fewest. Raise the budget, relax any threshold on missed crashes, or allow these suspicions with \`truth\`.`,
     );
   for (const { condition, scenario, obstacle } of outcome.unmetThresholds ?? [])
     problems.push(`cannot meet ${condition} in ${scenario}: ${OBSTACLE_SENTENCES[obstacle]}`);

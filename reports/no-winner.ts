@@ -1,5 +1,6 @@
 /** Builds the sentences for a run in which no configuration meets the false-positive budget. */
 import type { Finding } from '../harness/base/result/findings.ts';
+import { countUntimedCrashes } from '../harness/base/result/row.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { nounForCount, pluralize } from '../harness/base/util/text.ts';
 import { resolveFalsePositiveBudget } from '../harness/judge/scoring/budget.ts';
@@ -44,7 +45,9 @@ export function formatNoWinnerHeadline(
 function explainNoWinner(group: FindingGroup): string {
   const { one, many } = nameTimedFailure(group);
   const eligible = group.configurations.filter(({ modelOf }) => modelOf === undefined);
-  const complete = eligible.filter(({ unnoticed, slowest }) => unnoticed === 0 && slowest !== null);
+  const complete = eligible.filter(
+    (setting) => countUntimedCrashes(setting) === 0 && setting.slowest !== null,
+  );
   if (eligible.length > 0 && complete.length === 0) return `No configuration detected every ${one}`;
   const which = complete.length < eligible.length ? ` that detected all ${many}` : '';
   const hasOtherFlaws = complete.some(
@@ -83,7 +86,7 @@ function describeMissedCrashes({ unnoticed, crashes }: NoWinnerFinding, { one, m
 }
 
 function describeDetectionTime(
-  { typical, slowest, unnoticed, crashes }: NoWinnerFinding,
+  { typical, slowest, unnoticed, crashes, hasCompletedTimes }: NoWinnerFinding,
   subject: string,
   noun: FailureNoun,
 ): string {
@@ -94,5 +97,5 @@ function describeDetectionTime(
   if (crashes === 0)
     return `${subject} would detect a crash in ${formatMeasuredSeconds(typical)} (p50), or ${formatMeasuredSeconds(slowest)} (p99).`;
   const detected = unnoticed > 0 ? 'the others' : `every ${noun.one}`;
-  return `${subject} detected ${detected} (p50 ${formatMeasuredSeconds(typical)}, max ${formatMeasuredSeconds(slowest)}).`;
+  return `${subject} ${hasCompletedTimes ? 'would detect' : 'detected'} ${detected} (p50 ${formatMeasuredSeconds(typical)}, max ${formatMeasuredSeconds(slowest)}).`;
 }

@@ -1,6 +1,7 @@
 /** Decides whether a run observed enough for its reports to call a configuration the best. */
 
 import type { Ms } from '../harness/base/model/cluster.ts';
+import { countUntimedCrashes } from '../harness/base/result/row.ts';
 import { findMax } from '../harness/base/stats/arrays.ts';
 import { pluralize } from '../harness/base/util/text.ts';
 import { MINUTE } from '../harness/base/util/units.ts';
@@ -59,9 +60,11 @@ export function isRuledOut({ isComparable, flaw, modelOf }: ConfigurationSummary
 
 /** Whether the run has shown nothing against a configuration but its speed. */
 export function isAcceptable(configuration: ConfigurationSummary): boolean {
-  const { mean, unnoticed } = configuration;
   return (
-    !isRuledOut(configuration) && mean !== null && unnoticed === 0 && meetsBudget(configuration) !== false
+    !isRuledOut(configuration) &&
+    configuration.mean !== null &&
+    countUntimedCrashes(configuration) === 0 &&
+    meetsBudget(configuration) !== false
   );
 }
 

@@ -5,6 +5,7 @@
 
 import type { MetricUnit } from '../../harness/base/model/checks.ts';
 import type { Row } from '../../harness/base/result/row.ts';
+import { countUntimedCrashes } from '../../harness/base/result/row.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { FlatlineError } from '../../harness/base/util/errors.ts';
 import { didYouMean } from '../../harness/base/util/suggest.ts';
@@ -79,7 +80,7 @@ export const MAX_DETECTION_TIME_METRIC: FigureMetric = {
   unit: 'ms',
   better: 'lower',
   isTime: true,
-  of: ({ figures }) => ({ value: figures.unnoticed > 0 ? null : figures.slowest }),
+  of: ({ figures }) => ({ value: countUntimedCrashes(figures) > 0 ? null : figures.slowest }),
 };
 
 export const FALSE_POSITIVE_RATE_METRIC: FigureMetric = requireFigureMetric('false_positive_rate');

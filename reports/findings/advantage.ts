@@ -1,6 +1,7 @@
 /** States what the best configuration gains over the alternative, and at what price. */
 
 import { getReportedOrigin } from '../../harness/base/model/scenario-identity.ts';
+import { countUntimedCrashes } from '../../harness/base/result/row.ts';
 import type { ScenarioResult } from '../../harness/base/result.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../../harness/base/util/text.ts';
@@ -25,7 +26,7 @@ export function describeAdvantage(winnerLabels: readonly string[], group: Findin
   if (!winner?.mean) return undefined;
   const rivals = group.configurations
     .filter(({ label, modelOf }) => !winnerLabels.includes(label) && modelOf === undefined)
-    .filter(({ mean, isComparable, unnoticed }) => mean && isComparable && unnoticed === 0)
+    .filter((rival) => rival.mean && rival.isComparable && countUntimedCrashes(rival) === 0)
     .sort((a, b) => a.mean! - b.mean!);
   const slower = rivals.filter((rival) => isAcceptable(rival) && rival.mean! > TIE_RATIO * winner.mean!);
   const winningSubjects = winnerLabels.map((label) => nameSubject({ label }));

@@ -1,5 +1,6 @@
 /** Selects the rows of the ranked table, and orders them. */
 
+import { countUntimedCrashes } from '../../harness/base/result/row.ts';
 import { downsampleEvenly } from '../../harness/base/stats/arrays.ts';
 import {
   findHeadlineAnswer,
@@ -104,7 +105,7 @@ function compareByFalsePositives(a: ConfigurationSummary, b: ConfigurationSummar
   return (
     Number(hasPersistentSuspicion(a)) - Number(hasPersistentSuspicion(b)) ||
     a.falsePositives - b.falsePositives ||
-    a.unnoticed - b.unnoticed ||
+    countUntimedCrashes(a) - countUntimedCrashes(b) ||
     (a.mean ?? Number.MAX_VALUE) - (b.mean ?? Number.MAX_VALUE)
   );
 }

@@ -326,6 +326,8 @@ interface BestConfigurationFinding<K extends string> {
   readonly slowest: Ms;
   readonly crashes: number;
   readonly unnoticed: number;
+  /** Set if deadlines gave some short crashes their detection time. `unnoticed` leaves those out. */
+  readonly hasCompletedTimes?: true;
   readonly falsePositives: number;
   /**
    * The number of false positives that began during a partition. Absent in results from flatline 0.2.0 and

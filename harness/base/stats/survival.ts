@@ -49,6 +49,11 @@ export interface CrashOutcome {
    * early.
    */
   readonly observerEnded?: true;
+  /**
+   * What the trial itself showed, if the crash ended before a detector's deadline. `kind` and `time` then
+   * come from that deadline.
+   */
+  readonly observed?: DetectionOutcome;
 }
 
 /** A possibly censored detection time: the fields of a crash outcome that survival analysis needs. */

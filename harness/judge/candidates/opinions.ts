@@ -12,6 +12,7 @@ import { OpinionTimeline, TIME_EPSILON_MS, type TimeSpan } from '../../trace/tim
 import type { Observation, OpinionChange, RecordedTrial } from '../../trace/trace.ts';
 import { type FreshHeartbeats, replaySuspicionSpans } from './fresh.ts';
 import { isScoredByReplay } from './kinds.ts';
+import type { LinkDeadlines } from './link-deadlines.ts';
 import { derivePeriodicCheckPhase } from './monitor.ts';
 import type { Replay } from './replay.ts';
 
@@ -21,11 +22,15 @@ export interface OpinionSource {
    * so that its earlier `suspect` state is neither a detection nor a false positive.
    */
   readonly counts: 'suspect' | 'dead';
-  /** Returns the changes of opinion about one peer, in order. Throws if the candidate failed. */
+  /**
+   * Returns the changes of opinion about one peer, in order. Throws if the candidate failed.
+   * @param deadlines is filled in if the candidate is a detector
+   */
   opinionsIn(
     trial: RecordedTrial,
     observation: Observation,
     fresh: FreshHeartbeats,
+    deadlines?: LinkDeadlines,
   ): readonly OpinionChange[];
 }
 
@@ -47,10 +52,14 @@ export function createOpinionSource(
   if (counts) return { counts, opinionsIn: (_trial, { opinions }) => opinions[0]! };
   return {
     counts: 'suspect',
-    opinionsIn: (trial, observation, fresh) =>
-      isScoredByReplay(candidate) || trial.cluster === 'simulated'
-        ? replayOpinions(trial, observation, fresh, definition, candidate, OwnReplay)
-        : (observation.opinions[index] ?? []),
+    opinionsIn: (trial, observation, fresh, deadlines) => {
+      const replay = (): readonly OpinionChange[] =>
+        replayOpinions(trial, observation, fresh, definition, candidate, OwnReplay, deadlines);
+      if (isScoredByReplay(candidate) || trial.cluster === 'simulated') return replay();
+      // A live trace has only the deadlines that have passed.
+      if (deadlines) replay();
+      return observation.opinions[index] ?? [];
+    },
   };
 }
 
@@ -88,12 +97,13 @@ export function replayOpinions(
   definition: DetectorDefinition,
   { params }: Candidate,
   OwnReplay?: typeof Replay,
+  deadlines?: LinkDeadlines,
 ): readonly OpinionChange[] {
   const { link, until } = observation;
   const end = Math.min(trial.end.end, until);
   const create = createLinkDetectorFactory(trial, link, definition, params);
   const changes = suspicionsToOpinionChanges(
-    replaySuspicionSpans(link, fresh, create, end, OwnReplay),
+    replaySuspicionSpans(link, fresh, create, end, OwnReplay, deadlines),
     fresh,
     end,
   );
@@ -212,7 +222,7 @@ function findDetectionAfterPause(
  * Returns the observer's pauses and stalls, in order. Overlapping periods are merged. Periods that only touch
  * stay separate, because the observer may raise a suspicion between them.
  */
-function findObserverPauses(trial: RecordedTrial, link: Link): ObserverPause[] {
+export function findObserverPauses(trial: RecordedTrial, link: Link): ObserverPause[] {
   const merged: { from: Ms; until: Ms; timersFirst: boolean }[] = [];
   const spans = getTrialLookups(trial)
     .onNode(link.to)

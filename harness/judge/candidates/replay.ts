@@ -101,6 +101,8 @@ const deadlines = new Float64Array(BATCH_SIZE);
 export class Replay {
   readonly #detector: Detector;
   readonly #life: IncarnationHeartbeats;
+  /** The deadline after the latest heartbeat. */
+  deadline: Ms = Number.NaN;
   #trusting = false;
   /** The time at which the latest suspicion began. */
   #since: Ms = Number.NEGATIVE_INFINITY;
@@ -138,6 +140,7 @@ export class Replay {
         this.#computeFamilyDeadlines(this.#detector, first, end);
       else this.#computeDeadlines(this.#detector, first, end);
       this.#scoreDeadlines(first, end, into);
+      this.deadline = deadlines[end - first - 1]!;
     }
     if (!into) return;
     into.falsePositives += this.#falsePositives;

@@ -17,7 +17,7 @@ export interface ObservedCrash {
   readonly views: PerObserver<ObserverOutcome>;
 }
 
-type ObserverOutcome = Pick<CrashOutcome, 'kind' | 'time' | 'observerEnded'>;
+type ObserverOutcome = Pick<CrashOutcome, 'kind' | 'time' | 'observerEnded' | 'observed'>;
 
 /** The letter `o` marks a crash whose observer ended first. */
 const KINDS_BY_LETTER = { d: 'detected', m: 'missed', c: 'censored', o: 'censored' } as const;
@@ -34,7 +34,10 @@ export function decodeObservedCrashes(
       const letter = rowTrials!.outcomes[trial]![i] as keyof typeof KINDS_BY_LETTER;
       const kind = KINDS_BY_LETTER[letter];
       const time = rowTrials!.detection[trial]![i]!;
-      const view: ObserverOutcome = letter === 'o' ? { kind, observerEnded: true, time } : { kind, time };
+      const completed = rowTrials!.completed?.[trial]![i] ?? null;
+      const observed: ObserverOutcome = letter === 'o' ? { kind, observerEnded: true, time } : { kind, time };
+      const view: ObserverOutcome =
+        completed === null ? observed : { kind: 'detected', time: completed, observed };
       const crash = crashesByKey.get(key);
       if (crash) crash.views.push(view);
       else crashesByKey.set(key, { trial, views: [view] });

@@ -135,7 +135,7 @@ function computeFigures(
   // A detection time of 0 means that the peer was already suspected when it crashed. If that is the longest
   // time, and too few crashes were detected for a median, report no longest detection time.
   const slowest = metricFigures.typical === null && longest === 0 ? null : longest;
-  const { count = 0, outlived = 0, noticed = 0 } = crashes ?? {};
+  const { count = 0, outlived = 0, noticed = 0, completed = 0, overCeiling = 0 } = crashes ?? {};
   // With a protocol or a real system, every node should be monitored by another node. A crash that no node
   // observed therefore counts as undetected.
   const isCluster = row.traffic !== undefined;
@@ -146,6 +146,8 @@ function computeFigures(
     p99: getTime('detection_time_p99'),
     slowest: crashes ? slowest : getTime('detection_time_p99'),
     unnoticed: expected - noticed,
+    ...(completed > 0 && { completed }),
+    ...(overCeiling > 0 && { exceedsCeiling: true }),
     ...(isCluster && {
       cluster: {
         knownToAll: getTime('full_detection_p50'),

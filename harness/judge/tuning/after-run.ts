@@ -3,6 +3,7 @@
  * better.
  */
 import type { Ms } from '../../base/model/cluster.ts';
+import { countUntimedCrashes } from '../../base/result/row.ts';
 import { findHeadlineAnswer } from '../scoring/answer.ts';
 import { type ConfigurationSummary, passesChecks, type ScenarioGroup } from '../scoring/summary.ts';
 import {
@@ -41,9 +42,11 @@ function toDecisionOption(
   current: ConfigurationSummary,
   isJudged: boolean,
 ): DecisionOption<ConfigurationSummary> {
-  const { flaw, detector, falsePositives, unnoticed, rows } = setting;
+  const { flaw, detector, falsePositives, rows } = setting;
   const verdict = flaw ? 'fail' : passesChecks(setting) === false ? 'inconclusive' : 'pass';
-  const errorCounts = rows.map(({ row: { figures } }) => figures.falsePositives + figures.unnoticed);
+  const errorCounts = rows.map(
+    ({ row: { figures } }) => figures.falsePositives + countUntimedCrashes(figures),
+  );
   const orInfinity = (time: Ms | null): Ms => time ?? Number.POSITIVE_INFINITY;
   return {
     setting,
@@ -51,7 +54,7 @@ function toDecisionOption(
     isMet: verdict !== 'fail',
     more: 2,
     typical: orInfinity(setting.typical),
-    slowest: unnoticed > 0 ? Number.POSITIVE_INFINITY : orInfinity(setting.slowest),
+    slowest: countUntimedCrashes(setting) > 0 ? Number.POSITIVE_INFINITY : orInfinity(setting.slowest),
     falsePositives,
     rate: setting.perHour,
     wrong: errorCounts,

@@ -6,6 +6,7 @@ import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { splitByIncarnation } from '../../judge/candidates/fresh.ts';
 import { derivePeriodicCheckPhase } from '../../judge/candidates/monitor.ts';
 import type { IncarnationHeartbeats } from '../../judge/candidates/replay.ts';
+import { getDetectionCeiling } from '../../judge/candidates/timeout.ts';
 import { findDetectionHorizon, type PairScoringContext } from '../../judge/scoring/observation.ts';
 import { buildObserverPeerPairs } from '../../judge/scoring/pairs.ts';
 import { buildScoringScope } from '../../judge/scoring/scope.ts';
@@ -35,6 +36,8 @@ export interface RecordingTask {
   readonly scenario: number;
   /** What the search scores besides false positives. */
   readonly scores: 'nothing else' | 'crashes' | 'crashes and thresholds';
+  /** Whether a threshold requires a detection before the crash ends (default: false). */
+  readonly limitsMissedCrashes?: boolean;
   readonly shouldPack: boolean;
 }
 
@@ -68,7 +71,7 @@ export async function recordTrials(task: RecordingTask, stop?: AbortSignal): Pro
 
 function extractRanges(
   trial: RecordedTrial,
-  { scenario, scores, shouldPack }: RecordingTask,
+  { scenario, scores, limitsMissedCrashes = false, shouldPack }: RecordingTask,
 ): RecordedTuningTrial {
   const pairs = buildObserverPeerPairs(trial);
   const { views, maxPairsPerFault } = buildScoringScope(trial, pairs, getPlannedScoredSpans(trial));
@@ -87,7 +90,7 @@ function extractRanges(
         checkPhase: derivePeriodicCheckPhase(trial.plan, life.link),
         clockFaults: getTrialLookups(trial).clocks,
         observed,
-        crashes: scores === 'nothing else' ? [] : findCrashOfLife(life, view),
+        crashes: scores === 'nothing else' ? [] : findCrashOfLife(life, view, limitsMissedCrashes),
         gapFaults:
           scores === 'crashes and thresholds' ? { senderStalls, observerStalls, blocked } : undefined,
         longestGaps: findLongestGaps(life.at, observed),
@@ -134,11 +137,18 @@ function splitIntoBlocks(spans: readonly TimeSpan[], { plan }: RecordedTrial): O
   return parts;
 }
 
-function findCrashOfLife({ at, sentAt }: IncarnationHeartbeats, view: PairScoringContext): TuningCrash[] {
+function findCrashOfLife(
+  { at, sentAt }: IncarnationHeartbeats,
+  view: PairScoringContext,
+  limitsMissedCrashes: boolean,
+): TuningCrash[] {
   const firstSent = sentAt[0]!;
   const crashed = view.time!.crashed.find(({ from, until }) => from <= firstSent && firstSent <= until);
   if (!crashed) return [];
-  const horizon = findDetectionHorizon(view, crashed);
-  const row = at.findLastIndex((arrival) => arrival < horizon);
+  const end = findDetectionHorizon(view, crashed);
+  const row = at.findLastIndex((arrival) => arrival < end);
+  const horizon = limitsMissedCrashes
+    ? end
+    : Math.max(end, crashed.until + getDetectionCeiling(view.interval));
   return row < 0 ? [] : [{ row, at: crashed.until, horizon }];
 }

@@ -14,6 +14,7 @@ import {
 import { estimateTrialCostInHeartbeats } from './exposure.ts';
 import type { FitPool } from './pool.ts';
 import { BLOCKS_PER_SCENARIO, type RecordedTuningTrial } from './record-trials.ts';
+import { MISSED_CRASH_METRICS } from './thresholds.ts';
 import type { TuningTrials } from './tuning-plan.ts';
 
 /** From this many heartbeats on, they are packed into under half of the memory, which slows each replay. */
@@ -44,9 +45,16 @@ export async function recordTuningTrials(
     const heartbeats = estimateTrialCostInHeartbeats(planOf(0));
     const ofWritten = checks.thresholds.length > 0 ? 'crashes and thresholds' : 'crashes';
     const scores = variant ? 'nothing else' : ofWritten;
+    const limitsMissedCrashes = checks.thresholds.some(({ metric }) => MISSED_CRASH_METRICS.includes(metric));
     const batches = Map.groupBy(trials, (_, i) => Math.floor((i * heartbeats) / HEARTBEATS_PER_TASK));
     const tasks = [...batches.values()].map(async (batch) => {
-      const recorded = await pool.record(() => ({ plans: batch.map(planOf), scenario, scores, shouldPack }));
+      const recorded = await pool.record(() => ({
+        plans: batch.map(planOf),
+        scenario,
+        scores,
+        limitsMissedCrashes,
+        shouldPack,
+      }));
       onRecorded?.(batch.length * heartbeats);
       return recorded;
     });

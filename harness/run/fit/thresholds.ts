@@ -18,8 +18,8 @@ const COUNTED_BY_METRIC: Readonly<Record<string, CountedSuspicions>> = {
   false_positives_partition: 'partition',
   false_positives_healthy: 'healthy',
 };
-/** A fitted setting detects every crash, so these need no limit. */
-const ALWAYS_MET_METRICS = ['missed', 'undetected'];
+/** With a threshold on one of these, a fitted setting must detect every crash before it ends. */
+export const MISSED_CRASH_METRICS = ['missed', 'undetected'];
 /**
  * A limit on a count is converted to a rate at which a run passes with this probability. A judgement call.
  */
@@ -65,7 +65,7 @@ export function buildFitLimits(
 export function listUnusedThresholds({ checks }: PlannedScenario): string[] {
   return checks.thresholds
     .filter((threshold) => !findLimitedQuantity(threshold, HOUR))
-    .filter(({ metric }) => !ALWAYS_MET_METRICS.includes(metric))
+    .filter(({ metric }) => !MISSED_CRASH_METRICS.includes(metric))
     .map(({ text }) => text);
 }
 

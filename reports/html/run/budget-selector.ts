@@ -3,6 +3,7 @@
  * for each budget.
  */
 
+import { countUntimedCrashes } from '../../../harness/base/result/row.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
 import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
 import { reliesOnThresholds } from '../../../harness/judge/scoring/choice.ts';
@@ -19,7 +20,7 @@ import {
 } from '../../charts/tradeoff/data.ts';
 import { ranInDifferentScenarios } from '../../findings/ruled-out.ts';
 import { formatFalsePositiveRate, formatRateValue } from '../../quantities.ts';
-import { findTiedConfigurations, formatTooBriefToRank, isTooBriefToRank } from '../../ranking.ts';
+import { findTiedConfigurations, formatTooBriefToRank, isRuledOut, isTooBriefToRank } from '../../ranking.ts';
 import { formatAbbreviatedList } from '../../text.ts';
 import { type Html, html } from '../markup.ts';
 import {
@@ -123,9 +124,7 @@ function explainFasterRival(group: ScenarioGroup, chosen: ConfigurationSummary, 
   const getTime = (configuration: ConfigurationSummary): number =>
     getDetectionTimeStatistic(configuration, statistic) ?? Number.POSITIVE_INFINITY;
   const [fastestRival] = group.configurations
-    .filter(
-      ({ flaw, unnoticed, isComparable, modelOf }) => !flaw && unnoticed === 0 && isComparable && !modelOf,
-    )
+    .filter((configuration) => !isRuledOut(configuration) && countUntimedCrashes(configuration) === 0)
     .filter((configuration) => (configuration.perHour.high ?? Number.POSITIVE_INFINITY) <= budget)
     .filter(
       (configuration) =>

@@ -37,15 +37,25 @@ export function buildPerTrialColumns(
     ...(time.trialsPerEntry > 1 && { trialsPerEntry: time.trialsPerEntry }),
     crashes: trials.map(({ crashes }) => crashes.map(({ crash }) => crash)),
   };
+  const completed = trials.map(({ crashes }) =>
+    crashes.map(({ kind, time, observed }) =>
+      observed && kind === 'detected' ? roundToMicroseconds(time) : null,
+    ),
+  );
   return {
     shared,
     own: {
       falsePositives: cells('count'),
       suspected: cells('suspected'),
-      detection: trials.map(({ crashes }) => crashes.map((view) => roundToMicroseconds(view.time))),
-      outcomes: trials.map(({ crashes }) =>
-        crashes.map(({ kind, observerEnded }) => (observerEnded ? 'o' : OUTCOME_LETTERS[kind])).join(''),
+      detection: trials.map(({ crashes }) =>
+        crashes.map((view) => roundToMicroseconds((view.observed ?? view).time)),
       ),
+      outcomes: trials.map(({ crashes }) =>
+        crashes
+          .map((view) => (view.observerEnded ? 'o' : OUTCOME_LETTERS[(view.observed ?? view).kind]))
+          .join(''),
+      ),
+      ...(completed.flat().some((time) => time !== null) && { completed }),
       ...(hasOwnTrials && { observed: shared }),
     },
   };

@@ -44,6 +44,12 @@ export interface CrashDetectionStats extends EventDetectionStats {
   readonly outlived: number;
   /** The number of crashes that every surviving observer detected. */
   readonly noticed: number;
+  /** The number of further crashes, for which a deadline gave every surviving observer a detection time. */
+  readonly completed: number;
+  /** The number of times that a crash went undetected, and the deadline lay beyond the ceiling. */
+  readonly overCeiling: number;
+  /** How long observers waited for the crashes that ended undetected, whether or not they were completed. */
+  readonly waits: DetectionTimesByOutcome;
 }
 
 /**
@@ -144,6 +150,9 @@ const emptyCrashTotals = () => ({
   wavered: 0,
   outlived: 0,
   noticed: 0,
+  completed: 0,
+  overCeiling: 0,
+  waits: new DetectionTimeTally(),
 });
 
 export class CrashDetectionTally extends CompositeTally<ReturnType<typeof emptyCrashTotals>> {
@@ -156,17 +165,23 @@ export class CrashDetectionTally extends CompositeTally<ReturnType<typeof emptyC
     // An observer that crashed too can no longer detect anything.
     const lasting = views.filter(({ observerEnded }) => !observerEnded);
     all.events.add(views, lasting.length > 0 ? lasting : views);
-    for (const { already, wavered } of views) {
+    for (const view of views) {
+      const { already, wavered, kind, observed } = view;
+      if (observed || kind !== 'detected') all.waits.add(observed ?? view);
+      if (observed && kind !== 'detected') all.overCeiling++;
       if (already) all.already++;
       if (wavered) all.wavered++;
     }
-    if (lasting.length > 0) all.outlived++;
-    if (lasting.length > 0 && lasting.every(({ kind }) => kind === 'detected')) all.noticed++;
+    if (lasting.length === 0) return;
+    all.outlived++;
+    if (lasting.some(({ kind }) => kind !== 'detected')) return;
+    if (lasting.some(({ observed }) => observed)) all.completed++;
+    else all.noticed++;
   }
 
   crashes(): CrashDetectionStats {
-    const { events, ...counts } = this.all;
-    return { ...events.events(), ...counts };
+    const { events, waits, ...counts } = this.all;
+    return { ...events.events(), ...counts, waits: waits.parts };
   }
 }
 

@@ -13,6 +13,8 @@ import { clopperPearsonBounds } from '../../../base/stats/intervals.ts';
 import { computeMedianDetectionTime, findCurveQuantile } from '../../../base/stats/survival.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { formatPercent } from '../../../base/util/units.ts';
+import { DETECTION_CEILING_TEXT } from '../../candidates/timeout.ts';
+import type { CrashDetectionStats } from '../aggregation/events.ts';
 import {
   computeEffectiveSampleSize,
   type EventDetectionStats,
@@ -57,6 +59,12 @@ export const CENSORED_CRASH_WORDING: CensoredEventWording = {
   cutoff: 'the node restarted or the trial ended',
   lengthen: (limit) => `make crashes last longer than ${limit} (raise \`for\` on the fault and its phase)`,
   fix: 'check that the detector suspects silent peers, and shorten its timeout',
+};
+
+export const OVER_CEILING_WORDING: CensoredEventWording = {
+  ...CENSORED_CRASH_WORDING,
+  outcome: 'would go undetected',
+  cutoff: `the ceiling of ${DETECTION_CEILING_TEXT}`,
 };
 
 export const CENSORED_PARTITION_WORDING: CensoredEventWording = {
@@ -140,14 +148,18 @@ export function attachVerdictIfCensored(
  */
 export function failIfNoCrashDetected(
   estimate: ThresholdEstimate,
-  crashes: EventDetectionStats,
+  crashes: CrashDetectionStats,
   limit: ThresholdCondition,
 ): ThresholdEstimate {
-  if (crashes.count === 0 || !hasNeverReacted(crashes) || !meetsLimit(limit, estimate.value!))
-    return estimate;
+  const { count, views, already, waits } = crashes;
+  const detections = views - sum(waits.missed.counts) - sum(waits.censored.counts);
+  if (count === 0 || detections > already || !meetsLimit(limit, estimate.value!)) return estimate;
+  // Completed times are left out, because these metrics count what happened in the trials.
+  const observed = { ...crashes, times: { ...waits, detected: { times: [0], counts: [already] } } };
+  if (!hasNeverReacted(observed)) return estimate;
   const description = describeCensoring(
-    crashes,
-    measureCensoring(crashes).longestWait,
+    observed,
+    measureCensoring(observed).longestWait,
     CENSORED_CRASH_WORDING,
   );
   const why = `${description}; ${CENSORED_CRASH_WORDING.fix}, or make crashes last longer`;

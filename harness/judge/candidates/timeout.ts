@@ -1,0 +1,39 @@
+/** Measures a detector's timeout, and says from which length a timeout counts as none. */
+
+import type { DetectorDefinition } from '../../base/detector.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import { MINUTE } from '../../base/util/units.ts';
+
+/** The number of punctual heartbeats from which a detector's timeout is read. It fills the usual windows. */
+const PROBE_HEARTBEATS = 1000;
+
+export const DETECTION_CEILING_TEXT = '100 intervals plus 2 min';
+
+/**
+ * Returns the longest time that still counts as a detection. A judgement call: it leaves room for generous
+ * timeouts at any interval, but not for seconds that were mistaken for milliseconds.
+ */
+export function getDetectionCeiling(interval: Ms): Ms {
+  return 100 * interval + 2 * MINUTE;
+}
+
+/** Returns a detector's timeout after punctual heartbeats, or NaN if it throws. */
+export function measureCalmTimeout(
+  definition: DetectorDefinition,
+  params: Candidate['params'],
+  interval: Ms,
+): Ms {
+  let timeout = Number.NaN;
+  try {
+    const detector = definition.create(params, { interval });
+    for (let seq = 0; seq < PROBE_HEARTBEATS; seq++) {
+      const at = seq * interval;
+      timeout = detector.heartbeat(at, seq, at) - at;
+    }
+  } catch {
+    // The trials report the error with its source location.
+    return Number.NaN;
+  }
+  return timeout;
+}

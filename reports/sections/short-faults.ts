@@ -1,0 +1,40 @@
+/** Explains the detection times of crashes and partitions that ended before they were detected. */
+
+import type { Figures } from '../../harness/base/result/row.ts';
+import { findMax } from '../../harness/base/stats/arrays.ts';
+import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
+import { DETECTION_CEILING_TEXT } from '../../harness/judge/candidates/timeout.ts';
+import type { ConfigurationSummary } from '../../harness/judge/scoring/summary.ts';
+import { formatAbbreviatedList } from '../text.ts';
+
+type NamedFigures = Figures & { readonly name: string };
+
+/** Stands in a table for the detection time of partitions that all healed unnoticed. */
+export const HEALED_FIRST = 'healed first';
+
+export function describeShortCrashes(shown: readonly NamedFigures[]): string[] {
+  const counts = shown.flatMap(({ name, completed, crashes }) =>
+    completed ? `${completed.toLocaleString('en')} of ${crashes.toLocaleString('en')} for ${name}` : [],
+  );
+  const overCeiling = shown.filter(({ exceedsCeiling }) => exceedsCeiling).map(({ name }) => name);
+  const notes: string[] = [];
+  if (counts.length > 0)
+    notes.push(
+      `A crash that ended before the detector’s deadline takes its time from that deadline: ${formatAbbreviatedList(counts)}.`,
+    );
+  if (overCeiling.length > 0)
+    notes.push(
+      `A deadline beyond ${DETECTION_CEILING_TEXT} is no detection, and rules out ${formatAbbreviatedList(overCeiling)}.`,
+    );
+  return notes;
+}
+
+export function describeShortPartitions(shown: readonly ConfigurationSummary[]): string[] {
+  const waits = shown.flatMap(({ rows }) =>
+    rows.flatMap(({ row }) => row.partitionTimes?.censored.times ?? []),
+  );
+  if (waits.length === 0) return [];
+  return [
+    `A missed partition ended before the deadline, after at most ${formatMeasuredSeconds(findMax(waits))}.`,
+  ];
+}
