@@ -76,6 +76,8 @@ export function describeUnprovenFit({ scenarios }: Pick<Result, 'scenarios'>): s
 export function adviseOnUnprovenFit({ scenarios }: Pick<Result, 'scenarios'>): string | undefined {
   const outcome = findUnprovenOutcome(scenarios);
   if (!outcome) return undefined;
+  if (outcome.tooShort !== undefined)
+    return `The trials of ${outcome.tooShort} are too short for the fitted timeout. Lengthen the time with loss, or move the loss to \`background\`.`;
   if (outcome.command !== undefined) return `To decide the budget, run: ${outcome.command}`;
   if (outcome.skippedGaps !== undefined)
     return `Tuning skipped ${pluralize(outcome.skippedGaps, 'gap')} of the recording, because no scored phase is long enough. Lengthen one, or use flatline tune.`;

@@ -323,3 +323,9 @@ function describeImpairment({ cut, loss, delay, rate }: LinkImpairment): string 
 export function losesState(effect: FaultEffect): boolean {
   return effect.kind === 'down' && effect.losesState === true;
 }
+
+/** Whether an impairment loses some packets at random, but not all. */
+export function hasPartialLoss(impairment: LinkImpairment): boolean {
+  const loss = getLossProbability(impairment);
+  return loss > 0 && loss < 1;
+}

@@ -91,6 +91,8 @@ export type BudgetOutcome =
       readonly command?: string;
       /** The number of gaps in a recording that were too long for the tuning trials. Absent if none was. */
       readonly skippedGaps?: number;
+      /** The scenario whose trials are too short for the setting's timeout, if that is the reason. */
+      readonly tooShort?: string;
     };
 
 /** What stood in the way of a faster setting. */

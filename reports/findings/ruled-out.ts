@@ -21,6 +21,7 @@ export function listReasonPhrases(group: FindingGroup): Readonly<Record<Reason['
     'failed a check': describeCheckViolation(group.scenarios.flatMap(({ checks }) => checks)),
     'persistent suspicion': 'kept live peers suspected',
     'breaks on a milder network': 'exceeded the budget on a milder network',
+    'trials too short': 'had trials too short to prove a rate',
     'on a cliff': 'proved too sensitive to a small change in the timeout',
     'live peers suspected': 'suspected live peers most of the time',
     incomplete: 'had no results in some scenarios',

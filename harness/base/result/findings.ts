@@ -302,6 +302,7 @@ export interface RuledOutConfigurations {
     | 'failed a check'
     | 'persistent suspicion'
     | 'breaks on a milder network'
+    | 'trials too short'
     | 'on a cliff'
     | 'live peers suspected';
   readonly candidates: readonly string[];

@@ -23,7 +23,7 @@ import { FitProgress, SearchProgress } from './progress.ts';
 import { countPlannedHeartbeats, recordTuningTrials } from './record.ts';
 import { buildFitLimits, listUnusedThresholds } from './thresholds.ts';
 import { planTuning, type TuningPlan } from './tuning-plan.ts';
-import { explainUnproven } from './unproven.ts';
+import { explainUnproven, limitToTrialLength } from './unproven.ts';
 
 export interface FitControl {
   readonly stop: AbortSignal;
@@ -199,7 +199,12 @@ async function fitGroup(
     };
     started.set(search, fitCandidate(search).finally(markDone));
   }
-  const fitted = await Promise.all(searches.map((search) => started.get(search)!));
+  const fitted = await Promise.all(
+    searches.map(async (search): Promise<FittedCandidate> => {
+      const found = await started.get(search)!;
+      return { ...found, setting: await limitToTrialLength(found.setting, found.candidate, members) };
+    }),
+  );
   const written = recording.scenarios.slice(0, members.length);
   const observedTime = roundToMicroseconds(sumBy(written, (scenario) => sum(scenario.observedTime)));
   return { members, plan, budget, searches, fitted, observedTime };

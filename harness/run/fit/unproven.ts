@@ -1,12 +1,30 @@
-/** Works out how long a run must be to prove the budget for a setting whose tuning trials were too short. */
+/** Finds the fitted settings whose trials cannot prove the budget, and what would prove it. */
 import type { FittedSetting } from '../../base/fit.ts';
+import type { Candidate } from '../../base/model/candidate.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import { findMax, findMin } from '../../base/stats/arrays.ts';
+import { loadDetector } from '../../judge/candidates/load.ts';
+import { warnOfShortTrials } from '../../judge/scoring/short-trials.ts';
 import { sumScoredPhases } from '../scenario/adapt.ts';
 import { planDecidingRun } from './exposure.ts';
 import type { TuningPlan } from './tuning-plan.ts';
 
 /** A run that is just long enough would be undecided again after one false positive. */
 const DECIDING_RUN_MARGIN = 2;
+
+/** Withdraws the proof of a setting whose timeout is too long for the trials of a scenario. */
+export async function limitToTrialLength(
+  setting: FittedSetting,
+  candidate: Candidate,
+  scenarios: readonly PlannedScenario[],
+): Promise<FittedSetting> {
+  const { outcome } = setting;
+  if (outcome.kind === 'not fitted' || outcome.kind === 'over budget') return setting;
+  const definition = await loadDetector(candidate);
+  const tooShort = scenarios.find(({ planOf }) => warnOfShortTrials(planOf(0), candidate, definition))?.name;
+  if (tooShort === undefined) return setting;
+  return { ...setting, outcome: { ...outcome, kind: 'not proven', provenPerHour: null, tooShort } };
+}
 
 export function explainUnproven(
   settings: readonly FittedSetting[],
@@ -29,7 +47,7 @@ function addDecidingCommand(
   budget: number,
 ): readonly FittedSetting[] {
   const proven = settings.flatMap(({ outcome }) =>
-    outcome.kind === 'not proven' ? (outcome.provenPerHour ?? budget) : [],
+    outcome.kind === 'not proven' && !outcome.tooShort ? (outcome.provenPerHour ?? budget) : [],
   );
   if (proven.length === 0) return settings;
   const tunedTime = findMax(plan.tuning.map(({ scenario }) => scenario.trials * sumScoredPhases(scenario)));
