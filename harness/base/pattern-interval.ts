@@ -1,5 +1,6 @@
 import type { PatternConfiguration } from './model/candidate.ts';
 import type { Ms } from './model/cluster.ts';
+import type { TrialPlan } from './model/trial-plan.ts';
 import { isRealSystem } from './subject.ts';
 
 /**
@@ -9,4 +10,10 @@ import { isRealSystem } from './subject.ts';
 export function getPatternIntervalOverride(pattern: PatternConfiguration | undefined): Ms | undefined {
   const interval = isRealSystem(pattern) ? undefined : pattern?.params['interval'];
   return typeof interval === 'number' ? interval : undefined;
+}
+
+/** Returns the time between two messages on a link, or Infinity if the protocol sends at other times too. */
+export function findSteadyInterval({ pattern, scenario }: TrialPlan): Ms {
+  if (pattern && pattern.name !== 'push') return Number.POSITIVE_INFINITY;
+  return getPatternIntervalOverride(pattern) ?? scenario.heartbeat.interval;
 }

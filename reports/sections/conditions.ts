@@ -8,6 +8,7 @@ import { splitLabelIntoNameAndParams } from '../../harness/judge/candidates/labe
 import { type ConfigurationSummary, groupScenarios } from '../../harness/judge/scoring/summary.ts';
 import { describeScenarioFault, formatFaultName } from '../fault-text.ts';
 import { createTextBlock, type ReportBlock } from '../model.ts';
+import { describeLostHeartbeats } from './lost-heartbeats.ts';
 
 /** With more faults than this, only their kinds are named, so that the sentence fits in a few lines. */
 const MAX_DETAILED_FAULTS = 6;
@@ -62,7 +63,8 @@ function describeFaults(allScenarios: readonly ScenarioResult[]): string[] {
   const details = unique(scenarios.flatMap(({ faults = [] }) => faults.map(describeScenarioFault)));
   const isRecorded = scenarios.some(({ replaysTrace }) => replaysTrace);
   const isDetailed = isStored && !isRecorded && scenarioCount === 1 && details.length <= MAX_DETAILED_FAULTS;
-  return [`${label}: ${isDetailed ? details.join('; ') : formatList(kinds)}.`];
+  const faults = `${label}: ${isDetailed ? details.join('; ') : formatList(kinds)}.`;
+  return [[faults, ...describeLostHeartbeats(scenarios)].join(' ')];
 }
 
 /** Results of earlier versions name their faults only in the timelines of their links. */

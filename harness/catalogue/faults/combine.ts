@@ -84,3 +84,7 @@ export function combineForHandshakes(
 export function withoutBandwidthLimit({ rate: _rate, ...others }: CombinedImpairment): CombinedImpairment {
   return others;
 }
+
+export function withoutPartialLoss(impairment: CombinedImpairment): CombinedImpairment {
+  return { ...impairment, loss: impairment.loss === 1 ? 1 : 0 };
+}

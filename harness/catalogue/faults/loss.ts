@@ -3,7 +3,8 @@ import { applyThroughoutFault, defineFault } from './define.ts';
 
 export default defineFault({
   name: 'loss',
-  description: 'drops each heartbeat independently with a fixed probability',
+  description:
+    'drops each heartbeat independently with a fixed probability; on the transport `stream`, TCP retransmits it',
   target: 'link',
   params: {
     rate: percent.describe('Probability of losing a heartbeat.'),

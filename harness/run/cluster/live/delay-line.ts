@@ -7,6 +7,8 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import type { CombinedImpairment } from '../../../catalogue/faults/combine.ts';
+import { withoutPartialLoss } from '../../../catalogue/faults/combine.ts';
+import { computeRetransmissionDelay } from '../../../trace/generate/tcp.ts';
 import { LiveClock } from '../../../trace/record/clock.ts';
 import { type LinkEntry, PacketQueue } from '../packet-queue.ts';
 import { encodeFrame, FrameDecoder } from './frames.ts';
@@ -23,9 +25,14 @@ export class HeartbeatDelayLine {
   #clock = LiveClock.fromNow();
   #random = new Rng(0);
   #observerPort = 0;
+  #streamInterval: Ms | undefined;
 
-  /** Returns the port that the proxy must forward to. */
-  async open(observerPort: number, seed: number): Promise<number> {
+  /**
+   * Returns the port that the proxy must forward to.
+   * @param streamInterval set on a persistent connection, where a delay stands in for a lost packet
+   */
+  async open(observerPort: number, seed: number, streamInterval?: Ms): Promise<number> {
+    this.#streamInterval = streamInterval;
     this.#observerPort = observerPort;
     this.#random = new Rng(seed);
     await once(this.#fromProxy.listen(0, HOST), 'listening');
@@ -38,8 +45,8 @@ export class HeartbeatDelayLine {
   }
 
   set(combined: CombinedImpairment): void {
-    // Toxiproxy has drawn any partial loss. A total loss also hits what the gate releases.
-    const impairment = { ...combined, loss: combined.loss === 1 ? 1 : 0 };
+    // Toxiproxy draws the partial loss of `oneshot`. A total loss also hits what the gate releases.
+    const impairment = this.#streamInterval === undefined ? withoutPartialLoss(combined) : combined;
     this.#history.push({ at: this.#clock.now(), impairment });
     for (const connection of this.#connections) connection.set(impairment);
   }
@@ -54,6 +61,7 @@ export class HeartbeatDelayLine {
     const connection: DelayedConnection = new DelayedConnection(fromProxy, toObserver, {
       clock: this.#clock,
       random: this.#random,
+      streamInterval: this.#streamInterval,
       findEntry: (sentAt) => this.#findEntry(sentAt),
       onOver: () => this.#connections.delete(connection),
     });
@@ -71,6 +79,7 @@ export class HeartbeatDelayLine {
 interface ConnectionLine {
   readonly clock: LiveClock;
   readonly random: Rng;
+  readonly streamInterval: Ms | undefined;
   findEntry(sentAt: Ms): LinkEntry;
   onOver(): void;
 }
@@ -84,6 +93,7 @@ class DelayedConnection {
   readonly #decoder = new FrameDecoder();
   /** The size of the latest frame, by which the memory of the queue is estimated. */
   #frameBytes = 0;
+  #lastTransmission: Ms = -Infinity;
 
   constructor(fromProxy: Socket, toObserver: Socket, line: ConnectionLine) {
     this.#fromProxy = fromProxy;
@@ -91,6 +101,7 @@ class DelayedConnection {
     this.#line = line;
     this.#queue = new PacketQueue(line.clock, line.random, (frame) => this.#deliver(frame), {
       capacity: 'unlimited',
+      retransmit: (at, impairment) => this.#retransmit(at, impairment),
     });
     fromProxy.on('data', (chunk: Buffer) => this.#receive(chunk));
     // What a sender has sent still arrives, however its connection ends.
@@ -113,6 +124,16 @@ class DelayedConnection {
     this.#fromProxy.destroy();
     this.#toObserver.destroy();
     this.#line.onOver();
+  }
+
+  /** A heartbeat that is sent during a retransmission goes with it, as in a simulation. */
+  #retransmit(at: Ms, { loss = 0, delay = 0 }: CombinedImpairment): Ms {
+    const { random, streamInterval = Infinity } = this.#line;
+    if (loss === 0 || loss === 1) return at;
+    if (at >= this.#lastTransmission)
+      this.#lastTransmission =
+        at + computeRetransmissionDelay(loss, random.float(), 2 * delay, streamInterval);
+    return this.#lastTransmission;
   }
 
   #receive(chunk: Buffer): void {

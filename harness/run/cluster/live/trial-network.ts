@@ -1,5 +1,5 @@
 /** Opens the links of a live trial: a proxy for each, and behind it a delay line if the plan needs one. */
-import { getCrashedNode } from '../../../base/effects.ts';
+import { getCrashedNode, hasPartialLoss } from '../../../base/effects.ts';
 import {
   type ClusterCapability,
   type Link,
@@ -8,7 +8,9 @@ import {
   type Transport,
 } from '../../../base/model/cluster.ts';
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
+import { findSteadyInterval } from '../../../base/pattern-interval.ts';
 import { Rng } from '../../../base/stats/random.ts';
+import { withoutPartialLoss } from '../../../catalogue/faults/combine.ts';
 import {
   findFaultInteractions,
   groupImpairmentsByLink,
@@ -20,7 +22,7 @@ import type { NetworkEngine, NetworkLink, OpenLinkRequest } from './network.ts';
 import type { PortPool } from './ports.ts';
 import type { CallRelay, RelayThread } from './relay-handle.ts';
 
-/** What a delay line takes over from its proxy. The proxy keeps loss, drops, refusals and resets. */
+/** What a delay line takes over from its proxy. On a stream, it also takes over partial loss. */
 const DELAY_LINE_CAPABILITIES: ReadonlySet<ClusterCapability> = new Set(['delay', 'hold', 'bandwidth']);
 
 export interface NetworkResources {
@@ -43,6 +45,7 @@ export interface TrialNetwork {
 export async function openTrialNetwork(plan: TrialPlan, resources: NetworkResources): Promise<TrialNetwork> {
   const { engine, ports, getRelays } = resources;
   const { links, faultEvents, scenario, seed, trialIndex } = plan;
+  const { transport } = scenario.heartbeat;
   const impairmentsByLink = groupImpairmentsByLink(faultEvents);
   const crashedNodes = new Set(faultEvents.map(({ effect }) => getCrashedNode(effect)));
   const listens = new Map<NodeId, number>();
@@ -56,11 +59,13 @@ export async function openTrialNetwork(plan: TrialPlan, resources: NetworkResour
     const planned = impairmentsByLink.get(name) ?? [];
     const needs = collectCapabilities(planned);
     if (crashedNodes.has(link.from)) needs.add('kill');
-    const request = { name, upstream: listens.get(link.to)!, transport: scenario.heartbeat.transport, needs };
-    if (!needsDelayLine(planned, request.transport)) return request;
+    const request = { name, upstream: listens.get(link.to)!, transport, needs };
+    if (!needsDelayLine(planned, transport)) return request;
     const line = getRelays().addLink();
     lines.set(link, line);
-    const upstream = await line('open', request.upstream, new Rng(seed, 'network', trialIndex, name).float());
+    const lineSeed = new Rng(seed, 'network', trialIndex, name).float();
+    const streamInterval = transport === 'stream' ? findSteadyInterval(plan) : undefined;
+    const upstream = await line('open', request.upstream, lineSeed, streamInterval);
     return {
       ...request,
       upstream,
@@ -72,7 +77,10 @@ export async function openTrialNetwork(plan: TrialPlan, resources: NetworkResour
     const proxies = await engine.open(await Promise.all(links.map(prepareLink)));
     return {
       listens,
-      links: links.map((link, i) => ({ link, network: withDelayLine(proxies.links[i]!, lines.get(link)) })),
+      links: links.map((link, i) => ({
+        link,
+        network: withDelayLine(proxies.links[i]!, lines.get(link), transport),
+      })),
       start: async (origin) =>
         void (await Promise.all([...lines.values()].map((line) => line('start', origin)))),
       close: () => proxies.close().then(release),
@@ -85,8 +93,9 @@ export async function openTrialNetwork(plan: TrialPlan, resources: NetworkResour
 
 function needsDelayLine(planned: readonly PlannedImpairment[], transport: Transport): boolean {
   return (
-    planned.some(({ impairment }) => impairment.draws) ||
-    findFaultInteractions(planned).some((found) => found !== 'wait-with-reset' || transport === 'stream')
+    planned.some(
+      ({ impairment }) => impairment.draws || (transport === 'stream' && hasPartialLoss(impairment)),
+    ) || findFaultInteractions(planned).some((found) => found !== 'wait-with-reset' || transport === 'stream')
   );
 }
 
@@ -99,11 +108,18 @@ function collectCapabilities(planned: readonly PlannedImpairment[]): Set<Cluster
 }
 
 /** The proxy of a link with a delay line lacks the toxics for what the line does, and so ignores it. */
-function withDelayLine(proxy: NetworkLink, line: CallRelay<HeartbeatDelayLine> | undefined): NetworkLink {
+function withDelayLine(
+  proxy: NetworkLink,
+  line: CallRelay<HeartbeatDelayLine> | undefined,
+  transport: Transport,
+): NetworkLink {
   if (!line) return proxy;
   return {
     port: proxy.port,
-    set: async (impairment) => void (await Promise.all([line('set', impairment), proxy.set(impairment)])),
+    set: async (impairment) => {
+      const ofProxy = transport === 'stream' ? withoutPartialLoss(impairment) : impairment;
+      await Promise.all([line('set', impairment), proxy.set(ofProxy)]);
+    },
     hideEnd: (hidden) => proxy.hideEnd(hidden),
   };
 }

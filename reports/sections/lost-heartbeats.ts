@@ -1,0 +1,33 @@
+/** Says what packet loss did to heartbeats, which can change a false-positive rate a thousandfold. */
+import type { FaultSpec } from '../../harness/base/model/scenario.ts';
+import type { ScenarioResult } from '../../harness/base/result.ts';
+import { unique } from '../../harness/base/stats/arrays.ts';
+import { formatAbbreviatedList } from '../text.ts';
+
+export function describeLostHeartbeats(scenarios: readonly ScenarioResult[]): string[] {
+  const fates = scenarios.flatMap((scenario) =>
+    listLossFates(scenario).map((fate) => ({ fate, name: scenario.name })),
+  );
+  const byFate = Map.groupBy(fates, ({ fate }) => fate);
+  const phrases = [...byFate].map(([fate, affected]) =>
+    byFate.size === 1
+      ? fate
+      : `${fate} in ${formatAbbreviatedList(unique(affected.map(({ name }) => name)))}`,
+  );
+  return phrases.length > 0 ? [`Lost heartbeats were ${phrases.join(', and ')}.`] : [];
+}
+
+function listLossFates({ cluster, transport, faults = [] }: ScenarioResult): string[] {
+  if (cluster !== 'live' && cluster !== 'simulated') return [];
+  const retransmitted =
+    cluster === 'live' ? 'retransmitted (live, a delay stands in for the lost packet)' : 'retransmitted';
+  return faults
+    .flatMap(listLossRates)
+    .filter((rate) => rate > 0)
+    .map((rate) => (transport === 'stream' && rate < 1 ? retransmitted : 'dropped'));
+}
+
+function listLossRates({ fault, rate, lossGood, lossBad }: FaultSpec): number[] {
+  if (fault === 'loss') return [Number(rate)];
+  return fault === 'burst-loss' ? [Number(lossGood), Number(lossBad)] : [];
+}
