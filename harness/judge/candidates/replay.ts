@@ -6,6 +6,8 @@
 import { type Detector, FamilyDetector } from '../../base/detector.ts';
 import type { Link, Ms } from '../../base/model/cluster.ts';
 import { TIME_EPSILON_MS, type TimeSpan } from '../../trace/timeline.ts';
+import type { BaseHeartbeat, InFlightCrashes, InFlightHeartbeat } from './in-flight.ts';
+import { findInFlightDetection } from './in-flight.ts';
 import {
   createReorderedHeartbeatFeed,
   type ReorderedHeartbeatFeed,
@@ -109,6 +111,7 @@ export class Replay {
   #stall = 0;
   readonly #check: Ms;
   readonly #overtaken: ReorderedHeartbeatFeed | undefined;
+  readonly #inFlight: InFlightCrashes | undefined;
   /** The totals of the current call to `replay`. */
   #falsePositives = 0;
   #suspectedTime: Ms = 0;
@@ -119,7 +122,8 @@ export class Replay {
    * are averaged over all possible offsets of the checks, so counts can be fractional. Detection times
    * exclude the wait for the next check.
    */
-  constructor(detector: Detector, life: IncarnationHeartbeats, check: Ms = 0) {
+  constructor(detector: Detector, life: IncarnationHeartbeats, check: Ms = 0, inFlight?: InFlightCrashes) {
+    this.#inFlight = inFlight;
     this.#detector = detector;
     this.#life = life;
     this.#check = check;
@@ -167,7 +171,7 @@ export class Replay {
 
   /** Compares each deadline with the arrival of the next heartbeat. */
   #scoreDeadlines(from: number, to: number, into?: ReplayTotals): void {
-    const { at, seq, sentAt, until } = this.#life;
+    const { at, seq, sentAt, until, first = 0 } = this.#life;
     const last = at.length - 1;
     const times = into?.times;
     const epsilon = TIME_EPSILON_MS;
@@ -185,12 +189,14 @@ export class Replay {
       const deadline = deadlines[k - from]!;
       if (times && k < last) {
         const detectedAt = deadline > arrival ? deadline : trusting ? arrival : this.#since;
+        const late = this.#inFlight?.byBase.get(first + k);
+        if (late) this.#addInFlightCrashes(into, late, sentAt[k]!, { arrival, deadline, detectedAt });
         addAssumedCrashes(
           into,
           times,
           detectedAt - sentAt[k]!,
           deadline - sentAt[k]!,
-          sentAt[k + 1]! - sentAt[k]!,
+          late ? late[0]!.sentAfter : sentAt[k + 1]! - sentAt[k]!,
         );
       }
       // If several heartbeats arrive at the same instant, only the last one's deadline counts.
@@ -215,6 +221,20 @@ export class Replay {
       }
     }
     this.#trusting = trusting;
+  }
+
+  #addInFlightCrashes(
+    into: ReplayTotals,
+    late: readonly InFlightHeartbeat[],
+    sent: Ms,
+    base: BaseHeartbeat,
+  ): void {
+    const { shifts } = this.#inFlight!;
+    for (const heartbeat of late) {
+      const end = findInFlightDetection(heartbeat, base, shifts) - sent - heartbeat.sentAfter;
+      const bound = base.deadline - sent + shifts[heartbeat.sample]!.centre;
+      addAssumedCrashes(into, into.times!, end, bound, heartbeat.length);
+    }
   }
 
   /** Returns the probability that a periodic check falls within `time` after the deadline. */

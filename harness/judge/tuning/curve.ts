@@ -7,6 +7,8 @@
 import type { FamilyState } from '../../base/detector.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { TIME_EPSILON_MS } from '../../trace/timeline.ts';
+import type { InFlightCrashes, InFlightHeartbeat } from '../candidates/in-flight.ts';
+import { findInFlightDetection } from '../candidates/in-flight.ts';
 import type { ReorderedHeartbeatFeed } from '../candidates/reordered.ts';
 import { type IncarnationHeartbeats, meanOfClampedUniform } from '../candidates/replay.ts';
 import { DetectionTimeDistribution, type MixturePart } from './detection-times.ts';
@@ -63,12 +65,15 @@ export class TradeoffCurveAccumulator {
   #sendings = 0;
   /** For each configuration, the time at which its latest suspicion began. */
   readonly #suspectedSince: Float64Array;
+  /** For each configuration that the last heartbeat before a crash left suspecting: when it began to. */
+  readonly #detectedAt: Float64Array;
   /**
    * The index of the fastest configuration that currently trusts the peer. All slower configurations trust it
    * too.
    */
   #trustedFrom = 0;
   #overtaken: ReorderedHeartbeatFeed | undefined;
+  #inFlight: InFlightCrashes | undefined;
 
   constructor(margins: Float64Array, blocks: number) {
     const marginCount = margins.length;
@@ -80,10 +85,12 @@ export class TradeoffCurveAccumulator {
     this.#spreads = new Float64Array(marginCount + 1);
     this.#corrections = new Float64Array(marginCount);
     this.#suspectedSince = new Float64Array(marginCount);
+    this.#detectedAt = new Float64Array(marginCount);
   }
 
   /** Resets the suspicion state for the next incarnation of a sender. */
-  begin(overtaken?: ReorderedHeartbeatFeed): void {
+  begin(overtaken?: ReorderedHeartbeatFeed, inFlight?: InFlightCrashes): void {
+    this.#inFlight = inFlight;
     this.#overtaken = overtaken;
     this.#suspectedSince.fill(Number.NEGATIVE_INFINITY);
     this.#trustedFrom = this.margins.length;
@@ -117,8 +124,13 @@ export class TradeoffCurveAccumulator {
       const { centre, spread } = state;
       const early = centre + lowest * spread;
       const restored = early > arrival ? 0 : this.#firstRestoredMargin(centre, spread, arrival, seq[k]!);
-      if (k < last)
-        this.#addCrashes(centre, spread, arrival, sentAt[k]!, sentAt[k + 1]! - sentAt[k]!, restored);
+      if (k < last) {
+        const sent = sentAt[k]!;
+        const late = this.#inFlight?.byBase.get(first + k);
+        if (restored > 0) this.#findUnrestoredDetections(arrival, restored);
+        this.#addCrashes(centre, spread, sent, late ? late[0]!.sentAfter : sentAt[k + 1]! - sent, restored);
+        if (late) this.#addInFlightCrashes(late, state, arrival, sent);
+      }
       // If several heartbeats arrive at the same instant, only the last of them counts.
       if (next === arrival) continue;
       if (restored > 0) this.#addUnrestored(restored, centre, spread, arrival, block);
@@ -189,7 +201,7 @@ export class TradeoffCurveAccumulator {
   /**
    * Adds the detection times of crashes at every instant within `length` ms after this heartbeat was sent.
    */
-  #addCrashes(centre: Ms, spread: Ms, arrival: Ms, sent: Ms, length: Ms, restored: number): void {
+  #addCrashes(centre: Ms, spread: Ms, sent: Ms, length: Ms, restored: number): void {
     const end = centre - sent;
     this.#ends += end;
     this.#endSpreads += spread;
@@ -198,11 +210,43 @@ export class TradeoffCurveAccumulator {
     this.#crashTime += length;
     this.#constant += (end - length / 2) * length;
     this.#slope += spread * length;
-    if (restored > 0) this.#crashUnrestored(end, spread, arrival - sent, sent, length, restored);
+    if (restored > 0) this.#crashUnrestored(end, spread, sent, length, restored);
     // If the deadline passes before the next heartbeat is sent, a later crash finds the peer already
     // suspected.
     if (end + this.margins[0]! * spread < length) this.#crashSuspected(end, spread, length, restored);
     if (restored === 0) this.#times[0]!.add(end, spread, length);
+  }
+
+  #findUnrestoredDetections(arrival: Ms, restored: number): void {
+    for (let margin = 0; margin < restored; margin++)
+      this.#detectedAt[margin] = this.#findSuspicionStart(margin, arrival);
+  }
+
+  #findSuspicionStart(margin: number, arrival: Ms): Ms {
+    return margin >= this.#trustedFrom ? arrival : this.#suspectedSince[margin]!;
+  }
+
+  /** Adds the crashes that follow overtaken heartbeats. The other arguments describe their base. */
+  #addInFlightCrashes(late: readonly InFlightHeartbeat[], state: FamilyState, arrival: Ms, sent: Ms): void {
+    const { shifts } = this.#inFlight!;
+    for (const heartbeat of late) {
+      const { sentAfter, arrivedAfter, length, seq, sample } = heartbeat;
+      const centre = state.centre + sentAfter + shifts[sample]!.centre;
+      const spread = Math.max(0, state.spread + shifts[sample]!.spread);
+      const restored = this.#firstRestoredMargin(centre, spread, arrival + arrivedAfter, seq);
+      for (let index = 0; index < restored; index++) {
+        const margin = this.margins[index]!;
+        const deadline = state.centre + margin * state.spread;
+        const detectedAt = deadline > arrival ? deadline : this.#findSuspicionStart(index, arrival);
+        this.#detectedAt[index] = findInFlightDetection(
+          heartbeat,
+          { arrival, deadline, detectedAt },
+          shifts,
+          margin,
+        );
+      }
+      this.#addCrashes(centre, spread, sent + sentAfter, length, restored);
+    }
   }
 
   #crashSuspected(end: Ms, spread: Ms, length: Ms, restored: number): void {
@@ -218,9 +262,9 @@ export class TradeoffCurveAccumulator {
    * Adds crashes for the configurations that still suspect the peer after its last heartbeat. For them, the
    * start of that suspicion counts as the detection.
    */
-  #crashUnrestored(end: Ms, spread: Ms, arrived: Ms, sent: Ms, length: Ms, restored: number): void {
+  #crashUnrestored(end: Ms, spread: Ms, sent: Ms, length: Ms, restored: number): void {
     for (let margin = 0; margin < restored; margin++) {
-      const detectedAfter = margin >= this.#trustedFrom ? arrived : this.#suspectedSince[margin]! - sent;
+      const detectedAfter = this.#detectedAt[margin]! - sent;
       const line = end + this.margins[margin]! * spread - length / 2;
       this.#corrections[margin]! += (meanOfClampedUniform(detectedAfter, length) - line) * length;
       this.#late[margin] ??= new DetectionTimeDistribution();

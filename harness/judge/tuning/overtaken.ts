@@ -1,0 +1,162 @@
+/**
+ * Replays the crashes that follow an overtaken heartbeat (see `candidates/in-flight.ts`). A detector cannot be
+ * copied, so each needs a replay of its own, and a long trace gets a stratified sample of them.
+ */
+
+import type { Detector, FamilyState } from '../../base/detector.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import { memoizeWeak } from '../../base/stats/memoize.ts';
+import type { DeadlineShift, InFlightCrashes, InFlightHeartbeat } from '../candidates/in-flight.ts';
+import type { IncarnationHeartbeats } from '../candidates/replay.ts';
+import type { ReplayableSenderLife } from './heartbeats.ts';
+import { HeartbeatSlidingWindow, iterateHeartbeatChunks } from './heartbeats.ts';
+
+/** Keeps the p99 within 1% of that of a replay of every crash, as overtaken.test.ts checks. */
+const MAX_REPLAYED_CRASHES = 500;
+
+interface OvertakenInLife {
+  readonly life: ReplayableSenderLife;
+  readonly base: number;
+  readonly heartbeat: InFlightHeartbeat;
+}
+
+/** A new detector, and how to read its latest deadline. */
+interface DeadlineProbe extends Pick<Detector, 'overtaken'> {
+  heartbeat(at: Ms, seq: number, sentAt: Ms): unknown;
+  read(): DeadlineShift;
+}
+
+/**
+ * Returns the overtaken heartbeats of each incarnation that has any, with their effect on one detector.
+ * @param memory the number of earlier heartbeats from which the detector learns before each crash
+ */
+export function replayInFlightCrashes(
+  lives: readonly ReplayableSenderLife[],
+  memory: number,
+  createProbe: (life: ReplayableSenderLife) => DeadlineProbe,
+): Map<ReplayableSenderLife, InFlightCrashes> {
+  const { byLife, samples } = sampleOvertaken(lives);
+  const shifts = new Array<DeadlineShift>(samples.length);
+  for (const [life, ofLife] of Map.groupBy(samples, (sample) => sample.life)) {
+    const window = new HeartbeatSlidingWindow(life);
+    for (const { base, heartbeat } of ofLife.sort((a, b) => a.base - b.base)) {
+      const sent = byLife
+        .get(life)!
+        .get(base)!
+        .filter(({ seq }) => seq <= heartbeat.seq);
+      shifts[heartbeat.sample] = measureShift(
+        createProbe(life),
+        window.moveTo(Math.max(0, base - memory), base),
+        sent,
+      );
+    }
+  }
+  return new Map([...byLife].map(([life, byBase]) => [life, { byBase, shifts }]));
+}
+
+/** Feeds a detector the heartbeats up to a base, and then those that were in flight at the crash. */
+function measureShift(
+  probe: DeadlineProbe,
+  { at, seq, sentAt }: IncarnationHeartbeats,
+  inFlight: readonly InFlightHeartbeat[],
+): DeadlineShift {
+  for (let row = 0; row < at.length; row++) probe.heartbeat(at[row]!, seq[row]!, sentAt[row]!);
+  const before = probe.read();
+  let newest = -1;
+  for (const late of inFlight.toSorted((a, b) => a.arrivedAfter - b.arrivedAfter)) {
+    const arrival = at.at(-1)! + late.arrivedAfter;
+    const sent = sentAt.at(-1)! + late.sentAfter;
+    if (late.seq > newest) probe.heartbeat(arrival, late.seq, sent);
+    else probe.overtaken?.(arrival, late.seq, sent);
+    if (late === inFlight.at(-1)) break;
+    newest = Math.max(newest, late.seq);
+  }
+  const after = probe.read();
+  if (!Number.isFinite(before.centre + before.spread)) return { centre: 0, spread: 0 };
+  return {
+    centre: after.centre - before.centre - inFlight.at(-1)!.sentAfter,
+    spread: after.spread - before.spread,
+  };
+}
+
+/** Groups the overtaken heartbeats by their delay. The groups are smallest for the longest, which decide the p99. */
+const sampleOvertaken = memoizeWeak((lives: readonly ReplayableSenderLife[]) => {
+  const byLife = new Map(lives.filter(({ overtaken }) => overtaken).map((life) => [life, groupByBase(life)]));
+  const getDelay = ({ heartbeat }: OvertakenInLife): Ms => heartbeat.arrivedAfter - heartbeat.sentAfter;
+  const slowestFirst = [...byLife]
+    .flatMap(([life, byBase]) =>
+      [...byBase].flatMap(([base, group]) => group.map((heartbeat) => ({ life, base, heartbeat }))),
+    )
+    .sort((a, b) => getDelay(b) - getDelay(a));
+  const samples: OvertakenInLife[] = [];
+  for (let from = 0; from < slowestFirst.length; ) {
+    const share = ((samples.length + 1) / MAX_REPLAYED_CRASHES) ** 2;
+    const group = slowestFirst.slice(from, Math.max(from + 1, Math.floor(share * slowestFirst.length)));
+    for (const { heartbeat } of group) heartbeat.sample = samples.length;
+    samples.push(group[group.length >> 1]!);
+    from += group.length;
+  }
+  return { byLife, samples };
+});
+
+function groupByBase(life: ReplayableSenderLife): Map<number, InFlightHeartbeat[]> {
+  const overtaken = listOvertaken(life);
+  const byBase = new Map<number, InFlightHeartbeat[]>();
+  let next = 0;
+  for (const { first, at, seq, sentAt } of iterateHeartbeatChunks(life)) {
+    for (let row = 0; row + 1 < at.length; row++) {
+      const from = next;
+      while (next < overtaken.length && overtaken[next]!.seq < seq[row + 1]!) next++;
+      if (next === from) continue;
+      const between = overtaken
+        .slice(from, next)
+        .filter((late) => sentAt[row]! < late.sentAt && late.sentAt < sentAt[row + 1]!);
+      const group: InFlightHeartbeat[] = [];
+      for (const [i, late] of between.entries()) {
+        const arrivedAfter = late.at - at[row]!;
+        let previous = group.at(-1);
+        while (previous && previous.arrivedAfter > arrivedAfter) previous = previous.previous;
+        const length = (between[i + 1]?.sentAt ?? sentAt[row + 1]!) - late.sentAt;
+        group.push({
+          seq: late.seq,
+          sentAfter: late.sentAt - sentAt[row]!,
+          arrivedAfter,
+          length,
+          previous,
+          sample: 0,
+        });
+      }
+      if (group.length > 0) byBase.set(first + row, group);
+    }
+  }
+  return byBase;
+}
+
+/** Returns the overtaken heartbeats of an incarnation in send order. */
+function listOvertaken(life: ReplayableSenderLife): { seq: number; at: Ms; sentAt: Ms }[] {
+  const { before, seq, arrivedEarlier, sentEarlier } = life.overtaken!;
+  const window = new HeartbeatSlidingWindow(life);
+  return Array.from(before, (row, i) => {
+    const { at, sentAt } = window.moveTo(row, row);
+    return { seq: seq[i]!, at: at[0]! - arrivedEarlier[i]!, sentAt: sentAt[0]! - sentEarlier[i]! };
+  }).sort((a, b) => a.seq - b.seq);
+}
+
+export function probeFamily(state: FamilyState): DeadlineProbe {
+  return {
+    heartbeat: (at, seq, sentAt) => state.heartbeat(at, seq, sentAt),
+    overtaken: (at, seq, sentAt) => state.overtaken?.(at, seq, sentAt),
+    read: () => ({ centre: state.centre, spread: state.spread }),
+  };
+}
+
+export function probeDetector(detector: Detector): DeadlineProbe {
+  let deadline: Ms = 0;
+  return {
+    heartbeat: (at, seq, sentAt) => {
+      deadline = detector.heartbeat(at, seq, sentAt);
+    },
+    overtaken: (at, seq, sentAt) => detector.overtaken?.(at, seq, sentAt),
+    read: () => ({ centre: deadline, spread: 0 }),
+  };
+}
