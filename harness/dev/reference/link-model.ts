@@ -23,7 +23,7 @@ export const LINK_MODEL_SECTION: readonly string[] = [
     'a delay that ends or changes, `law`, `reorder` or `duplicate`',
     'two jitters, or a delay with a bandwidth limit',
     'for detectors and protocols, a `hold` or a bandwidth limit that meets another delay, limit or kind of partition',
-    'on the `stream` transport, a `reset` during a delay, a `hold` or a limit',
+    'on the `stream` transport, a partial loss, or a `reset` during a delay, a `hold` or a limit',
   ]),
   'For detectors and protocols, the line then also holds and throttles the heartbeats. For a connection system, Toxiproxy still throttles. It sends data in slices of 100 ms, so one slice can arrive early when the limit changes. [Evidence](../evidence.md#fault-delivery) has the measured error.',
   '### Delivery checks',

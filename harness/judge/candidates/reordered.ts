@@ -10,6 +10,8 @@ export interface ReorderedHeartbeats {
   /** For each reordered heartbeat, the index of the next heartbeat that arrived in order. */
   readonly before: Uint32Array;
   readonly seq: Uint32Array;
+  /** 1 for a heartbeat that is so far behind that it may be a duplicate. Detectors are not told of it. */
+  readonly isTooOld: Uint8Array;
   /**
    * For each reordered heartbeat, how many milliseconds it arrived before the next in-order heartbeat. The
    * time is relative, so that it stays valid if the in-order heartbeats are shifted in time.
@@ -24,7 +26,7 @@ export interface ReorderedHeartbeats {
  * `to` (exclusive). Indexes in the result are relative to `from`. Returns undefined if there are none.
  */
 export function sliceReorderedHeartbeats(
-  { before, seq, arrivedEarlier, sentEarlier }: ReorderedHeartbeats,
+  { before, seq, isTooOld, arrivedEarlier, sentEarlier }: ReorderedHeartbeats,
   from: number,
   to: number,
 ): ReorderedHeartbeats | undefined {
@@ -35,6 +37,7 @@ export function sliceReorderedHeartbeats(
   return {
     before: before.slice(first, end).map((row) => row - from),
     seq: seq.slice(first, end),
+    isTooOld: isTooOld.slice(first, end),
     arrivedEarlier: arrivedEarlier.slice(first, end),
     sentEarlier: sentEarlier.slice(first, end),
   };
@@ -64,10 +67,10 @@ export class ReorderedHeartbeatFeed {
    * `sentAt` are the arrival and send times of that in-order heartbeat.
    */
   upTo(row: number, at: Ms, sentAt: Ms): void {
-    const { before, seq, arrivedEarlier, sentEarlier } = this.#heartbeats;
+    const { before, seq, isTooOld, arrivedEarlier, sentEarlier } = this.#heartbeats;
     for (; this.next <= row; this.next = before[this.#deliveredCount] ?? Number.POSITIVE_INFINITY) {
       const i = this.#deliveredCount++;
-      this.#deliver(at - arrivedEarlier[i]!, seq[i]!, sentAt - sentEarlier[i]!);
+      if (!isTooOld[i]) this.#deliver(at - arrivedEarlier[i]!, seq[i]!, sentAt - sentEarlier[i]!);
     }
   }
 }

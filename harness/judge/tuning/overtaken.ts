@@ -110,7 +110,9 @@ function groupByBase(life: ReplayableSenderLife): Map<number, InFlightHeartbeat[
       if (next === from) continue;
       const between = overtaken
         .slice(from, next)
-        .filter((late) => sentAt[row]! < late.sentAt && late.sentAt < sentAt[row + 1]!);
+        .filter(
+          (late) => seq[row]! < late.seq && sentAt[row]! < late.sentAt && late.sentAt < sentAt[row + 1]!,
+        );
       const group: InFlightHeartbeat[] = [];
       for (const [i, late] of between.entries()) {
         const arrivedAfter = late.at - at[row]!;
@@ -132,14 +134,16 @@ function groupByBase(life: ReplayableSenderLife): Map<number, InFlightHeartbeat[
   return byBase;
 }
 
-/** Returns the overtaken heartbeats of an incarnation in send order. */
+/** Returns the overtaken heartbeats of an incarnation in send order, without duplicates. */
 function listOvertaken(life: ReplayableSenderLife): { seq: number; at: Ms; sentAt: Ms }[] {
   const { before, seq, arrivedEarlier, sentEarlier } = life.overtaken!;
   const window = new HeartbeatSlidingWindow(life);
   return Array.from(before, (row, i) => {
     const { at, sentAt } = window.moveTo(row, row);
     return { seq: seq[i]!, at: at[0]! - arrivedEarlier[i]!, sentAt: sentAt[0]! - sentEarlier[i]! };
-  }).sort((a, b) => a.seq - b.seq);
+  })
+    .sort((a, b) => a.seq - b.seq)
+    .filter((late, i, all) => late.seq !== all[i - 1]?.seq);
 }
 
 export function probeFamily(state: FamilyState): DeadlineProbe {

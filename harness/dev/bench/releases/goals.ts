@@ -3,6 +3,7 @@ import { EXIT_CODES } from '../../../base/util/errors.ts';
 import type { Goal, Workload } from './comparison.ts';
 
 const RELEASE_0_7 = { kind: 'package', label: '0.7.0', commit: '486e189d' } as const;
+const RELEASE_0_8 = { kind: 'package', label: '0.8.0', commit: '98239b49' } as const;
 
 /**
  * The first commit whose fit solves the same problem as the current one. It replays every setting in full.
@@ -34,12 +35,24 @@ export const GOALS: Readonly<Record<string, Goal>> = {
   'two-regions': {
     command: 'run ./two-regions.yaml -d fixed:timeout=4100ms --simulate 800h',
     warmUp: DETECTOR_WARM_UP,
-    peers: [{ ...RELEASE_0_7, maxRatios: { elapsedSeconds: 0.75 } }],
+    peers: [{ ...RELEASE_0_8, maxRatios: { cpuSeconds: 1.05 } }],
   },
   loss: {
     command: 'run ./loss.yaml -d fixed:timeout=4100ms --simulate 800h',
     warmUp: DETECTOR_WARM_UP,
-    peers: [{ ...RELEASE_0_7, maxRatios: { elapsedSeconds: 0.75 } }],
+    peers: [{ ...RELEASE_0_8, maxRatios: { cpuSeconds: 1.05 } }],
+  },
+  'stream-loss': {
+    command: 'run ./stream-loss.yaml -d fixed:timeout=4100ms --simulate 800h',
+    warmUp: DETECTOR_WARM_UP,
+    peers: [
+      {
+        kind: 'workload',
+        label: 'oneshot',
+        workload: { command: 'run ./loss.yaml -d fixed:timeout=4100ms --simulate 800h' },
+        maxRatios: { cpuSeconds: 1.5 },
+      },
+    ],
   },
   suite: {
     command: `${SUITE} --system ./readme/heartbeat.mjs`,
