@@ -5,6 +5,7 @@ export const SCENARIO_NEEDS = {
   timeout: 'A connection system with a known timeout.',
   'own-client': 'A connection system whose file exports a `client`.',
   'short-delays': 'Settings with which no latency exceeds 7 minutes, at which TCP gives up.',
+  detector: 'Detectors that you name. A `promise` is then the timeout that flatline measures for each.',
   peers: 'A cluster of two nodes or more. A single node is an error.',
   leader: 'A cluster that elects a leader.',
   coordinator:

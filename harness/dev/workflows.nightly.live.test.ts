@@ -69,7 +69,7 @@ describe.skipIf(problem)('under act', { timeout: TIMEOUT_MS }, () => {
 
   test('no baseline passes with a warning', async () => {
     const { summary, artifacts } = await pushAndExpect('success', await cloneProject());
-    expect(summary).toMatch(/simulated › first.*There is no baseline.*live › first/s);
+    expect(summary).toMatch(/simulated › first.*There is no baseline.*live › ci-calm/s);
     expect(artifacts.filter((path) => path.endsWith('report.html'))).toHaveLength(2);
   });
 
@@ -84,7 +84,7 @@ describe.skipIf(problem)('under act', { timeout: TIMEOUT_MS }, () => {
   test('a regression fails, although it passes all checks', async () => {
     const cwd = await cloneProject();
     await saveBaseline(cwd);
-    editFile(cwd, 'my-detector.ts', 'return at + factor', 'return at + 200 + factor');
+    editFile(cwd, 'my-detector.ts', 'return at + factor', 'return at + 1000 + factor');
     const { summary, artifacts } = await pushAndExpect('failure', cwd);
     expect(summary).toMatch(/passed all checks.*worse: detection time.*--update-baseline/s);
     expect(artifacts).toContain('flatline/compare/compare.html');
@@ -100,9 +100,9 @@ describe.skipIf(problem)('under act', { timeout: TIMEOUT_MS }, () => {
   test('a baseline that cannot be compared fails', async () => {
     const cwd = await cloneProject();
     await saveBaseline(cwd);
-    renameSync(join(cwd, 'scenarios/soak.yaml'), join(cwd, 'scenarios/renamed.yaml'));
+    renameSync(join(cwd, 'scenarios/first.yaml'), join(cwd, 'scenarios/renamed.yaml'));
     const { summary } = await pushAndExpect('failure', cwd);
-    expect(summary).toMatch(/❌ simulated › soak: latest did not run.*delete flatline-baseline\.json/s);
+    expect(summary).toMatch(/❌ simulated › first: latest did not run.*delete flatline-baseline\.json/s);
   });
 
   test('a connection with a slow heartbeat passes a harmless change, without its live project', async () => {

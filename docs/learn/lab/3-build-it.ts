@@ -70,7 +70,7 @@ export const NAIVE_DETECTOR_FAULT_CASES = {
   },
   clock: {
     name: 'Somebody sets the clock',
-    faults: [{ fault: 'clock-jump', node: 'observer', by: '20s', at: '12s', for: '14s' }],
+    faults: [{ fault: 'clock-jump', node: 'observer', clock: 'wall', by: '20s', at: '12s', for: '14s' }],
     line: findSourceLine('> 3 * usual'),
     why: 'The wall clock jumps forward by 20 seconds. All at once, every server has been silent for 20 seconds. When the clock is set back, the detector learns a negative gap, and is wrong for even longer.',
   },
@@ -113,16 +113,7 @@ export async function simulateFaultCase(name: FaultCaseName): Promise<FaultCaseO
     ],
   } as unknown as ScenarioInput;
   const labTrial = await simulateLabTrial(truncateToFirstPhase(planLabTrial('trouble', input)));
-  // The repaired detector uses a monotonic clock, so simulate its trial without the clock jump.
-  const repairedTrial =
-    name === 'clock'
-      ? await simulateLabTrial(
-          truncateToFirstPhase(
-            planLabTrial('trouble', { ...input, phases: [{ ...input.phases![0]!, faults: [] }] }),
-          ),
-        )
-      : labTrial;
-  const { suspected } = scoreLabDetector(repairedTrial, 'fixed', { timeout: '3s' });
+  const { suspected } = scoreLabDetector(labTrial, 'fixed', { timeout: '3s' });
   return {
     labTrial,
     first: replayNaiveDetector(labTrial),
@@ -137,7 +128,7 @@ export async function simulateFaultCase(name: FaultCaseName): Promise<FaultCaseO
 function replayNaiveDetector({ trial, pairs }: SimulatedLabTrial): TimelineSpan[] {
   const { heard, stalls } = pairs[0]!.observation;
   const jumps = trial.plan.faultEvents.flatMap(({ effect, from, until }) =>
-    effect.kind === 'clock' ? [{ from, until, ahead: effect.ahead }] : [],
+    effect.kind === 'wall-clock' ? [{ from, until, ahead: effect.by }] : [],
   );
   const wallClock = (at: number): number =>
     at + (jumps.find(({ from, until }) => from <= at && at < until)?.ahead ?? 0);

@@ -104,7 +104,10 @@ export interface RunOptions {
    * false).
    */
   readonly simulate?: boolean | string | Ms | undefined;
-  /** Run trials until each scenario has this much scored time. The warm-up does not count. */
+  /**
+   * Run trials until each scenario has this much scored time. The warm-up does not count. With `'auto'`, a
+   * simulation lasts as long as its thresholds and the budget need.
+   */
   readonly observe?: string | Ms | undefined;
   /** Number of trials per scenario (default: set by the scenario). */
   readonly trials?: number | undefined;
@@ -186,7 +189,8 @@ async function planAndRun(options: RunOptions): Promise<RunResult> {
   const parsed = parseApiOptions('run()', runOptionsSchema, options);
   const { simulate, thresholds, inconclusive = 'fail', out, name } = parsed;
   const { scenario = [], reporters = ['html', 'csv', 'markdown'], onProgress, log, signal } = options;
-  if (typeof simulate === 'number' && parsed.observe !== undefined)
+  const simulatedTime = typeof simulate === 'boolean' ? undefined : simulate;
+  if (simulatedTime !== undefined && parsed.observe !== undefined)
     throw new FlatlineError('conflicting-options', 'the observation time is set twice', {
       where: 'run(), simulate and observe',
       fix: 'remove `observe`, or pass `simulate: true`',
@@ -208,7 +212,7 @@ async function planAndRun(options: RunOptions): Promise<RunResult> {
       where: 'run()',
     }),
     cluster: simulate ? 'simulated' : 'live',
-    observe: typeof simulate === 'number' ? simulate : parsed.observe,
+    observe: simulatedTime ?? parsed.observe,
     imposed: thresholds && [{ thresholds, source, at: [] }],
   });
 

@@ -1,5 +1,5 @@
 /**
- * Checks that in a project from `flatline init`, each detector and protocol with a planted bug fails the
+ * Checks that in a project with many thresholds, each detector and protocol with a planted bug fails the
  * right checks in simulation. The same subject without the bug must pass.
  */
 import { readFileSync } from 'node:fs';
@@ -12,13 +12,13 @@ import {
   selectSubject,
 } from '../../dev/testing/broken-subjects.ts';
 import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../dev/testing/cli.ts';
-import { buildBuggySubjectSpec, initTestProject } from '../../dev/testing/subjects/project.ts';
+import { buildBuggySubjectSpec, createStrictProject } from '../../dev/testing/subjects/project.ts';
 
 describe.each(SUBJECT_KINDS)('a %s', (kind) => {
   defineBrokenSubjectTests(kind, 'long');
 
   test('without a bug passes every check', async (context) => {
-    const cwd = await initTestProject(context);
+    const cwd = createStrictProject(context);
     const { exitCode, stderr } = await flatline(
       ['run', ...SIMULATED, ...JSON_REPORTER_ONLY_FLAGS, ...selectSubject(kind, 'none')],
       { cwd },
@@ -35,7 +35,7 @@ describe.each(SUBJECT_KINDS)('a %s', (kind) => {
 });
 
 test('JUnit, annotations and the job summary blame the broken detectors, and not their healthy twin', async (context) => {
-  const cwd = await initTestProject(context);
+  const cwd = createStrictProject(context);
   const summaryFile = join(cwd, 'summary.md');
   const env = { CI: 'true', GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: summaryFile };
   const detectors = buildBuggySubjectSpec('detector', 'none|never-suspects|grudge-after-partition');

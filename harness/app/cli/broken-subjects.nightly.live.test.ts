@@ -1,5 +1,5 @@
 /**
- * Checks that in a project from `flatline init`, subjects with planted bugs fail a live run, and the same
+ * Checks that in a project with many thresholds, subjects with planted bugs fail a live run, and the same
  * subjects without the bugs pass.
  */
 import { describe, type TestContext, test } from 'vitest';
@@ -8,7 +8,7 @@ import { readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
 import { writeTestFiles } from '../../dev/testing/projects.ts';
 import {
   buildBuggySubjectSpec,
-  initTestProject,
+  createStrictProject,
   listFailedCheckMetrics,
 } from '../../dev/testing/subjects/project.ts';
 import { checkSandboxSupport } from '../../run/programs/real/sandbox-problem.ts';
@@ -53,8 +53,8 @@ function expectFailures(
 // The runs must not overlap. Starting another run would slow down the warm-up, which is the reference for
 // verifying injected latency.
 describe('live', () => {
-  test('the new project passes as it is', async (context) => {
-    expectPass(context, await runLive(await initTestProject(context), []));
+  test('the project passes as it is', async (context) => {
+    expectPass(context, await runLive(createStrictProject(context), []));
   });
 
   test('broken detectors fail, and their healthy twin fails nothing', async (context) => {
@@ -65,7 +65,7 @@ describe('live', () => {
       'too-eager': 'false_positive_rate',
     };
     const detectors = buildBuggySubjectSpec('detector', ['none', ...Object.keys(reasons)].join('|'));
-    const run = await runLive(await initTestProject(context), ['-d', detectors]);
+    const run = await runLive(createStrictProject(context), ['-d', detectors]);
     expectFailures(context, run, reasons);
     context.expect(listFailedCheckMetrics(run.result, 'none')).toEqual([]);
   });
@@ -74,7 +74,7 @@ describe('live', () => {
     const patterns = ['none', 'grudge-after-restart'].map((bug) =>
       buildBuggySubjectSpec('deciding-pattern', bug),
     );
-    const run = await runLive(await initTestProject(context), ['-p', ...patterns]);
+    const run = await runLive(createStrictProject(context), ['-p', ...patterns]);
     expectFailures(context, run, { 'grudge-after-restart': 'false_positive_rate' });
     context.expect(listFailedCheckMetrics(run.result, 'none')).toEqual([]);
   });
@@ -85,7 +85,7 @@ describe('live', () => {
       make: 'defineBuggyServerSystem' | 'defineBuggyStoreSystem',
       bugs: readonly string[],
     ): Promise<LiveRun> {
-      const cwd = await initTestProject(context);
+      const cwd = createStrictProject(context);
       for (const bug of bugs)
         writeTestFiles(cwd, {
           [`${bug}.ts`]: `import { ${make} } from '${SYSTEMS}';\nexport default ${make}('${bug}');\n`,

@@ -1,19 +1,19 @@
 /** The planted bugs that `broken-subjects.long.test.ts` leaves out. */
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import config from '../../dev/testdata/strict-project/flatline.config.ts';
 import { DISTRUSTFUL, defineBrokenSubjectTests, SUBJECT_KINDS } from '../../dev/testing/broken-subjects.ts';
 import {
   buildBuggySubjectSpec,
-  initTestProject,
+  createStrictProject,
   listFailedCheckMetrics,
 } from '../../dev/testing/subjects/project.ts';
 import { run } from '../../index.ts';
-import config from './templates/config.ts';
 
 describe.each(SUBJECT_KINDS)('a %s', (kind) => defineBrokenSubjectTests(kind, 'nightly'));
 
 test('run() fails a broken detector and passes its healthy twin', async (context) => {
-  const cwd = await initTestProject(context);
+  const cwd = createStrictProject(context);
   const { thresholds, observe } = config.projects![0]!;
   const runWith = (bug: string): ReturnType<typeof run> =>
     run({

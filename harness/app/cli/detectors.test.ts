@@ -11,7 +11,14 @@ const broken = join(packageRoot(), 'harness', 'dev', 'testing', 'broken');
 
 describe('detectors check', () => {
   test('prints one line for each detector that follows the contract', async () => {
-    const { exitCode, stdout } = await flatline(['detectors', 'check', 'fixed', 'akka:pause=100ms']);
+    const { exitCode, stdout } = await flatline([
+      'detectors',
+      'check',
+      'fixed:timeout=3s',
+      'akka:pause=100ms',
+      '--interval',
+      '1s',
+    ]);
     expect(stdout).toMatch(
       /✓ akka pause=100ms: (\d+) of \1 rules hold\n2 of 2 detectors follow the contract/,
     );
@@ -39,6 +46,14 @@ describe('detectors check', () => {
     // busy machine too.
     expect(process.cpuUsage(start).user / 1e6).toBeLessThan(30);
   }, 60_000);
+
+  test('names the intervals that do not fit, and fails only at one that is given', async () => {
+    const args = ['detectors', 'check', 'fixed:timeout=5s', '--allow-unbounded-memory', '--json'];
+    const { exitCode, stdout } = await flatline(args);
+    const unfit = JSON.parse(stdout)[0].clauses.flatMap(({ unfitIntervals = [] }) => unfitIntervals);
+    expect([exitCode, unfit]).toEqual([0, [30_000]]);
+    expect((await flatline([...args, '--interval', '30s'])).exitCode).toBe(1);
+  });
 
   test('rejects an unknown detector', async () => {
     const { exitCode, stderr } = await flatline(['detectors', 'check', 'hpi']);

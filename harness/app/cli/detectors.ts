@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path';
-import { Command } from '@commander-js/extra-typings';
+import { Command, InvalidArgumentError } from '@commander-js/extra-typings';
 import { detectors } from '../../../detectors/index.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
@@ -9,7 +9,9 @@ import { escapeForTerminal } from '../../base/util/escape.ts';
 import { createNewFiles } from '../../base/util/files.ts';
 import { flatlineCommandPrefix, packageRoot } from '../../base/util/host.ts';
 import { findPackageRunner } from '../../base/util/package-manager.ts';
+import { HOUR } from '../../base/util/units.ts';
 import type { RuleVerdict } from '../../judge/candidates/contract/checked-detector.ts';
+import { DEFAULT_CHECK_INTERVAL_MS } from '../../judge/candidates/contract/clause.ts';
 import { isExternalProgram } from '../../judge/candidates/kinds.ts';
 import { parseDetectorInputs, resolveCandidatesOrThrow } from '../../judge/candidates/resolve.ts';
 import { formatRuleVerdicts } from './detector-verdicts.ts';
@@ -18,8 +20,6 @@ import { renderDetectorTemplates, toExplicitPath } from './init.ts';
 import { parseDurationFlag } from './options.ts';
 import type { Terminal } from './terminal.ts';
 
-/** The heartbeat interval that `flatline detectors check` uses when it tests a detector. */
-const CHECK_INTERVAL_MS: Ms = 1000;
 const CHECK_HEARTBEATS = 1_000_000;
 /**
  * The number of heartbeats with which to check a detector that runs as an external program. Such a detector
@@ -44,6 +44,11 @@ function checkCommand(terminal: Terminal) {
       'detectors to check, such as phi or ./my-detector.ts:alpha=2 (default: all built-in detectors)',
     )
     .option(
+      '--interval <time>',
+      'your heartbeat interval (default: 1s, but a timeout fails only if it fits neither 10ms, 1s nor 30s)',
+      parseCheckInterval,
+    )
+    .option(
       '--like <detector>',
       'instead of checking the rules, compare the deadlines with those of this detector, such as akka:pause=0s',
     )
@@ -56,22 +61,24 @@ function checkCommand(terminal: Terminal) {
     .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
-      '\nThe output lists each rule. Exits 1 if a detector breaks one, leaks memory, or differs from the detector of --like.',
+      '\nExits 1 if a detector breaks a rule, leaks memory, or differs from the detector of --like.',
     )
-    .action(async (named, { like, tolerance, allowUnboundedMemory = false, json }) => {
+    .action(async (named, { interval, like, tolerance, allowUnboundedMemory = false, json }) => {
       requireCompleteLikeOptions(named, like, tolerance);
       const specs = named.length > 0 ? named : Object.keys(detectors);
-      const candidates = await resolveUntested(specs, 'argument [detectors...]');
-      const original = like === undefined ? undefined : await resolveOriginal(like);
+      const mainInterval = interval ?? DEFAULT_CHECK_INTERVAL_MS;
+      const candidates = await resolveUntested(specs, mainInterval, 'argument [detectors...]');
+      const original = like === undefined ? undefined : await resolveOriginal(like, mainInterval);
       const results: { detector: string; clauses: RuleVerdict[]; like?: LikenessReport }[] = [];
       for (const candidate of candidates) {
         const { text, ...result } = original
-          ? await checkAgainstOriginal(candidate, original, tolerance ?? DEFAULT_TOLERANCE_MS, terminal)
-          : await checkContract(
+          ? await checkAgainstOriginal(
               candidate,
-              { onlyViolations: candidates.length > 1, allowUnboundedMemory },
+              original,
+              { interval: mainInterval, tolerance: tolerance ?? DEFAULT_TOLERANCE_MS },
               terminal,
-            );
+            )
+          : await checkContract(candidate, { interval, allowUnboundedMemory }, terminal);
         results.push({ detector: candidate.label, ...result });
         if (!json) terminal.print(text);
       }
@@ -86,6 +93,12 @@ function checkCommand(terminal: Terminal) {
     });
 }
 
+function parseCheckInterval(text: string): Ms {
+  const interval = parseDurationFlag(text);
+  if (interval >= 1 && interval <= HOUR) return interval;
+  throw new InvalidArgumentError('Expected an interval from 1ms to 1h, such as 5s.');
+}
+
 function requireCompleteLikeOptions(named: readonly string[], like?: string, tolerance?: Ms): void {
   const fix = 'name both detectors, as in: flatline detectors check ./port.ts --like akka';
   if (like === undefined && tolerance !== undefined)
@@ -97,14 +110,14 @@ function requireCompleteLikeOptions(named: readonly string[], like?: string, tol
 }
 
 /** Resolves detectors without the smoke test, whose failure the check reports as a broken rule. */
-function resolveUntested(specs: readonly string[], where: string): Promise<Candidate[]> {
+function resolveUntested(specs: readonly string[], interval: Ms, where: string): Promise<Candidate[]> {
   const parsed = parseDetectorInputs(specs, process.cwd(), where);
-  return resolveCandidatesOrThrow({ ...parsed, smokeTest: () => undefined }, CHECK_INTERVAL_MS);
+  return resolveCandidatesOrThrow({ ...parsed, smokeTest: () => undefined }, interval);
 }
 
-async function resolveOriginal(spec: string): Promise<Candidate> {
+async function resolveOriginal(spec: string, interval: Ms): Promise<Candidate> {
   const where = 'flag --like';
-  const [original, another] = await resolveUntested([spec], where);
+  const [original, another] = await resolveUntested([spec], interval, where);
   if (!another) return original!;
   const fix = 'name a single detector, with one value for each parameter';
   throw new FlatlineError('invalid-value', `"${spec}" names several configurations`, { where, fix });
@@ -112,44 +125,48 @@ async function resolveOriginal(spec: string): Promise<Candidate> {
 
 async function checkContract(
   candidate: Candidate,
-  { onlyViolations, allowUnboundedMemory }: { onlyViolations: boolean; allowUnboundedMemory: boolean },
+  { interval, allowUnboundedMemory }: { interval: Ms | undefined; allowUnboundedMemory: boolean },
   terminal: Terminal,
 ): Promise<{ clauses: RuleVerdict[]; text: string }> {
   const { CheckedDetector } = await import('../../judge/candidates/contract/checked-detector.ts');
   const { judgeContractRules } = await import('../../judge/candidates/contract/judge-rules.ts');
   const clauses = judgeContractRules(await CheckedDetector.load(candidate), {
-    interval: CHECK_INTERVAL_MS,
+    interval,
     manyHeartbeats: isExternalProgram(candidate.file) ? PROGRAM_CHECK_HEARTBEATS : CHECK_HEARTBEATS,
     onProgress: createProgressLogger(candidate, 'rules', terminal),
   });
   // A detector that throws or keeps slowing down would not get through the heartbeats of the memory check.
   if (!allowUnboundedMemory && !clauses.some(({ broken }) => broken)) {
-    const violation = await checkMemory(candidate, terminal);
+    const violation = await checkMemory(candidate, interval ?? DEFAULT_CHECK_INTERVAL_MS, terminal);
     if (violation) clauses.push(violation);
   }
-  return { clauses, text: formatRuleVerdicts(candidate.label, clauses, onlyViolations) };
+  return { clauses, text: formatRuleVerdicts(candidate.label, clauses) };
 }
 
-async function checkMemory(candidate: Candidate, terminal: Terminal): Promise<RuleVerdict | undefined> {
+async function checkMemory(
+  candidate: Candidate,
+  interval: Ms,
+  terminal: Terminal,
+): Promise<RuleVerdict | undefined> {
   if (isExternalProgram(candidate.file)) {
     terminal.log(`${candidate.label}: the memory of an external program is not checked`);
     return undefined;
   }
   const { findMemoryViolation } = await import('../../judge/candidates/contract/growth.ts');
-  return findMemoryViolation({ candidate, interval: CHECK_INTERVAL_MS });
+  return findMemoryViolation({ candidate, interval });
 }
 
 async function checkAgainstOriginal(
   port: Candidate,
   original: Candidate,
-  tolerance: Ms,
+  options: { interval: Ms; tolerance: Ms },
   terminal: Terminal,
 ): Promise<{ clauses: RuleVerdict[]; like: LikenessReport; text: string }> {
   const { CheckedDetector } = await import('../../judge/candidates/contract/checked-detector.ts');
   const { checkLikeness } = await import('./detectors-like.ts');
   return checkLikeness(
     { port: await CheckedDetector.load(port), original: await CheckedDetector.load(original) },
-    { interval: CHECK_INTERVAL_MS, tolerance, onProgress: createProgressLogger(port, 'inputs', terminal) },
+    { ...options, onProgress: createProgressLogger(port, 'inputs', terminal) },
   );
 }
 
@@ -199,7 +216,7 @@ function newCommand(terminal: Terminal) {
         ...Object.keys(files).map((file) => `created ${join(out, file)}`),
         'next:',
         `  ${flatlineCommandPrefix()} detectors check ${path}`,
-        `  ${flatlineCommandPrefix()} run crash -d ${path}`,
+        `  ${flatlineCommandPrefix()} run --suite ci --simulate -d ${path}`,
         `  ${findPackageRunner()} vitest run ${name}`,
       ];
       terminal.print(escapeForTerminal(lines.join('\n')));

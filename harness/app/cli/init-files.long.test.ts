@@ -7,6 +7,7 @@ import { packageRoot } from '../../base/util/host.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { runWorkflowStep, type WorkflowStep } from '../../dev/testing/github.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
+import { findSuite } from '../../run/scenario/find.ts';
 
 interface Workflow {
   readonly jobs: Readonly<Record<string, { readonly steps: readonly WorkflowStep[] }>>;
@@ -50,10 +51,12 @@ test('creates a project that runs, with a workflow that works from end to end', 
   const simulated = await runStep(cwd, 'Run all projects but live');
   expect(simulated.exitCode, simulated.output).toBe(0);
   expect(simulated.output).toContain('\n::notice title=flatline::');
-  expect(simulated.output).toContain('\u001b[32mfixed 500ms and my-detector');
+  expect(simulated.output).toContain('\u001b[32mmy-detector');
   expect(simulated.output).not.toContain('::error');
-  expect(simulated.summary).toMatch(/fixed 500ms and my-detector passed all checks[\s\S]*\| ✅ pass \|/);
-  expect(listLatestTitles()).toEqual(['simulated › first', 'simulated › soak']);
+  expect(simulated.summary).toMatch(/my-detector passed all checks[\s\S]*\| ✅ pass \|/);
+  expect(simulated.summary).not.toContain('inconclusive');
+  const { scenarios } = await findSuite('ci');
+  expect(listLatestTitles()).toEqual([...scenarios.map((name) => `ci › ${name}`), 'simulated › first']);
   expect(readFileSync(join(cwd, '.flatline/latest/junit.xml'), 'utf8')).toContain(
     '<testsuite name="simulated › first',
   );
@@ -64,7 +67,25 @@ test('creates a project that runs, with a workflow that works from end to end', 
     summary: expect.stringContaining('no baseline'),
   });
   expect(await runStep(cwd, 'Run the project live')).toMatchObject({ exitCode: 0 });
-  expect(listLatestTitles()).toEqual(['live › first']);
+  expect(listLatestTitles()).toEqual(scenarios.map((name) => `live › ${name}`));
+});
+
+test.each(['500ms', '1h'])('the project fails a timeout of %s', async (timeout) => {
+  const cwd = project();
+  await flatline(['init', '--no-install'], { cwd });
+  for (const name of ['ci', 'simulated']) {
+    const flags = [
+      '--project',
+      name,
+      '--trials',
+      '3',
+      '--reporter',
+      'json',
+      '-d',
+      `fixed:timeout=${timeout}`,
+    ];
+    expect((await flatline(['run', ...flags], { cwd })).exitCode).toBe(1);
+  }
 });
 
 test('the workflow leaves out the live project, with a notice, once the heartbeat is slow', async () => {

@@ -5,7 +5,7 @@
  */
 import * as z from 'zod';
 import { positiveRateSchema } from '../../base/util/rate.ts';
-import { duration, positiveDuration } from '../../base/util/units.ts';
+import { duration, observedTimeSchema } from '../../base/util/units.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import type { DetectorInput } from '../../judge/candidates/resolve.ts';
 import { apiIntervalsSchema, fileIntervalsSchema } from '../../run/scenario/interval-option.ts';
@@ -191,20 +191,22 @@ export const runOptionDefinitions = {
   simulate: {
     flag: [
       '--simulate [time]',
-      'simulate the run instead of starting live processes. --simulate 10h is short for --simulate --observe 10h',
+      'simulate the run instead of starting live processes. --simulate 10h is short for --simulate --observe 10h. --simulate auto lasts as long as the thresholds and the budget need',
     ],
-    code: z.union([z.boolean(), durationOrMsSchema]),
+    code: z.union([z.boolean(), z.literal('auto'), durationOrMsSchema]),
   },
   observe: {
     flag: [
       '--observe <time>',
       'total time to observe each scenario, such as 10m, excluding warm-up; flatline runs as many trials as it takes to fill this time',
     ],
-    code: durationOrMsSchema,
-    project: positiveDuration
+    code: z.union([z.literal('auto'), durationOrMsSchema], {
+      error: ({ input }) => `expected a duration such as '10m', not ${JSON.stringify(input)}`,
+    }),
+    project: observedTimeSchema
       .optional()
       .describe(
-        'Total time to observe each scenario, such as `10m`, excluding warm-up. Sets the number of trials.',
+        'Total time to observe each scenario, such as `10m`, excluding warm-up. Sets the number of trials. With `auto`, a simulation lasts as long as its thresholds and the budget need.',
       ),
   },
   trials: {

@@ -48,6 +48,8 @@ export interface PlannedScenario extends ScenarioIdentity, PlannedTrials {
   readonly timed?: TimedSearchPlan;
   /** Set until the detectors have been fitted. Until then, `candidates` have only what the user wrote. */
   readonly fitting?: PendingFit;
+  /** Set if flatline chooses the length. Plans the scenario with this many trials for each configuration. */
+  readonly withTrials?: (trials: number) => Promise<PlannedScenario>;
 }
 
 /** What fitting needs from the loader of a scenario. */
@@ -56,14 +58,10 @@ export interface PendingFit {
   readonly references: readonly Candidate[];
   readonly milder: MilderNetworks;
   readonly hasRecurringFaults: boolean;
-  /** Whether the user has set the scenario's trials or its observed time. */
-  readonly hasGivenLength: boolean;
   /** The scenario as a command names it. */
   readonly argument: string;
   /** Plans simulated trials for tuning. They share no random numbers with the trials for ranking. */
   planTuning(request: TuningRequest): Promise<PlannedScenario>;
-  /** Plans the scenario itself with more trials. */
-  planRanking(trials: number): Promise<PlannedScenario>;
   describeCommand(changes: FitCommandChanges): string;
 }
 

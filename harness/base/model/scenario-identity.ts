@@ -66,6 +66,8 @@ export interface ScenarioIdentity {
   readonly usesPreset?: true;
   /** Set if the scenario has durations in allowances, as those of the suite `cluster` do. */
   readonly isTimedForCluster?: true;
+  /** Set if the scenario's times follow the timeouts of its detectors, as those of the suite `ci` do. */
+  readonly isTimedForDetector?: true;
 }
 
 /**
@@ -99,6 +101,7 @@ export function pickScenarioIdentity<C extends HeartbeatOrigin>({
   fit,
   usesPreset,
   isTimedForCluster,
+  isTimedForDetector,
 }: ScenarioIdentity & { readonly cluster: C }): ScenarioIdentity & { readonly cluster: C } {
   return {
     id,
@@ -107,6 +110,7 @@ export function pickScenarioIdentity<C extends HeartbeatOrigin>({
     name,
     cluster,
     ...(virtualTime && { virtualTime }),
+    ...(isTimedForDetector && { isTimedForDetector }),
     ...(isTimedForCluster && { isTimedForCluster }),
     seed,
     again,

@@ -114,7 +114,7 @@ export interface ScenarioBody {
       }
     | undefined;
   readonly trials: number;
-  readonly observe?: Ms | undefined;
+  readonly observe?: Ms | 'auto' | undefined;
   readonly thresholds: Readonly<Record<string, ThresholdBody | ThresholdBody[]>>;
   /** The delay distributions of a simulated cluster, in the syntax of `parseDistribution`. */
   readonly simulated: { readonly delay: string; readonly lag: string; readonly restart: string };

@@ -19,7 +19,7 @@ export default defineFault({
       .enum(['all', 'wall'])
       .optional()
       .describe(
-        '`all` moves the node’s timers too. `wall` moves only `Date`, and needs a connection system or a cluster in virtual time (default: all).',
+        '`all` moves the node’s timers too. `wall` moves only `Date`, and needs a simulation or a connection system (default: all).',
       ),
   },
   effects({ by, direction, clock }, context) {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult, SINGLE_JOB_FLAGS } from './cli.ts';
 import {
   buildBuggySubjectSpec,
-  initTestProject,
+  createStrictProject,
   listFailedCheckMetrics,
   type PlantedBugSubjectKind,
 } from './subjects/project.ts';
@@ -91,7 +91,7 @@ export function selectSubject(kind: PlantedBugSubjectKind, bug: string): string[
 export function defineBrokenSubjectTests(kind: PlantedBugSubjectKind, tier: 'long' | 'nightly'): void {
   const subjects = BROKEN[kind].filter(([bug]) => SAMPLED_BUGS[kind].includes(bug) === (tier === 'long'));
   test.for(subjects)('with the bug %s fails in %s', async ([bug, scenario, failed], context) => {
-    const cwd = await initTestProject(context);
+    const cwd = createStrictProject(context);
     const { exitCode, stderr } = await flatline(
       ['run', scenario, ...SIMULATED, ...JSON_REPORTER_ONLY_FLAGS, ...selectSubject(kind, bug)],
       { cwd },

@@ -6,7 +6,7 @@ import type { Detector, DetectorDefinition } from '../../base/detector.ts';
 import { blocksEventLoop, getStalledNode } from '../../base/effects.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Link, Ms } from '../../base/model/cluster.ts';
-import { buildNodeClock, withNodeClocks } from '../../trace/clocks.ts';
+import { buildLinkClocks } from '../../trace/clocks.ts';
 import { findIncarnation, getTrialLookups } from '../../trace/lookups.ts';
 import { OpinionTimeline, TIME_EPSILON_MS, type TimeSpan } from '../../trace/timeline.ts';
 import type { Observation, OpinionChange, RecordedTrial } from '../../trace/trace.ts';
@@ -151,9 +151,8 @@ export function createLinkDetectorFactory(
   };
   const { clocks } = getTrialLookups(trial);
   if (clocks.length === 0) return () => definition.create(params, context);
-  const observer = buildNodeClock(clocks, link.to);
-  const sender = buildNodeClock(clocks, link.from);
-  return () => withNodeClocks(definition.create(params, context), observer, sender);
+  const withClocks = buildLinkClocks(clocks, link);
+  return () => withClocks(definition.create(params, context));
 }
 
 /** A period in which a pause or stall fault kept an observer from running. */

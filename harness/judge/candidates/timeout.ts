@@ -3,10 +3,13 @@
 import type { DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
+import { formatDurationSpaced } from '../../base/util/format-time.ts';
 import { MINUTE } from '../../base/util/units.ts';
 
 /** The number of punctual heartbeats from which a detector's timeout is read. It fills the usual windows. */
 const PROBE_HEARTBEATS = 1000;
+/** After so few heartbeats, an adaptive detector still depends on its first estimate. */
+export const EARLY_PROBE_HEARTBEATS = 10;
 
 export const DETECTION_CEILING_TEXT = '100 intervals plus 2 min';
 
@@ -23,11 +26,12 @@ export function measureCalmTimeout(
   definition: DetectorDefinition,
   params: Candidate['params'],
   interval: Ms,
+  heartbeats: number = PROBE_HEARTBEATS,
 ): Ms {
   let timeout = Number.NaN;
   try {
     const detector = definition.create(params, { interval });
-    for (let seq = 0; seq < PROBE_HEARTBEATS; seq++) {
+    for (let seq = 0; seq < heartbeats; seq++) {
       const at = seq * interval;
       timeout = detector.heartbeat(at, seq, at) - at;
     }
@@ -36,4 +40,16 @@ export function measureCalmTimeout(
     return Number.NaN;
   }
   return timeout;
+}
+
+/** Explains why a timeout cannot work at a heartbeat interval. Returns undefined if it can. */
+export function describeTimeoutMisfit(timeout: Ms, interval: Ms): string | undefined {
+  if (timeout === Infinity) return 'the detector gives no finite deadline';
+  const ceiling = getDetectionCeiling(interval);
+  if (!(timeout <= interval || timeout > ceiling)) return undefined;
+  const reason =
+    timeout > ceiling
+      ? `it is beyond the ceiling of ${DETECTION_CEILING_TEXT}`
+      : 'it leaves no time for the next heartbeat';
+  return `a timeout of ${formatDurationSpaced(Math.max(0, timeout))} does not fit a heartbeat every ${formatDurationSpaced(interval)}: ${reason}`;
 }

@@ -3,7 +3,7 @@ import type { Detector } from '../../base/detector.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { getPatternIntervalOverride } from '../../base/pattern-interval.ts';
 import type { HeartbeatObstacle } from '../../base/result/incident.ts';
-import { buildNodeClock, withNodeClocks } from '../../trace/clocks.ts';
+import { buildLinkClocks } from '../../trace/clocks.ts';
 import { getTrialLookups } from '../../trace/lookups.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
 import type { RecordedTrial } from '../../trace/trace.ts';
@@ -109,10 +109,7 @@ export function buildPeerHistories(trial: RecordedTrial, pair: ObserverPeerPair)
         ...(hasCrashed && { ending: 'gone' }),
         time: (at) => plan.trialIndex * plan.end + at,
         isScored: (from) => observedTime.some((span) => span.from < from && from < span.until),
-        adapt: (detector) =>
-          clocks.length === 0
-            ? detector
-            : withNodeClocks(detector, buildNodeClock(clocks, link.to), buildNodeClock(clocks, link.from)),
+        adapt: buildLinkClocks(clocks, link),
       };
     },
   );

@@ -12,8 +12,10 @@ import { findMax, findMin, sumBy } from '../../base/stats/arrays.ts';
 import { minSampleSizeForQuantile } from '../../base/stats/intervals.ts';
 import { HOUR, roundUpDuration } from '../../base/util/units.ts';
 import { resolvePlannedBudget } from '../../judge/scoring/budget.ts';
+import { estimatePlannedSampleSize } from '../../judge/scoring/checks/planned-sample.ts';
 import { MAX_TRIALS_PER_SCENARIO } from '../../judge/scoring/checks/sample-size.ts';
 import { DECISIVE_FALSE_POSITIVES } from '../../judge/scoring/choice.ts';
+import { requireMetric } from '../../judge/scoring/metrics.ts';
 import { intersectSpans, type TimeSpan, totalSpanDuration } from '../../trace/timeline.ts';
 import { sumScoredPhases } from '../scenario/adapt.ts';
 import { groupScenariosToFit } from './groups.ts';
@@ -55,12 +57,12 @@ export function estimateTrialCostInHeartbeats({ links, end, scenario, faultEvent
   return (links.length * end) / scenario.heartbeat.interval + overhead;
 }
 
-/**
- * Gives the simulated scenarios of a fit the trials that their budget needs, unless the user set their
- * length.
- */
-export async function lengthenRankings(scenarios: readonly PlannedScenario[]): Promise<PlannedScenario[]> {
-  const groups = groupScenariosToFit(scenarios);
+/** Gives each scenario with an automatic length the trials that its budget and its thresholds need. */
+export async function applyAutomaticLengths(
+  scenarios: readonly PlannedScenario[],
+): Promise<PlannedScenario[]> {
+  const unfitted = scenarios.filter(({ fitting, withTrials, repeats }) => withTrials && !fitting && !repeats);
+  const groups = [...groupScenariosToFit(scenarios), ...unfitted.map((planned) => [planned])];
   const lengthened = new Map<PlannedScenario, PlannedScenario>();
   for (const members of groups) {
     const heartbeats = sumBy(
@@ -68,20 +70,18 @@ export async function lengthenRankings(scenarios: readonly PlannedScenario[]): P
       (planned) => planned.scenario.trials * estimateTrialCostInHeartbeats(planned.planOf(0)),
     );
     const affordable = MAX_UNASKED_RANKING_HEARTBEATS / groups.length / heartbeats;
-    const factor = Math.min(computeNeededFactor(members, 'ranking'), affordable);
-    for (const planned of members.filter(mayLengthen)) {
+    // Protocols, and models with an interval of their own, take turns in the trials.
+    const turns = new Set(members[0]!.candidates.map(({ pattern, interval }) => pattern?.label ?? interval))
+      .size;
+    const factor = Math.min(computeNeededFactor(members, 'ranking'), affordable / turns);
+    for (const planned of members) {
       const { trials, recording } = planned.scenario;
       const needed = recording?.trialsPerPass ?? scaleTrials(planned, factor);
-      if (needed > trials) lengthened.set(planned, await planned.fitting!.planRanking(needed));
+      if (planned.withTrials && needed > trials / turns)
+        lengthened.set(planned, await planned.withTrials(needed));
     }
   }
   return scenarios.map((planned) => lengthened.get(planned) ?? planned);
-}
-
-/** A longer run would change what a threshold on a count means. */
-function mayLengthen({ cluster, fitting, checks }: PlannedScenario): boolean {
-  const limitsCount = checks.thresholds.some(({ unit }) => unit === 'count');
-  return cluster === 'simulated' && !fitting!.hasGivenLength && !limitsCount;
 }
 
 /**
@@ -95,7 +95,7 @@ export function countTuningTrials(costs: readonly TuningCost[], groupCount: numb
   const heartbeats = sumTuningHeartbeats(costs);
   const needed = computeNeededFactor(members, 'tuning');
   const ample = AMPLE_FALSE_POSITIVES / countFalsePositivesAtBudget(members);
-  const asked = members.some(mayLengthen) ? 0 : Math.min(1, Math.max(ample, needed));
+  const asked = members.some(({ withTrials }) => withTrials) ? 0 : Math.min(1, Math.max(ample, needed));
   const unasked = Math.min(needed, MAX_UNASKED_TUNING_HEARTBEATS / groupCount / heartbeats);
   const factor = Math.min(Math.max(asked, unasked), MAX_TUNING_HEARTBEATS / heartbeats);
   return members.map((planned) => scaleTrials(planned, factor));
@@ -180,6 +180,7 @@ function computeThresholdFactor(planned: PlannedScenario, threshold: Threshold):
     const factor = (NEEDED_FALSE_POSITIVES * HOUR) / quantity.perHour / linkTime;
     return threshold.unit === 'count' ? Math.min(factor, MAX_RUNS_FOR_COUNT_LIMIT) : factor;
   }
+  if (!quantity && !planned.fitting) return computeSampleFactor(planned, threshold);
   if (quantity?.kind !== 'detection time' || quantity.aggregate === 'avg') return 0;
   const crashes = planned
     .planOf(0)
@@ -188,6 +189,16 @@ function computeThresholdFactor(planned: PlannedScenario, threshold: Threshold):
     );
   const needed = QUANTILE_SAMPLE_FACTOR * minSampleSizeForQuantile(quantity.aggregate.quantile);
   return needed / (crashes.length * planned.scenario.trials);
+}
+
+/** For a threshold on other events than crashes and false positives, such as partitions. */
+function computeSampleFactor(planned: PlannedScenario, threshold: Threshold): number {
+  const needs = requireMetric(threshold.metric).needs?.(threshold);
+  if (needs?.least === undefined) return 0;
+  return (
+    (QUANTILE_SAMPLE_FACTOR * needs.least) /
+    estimatePlannedSampleSize(planned, threshold.tags.phase)[needs.of]
+  );
 }
 
 function estimateLinkTime({ scenario, planOf }: PlannedScenario, span: TimeSpan): Ms {

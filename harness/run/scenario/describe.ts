@@ -2,6 +2,7 @@
 
 import type { Ms } from '../../base/model/cluster.ts';
 import type { ClusterCapabilities } from '../cluster/capabilities.ts';
+import { isTimedForDetector } from './detector-timing.ts';
 import { referToBuiltInScenario } from './find.ts';
 import { parseScenario } from './parse.ts';
 import { planTrials } from './plan.ts';
@@ -25,8 +26,8 @@ export async function describeScenario(
   clusters: readonly ClusterCapabilities[],
 ): Promise<{ name: string; description: string; clusters: ClusterCapabilities[]; needsCluster?: true }> {
   const { body, relative } = await parseScenario(await referToBuiltInScenario(name));
-  if (listTimeoutDurations(relative).length > 0 || hasConnectionKeys(body))
-    return { name, description: body.description, clusters: [] };
+  const needsTimeout = listTimeoutDurations(relative).length > 0 && !isTimedForDetector(body);
+  if (needsTimeout || hasConnectionKeys(body)) return { name, description: body.description, clusters: [] };
   if (isTimedForCluster(relative))
     return { name, description: body.description, clusters: [], needsCluster: true };
   const scenario = { ...body, name, file: name };

@@ -119,6 +119,7 @@ export function formatRerunCommand(
     patterns,
     interval,
     budget,
+    threshold = [],
     fit,
     steadyState,
     systems,
@@ -130,7 +131,7 @@ export function formatRerunCommand(
     useDefaults,
   }: ScenarioOverrides & { readonly simulate: boolean },
 ): string {
-  const time = observe === undefined ? [] : [toFlagValue(observe)];
+  const time = observe === undefined ? [] : [observe === 'auto' ? observe : toFlagValue(observe)];
   return [
     `${flatlineCommandPrefix()} run ${quoteShellArgument(name)}`,
     ...flags.map(quoteShellArgument),
@@ -139,6 +140,7 @@ export function formatRerunCommand(
     ...(trials === undefined || searchFor !== undefined ? [] : [`--trials ${trials}`]),
     ...(interval ? [`--interval ${quoteShellArgument(formatIntervals(interval))}`] : []),
     ...(budget === undefined ? [] : [`--budget ${formatRateExact(budget)}`]),
+    ...threshold.map((text) => `--threshold ${quoteShellArgument(text)}`),
     ...(fit === undefined ? [] : [fit ? '--fit' : '--no-fit']),
     ...(steadyState ? ['--steady-state'] : []),
     ...(detectors?.written ?? []).map((text) => `-d ${quoteShellArgument(text)}`),

@@ -9,7 +9,6 @@ import { parseDetectorInputs, resolveCandidatesOrThrow } from '../../judge/candi
 import { type ClusterCapabilities, SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import type { AdaptedScenario } from './adapt.ts';
 import { expandScenarioFaults, type FaultDefinitionsByName, type ScheduledFault } from './fault-events.ts';
-import { isBuiltInScenarioFile } from './find.ts';
 import { identifyScenario } from './identity.ts';
 import type { ScenarioLoadRequest, ScenarioOverrides } from './overrides.ts';
 import { planPhases } from './plan.ts';
@@ -25,7 +24,7 @@ export async function preparePendingFit(
   adapted: AdaptedScenario,
   reload: ScenarioReloader,
 ): Promise<PendingFit> {
-  const { given, capabilities, flags, context, overrides, parsed } = request;
+  const { given, flags, context, overrides, parsed } = request;
   const { scenario, seed } = adapted;
   const definitions = { ...builtInFaults, ...parsed.ownFaults } as FaultDefinitionsByName;
   const { faults } = expandScenarioFaults(scenario, planPhases(scenario, []), definitions);
@@ -40,7 +39,6 @@ export async function preparePendingFit(
     references: references ? await resolveCandidatesOrThrow(references, interval) : [],
     milder: findMilder(),
     hasRecurringFaults: faults.some((fault) => classifyRecurrence(fault) !== 'none'),
-    hasGivenLength: hasGivenLength(request),
     argument: context.project === undefined && typeof given === 'string' ? given : scenario.name,
     planTuning: (tuning) =>
       reload(SIMULATED_CAPABILITIES, {
@@ -48,11 +46,11 @@ export async function preparePendingFit(
         tuning,
         trials: tuning.trials,
         seed: seed + SEED_OFFSETS[tuning.purpose],
+        neededTrials: undefined,
         seedStep: undefined,
         observe: undefined,
         searchFor: undefined,
       }),
-    planRanking: (neededTrials) => reload(capabilities, { ...flags, neededTrials }),
     describeCommand: (changes) => describeCommand(request, adapted, changes),
   };
 }
@@ -64,11 +62,6 @@ function deriveMilderNetworks(faults: readonly ScheduledFault[]): MilderNetworks
   if (recurring.length + continuous.length > 0) variants.push('quiet start');
   const unchangedFaults = [...new Set(continuous.map(({ definition }) => definition.name))];
   return { kind: 'derived', variants, unchangedFaults };
-}
-
-function hasGivenLength({ overrides, parsed: { source } }: ScenarioLoadRequest): boolean {
-  const inFile: ScenarioOverrides = isBuiltInScenarioFile(source.file) ? {} : Object(source.value);
-  return [overrides, inFile].some(({ trials, observe }) => (trials ?? observe) !== undefined);
 }
 
 function describeCommand(
@@ -83,7 +76,8 @@ function describeCommand(
       detectors: parseDetectorInputs(detectors, '.'),
       fit: request.context.own?.fit ? false : undefined,
       steadyState: undefined,
-      trials: flags.trials ?? flags.neededTrials,
+      trials: flags.neededTrials ?? flags.trials,
+      observe: flags.observe === 'auto' ? undefined : flags.observe,
     };
   }
   if (simulate !== undefined) {

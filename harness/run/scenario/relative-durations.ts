@@ -9,7 +9,7 @@ import { DEFAULT_HEARTBEAT_INTERVAL } from './schema.ts';
 /** The settings of a subject, to which the durations of a scenario can be relative. */
 export interface SubjectTiming {
   readonly interval: Ms;
-  /** How late a heartbeat may be. Only connection systems have this setting. */
+  /** How late a heartbeat may be. It is a setting of a connection system, and is measured for a detector. */
   readonly timeout?: Ms | undefined;
   /** How long a cluster may take to settle after a fault. Only clusters have this estimate. */
   readonly allowance?: Ms | undefined;
@@ -89,7 +89,7 @@ function readOwnInterval(scenario: unknown): Ms {
   return parseDuration(String(heartbeat?.interval)) || parseDuration(DEFAULT_HEARTBEAT_INTERVAL)!;
 }
 
-/** Returns the relative durations that only a connection system can give a length. */
+/** Returns the relative durations that only a connection system or a measured detector can give a length. */
 export function listTimeoutDurations(relative: readonly RelativeDuration[]): RelativeDuration[] {
   return relative.filter(({ unit }) => unit === 'timeout' || unit === 'promise');
 }

@@ -28,7 +28,7 @@ jobs:
       - name: Check the detector
         run: |
           set -o pipefail
-          npx --no -- flatline detectors check ./my-detector.ts | sed 's/^/    /' | tee -a "$GITHUB_STEP_SUMMARY"
+          npx --no -- flatline detectors check ./my-detector.ts --interval 1s | sed 's/^/    /' | tee -a "$GITHUB_STEP_SUMMARY"
       - name: Run all projects but live
         run: npx --no -- flatline run --grep-invert "^live › "
       - name: Compare with the baseline

@@ -1,13 +1,12 @@
 /**
- * Helpers that run the detectors and protocols of this directory in a project created by `flatline init`.
+ * Helpers that run the detectors and protocols of this directory in a project with many thresholds.
  * Each of them has a `bug` parameter that selects a deliberate bug.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'vitest';
 import type { Result } from '../../../base/result.ts';
-import { flatline } from '../cli.ts';
 
 export type PlantedBugSubjectKind = 'detector' | 'judged-pattern' | 'deciding-pattern';
 
@@ -20,11 +19,10 @@ export function buildBuggySubjectSpec(kind: PlantedBugSubjectKind, bug: string):
  * Creates a project, and returns its directory, which is deleted when the test ends. Takes the test's context
  * so that it works in concurrent tests.
  */
-export async function initTestProject({ expect, onTestFinished }: TestContext): Promise<string> {
+export function createStrictProject({ onTestFinished }: TestContext): string {
   const cwd = mkdtempSync(join(tmpdir(), 'flatline-test-'));
   onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
-  const { exitCode, stderr } = await flatline(['init', '--no-install'], { cwd });
-  expect(exitCode, stderr).toBe(0);
+  cpSync(join(import.meta.dirname, '../../testdata/strict-project'), cwd, { recursive: true });
   return cwd;
 }
 

@@ -52,7 +52,9 @@ function readTrialTime(): Ms {
 }
 
 function readDate(): Ms {
-  return isInCall ? TRIAL_EPOCH_MS + Math.floor(readTrialTime()) : originals.Date.now();
+  if (!isInCall) return originals.Date.now();
+  const now = readTrialTime();
+  return TRIAL_EPOCH_MS + Math.floor(detectorClock.wall?.read(now) ?? now);
 }
 
 function TrialDate(...args: unknown[]): Date | string {

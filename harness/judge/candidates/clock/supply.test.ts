@@ -4,7 +4,7 @@ import { defineDetector } from '../../../base/detector.ts';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
 import { contractOf } from '../contract/index.ts';
 import { loadDetector, registerObjectDetector } from '../load.ts';
-import { warnOfDetectorTimers } from './timer-warning.ts';
+import { warnOfDetectorTimers } from './warnings.ts';
 
 const CONTEXT = { interval: 1000 };
 

@@ -3,6 +3,7 @@
  * wrapped, so they lose no speed.
  */
 import type { Detector, DetectorContext, DetectorDefinition, FamilyState } from '../../../base/detector.ts';
+import { detectorClock } from '../../../base/detector-clock.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { DAY } from '../../../base/util/units.ts';
 import { callAtTrialTime, TRIAL_EPOCH_MS, withClockListener } from './stand-ins.ts';
@@ -168,7 +169,9 @@ const MAX_DATE_DISTANCE_MS: Ms = 365 * DAY;
 
 /** Converts a deadline such as `Date.now() + timeout` to trial time. Any other value is returned as it is. */
 function toTrialTime(deadline: Ms, now: Ms): Ms {
-  const isDate =
-    typeof deadline === 'number' && Math.abs(deadline - now - TRIAL_EPOCH_MS) < MAX_DATE_DISTANCE_MS;
-  return isDate ? deadline - TRIAL_EPOCH_MS : deadline;
+  if (typeof deadline !== 'number') return deadline;
+  const { wall } = detectorClock;
+  const reading = deadline - TRIAL_EPOCH_MS;
+  const isDate = Math.abs(reading - (wall?.read(now) ?? now)) < MAX_DATE_DISTANCE_MS;
+  return isDate ? (wall?.reached(reading, now) ?? reading) : deadline;
 }

@@ -27,6 +27,10 @@ const MAX_PROGRAM_RESTARTS = 12;
 export interface RuleVerdict extends ClauseVerdict {
   /** Why the rule could not be judged. It then neither holds nor is broken. */
   readonly notJudged?: string;
+  /** The probed heartbeat intervals at which the rule fails, although it holds at another. */
+  readonly unfitIntervals?: readonly Ms[];
+  /** The violation of a rule that only warns. Such a rule is listed only if it is violated. */
+  readonly warning?: NonNullable<ClauseVerdict['broken']>;
   /** The input that caused an exception or a NaN. */
   readonly input?: { readonly heartbeats: readonly HeartbeatArrival[]; readonly silence?: Ms | undefined };
 }

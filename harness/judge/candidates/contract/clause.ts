@@ -2,6 +2,8 @@ import type { Detector, DetectorContext, DetectorDefinition } from '../../../bas
 import type { Ms } from '../../../base/model/cluster.ts';
 import { roundToMicroseconds } from '../../../base/util/units.ts';
 
+export const DEFAULT_CHECK_INTERVAL_MS: Ms = 1000;
+
 export interface HeartbeatArrival {
   readonly at: Ms;
   readonly seq: number;
@@ -12,7 +14,12 @@ export interface HeartbeatArrival {
 export interface ContractClause {
   readonly sentence: string;
   /** Checks the rule. Throws `BrokenClause` on a violation, and lets the detector's own errors propagate. */
-  check(subject: DetectorUnderTest): void;
+  check?(subject: DetectorUnderTest): void;
+  /**
+   * Checks the part of the rule that a correct detector can violate if its parameters do not fit the interval.
+   * If the interval is unknown, only a violation at every probed interval breaks the rule.
+   */
+  checkFit?(subject: DetectorUnderTest): void;
 }
 
 /** The detector under test, with its parameters. */

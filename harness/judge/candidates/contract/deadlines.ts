@@ -1,4 +1,8 @@
 /** The contract's clauses about the deadline that a detector returns after each heartbeat. */
+
+import type { Ms } from '../../../base/model/cluster.ts';
+import { formatDurationSpaced } from '../../../base/util/format-time.ts';
+import { DETECTION_CEILING_TEXT, describeTimeoutMisfit, getDetectionCeiling } from '../timeout.ts';
 import {
   BrokenClause,
   type ContractClause,
@@ -8,10 +12,17 @@ import {
 } from './clause.ts';
 import {
   collectDetectorDeadlines,
+  generateCalmHeartbeats,
   generateHeartbeatsByNetworkCondition,
   generateJitteryHeartbeats,
   generateRegularHeartbeats,
+  measureRecentTimeout,
 } from './heartbeats.ts';
+
+const SHIFTED_HEARTBEATS = 500;
+const CALM_HEARTBEATS = 100;
+/** A judgement call: `bertier` and `rto` keep almost no margin by design, and miss a few. */
+const MAX_OVERDUE_HEARTBEATS = 20;
 
 export const deadlineClauses: readonly ContractClause[] = [
   {
@@ -41,6 +52,7 @@ export const deadlineClauses: readonly ContractClause[] = [
         );
       });
     },
+    checkFit: requireRoomForNextHeartbeat,
   },
   {
     sentence: 'trusts a peer after a lost heartbeat if the next one is on time',
@@ -80,26 +92,57 @@ export const deadlineClauses: readonly ContractClause[] = [
   },
   {
     sentence: 'does not depend on the time at which a recording starts',
-    check(subject) {
-      const shift = 2 ** 31;
-      const heartbeats = generateJitteryHeartbeats(500, subject.context.interval);
-      const original = collectDetectorDeadlines(subject.create(), heartbeats);
-      const shifted = heartbeats.map(({ at, seq, sentAt }) => ({
-        at: at + shift,
-        seq,
-        sentAt: sentAt + shift,
-      }));
-      collectDetectorDeadlines(subject.create(), shifted).forEach((deadline, i) => {
-        const error = deadline - shift - original[i]!;
-        if (Math.abs(error) < 0.01) return;
-        throw new BrokenClause(
-          `with all times ${shift} ms later, the deadline after ${formatHeartbeat(heartbeats[i]!)} is wrong by ${formatExactMs(error)}`,
-          'Compute with time differences instead of absolute times, and avoid large sums, which lose precision.',
-        );
-      });
+    check: (subject) => requireSameDeadlinesLater(subject, 2 ** 31),
+    checkFit(subject) {
+      // A 32-bit count of milliseconds overflows in the middle of these heartbeats.
+      const lead = Math.round((SHIFTED_HEARTBEATS / 2) * subject.context.interval);
+      for (const overflow of [2 ** 31, 2 ** 32]) requireSameDeadlinesLater(subject, overflow - lead);
+    },
+  },
+  {
+    sentence: `suspects a silent peer within ${DETECTION_CEILING_TEXT}`,
+    checkFit(subject) {
+      const { interval } = subject.context;
+      const timeout = measureRecentTimeout(subject.create(), generateRegularHeartbeats(1000, interval));
+      if (!(timeout > getDetectionCeiling(interval))) return;
+      throw new BrokenClause(
+        describeTimeoutMisfit(timeout, interval)!,
+        'Shorten the timeout, and check its unit: all times are in milliseconds.',
+      );
     },
   },
 ];
+
+function requireRoomForNextHeartbeat(subject: DetectorUnderTest): void {
+  const { interval } = subject.context;
+  const heartbeats = generateCalmHeartbeats(CALM_HEARTBEATS + 1, interval);
+  const deadlines = collectDetectorDeadlines(subject.create(), heartbeats);
+  const overdue = heartbeats.slice(1).filter(({ at }, previous) => at > deadlines[previous]!);
+  if (overdue.length <= MAX_OVERDUE_HEARTBEATS) return;
+  const example = overdue.at(-1)!;
+  throw new BrokenClause(
+    `with a heartbeat every ${formatDurationSpaced(interval)} and 1 ms of jitter, ${overdue.length} of ${CALM_HEARTBEATS} miss their deadline, such as ${formatHeartbeat(example)}, which was due by ${formatExactMs(deadlines[example.seq - 1]!)}`,
+    'Make the timeout longer than the interval, with a margin for jitter.',
+  );
+}
+
+function requireSameDeadlinesLater(subject: DetectorUnderTest, shift: Ms): void {
+  const heartbeats = generateJitteryHeartbeats(SHIFTED_HEARTBEATS, subject.context.interval);
+  const original = collectDetectorDeadlines(subject.create(), heartbeats);
+  const shifted = heartbeats.map(({ at, seq, sentAt }) => ({
+    at: at + shift,
+    seq,
+    sentAt: sentAt + shift,
+  }));
+  collectDetectorDeadlines(subject.create(), shifted).forEach((deadline, i) => {
+    const error = deadline - shift - original[i]!;
+    if (Math.abs(error) < 0.01) return;
+    throw new BrokenClause(
+      `with all times ${shift} ms later, the deadline after ${formatHeartbeat(heartbeats[i]!)} is wrong by ${formatExactMs(error)}`,
+      'Compute with time differences instead of absolute times, and avoid large sums, which lose precision.',
+    );
+  });
+}
 
 function requireFiniteDeadlines(subject: DetectorUnderTest, params = subject.params, prefix = ''): void {
   for (const [network, heartbeats] of Object.entries(
@@ -112,7 +155,7 @@ function requireFiniteDeadlines(subject: DetectorUnderTest, params = subject.par
       throw new BrokenClause(
         `${prefix}with ${network}, the deadline after ${formatHeartbeat(heartbeat)} is ${String(deadline)}`,
         deadline === Number.POSITIVE_INFINITY
-          ? 'Return a finite deadline after every heartbeat, including the first. Otherwise a crash is never detected.'
+          ? 'Return a finite deadline after every heartbeat, including the first. Otherwise a crash is never detected. If no deadline is finite, look for a clock that flatline does not supply, such as process.uptime().'
           : 'Return a number of milliseconds. Check for division by 0, and for the square root of a variance that rounding made negative.',
       );
     }

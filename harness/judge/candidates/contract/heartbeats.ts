@@ -21,6 +21,15 @@ export function generateRegularHeartbeats(count: number, interval: Ms): Heartbea
   return Array.from({ length: count }, (_, seq) => ({ at: seq * interval + 1, seq, sentAt: seq * interval }));
 }
 
+/** Returns heartbeats that are up to 1 ms late, as on an idle machine. */
+export function generateCalmHeartbeats(count: number, interval: Ms): HeartbeatArrival[] {
+  const random = new Rng(1, 'calm');
+  return generateRegularHeartbeats(count, interval).map((heartbeat) => ({
+    ...heartbeat,
+    at: heartbeat.at + random.float(),
+  }));
+}
+
 /**
  * Returns heartbeats with 2% loss and a mean jitter of 2% of the interval. The sequence repeats every 1000
  * heartbeats.
@@ -52,7 +61,7 @@ export function generateHeartbeatsWithOutage(
 }
 
 /** Returns regular heartbeats, except that `delayed` consecutive heartbeats all arrive at the same time. */
-function generateHeartbeatsWithBurst(
+export function generateHeartbeatsWithBurst(
   before: number,
   delayed: number,
   after: number,
@@ -75,4 +84,16 @@ export function collectDetectorDeadlines(detector: Detector, heartbeats: readonl
     pace.recordHeartbeat();
     return deadline;
   });
+}
+
+/** Returns the longest of the last `count` timeouts. A single one would vary with a periodic check. */
+export function measureRecentTimeout(
+  detector: Detector,
+  heartbeats: readonly HeartbeatArrival[],
+  count = 100,
+): Ms {
+  const timeouts = collectDetectorDeadlines(detector, heartbeats).map(
+    (deadline, i) => deadline - heartbeats[i]!.at,
+  );
+  return Math.max(...timeouts.slice(-count));
 }

@@ -3,23 +3,32 @@ import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { supplyTrialClock } from '../clock/supply.ts';
 import type { ContractClause, DetectorUnderTest } from './clause.ts';
+import { DEFAULT_CHECK_INTERVAL_MS } from './clause.ts';
 import { deadlineClauses } from './deadlines.ts';
 import { suspicionLevelClauses } from './levels.ts';
 import { detectorStateClauses } from './memory.ts';
 import { purityClauses } from './purity.ts';
+import { recoveryClauses } from './recovery.ts';
 
 const CLAUSES: readonly ContractClause[] = [
   ...purityClauses,
   ...deadlineClauses,
   ...detectorStateClauses,
   ...suspicionLevelClauses,
+  ...recoveryClauses,
 ];
+
+/** If the user names no interval, a detector's parameters must fit one of these. */
+const PROBED_INTERVALS: readonly Ms[] = [DEFAULT_CHECK_INTERVAL_MS, 10, 30_000];
 
 /** The options of `contractOf()`. */
 export interface ContractOptions {
   /** Parameter values, written as in a scenario (default: the detector's defaults). */
   readonly params?: Readonly<Record<string, unknown>>;
-  /** Heartbeat interval in the checks, in milliseconds (default: 1000). */
+  /**
+   * Heartbeat interval in the checks, in milliseconds (default: 1000, but a rule about the length of the
+   * timeout fails only if it also fails at 10 and at 30,000).
+   */
   readonly interval?: Ms;
   /** Number of heartbeats in the longest check (default: 1,000,000). */
   readonly manyHeartbeats?: number;
@@ -34,7 +43,7 @@ export interface ContractOptions {
  */
 export function contractOf(
   definition: DetectorDefinition,
-  { params = {}, interval = 1000, manyHeartbeats = 1_000_000 }: ContractOptions = {},
+  { params = {}, interval, manyHeartbeats = 1_000_000 }: ContractOptions = {},
 ): { sentence: string; check: () => void }[] {
   const parsed = definition.params.parse(params) as Record<string, unknown>;
   return buildContractChecks(supplyTrialClock(definition), parsed, interval, manyHeartbeats);
@@ -43,20 +52,46 @@ export function contractOf(
 /**
  * Returns the contract's checks for a detector, like `contractOf()`, but takes parameters that are already
  * parsed.
+ * @param onMisfit receives each probed interval at which a rule fails, if the rule holds at another
  */
 export function buildContractChecks(
   definition: DetectorDefinition,
   params: Readonly<Record<string, unknown>>,
+  interval: Ms | undefined,
+  manyHeartbeats: number,
+  onMisfit?: (sentence: string, interval: Ms) => void,
+): { sentence: string; check: () => void }[] {
+  const subjects = (interval === undefined ? PROBED_INTERVALS : [interval]).map((probed) =>
+    buildDetectorUnderTest(definition, params, probed, manyHeartbeats),
+  );
+  const checkClause = (clause: ContractClause): void => {
+    clause.check?.(subjects[0]!);
+    const violations = subjects.flatMap((subject) => {
+      try {
+        clause.checkFit?.(subject);
+        return [];
+      } catch (error) {
+        return { error, subject };
+      }
+    });
+    if (violations.length === subjects.length) throw violations[0]!.error;
+    for (const { subject } of violations) onMisfit?.(clause.sentence, subject.context.interval);
+  };
+  return CLAUSES.map((clause) => ({ sentence: clause.sentence, check: () => checkClause(clause) }));
+}
+
+export function buildDetectorUnderTest(
+  definition: DetectorDefinition,
+  params: Readonly<Record<string, unknown>>,
   interval: Ms,
   manyHeartbeats: number,
-): { sentence: string; check: () => void }[] {
+): DetectorUnderTest {
   const context = { interval };
-  const subject: DetectorUnderTest = {
+  return {
     definition,
     params,
     context,
     manyHeartbeats,
     create: (others = params) => definition.create(others as Record<string, unknown>, context),
   };
-  return CLAUSES.map(({ sentence, check }) => ({ sentence, check: () => check(subject) }));
 }

@@ -3,7 +3,7 @@ import { detectorWrappers } from '../../../../detectors/wrappers/index.ts';
 import { type DetectorDefinition, dropFamilyIfWrapped, type Family } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { partitionPoint, searchFromGuess } from '../../../base/stats/arrays.ts';
-import { buildNodeClock, withNodeClocks } from '../../../trace/clocks.ts';
+import { buildLinkClocks } from '../../../trace/clocks.ts';
 import { HeartbeatSlidingWindow } from '../heartbeats.ts';
 import {
   type CloseCallFinder,
@@ -225,9 +225,7 @@ export class SettingReplayer {
       if (family) return { kind: 'family', state: family.create(params, context) };
       const detector = this.#definition.create(params, context);
       if (clockFaults.length === 0) return { kind: 'detector', state: detector };
-      const observer = buildNodeClock(clockFaults, life.link.to);
-      const sender = buildNodeClock(clockFaults, life.link.from);
-      return { kind: 'detector', state: withNodeClocks(detector, observer, sender) };
+      return { kind: 'detector', state: buildLinkClocks(clockFaults, life.link)(detector) };
     };
     this.#window = new HeartbeatSlidingWindow(life, this.#window);
     return new this.#Finder(createSubject(), this.#window);

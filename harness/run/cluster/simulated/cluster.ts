@@ -92,7 +92,7 @@ export class SimulatedCluster implements Cluster {
     return this.pause(id);
   }
 
-  /** Does nothing. Only the model of a program gets this fault, and a model reads no wall clock. */
+  /** Does nothing, because only detectors read the wall clock, and they see the step when they are replayed. */
   async stepWallClock(): Promise<UndoFault> {
     return async () => undefined;
   }

@@ -3,17 +3,15 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Candidate } from '../../../base/model/candidate.ts';
-import type { ScenarioChecks } from '../../../base/model/checks.ts';
 import type { PlannedScenario, SkippedRow } from '../../../base/model/planned-scenario.ts';
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import type { ResolvedRealSystems } from '../../../judge/candidates/programs/real-systems.ts';
+import { combineScenarioChecks } from '../combine-checks.ts';
 import { InapplicableScenarioError } from '../inapplicable.ts';
 import type { ParsedScenario } from '../parse.ts';
 
 /** @param trials replaces the number of trials of each system */
 type SystemPlanner = (systems: ResolvedRealSystems, trials?: number) => Promise<PlannedScenario>;
-
-type Check = ScenarioChecks['thresholds' | 'expectations'][number];
 
 /** Leaves out the systems to which the scenario does not apply, and throws if none is left. */
 export async function planEachConfiguration(
@@ -46,10 +44,7 @@ export async function planEachConfiguration(
   return {
     ...shared,
     ...interleaveTrials(shared, own),
-    checks: {
-      thresholds: combineChecks(own, ({ thresholds }) => thresholds),
-      expectations: combineChecks(own, ({ expectations }) => expectations),
-    },
+    checks: combineScenarioChecks(own),
     ...(skippedRows.length > 0 && { skippedRows }),
   };
 }
@@ -146,20 +141,4 @@ function interleaveTrials(
         renumber(getOwner(index).chaos!.planWith(toOwnIndex(index), faults), index),
     },
   };
-}
-
-/** Lists the checks once if all configurations have the same, and otherwise those of each with its label. */
-function combineChecks<Kind extends Check>(
-  own: readonly PlannedScenario[],
-  select: (checks: ScenarioChecks) => readonly Kind[],
-): Kind[] {
-  const first = select(own[0]!.checks);
-  if (own.every(({ checks }) => isDeepStrictEqual(select(checks), first))) return [...first];
-  return own.flatMap(({ checks, candidates }) =>
-    select(checks).flatMap((check) =>
-      check.configuration === undefined
-        ? candidates.map(({ label }) => ({ ...check, configuration: label }))
-        : [check],
-    ),
-  );
 }

@@ -1,4 +1,3 @@
-# yaml-language-server: $schema=../node_modules/flatline/scenarios/schema.json
 description: Checks that detection still works after nine quiet minutes, with a short partition followed by crashes.
 duration: 10m
 truth: { partitioned: suspect, allowance: 1s }
@@ -12,4 +11,3 @@ thresholds:
   wavered: < 20%
 detectors:
   - fixed:timeout=500ms
-  - ../my-detector.ts

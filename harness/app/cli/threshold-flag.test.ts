@@ -1,0 +1,72 @@
+/** `run --threshold`, and the automatic length of a simulation. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { flatline } from '../../dev/testing/cli.ts';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
+
+/** One trial observes three link-hours. */
+const SCENARIO =
+  'heartbeat: { interval: 30s }\nduration: 1h\nfaults: [{ fault: crash, node: senders, at: 55m }]\n';
+
+async function run(flags, extra = '') {
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, { 'hour.yaml': SCENARIO + extra });
+  const args = ['run', './hour.yaml', '-d', 'fixed:timeout=100s', '--jobs', '1', '-o', 'out', ...flags];
+  return { ...(await flatline(args, { cwd })), cwd };
+}
+
+test.each([
+  ['detection_time p(50) < 100s', 0],
+  ['detection_time: p(50) < 70s', 1],
+  ['"detection_time{detector:fixed}": "p(50) < 70s"', 1],
+  ['detection_time{detector:fxed} p(50) < 70s', 64],
+  ['detection_time', 64],
+])('%s exits %i', async (threshold, expected) => {
+  const { exitCode } = await run([
+    '--simulate',
+    '--reporter',
+    'json',
+    '--inconclusive',
+    'fail',
+    '--threshold',
+    threshold,
+  ]);
+  expect(exitCode).toBe(expected);
+});
+
+const DAILY = ['--threshold', 'false_positive_rate < 1/day'];
+
+// A rate needs the time of 50 false positives, and a p99 twice 299 crashes.
+test.each([
+  [DAILY, '', 400],
+  [['--threshold', 'detection_time p(99) < 2m'], '', 199],
+  [['auto', '--budget', '2/day'], '', 200],
+  [['--budget', '2/day'], 'observe: auto', 200],
+  [['--budget', '2/day'], '', 1],
+  [['3h', ...DAILY], '', 3],
+  [['--trials', '2', ...DAILY], '', 2],
+  [DAILY, 'trials: 5', 5],
+  [[...DAILY, 'missed <= 0'], '', 1],
+])('--simulate %j with "%s" in the file plans %i trials', async (flags, extra, trials) => {
+  const { stdout } = await run(['--simulate', ...flags, '--list', '--json'], extra);
+  expect(JSON.parse(stdout)).toMatchObject([{ trials }]);
+});
+
+test('a live run has no automatic length', async () => {
+  expect((await run(['--observe', 'auto', '--list'])).stderr).toContain('[conflicting-options]');
+});
+
+test('a run without checks says so, and exits 0', async () => {
+  const { exitCode, stdout, cwd } = await run(['--simulate', '--reporter', 'terminal,junit']);
+  expect(exitCode).toBe(0);
+  for (const text of [stdout, readFileSync(join(cwd, 'out/latest/junit.xml'), 'utf8')])
+    expect(text).toContain('Nothing was checked.');
+});
+
+test('the suite ci asks for a detector, unless it is only listed', async () => {
+  const cwd = createTestFolder();
+  expect((await flatline(['run', '--suite', 'ci'], { cwd })).stderr).toContain('[missing-value]');
+  expect((await flatline(['run', '--suite', 'ci', '--list'], { cwd })).exitCode).toBe(0);
+});

@@ -1,0 +1,50 @@
+/** Warns of a user's detector that depends on a timer or a clock that flatline does not supply. */
+
+import type { DetectorDefinition } from '../../../base/detector.ts';
+import type { Candidate } from '../../../base/model/candidate.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { ResultWarning } from '../../../base/result.ts';
+import { formatCallLocation } from '../../../base/util/user-frame.ts';
+import { EARLY_PROBE_HEARTBEATS, measureCalmTimeout } from '../timeout.ts';
+import type { ClockedDefinition } from './supply.ts';
+
+const TIMER_ADVICE = 'compare the clock with the time of the last heartbeat instead';
+
+/** @param definitions the definition of each candidate */
+export function warnOfDetectorTimers(
+  candidates: readonly Candidate[],
+  definitions: readonly ClockedDefinition[],
+  interval: Ms,
+): ResultWarning[] {
+  const messages = candidates.flatMap(({ detector, params }, i) => {
+    const timer = definitions[i]!.findClockUse?.(params, { interval }).timer;
+    if (!timer) return [];
+    return `${detector} calls ${timer.name}()${formatCallLocation(timer.stack)}, but a detector’s timers never fire`;
+  });
+  return [...new Set(messages)].map((message) => ({ id: 'detector-timer', message, advice: TIMER_ADVICE }));
+}
+
+const UNSUPPLIED_CLOCK_CAUSE =
+  'a likely cause is a clock that flatline does not supply, such as process.uptime(), or a Date.now that was saved before flatline loaded the detector';
+
+/** @param definitions the definition of each candidate */
+export function warnOfMissingDeadlines(
+  candidates: readonly Candidate[],
+  definitions: readonly DetectorDefinition[],
+  interval: Ms,
+): ResultWarning[] {
+  const subjects = candidates
+    .filter(({ file, params }, i) => file !== undefined && hasNoDeadline(definitions[i]!, params, interval))
+    .map(({ label }) => label);
+  if (subjects.length === 0) return [];
+  const advice = `${UNSUPPLIED_CLOCK_CAUSE}. Use the times that heartbeat() and suspicion() receive`;
+  return [{ id: 'no-deadline', message: 'no finite deadline, so no peer is suspected', subjects, advice }];
+}
+
+function hasNoDeadline(definition: DetectorDefinition, params: Candidate['params'], interval: Ms): boolean {
+  // The short probe spares a working detector the long one.
+  return (
+    measureCalmTimeout(definition, params, interval, EARLY_PROBE_HEARTBEATS) === Infinity &&
+    measureCalmTimeout(definition, params, interval) === Infinity
+  );
+}

@@ -1,0 +1,21 @@
+/** Explains the failed checks of a detector whose timeout does not fit the heartbeat interval. */
+
+import type { DetectorDefinition } from '../../../base/detector.ts';
+import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
+import type { CheckResult } from '../../../base/result/checks.ts';
+import { describeTimeoutMisfit, measureCalmTimeout } from '../../candidates/timeout.ts';
+
+/** @param definitions the definition of each candidate */
+export function explainTimeoutMisfits(
+  checks: readonly CheckResult[],
+  { isTimedForDetector, candidates, scenario }: PlannedScenario,
+  definitions: readonly DetectorDefinition[],
+): CheckResult[] {
+  return checks.map((check) => {
+    if (!isTimedForDetector || check.verdict !== 'fail' || check.level === 'warn') return check;
+    const index = candidates.findIndex(({ label }) => label === check.row);
+    const { params, interval = scenario.heartbeat.interval } = candidates[index]!;
+    const misfit = describeTimeoutMisfit(measureCalmTimeout(definitions[index]!, params, interval), interval);
+    return misfit === undefined ? check : { ...check, why: `${misfit} (${check.why})` };
+  });
+}

@@ -1,0 +1,68 @@
+/** The verdicts of the suite `ci`. */
+import { describe, expect, test } from 'vitest';
+import { defineDetector } from '../../base/detector.ts';
+import { scoreSimulatedScenario } from '../../dev/testing/score-simulated.ts';
+import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
+import { findSuite } from './find.ts';
+
+const { scenarios } = await findSuite('ci');
+
+/** Returns the names of the scenarios in which each detector has violated a check of this level. */
+async function listViolations(inputs, interval, level = 'fail') {
+  const overrides = { detectors: parseDetectorInputs(inputs, '.'), interval: [interval] };
+  const results = await Promise.all(scenarios.map((name) => scoreSimulatedScenario(name, overrides)));
+  return results[0].rows.map(({ label }) =>
+    results
+      .filter(({ checks }) =>
+        checks.some((check) => check.row === label && check.level === level && check.verdict !== 'pass'),
+      )
+      .map(({ name }) => name),
+  );
+}
+
+describe.each([100, 1000, 30_000])('with a heartbeat every %i ms', (interval) => {
+  const fixed = (intervals) => `fixed:timeout=${intervals * interval}ms`;
+
+  test('correct detectors pass, also without a margin by design', async () => {
+    const correct = [fixed(2.5), fixed(60), 'phi', 'bertier', 'rto'];
+    expect(await listViolations(correct, interval)).toEqual(correct.map(() => []));
+  });
+
+  test('a timeout fails if it is no longer than the interval, or beyond the ceiling', async () => {
+    const beyond = fixed(101 + 120_000 / interval);
+    expect(await listViolations([fixed(1), beyond, fixed(60)], interval)).toEqual([
+      ['ci-calm'],
+      ['ci-crash', 'ci-partition'],
+      [],
+    ]);
+  });
+});
+
+test('not tolerating one lost heartbeat only warns', async () => {
+  const pair = ['fixed:timeout=1800ms', 'fixed:timeout=2500ms'];
+  expect(await listViolations(pair, 1000)).toEqual([[], []]);
+  expect(await listViolations(pair, 1000, 'warn')).toEqual([['ci-hiccups'], []]);
+});
+
+test('a detector with a margin fails for one false positive, and for a suspicion that never ends', async () => {
+  const create = () => {
+    let count = 0;
+    return { heartbeat: (at, seq) => (seq === count++ ? at + 3500 : at) };
+  };
+  const unforgiving = defineDetector({ name: 'unforgiving', create });
+  const heartbeat = (at, seq) => at + (seq === 35 ? 500 : 3500);
+  const twitchy = defineDetector({ name: 'twitchy', create: () => ({ heartbeat }) });
+  const [ofUnforgiving, ofTwitchy] = await listViolations([unforgiving, twitchy], 1000);
+  expect(ofUnforgiving).toContain('ci-partition');
+  expect(ofTwitchy).toEqual(['ci-calm']);
+});
+
+test('each detector has its own deadline, and a misfit is explained', async () => {
+  const detectors = parseDetectorInputs(['fixed:timeout=3s|10s|1h'], '.');
+  const { checks } = await scoreSimulatedScenario('ci-crash', { detectors });
+  expect(checks.filter(({ phase }) => phase === 'crash')).toMatchObject([
+    { condition: 'n1 suspected by all within 15s of crash', verdict: 'pass' },
+    { condition: 'n1 suspected by all within 50s of crash', verdict: 'pass' },
+    { why: expect.stringContaining('1 h does not fit a heartbeat every 1 s'), verdict: 'fail' },
+  ]);
+});
