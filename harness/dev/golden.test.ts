@@ -61,19 +61,19 @@ test('a trade-off curve', async () => {
   );
   expect(points).toMatchInlineSnapshot(`
     [
-      "phi:threshold=0.5,window=100,minStd=0ms: p99 149.432396 ms, 11852, 0.965064545",
-      "phi:threshold=1,window=100,minStd=0ms: p99 166.038114 ms, 3520, 0.985650434",
-      "phi:threshold=1.59,window=100,minStd=0ms: p99 180.337887 ms, 1511, 0.991382093",
-      "phi:threshold=2,window=100,minStd=0ms: p99 188.658854 ms, 1038, 0.993128375",
-      "phi:threshold=3,window=100,minStd=0ms: p99 205.923312 ms, 675, 0.995499258",
-      "phi:threshold=4,window=100,minStd=0ms: p99 220.513377 ms, 534, 0.996932042",
-      "phi:threshold=5,window=100,minStd=0ms: p99 233.399005 ms, 420, 0.997907907",
-      "phi:threshold=5.04,window=100,minStd=0ms: p99 233.888569 ms, 416, 0.997939659",
-      "phi:threshold=6,window=100,minStd=0ms: p99 245.123390 ms, 336, 0.998576395",
-      "phi:threshold=8,window=100,minStd=0ms: p99 266.046942 ms, 190, 0.999360249",
-      "phi:threshold=10,window=100,minStd=0ms: p99 284.596316 ms, 99, 0.999717732",
-      "phi:threshold=12,window=100,minStd=0ms: p99 301.455755 ms, 53, 0.999876653",
-      "phi:threshold=16,window=100,minStd=0ms: p99 331.574253 ms, 11, 0.999974542",
+      "phi:threshold=0.5,window=100,minStd=0ms: p99 149.618222 ms, 11852, 0.965064545",
+      "phi:threshold=1,window=100,minStd=0ms: p99 166.224811 ms, 3520, 0.985650434",
+      "phi:threshold=1.59,window=100,minStd=0ms: p99 180.526621 ms, 1511, 0.991382093",
+      "phi:threshold=2,window=100,minStd=0ms: p99 188.850276 ms, 1038, 0.993128375",
+      "phi:threshold=3,window=100,minStd=0ms: p99 206.114215 ms, 675, 0.995499258",
+      "phi:threshold=4,window=100,minStd=0ms: p99 220.705506 ms, 534, 0.996932042",
+      "phi:threshold=5,window=100,minStd=0ms: p99 233.596129 ms, 420, 0.997907907",
+      "phi:threshold=5.04,window=100,minStd=0ms: p99 234.085495 ms, 416, 0.997939659",
+      "phi:threshold=6,window=100,minStd=0ms: p99 245.324178 ms, 336, 0.998576395",
+      "phi:threshold=8,window=100,minStd=0ms: p99 266.255875 ms, 190, 0.999360249",
+      "phi:threshold=10,window=100,minStd=0ms: p99 284.812875 ms, 99, 0.999717732",
+      "phi:threshold=12,window=100,minStd=0ms: p99 301.676825 ms, 53, 0.999876653",
+      "phi:threshold=16,window=100,minStd=0ms: p99 331.800933 ms, 11, 0.999974542",
     ]
   `);
 });

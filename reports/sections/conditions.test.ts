@@ -19,7 +19,7 @@ const SCENARIO: ScenarioResult = { ...OLD_SCENARIO, faults: FAULTS, transport: '
 
 test('names the faults, the transport and the parameters', () => {
   expect(describeRunConditions({ scenarios: [SCENARIO] })).toEqual([
-    'Faults: latency (delay 40ms) from n1 to all (one way); loss (rate 2%) on all links; crash of n2 and n3 for 3s every 20s on average; brownout.',
+    'Faults: latency (delay 40ms) from n1 to all (one way); loss (rate 2%) on all links; crash of n2 and n3 for 3s every 20s on average; brownout. Lost heartbeats were dropped.',
     'Transport: a new TCP connection per heartbeat (oneshot).',
     'Parameters: fixed timeout=1s|2s.',
   ]);
@@ -30,7 +30,7 @@ test.each<[string, ScenarioResult[], string]>([
   [
     'several scenarios',
     [SCENARIO, { ...SCENARIO, id: 'b', name: 'b' }],
-    'Faults in 2 scenarios: latency, loss, crash and brownout.',
+    'Faults in 2 scenarios: latency, loss, crash and brownout. Lost heartbeats were dropped.',
   ],
 ])('names only the kinds of fault for %s', (_, scenarios, faults) => {
   expect(describeRunConditions({ scenarios })[0]).toBe(faults);

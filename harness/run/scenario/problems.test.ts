@@ -124,13 +124,6 @@ test('rejects faults on links without heartbeats', async () => {
 });
 
 test('rejects faults that the transport does not support', async () => {
-  const stream = buildScenarioYamlWithFault('{ fault: loss, rate: 5% }').replace(
-    '100ms }',
-    '100ms, transport: stream }',
-  );
-  expect((await collectScenarioErrors(stream))[0]).toMatch(
-    /faults\[0\]\.fault: the stream transport cannot lose individual heartbeats, .*use transport oneshot/,
-  );
   expect(
     (
       await collectScenarioErrors(buildScenarioYamlWithFault('{ fault: bandwidth, kilobytesPerSecond: 2 }'))

@@ -101,11 +101,13 @@ test('undetected crashes fail a limit on detection time, also one that is longer
   expect(result.checks).toMatchObject([
     {
       verdict: 'fail',
-      why: expect.stringMatching(/^24 of 24 crashes went undetected .* 2 s\); .*shorten its timeout$/),
+      why: expect.stringMatching(
+        /^24 of 24 crashes would go undetected until the ceiling .*shorten its timeout$/,
+      ),
     },
     {
       verdict: 'fail',
-      why: expect.stringMatching(/^24 of 24 crashes .* make crashes last longer than 60 s/),
+      why: expect.stringMatching(/^24 of 24 crashes would go undetected until the ceiling/),
     },
   ]);
 });

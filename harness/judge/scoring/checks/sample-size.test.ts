@@ -157,11 +157,12 @@ test('counts crashes in the phase that the tag selects', () => {
 test.each([
   [
     'detection_time',
-    'p(50) < 2001ms',
+    'p(50) < 131s',
     /allows more time than the crashes last \(at most 2 s\), .* crashes last longer than/,
   ],
-  ['full_detection', 'p(50) < 5s', /allows more time than the crashes last/],
-  ['detection_time', 'p(50) < 1999ms', undefined],
+  ['full_detection', 'p(50) < 5m', /allows more time than the crashes last/],
+  // Up to the ceiling, the detector's deadline gives a short crash its time.
+  ['detection_time', 'p(50) < 130s', undefined],
 ])('crashes of 2 s and %s %s', (metric, limit, message) => {
   const messages = messagesFor({ phases: crashes, thresholds: { [metric]: limit } });
   expect(messages).toEqual(message ? [expect.stringMatching(message)] : []);
@@ -180,7 +181,7 @@ test('a crash without a restart lasts until the trial ends, and so does a partit
     { name: 'cut', for: '10s', faults: [{ fault: 'partition', for: '3s' }] },
     { name: 'dead', for: '4s', faults: [{ fault: 'crash', node: 'senders' }] },
   ] satisfies ScenarioInput['phases'];
-  const thresholds = { detection_time: 'p(50) < 5s', unreachable_time: 'p(50) < 5s' };
+  const thresholds = { detection_time: 'p(50) < 5m', unreachable_time: 'p(50) < 5s' };
   expect(messagesFor({ phases, trials: 10, thresholds })).toEqual([
     expect.stringMatching(/crashes last \(at most (4|3\.9\d*) s/),
     expect.stringMatching(/partitions last \(at most 3 s/),

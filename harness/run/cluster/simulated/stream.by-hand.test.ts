@@ -28,7 +28,7 @@ describe('connections', () => {
     expect(script.opened).toEqual([10]);
   });
 
-  test('an arrival cannot be predicted', () => {
+  test('an arrival cannot be predicted before a connection is open', () => {
     expect(linkWith({}).link.arrivalOf(1, 0.5, 0.5)).toBe(Number.POSITIVE_INFINITY);
   });
 
@@ -94,14 +94,14 @@ describe('connections', () => {
 
 describe('loss', () => {
   test('a draw below the loss rate delays a heartbeat, and those behind it, until a retransmission', () => {
-    // TCP retransmits after 208 and 416 ms.
-    const script = linkWith({ loss: 0.5 }, [0.49, 0.49, 0.9, 0.9]).send(0).send(10).send(500);
+    // TCP retransmits after 208 and 416 ms. A draw below 0.5² loses two transmissions.
+    const script = linkWith({ loss: 0.5 }).send(0, { lossChance: 0.24 }).send(10).send(500);
     expect(script.drain()).toEqual(['0→417', '10→417', '500→501']);
     expect(script.lost).toEqual([]);
   });
 
   test('a draw equal to the loss rate delays nothing', () => {
-    expect(linkWith({ loss: 0.5 }, [0.5, 0.5]).send(0).send(10).drain()).toEqual(['0→1', '10→11']);
+    expect(linkWith({ loss: 0.5 }).send(0).send(10).drain()).toEqual(['0→1', '10→11']);
   });
 
   test.each([
