@@ -10,7 +10,11 @@ permissions:
 jobs:
   nightly:
     runs-on: ubuntu-latest
-    timeout-minutes: 240
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
@@ -21,7 +25,10 @@ jobs:
       # the test of Node.js for Windows is skipped without wine
       - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends wine wine64
       - run: npm ci
-      - run: npm run test:nightly
+      # A release and a manual run test every case.
+      - run: npm run test:nightly -- --shard=${{ matrix.shard }}/4
+        env:
+          NIGHTLY_SEED: ${{ github.event_name != 'schedule' && 'all' || '' }}
   # These tests start a Docker engine of their own, which needs root. The other job skips them.
   containers:
     runs-on: ubuntu-latest

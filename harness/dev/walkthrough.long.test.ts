@@ -12,4 +12,4 @@ test('installs flatline in the same way from both pages', () => {
   expect(README_STEPS.install.command).toBe(GETTING_STARTED_STEPS.install.command);
 });
 
-defineNewUserTests(getPackedFlatline, 'readme');
+defineNewUserTests(getPackedFlatline, ['README']);

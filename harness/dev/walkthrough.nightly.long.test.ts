@@ -13,6 +13,7 @@ import {
   README_STEPS,
   runSetupCommand,
 } from './testing/new-user.ts';
+import { drawNightlySample } from './testing/nightly-sample.ts';
 
 const root = packageRoot();
 const work = mkdtempSync(join(tmpdir(), 'flatline-clone-'));
@@ -29,7 +30,7 @@ async function createClone() {
 }
 
 describe.skipIf(!existsSync(join(root, '.git')))('a new user', () => {
-  defineNewUserTests(createClone, 'both');
+  defineNewUserTests(createClone, drawNightlySample('walkthrough', ['README', 'Getting started']));
 
   test('runs the demo in a clone, which prints what the README shows and repeats its settings live', async () => {
     // Skip the README's `npm test` step, because `.ci/run` runs it.

@@ -1,5 +1,6 @@
 /** Checks that all outputs of a run agree, for all other built-in scenarios and suites. */
 import { test } from 'vitest';
+import { drawNightlySample } from '../../dev/testing/nightly-sample.ts';
 import {
   expectSameFigures,
   isNightlySelection,
@@ -8,4 +9,4 @@ import {
 
 const selections = await listSelectionsWithFigures();
 
-test.each(selections.filter(isNightlySelection))('%s', expectSameFigures);
+test.each(drawNightlySample('same-figures', selections.filter(isNightlySelection)))('%s', expectSameFigures);

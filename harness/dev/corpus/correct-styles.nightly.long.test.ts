@@ -3,12 +3,13 @@ import { cpSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../testing/cli.ts';
 import { CORRECT_STYLES } from '../testing/correct-styles.ts';
+import { drawNightlySample } from '../testing/nightly-sample.ts';
 import { createTestFolder, writeTestFiles } from '../testing/projects.ts';
 import { defineShortStyleTests } from '../testing/short-style-runs.ts';
 
 const MAX_TIME_MS = 900_000;
 
-test.each(CORRECT_STYLES)(
+test.each(drawNightlySample('correct-styles', CORRECT_STYLES))(
   '$name passes the suite and 500 chaos trials',
   async ({ system }) => {
     const cwd = createTestFolder();

@@ -1,3 +1,3 @@
 import { testLaws } from './laws.ts';
 
-testLaws((drawsInGate) => drawsInGate);
+testLaws((drawsInGate) => [...Array(drawsInGate).keys()]);

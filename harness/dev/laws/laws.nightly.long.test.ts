@@ -1,3 +1,7 @@
+import { drawNightlySample } from '../testing/nightly-sample.ts';
 import { testLaws } from './laws.ts';
 
-testLaws((drawsInGate) => Number(process.env['LAW_DRAWS'] ?? 10 * drawsInGate));
+testLaws((drawsInGate, title) => {
+  const count = Number(process.env['LAW_DRAWS'] ?? 10 * drawsInGate);
+  return drawNightlySample(title, [...Array(count).keys()]);
+});

@@ -82,7 +82,7 @@ const LAWS: readonly Law[] = [
 ];
 
 /** Defines one test for each draw. `FUZZ_SEED` selects other draws. */
-export function testLaws(countDraws: (drawsInGate: number) => number): void {
+export function testLaws(listDraws: (drawsInGate: number, title: string) => readonly number[]): void {
   const { seed = 0 } = fc.readConfigureGlobal();
   let inLoadingScope = AsyncLocalStorage.snapshot();
   // All draws share one loading scope, so that each subject is compiled and measured once.
@@ -98,7 +98,7 @@ export function testLaws(countDraws: (drawsInGate: number) => number): void {
     };
   });
   for (const { title, kinds, drawsInGate, check } of LAWS) {
-    for (let draw = 0; draw < countDraws(drawsInGate); draw++) {
+    for (const draw of listDraws(drawsInGate, title)) {
       const kind = kinds[draw % kinds.length]!;
       test(`${title}: ${kind}, draw ${draw} of seed ${seed}`, () =>
         inLoadingScope(() => check(new Rng(seed, title, draw), kind)));

@@ -93,7 +93,10 @@ export function runSetupCommand(command: string, cwd: string): Promise<void> {
  * @param prepareSource returns what `npm install` installs flatline from
  * @param pages whether to follow only the README, or Getting started too
  */
-export function defineNewUserTests(prepareSource: () => Promise<string>, pages: 'readme' | 'both'): void {
+export function defineNewUserTests(
+  prepareSource: () => Promise<string>,
+  pages: readonly ('README' | 'Getting started')[],
+): void {
   const work = mkdtempSync(join(tmpdir(), 'flatline-walkthrough-'));
   const installed = join(work, 'installed');
   afterAll(() => rmSync(work, { recursive: true, force: true }));
@@ -113,13 +116,14 @@ export function defineNewUserTests(prepareSource: () => Promise<string>, pages: 
     return cwd;
   }
 
-  test('follows the README, in a project without a DOM of its own', async () => {
-    const cwd = await createProject('readme');
-    await followSteps(README_STEPS.inProject, cwd);
-    expect(existsSync(join(cwd, 'node_modules', 'happy-dom'))).toBe(false);
-  });
+  if (pages.includes('README'))
+    test('follows the README, in a project without a DOM of its own', async () => {
+      const cwd = await createProject('readme');
+      await followSteps(README_STEPS.inProject, cwd);
+      expect(existsSync(join(cwd, 'node_modules', 'happy-dom'))).toBe(false);
+    });
 
-  if (pages === 'readme') return;
+  if (!pages.includes('Getting started')) return;
 
   test('follows Getting started to a green CI job, which a short timeout turns red', async () => {
     const cwd = await createProject('getting-started');

@@ -12,6 +12,7 @@ const TIMES_PATH = join(import.meta.dirname, 'recorded-times.json');
 /** Faster unit tests are not recorded, because their order does not matter. */
 const MIN_RECORDED_SECONDS = 2;
 /** The guesses for files without a recorded time: about the mean of their kind. */
+const NEW_NIGHTLY_FILE_SECONDS = 120;
 const NEW_SLOW_FILE_SECONDS = 20;
 const FAST_FILE_SECONDS = 0.3;
 
@@ -24,6 +25,7 @@ export function readRecordedTimes(): RecordedTimes {
 }
 
 export function estimateTestSeconds(path: string, times: RecordedTimes): number {
+  if (path.includes('.nightly.')) return times[path] ?? NEW_NIGHTLY_FILE_SECONDS;
   return times[path] ?? (isSlowTest(path) ? NEW_SLOW_FILE_SECONDS : FAST_FILE_SECONDS);
 }
 
