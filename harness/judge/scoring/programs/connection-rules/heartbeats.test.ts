@@ -122,6 +122,13 @@ describe('a peer that drops each silent connection after 3 s', () => {
     expect(drop()).toBe('violated: the client sent no heartbeat for 9.2 s after the reconnect at 2.000 s');
   });
 
+  test.each([
+    [1300, VIOLATED],
+    [1301, SHORT],
+  ])('excuses an end whose earlier gap of %d ms was overdue', (gap, expected) => {
+    expect(drop(beatAt(1400, gap))).toEqual(expected);
+  });
+
   test('excuses an end whose heartbeat timer may only be longer', () => {
     const timers = { timers: 1, intervals: 0 };
     expect(drop(countAt(1400, timers), countAt(7000, timers))).toBe(SHORT);

@@ -262,6 +262,11 @@ describe('idle traffic', () => {
       'not judged: extra-sockets',
     ],
     [
+      'it triples after three reconnects',
+      reconnect({ count: 3, after: tripleTraffic }),
+      'violated: the client sent 3 messages per interval after 3 reconnects, and 1 before',
+    ],
+    [
       'a client shortens its interval after one reconnect',
       reconnect({ count: 1, after: tripleTraffic }),
       'not judged: few-reconnects',

@@ -4,6 +4,7 @@ import {
   attemptAt,
   closeSocketAt,
   connectAt,
+  disconnectAt,
   exitAt,
   findLiteralSymptom,
   forgetAt,
@@ -189,4 +190,16 @@ describe('clean-shutdown', () => {
       { defect: 'alive-after-close', node: 'client', peer: 'server', since: 5000, at: 9500 },
     );
   });
+});
+
+test.each([
+  [6100, /^held/],
+  [6101, /^violated/],
+])('a page may tidy up for a second after its last socket, and sends at %d', (at, expected) => {
+  const trial = close([
+    { kind: 'page-closed', node: 'client', at: 5000 },
+    ...disconnectAt(5100, 1),
+    { kind: 'acted-after-close', node: 'client', at, effect: 'send' },
+  ]);
+  expect(judgeLiteralTrial('clean-shutdown', trial)).toMatch(expected);
 });
