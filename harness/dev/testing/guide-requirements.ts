@@ -506,6 +506,8 @@ const SLOW_MARKERS = [
   '--budget 1/h',
   '--budget 1/d',
   'false_positive_rate < 10/d',
+  '# lossy.yaml',
+  '# scenarios/gc.yaml',
 ];
 
 export function listRecipeEntries(speed: 'fast' | 'slow'): RecipeEntry[] {

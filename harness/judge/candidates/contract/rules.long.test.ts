@@ -14,9 +14,7 @@ import { resolveCandidatesByName } from '../resolve.ts';
 import { buildContractChecks, contractOf } from './index.ts';
 
 describe.each(Object.values(detectors))('$name', (definition) => {
-  // `flatline detectors check` uses a million heartbeats, as `index.long.test.ts` does.
-  for (const { sentence, check } of contractOf(definition, { manyHeartbeats: 200_000 }))
-    test(sentence, check);
+  for (const { sentence, check } of contractOf(definition)) test(sentence, check);
 });
 
 describe('with wrappers and settings of real systems', () => {

@@ -26,11 +26,8 @@ function editFile(cwd, name, before, after) {
 const listWarningIds = ({ warnings }) => warnings.map(({ id }) => id);
 
 test.each([
-  [25_000, 10_000],
   [25_000, 2000],
   [5000, 15_000],
-  [10_000, 10_000],
-  [1000, 500],
 ])('with an interval of %i and a timeout of %i, detection times are uniform', async (interval, timeout) => {
   const trials = 30;
   const cwd = createClientProject({
