@@ -10,7 +10,7 @@ import { createTestFolder } from '../../dev/testing/projects.ts';
 const broken = join(packageRoot(), 'harness', 'dev', 'testing', 'broken');
 
 describe('detectors check', () => {
-  test('prints one line for each detector that follows the contract', async () => {
+  test('counts the rules that hold in one line, and passes a detector with a warning', async () => {
     const { exitCode, stdout } = await flatline([
       'detectors',
       'check',
@@ -20,7 +20,7 @@ describe('detectors check', () => {
       '1s',
     ]);
     expect(stdout).toMatch(
-      /✓ akka pause=100ms: (\d+) of \1 rules hold\n2 of 2 detectors follow the contract/,
+      /✓ akka pause=100ms: (\d+) of \1 rules hold\n {2}! .*after a burst.*\n2 of 2 detectors follow the contract/s,
     );
     expect(exitCode).toBe(0);
   });

@@ -38,10 +38,10 @@ test.each([
 
 const DAILY = ['--threshold', 'false_positive_rate < 1/day'];
 
-// A rate needs the time of 50 false positives, and a p99 twice 299 crashes.
+// A rate needs the time of 50 false positives, and a p99 twice the 368 crashes of its two-sided CI.
 test.each([
   [DAILY, '', 400],
-  [['--threshold', 'detection_time p(99) < 2m'], '', 199],
+  [['--threshold', 'detection_time p(99) < 2m'], '', 245],
   [['auto', '--budget', '2/day'], '', 200],
   [['--budget', '2/day'], 'observe: auto', 200],
   [['--budget', '2/day'], '', 1],

@@ -11,9 +11,10 @@ import {
   generateRegularHeartbeats,
   measureRecentTimeout,
 } from './heartbeats.ts';
-import { BURST_HEARTBEATS, isSimilarTimeout } from './recovery.ts';
+import { isSimilarTimeout } from './recovery.ts';
 
 const HEARTBEATS_BEFORE = 100;
+const BURST_HEARTBEATS = 1000;
 const HEARTBEATS_AFTER = 20;
 /** The fraction of its timeout that a detector should keep after a burst. A judgement call. */
 const MIN_TIMEOUT_AFTER_BURST = 0.6;
@@ -35,7 +36,7 @@ export const adviceClauses: readonly Required<Pick<ContractClause, 'sentence' | 
         if (moved < 0) continue;
         throw new BrokenClause(
           `if Date jumps by an hour at ${formatExactMs(steppedAt)}, the deadline after ${formatHeartbeat(heartbeats[moved]!)} moves from ${formatExactMs(usual[moved]!)} to ${formatExactMs(stepped[moved]!)}`,
-          'Measure silence with `at` or performance.now(), because NTP can step Date.now().',
+          'Measure silence with `at` or `performance.now`, because NTP can step `Date`.',
         );
       }
     },

@@ -15,7 +15,8 @@ const HEARTBEATS_BEFORE = 100;
 const USUAL_WINDOW = 1000;
 /** These follow the detector's memory, and its timeout is read from the last of them. */
 const SPARE_HEARTBEATS = 200;
-export const BURST_HEARTBEATS = 1000;
+/** A burst that fills the whole window only warns, because Akka's own detector may not recover from it. */
+const BURST_HEARTBEATS = 50;
 const MAX_OUTAGE_INTERVALS = 600;
 
 /** Returns heartbeats with a disturbance, followed by `after` regular ones. */

@@ -52,7 +52,7 @@ test('only the faults that the transport supports and the scenario names are dra
 });
 
 test.each<ScenarioInput>([
-  { chaos: { kinds: ['clock-jump'] } },
+  { chaos: { kinds: ['sleep'] } },
   { chaos: {}, duration: '1m' },
   { chaos: { kinds: [] } },
   { chaos: {}, detectors: ['fixed:timeout=2h'] },
