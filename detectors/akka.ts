@@ -4,6 +4,9 @@ import { inverseLogisticPhi, logisticPhi } from '../harness/base/stats/normal.ts
 import { duration, positiveDuration } from '../harness/base/util/units.ts';
 import { gapWindowParam, phiThresholdParam } from './shared/params.ts';
 
+/** Beyond this level, Akka's probability rounds to 0, and its φ is infinite. A higher threshold acts alike. */
+const MAX_PHI = Math.log10(2) - Math.log10(Number.MIN_VALUE);
+
 /**
  * φ accrual as implemented in Akka and Pekko. It approximates the tail of the normal distribution, adds a
  * pause to the mean and has a minimum deviation. It ignores the gap that ends a suspicion, so an outage does
@@ -19,7 +22,7 @@ export default defineDetector({
     'τ = T_last + mean + pause + y(threshold) · max(deviation, minStd),  φ(y) = log10(1 + exp(1.5976·y + 0.070566·y³))',
   params: {
     threshold: phiThresholdParam.describe(
-      'Suspicion level at which a peer is suspected. Akka only approximates φ, so its 8 equals an exact φ of about 7.06.',
+      'Suspicion level at which a peer is suspected. Akka only approximates φ, so its 8 equals an exact φ of about 7.06. All values above 323.6 act alike.',
     ),
     window: gapWindowParam().describe(
       'Number of recent gaps in the window (max-sample-size). More: a steadier timeout, but slower to adapt.',
@@ -47,7 +50,7 @@ export default defineDetector({
     minStd: [0.1 * interval],
     firstEstimate: [interval],
   }),
-  threshold: ({ threshold }) => threshold,
+  threshold: ({ threshold }) => Math.min(threshold, MAX_PHI),
   create: (params) => new AkkaPhi(params),
 });
 
@@ -68,7 +71,7 @@ class AkkaPhi implements Detector {
 
   constructor(params: AkkaParams) {
     this.#params = params;
-    this.#margin = inverseLogisticPhi(params.threshold);
+    this.#margin = inverseLogisticPhi(Math.min(params.threshold, MAX_PHI));
     this.#gaps = new RunningWindow(params.window);
     this.#gaps.push(params.firstEstimate * 0.75);
     this.#gaps.push(params.firstEstimate * 1.25);

@@ -33,7 +33,9 @@ const VARIANT_PHRASES: Readonly<Record<MilderVariant, string>> = {
 const NOT_FITTED_REASONS: Readonly<Record<Exclude<NotFittedReason, 'reference'>, string>> = {
   'no grid': 'the definition has no `grid` or `family`',
   'all parameters set': 'you set every parameter that can be tuned',
-  'model of a system': 'a model keeps the settings of its system; use flatline tune --system',
+  'model of a system': 'a model keeps the settings of its system; see flatline tune --help',
+  'not settled':
+    'its timeout does not settle early enough in a trial, and no setting that does was faster; lengthen `warmup`',
   'no usable setting': 'every setting that was tried missed a crash or kept a live peer suspected',
 };
 
@@ -46,9 +48,6 @@ const OBSTACLE_SENTENCES: Readonly<Record<UnmetThreshold['obstacle'], string>> =
   'no usable setting':
     'no setting does, whatever the budget. Relax the threshold, or change the heartbeat interval.',
 };
-
-/** The built-in detectors that are named after a product, which may reject their fitted values. */
-const PRODUCT_DETECTORS = ['akka', 'cassandra'];
 
 function listUnprovenSettings(
   scenarios: readonly ScenarioResult[],
@@ -80,10 +79,16 @@ export function adviseOnUnprovenFit({ scenarios }: Pick<Result, 'scenarios'>): s
     return `The trials of ${outcome.tooShort} are too short for the fitted timeout. Lengthen the time with loss, or move the loss to \`background\`.`;
   if (outcome.command !== undefined) return `To decide the budget, run: ${outcome.command}`;
   if (outcome.skippedGaps !== undefined)
-    return `Tuning skipped ${pluralize(outcome.skippedGaps, 'gap')} of the recording, because no scored phase is long enough. Lengthen one, or use flatline tune.`;
+    return `Tuning skipped ${pluralize(outcome.skippedGaps, 'gap')} of the recording, because no scored phase is long enough. Lengthen one, or ${suggestTune({ scenarios })}`;
   return scenarios.some(({ fit }) => fit?.splitsRecording)
     ? 'The first half of the recording is too short to prove the budget. Record for longer.'
     : 'Proving so low a budget would take too many trials. Lengthen the scored phases, or raise the budget.';
+}
+
+/** Ends a sentence with the command that gives a fit's recording to `tune`. Results of 0.8.0 lack it. */
+export function suggestTune({ scenarios }: Pick<Result, 'scenarios'>): string {
+  const [command = 'flatline tune --help'] = scenarios.flatMap(({ fit }) => fit?.tuneCommand ?? []);
+  return `run: ${command}`;
 }
 
 /** Describes the method, and what decided a setting. */
@@ -94,26 +99,24 @@ export function listFitNotes(group: ScenarioGroup): string[] {
   const source = splitsRecording
     ? 'the first half of the recording, and ranked on the second'
     : `${formatObservedLinkTime(observedTime, group.rateUnit)} of other, simulated trials`;
-  const products = PRODUCT_DETECTORS.filter((name) =>
-    fitted.some(({ argument }) => argument.split(':')[0] === name),
-  );
   return [
     `Tuned for ${formatFalsePositiveBudget(budget, group.rateUnit)} on ${source}.`,
     ...describeMilderNetworks(group),
     ...describeDecidingVariants(fitted),
-    ...(products.length > 0
-      ? [
-          `The real ${formatList(products)} may reject these values; flatline tune --system gives settings that the product accepts.`,
-        ]
-      : []),
+    'A fit minimises the mean detection time, whereas tune minimises the p99.',
   ];
 }
 
 function describeMilderNetworks({ scenarios }: ScenarioGroup): string[] {
   const all = scenarios.flatMap(({ fit }) => fit?.milder ?? []);
   const variants = new Set(all.flatMap((milder) => (milder.kind === 'derived' ? milder.variants : [])));
+  const jitter = all.some((milder) => milder.kind === 'derived' && milder.hasLessJitter)
+    ? ' with less jitter'
+    : '';
   if (variants.size > 0)
-    return [`Also tuned for ${formatVariants([...variants])}, and checked there on held-out trials.`];
+    return [
+      `Also tuned for ${formatVariants([...variants])}${jitter}, and checked there on held-out trials.`,
+    ];
   const reasons = {
     'steady state': 'the fit is for a steady state',
     recording: 'none can be derived from a recording',

@@ -1,4 +1,6 @@
 /** What `run --fit` stores about its tuning. All times are in milliseconds. */
+import type { Ms } from './model/cluster.ts';
+import { formatDurationExact } from './util/format-time.ts';
 
 /** How the detectors of a scenario were tuned. Scenarios that were fitted together have the same settings. */
 export interface ScenarioFit {
@@ -17,6 +19,10 @@ export interface ScenarioFit {
   readonly milder?: MilderNetworks;
   /** Set if the first half of a recording tuned the detectors, and the second half ranks them. */
   readonly splitsRecording?: true;
+  /** Set if the detectors were tuned and are ranked by crashes throughout the recording. */
+  readonly assumesCrashes?: true;
+  /** The command that gives the recording and the budget to `tune`. */
+  readonly tuneCommand?: string;
   /** The scenario's thresholds on metrics that cannot steer a fit. */
   readonly unusedThresholds?: readonly string[];
   /** One entry for each row. */
@@ -34,6 +40,8 @@ export type MilderNetworks =
       readonly kind: 'derived';
       /** Empty if the scenario has no recurring fault. */
       readonly variants: readonly MilderVariant[];
+      /** Set if the quiet start also has less jitter than the scenario. */
+      readonly hasLessJitter?: true;
       /** The random faults that could not be made rarer. */
       readonly unchangedFaults: readonly string[];
     };
@@ -121,6 +129,7 @@ export type NotFittedReason =
   | 'no grid'
   | 'all parameters set'
   | 'model of a system'
+  | 'not settled'
   | 'no usable setting';
 
 /** How a fitted setting responds to changes, on the tuning trials. */
@@ -151,4 +160,9 @@ export function findFittedSetting(
 /** Returns the label of a row without the values that fitting added. */
 export function findWrittenLabel(scenario: { readonly fit?: ScenarioFit }, label: string): string {
   return findFittedSetting(scenario, label)?.writtenLabel ?? label;
+}
+
+/** Writes a suite's tolerated pause as the threshold that gives the same fit. */
+export function formatPauseCondition(minToleratedPause: Ms): string {
+  return `tolerated_pause >= ${formatDurationExact(minToleratedPause)}`;
 }

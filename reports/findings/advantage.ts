@@ -24,6 +24,8 @@ import type { FindingGroup } from './statement.ts';
 export function describeAdvantage(winnerLabels: readonly string[], group: FindingGroup): string | undefined {
   const winner = group.configurations.find(({ label }) => label === winnerLabels[0]);
   if (!winner?.mean) return undefined;
+  if (nameSubject(winner) === 'fixed' && winnerLabels.some((label) => nameSubject({ label }) !== 'fixed'))
+    return `Choose the fixed timeout, which detects ${nameTimedFailure(group).many} in ${formatMeasuredSeconds(winner.mean)} on average, and keeps its margin if the network changes.`;
   const rivals = group.configurations
     .filter(({ label, modelOf }) => !winnerLabels.includes(label) && modelOf === undefined)
     .filter((rival) => rival.mean && rival.isComparable && countUntimedCrashes(rival) === 0)
@@ -63,6 +65,12 @@ function listPrices(
   const tailRatio = (winner[tail] ?? 0) / (baseline[tail] || Infinity);
   const trafficRatio = (winner.traffic?.wireBytes ?? 0) / (baseline.traffic?.wireBytes || Infinity);
   const prices: string[] = [];
+  const pause = winner.toleratedPause;
+  const rivalPause = baseline.toleratedPause;
+  if (pause?.isSettled && rivalPause?.isSettled && TIE_RATIO * pause.time < rivalPause.time)
+    prices.push(
+      `it tolerates a pause of ${formatMeasuredSeconds(pause.time)} instead of ${formatMeasuredSeconds(rivalPause.time)}`,
+    );
   if (tailRatio > TIE_RATIO)
     prices.push(`its slowest detections take ${formatExcess(tailRatio, 'longer', 'long')}`);
   if (hasHigherRate(winner, baseline)) prices.push(`it ${compareFalsePositives(winner, baseline)}`);

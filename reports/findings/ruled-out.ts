@@ -22,6 +22,7 @@ export function listReasonPhrases(group: FindingGroup): Readonly<Record<Reason['
     'persistent suspicion': 'kept live peers suspected',
     'breaks on a milder network': 'exceeded the budget on a milder network',
     'trials too short': 'had trials too short to prove a rate',
+    'short tolerated pause': 'tolerated too short a pause',
     'on a cliff': 'proved too sensitive to a small change in the timeout',
     'live peers suspected': 'suspected live peers most of the time',
     incomplete: 'had no results in some scenarios',

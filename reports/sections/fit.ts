@@ -14,7 +14,13 @@ import {
   groupScenarios,
   type ScenarioGroup,
 } from '../../harness/judge/scoring/summary.ts';
-import { adviseOnUnprovenFit, findUnprovenOutcome, listFitNotes, listFitWarnings } from '../fit-notes.ts';
+import {
+  adviseOnUnprovenFit,
+  findUnprovenOutcome,
+  listFitNotes,
+  listFitWarnings,
+  suggestTune,
+} from '../fit-notes.ts';
 import {
   buildTable,
   createTextBlock,
@@ -69,7 +75,7 @@ function describeUnproven(group: ScenarioGroup): string[] {
   const names = formatAbbreviatedList(open.map(({ name }) => name));
   if (group.scenarios.some(({ fit }) => fit?.splitsRecording))
     return [
-      `The second half of the recording does not prove the budget for ${names}. Record for longer, or let flatline tune --target find a slower setting that it proves.`,
+      `The second half of the recording does not prove the budget for ${names}. Record for longer, or to find a slower setting that it proves, ${suggestTune(group)}`,
     ];
   return [
     `This run is too short to prove the budget for ${names}. That takes about --simulate ${formatDuration(roundUpDuration(time))}.`,

@@ -55,6 +55,7 @@ export function buildDetectorRecommendationReport(result: TuneResult): Report<Tu
         'method',
         `selected on the first ${testTrace ? 'trace' : 'half'} (${selectionTime} of observed time after ${pluralize(chosenOn.warmup, 'heartbeat')} of warm-up), tested on the ${testTrace ? 'other' : 'second'} (${testTime})`,
       ],
+      ['speed', 'tune minimises the p99 detection time, whereas run --fit minimises the mean'],
       ['machine', formatMachineSpecs(result.machine)],
       ['flatline', result.flatline],
     ],

@@ -31,3 +31,16 @@ test('refuses a step that is longer than everything that would be tried', async 
   const request = { ...REQUEST, what: 'pause', step: 5000, trying: () => undefined } as const;
   await expect(findTippingPoints(request)).rejects.toMatchObject({ code: 'invalid-value' });
 });
+
+test.each(['pause', 'delay'] as const)('lets a detector settle before a %s', async (what) => {
+  // Pekko's own class tolerates 1,187 ms with these values, and more while it has its first estimate.
+  const detectors = ['akka:threshold=213,window=100,minStd=10ms,pause=1s'];
+  const [cliff] = await findTippingPoints({
+    ...REQUEST,
+    interval: 1000,
+    what,
+    trying: () => undefined,
+    detectors,
+  });
+  expect(cliff.survived).toBe(1100);
+});

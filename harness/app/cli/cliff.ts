@@ -40,7 +40,7 @@ export function cliffCommand(terminal: Terminal) {
     .addHelpText('after', HELP)
     .action(
       async (what, { detector: detectors, system, simulate, interval, step, upTo, trials, seed, json }) => {
-        const { findTippingPoints } = await import('../api/cliff.ts');
+        const { findTippingPoints, usesToleratedPause } = await import('../api/cliff.ts');
         const { log } = terminal;
         await runInterruptibly({ env: terminal.env, log }, 'stopping', async (signal) => {
           const trying = (length: number): void => log(`trying a ${what} of ${formatDuration(length)}`);
@@ -66,7 +66,9 @@ export function cliffCommand(terminal: Terminal) {
           }
           const lines = cliffs.map((cliff) => describeTippingPoint(what, cliff));
           const heading = system ? [] : [`With a heartbeat every ${formatDuration(interval)} (--interval):`];
-          const basis = describeConfidence(what, trials);
+          const basis = usesToleratedPause(request)
+            ? `The first time is the metric tolerated_pause. A longer pause was tested in ${pluralize(trials, 'trial')}.`
+            : describeConfidence(what, trials);
           terminal.print([...heading, ...lines, '', basis, ''].join('\n'));
         });
       },
@@ -94,7 +96,7 @@ function describeConfidence(what: string, trials: number): string {
 
 function describeTippingPoint(what: string, { label, survived, tipped }: TippingPoint): string {
   const toleratedText = `${label} tolerates a ${what} of ${formatDuration(survived)}`;
-  if (!tipped) return `${toleratedText}, the longest tested.`;
+  if (!tipped) return `${toleratedText}, and had no false positive within --up-to.`;
   const falsePositiveCount = `(${pluralize(tipped.falsePositives, 'false positive')})`;
   if (tipped.length === 0)
     return `${label} suspects live nodes even without a ${what} ${falsePositiveCount}.`;

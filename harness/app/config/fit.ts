@@ -1,14 +1,11 @@
 /** Applies `--fit` to a planned run, and accounts for the parts that it cannot apply to. */
 import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import type { ScenarioIdentity } from '../../base/model/scenario-identity.ts';
-import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { flatlineCommandPrefix } from '../../base/util/host.ts';
-import { formatRateExact } from '../../base/util/rate.ts';
 import { formatTruncatedList } from '../../base/util/text.ts';
-import { DEFAULT_BUDGET_PER_LINK_HOUR } from '../../judge/scoring/budget.ts';
 import type { FitControl } from '../../run/fit/fit-run.ts';
 import type { ScenarioOverrides } from '../../run/scenario/overrides.ts';
+import { formatTuneCommand } from '../../run/scenario/pending-fit.ts';
 import type { LoadedConfig } from './config.ts';
 import type { ScenarioSelection } from './projects.ts';
 
@@ -50,12 +47,9 @@ export function rejectFittingTraces({
 }: ScenarioOverrides & Pick<ScenarioSelection, 'named'>): void {
   const traces = named.filter((name): name is string => typeof name === 'string' && /\.fltrace$/i.test(name));
   if (!fit || traces.length === 0) return;
-  const rate = formatRateExact(budget ?? { perHour: DEFAULT_BUDGET_PER_LINK_HOUR, unit: 'hour' });
-  const detectorFlag = detectors ? ['-d', ...detectors.written] : [];
-  const args = [...traces, '--target', `false_positive_rate < ${rate}`, ...detectorFlag];
   throw new FlatlineError('conflicting-options', `${traces[0]} is a recording, not a scenario`, {
     where: 'flag --fit',
-    fix: `${flatlineCommandPrefix()} tune ${args.map(quoteShellArgument).join(' ')}`,
+    fix: formatTuneCommand(traces, { budget, detectors }),
   });
 }
 

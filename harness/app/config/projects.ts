@@ -178,7 +178,7 @@ const SHORT_FORM_TRIALS = 99;
  * the result.
  */
 async function resolveSuiteRefs(
-  { scenarios, detectors, interval, budget, simulate, live, fit, references }: ScenarioSuite,
+  { scenarios, detectors, interval, budget, simulate, live, fit, references, toleratedPause }: ScenarioSuite,
   wanted: ScenarioSelection,
   config: LoadedConfig | undefined,
 ): Promise<ScenarioRef[]> {
@@ -207,7 +207,7 @@ async function resolveSuiteRefs(
     ...ref,
     context: { ...ref.context, repeatsSimulated: name },
   });
-  const refs = await resolveInSuite(scenarios, suiteOptions);
+  const refs = await resolveInSuite(scenarios, { ...suiteOptions, minToleratedPause: toleratedPause });
   const simulated = refs.map((ref) => toSimulated(ref, simulate));
   const liveOptions = {
     ...suiteOptions,

@@ -57,11 +57,12 @@ export interface PendingFit {
   /** Settings that run unchanged beside the fitted ones, such as a detector's defaults. */
   readonly references: readonly Candidate[];
   readonly milder: MilderNetworks;
-  readonly hasRecurringFaults: boolean;
   /** The scenario as a command names it. */
   readonly argument: string;
   /** Plans simulated trials for tuning. They share no random numbers with the trials for ranking. */
   planTuning(request: TuningRequest): Promise<PlannedScenario>;
+  /** For a scenario that replays a recording. */
+  describeTuneCommand(budgetPerHour: number): string;
   describeCommand(changes: FitCommandChanges): string;
 }
 

@@ -58,6 +58,8 @@ export interface ScenarioIdentity {
   readonly stretch?: ScenarioStretch;
   /** The false-positive budget per link-hour, if the run set one. */
   readonly budget?: number;
+  /** The `tolerated_pause` that a suite asks of the fit and of the best configuration. It fails no run. */
+  readonly minToleratedPause?: Ms;
   /** The unit in which reports show false-positive rates, unless it is an hour. Stored rates are per hour. */
   readonly rateUnit?: RateUnit;
   /** Set if the run fitted its detectors to the budget. */
@@ -97,6 +99,7 @@ export function pickScenarioIdentity<C extends HeartbeatOrigin>({
   retimed,
   stretch,
   budget,
+  minToleratedPause,
   rateUnit,
   fit,
   usesPreset,
@@ -110,6 +113,7 @@ export function pickScenarioIdentity<C extends HeartbeatOrigin>({
     name,
     cluster,
     ...(virtualTime && { virtualTime }),
+    ...(minToleratedPause !== undefined && { minToleratedPause }),
     ...(isTimedForDetector && { isTimedForDetector }),
     ...(isTimedForCluster && { isTimedForCluster }),
     seed,

@@ -303,6 +303,7 @@ export interface RuledOutConfigurations {
     | 'persistent suspicion'
     | 'breaks on a milder network'
     | 'trials too short'
+    | 'short tolerated pause'
     | 'on a cliff'
     | 'live peers suspected';
   readonly candidates: readonly string[];

@@ -3,7 +3,7 @@ import type { Detector } from '../../base/detector.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { partitionPoint } from '../../base/stats/arrays.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
-import type { IncarnationHeartbeats } from './replay.ts';
+import type { DeadlineListener, IncarnationHeartbeats } from './replay.ts';
 
 /** A replayed incarnation of the sender, and the deadline after its last heartbeat. */
 interface ReplayedLife {
@@ -13,10 +13,30 @@ interface ReplayedLife {
 }
 
 export class LinkDeadlines {
+  /** The deadline after each heartbeat of `sampledRows`. */
+  readonly sampled: Ms[] = [];
+  readonly #sampledRows: readonly number[];
   readonly #lives: ReplayedLife[] = [];
+  /** The number of heartbeats of the earlier lives. */
+  #offset = 0;
+
+  /** @param sampledRows ascending indexes into the link's fresh heartbeats */
+  constructor(sampledRows: readonly number[] = []) {
+    this.#sampledRows = sampledRows;
+  }
+
+  readonly sampleBatch: DeadlineListener = (deadlines, first, end) => {
+    const { sampled } = this;
+    while (sampled.length < this.#sampledRows.length) {
+      const row = this.#sampledRows[sampled.length]! - this.#offset;
+      if (row >= end) return;
+      sampled.push(deadlines[row - first]!);
+    }
+  };
 
   addLife(replayed: ReplayedLife): void {
     this.#lives.push(replayed);
+    this.#offset += replayed.life.at.length;
   }
 
   /**

@@ -99,6 +99,8 @@ export function createReplayTotals(times?: CrashTimes, suspicion?: ReplayTotals[
 const BATCH_SIZE = 256;
 const deadlines = new Float64Array(BATCH_SIZE);
 
+export type DeadlineListener = (deadlines: Float64Array, first: number, end: number) => void;
+
 /** Replays the heartbeats of one sender incarnation through a detector, and scores its deadlines. */
 export class Replay {
   readonly #detector: Detector;
@@ -134,8 +136,9 @@ export class Replay {
    * Replays heartbeats `from` to `to` (exclusive), scoring the time from each to the next. The range must
    * continue where the previous call ended. Without `into`, the heartbeats only warm up the detector. Throws
    * if a deadline is not a number.
+   * @param onBatch receives the deadlines after the heartbeats `first` to `end`, in a buffer that is reused
    */
-  replay(from: number, to: number, into?: ReplayTotals): void {
+  replay(from: number, to: number, into?: ReplayTotals, onBatch?: DeadlineListener): void {
     this.#falsePositives = 0;
     this.#suspectedTime = 0;
     for (let first = from; first < to; first += BATCH_SIZE) {
@@ -144,6 +147,7 @@ export class Replay {
         this.#computeFamilyDeadlines(this.#detector, first, end);
       else this.#computeDeadlines(this.#detector, first, end);
       this.#scoreDeadlines(first, end, into);
+      onBatch?.(deadlines, first, end);
       this.deadline = deadlines[end - first - 1]!;
     }
     if (!into) return;

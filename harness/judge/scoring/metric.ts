@@ -128,6 +128,7 @@ export type MetricComparisonKind =
   | 'false positives'
   | 'time in suspicion'
   | 'elections'
+  | 'pauses'
   | 'sizes';
 
 /** The fields of a threshold that affect how its metric is measured. */
@@ -263,7 +264,7 @@ function computeWithNote(
   const estimate = compute(evidence, aggregate);
   return unbounded === undefined || estimate.value === null
     ? estimate
-    : { ...estimate, note: `no CI: ${unbounded}` };
+    : { ...estimate, note: estimate.note ?? `no CI: ${unbounded}` };
 }
 
 /** Returns what the scenario schema and the reference need to know about thresholds on a metric. */

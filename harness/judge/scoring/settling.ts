@@ -27,6 +27,8 @@ export interface TimeoutDeviationAfterWarmup {
  * little more than the default window of 1000 heartbeats.
  */
 export const HEARTBEATS_UNTIL_SETTLED = 1100;
+/** flatline waits no longer for a detector to settle. It is a little more than a window of 10,000. */
+export const MAX_SETTLING_HEARTBEATS = 12_800;
 
 /**
  * Measures how far a detector's timeout is from its final value at the end of the warm-up. Uses regular
@@ -58,7 +60,7 @@ export function measureSettlingDistance(
 }
 
 /** Counts the heartbeats of a link before its first scored phase. */
-export function countWarmupHeartbeats({ warmup, phases, heartbeat }: Scenario): number {
+function countWarmupHeartbeats({ warmup, phases, heartbeat }: Scenario): number {
   const firstScored = phases.findIndex(({ score }) => score);
   return Math.floor(
     (warmup + sumBy(phases.slice(0, firstScored), (phase) => phase.for)) / heartbeat.interval,

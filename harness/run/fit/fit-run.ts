@@ -21,7 +21,7 @@ import { groupScenariosToFit } from './groups.ts';
 import { FitPool } from './pool.ts';
 import { FitProgress, SearchProgress } from './progress.ts';
 import { countPlannedHeartbeats, recordTuningTrials } from './record.ts';
-import { buildFitLimits, listUnusedThresholds } from './thresholds.ts';
+import { buildFitLimits, buildPauseLimits, listUnusedThresholds } from './thresholds.ts';
 import { planTuning, type TuningPlan } from './tuning-plan.ts';
 import { explainUnproven, limitToTrialLength } from './unproven.ts';
 
@@ -186,6 +186,7 @@ async function fitGroup(
       heldOut,
       budget,
       limits,
+      pauseLimits: members.flatMap((planned) => buildPauseLimits(planned, candidate)),
       settlingHeartbeats: plan.settlingHeartbeats,
       shapesTried: progress.shapesTried,
     });
@@ -226,7 +227,11 @@ function withFittedCandidates(planned: PlannedScenario, group: FittedGroup): Pla
     command: planned.again,
     ...(own && { tuning: { seed: own.seed, trials: own.trials.length, scenarios: members.length } }),
     ...(own && { milder: fitting!.milder }),
-    ...(splitsRecording && { splitsRecording }),
+    ...(splitsRecording && {
+      splitsRecording,
+      assumesCrashes: true,
+      tuneCommand: fitting!.describeTuneCommand(budget),
+    }),
     ...(unusedThresholds.length > 0 && { unusedThresholds }),
     observedTime,
     settings,

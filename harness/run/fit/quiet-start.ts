@@ -5,10 +5,12 @@ import type { Ms } from '../../base/model/cluster.ts';
 import type { FaultEvent } from '../../base/model/fault.ts';
 import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { getRewarmDuration } from '../../judge/scoring/truth.ts';
+import { reduceJitter } from '../scenario/less-jitter.ts';
 
 /**
  * The quiet period replaces the warm-up and the unscored phases at the start, which would let detectors learn
- * the faults unobserved. Everything from the first scored phase on follows at its full length.
+ * the faults unobserved. Everything from the first scored phase on follows at its full length, with less
+ * jitter.
  * @param heartbeats the least length of the quiet period, in heartbeat intervals
  */
 export function withQuietStart(plan: TrialPlan, heartbeats: number): TrialPlan {
@@ -22,7 +24,12 @@ export function withQuietStart(plan: TrialPlan, heartbeats: number): TrialPlan {
   const events = faultEvents
     .filter(({ until }) => until > first.from)
     .flatMap((event) => {
-      const shifted = { ...event, from: Math.max(onset, event.from + shift), until: event.until + shift };
+      const shifted = {
+        ...event,
+        effect: reduceJitter(event.effect),
+        from: Math.max(onset, event.from + shift),
+        until: event.until + shift,
+      };
       const isStanding = event.from <= first.from && event.until >= first.until;
       return isStanding ? extendIntoQuietPeriod(shifted, onset) : [shifted];
     });

@@ -1,8 +1,11 @@
 /** Spreads the tuning trials of a fit over threads, and joins them into the recording of a search. */
 
 import type { Ms } from '../../base/model/cluster.ts';
-import { findMin, sumBy } from '../../base/stats/arrays.ts';
+import { linkName } from '../../base/model/cluster.ts';
+import { findMax, findMin, sum, sumBy } from '../../base/stats/arrays.ts';
 import { resolveAllowance } from '../../judge/scoring/allowance.ts';
+import { groupLinksByFaults, indexLinkGroups } from '../../judge/scoring/link-groups.ts';
+import { requireMetric } from '../../judge/scoring/metrics.ts';
 import {
   countTuningCrashes,
   type HeartbeatRange,
@@ -22,6 +25,11 @@ const MIN_HEARTBEATS_TO_PACK = 25_000_000;
 /** Short trials share a task, because each message to a thread has a cost. */
 const HEARTBEATS_PER_TASK = 200_000;
 
+/** Enough for a mean. */
+const CRASHES_IN_RECORDING = 500;
+/** Scripted crashes stay for a threshold on them, but must not decide the mean. */
+const ASSUMED_PER_SCRIPTED_CRASH = 20;
+
 export function countPlannedHeartbeats(planned: readonly TuningTrials[]): number {
   return sumBy(planned, ({ trials, planOf }) => trials.length * estimateTrialCostInHeartbeats(planOf(0)));
 }
@@ -39,7 +47,7 @@ export async function recordTuningTrials(
   if (planned.length === 0) return { interval, scenarios: [], rounds: [] };
   const shouldPack = countPlannedHeartbeats(planned) >= MIN_HEARTBEATS_TO_PACK;
   const recordScenario = async (
-    { trials, planOf, variant, checks }: TuningTrials,
+    { trials, planOf, variant, checks, scenario: { replaysTrace } }: TuningTrials,
     scenario: number,
   ): Promise<RecordedTuningTrial[]> => {
     const heartbeats = estimateTrialCostInHeartbeats(planOf(0));
@@ -58,12 +66,29 @@ export async function recordTuningTrials(
       onRecorded?.(batch.length * heartbeats);
       return recorded;
     });
-    return (await Promise.all(tasks)).flat();
+    const groups = indexLinkGroups(groupLinksByFaults(planOf(0)));
+    const keepsCrashes =
+      !replaysTrace || checks.thresholds.some(({ metric }) => requireMetric(metric).ofCrashes);
+    return (await Promise.all(tasks)).flat().map((trial) => ({
+      ...trial,
+      ranges: trial.ranges.map((range) => ({
+        ...range,
+        linkGroup: groups.get(linkName(range.life.link)),
+        crashes: keepsCrashes ? range.crashes : [],
+      })),
+    }));
   };
   const byScenario = await Promise.all(planned.map(recordScenario));
   const scenarios = planned.map((trials, i) => summarizeScenario(trials, byScenario[i]!));
   const recording = { interval, scenarios, rounds: splitIntoRounds(byScenario) };
-  return countTuningCrashes(recording) > 0 ? recording : withAssumedCrashes(recording);
+  const scripted = countTuningCrashes(recording);
+  // A fit could exploit the few moments of a recording at which a script has its crashes.
+  if (planned.some(({ scenario }) => scenario.replaysTrace))
+    return withAssumedCrashes(
+      recording,
+      Math.max(CRASHES_IN_RECORDING, ASSUMED_PER_SCRIPTED_CRASH * scripted),
+    );
+  return scripted > 0 ? recording : withAssumedCrashes(recording);
 }
 
 function summarizeScenario(
@@ -75,9 +100,22 @@ function summarizeScenario(
     variant,
     passes: recording?.counts === 'first pass' ? 1 : recording?.passes,
     observedTime: sumObservedTimeByBlock(trials, BLOCKS_PER_SCENARIO),
+    linkGroupTimes: variant ? undefined : sumTimeByLinkGroup(trials),
     maxPairsPerFault: trials.reduce((most, trial) => Math.max(most, trial.maxPairsPerFault), 1),
     allowance: resolveAllowance(planOf(0))!.afterFirstHeartbeat!,
   };
+}
+
+/** Returns undefined if all links meet the same faults. */
+function sumTimeByLinkGroup(trials: readonly RecordedTuningTrial[]): Ms[] | undefined {
+  const groups = Map.groupBy(
+    trials.flatMap(({ ranges }) => ranges),
+    ({ linkGroup = 0 }) => linkGroup,
+  );
+  if (groups.size < 2) return undefined;
+  return Array.from({ length: findMax([...groups.keys()]) + 1 }, (_, group) =>
+    sum(sumObservedTimeByBlock(groups.get(group) ?? [], BLOCKS_PER_SCENARIO)),
+  );
 }
 
 function splitIntoRounds(byScenario: readonly (readonly RecordedTuningTrial[])[]): HeartbeatRange[][] {

@@ -1,4 +1,6 @@
 /** Turns the thresholds of a scenario into the limits of a search. */
+
+import { formatPauseCondition } from '../../base/fit.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Threshold } from '../../base/model/checks.ts';
 import type { Ms } from '../../base/model/cluster.ts';
@@ -8,6 +10,7 @@ import { poissonBounds } from '../../base/stats/intervals.ts';
 import { HOUR } from '../../base/util/units.ts';
 import { doesThresholdApplyToRow } from '../../judge/scoring/checks/checks.ts';
 import type { CountedSuspicions, FitLimit, LimitedQuantity } from '../../judge/tuning/search/limits.ts';
+import type { PauseLimit } from '../../judge/tuning/search/pause-limit.ts';
 import type { TuningRecording } from '../../judge/tuning/search/recording.ts';
 import { intersectSpans, type TimeSpan } from '../../trace/timeline.ts';
 
@@ -39,6 +42,7 @@ export function buildFitLimits(
 ): FitLimit[] {
   const ranges = recording.rounds.flat();
   const scenario = recording.scenarios[index]!;
+  const hasScriptedCrashes = ranges.some(({ crashes }) => crashes.some(({ isAssumed }) => !isAssumed));
   // The lives of one link share their spans.
   const observedSpans = new Set(ranges.flatMap((range) => (range.scenario === index ? range.observed : [])));
   return planned.checks.thresholds.flatMap((threshold) => {
@@ -53,7 +57,13 @@ export function buildFitLimits(
     if (!quantity) return [];
     const crashes = ranges
       .flatMap((range) =>
-        range.crashes.map(({ at }) => range.scenario === index && span.from <= at && at < span.until),
+        range.crashes.map(
+          ({ at, isAssumed }) =>
+            range.scenario === index &&
+            !(isAssumed && hasScriptedCrashes) &&
+            span.from <= at &&
+            at < span.until,
+        ),
       )
       .flatMap((isLimited, crash) => (isLimited ? crash : []));
     const exposure = { ...scenario, observedTime };
@@ -61,11 +71,27 @@ export function buildFitLimits(
   });
 }
 
+export function buildPauseLimits(
+  { name, checks, minToleratedPause }: PlannedScenario,
+  candidate: Candidate,
+): PauseLimit[] {
+  const limits = checks.thresholds
+    .filter(
+      (threshold) => threshold.metric === 'tolerated_pause' && doesThresholdApplyToRow(threshold, candidate),
+    )
+    .map(({ text, value }) => ({ condition: text, scenario: name, time: value }));
+  if (minToleratedPause === undefined) return limits;
+  return [
+    ...limits,
+    { condition: formatPauseCondition(minToleratedPause), scenario: name, time: minToleratedPause },
+  ];
+}
+
 /** Lists the thresholds on metrics that a search does not compute. */
 export function listUnusedThresholds({ checks }: PlannedScenario): string[] {
   return checks.thresholds
     .filter((threshold) => !findLimitedQuantity(threshold, HOUR))
-    .filter(({ metric }) => !MISSED_CRASH_METRICS.includes(metric))
+    .filter(({ metric }) => metric !== 'tolerated_pause' && !MISSED_CRASH_METRICS.includes(metric))
     .map(({ text }) => text);
 }
 

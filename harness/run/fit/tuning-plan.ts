@@ -6,11 +6,7 @@ import type { PlannedScenario, TuningRequest } from '../../base/model/planned-sc
 import { findMax, findMin, sumBy } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { loadDetector } from '../../judge/candidates/load.ts';
-import {
-  countHeartbeatsToSettleIn,
-  countWarmupHeartbeats,
-  HEARTBEATS_UNTIL_SETTLED,
-} from '../../judge/scoring/settling.ts';
+import { countHeartbeatsToSettleIn, HEARTBEATS_UNTIL_SETTLED } from '../../judge/scoring/settling.ts';
 import { readDetectorGrid } from '../../judge/tuning/grid.ts';
 import { countTuningTrials, estimateTrialCostInHeartbeats, type TuningCost } from './exposure.ts';
 import { withQuietStart } from './quiet-start.ts';
@@ -57,7 +53,9 @@ export async function planTuning(
       heldOut.push(await planVariant(planned, checking, variant, quietHeartbeats));
     }
   }
-  const settlingHeartbeats = findMin(members.map(countSettlingHeartbeats));
+  const settlingHeartbeats = findMin(
+    members.map((planned) => countHeartbeatsToSettleIn(planned.scenario, planned.planOf(0))),
+  );
   return { tuning: [...written, ...variants], heldOut, costs, settlingHeartbeats };
 }
 
@@ -116,10 +114,4 @@ async function planTrials(
       fix: 'fit on other scenarios, and pass the fitted settings to this one with -d',
     });
   }
-}
-
-function countSettlingHeartbeats({ scenario, planOf, fitting }: PlannedScenario): number {
-  return fitting!.hasRecurringFaults
-    ? countHeartbeatsToSettleIn(scenario, planOf(0))
-    : countWarmupHeartbeats(scenario);
 }

@@ -19,6 +19,7 @@ import {
   parseYamlSource,
 } from '../../base/util/source-file.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
+import { positiveDuration } from '../../base/util/units.ts';
 import { fileIntervalsSchema } from './interval-option.ts';
 import { RESERVED_SCENARIO_NAMES } from './reserved-names.ts';
 import type { ScenarioInput } from './schema.ts';
@@ -167,6 +168,8 @@ const suitesSchema = z.record(
     interval: fileIntervalsSchema.optional(),
     /** The false-positive budget, in the syntax of `--budget`. */
     budget: positiveRateSchema.optional(),
+    /** The pause that a fitted setting and the winner must tolerate. Unlike a threshold, it fails no run. */
+    toleratedPause: positiveDuration.optional(),
     /** The number of trials of each scenario to simulate before it runs live. */
     simulate: z.int().min(1).optional(),
     /** With `simulate`: shorter scenarios to run live instead. They are compared with their own simulation. */

@@ -3,6 +3,7 @@
  * faults.
  */
 
+import { formatPauseCondition } from '../../base/fit.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import type { Scenario } from '../../base/model/scenario.ts';
@@ -28,7 +29,7 @@ export function identifyScenario(
 ): ScenarioIdentity & Pick<PlannedScenario, 'cluster' | 'jobs'> {
   const { capabilities, context, overrides, parsed } = request;
   const { cluster, virtualTime } = capabilities;
-  const { interval: intervals, seedStep, jobs, budget } = overrides;
+  const { interval: intervals, seedStep, jobs, budget, minToleratedPause } = overrides;
   const isSweep = intervals !== undefined && intervals.length > 1;
   const sweptInterval = isSweep ? scenario.heartbeat.interval : undefined;
   const buildNames = (name: string): ReturnType<typeof buildScenarioNames> =>
@@ -51,6 +52,7 @@ export function identifyScenario(
     ...(retimed && { retimed: { ...(minCrashLength && { minCrashLength }), ...(scaledBy && { scaledBy }) } }),
     ...(stretch && { stretch }),
     ...(budget && { budget: budget.perHour }),
+    ...(minToleratedPause !== undefined && { minToleratedPause }),
     again: describeRerun(request, scenario, seed, sweptInterval),
   };
 }
@@ -120,6 +122,7 @@ export function formatRerunCommand(
     interval,
     budget,
     threshold = [],
+    minToleratedPause,
     fit,
     steadyState,
     systems,
@@ -131,6 +134,7 @@ export function formatRerunCommand(
     useDefaults,
   }: ScenarioOverrides & { readonly simulate: boolean },
 ): string {
+  const ofSuite = fit && minToleratedPause !== undefined ? [formatPauseCondition(minToleratedPause)] : [];
   const time = observe === undefined ? [] : [observe === 'auto' ? observe : toFlagValue(observe)];
   return [
     `${flatlineCommandPrefix()} run ${quoteShellArgument(name)}`,
@@ -140,7 +144,7 @@ export function formatRerunCommand(
     ...(trials === undefined || searchFor !== undefined ? [] : [`--trials ${trials}`]),
     ...(interval ? [`--interval ${quoteShellArgument(formatIntervals(interval))}`] : []),
     ...(budget === undefined ? [] : [`--budget ${formatRateExact(budget)}`]),
-    ...threshold.map((text) => `--threshold ${quoteShellArgument(text)}`),
+    ...[...threshold, ...ofSuite].map((text) => `--threshold ${quoteShellArgument(text)}`),
     ...(fit === undefined ? [] : [fit ? '--fit' : '--no-fit']),
     ...(steadyState ? ['--steady-state'] : []),
     ...(detectors?.written ?? []).map((text) => `-d ${quoteShellArgument(text)}`),

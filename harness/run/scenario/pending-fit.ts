@@ -4,12 +4,17 @@
  */
 import type { MilderNetworks, MilderVariant } from '../../base/fit.ts';
 import type { FitCommandChanges, PendingFit, PlannedScenario } from '../../base/model/planned-scenario.ts';
+import { quoteShellArgument } from '../../base/platform/quoting.ts';
+import { flatlineCommandPrefix } from '../../base/util/host.ts';
+import { formatRateExact } from '../../base/util/rate.ts';
 import { faults as builtInFaults } from '../../catalogue/faults/index.ts';
 import { parseDetectorInputs, resolveCandidatesOrThrow } from '../../judge/candidates/resolve.ts';
+import { DEFAULT_BUDGET_PER_LINK_HOUR } from '../../judge/scoring/budget.ts';
 import { type ClusterCapabilities, SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import type { AdaptedScenario } from './adapt.ts';
 import { expandScenarioFaults, type FaultDefinitionsByName, type ScheduledFault } from './fault-events.ts';
 import { identifyScenario } from './identity.ts';
+import { hasJitter } from './less-jitter.ts';
 import type { ScenarioLoadRequest, ScenarioOverrides } from './overrides.ts';
 import { planPhases } from './plan.ts';
 import { classifyRecurrence } from './rarer-faults.ts';
@@ -38,7 +43,6 @@ export async function preparePendingFit(
   return {
     references: references ? await resolveCandidatesOrThrow(references, interval) : [],
     milder: findMilder(),
-    hasRecurringFaults: faults.some((fault) => classifyRecurrence(fault) !== 'none'),
     argument: context.project === undefined && typeof given === 'string' ? given : scenario.name,
     planTuning: (tuning) =>
       reload(SIMULATED_CAPABILITIES, {
@@ -51,6 +55,11 @@ export async function preparePendingFit(
         observe: undefined,
         searchFor: undefined,
       }),
+    describeTuneCommand: (perHour) =>
+      formatTuneCommand([overrides.network!], {
+        ...overrides,
+        budget: overrides.budget ?? { perHour, unit: 'hour' },
+      }),
     describeCommand: (changes) => describeCommand(request, adapted, changes),
   };
 }
@@ -61,7 +70,9 @@ function deriveMilderNetworks(faults: readonly ScheduledFault[]): MilderNetworks
   if (recurring.length > 0) variants.push('rarer faults');
   if (recurring.length + continuous.length > 0) variants.push('quiet start');
   const unchangedFaults = [...new Set(continuous.map(({ definition }) => definition.name))];
-  return { kind: 'derived', variants, unchangedFaults };
+  const hasLessJitter =
+    variants.length > 0 && faults.some(({ sample }) => sample.some(({ effect }) => hasJitter(effect)));
+  return { kind: 'derived', variants, unchangedFaults, ...(hasLessJitter && { hasLessJitter }) };
 }
 
 function describeCommand(
@@ -89,4 +100,15 @@ function describeCommand(
     flags: [...others.map(({ argument }) => argument), ...request.context.flags],
   };
   return identifyScenario({ ...request, flags, capabilities, context }, adapted).again;
+}
+
+/** Returns the command that asks `tune` the question of a fit. */
+export function formatTuneCommand(
+  traces: readonly string[],
+  { budget, detectors }: ScenarioOverrides,
+): string {
+  const rate = formatRateExact(budget ?? { perHour: DEFAULT_BUDGET_PER_LINK_HOUR, unit: 'hour' });
+  const detectorFlag = detectors ? ['-d', ...detectors.written] : [];
+  const args = [...traces, '--target', `false_positive_rate < ${rate}`, ...detectorFlag];
+  return `${flatlineCommandPrefix()} tune ${args.map(quoteShellArgument).join(' ')}`;
 }

@@ -42,6 +42,11 @@ export const explainIfNoClientWrites: MetricPrecondition = (subject) =>
 export const explainIfNotPattern: MetricPrecondition = ({ candidate }) =>
   candidate.pattern ? undefined : `this metric needs a protocol; run with --pattern, or ${MOVE_HINT} has one`;
 
+export const explainIfNotDetector: MetricPrecondition = ({ candidate }) =>
+  candidate.pattern
+    ? `this metric needs a detector without a protocol or a system; ${MOVE_HINT} has one`
+    : undefined;
+
 export const explainIfNoSuspicionStage: MetricPrecondition = ({ candidate }) =>
   candidate.pattern?.counts === 'dead'
     ? undefined

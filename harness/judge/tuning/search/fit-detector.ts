@@ -1,13 +1,20 @@
 /** Fits one detector to a false-positive budget. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { BudgetOutcome, FitOutcome, HeldOutRate, NotFittedReason } from '../../../base/fit.ts';
+import type {
+  BudgetOutcome,
+  FitOutcome,
+  HeldOutRate,
+  NotFittedReason,
+  UnmetThreshold,
+} from '../../../base/fit.ts';
 import { findMax, sum } from '../../../base/stats/arrays.ts';
 import { FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { isObjectDetector } from '../../candidates/kinds.ts';
 import { formatConfigurationLabel, toWrittenParams } from '../../candidates/label.ts';
 import { MAX_SETTLED_TIMEOUT_DEVIATION, measureSettlingDistance } from '../../scoring/settling.ts';
 import { formatDetectorParamValues } from '../grid.ts';
+import type { ConstrainedFit } from './constraints.ts';
 import { fitUnderConstraints, withoutVariants } from './constraints.ts';
 import { DecisiveGaps } from './excerpts.ts';
 import {
@@ -18,6 +25,8 @@ import {
 } from './goals.ts';
 import { measureHeldOutRates } from './held-out.ts';
 import type { FitLimit } from './limits.ts';
+import type { PauseLimit } from './pause-limit.ts';
+import { createPauseTest } from './pause-limit.ts';
 import type { DetectorParams, SearchSubject } from './ranges.ts';
 import { listVariants, type TuningRecording } from './recording.ts';
 import { estimatePooledRate, type SettingScore } from './score.ts';
@@ -34,6 +43,7 @@ export interface DetectorFitTask {
   /** The false positives per link-hour. */
   readonly budget: number;
   readonly limits: readonly FitLimit[];
+  readonly pauseLimits?: readonly PauseLimit[];
   /** The heartbeats of a link after which a timeout must have settled. */
   readonly settlingHeartbeats: number;
   /** Element 0 counts the shapes that the search has tried, in memory that threads share. */
@@ -56,6 +66,7 @@ export async function fitDetector(task: DetectorFitTask, stop?: AbortSignal): Pr
     const replayer = space.replayer.withRecording(task.heldOut);
     const heldOut = measureHeldOutRates(replayer, fitted?.params ?? subject.params, task.budget);
     if (!fitted) return { ...leaveUnfitted(reasonNotToFit ?? 'no usable setting'), heldOut };
+    if (fitted.outcome.kind === 'not fitted') return { ...leaveUnfitted(fitted.outcome.reason), heldOut };
     return { changes: listChanges(space, fitted.params), outcome: fitted.outcome, heldOut };
   } catch (error) {
     if (stop?.aborted || subject.file === undefined) throw error;
@@ -80,7 +91,7 @@ export function leaveUnfitted(reason: NotFittedReason): DetectorFit {
 
 async function fitInSpace(
   unscreened: SearchSpace,
-  { recording, budget, limits, settlingHeartbeats, shapesTried }: DetectorFitTask,
+  { recording, budget, limits, pauseLimits = [], settlingHeartbeats, shapesTried }: DetectorFitTask,
 ): Promise<{ readonly params: DetectorParams; readonly outcome: FitOutcome } | undefined> {
   // A recording of a real network cannot be made longer, so a reserve below the budget would only lead to a
   // much slower setting. `tune` keeps no reserve either.
@@ -97,16 +108,28 @@ async function fitInSpace(
   const isAllowed = (params: DetectorParams): boolean =>
     measureSettlingDistance(space.definition, params, recording.interval, settlingHeartbeats) <=
     MAX_SETTLED_TIMEOUT_DEVIATION;
-  const fit =
-    (await fitUnderConstraints({ ...space, isAllowed }, goal, limits)) ??
-    (await fitUnderConstraints(space, goal, limits));
+  const search = async (limited: SearchSpace): Promise<ConstrainedFit | undefined> =>
+    (await fitUnderConstraints({ ...limited, isAllowed }, goal, limits)) ??
+    fitUnderConstraints(limited, goal, limits);
+  const tolerant =
+    pauseLimits.length > 0 &&
+    (await search({ ...space, toleratesPause: createPauseTest(space.definition, recording, pauseLimits) }));
+  const fit = tolerant || (await search(space));
   if (!fit) return undefined;
+  const { params } = fit.best;
+  if (isDeepStrictEqual(params, space.subject.params) && !isAllowed(params))
+    return { params, outcome: { kind: 'not fitted', reason: 'not settled' } };
+  const unmetPauses = (tolerant ? [] : pauseLimits).map(
+    ({ condition, scenario }): UnmetThreshold => ({ condition, scenario, obstacle: 'no usable setting' }),
+  );
+  const unmetThresholds = [...(fit.constraints.unmetThresholds ?? []), ...unmetPauses];
   const outcome = {
     ...judgeBudget(fit.best.score, goal, recording),
     ...fit.constraints,
+    ...(unmetThresholds.length > 0 && { unmetThresholds }),
     ...measureSurroundings(withoutVariants(space), fit.goal, fit.best),
   };
-  return { params: fit.best.params, outcome };
+  return { params, outcome };
 }
 
 function judgeBudget(score: SettingScore, goal: BudgetGoal, recording: TuningRecording): BudgetOutcome {

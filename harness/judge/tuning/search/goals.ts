@@ -79,6 +79,7 @@ export function createCriteria(
       isTooFast: (measurement) =>
         measurement.hasPersistentSuspicion ||
         !mayProveBudget(measurement, goal, recording) ||
+        hasLinkGroupOverBudget(measurement, goal, recording) ||
         violatesAny(onSuspicions, measurement) ||
         fallsOffCliff(measurement, goal, recording),
       isTooSlow: (measurement) =>
@@ -145,6 +146,23 @@ function mayProveBudget(
     const halfWidths =
       (variant && goal.variantHalfWidths) ?? goal.halfWidths ?? PREFERRED_MARGIN_CI_HALF_WIDTHS;
     return isRateBelow(pooled, goal.perHour, halfWidths);
+  });
+}
+
+/** So few false positives can be chance, however little time a small group of links has. A judgement call. */
+const MAX_CHANCE_FALSE_POSITIVES = 2;
+
+function hasLinkGroupOverBudget(
+  { byLinkGroup }: SettingScore,
+  goal: BudgetGoal,
+  { scenarios }: TuningRecording,
+): boolean {
+  return scenarios.some(({ linkGroupTimes = [] }, i) => {
+    if (goal.unavoidable?.has(i)) return false;
+    return linkGroupTimes.some(
+      (time, group) =>
+        byLinkGroup[i]![group]! > Math.max(MAX_CHANCE_FALSE_POSITIVES, (goal.perHour * time) / HOUR),
+    );
   });
 }
 

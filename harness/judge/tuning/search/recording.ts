@@ -4,6 +4,7 @@ import type { MilderVariant } from '../../../base/fit.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { FaultEvent } from '../../../base/model/fault.ts';
 import { partitionPoint, sumBy } from '../../../base/stats/arrays.ts';
+import { GOLDEN_RATIO_CONJUGATE } from '../../../base/stats/random.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { Allowance } from '../../scoring/allowance.ts';
 import type { GapFaults } from '../../scoring/observation.ts';
@@ -28,6 +29,8 @@ export interface TuningScenario {
   readonly passes?: number | undefined;
   /** The observed time in each block of time, summed over all links. */
   readonly observedTime: readonly Ms[];
+  /** The observed time of each group of links with the same faults, if each must keep the budget. */
+  readonly linkGroupTimes?: readonly Ms[] | undefined;
   /** The largest number of links that one fault affects at once. */
   readonly maxPairsPerFault: number;
   readonly allowance: Required<Allowance>['afterFirstHeartbeat'];
@@ -42,6 +45,8 @@ export interface HeartbeatRange {
   readonly leadIn?: number;
   /** An index into `scenarios`. */
   readonly scenario: number;
+  /** The index of the link's group within its scenario (default: 0). */
+  readonly linkGroup?: number | undefined;
   /** The `phase` of the detector's context. */
   readonly checkPhase: number;
   readonly clockFaults: readonly FaultEvent[];
@@ -72,18 +77,18 @@ export interface TuningCrash {
   readonly at: Ms;
   /** The crash is missed unless it is detected before this time. */
   readonly horizon: Ms;
+  readonly isAssumed?: true;
 }
 
 /** Puts about 50 crashes beyond the p99. A judgement call. */
 const ASSUMED_CRASH_COUNT = 5000;
-/** Multiples of this number, modulo 1, spread evenly over [0, 1). */
-const GOLDEN_RATIO_CONJUGATE = (Math.sqrt(5) - 1) / 2;
 
-/** Replaces the crashes of a recording with crashes that are spread evenly over its observed time. */
-export function withAssumedCrashes(recording: TuningRecording): TuningRecording {
-  const stride = Math.ceil(
-    countTuningHeartbeats(filterRecordingByVariant(recording, undefined)) / ASSUMED_CRASH_COUNT,
-  );
+/** Adds crashes to a recording that are spread evenly over its observed time. */
+export function withAssumedCrashes(
+  recording: TuningRecording,
+  total: number = ASSUMED_CRASH_COUNT,
+): TuningRecording {
+  const stride = Math.ceil(countTuningHeartbeats(filterRecordingByVariant(recording, undefined)) / total);
   let skip = 0;
   let count = 0;
   const addCrashes = (range: HeartbeatRange): HeartbeatRange => {
@@ -95,12 +100,17 @@ export function withAssumedCrashes(recording: TuningRecording): TuningRecording 
       const [sent, nextSent] = window.moveTo(row, row + 1).sentAt;
       const arrival = window.at[0]!;
       const isObserved = range.observed.some(({ from, until }) => from <= arrival && arrival < until);
-      if (nextSent === undefined || !isObserved) continue;
+      if (nextSent === undefined || !isObserved || range.crashes.some((crash) => crash.row === row)) continue;
       const fraction = (++count * GOLDEN_RATIO_CONJUGATE) % 1;
-      crashes.push({ row, at: sent! + fraction * (nextSent - sent!), horizon: Number.MAX_VALUE });
+      crashes.push({
+        row,
+        at: sent! + fraction * (nextSent - sent!),
+        horizon: Number.MAX_VALUE,
+        isAssumed: true,
+      });
     }
     skip = row - range.to;
-    return { ...range, crashes };
+    return { ...range, crashes: [...crashes, ...range.crashes].sort((a, b) => a.row - b.row) };
   };
   return { ...recording, rounds: recording.rounds.map((round) => round.map(addCrashes)) };
 }

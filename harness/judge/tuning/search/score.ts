@@ -17,6 +17,8 @@ import type { HeartbeatRange, TuningRecording, TuningScenario } from './recordin
 export interface SettingScore {
   /** The false positives of each scenario, in each block of time. */
   readonly falsePositives: readonly (readonly number[])[];
+  /** The false positives of each scenario, in each group of its `linkGroupTimes`. */
+  readonly byLinkGroup: readonly (readonly number[] | undefined)[];
   /** The detection time of each crash, in replay order. Infinity stands for a missed crash. */
   readonly detectionTimes: readonly Ms[];
   /** Whether a live peer stayed suspected for longer than its allowance. */
@@ -38,6 +40,7 @@ export function scoreCloseCalls(
   { scenarios, interval }: TuningRecording,
 ): SettingScore {
   const falsePositives = scenarios.map(({ observedTime }) => new Array<number>(observedTime.length).fill(0));
+  const byLinkGroup = scenarios.map(({ linkGroupTimes }) => linkGroupTimes?.map(() => 0));
   const detectionTimes: Ms[] = [];
   const suspicions: ScoredSuspicion[] = [];
   let hasPersistentSuspicion = false;
@@ -68,14 +71,16 @@ export function scoreCloseCalls(
       ignoredCount = 0;
       const block = findObservedBlock(range, start);
       if (block === undefined) continue;
-      const { scenario, gapFaults } = range;
+      const { scenario, gapFaults, linkGroup = 0 } = range;
       falsePositives[scenario]![block]!++;
+      const groupCounts = byLinkGroup[scenario];
+      if (groupCounts) groupCounts[linkGroup]!++;
       if (!gapFaults) continue;
       const { cause, byObserver } = attributeSuspicion(gapFaults, call.sentAt, start, interval);
       suspicions.push({ scenario, block, from: start, until: next, cause, byObserver });
     }
   }
-  return { falsePositives, detectionTimes, hasPersistentSuspicion, suspicions };
+  return { falsePositives, byLinkGroup, detectionTimes, hasPersistentSuspicion, suspicions };
 }
 
 function findObservedBlock({ observed }: HeartbeatRange, time: Ms): number | undefined {

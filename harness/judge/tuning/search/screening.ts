@@ -2,6 +2,8 @@
  * Screens settings on excerpts of a recording, so that only those that can win are replayed in full. Excerpts
  * only reject: every setting that is returned has passed a full replay.
  */
+
+import { partitionPoint } from '../../../base/stats/arrays.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import { type Excerpt, listCrashExcerpts } from './excerpts.ts';
 import { MIN_CRASHES_TO_GIVE_UP, type SettingCriteria } from './goals.ts';
@@ -25,11 +27,12 @@ const getHeartbeatCount = memoizeWeak(countTuningHeartbeats);
 /** Works like `SettingReplayer.findBest`. */
 export function findBestScreened(
   space: SearchSpace,
-  whole: SettingCurve,
+  unlimited: SettingCurve,
   criteria: SettingCriteria,
   near?: DetectorParams,
 ): MeasuredSetting | undefined {
   const { definition, replayer, gaps } = space;
+  const whole = dropIntolerantSettings(space, unlimited);
   if (!gaps || criteria.prefers === 'slower' || whole.length === 0)
     return replayer.findBest(whole, criteria, near);
   const { recording } = replayer;
@@ -53,6 +56,20 @@ export function findBestScreened(
     guess = curve.at(0);
   }
   return replayer.findBest(curve, criteria, guess, gaps);
+}
+
+function dropIntolerantSettings(
+  { toleratesPause, replayer }: SearchSpace,
+  curve: SettingCurve,
+): SettingCurve {
+  if (!toleratesPause) return curve;
+  const isIntolerant = (index: number): boolean => {
+    replayer.blame(curve.at(index));
+    return !toleratesPause(curve.at(index));
+  };
+  return curve.length > 0 && isIntolerant(0)
+    ? sliceCurve(curve, partitionPoint(curve.length, isIntolerant))
+    : curve;
 }
 
 function areFew(excerpts: number, memory: number, { recording }: SettingReplayer): boolean {

@@ -20,6 +20,8 @@ export interface SearchSpace {
   readonly gaps?: DecisiveGaps;
   /** Called for each shape that a search tries. */
   readonly onShape?: () => void;
+  /** Set if a threshold limits `tolerated_pause`. A larger margin never makes it false. */
+  readonly toleratesPause?: ((params: DetectorParams) => boolean) | undefined;
   /** A further condition on the settings that a search may return. */
   readonly isAllowed?: ((params: DetectorParams) => boolean) | undefined;
 }

@@ -113,6 +113,7 @@ function fitMargin(
     const falsePositives = [[rate * countTuningHeartbeats(recording)]];
     const best = findBetterThan({
       falsePositives,
+      byLinkGroup: [],
       detectionTimes: [],
       hasPersistentSuspicion: false,
       suspicions: [],

@@ -1,0 +1,79 @@
+/** Keeps a search to the settings that tolerate a pause, in a scenario and in its milder variants. */
+import type { DetectorDefinition } from '../../../base/detector.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import { findLastStartedSpanIndex, findMax, sum, sumBy } from '../../../base/stats/arrays.ts';
+import { computeToleratedPause, TOLERATED_PAUSE_QUANTILE } from '../../scoring/deadline-sample.ts';
+import { HEARTBEATS_UNTIL_SETTLED } from '../../scoring/settling.ts';
+import { HeartbeatSlidingWindow } from '../heartbeats.ts';
+import type { DetectorParams } from './ranges.ts';
+import type { HeartbeatRange, TuningRecording } from './recording.ts';
+
+export interface PauseLimit {
+  /** The threshold, as written. */
+  readonly condition: string;
+  /** The name of the scenario. */
+  readonly scenario: string;
+  readonly time: Ms;
+}
+
+/** The groups of links share this many heartbeats, which each setting replays. */
+const SAMPLE_HEARTBEATS = 15_000;
+const MIN_HEARTBEATS_PER_GROUP = 2 * HEARTBEATS_UNTIL_SETTLED;
+/** The sample is small, so a setting needs a reserve to meet the limit on new trials too. Judgement calls. */
+const RESERVE_FACTOR = 1.02;
+const MAX_SHORT_FRACTION = TOLERATED_PAUSE_QUANTILE / 2;
+
+interface SampledLife extends Pick<HeartbeatSlidingWindow, 'at' | 'seq' | 'sentAt'> {
+  readonly phase: number;
+  readonly isObserved: Uint8Array;
+}
+
+/** Returns a test of whether a setting meets all limits. */
+export function createPauseTest(
+  definition: DetectorDefinition,
+  { rounds, scenarios, interval }: TuningRecording,
+  limits: readonly PauseLimit[],
+): (params: DetectorParams) => boolean {
+  const groups = Map.groupBy(rounds.flat(), ({ scenario, linkGroup }) => `${scenario} ${linkGroup}`);
+  const heartbeats = Math.max(MIN_HEARTBEATS_PER_GROUP, SAMPLE_HEARTBEATS / groups.size);
+  const samples = [...groups.values()].flatMap((ranges) => {
+    const times = limits
+      .filter(({ scenario }) => scenario === scenarios[ranges[0]!.scenario]!.name)
+      .map(({ time }) => time);
+    if (times.length === 0) return [];
+    const lives = sampleLives(ranges, heartbeats);
+    const maxShort = MAX_SHORT_FRACTION * sumBy(lives, ({ isObserved }) => sum(isObserved));
+    return { lives, maxShort, wanted: RESERVE_FACTOR * findMax(times) };
+  });
+  return (params) =>
+    samples.every(({ lives, maxShort, wanted }) => {
+      let short = 0;
+      for (const { at, seq, sentAt, phase, isObserved } of lives) {
+        const detector = definition.create(params, { interval, phase });
+        for (let row = 0; row < isObserved.length && short <= maxShort; row++) {
+          const deadline = detector.heartbeat(at[row]!, seq[row]!, sentAt[row]!);
+          if (computeToleratedPause(deadline, at[row]!, interval) < wanted) short += isObserved[row]!;
+        }
+      }
+      return short <= maxShort;
+    });
+}
+
+/** Takes lives from their start, until they have this many observed heartbeats. */
+function sampleLives(ranges: readonly HeartbeatRange[], heartbeats: number): SampledLife[] {
+  const lives: SampledLife[] = [];
+  let missing = heartbeats;
+  for (const { life, to, observed, checkPhase } of ranges) {
+    if (missing <= 0) break;
+    const { at, seq, sentAt } = new HeartbeatSlidingWindow(life).moveTo(0, to);
+    const flags: number[] = [];
+    for (let row = 0; row < to && missing > 0; row++) {
+      const span = observed[findLastStartedSpanIndex(observed, at[row]!)];
+      flags.push(span && at[row]! < span.until ? 1 : 0);
+      missing -= flags[row]!;
+    }
+    if (flags.includes(1))
+      lives.push({ at, seq, sentAt, phase: checkPhase, isObserved: Uint8Array.from(flags) });
+  }
+  return lives;
+}
