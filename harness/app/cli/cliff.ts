@@ -57,7 +57,7 @@ export function cliffCommand(terminal: Terminal) {
             signal,
             trying,
           };
-          const cliffs = await findTippingPoints({ ...request, ...(system && { log }) });
+          const cliffs = await findTippingPoints({ ...request, ...(!simulate && { log }) });
           if (json) {
             terminal.print(
               JSON.stringify({ what, ...(!system && { interval }), step, upTo, trials, cliffs }),
@@ -67,7 +67,7 @@ export function cliffCommand(terminal: Terminal) {
           const lines = cliffs.map((cliff) => describeTippingPoint(what, cliff));
           const heading = system ? [] : [`With a heartbeat every ${formatDuration(interval)} (--interval):`];
           const basis = usesToleratedPause(request)
-            ? `The first time is the metric tolerated_pause. A longer pause was tested in ${pluralize(trials, 'trial')}.`
+            ? `A tolerated pause follows from the detector’s deadlines. False positives are counted in ${pluralize(trials, 'trial')}.`
             : describeConfidence(what, trials);
           terminal.print([...heading, ...lines, '', basis, ''].join('\n'));
         });
@@ -96,7 +96,7 @@ function describeConfidence(what: string, trials: number): string {
 
 function describeTippingPoint(what: string, { label, survived, tipped }: TippingPoint): string {
   const toleratedText = `${label} tolerates a ${what} of ${formatDuration(survived)}`;
-  if (!tipped) return `${toleratedText}, and had no false positive within --up-to.`;
+  if (!tipped) return `${toleratedText} or more. To try longer ones, raise --up-to.`;
   const falsePositiveCount = `(${pluralize(tipped.falsePositives, 'false positive')})`;
   if (tipped.length === 0)
     return `${label} suspects live nodes even without a ${what} ${falsePositiveCount}.`;

@@ -25,7 +25,7 @@ test('finds no difference between a run, itself and its own baseline', async () 
   const itself = await flatline(['compare', first!, join('.flatline', 'runs', first!)], { cwd });
   expect([itself.exitCode, itself.stdout.split('\n')[0]]).toEqual([
     0,
-    expect.stringMatching(/^.* → .*: 0 worse, 7 unchanged$/),
+    expect.stringMatching(/^.* → .*: 0 worse, 8 unchanged$/),
   ]);
   expect((await flatline(['compare', first!, '--baseline', '--strict'], { cwd })).exitCode).toBe(0);
 });

@@ -37,18 +37,18 @@ const verdictsIn = (cwd: string) => checksIn(cwd).map(({ verdict }) => verdict);
 describe('crashes that are shorter than the limit', () => {
   const thresholds = { detection_time: 'p(90) < 5s' };
 
-  test('let a healthy detector pass, with a warning', async () => {
+  test('let a healthy detector pass, without a warning', async () => {
     const cwd = project(thresholds);
     const { exitCode, stderr } = await simulate(cwd, ['-d', HEALTHY]);
     expect([exitCode, verdictsIn(cwd)]).toEqual([0, ['pass']]);
-    expect(stderr).toContain('allows more time than the crashes last');
+    expect(stderr).not.toContain('allows more time than the crashes last');
   });
 
   test.each(['pass', 'warn', 'fail'])('fail a blind detector with --inconclusive %s', async (policy) => {
     const cwd = project(thresholds);
     const { exitCode, stdout } = await simulate(cwd, ['-d', BLIND, '--inconclusive', policy]);
     expect(exitCode).toBe(1);
-    expect(stdout).toMatch(/^FAIL {2}crashes › .*\n {2}undecidable /);
+    expect(stdout).toMatch(/^FAIL {2}crashes › .*\n {2}measured +32 of 32 crashes /);
     expect(stdout).not.toMatch(/--observe|to decide/);
     expect(checksIn(cwd)[0]).not.toHaveProperty('moreObservedTime');
   });
@@ -59,9 +59,9 @@ describe('crashes that are shorter than the limit', () => {
     const env = { CI: 'true', GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: summary };
     await flatline([...RUN, '-d', BLIND], { cwd, env });
     const junit = readFileSync(join(cwd, 'out', 'latest', 'junit.xml'), 'utf8');
-    expect(junit).toMatch(/<failure[^>]*32 of 32 crashes went undetected/);
+    expect(junit).toMatch(/<failure[^>]*32 of 32 crashes would go undetected/);
     expect(junit).not.toContain('<skipped');
-    expect(readFileSync(summary, 'utf8')).toContain('make crashes last longer than 5 s');
+    expect(readFileSync(summary, 'utf8')).toContain('shorten its timeout');
   });
 
   test('fail run(), even if it accepts inconclusive checks', async () => {

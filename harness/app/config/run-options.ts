@@ -10,11 +10,19 @@ import type { System } from '../../catalogue/systems/model/define.ts';
 import type { DetectorInput } from '../../judge/candidates/resolve.ts';
 import { apiIntervalsSchema, fileIntervalsSchema } from '../../run/scenario/interval-option.ts';
 
+function describeBadDuration({ input }: { readonly input?: unknown }): string {
+  return `expected a duration such as '10m', not ${JSON.stringify(input)}`;
+}
+
 /** A schema for a positive duration, given as text such as `'10m'` or as milliseconds. */
 export const durationOrMsSchema = z.union(
   [z.number().positive(), duration.refine((ms) => ms > 0, { error: 'must be longer than 0' })],
-  { error: ({ input }) => `expected a duration such as '10m', not ${JSON.stringify(input)}` },
+  { error: describeBadDuration },
 );
+
+const lengthSchema = z.union([...durationOrMsSchema.options, z.literal('auto')], {
+  error: describeBadDuration,
+});
 
 export const integerAtLeast = (min: number) => z.int().min(min);
 
@@ -193,16 +201,14 @@ export const runOptionDefinitions = {
       '--simulate [time]',
       'simulate the run instead of starting live processes. --simulate 10h is short for --simulate --observe 10h. --simulate auto lasts as long as the thresholds and the budget need',
     ],
-    code: z.union([z.boolean(), z.literal('auto'), durationOrMsSchema]),
+    code: z.union([z.boolean(), lengthSchema]),
   },
   observe: {
     flag: [
       '--observe <time>',
       'total time to observe each scenario, such as 10m, excluding warm-up; flatline runs as many trials as it takes to fill this time',
     ],
-    code: z.union([z.literal('auto'), durationOrMsSchema], {
-      error: ({ input }) => `expected a duration such as '10m', not ${JSON.stringify(input)}`,
-    }),
+    code: lengthSchema,
     project: observedTimeSchema
       .optional()
       .describe(

@@ -12,7 +12,7 @@ import { readTrialEvidence } from './runs/trace-evidence.ts';
 
 /** The trace of a large cluster has no single messages. `one-crash` is the same scenario with ten nodes. */
 const TOO_LARGE = ['crash-of-100', 'crash-of-1000', 'crash-of-10000'];
-/** The stream transport refuses these scenarios' faults on single heartbeats. */
+/** These have faults on single heartbeats, which a stream refuses or retransmits (see `stream-loss.test.ts`). */
 const ONESHOT_ONLY = [
   'datagrams',
   'equal-traffic',
@@ -48,10 +48,12 @@ describe.each([
   test.each([...texts.keys()].filter((name) => !leftOut.includes(name)))('%s', async (name) => {
     const written = texts.get(name);
     const text = { ...written, heartbeat: { ...written.heartbeat, transport } };
-    const flags = written.heartbeat?.pattern ? { trials: 1, patterns: ['push'] } : { trials: 2 };
+    const system = written.needs?.includes('detector') ? { interval: 1000, timeout: 4000 } : undefined;
+    if (system) text.detectors = ['fixed:timeout=5s'];
+    const flags = written.heartbeat?.pattern ? { trials: 1, patterns: ['push'] } : { trials: system ? 5 : 2 };
     const judgement = new FaultJudgement();
     for (const trial of await simulateScenarioText(text, flags))
-      judgeFaultDelivery(text, readTrialEvidence(trial), { judgement });
+      judgeFaultDelivery(text, readTrialEvidence(trial), { judgement, system });
     expectNoViolations(judgement);
     expectCoverage(judgement, { minJudged: 300, maxUnjudgedShare: OVERLOADED[name] ?? 0.01 });
   });

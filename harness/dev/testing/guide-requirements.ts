@@ -431,6 +431,18 @@ const RECIPES: readonly RecipeEntry[] = [
     },
   ],
   [
+    'docs/ci.md',
+    '--threshold "detection_time',
+    async (recipe) => {
+      const requirements = { 'p(99) < 6s': detectingIn(6000, 0.99, { interval: 1000 }) };
+      const command = splitShellArguments(recipe.text.replace(/^npx flatline | -d \S+/g, ''));
+      expectVerdicts(
+        await runCommand(recipe, [...command, '-d', ...listDetectors(recipe, requirements)]),
+        requirements,
+      );
+    },
+  ],
+  [
     'docs/connections.md',
     '--budget 1/h',
     async (recipe) => {

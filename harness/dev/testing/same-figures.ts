@@ -85,9 +85,9 @@ const hasManyNodes = (selection: string): boolean => /scale|crash-of/.test(selec
 
 /** Lists the built-in scenarios and suites whose figures can be compared, as arguments of `flatline run`. */
 export async function listSelectionsWithFigures(): Promise<string[]> {
-  // The scenarios for connections and clusters need a system, and the summary of `chaos` shows no figures.
-  const { connection, cluster, ...simulatedSuites } = await loadBuiltInSuites();
-  const leftOut = ['chaos', ...connection!.scenarios, ...cluster!.scenarios];
+  // The scenarios for connections and clusters need a system, and those of `chaos` and `ci` show no figures.
+  const { ci, connection, cluster, ...simulatedSuites } = await loadBuiltInSuites();
+  const leftOut = ['chaos', ...ci!.scenarios, ...connection!.scenarios, ...cluster!.scenarios];
   const scenarios = await listBuiltInScenarios();
   return [
     ...scenarios.filter((name) => !leftOut.includes(name)),

@@ -59,10 +59,10 @@ test.each([
 test('passes no threshold before the detector has settled', async () => {
   const { rows, checks } = await score(SHARP_AKKA, {
     warmup: '30s',
-    thresholds: { tolerated_pause: '> 1.5s' },
+    thresholds: { tolerated_pause: ['> 1.5s', { limit: '> 5s', level: 'warn' }] },
   });
   expect(rows[0].figures.toleratedPause.time).toBeGreaterThan(1500);
-  expect(checks).toMatchObject([{ verdict: 'inconclusive' }]);
+  expect(checks).toMatchObject([{ verdict: 'inconclusive' }, { verdict: 'fail' }]);
 });
 
 test.each(['fixed:timeout=5s', 'phi:window=100', SHARP_AKKA])(

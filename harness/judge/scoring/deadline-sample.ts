@@ -164,10 +164,9 @@ function mergeSamples(a: DeadlineSample, b: DeadlineSample): DeadlineSample {
   };
 }
 
-/** Returns the shortest pause of several scenarios, which is settled if any of them saw the detector settle. */
+/** Returns the shortest pause of several scenarios. */
 export function poolToleratedPauses(
   all: readonly (ToleratedPause | undefined)[],
 ): ToleratedPause | undefined {
-  const measured = all.filter((pause) => pause !== undefined).sort((a, b) => a.time - b.time);
-  return measured[0] && { ...measured[0], isSettled: measured.some(({ isSettled }) => isSettled) };
+  return all.filter((pause) => pause !== undefined).sort((a, b) => a.time - b.time)[0];
 }

@@ -60,7 +60,7 @@ export function measureSettlingDistance(
 }
 
 /** Counts the heartbeats of a link before its first scored phase. */
-function countWarmupHeartbeats({ warmup, phases, heartbeat }: Scenario): number {
+export function countWarmupHeartbeats({ warmup, phases, heartbeat }: Scenario): number {
   const firstScored = phases.findIndex(({ score }) => score);
   return Math.floor(
     (warmup + sumBy(phases.slice(0, firstScored), (phase) => phase.for)) / heartbeat.interval,

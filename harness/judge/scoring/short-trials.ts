@@ -16,7 +16,7 @@ import { memoizeWeak } from '../../base/stats/memoize.ts';
 import { formatDurationSpaced } from '../../base/util/format-time.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
 import { intersectSpans, mergeSpans, totalSpanDuration } from '../../trace/timeline.ts';
-import { measureCalmTimeout } from '../candidates/timeout.ts';
+import { getDetectionCeiling, measureCalmTimeout } from '../candidates/timeout.ts';
 import { isFalsePositiveCheck } from './budget.ts';
 import { findPlannedObservation } from './checks/planned-sample.ts';
 
@@ -39,7 +39,9 @@ export function warnOfShortTrials(
   const { params, label, interval = plan.scenario.heartbeat.interval } = candidate;
   const timeout = measureCalmTimeout(definition, params, interval);
   const needed = MIN_OBSERVED_TIMEOUTS * timeout;
-  if (!Number.isFinite(timeout) || loss.lead >= timeout || loss.observed >= needed) return undefined;
+  // A timeout beyond the ceiling is ruled out anyway, and no trial could be long enough for it.
+  if (!(timeout <= getDetectionCeiling(interval)) || loss.lead >= timeout || loss.observed >= needed)
+    return undefined;
   return {
     id: SHORT_TRIAL_WARNING,
     candidate: label,

@@ -57,7 +57,8 @@ test('each interval gets its own setting', async () => {
 });
 
 test('names the scenario in which no setting meets the budget, unless its truth excuses the suspicions', async () => {
-  const [{ fit: impossible }] = await fitRun([lossy, paused('12s')], ['fixed']);
+  const thresholds = { missed: '<= 0', undetected: '<= 0' };
+  const [{ fit: impossible }] = await fitRun([{ ...lossy, thresholds }, paused('12s')], ['fixed']);
   expect(impossible.settings[0].outcome).toMatchObject({ kind: 'over budget', scenarios: ['paused'] });
   const [excused] = await fitRun([{ ...paused('12s'), truth: { paused: 'suspect' } }], ['fixed']);
   expect(excused.fit.settings[0].outcome.kind).toBe('within budget');

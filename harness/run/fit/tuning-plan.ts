@@ -6,7 +6,11 @@ import type { PlannedScenario, TuningRequest } from '../../base/model/planned-sc
 import { findMax, findMin, sumBy } from '../../base/stats/arrays.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { loadDetector } from '../../judge/candidates/load.ts';
-import { countHeartbeatsToSettleIn, HEARTBEATS_UNTIL_SETTLED } from '../../judge/scoring/settling.ts';
+import {
+  countHeartbeatsToSettleIn,
+  countWarmupHeartbeats,
+  HEARTBEATS_UNTIL_SETTLED,
+} from '../../judge/scoring/settling.ts';
 import { readDetectorGrid } from '../../judge/tuning/grid.ts';
 import { countTuningTrials, estimateTrialCostInHeartbeats, type TuningCost } from './exposure.ts';
 import { withQuietStart } from './quiet-start.ts';
@@ -53,9 +57,7 @@ export async function planTuning(
       heldOut.push(await planVariant(planned, checking, variant, quietHeartbeats));
     }
   }
-  const settlingHeartbeats = findMin(
-    members.map((planned) => countHeartbeatsToSettleIn(planned.scenario, planned.planOf(0))),
-  );
+  const settlingHeartbeats = findMin(members.map(countSettlingHeartbeats));
   return { tuning: [...written, ...variants], heldOut, costs, settlingHeartbeats };
 }
 
@@ -114,4 +116,21 @@ async function planTrials(
       fix: 'fit on other scenarios, and pass the fitted settings to this one with -d',
     });
   }
+}
+
+const SILENCING_FAULTS = ['pause', 'stall', 'partition'];
+
+/** A long initial timeout could be tuned to cover a single early outage, so that leaves only the warm-up. */
+function countSettlingHeartbeats({ scenario, planOf }: PlannedScenario): number {
+  const plan = planOf(0);
+  const heartbeats = countHeartbeatsToSettleIn(scenario, plan);
+  const hasEarlyOutage = scenario.phases.some(({ faults }, i) =>
+    faults.some(
+      ({ fault, at, every }) =>
+        SILENCING_FAULTS.includes(fault) &&
+        every === undefined &&
+        plan.phases[i]!.from + at < heartbeats * scenario.heartbeat.interval,
+    ),
+  );
+  return hasEarlyOutage ? countWarmupHeartbeats(scenario) : heartbeats;
 }

@@ -17,8 +17,10 @@ const REFUSED = 'equal-traffic';
 const DRAWN = 'chaos';
 /** These scenarios need a real system, which sets its own interval too. */
 const forSystems = [...(await findSuite('connection')).scenarios, ...(await findSuite('cluster')).scenarios];
+/** These scenarios ask for a verdict at each interval, and are timed for it. */
+const forDetectors = (await findSuite('ci')).scenarios;
 const names = (await listBuiltInScenarios()).filter(
-  (name) => name !== REFUSED && name !== DRAWN && !forSystems.includes(name),
+  (name) => name !== REFUSED && name !== DRAWN && ![...forSystems, ...forDetectors].includes(name),
 );
 
 function sweep(name: string, interval: readonly Ms[], seed?: number): Promise<PlannedScenario[]> {

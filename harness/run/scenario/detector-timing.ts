@@ -12,6 +12,8 @@ import {
   getDetectionCeiling,
   measureCalmTimeout,
 } from '../../judge/candidates/timeout.ts';
+import { requireMetric } from '../../judge/scoring/metrics.ts';
+import { CRASH_FAULTS } from '../../judge/scoring/random-faults.ts';
 import { adaptScenario } from './adapt.ts';
 import { combineScenarioChecks } from './combine-checks.ts';
 import { InapplicableScenarioError } from './inapplicable.ts';
@@ -101,5 +103,14 @@ export async function loadDetectorChecks(
       return { checks, candidates: [candidate] };
     }),
   );
-  return combineScenarioChecks(timed);
+  const { thresholds, expectations } = combineScenarioChecks(timed);
+  // A limit on crashes that is set for a whole suite concerns only its scenarios with a crash.
+  const faults = [...shared.background, ...shared.phases.flatMap((phase) => phase.faults)];
+  const hasCrash = faults.some(({ fault }) => CRASH_FAULTS.includes(fault));
+  return {
+    thresholds: thresholds.filter(
+      (limit) => hasCrash || !limit.shared || !requireMetric(limit.metric).ofCrashes,
+    ),
+    expectations,
+  };
 }

@@ -68,10 +68,9 @@ function deriveMilderNetworks(faults: readonly ScheduledFault[]): MilderNetworks
   const { recurring = [], continuous = [] } = Object.groupBy(faults, classifyRecurrence);
   const variants: MilderVariant[] = [];
   if (recurring.length > 0) variants.push('rarer faults');
-  if (recurring.length + continuous.length > 0) variants.push('quiet start');
+  const hasLessJitter = faults.some(({ sample }) => sample.some(({ effect }) => hasJitter(effect)));
+  if (recurring.length + continuous.length > 0 || hasLessJitter) variants.push('quiet start');
   const unchangedFaults = [...new Set(continuous.map(({ definition }) => definition.name))];
-  const hasLessJitter =
-    variants.length > 0 && faults.some(({ sample }) => sample.some(({ effect }) => hasJitter(effect)));
   return { kind: 'derived', variants, unchangedFaults, ...(hasLessJitter && { hasLessJitter }) };
 }
 

@@ -2,7 +2,8 @@
 
 import type { Ms } from '../../base/model/cluster.ts';
 import type { FaultSpec, ScenarioBody } from '../../base/model/scenario.ts';
-import { roundToMicroseconds } from '../../base/util/units.ts';
+import { sumBy } from '../../base/stats/arrays.ts';
+import { HOUR, MINUTE, roundToMicroseconds } from '../../base/util/units.ts';
 
 /**
  * The faults whose effect depends on how many heartbeats they cover, with their parameters that are durations.
@@ -18,10 +19,16 @@ const SCALED_FAULTS: ReadonlyMap<string, readonly string[]> = new Map([
   ['flapping', ['down', 'up']],
 ]);
 
+/** Beyond this interval, the phases stop growing at a length that leaves room for the warm-up in a trial. */
+const MAX_FULLY_SCALED_INTERVAL_MS: Ms = MINUTE;
+const MAX_SCALED_PHASES_MS: Ms = 6 * HOUR;
+
 /** Returns 1 if the scenario keeps its times at this interval. */
-export function findScaleFactor({ scale, heartbeat }: ScenarioBody, interval: Ms): number {
+export function findScaleFactor({ scale, heartbeat, phases }: ScenarioBody, interval: Ms): number {
   if (!scale || interval <= Math.max(scale.above, heartbeat.interval)) return 1;
-  return interval / (scale.from ?? scale.above);
+  const unit = scale.from ?? scale.above;
+  const affordable = MAX_SCALED_PHASES_MS / sumBy(phases, (phase) => phase.for);
+  return Math.min(interval / unit, Math.max(1, MAX_FULLY_SCALED_INTERVAL_MS / unit, affordable));
 }
 
 /** Returns the scenario as it would have been written for a heartbeat that is `factor` times slower. */

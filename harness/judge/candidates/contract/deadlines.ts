@@ -3,6 +3,7 @@
 import type { Ms } from '../../../base/model/cluster.ts';
 import { formatDurationSpaced } from '../../../base/util/format-time.ts';
 import { DETECTION_CEILING_TEXT, describeTimeoutMisfit, getDetectionCeiling } from '../timeout.ts';
+import type { HeartbeatArrival } from './clause.ts';
 import {
   BrokenClause,
   type ContractClause,
@@ -92,11 +93,19 @@ export const deadlineClauses: readonly ContractClause[] = [
   },
   {
     sentence: 'does not depend on the time at which a recording starts',
-    check: (subject) => requireSameDeadlinesLater(subject, 2 ** 31),
+    check: (subject) =>
+      requireSameDeadlinesLater(
+        subject,
+        generateJitteryHeartbeats(SHIFTED_HEARTBEATS, subject.context.interval),
+        2 ** 31,
+      ),
     checkFit(subject) {
+      // Whole milliseconds shift exactly. A rounding error could move a deadline to the next periodic check.
+      const heartbeats = generateRegularHeartbeats(SHIFTED_HEARTBEATS, Math.ceil(subject.context.interval));
       // A 32-bit count of milliseconds overflows in the middle of these heartbeats.
       const lead = Math.round((SHIFTED_HEARTBEATS / 2) * subject.context.interval);
-      for (const overflow of [2 ** 31, 2 ** 32]) requireSameDeadlinesLater(subject, overflow - lead);
+      for (const overflow of [2 ** 31, 2 ** 32])
+        requireSameDeadlinesLater(subject, heartbeats, overflow - lead);
     },
   },
   {
@@ -126,8 +135,11 @@ function requireRoomForNextHeartbeat(subject: DetectorUnderTest): void {
   );
 }
 
-function requireSameDeadlinesLater(subject: DetectorUnderTest, shift: Ms): void {
-  const heartbeats = generateJitteryHeartbeats(SHIFTED_HEARTBEATS, subject.context.interval);
+function requireSameDeadlinesLater(
+  subject: DetectorUnderTest,
+  heartbeats: readonly HeartbeatArrival[],
+  shift: Ms,
+): void {
   const original = collectDetectorDeadlines(subject.create(), heartbeats);
   const shifted = heartbeats.map(({ at, seq, sentAt }) => ({
     at: at + shift,

@@ -38,7 +38,7 @@ describe('with wrappers and settings of real systems', () => {
       candidate!.params,
       detectorWrappers,
     );
-    for (const { check } of buildContractChecks(definition, candidate!.params, 1000, 20_000)) check();
+    for (const { check } of buildContractChecks(definition, candidate!.params, undefined, 20_000)) check();
   });
 });
 

@@ -49,6 +49,8 @@ export interface ThresholdEstimate extends Estimate {
    * measured.
    */
   readonly settled?: PredeterminedVerdict;
+  /** Set if an exact value may be too good. It then fails as usual, but is inconclusive instead of passing. */
+  readonly whyNoPass?: string;
 }
 
 /**
@@ -107,6 +109,8 @@ export function judgeThreshold(limit: ThresholdCondition, estimate: ThresholdEst
     return { ...verdict, low: estimate.low ?? null, high: estimate.high ?? null };
   }
   if (value !== null && isExact(estimate)) {
+    if (estimate.whyNoPass !== undefined && meetsLimit(limit, value))
+      return { verdict: 'inconclusive', low: null, high: null, why: estimate.whyNoPass };
     const why = estimate.basis ?? `${formatValue(value, limit)} in this run`;
     return { verdict: meetsLimit(limit, value) ? 'pass' : 'fail', low: value, high: value, why };
   }
