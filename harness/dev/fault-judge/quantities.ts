@@ -11,6 +11,8 @@ export interface RelativeUnits {
 
 export function parseWrittenDuration(written: unknown, relative?: RelativeUnits): Ms {
   if (typeof written === 'number') return written;
+  const [first, added] = String(written).split(' + ');
+  if (added !== undefined) return parseWrittenDuration(first, relative) + parseWrittenDuration(added);
   const [, amount, unit = ''] = /^([\d.]+) ?([a-z]+)$/.exec(String(written)) ?? [];
   if (unit in MS_PER_UNIT) return Number(amount) * MS_PER_UNIT[unit]!;
   const units: Record<string, Ms> = relative

@@ -1,6 +1,5 @@
 /** Groups the links that meet the same faults, so that an average over healthy links cannot hide a bad one. */
 
-import { formatAbbreviatedList } from '../../../reports/text.ts';
 import { findWrittenLabel } from '../../base/fit.ts';
 import type { Link, Ms, NodeId } from '../../base/model/cluster.ts';
 import { linkName } from '../../base/model/cluster.ts';
@@ -11,16 +10,17 @@ import { CI_TAIL_PROBABILITY, poissonBounds } from '../../base/stats/intervals.t
 import { memoizeWeak } from '../../base/stats/memoize.ts';
 import { computeHourlyRate } from '../../base/stats/mistakes.ts';
 import { formatRate } from '../../base/util/rate.ts';
+import { formatTruncatedList } from '../../base/util/text.ts';
 import { HOUR } from '../../base/util/units.ts';
+import type { FaultDefinition } from '../../catalogue/faults/define.ts';
 import { faults as builtInFaults } from '../../catalogue/faults/index.ts';
 import { buildTopology, resolveNodeSelector } from '../../catalogue/patterns/topology.ts';
-import type { FaultDefinitionsByName } from '../../run/scenario/fault-events.ts';
 import type { Evidence } from './aggregation/evidence.ts';
 import { resolvePlannedBudget } from './budget.ts';
 import { estimateRatePerMs } from './estimates.ts';
 import { CRASH_FAULTS } from './random-faults.ts';
 
-const BUILT_IN_FAULTS = builtInFaults as FaultDefinitionsByName;
+const BUILT_IN_FAULTS: Readonly<Record<string, Pick<FaultDefinition, 'together'>>> = builtInFaults;
 
 /** Returns the names of the links of each group. Crashes are ignored, because they cause no false positives. */
 export function groupLinksByFaults({ scenario, links }: TrialPlan): string[][] {
@@ -106,7 +106,7 @@ export function warnOfLinkGroups(
     if (excesses.length === 0) return [];
     return {
       id: 'links-over-budget',
-      message: `the average hides that ${formatAbbreviatedList(names)} exceeded the budget with ${formatAbbreviatedList(excesses)}`,
+      message: `the average hides that ${formatTruncatedList(names)} exceeded the budget with ${formatTruncatedList(excesses)}`,
       advice: 'lengthen the timeout, or give these links a setting of their own',
     };
   });

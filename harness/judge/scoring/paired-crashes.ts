@@ -34,7 +34,7 @@ export function decodeObservedCrashes(
       const letter = rowTrials!.outcomes[trial]![i] as keyof typeof KINDS_BY_LETTER;
       const kind = KINDS_BY_LETTER[letter];
       const time = rowTrials!.detection[trial]![i]!;
-      const completed = rowTrials!.completed?.[trial]![i] ?? null;
+      const completed = rowTrials!.completed?.[trial]?.[i] ?? null;
       const observed: ObserverOutcome = letter === 'o' ? { kind, observerEnded: true, time } : { kind, time };
       const view: ObserverOutcome =
         completed === null ? observed : { kind: 'detected', time: completed, observed };

@@ -69,7 +69,7 @@ function asVersion6(given: Result): string {
   });
 }
 
-test('adds to a result of version 6 what a new one has, except traffic on the wire', async () => {
+test('adds to a result of version 6 what a new one has, except traffic on the wire and the tolerated pause', async () => {
   const runs = await Promise.all([
     run({
       scenario: ['lossy-link', 'partition-drop'],
@@ -81,7 +81,10 @@ test('adds to a result of version 6 what a new one has, except traffic on the wi
   for (const { json } of runs) {
     const folder = folderWith(asVersion6(json));
     expect(readStoredResult(folder, '.').result).toEqual(
-      JSON.parse(JSON.stringify(json), withoutWireTraffic),
+      JSON.parse(
+        JSON.stringify(json, (key, value) => (key === 'toleratedPause' ? undefined : value)),
+        withoutWireTraffic,
+      ),
     );
   }
 });

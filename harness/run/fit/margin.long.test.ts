@@ -20,7 +20,7 @@ function buildScenario(senders, faults = [], more = {}) {
   };
 }
 
-async function fit(scenario, detectors, options = {}) {
+async function runFit(scenario, detectors, options = {}) {
   const { json } = await run({
     scenario,
     detectors,
@@ -35,7 +35,9 @@ async function fit(scenario, detectors, options = {}) {
 
 test('a threshold on the tolerated pause constrains the fit, and a tie goes to the fixed timeout', async () => {
   const thresholds = { tolerated_pause: '>= 2s' };
-  const { rows, checks, findings } = await fit(buildScenario(3), ['chen', 'akka', 'fixed'], { thresholds });
+  const { rows, checks, findings } = await runFit(buildScenario(3), ['chen', 'akka', 'fixed'], {
+    thresholds,
+  });
   expect(checks.map(({ verdict }) => verdict)).toEqual(['pass', 'pass', 'pass']);
   for (const { figures } of rows) expect(figures.toleratedPause.time).toBeLessThan(2150);
   expect(findings.find(({ candidate }) => candidate).candidate).toBe(rows[2].label);
@@ -46,7 +48,7 @@ test('a pause that no setting tolerates is reported', async () => {
   const {
     fit: { settings },
     checks,
-  } = await fit(buildScenario(1), ['chen:alpha=1s'], { thresholds });
+  } = await runFit(buildScenario(1), ['chen:alpha=1s'], { thresholds });
   expect(settings[0].outcome.unmetThresholds).toMatchObject([{ condition: 'tolerated_pause >= 2s' }]);
   expect(checks).toMatchObject([{ verdict: 'fail' }]);
 });
@@ -54,7 +56,7 @@ test('a pause that no setting tolerates is reported', async () => {
 test('healthy links do not shorten the timeout of a lossy one', async () => {
   // Two losses in a row come 8.6 times an hour, so the timeout must outlast them.
   const scenario = buildScenario(30, [{ fault: 'loss', from: 'n1', rate: '5%' }]);
-  const { rows } = await fit(scenario, ['fixed'], { budget: '1/h', steadyState: true });
+  const { rows } = await runFit(scenario, ['fixed'], { budget: '1/h', steadyState: true });
   expect(rows[0].params.timeout).toBeGreaterThan(3000);
 });
 
@@ -62,7 +64,7 @@ test('a detector that cannot settle in a trial says that it was not fitted', asy
   const phases = [{ name: 'end', for: '1m', faults: [{ fault: 'crash', node: 'senders', at: '10s' }] }];
   const {
     fit: { settings },
-  } = await fit(buildScenario(3, [], { phases }), ['cassandra:window=1000,maxInterval=2s']);
+  } = await runFit(buildScenario(3, [], { phases }), ['cassandra:window=1000,maxInterval=2s']);
   expect(settings[0].outcome).toEqual({ kind: 'not fitted', reason: 'not settled' });
 });
 
@@ -78,7 +80,7 @@ test('on a recording, the mean is that of crashes throughout', async () => {
   const {
     rows,
     fit: { tuneCommand },
-  } = await fit(buildScenario(1), ['fixed', 'cassandra'], { network: join(cwd, 'link.fltrace') });
+  } = await runFit(buildScenario(1), ['fixed', 'cassandra'], { network: join(cwd, 'link.fltrace') });
   const [fixed, cassandra] = rows;
   expect(fixed.figures).toMatchObject({
     assumesCrashes: true,

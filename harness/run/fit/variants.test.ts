@@ -80,24 +80,27 @@ test('probabilities fall to a tenth, while latency and a single event stay', asy
 test.each([
   ['phi', 1100],
   ['akka:window=5000', 5000],
-])('for %s, only latency acts during %i unscored heartbeats', async (detector, heartbeats) => {
-  const { quiet } = await planVariants(MIXED, detector);
-  const onset = 1000 * heartbeats;
-  expect(quiet.phases).toEqual([{ name: 'service', from: onset, until: onset + 3_600_000, score: true }]);
-  expect(quiet.faultEvents.map(({ fault, from }) => [fault, from - onset])).toEqual([
-    ['latency', -onset],
-    ['latency', -onset],
-    ['latency', 0],
-    ['latency', 0],
-    ['loss', 0],
-    ['reorder', 0],
-    ['pause', 5000],
-  ]);
-  expect(quiet.faultEvents.slice(0, 2)).toMatchObject([
-    { until: onset, effect: { impairment: { delay: 20, jitter: 10 } } },
-    { until: onset, effect: { impairment: { draws: [{ law: LAW }] } } },
-  ]);
-});
+])(
+  'for %s, only latency acts during %i unscored heartbeats, with less jitter',
+  async (detector, heartbeats) => {
+    const { quiet } = await planVariants(MIXED, detector);
+    const onset = 1000 * heartbeats;
+    expect(quiet.phases).toEqual([{ name: 'service', from: onset, until: onset + 3_600_000, score: true }]);
+    expect(quiet.faultEvents.map(({ fault, from }) => [fault, from - onset])).toEqual([
+      ['latency', -onset],
+      ['latency', -onset],
+      ['latency', 0],
+      ['latency', 0],
+      ['loss', 0],
+      ['reorder', 0],
+      ['pause', 5000],
+    ]);
+    expect(quiet.faultEvents.slice(0, 2)).toMatchObject([
+      { until: onset, effect: { impairment: { delay: 20, jitter: 2 } } },
+      { until: onset, effect: { impairment: { draws: [{ law: expect.stringMatching(/^empirical:/) }] } } },
+    ]);
+  },
+);
 
 test('a random fault that never stops is named, because it cannot be made rarer', async () => {
   const fault = defineStutter((random) => -random.float());

@@ -1,5 +1,6 @@
 /** Holds every built-in scenario for detectors and protocols to arithmetic, at fast and slow heartbeats. */
 import { describe, expect, test } from 'vitest';
+import { planRun } from '../../app/config/select.ts';
 import { HOUR } from '../../base/util/units.ts';
 import { scoreSimulatedScenario } from '../../dev/testing/score-simulated.ts';
 import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
@@ -100,4 +101,12 @@ describe.each(INTERVALS)('at %i ms', (interval) => {
     const { rows } = await scoreSimulatedScenario('connection-resets', buildOverrides(body, interval, 5));
     expect(rows[0].figures.falsePositives).toBe(0);
   });
+});
+
+test('the live part of the demo keeps its times, although the demo also simulates longer intervals', async () => {
+  const { scenarios } = await planRun(undefined, { named: [], suite: 'production' });
+  const alone = await loadScenario('lossy-mesh', SIMULATED_CAPABILITIES);
+  expect(scenarios.find(({ cluster }) => cluster === 'live').planOf(0).phases).toEqual(
+    alone.planOf(0).phases,
+  );
 });

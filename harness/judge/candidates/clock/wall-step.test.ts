@@ -6,7 +6,7 @@ import { parseDetectorInputs } from '../resolve.ts';
 
 function defineTimeout(name, now) {
   const create = () => {
-    let last;
+    let last: number;
     return {
       heartbeat() {
         last = now();

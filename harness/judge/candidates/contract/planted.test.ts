@@ -16,7 +16,7 @@ import { evaluateClause } from './verdicts.ts';
 function plant(createTimeout, rest = {}, suspicion = undefined) {
   const create = (params, { interval }) => {
     const getTimeout = createTimeout(params);
-    let last;
+    let last: number;
     let count = 0;
     return {
       heartbeat(at, seq, sentAt) {
