@@ -35,7 +35,7 @@ test('without crashes, partitions give the detection times, and slower detection
   const fast = await run('5s');
   expect(fast).toMatch(/detected all 12 partitions \(p50 4\.\d+ s/);
   expect(fast).toContain('partition between n1 and n2 (both ways)');
-  expect(await run('60s')).toContain('No configuration detected a partition');
+  expect(await run('60s')).toContain('Each partition ended before any configuration’s deadline');
   await run('8s');
   expect(await listWorse('5s', '60s')).toEqual(['unreachable_time_p50', 'undetected_partitions']);
   expect(await listWorse('5s', '8s')).toEqual(['unreachable_time_p50']);
