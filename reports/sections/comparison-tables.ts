@@ -19,7 +19,7 @@ import {
   type TableBlock,
 } from '../model.ts';
 import { formatTrafficMetric } from './comparison-traffic.ts';
-import { formatRatioAsChange } from './ratio.ts';
+import { formatMetricChange, formatRatioAsChange } from './ratio.ts';
 
 /** One line of a comparison table: one metric of one configuration, on the old and the new side. */
 export interface ComparisonTableLine {
@@ -117,7 +117,7 @@ function buildColumns(confidence: number): ColumnDefinition<ComparisonTableLine>
     ),
     defineNumberColumn(
       'change',
-      ({ comparison }) => formatRatioAsChange(comparison.ratio),
+      ({ comparison }) => formatMetricChange(comparison),
       'The new value relative to the old.',
     ),
     defineTextColumn(
