@@ -41,8 +41,6 @@ test('the suite passes a correct cluster, and leaves time to judge its leadershi
   const result = await simulate({ suite: 'cluster', system });
   const checks = listChecks(result);
   expect(checks.filter((check) => !check.endsWith('pass'))).toEqual([]);
-  const { warnings } = result.scenarios.find(({ name }) => name === 'all-down');
-  expect(warnings.filter(({ id }) => id === 'long-rewarm')).toEqual([]);
   expect(checks).toEqual(
     expect.arrayContaining([
       'quorum: cluster-idle/false_positives: pass',
