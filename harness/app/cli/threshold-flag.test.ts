@@ -70,3 +70,25 @@ test('the suite ci asks for a detector, unless it is only listed', async () => {
   expect((await flatline(['run', '--suite', 'ci'], { cwd })).stderr).toContain('[missing-value]');
   expect((await flatline(['run', '--suite', 'ci', '--list'], { cwd })).exitCode).toBe(0);
 });
+
+const FIXED = ['--simulate', '-d', 'fixed:timeout=5s', '--jobs', '1'];
+
+test.each([
+  ['ci-calm', 'detection_time p(50) < 1s', 64],
+  ['ci-calm', 'detecton_time p(50) < 1s', 64],
+  ['ci-crash', 'detection_time p(50) < 1s', 0],
+  ['crash', 'missed{detector:phi} <= 0', 64],
+  ['crash', 'missed{detector:fixed} <= 0', 0],
+  ['crash', 'writes_lost <= 0', 64],
+])('planning %s with %s exits %i, because a threshold must apply', async (scenario, threshold, expected) => {
+  const args = ['run', scenario, ...FIXED, '--list', '--threshold', threshold];
+  expect((await flatline(args, { cwd: createTestFolder() })).exitCode).toBe(expected);
+});
+
+test('the command that reruns a scenario has only the thresholds that apply to it', async () => {
+  const cwd = createTestFolder();
+  const flags = ['-o', 'out', '--reporter', 'json', '--threshold', 'missed <= 0'];
+  await flatline(['run', 'ci-calm', 'ci-crash', ...FIXED, ...flags], { cwd });
+  const { scenarios } = JSON.parse(readFileSync(join(cwd, 'out/latest/result.json'), 'utf8'));
+  expect(scenarios.map(({ again }) => again.includes('--threshold'))).toEqual([false, true]);
+});

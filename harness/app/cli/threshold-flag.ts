@@ -2,6 +2,9 @@
 import { FlatlineError } from '../../base/util/errors.ts';
 import { createModuleSource } from '../../base/util/source-file.ts';
 import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
+import { doesThresholdApplyToRow } from '../../judge/scoring/checks/checks.ts';
+import { extractDetectorTag, extractMetricId } from '../../judge/scoring/checks/thresholds.ts';
+import type { SelectedRunPlan } from '../config/select.ts';
 
 /** A metric with optional tags, an optional colon, and a limit. Both parts may be quoted, as in YAML. */
 const THRESHOLD = /^\s*(["']?)(?<key>[\w-]+\s*(?:\{[^{}]*\})?)\1\s*:?\s*(["']?)(?<limit>.*?)\3\s*$/s;
@@ -17,4 +20,27 @@ export function parseThresholdFlag(text: string): SharedThresholds {
   const thresholds = { [key.trim()]: limit };
   const source = { ...createModuleSource(where, thresholds, 'invalid-value'), written: () => [] };
   return { thresholds, source, at: ['threshold'] };
+}
+
+/** Throws if a value of the flag limits nothing in this run, which could then pass without that check. */
+export function rejectUnusedThresholds(
+  texts: readonly string[],
+  { scenarios, traces }: SelectedRunPlan,
+): void {
+  const subjects = [
+    ...scenarios.map(({ checks, candidates }) => ({ thresholds: checks.thresholds, candidates })),
+    ...traces,
+  ];
+  const used = subjects.flatMap(({ thresholds, candidates }) =>
+    thresholds.filter((limit) => candidates.some((candidate) => doesThresholdApplyToRow(limit, candidate))),
+  );
+  for (const text of texts) {
+    const metric = extractMetricId(text);
+    const detector = extractDetectorTag(text);
+    if (used.some((limit) => limit.metric === metric && limit.tags.detector === detector)) continue;
+    throw new FlatlineError('conflicting-options', `"${text}" applies to nothing in this run`, {
+      where: 'flag --threshold',
+      fix: `add a scenario or a subject that measures ${metric}${detector === undefined ? '' : ` for ${detector}`}, or remove the threshold`,
+    });
+  }
 }

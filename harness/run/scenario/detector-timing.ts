@@ -104,13 +104,15 @@ export async function loadDetectorChecks(
     }),
   );
   const { thresholds, expectations } = combineScenarioChecks(timed);
-  // A limit on crashes that is set for a whole suite concerns only its scenarios with a crash.
-  const faults = [...shared.background, ...shared.phases.flatMap((phase) => phase.faults)];
-  const hasCrash = faults.some(({ fault }) => CRASH_FAULTS.includes(fault));
   return {
-    thresholds: thresholds.filter(
-      (limit) => hasCrash || !limit.shared || !requireMetric(limit.metric).ofCrashes,
-    ),
+    thresholds: thresholds.filter((limit) => !limit.shared || takesSharedThreshold(shared, limit.metric)),
     expectations,
   };
+}
+
+/** A limit on crashes that is set for a whole suite such as `ci` concerns only its scenarios with a crash. */
+export function takesSharedThreshold(scenario: Scenario, metric: string): boolean {
+  if (!isTimedForDetector(scenario) || !requireMetric(metric).ofCrashes) return true;
+  const faults = [...scenario.background, ...scenario.phases.flatMap((phase) => phase.faults)];
+  return faults.some(({ fault }) => CRASH_FAULTS.includes(fault));
 }

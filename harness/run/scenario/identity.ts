@@ -15,7 +15,9 @@ import { hashJson } from '../../base/util/hash.ts';
 import { flatlineCommandPrefix } from '../../base/util/host.ts';
 import { formatRateExact } from '../../base/util/rate.ts';
 import { HOUR, MINUTE } from '../../base/util/units.ts';
+import { extractMetricId } from '../../judge/scoring/checks/thresholds.ts';
 import type { AdaptedScenario } from './adapt.ts';
+import { takesSharedThreshold } from './detector-timing.ts';
 import type { FaultDefinitionsByName } from './fault-events.ts';
 import { formatIntervals, formatIntervalTitle } from './interval-option.ts';
 import type { ScenarioLoadRequest, ScenarioOverrides } from './overrides.ts';
@@ -104,6 +106,7 @@ function describeRerun(
       : ['--grep', `${formatIntervalTitle(sweptInterval).replace('.', '\\.')}$`];
   return formatRerunCommand(name, ['--seed', String(seed), ...context.flags, ...selection], {
     ...flags,
+    threshold: flags.threshold?.filter((text) => takesSharedThreshold(scenario, extractMetricId(text))),
     simulate: capabilities.cluster === 'simulated' || capabilities.virtualTime === true,
   });
 }

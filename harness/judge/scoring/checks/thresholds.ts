@@ -186,3 +186,9 @@ function parseTags(
 export function extractDetectorTag(key: string): string | undefined {
   return /[{,]\s*detector\s*:\s*([^,}]*?)\s*[,}]/.exec(key)?.[1];
 }
+
+/** Returns the ID of the metric with which a threshold begins. It does not check that the metric exists. */
+export function extractMetricId(threshold: string): string {
+  const [name = ''] = /[\w-]+/.exec(threshold) ?? [];
+  return metricAliases.get(name) ?? name;
+}
