@@ -21,6 +21,16 @@ const MIN_TIMEOUT_AFTER_BURST = 0.6;
 
 export const adviceClauses: readonly Required<Pick<ContractClause, 'sentence' | 'check'>>[] = [
   {
+    sentence: 'forgets a past disturbance',
+    check({ definition, params }) {
+      if (definition.memory?.(params) !== Infinity) return;
+      throw new BrokenClause(
+        '`memory` is unlimited, so the rules about returning to the usual timeout were not tested',
+        'If the detector forgets, return the number of heartbeats that this takes from `memory`.',
+      );
+    },
+  },
+  {
     sentence: 'ignores a step of the wall clock',
     check({ create, context: { interval } }) {
       const heartbeats = generateRegularHeartbeats(HEARTBEATS_BEFORE + HEARTBEATS_AFTER, interval);

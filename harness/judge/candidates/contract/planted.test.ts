@@ -128,10 +128,11 @@ const smoothed = plant(() => {
 });
 
 test.each([
-  ['the wall clock', fromDeadline(() => Date.now() + 5000), [true, false, false]],
-  ['the sender’s clock', fromDeadline((_at, _seq, sentAt) => sentAt + 5000), [false, true, false]],
-  ['a mean of all gaps', smoothed, [false, false, true]],
-  ['the monotonic clock', fromDeadline(() => performance.now() + 5000), [false, false, false]],
+  ['unlimited memory', plant(() => () => 5, { memory: () => Infinity }), [true, false, false, false]],
+  ['the wall clock', fromDeadline(() => Date.now() + 5000), [false, true, false, false]],
+  ['the sender’s clock', fromDeadline((_at, _seq, sentAt) => sentAt + 5000), [false, false, true, false]],
+  ['a mean of all gaps', smoothed, [false, false, false, true]],
+  ['the monotonic clock', fromDeadline(() => performance.now() + 5000), [false, false, false, false]],
 ])('the warnings for a detector that uses %s', (_, definition, expected) => {
   const subject = buildDetectorUnderTest(supplyTrialClock(definition), {}, 1000, 0);
   const verdicts = adviceClauses.map(({ sentence, check }) =>
