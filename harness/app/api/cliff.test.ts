@@ -44,3 +44,16 @@ test.each(['pause', 'delay'] as const)('lets a detector settle before a %s', asy
   });
   expect(cliff.survived).toBe(1100);
 });
+
+test('marks a detector that has not settled after the longest warm-up', async () => {
+  const cliffs = await findTippingPoints({
+    ...REQUEST,
+    what: 'pause',
+    interval: 30_000,
+    upTo: 100,
+    trials: 1,
+    trying: () => undefined,
+    detectors: ['akka:window=100000,firstEstimate=30s,pause=1s', 'fixed:timeout=75s'],
+  });
+  expect(cliffs.map(({ isUnsettled }) => isUnsettled)).toEqual([true, undefined]);
+});

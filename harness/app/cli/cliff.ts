@@ -64,7 +64,7 @@ export function cliffCommand(terminal: Terminal) {
             );
             return;
           }
-          const lines = cliffs.map((cliff) => describeTippingPoint(what, cliff));
+          const lines = cliffs.map((cliff) => describeTippingPoint(what, cliff) + describeSettling(cliff));
           const heading = system ? [] : [`With a heartbeat every ${formatDuration(interval)} (--interval):`];
           const basis = usesToleratedPause(request)
             ? `A tolerated pause follows from the detector’s deadlines. False positives are counted in ${pluralize(trials, 'trial')}.`
@@ -104,4 +104,8 @@ function describeTippingPoint(what: string, { label, survived, tipped }: Tipping
   return survived === 0
     ? `${label} does not tolerate even a ${what} of ${length} ${falsePositiveCount}.`
     : `${toleratedText}, but not ${length} ${falsePositiveCount}.`;
+}
+
+function describeSettling({ isUnsettled }: TippingPoint): string {
+  return isUnsettled ? ' It had not settled, so it may tolerate less later.' : '';
 }

@@ -106,7 +106,7 @@ export class DeadlineSampler {
   }
 }
 
-/** With this, a pause of 0.9 times the metric stays safe unless the timeout is close to the interval. */
+/** With this, a pause of 0.9 times the metric stays safe. */
 const MAX_UNSETTLED_FRACTION = 0.03;
 
 /** Adds up the samples of each link. The result does not depend on their order. */
@@ -126,7 +126,7 @@ export class DeadlineSampleTally {
 
   /**
    * Returns the p1 of the worst link, or undefined without finite deadlines.
-   * @param measureDistance returns how far the timeout is from its final value after so many heartbeats
+   * @param measureDistance returns how far the pause is from its final value after so many heartbeats
    */
   findToleratedPause(measureDistance: (heard: number) => number): ToleratedPause | undefined {
     const byLink = this.parts.map(({ count, shortest }) => ({

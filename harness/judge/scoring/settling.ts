@@ -40,6 +40,37 @@ export function measureSettlingDistance(
   interval: Ms,
   heard: number,
 ): number {
+  const timeouts = probeTimeouts(definition, params, interval, heard);
+  const final = timeouts.at(-1)!;
+  const distance = Math.abs(timeouts[Math.max(0, heard - 1)]! / final - 1);
+  return Number.isFinite(distance) ? distance : 0;
+}
+
+/** The jitter of the synthetic heartbeats repeats after this many. */
+const JITTER_PERIOD = 13;
+/** A change of a shorter pause is measured against this one, so that a few milliseconds do not count. */
+const MIN_REFERENCE_PAUSE_MS: Ms = 100;
+
+/** Like `measureSettlingDistance`, but as a fraction of the tolerated pause, which a slow heartbeat can dwarf. */
+export function measurePauseSettlingDistance(
+  definition: DetectorDefinition,
+  params: Candidate['params'],
+  interval: Ms,
+  heard: number,
+): number {
+  const timeouts = probeTimeouts(definition, params, interval, heard);
+  const index = Math.max(0, heard - 1);
+  const final = timeouts.findLast((_, later) => (later - index) % JITTER_PERIOD === 0)!;
+  const distance = Math.abs(timeouts[index]! - final) / Math.max(MIN_REFERENCE_PAUSE_MS, final - interval);
+  return Number.isFinite(distance) ? distance : 0;
+}
+
+function probeTimeouts(
+  definition: DetectorDefinition,
+  params: Candidate['params'],
+  interval: Ms,
+  heard: number,
+): Ms[] {
   const timeouts: Ms[] = [];
   try {
     // Disable the `check` parameter, with which a detector suspects only at periodic checks. It would make
@@ -47,16 +78,14 @@ export function measureSettlingDistance(
     const detector = definition.create({ ...params, check: undefined }, { interval });
     for (let seq = 0; seq < Math.max(HEARTBEATS_UNTIL_SETTLED, 2 * heard); seq++) {
       // Add a little deterministic jitter, so that no detector estimates a standard deviation of 0.
-      const at = seq * interval + (((seq * 7919) % 13) / 1300) * interval;
+      const at = seq * interval + (((seq * 7919) % JITTER_PERIOD) / (100 * JITTER_PERIOD)) * interval;
       timeouts.push(detector.heartbeat(at, seq, seq * interval) - at);
     }
   } catch {
     // The candidate's row already reports the error that its detector throws.
-    return 0;
+    return [];
   }
-  const final = timeouts.at(-1)!;
-  const distance = Math.abs(timeouts[Math.max(0, heard - 1)]! / final - 1);
-  return Number.isFinite(distance) ? distance : 0;
+  return timeouts;
 }
 
 /** Counts the heartbeats of a link before its first scored phase. */
