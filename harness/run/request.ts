@@ -32,6 +32,8 @@ export interface RunRequest {
   readonly out: string;
   /** The name of this run's directory (default: a generated ID). */
   readonly name?: string | undefined;
+  /** The text of a scenario that has no file, to be saved in the run's directory. */
+  readonly scenarioText?: string | undefined;
   /** Remote workers that simulate the trials (default: threads of this process). */
   readonly workers?: RemoteWorkers | undefined;
   /** True if the caller does not keep the run's files. An aborted run then throws instead of being scored. */

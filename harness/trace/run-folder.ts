@@ -203,10 +203,13 @@ function readEndTime(folder: string): number | undefined {
   try {
     const files = readdirSync(folder, { recursive: true }).map((path) => String(path).replaceAll('\\', '/'));
     if (!files.includes(MANIFEST_FILE)) return undefined;
-    const others = files.filter((path) => !FLATLINE_FILES.test(path));
+    const finishedAt = statSync(join(folder, 'result.json')).mtimeMs;
+    const isUneditedScenario = (path: string): boolean =>
+      path === SAVED_SCENARIO_FILE && readModifiedTime(join(folder, path)) <= finishedAt;
+    const others = files.filter((path) => !FLATLINE_FILES.test(path) && !isUneditedScenario(path));
     const { reports = [] } = others.length > 0 ? readManifest(folder) : {};
     if (!others.every((path) => reports.includes(path))) return undefined;
-    return statSync(join(folder, 'result.json')).mtimeMs;
+    return finishedAt;
   } catch {
     // The run has no result, or another process has just deleted it.
     return undefined;
@@ -464,6 +467,13 @@ export function hashCandidates(candidates: readonly Candidate[]): string {
       .map(toStoredCandidate)
       .map(({ file, ...rest }) => [rest, file && (isAbsolute(file) ? hashFile(file) : file)]),
   );
+}
+
+/** The scenario of a run whose flags described it. */
+export const SAVED_SCENARIO_FILE = 'scenario.yaml';
+
+export function saveScenarioText({ folder }: RunFolder, text: string): void {
+  writeFilesAtomically(folder, { [SAVED_SCENARIO_FILE]: text });
 }
 
 export const MANIFEST_FILE = 'run.json';

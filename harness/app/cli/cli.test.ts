@@ -99,7 +99,7 @@ describe('rejects invalid input with exit code 64, before anything starts', () =
     expect(exitCode).toBe(64);
     expect(
       stderr,
-    ).toBe(`error: mine.yaml:3:24 heartbeat.interval: expected a duration such as "100ms", "2s" or "1m30s" (units: us, ms, s, m, h, d), not 100 [invalid-scenario]
+    ).toBe(`error: mine.yaml:3:24 heartbeat.interval: expected a duration such as "100ms", "2s" or "1m30s" (units: us, ms, s, m, h, d, w), not 100 [invalid-scenario]
   3 | heartbeat: { interval: 100 }
     |                        ^`);
   });

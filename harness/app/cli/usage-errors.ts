@@ -31,14 +31,6 @@ const MESSAGE_PATTERNS: readonly (readonly [text: RegExp, read: DetailsBuilder])
   ],
   [/^missing required argument '(.+)'$/, (name) => missingValueDetails(`the argument <${name}> is required`)],
   [
-    /^unknown option '--live'/,
-    () => ({
-      code: 'unknown-name',
-      message: 'unknown flag --live',
-      fix: 'remove it: a run is live unless you pass --simulate',
-    }),
-  ],
-  [
     /^unknown (option|command) '(.*?)'(?:\n\(Did you mean (.+)\?\))?$/s,
     (kind, name, suggestion) => ({
       code: 'unknown-name',

@@ -25,9 +25,9 @@ import {
   suiteHasRunOptions,
   UnknownScenarioError,
 } from '../../run/scenario/find.ts';
+import type { GivenScenario } from '../../run/scenario/given.ts';
 import { formatScenarioTitle } from '../../run/scenario/identity.ts';
 import type { ProjectContext, ScenarioOverrides } from '../../run/scenario/overrides.ts';
-import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { resolveTracePaths } from '../../trace/find.ts';
 import type { LoadedConfig, ProjectConfig } from './config.ts';
 import { rejectUnknownWarnings } from './fail-on-warnings.ts';
@@ -41,7 +41,7 @@ export interface ScenarioRef {
   /** The place of `cluster: 'simulated'` in the config file, if the scenario's project has that setting. */
   readonly simulatedAt?: string;
   /** The name or path that the user wrote, or a scenario object passed from code. */
-  readonly written: string | ScenarioInput;
+  readonly written: GivenScenario;
   /** The path of the scenario or trace file. Empty for a scenario object. */
   readonly path: string;
   readonly name: string;
@@ -58,9 +58,11 @@ export interface ScenarioRef {
 /** The scenarios that the user selected, on the command line or in code. */
 export interface ScenarioSelection {
   /** Scenario names, paths, or scenario objects passed from code. */
-  readonly named: readonly (string | ScenarioInput)[];
+  readonly named: readonly GivenScenario[];
   readonly suite?: string | undefined;
   readonly cluster?: ClusterKind | undefined;
+  /** True if `--live` was given, which also overrides a project that simulates its system. */
+  readonly live?: boolean | undefined;
   readonly projects?: readonly string[] | undefined;
   /** True if `--no-config` was given. */
   readonly configless?: boolean | undefined;
@@ -163,7 +165,7 @@ async function expandIntervals(ref: ScenarioRef, flag: readonly Ms[] | undefined
  * Expands a glob that the shell left unexpanded, because it was quoted or the platform is Windows. An
  * existing file with that literal name takes precedence.
  */
-function expandScenarioGlob(named: string | ScenarioInput): (string | ScenarioInput)[] {
+function expandScenarioGlob(named: GivenScenario): GivenScenario[] {
   if (typeof named !== 'string' || !isScenarioPath(named) || !isGlob(named) || existsSync(named))
     return [named];
   return expandGlob(named, '.').map((path) => (isAbsolute(named) ? path : `.${sep}${relative('.', path)}`));
@@ -243,7 +245,7 @@ async function selectRefsFromProjects(
   const projectRefs = await listProjectRefs(config, wanted);
   if (named.length + inSuite.length === 0) return projectRefs;
   const knownNames = [...new Set(projectRefs.map(({ name }) => name))];
-  const findRefs = (text: string | ScenarioInput): ScenarioRef[] => {
+  const findRefs = (text: GivenScenario): ScenarioRef[] => {
     const refs = projectRefs.filter((ref) => isNamed(ref, text));
     // If a scenario is in both a live and a simulated project, `--simulate` selects only the simulated
     // project.
@@ -286,7 +288,7 @@ async function selectRefsFromProjects(
 function pinSuiteScenarios(
   scenarios: ScenarioSelection['named'],
   named: ScenarioSelection['named'],
-): Promise<(string | ScenarioInput)[]> {
+): Promise<GivenScenario[]> {
   return Promise.all(
     scenarios.map(async (scenario) =>
       typeof scenario !== 'string' || named.includes(scenario) ? scenario : referToBuiltInScenario(scenario),
@@ -300,7 +302,7 @@ export function formatScenarioRefTitle({ name, context, cluster, intervals }: Sc
 }
 
 async function resolveRefsByName(
-  names: readonly (string | ScenarioInput)[],
+  names: readonly GivenScenario[],
   { cluster = 'live', projects, configless }: ScenarioSelection,
   config: LoadedConfig | undefined,
 ): Promise<ScenarioRef[]> {
@@ -323,7 +325,7 @@ async function resolveRefsByName(
   if (names.length === 0)
     throw new FlatlineError('missing-value', 'no scenario given', {
       fix: [
-        'try `flatline run crash`, or see `flatline list scenarios`.',
+        'try `flatline run crash` or `flatline run --fault loss:2%`, or see `flatline list scenarios`.',
         'Put scenario names before any flags.',
         'With no scenario, `run` uses the projects in flatline.config.ts.',
       ].join('\n'),
@@ -342,7 +344,7 @@ async function resolveRefsByName(
 /** Returns the scenarios and traces of the selected projects, or of all projects if none is selected. */
 async function listProjectRefs(
   config: LoadedConfig,
-  { projects: selected, cluster }: ScenarioSelection,
+  { projects: selected, cluster, live }: ScenarioSelection,
 ): Promise<ScenarioRef[]> {
   const allProjects = config.projects!;
   const projectNames = allProjects.map(({ name }) => name);
@@ -359,6 +361,7 @@ async function listProjectRefs(
   const projects = allProjects.filter(({ name }) => selected?.includes(name) ?? true);
   const lists = await Promise.all(projects.map((project) => resolveProjectRefs(config, project)));
   return lists.flat().map((ref) => {
+    if (live && ref.context.own?.systems) return { ...ref, cluster: 'real' };
     // `--system` alone replaces the system of a project, but not the choice to simulate it.
     const simulatesSystem = ref.cluster === 'simulated' && ref.context.own?.systems !== undefined;
     return cluster && ref.cluster !== 'recorded' && !simulatesSystem ? { ...ref, cluster } : ref;
@@ -462,6 +465,6 @@ function expandGlob(text: string, folder: string, where?: string): string[] {
   return files.map((file) => resolve(folder, file));
 }
 
-function isNamed({ name, path }: ScenarioRef, text: string | ScenarioInput): boolean {
+function isNamed({ name, path }: ScenarioRef, text: GivenScenario): boolean {
   return typeof text === 'string' && (text === name || resolve(text) === path);
 }

@@ -1,4 +1,5 @@
 /** Makes a shrunk file run as the one trial that it repeats, whichever project it is in. */
+
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import * as z from 'zod';
@@ -6,8 +7,8 @@ import { normalizeRequestedSystems } from '../../judge/candidates/programs/real-
 import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import { chaosSchema, isReplay } from '../../run/scenario/chaos/schema.ts';
 import { readScenario } from '../../run/scenario/find.ts';
+import type { GivenScenario } from '../../run/scenario/given.ts';
 import type { ScenarioOverrides } from '../../run/scenario/overrides.ts';
-import type { ScenarioInput } from '../../run/scenario/schema.ts';
 
 type Chaos = NonNullable<z.output<typeof chaosSchema>>;
 
@@ -24,7 +25,7 @@ interface ShrunkOverrides {
  * subject is simulated. Returns undefined for any other scenario.
  */
 export async function findShrunkOverrides(
-  scenario: string | ScenarioInput,
+  scenario: GivenScenario,
   project: ScenarioOverrides,
   flags: Pick<ScenarioOverrides, 'systems' | 'detectors' | 'patterns'>,
 ): Promise<ShrunkOverrides | undefined> {

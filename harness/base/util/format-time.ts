@@ -4,6 +4,7 @@
  *
  * This file imports nothing, so that it adds little to a page of the documentation site.
  */
+import { HOUR, MINUTE } from './units.ts';
 
 type Ms = number;
 
@@ -128,4 +129,11 @@ export function formatDate(at: number, { seconds = false } = {}): string {
  */
 export function formatDateIso(at: number | Date): string {
   return new Date(at).toISOString().slice(0, 19);
+}
+
+/** Writes a duration exactly, and as a user would type it: in hours or minutes if it is a whole number of them. */
+export function formatDurationAsFlag(ms: number): string {
+  if (ms === 0) return '0s';
+  if (ms % HOUR === 0) return `${ms / HOUR}h`;
+  return ms % MINUTE === 0 ? `${ms / MINUTE}m` : formatDurationExact(ms);
 }

@@ -3,7 +3,7 @@
 import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { parseAssignments } from '../../base/util/assignments.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { type CandidateSpec, SYSTEM_MODEL_PREFIX } from './lineups.ts';
+import { type CandidateSpec, detectorPresets, SYSTEM_MODEL_PREFIX } from './lineups.ts';
 
 /** How error messages refer to the `--detector` flag. */
 export const DETECTOR_FLAG_ERROR_LOCATION = 'flag --detector';
@@ -18,17 +18,31 @@ export function parseDetectorFlag(text: string): CandidateSpec {
 const DETECTOR_SPEC_PATTERN = /^((?:[A-Za-z]:[\\/])?[^:]*)(?::(.*))?$/;
 const SYSTEM_SPEC_PATTERN = /^(system:(?:[A-Za-z]:[\\/])?[^:]*(?::[^:=]+(?=:|$))?)(?::(.*))?$/;
 
+export function splitSpec(text: string): { readonly use: string; readonly params: string | undefined } {
+  const pattern = text.startsWith(SYSTEM_MODEL_PREFIX) ? SYSTEM_SPEC_PATTERN : DETECTOR_SPEC_PATTERN;
+  const [, use = '', params] = pattern.exec(text) ?? [];
+  return { use, params };
+}
+
+/** Returns the name under which a detector is registered: `timeout` is another name for `fixed`. */
+export function resolveDetectorAlias(name: string): string {
+  return name === 'timeout' ? 'fixed' : name;
+}
+
 /**
- * Parses `phi`, `phi:threshold=8,window=100`, `./mine.ts:alpha=2` or `system:akka:cross-dc`. Several values
- * form a grid: `fixed:timeout=1s|2s`.
+ * Parses `phi`, `phi:8`, `phi:threshold=8,window=100`, `./mine.ts:alpha=2` or `system:akka:cross-dc`.
+ * Several values form a grid: `fixed:timeout=1s|2s`.
  */
 export function parseCandidateSpec(text: string, where: string): CandidateSpec {
-  const [, use = '', params] =
-    (text.startsWith(SYSTEM_MODEL_PREFIX) ? SYSTEM_SPEC_PATTERN : DETECTOR_SPEC_PATTERN).exec(text) ?? [];
+  const { use, params } = splitSpec(text);
+  const assignments = parseAssignments(params ?? []);
+  const [first] = assignments;
+  const hasMainParam = !use.startsWith(SYSTEM_MODEL_PREFIX) && !Object.hasOwn(detectorPresets, use);
+  const bare = hasMainParam && first?.value === undefined ? first?.name : undefined;
   const fixed: Record<string, unknown> = {};
   const grid: Record<string, unknown[]> = {};
-  let last = '';
-  for (const { name, value, text: assignment, isRepeated } of parseAssignments(params ?? [])) {
+  let last = bare ?? '';
+  for (const { name, value, text: assignment, isRepeated } of assignments.slice(bare ? 1 : 0)) {
     if (!name || value === undefined || value === '') {
       throw new FlatlineError('invalid-value', `expected param=value, not "${assignment}"`, {
         where,
@@ -46,17 +60,18 @@ export function parseCandidateSpec(text: string, where: string): CandidateSpec {
         fix: `set it once; to try several values, write ${name}=1|2`,
       });
     }
-    const values = value.split('|').map(parseValue);
+    const values = value.split('|').map(parseParamValue);
     if (values.length > 1) grid[name] = values;
     else fixed[name] = values[0];
   }
-  return { use, with: fixed, grid };
+  const spec = { use: resolveDetectorAlias(use), with: fixed, grid };
+  return bare ? { ...spec, bareValues: bare.split('|').map(parseParamValue) } : spec;
 }
 
 /**
  * Converts numbers and booleans. Other text, such as a duration, is left for the parameter's schema to parse.
  */
-function parseValue(text: string): unknown {
+export function parseParamValue(text: string): unknown {
   if (text === 'true' || text === 'false') return text === 'true';
   return /^-?\d+(\.\d+)?(e-?\d+)?$/i.test(text) ? Number(text) : text;
 }

@@ -41,6 +41,13 @@ export async function resolvePatterns(
       problems.push({ path: PATTERN_KEY_PATH, message: lookup.message });
       continue;
     }
+    if (spec.bareValues) {
+      problems.push({
+        path: PATTERN_KEY_PATH,
+        message: `expected param=value, not "${spec.bareValues.join('|')}"`,
+      });
+      continue;
+    }
     const { name, most } = lookup.pattern;
     if (cluster.size > most.nodes) leftOut.add(`${name} is limited to ${most.nodes} nodes: ${most.why}`);
     else uses.push(...expandPatternUses(spec, lookup, cluster, problems));

@@ -19,6 +19,7 @@ import {
   rejectUnloadableDetectorFiles,
   resolveCandidates,
 } from '../candidates/resolve.ts';
+import { assignBareValues } from '../candidates/shorthands.ts';
 import { warnOfOverriddenIntervals } from '../scoring/scaled-models.ts';
 import type { ReplayPoolOptions } from './pool-options.ts';
 import type { DetectorConfigurationToReplay, ReplayOptions, ReplayTask } from './replay-input.ts';
@@ -149,15 +150,17 @@ type Params = Readonly<Record<string, unknown>>;
  * @param minPoints the minimum number of points per curve, if the detector has a curve
  */
 async function expandDetector(
-  use: CandidateSpec,
+  spec: CandidateSpec,
   interval: Ms,
   directory: string,
   minPoints: number,
 ): Promise<{ results: SettingGrid[]; problems: ValidationProblem[] }> {
-  const { candidates, problems } = await resolveCandidates([use], interval, directory);
+  const { candidates, problems } = await resolveCandidates([spec], interval, directory);
   const [first] = candidates;
   if (problems.length > 0 || !first) return { results: [], problems };
-  const definition = dropFamilyIfWrapped(await loadDetector(first), first.params, detectorWrappers);
+  const loaded = await loadDetector(first);
+  const use = assignBareValues(spec, loaded);
+  const definition = dropFamilyIfWrapped(loaded, first.params, detectorWrappers);
   const { family } = definition;
   const given = listAxes(use, definition, candidates, interval);
   const axes =

@@ -4,15 +4,15 @@ import type { Ms } from '../../base/model/cluster.ts';
 import type { ClusterCapabilities } from '../cluster/capabilities.ts';
 import { isTimedForDetector } from './detector-timing.ts';
 import { referToBuiltInScenario } from './find.ts';
+import type { GivenScenario } from './given.ts';
 import { parseScenario } from './parse.ts';
 import { planTrials } from './plan.ts';
 import { isTimedForCluster, listTimeoutDurations } from './relative-durations.ts';
 import { hasConnectionKeys } from './requirements.ts';
-import type { ScenarioInput } from './schema.ts';
 import { countScenarioNodes } from './subjects.ts';
 
 /** Returns the heartbeat interval that a scenario has without overrides. */
-export async function readScenarioInterval(given: string | ScenarioInput): Promise<Ms> {
+export async function readScenarioInterval(given: GivenScenario): Promise<Ms> {
   const { body } = await parseScenario(given);
   return body.heartbeat.interval;
 }

@@ -20,9 +20,10 @@ import {
 } from '../../base/util/source-file.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
 import { positiveDuration } from '../../base/util/units.ts';
+import type { GivenScenario } from './given.ts';
+import { isFromFlags } from './given.ts';
 import { fileIntervalsSchema } from './interval-option.ts';
 import { RESERVED_SCENARIO_NAMES } from './reserved-names.ts';
-import type { ScenarioInput } from './schema.ts';
 
 const builtInFolder = fileURLToPath(new URL('../../../scenarios/', import.meta.url));
 /** The path that means "read the scenario from standard input". */
@@ -42,7 +43,7 @@ export async function listBuiltInScenarios(): Promise<string[]> {
  * Returns a scenario's `name`, or else its file name without the extension. An object without a name is
  * called `scenario`.
  */
-export async function readScenarioName(scenario: string | ScenarioInput): Promise<string> {
+export async function readScenarioName(scenario: GivenScenario): Promise<string> {
   if (typeof scenario !== 'string') return escapeToSingleLine(String(scenario.name ?? 'scenario'));
   // Ignore an unreadable file here, because `loadScenario` reports it.
   const source = await readSource(scenario).catch(() => undefined);
@@ -65,7 +66,8 @@ interface ScenarioSource extends ParsedSourceFile {
  * Reads a scenario without validating it.
  * @param scenario a name, a path or an object
  */
-export async function readScenario(scenario: string | ScenarioInput): Promise<ScenarioSource> {
+export async function readScenario(scenario: GivenScenario): Promise<ScenarioSource> {
+  if (isFromFlags(scenario)) return { ...scenario.source, name: scenario.name, folder: process.cwd() };
   if (typeof scenario !== 'string') {
     const name = await readScenarioName(scenario);
     return { ...createModuleSource(`scenario "${name}"`, scenario), name, folder: process.cwd() };

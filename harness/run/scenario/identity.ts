@@ -10,15 +10,15 @@ import type { Scenario } from '../../base/model/scenario.ts';
 import type { ScenarioIdentity } from '../../base/model/scenario-identity.ts';
 import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { formatUnreadInputFlags } from '../../base/unread.ts';
-import { formatDurationExact } from '../../base/util/format-time.ts';
+import { formatDurationAsFlag, formatDurationExact } from '../../base/util/format-time.ts';
 import { hashJson } from '../../base/util/hash.ts';
 import { flatlineCommandPrefix } from '../../base/util/host.ts';
 import { formatRateExact } from '../../base/util/rate.ts';
-import { HOUR, MINUTE } from '../../base/util/units.ts';
 import { extractMetricId } from '../../judge/scoring/checks/thresholds.ts';
 import type { AdaptedScenario } from './adapt.ts';
 import { takesSharedThreshold } from './detector-timing.ts';
 import type { FaultDefinitionsByName } from './fault-events.ts';
+import { isFromFlags } from './given.ts';
 import { formatIntervals, formatIntervalTitle } from './interval-option.ts';
 import type { ScenarioLoadRequest, ScenarioOverrides } from './overrides.ts';
 import { toReleasedForm } from './released-form.ts';
@@ -97,14 +97,15 @@ function describeRerun(
   sweptInterval: Ms | undefined,
 ): string {
   const hasDetectorObjects = overrides.detectors?.uses.some(({ definition }) => definition);
-  if (typeof given !== 'string' || hasDetectorObjects) return `run({ …, seed: ${seed} })`;
-  const name = context.project === undefined ? given : scenario.name;
+  const isObject = typeof given !== 'string' && !isFromFlags(given);
+  if (isObject || hasDetectorObjects) return `run({ …, seed: ${seed} })`;
+  const args = isFromFlags(given) ? given.args : [context.project === undefined ? given : scenario.name];
   // The faults depend on all intervals of a sweep, so the command plans them all and selects this one.
   const selection =
     sweptInterval === undefined
       ? []
       : ['--grep', `${formatIntervalTitle(sweptInterval).replace('.', '\\.')}$`];
-  return formatRerunCommand(name, ['--seed', String(seed), ...context.flags, ...selection], {
+  return formatRerunCommand(args, ['--seed', String(seed), ...context.flags, ...selection], {
     ...flags,
     threshold: flags.threshold?.filter((text) => takesSharedThreshold(scenario, extractMetricId(text))),
     simulate: capabilities.cluster === 'simulated' || capabilities.virtualTime === true,
@@ -113,7 +114,7 @@ function describeRerun(
 
 /** Formats the `flatline run` command that runs a scenario with these overrides, quoted for a shell. */
 export function formatRerunCommand(
-  name: string,
+  scenarioArgs: readonly string[],
   flags: readonly string[],
   {
     simulate,
@@ -138,12 +139,12 @@ export function formatRerunCommand(
   }: ScenarioOverrides & { readonly simulate: boolean },
 ): string {
   const ofSuite = fit && minToleratedPause !== undefined ? [formatPauseCondition(minToleratedPause)] : [];
-  const time = observe === undefined ? [] : [observe === 'auto' ? observe : toFlagValue(observe)];
+  const time = observe === undefined ? [] : [observe === 'auto' ? observe : formatDurationAsFlag(observe)];
   return [
-    `${flatlineCommandPrefix()} run ${quoteShellArgument(name)}`,
-    ...flags.map(quoteShellArgument),
+    `${flatlineCommandPrefix()} run`,
+    ...[...scenarioArgs, ...flags].map(quoteShellArgument),
     ...(simulate ? ['--simulate', ...time] : time.map((text) => `--observe ${text}`)),
-    ...(searchFor === undefined ? [] : [`--search-for ${toFlagValue(searchFor)}`]),
+    ...(searchFor === undefined ? [] : [`--search-for ${formatDurationAsFlag(searchFor)}`]),
     ...(trials === undefined || searchFor !== undefined ? [] : [`--trials ${trials}`]),
     ...(interval ? [`--interval ${quoteShellArgument(formatIntervals(interval))}`] : []),
     ...(budget === undefined ? [] : [`--budget ${formatRateExact(budget)}`]),
@@ -185,10 +186,4 @@ export function buildStoredScenario(
       faultEvents: hashJson(planned.trials.map((index) => hashJson(planned.planOf(index).faultEvents))),
     }),
   };
-}
-
-/** Writes a duration exactly, and as a user would type it: in hours or minutes if it is a whole number of them. */
-function toFlagValue(ms: number): string {
-  if (ms % HOUR === 0) return `${ms / HOUR}h`;
-  return ms % MINUTE === 0 ? `${ms / MINUTE}m` : formatDurationExact(ms);
 }

@@ -11,11 +11,12 @@ import { combineProblemsIntoError } from '../../base/util/source-file.ts';
 import { findUnknownPrerequisites } from './builds-on.ts';
 import type { FaultDefinitionsByName } from './fault-events.ts';
 import { readScenario } from './find.ts';
+import type { GivenScenario } from './given.ts';
 import { InapplicableScenarioError } from './inapplicable.ts';
 import { resolveCustomFaults } from './own-faults.ts';
 import { inlineRelativeDurations, type RelativeDuration, type SubjectTiming } from './relative-durations.ts';
 import { patchSchemaErrors, replaceInvalidFaults } from './repair.ts';
-import { type ScenarioInput, scenarioSchemaWithCustomFaults } from './schema.ts';
+import { scenarioSchemaWithCustomFaults } from './schema.ts';
 import { inlineTraceDelayDistributions } from './trace-delays.ts';
 
 type ScenarioFile = Awaited<ReturnType<typeof readScenario>>;
@@ -46,10 +47,7 @@ export interface ParsedScenario {
  * Reads and validates a scenario. Throws only if its problems prevent any further validation.
  * @param timing the settings that give relative durations their lengths
  */
-export async function parseScenario(
-  given: string | ScenarioInput,
-  timing?: SubjectTiming,
-): Promise<ParsedScenario> {
+export async function parseScenario(given: GivenScenario, timing?: SubjectTiming): Promise<ParsedScenario> {
   const file = await readScenario(given);
   const faults = await resolveCustomFaults(file.value, file.folder);
   const { value: timed, relative } = inlineRelativeDurations(faults.value, timing);
@@ -58,7 +56,7 @@ export async function parseScenario(
   if (fileProblems.length > 0) throw combineProblemsIntoError(file, fileProblems);
 
   const ownFaults = faults.own;
-  const source = { ...file, written: (path: ValidationProblem['path']) => toWrittenPath(path, value) };
+  const source = { written: (path: ValidationProblem['path']) => toWrittenPath(path, value), ...file };
   const schema = scenarioSchemaWithCustomFaults(ownFaults);
   const parsed = schema.safeParse(value);
   if (parsed.success) {

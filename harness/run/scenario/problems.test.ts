@@ -75,7 +75,7 @@ test('lists the units of durations', async () => {
       SCENARIO_YAML_HEADER.replace('100ms', '100 msec').concat('phases: [{ name: a, for: 1s }]\n'),
     ),
   ).toEqual([
-    '3 «100» heartbeat.interval: expected a duration such as "100ms", "2s" or "1m30s" (units: us, ms, s, m, h, d), not "100 msec"',
+    '3 «100» heartbeat.interval: expected a duration such as "100ms", "2s" or "1m30s" (units: us, ms, s, m, h, d, w), not "100 msec"',
   ]);
 });
 
@@ -84,7 +84,7 @@ test('rejects durations and percentages without a unit', async () => {
     await collectScenarioErrors(buildScenarioYamlWithFault('{ fault: loss, rate: 0.1, for: 3 }')),
   ).toEqual([
     '9 «0.1» phases[0].faults[0].rate: expected a percentage such as "5%" or "0.5%", not 0.1',
-    '9 «3» phases[0].faults[0].for: expected a duration such as "100ms", "2s" or "1m30s" (units: us, ms, s, m, h, d), not 3',
+    '9 «3» phases[0].faults[0].for: expected a duration such as "100ms", "2s" or "1m30s" (units: us, ms, s, m, h, d, w), not 3',
   ]);
 });
 

@@ -157,7 +157,7 @@ interface UnitSyntax {
   readonly example: string;
 }
 
-const DURATION_HINT = 'write a duration, such as 250ms or 1s (units: us, ms, s, m, h, d)';
+const DURATION_HINT = 'write a duration, such as 250ms or 1s (units: us, ms, s, m, h, d, w)';
 const RATE_HINT = `write a rate, such as ${RATE_EXAMPLES}`;
 const SIZE_HINT = 'write a size, such as 500B or 4kB (units: B, kB, MB)';
 

@@ -1,0 +1,73 @@
+/** Reads `run --fault`, `--nodes` and `--transport`, which describe a scenario instead of naming one. */
+
+import { extname } from 'node:path';
+import { quoteShellArgument } from '../../base/platform/quoting.ts';
+import { FlatlineError } from '../../base/util/errors.ts';
+import { flatlineCommandPrefix } from '../../base/util/host.ts';
+import { isYamlOrJsonPath } from '../../base/util/source-file.ts';
+import { faults } from '../../catalogue/faults/index.ts';
+import {
+  findSuite,
+  isBuiltInScenarioFile,
+  listBuiltInScenarios,
+  readScenarioName,
+  resolveScenarioPath,
+} from '../../run/scenario/find.ts';
+import {
+  buildScenarioFromFlags,
+  listScenarioArguments,
+  type ScenarioFlags,
+} from '../../run/scenario/from-flags/build.ts';
+import type { ScenarioFromFlags } from '../../run/scenario/given.ts';
+
+interface SelectionFlags extends ScenarioFlags {
+  readonly simulate?: unknown;
+  readonly suite?: string | undefined;
+  readonly project?: readonly string[] | undefined;
+  readonly system?: readonly string[] | undefined;
+}
+
+/** Returns undefined if none of the flags is set. Throws if the command also names what to run. */
+export async function readScenarioFlags(
+  named: readonly string[],
+  flags: SelectionFlags,
+): Promise<ScenarioFromFlags | undefined> {
+  const [flag] = listScenarioArguments(flags);
+  if (flag === undefined) return undefined;
+  const conflict = await findConflict(named, flags);
+  if (!conflict) return buildScenarioFromFlags(flags, flags.simulate === undefined ? 'live' : 'simulated');
+  const { name, alternative } = conflict;
+  throw new FlatlineError(
+    'conflicting-options',
+    `${flag} builds a new scenario, and cannot be used with ${name}`,
+    {
+      where: `flag ${flag}`,
+      fix: `remove ${name}, or ${alternative}`,
+    },
+  );
+}
+
+async function findConflict(
+  named: readonly string[],
+  { fault = [], suite, project, system }: SelectionFlags,
+): Promise<{ readonly name: string; readonly alternative: string } | undefined> {
+  const builtIn = await listBuiltInScenarios();
+  // `--fault` takes several values, and so swallows a scenario that follows it.
+  const swallowed = fault.find(
+    (text) => !Object.hasOwn(faults, text) && (builtIn.includes(text) || isYamlOrJsonPath(text)),
+  );
+  const name = named[0] ?? swallowed;
+  if (name !== undefined) return { name, alternative: await suggestEditing(name) };
+  if (suite !== undefined)
+    return { name: '--suite', alternative: await suggestEditing((await findSuite(suite)).scenarios[0]!) };
+  if (project) return { name: '--project', alternative: 'edit the scenarios of the project' };
+  return system && { name: '--system', alternative: await suggestEditing('crash') };
+}
+
+async function suggestEditing(scenario: string): Promise<string> {
+  const path = await resolveScenarioPath(scenario);
+  if (!isBuiltInScenarioFile(path)) return `edit the faults, \`topology\` and \`heartbeat\` of ${scenario}`;
+  const name = await readScenarioName(path);
+  const copy = quoteShellArgument(name + extname(path));
+  return `edit a copy: ${flatlineCommandPrefix()} explain scenario:${name} > ${copy}`;
+}

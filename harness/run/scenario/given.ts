@@ -1,0 +1,21 @@
+/** The forms in which a scenario reaches the loader. */
+import type { ParsedSourceFile } from '../../base/util/source-file.ts';
+import type { ScenarioInput } from './schema.ts';
+
+/** A name, a path, an object from code, or what the flags of a run describe. */
+export type GivenScenario = string | ScenarioInput | ScenarioFromFlags;
+
+export interface ScenarioFromFlags {
+  readonly kind: 'from flags';
+  readonly name: string;
+  /** Its problems point at the flags. */
+  readonly source: ParsedSourceFile;
+  /** The arguments that stand for the scenario in a command. */
+  readonly args: readonly string[];
+  /** What flatline chose where the flags were silent, or could not be followed exactly. */
+  readonly notices: readonly string[];
+}
+
+export function isFromFlags(given: GivenScenario): given is ScenarioFromFlags {
+  return typeof given === 'object' && 'kind' in given && given.kind === 'from flags';
+}
