@@ -16,7 +16,7 @@ import {
   planSimulationOfLabels,
 } from './findings/longer-simulation.ts';
 import { findConfigurationName } from './findings/ruled-out.ts';
-import type { ResultWithFindings } from './findings/statement.ts';
+import type { FindingStatement, ResultWithFindings } from './findings/statement.ts';
 import { chooseHeadlineTraffic, type HeadlineTraffic } from './headline-traffic.ts';
 import {
   formatByteRate,
@@ -42,21 +42,20 @@ interface Context {
 export function describeIntervalSweep(
   finding: IntervalSweepFinding,
   run: ResultWithFindings,
-): { readonly text: string; readonly more: string; readonly command?: string } {
+): Omit<FindingStatement, 'kind'> {
   const context = createContext(finding, run);
   const featured = findHeadlineStep(finding);
   const next = suggestLongerRun(context, run);
-  const sentences = [
+  const evidence = [
     explainChoice(featured, context),
     describeEvidence(featured, context),
     describeOtherIntervals(featured, context),
-    describeTrafficLimit(context),
-    ...describeUndecidableIntervals(context),
-    next?.text,
   ];
+  const caveats = [describeTrafficLimit(context), ...describeUndecidableIntervals(context), next?.text];
   return {
     text: formatHeadline(featured, context, run),
-    more: sentences.filter(Boolean).join(' '),
+    more: [...evidence, ...caveats].filter(Boolean).join(' '),
+    caveats: caveats.filter(Boolean).join(' '),
     ...(next?.command !== undefined && { command: next.command }),
   };
 }

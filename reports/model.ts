@@ -31,7 +31,12 @@ export interface ReportEnding {
   readonly recap: readonly string[];
   /** What an interactive terminal shows in place of the sections. */
   readonly screen: ReportScreen;
+  /** Whether a pipe and a CI log get the screen too (default: they get the sections). */
+  readonly logsScreen?: boolean;
 }
+
+/** `brief` is for a terminal without `--verbose`: the answer and its limits, without the method. */
+export type ReportLength = 'full' | 'brief';
 
 export interface ReportScreen {
   /** The most important block is last, because the first may scroll away. */
@@ -285,8 +290,13 @@ const UNEVENTFUL_VALUE = /^(0|0%|100%|–)$/;
  * Reduces a table for a format with little room. First drops the columns marked `minor` that are constant or
  * repeat another column. A constant value moves to a note, unless it is 0, 0%, 100% or missing. Then drops
  * `minor` columns from the right until the table fits, and names them in a note.
+ * @param length `brief` adds neither note
  */
-export function compactTable(table: TableBlock, fits: (table: TableBlock) => boolean): TableBlock {
+export function compactTable(
+  table: TableBlock,
+  fits: (table: TableBlock) => boolean,
+  length: ReportLength = 'full',
+): TableBlock {
   const candidates = table.columns.flatMap((column, i) => {
     const cells = table.rows.map((row) => row.cells[i]!);
     const small = cells.map((cell): TableCell => ({ text: cell.small ?? '' }));
@@ -321,10 +331,10 @@ export function compactTable(table: TableBlock, fits: (table: TableBlock) => boo
         const columns = candidates.filter((column) => isNoteAboutColumn(note, column));
         return columns.length === 0 || columns.some((column) => kept.includes(column));
       }),
-      ...(constantValues.length > 0
+      ...(length === 'full' && constantValues.length > 0
         ? [`${table.rows.length === 1 ? 'Also' : 'In every row'}, ${constantValues.join('; ')}.`]
         : []),
-      ...(droppedNames.length > 0
+      ...(length === 'full' && droppedNames.length > 0
         ? [`columns left out here for lack of space (see the HTML report): ${droppedNames.join(' · ')}`]
         : []),
     ],

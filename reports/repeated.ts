@@ -6,6 +6,8 @@ import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { pluralize } from '../harness/base/util/text.ts';
 import { LATE_TIMERS_CAUSE } from '../harness/judge/scoring/validity.ts';
 import { extractInvalidCause } from './findings/invalid.ts';
+import type { FindingStatement } from './findings/statement.ts';
+import type { ReportLength } from './model.ts';
 import { formatObservedLinkTime, formatRoundedNumber } from './quantities.ts';
 import { formatAbbreviatedList, MAX_LISTED_NAMES } from './text.ts';
 
@@ -18,7 +20,7 @@ export function describeLiveRepeat(
   finding: LiveRepeatFinding,
   group: string | undefined,
   nameOf: NameLookup,
-): { readonly text: string; readonly more: string } {
+): Omit<FindingStatement, 'kind'> {
   const { settings: configurations } = finding;
   const where =
     group === undefined ? '' : ` (${stripSimulatedPrefix(group).replace(/^every /, 'heartbeat every ')})`;
@@ -32,16 +34,19 @@ export function describeLiveRepeat(
       more: [describeLegacyCounts(finding, best, nameOf), ...invalid].join(' '),
     };
   }
-  const details = [
-    ...listDisagreeingConfigurations(finding)
-      .slice(0, MAX_LISTED_NAMES)
-      .map((configuration) => describeDisagreement(configuration, nameOf)),
-    describeSample(finding),
+  const disagreements = listDisagreeingConfigurations(finding)
+    .slice(0, MAX_LISTED_NAMES)
+    .map((configuration) => describeDisagreement(configuration, nameOf));
+  const listLimits = (length: ReportLength): string[] => [
     ...describeUncompared(finding, nameOf),
-    ...describeBudget(finding, nameOf),
+    ...describeBudget(finding, nameOf, length),
     ...invalid,
   ];
-  return { text: `${describeOutcome(finding, nameOf)}${where}.`, more: details.join(' ') };
+  return {
+    text: `${describeOutcome(finding, nameOf)}${where}.`,
+    more: [...disagreements, describeSample(finding), ...listLimits('full')].join(' '),
+    caveats: [...disagreements, ...listLimits('brief')].join(' '),
+  };
 }
 
 /** Returns how many false positives the simulation predicts for the observed time of the live run. */
@@ -110,7 +115,8 @@ function describeUncompared(finding: LiveRepeatFinding, nameOf: NameLookup): str
   return [`There is too little data to compare ${formatNames(uncompared, nameOf)}.`];
 }
 
-function describeBudget(finding: LiveRepeatFinding, nameOf: NameLookup): string[] {
+function describeBudget(finding: LiveRepeatFinding, nameOf: NameLookup, length: ReportLength): string[] {
+  if (finding.isHarsher && length === 'brief') return ['It does not judge the budget.'];
   if (finding.isHarsher)
     return ['Its network is harsher than the fitted one on purpose, so it does not judge the budget.'];
   const open = filterByAgreement(finding, 'too short');

@@ -4,6 +4,7 @@ import { sumBy } from '../harness/base/stats/arrays.ts';
 import { escapeForTerminal, escapeToSingleLine } from '../harness/base/util/escape.ts';
 import { wrapText } from '../harness/base/util/text.ts';
 import { defineReporter } from './define.ts';
+import type { DisplayedVerdict, ReportLength } from './model.ts';
 import {
   compactTable,
   type LabelledValue,
@@ -26,8 +27,10 @@ export default defineReporter({
     const maxWidth = isBrief ? Math.min(width, BRIEF_WIDTH) : width;
     const drawingWidth = Number.isFinite(width) ? Math.min(width, MAX_DRAWING_WIDTH) : MAX_TEXT_WIDTH;
     const ending = buildEnding?.();
-    if (ending && interactive && !verbose)
-      return { stdout: renderScreen(title, ending, style, width, quiet ? 'omit' : drawingWidth) };
+    if (ending && (interactive || ending.logsScreen) && !verbose) {
+      const screenWidth = Number.isFinite(width) ? width : MAX_TEXT_WIDTH;
+      return { stdout: renderScreen(title, ending, style, screenWidth, quiet ? 'omit' : drawingWidth) };
+    }
     const lines = sections.flatMap(({ heading, blocks, more }) => {
       if (isBrief && more) return [];
       const margin = heading === undefined ? 0 : 2;
@@ -40,13 +43,8 @@ export default defineReporter({
       return [style('heading', escapeForTerminal(heading)), ...indent(body)];
     });
     const below = sections[0]?.blocks[0];
-    const verdict = below?.kind === 'facts' ? below.verdict : undefined;
-    // If the title states a check's verdict, never wrap it, so that a search of the CI log finds the whole
-    // line.
-    const titleLines = wrapText(
-      escapeForTerminal(title),
-      isBrief && !verdict ? maxWidth : escapeForTerminal(title).length,
-    );
+    const verdict = findTitleVerdict(below);
+    const titleLines = wrapTitle(title, below, isBrief ? maxWidth : Number.POSITIVE_INFINITY);
     const head = titleLines.map((line) => style(ending?.verdict ?? verdict ?? 'heading', line));
     const gap = below === undefined || below.kind === 'table' ? [''] : [];
     const output = [...head, ...gap, ...lines, ...(isBrief ? [] : renderFacts(facts))];
@@ -66,16 +64,29 @@ function renderScreen(
   const render = (blocks: readonly ReportBlock[]): string[] =>
     fitDrawings(blocks, drawingWidth).flatMap((block) => {
       if ('more' in block) return [];
+      if (block.kind === 'table') return ['', ...renderTable(block, style, width, 'brief')];
       const lines = renderBlock(block, style, width);
-      return block.kind === 'details' || block.kind === 'table' ? ['', ...lines] : lines;
+      return block.kind === 'details' ? ['', ...lines] : lines;
     });
-  const titleLines = wrapText(escapeForTerminal(title), Math.min(width, MAX_TEXT_WIDTH));
+  const titleLines = wrapTitle(title, screen.belowTitle[0], Math.min(width, MAX_TEXT_WIDTH));
+  const hasGap = screen.belowTitle.length > 0 || screen.aboveTitle.some(({ kind }) => kind === 'table');
   return joinLines([
     ...render(screen.aboveTitle),
-    ...(screen.belowTitle.length > 0 ? [''] : []),
+    ...(hasGap ? [''] : []),
     ...titleLines.map((line) => style('heading', style(verdict, line))),
     ...render(screen.belowTitle),
   ]);
+}
+
+/** Returns the verdict of the check that a title states, given the block below the title. */
+function findTitleVerdict(below: ReportBlock | undefined): DisplayedVerdict | undefined {
+  return below?.kind === 'facts' ? below.verdict : undefined;
+}
+
+/** A check's verdict is never wrapped, so that a search of the CI log finds the whole line. */
+function wrapTitle(title: string, below: ReportBlock | undefined, width: number): string[] {
+  const text = escapeForTerminal(title);
+  return wrapText(text, findTitleVerdict(below) ? text.length : Math.min(width, text.length));
 }
 
 /** Renders one block without colours, for a file or an annotation. */
@@ -84,10 +95,10 @@ export function renderPlainText(block: ReportBlock): string {
   return joinLines(lines);
 }
 
-/** Leaves out repeated and trailing empty lines. */
+/** Leaves out leading, repeated and trailing empty lines. */
 function joinLines(lines: readonly string[]): string {
   return lines
-    .filter((line, i) => line !== '' || lines[i - 1] !== '')
+    .filter((line, i) => line !== '' || (lines[i - 1] ?? '') !== '')
     .join('\n')
     .trimEnd();
 }
@@ -139,7 +150,7 @@ function renderBlock(block: ReportBlock, style: Style, width: number): string[] 
     case 'facts':
       return block.verdict ? indent(renderFacts(block.facts, width - 2)) : renderFacts(block.facts);
     case 'table':
-      return renderTable(block, style, width);
+      return [...renderTable(block, style, width, 'full'), ''];
     case 'code':
       // Code is never wrapped, because users copy it.
       return block.lines.map(({ text, change, tone: ownTone }) => {
@@ -189,15 +200,20 @@ function indent(lines: readonly string[]): string[] {
 
 const MAX_COLUMNS = 14;
 
-function renderTable(fullTable: TableBlock, style: Style, width: number): string[] {
+/** A brief table drops minor columns until its headings fit in this many lines. */
+const MAX_BRIEF_HEADING_LINES = 2;
+
+function renderTable(fullTable: TableBlock, style: Style, width: number, length: ReportLength): string[] {
   if (fullTable.rows.length === 0)
-    return fullTable.title === undefined ? [] : [escapeForTerminal(fullTable.title), ''];
-  const table = compactTable(fullTable, (candidate) => {
-    const columns = candidate.columns.map((column, i) => layOutColumn(column, i, candidate.rows));
-    const total = sumBy(columns, (column) => column.width + 2) - 2;
-    return columns.length <= MAX_COLUMNS && total <= width;
-  });
-  const columns = table.columns.map((column, i) => layOutColumn(column, i, table.rows));
+    return fullTable.title === undefined ? [] : [escapeForTerminal(fullTable.title)];
+  const layOut = ({ columns, rows }: TableBlock, maxHeadingLines: number): ColumnLayout[] =>
+    columns.map((column, i) => layOutColumn(column, i, rows, maxHeadingLines));
+  const fits = (columns: readonly ColumnLayout[]): boolean =>
+    columns.length <= MAX_COLUMNS && sumBy(columns, (column) => column.width + 2) - 2 <= width;
+  const maxHeadingLines = length === 'brief' ? MAX_BRIEF_HEADING_LINES : Number.POSITIVE_INFINITY;
+  const table = compactTable(fullTable, (candidate) => fits(layOut(candidate, maxHeadingLines)), length);
+  const flatLayouts = length === 'brief' ? [1, 2, 3].map((lines) => layOut(table, lines)) : [];
+  const columns = flatLayouts.find(fits) ?? layOut(table, Number.POSITIVE_INFINITY);
   const hasBest = table.rows.some(({ cells }) => cells.some(({ best }) => best));
   const notes = [...(table.notes ?? []), ...(hasBest ? ['* best in its column'] : [])];
   const height = Math.max(...columns.map(({ head }) => head.length));
@@ -225,7 +241,6 @@ function renderTable(fullTable: TableBlock, style: Style, width: number): string
       ];
     }),
     ...notes.flatMap((text) => renderText({ text, tone: 'aside' }, style, width)),
-    '',
   ];
 }
 
@@ -241,11 +256,12 @@ interface ColumnLayout {
   readonly width: number;
 }
 
-/** Lays out one column. Its heading wraps onto as many lines as it needs to be no wider than the cells. */
+/** Lays out one column. Its heading wraps to the width of the cells, unless that takes too many lines. */
 function layOutColumn(
   { head, words = false }: TableColumn,
   index: number,
   rows: readonly TableRow[],
+  maxHeadingLines: number,
 ): ColumnLayout {
   const cells = rows.map((row) => row.cells[index]!);
   const marks = cells.map(({ best, mark }) => (best ? '*' : mark));
@@ -253,7 +269,10 @@ function layOutColumn(
   const hasMarks = marks.some((mark) => mark !== undefined);
   const texts = cells.map(({ text }, i) => escapeForTerminal(text) + (hasMarks ? ` ${marks[i] ?? ' '}` : ''));
   const longest = Math.max(...[...texts, ...head.split(' ')].map((text) => stringWidth(text)));
-  const lines = wrapText(escapeForTerminal(head), longest);
+  const heading = escapeForTerminal(head);
+  let lines = wrapText(heading, longest);
+  for (let room = longest + 1; lines.length > maxHeadingLines && room <= heading.length; room++)
+    lines = wrapText(heading, room);
   // A number and its unit stay on one line, so a heading line can be wider than its longest word.
   const width = Math.max(longest, ...lines.map((line) => stringWidth(line)));
   return { index, words, head: lines, texts, width };

@@ -10,6 +10,8 @@ export interface FindingStatement {
   readonly text: string;
   /** The evidence for the finding, in further sentences. */
   readonly more?: string;
+  /** What a brief report says in place of `more`, if its tables show the rest. It may be empty. */
+  readonly caveats?: string;
   /** The command to run next. If present, `more` ends with a sentence that introduces it. */
   readonly command?: string;
   /** `check verdict` sums up the checks of a run, and has no stored finding. */

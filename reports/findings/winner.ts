@@ -1,6 +1,7 @@
 /** Describes the best configuration, or the closest one if none is within the false-positive budget. */
 
 import type { Finding } from '../../harness/base/result/findings.ts';
+import { meetsBudget } from '../../harness/judge/scoring/choice.ts';
 import {
   describeRateUpperBound,
   explainChoice,
@@ -42,15 +43,23 @@ export function describeWinner(
   const subject = names.length === 1 && !isUnranked ? 'It' : names[0]!;
   const evidence = `${subject} ${formatWinnerEvidence(finding, group)}${describePartitionedCount(finding)}.`;
   if (isUnranked)
-    return { text: formatTooBriefToRank(group, where), more: `${evidence} ${RANKING_REQUIREMENT}` };
+    return {
+      text: formatTooBriefToRank(group, where),
+      more: `${evidence} ${RANKING_REQUIREMENT}`,
+      caveats: RANKING_REQUIREMENT,
+    };
   const { text: advice, command } = adviseOnTie(finding, group, result);
-  const more = evidence + describeRateUpperBound(finding, group) + describeTruthEffect(finding, nameOf);
+  const limits = (describeRateUpperBound(finding, group) + describeTruthEffect(finding, nameOf)).trim();
   const whyOthersLost = ruledOut && describeRuledOut(ruledOut, candidates, group, nameOf);
   const choice = configurationCount > 1 && names.length === 1 && explainChoice(finding, group, whyOthersLost);
   const breach = describeBudgetBreach(candidates, group, result.scenarios);
+  const winner = group.configurations.find(({ label }) => label === finding.candidate);
+  const isPlainChoice = whyOthersLost === undefined && winner !== undefined && meetsBudget(winner) === true;
+  const addsToTable = configurationCount === 1 || (finding.suspectedWhileCut ?? 0) > 0;
   return {
     text: [formatWinnerHeadline(finding, group, names), breach].filter(Boolean).join(' '),
-    more: [choice, more, advice].filter(Boolean).join(' '),
+    more: [choice, evidence, limits, advice].filter(Boolean).join(' '),
+    caveats: [!isPlainChoice && choice, addsToTable && evidence, limits, advice].filter(Boolean).join(' '),
     ...(command !== undefined && { command }),
   };
 }

@@ -46,17 +46,18 @@ async function printed(result: Result): Promise<string> {
 
 test('the terminal aligns the evidence below the title', async () => {
   const lines = (await printed(runWith(rate))).split('\n');
-  expect(lines.slice(0, 8)).toEqual([
+  expect(lines.slice(-9)).toEqual([
+    'Checks: 1 failed, 1 passed',
+    'fixed 300ms passed all checks.',
+    '',
     'FAIL  crash › patient 3s: false_positive_rate < 5/h  (crash.yaml:8:24)',
     '  measured      829 in 2.2 link-hours',
-    '  likely cause  they followed a lost heartbeat. At a 100 ms interval, losing it',
-    '                takes 0.20 s, which is too long',
+    '  likely cause  they followed a lost heartbeat. At a 100 ms interval, losing it takes 0.20 s, which',
+    '                is too long',
     '  reproduce     flatline run crash --seed 42',
     '  explain       flatline explain runs/a -d "patient timeout=3s"',
-    '',
-    'fixed 300ms passed all checks.',
   ]);
-  expect(lines.slice(-3)).toEqual(['Checks: 1 failed, 1 passed', '', lines[0]]);
+  expect(lines.filter((line) => line.startsWith('FAIL'))).toHaveLength(1);
 });
 
 test.each([
@@ -88,7 +89,7 @@ test('a further failure repeats no command, and a false positive does not explai
 });
 
 test('a line does not break between a number and its unit', async () => {
-  const why = `${'x'.repeat(59)} 1.40 s`;
+  const why = `${'x'.repeat(79)} 1.40 s`;
   const stdout = await printed(runWith({ ...rate, why }));
   expect(stdout).toContain('x\n                1.40 s\n');
   expect(stdout).not.toContain('\u00a0');

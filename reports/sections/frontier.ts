@@ -17,6 +17,7 @@ import {
   hasInconclusiveCheck,
   type IntervalSweepFinding,
 } from '../frontier.ts';
+import type { ReportLength } from '../model.ts';
 import { buildTable, defineNumberColumn, defineTextColumn, type TableBlock } from '../model.ts';
 import {
   formatByteRate,
@@ -33,7 +34,7 @@ type Best = NonNullable<IntervalSweepStep['best']>;
 export function buildIntervalFrontierTable(
   finding: IntervalSweepFinding,
   groups: readonly ScenarioGroup[],
-  length: 'full' | 'brief' = 'full',
+  length: ReportLength = 'full',
 ): TableBlock {
   const { steps, statistic, group, byThresholds } = finding;
   const formatBest = (format: (best: Best) => string) => (step: IntervalSweepStep) =>
@@ -52,6 +53,13 @@ export function buildIntervalFrontierTable(
     'over UDP',
     formatBest(({ traffic }) => (traffic ? formatByteRate(bytesPerSecond(traffic)) : '–')),
   );
+  const wireColumn = defineNumberColumn(
+    'on the wire',
+    formatBest(({ traffic }) => (traffic ? formatByteRate(traffic.wireBytes) : '–')),
+  );
+  const hasExceededLimit = steps.some(({ best }) => (best?.exceededLimits?.length ?? 0) > 0);
+  const isFull = length === 'full';
+  const title = `Detection time against overhead${group === undefined ? '' : ` in ${group}`}`;
   const context = [
     describeObservedTime(steps, rateUnit),
     kind === 'datagram' &&
@@ -62,7 +70,9 @@ export function buildIntervalFrontierTable(
   return buildTable<IntervalSweepStep>(
     steps,
     [
-      defineTextColumn('heartbeat interval', ({ interval }) => formatHeartbeatInterval(interval)),
+      defineTextColumn(isFull ? 'heartbeat interval' : 'interval', ({ interval }) =>
+        formatHeartbeatInterval(interval),
+      ),
       defineTextColumn(`fastest within ${byThresholds ? 'thresholds' : 'budget'}`, (step) => ({
         text: formatName(step),
         ...(step.verdict !== 'within budget' && { mark: '!' }),
@@ -85,18 +95,15 @@ export function buildIntervalFrontierTable(
         formatBest(({ traffic }) => (traffic ? formatRoundedNumber(traffic.messages) : '–')),
       ),
       ...(kind === 'datagram' ? [datagramColumn] : []),
-      defineNumberColumn(
-        'on the wire',
-        formatBest(({ traffic }) => (traffic ? formatByteRate(traffic.wireBytes) : '–')),
-      ),
+      ...(isFull || kind === 'measured' || hasExceededLimit ? [wireColumn] : []),
     ],
     {
-      title: `Detection time against overhead${group === undefined ? '' : ` in ${group}`}`,
+      ...((isFull || group !== undefined) && { title }),
       markOf: (step) => (step === winner ? 'winner' : undefined),
       notes: [
         ...buildVerdictNotes(finding, groups),
-        ...(length === 'full' ? [context.filter(Boolean).join(' ')] : []),
-      ],
+        isFull ? context.filter(Boolean).join(' ') : describeDominatedIntervals(steps),
+      ].filter(Boolean),
     },
   );
 }

@@ -4,6 +4,7 @@
  */
 import type { DetectorOverhead, MeasuredOverhead } from '../../harness/base/measured.ts';
 import type { Traffic } from '../../harness/base/result/row.ts';
+import { findMax } from '../../harness/base/stats/arrays.ts';
 import { formatList } from '../../harness/base/util/text.ts';
 import type { WireTransport } from '../../harness/base/wire.ts';
 import {
@@ -15,6 +16,7 @@ import { hasSeveralRowIntervals } from '../../harness/judge/scoring/row-pattern.
 import type { ConfigurationSummary, ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
 import { chooseHeadlineTraffic } from '../headline-traffic.ts';
 import type { ColumnDefinition, LabelledValue, ReportBlock } from '../model.ts';
+import { createTextBlock } from '../model.ts';
 import {
   formatByteRate,
   formatByteSize,
@@ -33,8 +35,7 @@ export function buildOverheadBlocks(facts: readonly LabelledValue[]): ReportBloc
  * protocols or several heartbeat intervals, the ranked table shows it instead.
  */
 export function buildTrafficFacts(group: ScenarioGroup): LabelledValue[] {
-  if (group.scenarios.some(hasSeveralRowIntervals)) return [];
-  const configuration = group.configurations.find(({ traffic }) => traffic?.per === 'link');
+  const configuration = findWithSharedTraffic(group);
   return configuration
     ? [
         ...buildLinkFacts(configuration.traffic!, group),
@@ -44,8 +45,39 @@ export function buildTrafficFacts(group: ScenarioGroup): LabelledValue[] {
     : [];
 }
 
+function findWithSharedTraffic({
+  scenarios,
+  configurations,
+}: ScenarioGroup): ConfigurationSummary | undefined {
+  if (scenarios.some(hasSeveralRowIntervals)) return undefined;
+  return configurations.find(({ traffic }) => traffic?.per === 'link');
+}
+
+/** States the traffic per link, and the CPU time of the most expensive detector. */
+export function buildOverheadLine(
+  group: ScenarioGroup,
+  measured: MeasuredOverhead | undefined,
+): ReportBlock[] {
+  const sentences: string[] = [];
+  const traffic = findWithSharedTraffic(group)?.traffic;
+  if (traffic) sentences.push(`Overhead per link: ${formatLinkTraffic(traffic, group.configurations)}.`);
+  const times = group.configurations.map(
+    (configuration) => findCosts(configuration, measured)?.cpuPerHeartbeat?.value,
+  );
+  if (times.length > 0 && times.every((time) => typeof time === 'number')) {
+    const isUniform = new Set(times.map((time) => formatCpuTime(time))).size === 1;
+    sentences.push(`CPU per heartbeat: ${isUniform ? '' : 'up to '}${formatCpuTime(findMax(times))}.`);
+  }
+  return sentences.length > 0 ? [createTextBlock(sentences.join(' '))] : [];
+}
+
+function formatLinkTraffic(traffic: Traffic, configurations: readonly ConfigurationSummary[]): string {
+  const { bytesPerSecond, qualifier } = chooseHeadlineTraffic(configurations);
+  return `${formatMessageRate(traffic.messages)}, ${formatByteRate(bytesPerSecond(traffic))} ${qualifier}`;
+}
+
 function buildLinkFacts(traffic: Traffic, { scenarios, configurations }: ScenarioGroup): LabelledValue[] {
-  const { kind, bytesPerSecond, qualifier } = chooseHeadlineTraffic(configurations);
+  const { kind, bytesPerSecond } = chooseHeadlineTraffic(configurations);
   const perLink = bytesPerSecond(traffic);
   const interval = formatHeartbeatInterval(scenarios[0]!.interval);
   const transports = [...new Set(scenarios.map(({ transport }) => transport))];
@@ -54,10 +86,7 @@ function buildLinkFacts(traffic: Traffic, { scenarios, configurations }: Scenari
   const star = formatByteRate(perLink * countClusterLinks('star', EXTRAPOLATED_CLUSTER_SIZE));
   const allToAll = formatByteRate(perLink * countClusterLinks('all-to-all', EXTRAPOLATED_CLUSTER_SIZE));
   return [
-    [
-      'overhead per link',
-      `${formatMessageRate(traffic.messages)}, ${formatByteRate(perLink)} ${qualifier}${setup}`,
-    ],
+    ['overhead per link', formatLinkTraffic(traffic, configurations) + setup],
     [`for ${EXTRAPOLATED_CLUSTER_SIZE} nodes`, `${star} as a star, ${allToAll} all-to-all (extrapolated)`],
   ];
 }

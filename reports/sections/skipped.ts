@@ -2,6 +2,7 @@
 import { SKIP_REASON_SEPARATOR } from '../../harness/base/result/skip-reasons.ts';
 import type { Result, SkippedScenario } from '../../harness/base/result.ts';
 import { pluralize } from '../../harness/base/util/text.ts';
+import type { ReportLength } from '../model.ts';
 import { createTextBlock, type ReportBlock } from '../model.ts';
 import { listSkips } from '../skipped.ts';
 import { MAX_LISTED_NAMES } from '../text.ts';
@@ -10,7 +11,7 @@ import { MAX_LISTED_NAMES } from '../text.ts';
  * Builds one line for each reason, with the scenarios that were skipped for it.
  * @param length `brief` only counts the scenarios, unless they are few
  */
-export function buildSkippedScenarioBlocks(result: Result, length: 'full' | 'brief' = 'full'): ReportBlock[] {
+export function buildSkippedScenarioBlocks(result: Result, length: ReportLength = 'full'): ReportBlock[] {
   const skipped = listSkips(result);
   if (skipped.length === 0) return [];
   const entries = length === 'full' ? skipped : skipped.flatMap(splitByReason);

@@ -228,7 +228,7 @@ describe('without heartbeats', () => {
       'summary.md',
       'report.html',
     ]);
-    expect(stdout).toMatch(/^Scenario crash is invalid: /);
+    expect(stdout).toMatch(/^Scenario crash is invalid: /m);
     expect(exitCode).toBe(0);
     expect(JSON.parse((await flatline(['report', folder, '--json'], { cwd })).stdout)).toEqual(
       SAMPLE_RUN_RESULT,

@@ -66,10 +66,10 @@ const WITH_SKIP: Result = {
   skipped: [{ id: 'stall', title: 'stall', name: 'stall', reason: 'no <stall>' }],
 };
 
-test('reports count the skipped scenarios in their first line, and give the reason', async () => {
+test('reports count the skipped scenarios in their headline, and give the reason', async () => {
   const files = await renderReportFiles(buildRunReport(WITH_SKIP), ['terminal', 'markdown', 'junit']);
-  for (const name of ['stdout', 'summary.md'])
-    expect(files[name]!.split('\n')[0]).toContain('Skipped 1 of 2 scenarios.');
+  expect(files['stdout']).toMatch(/^Skipped 1 of 2 scenarios\./m);
+  expect(files['summary.md']!.split('\n')[0]).toContain('Skipped 1 of 2 scenarios.');
   expect(files['stdout']).toContain('Skipped stall: no <stall>');
   expect(files['junit.xml']).toContain('name="stall (real)" tests="1" failures="0" errors="0" skipped="1"');
   expect(files['junit.xml']).toContain('<skipped message="no &#60;stall&#62;"');

@@ -6,7 +6,7 @@ import type { Failure } from '../../../harness/base/result/failure.ts';
 import type { Result, ScenarioResult } from '../../../harness/base/result.ts';
 import { formatList } from '../../../harness/base/util/text.ts';
 import { formatHint } from '../../failed-check.ts';
-import type { DisplayedVerdict, LabelledValue } from '../../model.ts';
+import type { DisplayedVerdict, LabelledValue, ReportLength } from '../../model.ts';
 import { describeReduction, listLiveReplay, listShrunkFaults } from '../../shrunk.ts';
 import { listAcceptanceFacts } from './acceptance.ts';
 import { formatFailureLocation } from './excerpt.ts';
@@ -47,7 +47,7 @@ export function appendCauseAndLine(reason: string, failure: Failure | undefined)
 export function listDiagnosisFacts(
   result: Result,
   failure: Failure,
-  length: 'full' | 'brief' = 'full',
+  length: ReportLength = 'full',
 ): LabelledValue[] {
   const { diagnosis, symptom } = failure;
   if (diagnosis && length === 'brief')
