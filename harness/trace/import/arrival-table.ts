@@ -168,6 +168,10 @@ export class ArrivalTableReader {
     );
     const latency = found && (await this.#decideOnLatency(found, latencies));
     if (latency) reportLatencyDecision(job, latency);
+    else if (table.header.length === 0 && !job.options.columns && this.#hasVaryingMeasurement())
+      job.warn(
+        'the table has no header; if a column has round trips, name it, as in --columns "sent,latency" --unit ms',
+      );
     // If the latencies are used, `reportLatencyDecision` has already reported the missing ones.
     if (latency?.role === undefined && this.#missingLatencies.count > 0)
       job.warn(`trusted the status of ${this.#missingLatencies.describe()}`);

@@ -177,7 +177,7 @@ async function eachArrival(job: ImportJob, parseTime: TimeParser, each: (at: num
       const isClockChange = isTimeWithoutZone(text) && findPossibleDstChange(at / 1000) === 'back';
       const fix = isClockChange
         ? `the end of daylight saving time is the likely cause; ${USE_UTC_HINT}`
-        : 'sort the lines by time, for example with sort -g';
+        : 'sort the lines by time, for example with sort -g; if the numbers are round trips, pass --from rtt';
       throw fields.outOfOrder(last, at, fix);
     }
     addUnused(job, text, fields.line);

@@ -9,6 +9,7 @@ import type { HeartbeatRowCollector } from './rows.ts';
 import { QuantileSampler } from './sample.ts';
 import { inferNominalInterval } from './schedule.ts';
 import { ExternalRowSorter } from './sort.ts';
+import { TimeOrderChecker } from './time-order.ts';
 import type { TimeRole } from './time-role.ts';
 
 /** The placeholder for a row that has no sequence number. */
@@ -42,6 +43,7 @@ interface Numbering {
 export class ProbeAttemptCollector {
   readonly #job: ImportJob;
   readonly #sorter: ExternalRowSorter;
+  readonly #order = new TimeOrderChecker();
   /**
    * Samples of the heartbeat interval, in microseconds: the time between two rows of a sender, divided by the
    * difference of their sequence numbers.
@@ -69,6 +71,7 @@ export class ProbeAttemptCollector {
   add(sender: string, at: number, seq: number, isLost: boolean, latency = 0): void {
     const peer = this.#job.rows.peerIndex(sender);
     this.#sorter.push(peer, at, seq, isLost ? LOST : latency);
+    this.#order.addRow(peer, at, seq === NO_SEQUENCE_NUMBER ? undefined : seq);
     if (seq === NO_SEQUENCE_NUMBER) return;
     const before = this.#previous.get(peer);
     if (before && before.seq !== seq) this.#gaps.push((at - before.at) / (seq - before.seq));
@@ -103,11 +106,15 @@ export class ProbeAttemptCollector {
         }
         const isLost = block[i + 3] === LOST;
         if (peer === last.peer) this.#countStep(at - last.at, isLost !== last.isLost);
+        const areNumbered = isOwnSeq && seq !== NO_SEQUENCE_NUMBER && last.seq !== NO_SEQUENCE_NUMBER;
+        if (peer === last.peer && areNumbered) this.#order.addNeighbours(peer, last, { at, seq });
         last = { peer, at, seq, isLost };
         numbering!.add(at, seq, isLost, timeRole && !isLost ? block[i + 3]! : 0);
       }
     }
-    return repeated + (numbering?.end() ?? 0);
+    repeated += numbering?.end() ?? 0;
+    this.#order.requireArrivalTimes(this.#job.log.file, rows.medianGap);
+    return repeated;
   }
 
   /** Returns the nominal heartbeat interval. Valid only after `write`. */

@@ -7,8 +7,10 @@ import { didYouMean, findClosestName } from '../../base/util/suggest.ts';
 import {
   detectArrivalTableLayout,
   isSequenceColumnName,
+  isTimestampCell,
   splitUnitFromColumnName,
 } from './arrival-columns.ts';
+import { parseCellNumber } from './cell-values.ts';
 import { normalizeColumnName } from './column-names.ts';
 import type { ImportJob } from './define.ts';
 import type { LineFieldParser, TimeUnit } from './lines.ts';
@@ -24,6 +26,7 @@ const MISSING_UNIT_HINT =
 export type CsvColumnName = (typeof KNOWN_COLUMNS)[number];
 
 const SEPARATORS = [',', ';', '\t', '|'] as const;
+const SEPARATORS_COMMA_LAST = [...SEPARATORS.slice(1), SEPARATORS[0]];
 /**
  * The number of leading lines that are searched for the header. A judgement call, which assumes that titles
  * and notes above a table are short.
@@ -86,12 +89,29 @@ export function detectCsvSeparator(head: readonly string[]): string | undefined 
  */
 function detectArrivalTableSeparator(head: readonly string[]): string | undefined {
   const lines = head.slice(0, MAX_SAMPLED_LINES);
-  const candidates = [...SEPARATORS.slice(1), SEPARATORS[0]].flatMap((separator) => {
+  const candidates = SEPARATORS_COMMA_LAST.flatMap((separator) => {
     const table = detectArrivalTableLayout(lines.map((line) => splitCells(line, separator)));
     const isTable = table?.isPlain && (table.header.length > 0 || table.peer !== undefined);
     return isTable ? [{ separator, columns: table.header.length }] : [];
   });
   return candidates.sort((a, b) => b.columns - a.columns)[0]?.separator;
+}
+
+/** Detects the separator of a table without a header, whose rows are a time and numbers: `1700000001,21`. */
+export function detectNumberTableSeparator(head: readonly string[]): string | undefined {
+  const lines = head.slice(0, MAX_SAMPLED_LINES);
+  return SEPARATORS_COMMA_LAST.find((separator) => {
+    const matching = lines.filter((line) => isTimeWithNumbers(splitCells(line, separator)));
+    return matching.length > lines.length / 2;
+  });
+}
+
+function isTimeWithNumbers(cells: readonly string[]): boolean {
+  const others = cells.filter((cell) => !isTimestampCell(cell));
+  const hasOneTime = others.length === cells.length - 1;
+  return (
+    hasOneTime && others.length > 0 && others.every((cell) => !Number.isNaN(parseCellNumber(cell.trim())))
+  );
 }
 
 function splitCells(line: string, separator: string): string[] {

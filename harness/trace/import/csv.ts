@@ -11,6 +11,7 @@ import {
   CSV_HEADER_HINT,
   type CsvColumnName,
   detectCsvSeparator,
+  detectNumberTableSeparator,
   findHeaderRowIndex,
   hasRequiredCsvColumns,
   MAX_HEADER_SEARCH_LINES,
@@ -35,9 +36,10 @@ const csv: ImportFormat = {
     'one heartbeat per line, in any order: seq,sent_ms,arrived_ms and optionally peer. Leave arrived_ms empty for a lost heartbeat. Any other table also works if it has a column of dates or times. Give the unit of the times in the column name (time_s) or with --unit',
   options: ['clocks', 'unit', 'columns', 'up', 'down'],
   recognize: (head) => !/^\s*\{/.test(head[0] ?? '') && detectCsvSeparator(head) !== undefined,
+  acceptsUnrecognized: (head) => detectNumberTableSeparator(head) !== undefined,
   async read(job) {
     const unrelatedClocks = job.options.clocks === 'unrelated';
-    const separator = detectCsvSeparator(job.log.head) ?? ',';
+    const separator = detectCsvSeparator(job.log.head) ?? detectNumberTableSeparator(job.log.head) ?? ',';
     const reader = new RecordReader(job, unrelatedClocks, separator);
     const parser = parse({
       bom: true,

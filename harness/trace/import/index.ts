@@ -216,7 +216,12 @@ function recognizeFormat(
   availableFormats: ImportFormatsByName,
   report: (line: string) => void,
 ): string {
-  const all = Object.keys(availableFormats).filter((name) => availableFormats[name]!.recognize(head));
+  const names = Object.keys(availableFormats);
+  const recognizing = names.filter((name) => availableFormats[name]!.recognize(head));
+  const all =
+    recognizing.length > 0
+      ? recognizing
+      : names.filter((name) => availableFormats[name]!.acceptsUnrecognized?.(head));
   const strict = all.filter((name) => !availableFormats[name]!.isFallback);
   // The commas in ping's summary, or after a script's times, can make its output look like a table.
   const matches =

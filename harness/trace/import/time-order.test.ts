@@ -1,0 +1,47 @@
+import { expect, test } from 'vitest';
+import { importLogText } from '../../dev/testing/logs.ts';
+
+const ROWS = Array.from({ length: 120 }, (_, i) => i);
+
+/** A round trip of 20 to 40 ms that is unrelated to its number. */
+const roundTrip = (i: number): number => 20 + ((i * i * 7919) % 2003) / 100;
+const shuffle = (i: number): number => (i * 49) % ROWS.length;
+
+function importTable(header: string, formatRow: (i: number) => string) {
+  return importLogText([header, ...ROWS.map(formatRow)].join('\n'));
+}
+
+test.each<[string, string, (i: number) => string]>([
+  ['with a counter', 'seq,time_ms', (i) => `${i},${roundTrip(i).toFixed(2)}`],
+  ['in whole milliseconds', 'seq,time_ms', (i) => `${i},${Math.round(roundTrip(i))}`],
+  ['without a counter', 'host,time_ms', (i) => `db1,${roundTrip(i).toFixed(2)}`],
+])('refuses round trips %s', async (_, header, formatRow) => {
+  await expect(importTable(header, formatRow)).rejects.toMatchObject({
+    code: 'invalid-file',
+    fix: expect.stringContaining('--from rtt'),
+  });
+});
+
+test.each<[string, string, (i: number) => string]>([
+  ['newest first', 'seq,time_ms', (i) => `${119 - i},${1000 * (119 - i)}`],
+  ['shuffled', 'seq,time_ms', (i) => `${shuffle(i)},${1000 * shuffle(i)}`],
+  ['shuffled, without a counter', 'host,time_ms', (i) => `db1,${1000 * shuffle(i)}`],
+  ['shuffled, with restarts', 'seq,time_ms', (i) => `${shuffle(i) % 30},${1000 * shuffle(i)}`],
+  ['often overtaken', 'seq,time_ms', (i) => `${i},${1000 * i + (i % 3 === 1 ? 1500 : 0)}`],
+])('imports arrival times that are %s', async (_, header, formatRow) => {
+  const { trial } = await importTable(header, formatRow);
+  expect(trial.observations[0]!.heard.at).toHaveLength(120);
+});
+
+test.each([',', ';', '\t'])(
+  'recognizes a time and a number without a header, separated by %j',
+  async (separator) => {
+    const text = ROWS.map((i) => `${1_700_000_000 + 5 * i}${separator}${Math.round(roundTrip(i))}`).join(
+      '\n',
+    );
+    const { trace, trial, said } = await importLogText(text);
+    expect(said.slice(0, 2)).toEqual(['recognized as csv', expect.stringContaining('sent,latency')]);
+    expect(trace.about.interval).toBe(5000);
+    expect(trial.observations[0]!.heard.at).toHaveLength(120);
+  },
+);

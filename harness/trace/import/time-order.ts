@@ -1,0 +1,83 @@
+/** Refuses a column of times that cannot be the arrival times of heartbeats, such as one of round trips. */
+import { FlatlineError } from '../../base/util/errors.ts';
+
+const ROUND_TRIP_HINT =
+  'if the numbers are round trips, keep only their column, without a header, and pass --from rtt. For probes on a schedule, add --conversion one-per-heartbeat and their --interval';
+
+/**
+ * Times are out of order if more than this fraction of their steps go back. About 40% to 50% do for unrelated
+ * numbers, and under 20% for a sender that restarts after every six heartbeats.
+ */
+const MAX_BACKWARD_FRACTION = 0.2;
+/** Fewer backward steps than this may be restarts in a short log. A judgement call. */
+const MIN_BACKWARD_STEPS = 3;
+/** A counter may fall by this much, or by this fraction of its range, through reordering. Judgement calls. */
+const MAX_REORDERED_HEARTBEATS = 4;
+const MAX_REORDERED_FRACTION = 0.1;
+/** Rows may be shuffled, so without a counter, only times as dense as this are refused. A judgement call. */
+const MAX_IMPOSSIBLE_GAP_MICROS = 1000;
+
+interface Steps {
+  forward: number;
+  backward: number;
+}
+
+interface TimedCounter {
+  readonly at: number;
+  readonly seq: number;
+}
+
+/** Counts how often times and counters go back. Times are in microseconds. */
+export class TimeOrderChecker {
+  readonly #senders = new Map<number, { lastAt: number; lowestSeq: number; highestSeq: number }>();
+  /** The steps of the times, in the order of the file. */
+  readonly #times: Steps = { forward: 0, backward: 0 };
+  /** The steps of the counters, in the order of time. */
+  readonly #counters: Steps = { forward: 0, backward: 0 };
+
+  /** Adds a row in the order of the file. */
+  addRow(peer: number, at: number, seq: number | undefined): void {
+    const sender = this.#senders.get(peer) ?? { lastAt: at, lowestSeq: Infinity, highestSeq: -Infinity };
+    this.#senders.set(peer, sender);
+    if (at !== sender.lastAt) this.#times[at > sender.lastAt ? 'forward' : 'backward']++;
+    sender.lastAt = at;
+    if (seq === undefined) return;
+    sender.lowestSeq = Math.min(sender.lowestSeq, seq);
+    sender.highestSeq = Math.max(sender.highestSeq, seq);
+  }
+
+  /** Adds two rows of a sender that are neighbours in time. Call it after the last `addRow`. */
+  addNeighbours(peer: number, earlier: TimedCounter, later: TimedCounter): void {
+    if (earlier.at === later.at) return;
+    const { lowestSeq, highestSeq } = this.#senders.get(peer)!;
+    const allowedFall = Math.max(MAX_REORDERED_HEARTBEATS, MAX_REORDERED_FRACTION * (highestSeq - lowestSeq));
+    this.#counters[earlier.seq - later.seq > allowedFall ? 'backward' : 'forward']++;
+  }
+
+  /** @param medianGap the usual time between two heartbeats of the result */
+  requireArrivalTimes(file: string, medianGap: number): void {
+    const problem = this.#findProblem(medianGap);
+    if (problem === undefined) return;
+    throw new FlatlineError('invalid-file', `these cannot be arrival times: ${problem}`, {
+      where: file,
+      fix: ROUND_TRIP_HINT,
+    });
+  }
+
+  #findProblem(medianGap: number): string | undefined {
+    const { forward, backward } = this.#times;
+    // A log may start with its oldest row or with its newest.
+    const turns = Math.min(forward, backward);
+    if (turns === 0) return undefined;
+    const counters = this.#counters;
+    if (isOutOfOrder(counters.backward, counters)) return 'they do not rise with the sequence numbers';
+    const hasCounter = counters.forward + counters.backward > 0;
+    if (!hasCounter && isOutOfOrder(turns, this.#times) && medianGap <= MAX_IMPOSSIBLE_GAP_MICROS)
+      return 'they go up and down, and would put heartbeats 1 ms apart or less';
+    return undefined;
+  }
+}
+
+function isOutOfOrder(wrongSteps: number, { forward, backward }: Steps): boolean {
+  return wrongSteps >= MIN_BACKWARD_STEPS && wrongSteps > MAX_BACKWARD_FRACTION * (forward + backward);
+}
