@@ -1,7 +1,9 @@
-import { defineScenario, faults } from '../harness/index.ts';
+import { defineScenario } from '../harness/index.ts';
 
 // Scenarios can also be written in TypeScript, to compute their values.
-const spikes = [600, 900, 1200].map((peak, i) => faults.spike.with({ peak, at: 1000 + 4000 * i, for: '2s' }));
+const spikes = [600, 900, 1200].map(
+  (peak, i) => ({ fault: 'spike', peak: `${peak}ms`, at: `${1 + 4 * i}s`, for: '2s' }) as const,
+);
 
 export default defineScenario({
   description:

@@ -24,7 +24,7 @@ export function listReasonPhrases(group: FindingGroup): Readonly<Record<Reason['
     'trials too short': 'had trials too short to prove a rate',
     'short tolerated pause': 'tolerated too short a pause',
     'on a cliff': 'proved too sensitive to a small change in the timeout',
-    'live peers suspected': 'suspected live peers most of the time',
+    'live peers suspected': `suspected live peers most of the time${group.scenarios.length > 1 ? ' in at least one scenario' : ''}`,
     incomplete: 'had no results in some scenarios',
   };
 }

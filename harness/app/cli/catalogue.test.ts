@@ -1,11 +1,12 @@
 /** Checks that the descriptions of faults and suites in `flatline list` are true. */
 import { expect, test } from 'vitest';
+import type { CliResult } from '../../dev/testing/cli.ts';
 import { flatline } from '../../dev/testing/cli.ts';
 import { FAULT_TEST_CASES } from '../../dev/testing/clusters.ts';
 import { LIVE_CAPABILITIES } from '../../run/cluster/capabilities.ts';
 import { describeScenario } from '../../run/scenario/describe.ts';
 import { loadBuiltInSuites } from '../../run/scenario/find.ts';
-import { buildCatalogue } from './catalogue.ts';
+import { buildCatalogue, SCENARIO_GROUPS } from './catalogue.ts';
 
 test('marks the faults that need --simulate or --system', async () => {
   const faults = (await buildCatalogue()).find(({ name }) => name === 'faults')!.items;
@@ -31,12 +32,23 @@ test('the standard suite states its size, and all of its scenarios can run live'
     expect((await describeScenario(name, [LIVE_CAPABILITIES])).clusters, name).toEqual([LIVE_CAPABILITIES]);
 });
 
+let listed: Promise<CliResult> | undefined;
+
 test.for([
-  { suite: 'connection', mark: '(connection systems only)' },
-  { suite: 'cluster', mark: '(real clusters only)' },
-])('marks the scenarios of the suite $suite, and no others, with $mark', async ({ suite, mark }) => {
-  const { items } = (await buildCatalogue()).find(({ name }) => name === 'scenarios')!;
-  const marked = items.filter(({ description }) => description.endsWith(mark));
-  const { scenarios } = (await loadBuiltInSuites())[suite]!;
-  expect(marked.map(({ name }) => name)).toEqual(scenarios.toSorted());
+  { suites: ['connection'], subject: 'connection' },
+  { suites: ['cluster'], subject: 'cluster' },
+  { suites: ['patterns', 'scale'], subject: 'protocol' },
+  { suites: ['standard', 'simulated'], subject: 'detector' },
+  { suites: ['ci'], subject: 'detector verdict' },
+] as const)('list groups the scenarios of $suites under $subject', async ({ suites, subject }) => {
+  listed ??= flatline(['list', 'scenarios']);
+  const { stdout } = await listed;
+  const group = stdout
+    .split('\n\n')
+    .find((text) => text.startsWith(`scenarios: ${SCENARIO_GROUPS[subject]}`))!;
+  const all = await loadBuiltInSuites();
+  const expected = suites.flatMap((suite) => all[suite]!.scenarios);
+  const names = group.match(/(?<=^ {2})\S+/gm);
+  const isWholeGroup = subject === 'connection' || subject === 'cluster';
+  expect(names).toEqual(isWholeGroup ? expected.toSorted() : expect.arrayContaining(expected));
 });

@@ -17,7 +17,7 @@ export async function listCommand(terminal: Terminal) {
         terminal.print(JSON.stringify(Object.fromEntries(selected.map(({ name, items }) => [name, items]))));
         return;
       }
-      for (const kind of selected) {
+      for (const kind of selected.flatMap(splitIntoGroups)) {
         const [head, ...rows] = formatSection(kind);
         terminal.print(head!);
         for (const row of rows) terminal.print(escapeForTerminal(row));
@@ -26,13 +26,22 @@ export async function listCommand(terminal: Terminal) {
     });
 }
 
+function splitIntoGroups(section: CatalogueSection): CatalogueSection[] {
+  const { name, items, groups } = section;
+  if (!groups) return [section];
+  return groups.map((group) => ({
+    name: `${name}: ${group}`,
+    items: items.filter((item) => item.group === group),
+  }));
+}
+
 function formatSection({ name: kind, items, columns = [] }: CatalogueSection): string[] {
   const rows = items.map(({ name, description, facts = {} }) => [
     `  ${name}`,
     ...columns.map((column) => facts[column]!),
     description,
   ]);
-  const widths = [kind, ...columns].map((head, i) =>
+  const widths = [columns.length > 0 ? kind : '', ...columns].map((head, i) =>
     Math.max(head.length, ...rows.map((row) => row[i]!.length)),
   );
   return [[kind, ...columns], ...rows].map((row) =>

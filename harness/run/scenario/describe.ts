@@ -1,6 +1,7 @@
 /** Answers questions about a scenario without loading its detectors and checks. */
 
 import type { Ms } from '../../base/model/cluster.ts';
+import type { ScenarioBody } from '../../base/model/scenario.ts';
 import type { ClusterCapabilities } from '../cluster/capabilities.ts';
 import { isTimedForDetector } from './detector-timing.ts';
 import { referToBuiltInScenario } from './find.ts';
@@ -17,6 +18,15 @@ export async function readScenarioInterval(given: GivenScenario): Promise<Ms> {
   return body.heartbeat.interval;
 }
 
+/** What a built-in scenario was written to test. */
+export type ScenarioSubject =
+  | 'detector'
+  | 'detector verdict'
+  | 'protocol'
+  | 'system'
+  | 'connection'
+  | 'cluster';
+
 /**
  * Returns the description of a built-in scenario, and the given clusters that are able to run it. The list is
  * empty if the scenario needs a connection system or a real cluster.
@@ -24,16 +34,43 @@ export async function readScenarioInterval(given: GivenScenario): Promise<Ms> {
 export async function describeScenario(
   name: string,
   clusters: readonly ClusterCapabilities[],
-): Promise<{ name: string; description: string; clusters: ClusterCapabilities[]; needsCluster?: true }> {
+): Promise<{ name: string; description: string; clusters: ClusterCapabilities[]; subject: ScenarioSubject }> {
   const { body, relative } = await parseScenario(await referToBuiltInScenario(name));
   const needsTimeout = listTimeoutDurations(relative).length > 0 && !isTimedForDetector(body);
-  if (needsTimeout || hasConnectionKeys(body)) return { name, description: body.description, clusters: [] };
+  if (needsTimeout || hasConnectionKeys(body))
+    return { name, description: body.description, clusters: [], subject: 'connection' };
   if (isTimedForCluster(relative))
-    return { name, description: body.description, clusters: [], needsCluster: true };
+    return { name, description: body.description, clusters: [], subject: 'cluster' };
   const scenario = { ...body, name, file: name };
   const { transport } = scenario.heartbeat;
   const canRun = ({ refuses, maxNodes }: ClusterCapabilities): boolean =>
     countScenarioNodes(scenario) <= maxNodes &&
     planTrials(scenario, scenario.seed, (capability) => refuses(capability, transport)).problems.length === 0;
-  return { name, description: scenario.description, clusters: clusters.filter(canRun) };
+  return {
+    name,
+    description: scenario.description,
+    clusters: clusters.filter(canRun),
+    subject: findSubject(name, body),
+  };
+}
+
+/** These also run with detectors, and nothing in their files says that they were written for systems. */
+const SYSTEM_SCENARIOS: readonly string[] = [
+  'crash-after-pause',
+  'failover',
+  'isolation-in-turn',
+  'link-by-link',
+  'long-isolation',
+  'one-link',
+  'shutdown',
+  'silent-crash',
+  'systems-crash',
+  'systems-outage',
+  'systems-rough',
+];
+
+function findSubject(name: string, body: ScenarioBody): ScenarioSubject {
+  if (isTimedForDetector(body) || name === 'chaos') return 'detector verdict';
+  if (SYSTEM_SCENARIOS.includes(name)) return 'system';
+  return body.heartbeat.pattern.length === 0 ? 'detector' : 'protocol';
 }

@@ -135,6 +135,11 @@ export async function referToBuiltInScenario(name: string): Promise<string> {
   return path === undefined || path === (await resolveScenarioPath(name)) ? name : path;
 }
 
+/** Returns the path of a built-in scenario, even if a file of the user has that name. */
+export async function findBuiltInScenarioFile(name: string): Promise<string | undefined> {
+  return (await listBuiltInScenarios()).includes(name) ? findScenarioFile(builtInFolder, name) : undefined;
+}
+
 export async function findScenarioFile(folder: string, name: string): Promise<string | undefined> {
   const files = await readdir(folder).catch(() => []);
   const match = files.find(

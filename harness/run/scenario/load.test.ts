@@ -56,14 +56,14 @@ test('rejects live scenarios with more nodes than a host can run', async () => {
 
 test('a scenario needs only a duration', () => {
   expect(scenarioSchema.parse({ duration: '1m', faults: [{ fault: 'loss', rate: '10%' }] })).toMatchObject({
-    description: 'Loss for 1m.',
+    description: 'Loss in a scenario of 1m.',
     topology: { shape: 'star', senders: 3 },
     heartbeat: { interval: 100, transport: 'oneshot' },
     warmup: 5000,
     phases: [{ name: 'main', for: 60_000, faults: [{ fault: 'loss', rate: 0.1 }], expect: [] }],
   });
   expect(scenarioSchema.parse({ duration: '1h', heartbeat: { interval: '1s' } })).toMatchObject({
-    description: 'No faults for 1h.',
+    description: 'No faults in a scenario of 1h.',
     warmup: 50_000,
   });
 });

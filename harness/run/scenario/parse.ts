@@ -1,6 +1,7 @@
 /** Reads a scenario and validates it against the schema. */
 
 import type { ScenarioBody } from '../../base/model/scenario.ts';
+import { FlatlineError } from '../../base/util/errors.ts';
 import {
   explainSchemaIssues,
   formatKeyPath,
@@ -9,8 +10,9 @@ import {
 } from '../../base/util/problems.ts';
 import { combineProblemsIntoError } from '../../base/util/source-file.ts';
 import { findUnknownPrerequisites } from './builds-on.ts';
+import { formatCopyCommand } from './copy-command.ts';
 import type { FaultDefinitionsByName } from './fault-events.ts';
-import { readScenario } from './find.ts';
+import { isBuiltInScenarioFile, readScenario } from './find.ts';
 import type { GivenScenario } from './given.ts';
 import { InapplicableScenarioError } from './inapplicable.ts';
 import { resolveCustomFaults } from './own-faults.ts';
@@ -104,6 +106,15 @@ export function rejectScenarioProblems(
   const problems = [...parsed.problems, ...independent];
   if (problems.length === 0) return;
   const error = combineProblemsIntoError(source, problems);
-  if (!problems.every(({ inapplicable }) => inapplicable)) throw error;
+  if (!problems.every(({ inapplicable }) => inapplicable)) throw withCopyAdvice(error, source);
   throw new InapplicableScenarioError(error, [...new Set(problems.map(({ message }) => message))].join('; '));
+}
+
+/** An error points at a key, which the user cannot change in a built-in scenario. */
+function withCopyAdvice(error: FlatlineError, { name, file }: ParsedScenario['source']): FlatlineError {
+  if (error.fix !== undefined || !isBuiltInScenarioFile(file)) return error;
+  return FlatlineError.from({
+    ...error.details,
+    fix: `to change this built-in scenario, copy it: ${formatCopyCommand(name)}`,
+  });
 }

@@ -91,7 +91,7 @@ function warnOfShortFault(
     id: 'unjudged-election',
     message: `${what} for ${formatDurationSpaced(waited)}, but the fault ended before the limit of ${limit}`,
     advice: scenario.isBuiltIn
-      ? 'to judge such a wait, write a scenario with a longer fault or a shorter `truth.allowance`'
+      ? 'to judge such a wait, copy the scenario with `flatline explain scenario:NAME`, and give it a longer fault or a shorter `truth.allowance`'
       : 'lengthen the fault, or set a shorter `truth.allowance`',
     candidate: row,
   };
