@@ -61,6 +61,16 @@ export function buildFitCommand(scenarios: readonly ScenarioResult[]): string | 
   return rerun && [rerun.start, ...withoutFlags(rerun.flags, [/^--no-fit$/]), '--fit'].join(' ');
 }
 
+/** Builds the command that runs the same trials with other detectors, if the scenarios have a command. */
+export function buildCommandWithDetectors(
+  scenarios: readonly ScenarioResult[],
+  detectors: readonly string[],
+): string | undefined {
+  const rerun = combineRerunCommands(scenarios);
+  const specs = detectors.map(quoteShellArgument);
+  return rerun && [rerun.start, ...withoutFlags(rerun.flags, [/^-d$/]), '-d', ...specs].join(' ');
+}
+
 /** Builds the command that repeats the scenarios, or returns undefined if they ran with different flags. */
 export function buildRepeatCommand(scenarios: readonly ScenarioResult[]): string | undefined {
   const commands = scenarios.map(({ again, fit }) => fit?.command ?? again);

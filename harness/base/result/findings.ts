@@ -195,6 +195,7 @@ export type Finding =
         | 'watchers crashed'
         | 'live peers suspected'
         | 'live peers unobserved'
+        | 'fault never occurred'
         | 'all ruled out';
       readonly crashes: number;
       /** The number of configurations. */

@@ -37,7 +37,7 @@ function adviseQuickerRun(scenarios: readonly PlannedScenario[], args: readonly 
   const clusters = patterns.filter((pattern) => pattern.kind === 'cluster');
   if (clusters.some(({ file }) => file === undefined)) return [];
   const condition = clusters.length > 0 ? ', if the nodes run on Node.js' : '';
-  const simulated = [...args.filter((arg) => arg !== '--kernel-network'), '--simulate'];
+  const simulated = [...args.filter((arg) => arg !== '--kernel-network' && arg !== '--live'), '--simulate'];
   return [`A simulation is quicker${condition}:`, formatCommand(simulated)];
 }
 
