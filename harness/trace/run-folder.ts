@@ -472,8 +472,10 @@ export function hashCandidates(candidates: readonly Candidate[]): string {
 /** The scenario of a run whose flags described it. */
 export const SAVED_SCENARIO_FILE = 'scenario.yaml';
 
-export function saveScenarioText({ folder }: RunFolder, text: string): void {
+/** Returns the path of the file. */
+export function saveScenarioText({ folder }: RunFolder, text: string): string {
   writeFilesAtomically(folder, { [SAVED_SCENARIO_FILE]: text });
+  return join(folder, SAVED_SCENARIO_FILE);
 }
 
 export const MANIFEST_FILE = 'run.json';

@@ -7,7 +7,7 @@ import { wrapHelp } from './help.ts';
 import { warnIfLatestIsOutdated } from './newer-runs.ts';
 import { warnIfSettingsRepeated, warnIfSystemFlagRepeated } from './repeated-settings.ts';
 import { createProcessTerminal, type Terminal } from './terminal.ts';
-import { commanderUsageError, rejectFlagsAsValues } from './usage-errors.ts';
+import { commanderUsageError, rejectFlagsAsValues, UnknownFlagError } from './usage-errors.ts';
 
 const EXIT_CODES_HELP = `
 Exit codes:
@@ -200,7 +200,10 @@ export async function main(argv: readonly string[], terminal = createProcessTerm
     // `-v` is an alias of `--version`, as in many other programs.
     const args = argv[0] === '-v' ? ['--version'] : [...argv];
     rejectFlagsAsValues(program, args);
-    await program.parseAsync(args, { from: 'user' });
+    await program.parseAsync(args, { from: 'user' }).catch(async (error: unknown) => {
+      if (!(error instanceof UnknownFlagError)) throw error;
+      throw await (await import('./guessed-flags.ts')).explainUnknownFlag(error, args);
+    });
     return terminal.exitCode;
   } catch (error) {
     // A CommanderError means that Commander has already printed the help or the version.

@@ -2,7 +2,7 @@
  * Handles the result of a command: writes and prints its reports, saves the run, and updates the baseline.
  */
 import { existsSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { relative, resolve } from 'node:path';
 import type { RenderOptions, Reporter } from '../../../reports/define.ts';
 import { loadReporters, type ReporterName } from '../../../reports/index.ts';
 import type { Report } from '../../../reports/model.ts';
@@ -31,7 +31,6 @@ import {
   type RunRetention,
   releaseRunFolder,
   removeOldRuns,
-  SAVED_SCENARIO_FILE,
 } from '../../trace/run-folder.ts';
 import { type SavedReports, saveReports } from '../api/reports.ts';
 import type { LoadedConfig } from '../config/config.ts';
@@ -94,8 +93,6 @@ export async function saveAndReportRun(
   // may replay the trace of an earlier run.
   const needsRuns = result.shard !== undefined || JSON.stringify(config?.projects ?? []).includes('runs/');
   if (!needsRuns) pruneOldRuns(run, keep ?? config?.keep ?? DEFAULT_RUNS_TO_KEEP, log);
-  const scenarioFile = join(run.folder, SAVED_SCENARIO_FILE);
-  if (existsSync(scenarioFile)) log(`scenario: ${escapeToSingleLine(shortenPath(scenarioFile))}`);
   const html = reports.paths.filter(isHtml);
   if (html.length > 0) printReportPaths(html, open, terminal, log);
   else log(`saved in ${shortenPath(run.folder)}`);

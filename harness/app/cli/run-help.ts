@@ -4,14 +4,17 @@
 export const RUN_SHORT_HELP = `Usage: flatline run [options] [scenario...]
 
   Your code    flatline run --suite connection --system ./app.mjs --simulate
-  Detectors    flatline run lossy-link -d phi chen --simulate 1h
+  Detectors    flatline run --fault loss:2% -d fixed:5s phi:8 --simulate
   A cluster    flatline run crash --system etcd
   Config file  flatline run
 
 What to test:
   --system <spec...>        your own file, or a system such as etcd
-  -d, --detector <spec...>  phi, "fixed:timeout=1s|2s" or ./mine.ts
+  -d, --detector <spec...>  phi, "fixed:1s|2s" or ./mine.ts
   -p, --pattern <spec...>   a protocol, such as swim
+
+Instead of a scenario:
+  --fault <spec...>         loss:2% latency:40ms pause:for=2s,every=5m
 
 Which scenarios:
   --suite <name>            connection, cluster, standard and others
@@ -36,6 +39,8 @@ All options: flatline run --help
 
 export const RUN_EXAMPLES = `
 Examples:
+  Compare two detectors on your network, without a scenario file:
+    flatline run --nodes 5 --fault loss:2% -d fixed:5s phi:8 --simulate
   Tune five detectors to one false-positive budget, and rank them:
     flatline run mixed-links --fit --budget 10/h --simulate 1h
   Compare your own detector with phi in a live run:

@@ -54,6 +54,15 @@ const MESSAGE_PATTERNS: readonly (readonly [text: RegExp, read: DetailsBuilder])
   ],
 ];
 
+export class UnknownFlagError extends FlatlineError {
+  readonly flag: string;
+
+  constructor(flag: string, { code, message, ...details }: ErrorDetails) {
+    super(code, message, details);
+    this.flag = flag;
+  }
+}
+
 /**
  * Converts a Commander error into a `FlatlineError`.
  * @param command The command whose arguments are invalid.
@@ -64,7 +73,10 @@ export function commanderUsageError({ message }: CommanderError, command: Comman
   const defaults = { where: `command ${name}`, fix: `see \`${name} --help\`` };
   for (const [pattern, read] of MESSAGE_PATTERNS) {
     const match = pattern.exec(text);
-    if (match) return FlatlineError.from({ ...defaults, ...read(...match.slice(1)) });
+    if (!match) continue;
+    const details = { ...defaults, ...read(...match.slice(1)) };
+    const [, flag] = /^unknown option '([^'=]+)/.exec(text) ?? [];
+    return flag === undefined ? FlatlineError.from(details) : new UnknownFlagError(flag, details);
   }
   return new FlatlineError('invalid-value', text.replace(/\.$/, ''), defaults);
 }

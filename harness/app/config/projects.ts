@@ -3,7 +3,7 @@
  * the user gives.
  */
 
-import { existsSync, globSync } from 'node:fs';
+import { existsSync, globSync, statSync } from 'node:fs';
 import { basename, isAbsolute, relative, resolve, sep } from 'node:path';
 import type { ClusterKind, HeartbeatOrigin, Ms } from '../../base/model/cluster.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
@@ -15,6 +15,7 @@ import { normalizeRequestedSystems } from '../../judge/candidates/programs/real-
 import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
 import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
 import { readScenarioInterval } from '../../run/scenario/describe.ts';
+import { listScenarioFiles } from '../../run/scenario/directory.ts';
 import {
   findSuite,
   isScenarioPath,
@@ -83,7 +84,8 @@ export async function resolveScenarioRefs(
   config: LoadedConfig | undefined,
   given: ScenarioSelection,
 ): Promise<ScenarioRef[]> {
-  const wanted = { ...given, named: given.named.flatMap(expandScenarioGlob) };
+  const files = await Promise.all(given.named.map((name) => expandDirectory(name, config, given)));
+  const wanted = { ...given, named: files.flat().flatMap(expandScenarioGlob) };
   const { named, suite } = wanted;
   const suiteDefinition = suite === undefined ? undefined : await findSuite(suite);
   const inSuite = suiteDefinition?.scenarios ?? [];
@@ -159,6 +161,24 @@ async function expandIntervals(ref: ScenarioRef, flag: readonly Ms[] | undefined
   if (!ref.context.repeatsSimulated) return intervals.map(at);
   const ownInterval = await readScenarioInterval(ref.written);
   return [at(intervals.includes(ownInterval) ? ownInterval : intervals[0]!)];
+}
+
+/** Replaces a directory with its scenarios. A bare name means a directory only if it names no scenario. */
+async function expandDirectory(
+  named: GivenScenario,
+  config: LoadedConfig | undefined,
+  selection: ScenarioSelection,
+): Promise<GivenScenario[]> {
+  if (typeof named !== 'string' || !isDirectory(named)) return [named];
+  if (!isScenarioPath(named)) {
+    const inProjects = config?.projects ? await listProjectRefs(config, selection) : [];
+    if (inProjects.some(({ name }) => name === named) || (await scenarioExists(named))) return [named];
+  }
+  return listScenarioFiles(named);
+}
+
+function isDirectory(path: string): boolean {
+  return existsSync(path) && statSync(path).isDirectory();
 }
 
 /**
@@ -449,7 +469,9 @@ function tracePaths(text: string, folder: string, where: string): string[] {
 }
 
 async function scenarioPaths(text: string, folder: string, where: string): Promise<string[]> {
-  return isGlob(text) ? expandGlob(text, folder, where) : [await resolveScenarioPath(text, folder, where)];
+  if (isGlob(text)) return expandGlob(text, folder, where);
+  const path = await resolveScenarioPath(text, folder, where);
+  return isDirectory(path) ? listScenarioFiles(path, where) : [path];
 }
 
 function isGlob(text: string): boolean {

@@ -50,7 +50,7 @@ export const runOptionDefinitions = {
   detectors: {
     flag: [
       '-d, --detector <spec...>',
-      'detectors to compare, such as phi, phi:threshold=3, system:akka or ./my-detector.ts (default: set by the scenario)',
+      'detectors to compare, such as fixed:5s, phi:threshold=3, system:akka or ./my-detector.ts (default: set by the scenario)',
     ],
     code: z.array(z.custom<DetectorInput>(() => true)).min(1),
     project: z

@@ -1,0 +1,140 @@
+/** `run --fault`, `--nodes` and `--transport`, and the guesses that lead to them. */
+import { appendFileSync, copyFileSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { flatline, JSON_REPORTER_ONLY_FLAGS } from '../../dev/testing/cli.ts';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
+
+const toArgs = (command) =>
+  command
+    .replace(/^.*?flatline (-- )?/s, '')
+    .replaceAll(/["']/g, '')
+    .trim()
+    .split(' ');
+
+async function run(command, cwd = createTestFolder()) {
+  const { exitCode, stderr } = await flatline([...toArgs(command), ...JSON_REPORTER_ONLY_FLAGS], { cwd });
+  expect(exitCode, stderr).toBe(0);
+  const { scenarios, findings } = JSON.parse(readFileSync(join(cwd, '.flatline/latest/result.json'), 'utf8'));
+  return { ...scenarios[0], findings, cwd };
+}
+
+async function readFix(command, cwd) {
+  const { exitCode, stderr } = await flatline(toArgs(command), { cwd });
+  expect(exitCode).toBe(64);
+  return stderr.slice(stderr.indexOf('fix:')).split('\n')[0];
+}
+
+test.each(['-d fixed:75s phi:8', '-d fixed --fit', '-d timeout:75s --transport stream --seed 7'])(
+  'the saved file and the printed command give the same rows with %s',
+  async (flags) => {
+    const { rows, again, cwd } = await run(
+      `run --interval 30s --nodes 2 --fault loss:10% pause:20s,every=1h --budget 5/day --simulate ${flags}`,
+    );
+    copyFileSync(join(cwd, '.flatline/latest/scenario.yaml'), join(cwd, 'scenario.yaml'));
+    const [header] = readFileSync(join(cwd, 'scenario.yaml'), 'utf8').split('\n');
+
+    expect((await run(header, cwd)).rows).toEqual(rows);
+    expect((await run(again, cwd)).rows).toEqual(rows);
+  },
+);
+
+test.each([
+  ['loss:10%', 120 * 0.9 * 0.1 ** 2],
+  ['pause:for=2m,every=35m', 60 / 35],
+  ['pause:for=2m,every=13h', 1 / 13],
+])('%s gives the rate of false positives that follows by arithmetic', async (fault, perHour) => {
+  const { rows } = await run(
+    `run --interval 30s --fault ${fault} -d fixed:2.5interval --budget 1/day --simulate`,
+  );
+  const { low, high } = rows[0].figures.perHour;
+
+  expect(low).toBeLessThan(perHour);
+  expect(high).toBeGreaterThan(perHour);
+  expect(high / low).toBeLessThan(2);
+});
+
+test.each([
+  ['pause:for=2m,every=1000w', true],
+  ['pause:for=2m,every.mean=10m', false],
+  ['pause:for=2m,every=1000w pause:for=1s,every=1h', true],
+  ['burst-loss:good=1000w,bad=2m,lossGood=1%', true],
+  ['burst-loss:good=10m,bad=10s,lossGood=1%', false],
+])('with %s, the run warns and names no winner: %s', async (faults, isAbsent) => {
+  const { warnings, findings } = await run(
+    `run --interval 30s --fault ${faults} -d fixed:5m|9m --simulate --trials 2`,
+  );
+
+  expect(warnings.some(({ id }) => id === 'absent-fault')).toBe(isAbsent);
+  expect(findings.some(({ kind }) => kind.startsWith('fastest'))).toBe(!isAbsent);
+});
+
+const BRIEF = '--interval 30s --simulate --trials 1 -d fixed:75s';
+
+test('guessed flags, and a stored run with -d, print commands that work', async () => {
+  const cwd = createTestFolder();
+  const first = await run(await readFix(`run --loss 2% --latency=40ms ${BRIEF} --jitter 5ms`, cwd), cwd);
+  expect(first.faults).toMatchObject([{ rate: 0.02 }, { delay: 40, jitter: 5 }, { fault: 'crash' }]);
+
+  const fix = await readFix('run latest -d phi:3', cwd);
+  expect(await readFix('run .flatline/latest -d phi:3', cwd)).toBe(fix);
+  expect(await readFix('report latest -d phi:3', cwd)).toBe(fix);
+  expect(await run(fix, cwd)).toMatchObject({
+    heartbeats: first.heartbeats,
+    rows: [{ label: 'phi threshold=3' }],
+  });
+});
+
+test('an old run is deleted, unless its scenario was edited', async () => {
+  const { cwd } = await run(`run --nodes 1 ${BRIEF}`);
+  await run(`run --nodes 1 ${BRIEF} --keep 1`, cwd);
+  expect(readdirSync(join(cwd, '.flatline/runs'))).toHaveLength(1);
+
+  await run(`run --nodes 1 ${BRIEF} --name later`, cwd);
+  const [unnamed] = readdirSync(join(cwd, '.flatline/runs')).sort();
+  appendFileSync(join(cwd, '.flatline/runs', unnamed, 'scenario.yaml'), 'seed: 1\n');
+  await run(`run --nodes 1 ${BRIEF} --keep 1`, cwd);
+  expect(readdirSync(join(cwd, '.flatline/runs'))).toContain(unnamed);
+});
+
+test.each([
+  ['--fault los:2%', '--fault loss:2%'],
+  ['--fault loss:2', '--fault loss:2%'],
+  ['--fault loss:1%|2%', '--fault loss:2%'],
+  ['--fault loss:1%,rate=2%', '--fault loss:2%'],
+  ['--fault pause', '--fault pause:for=2s,every=5m'],
+  ['--fault pause:2s,evry=5m', '--fault pause:for=2s,every=5m'],
+  ['--fault pause:2s,node=n9', '--fault pause:2s,node=n9: node'],
+  ['--nodes 0', 'such as 5'],
+  ['--transport tcp', 'oneshot, stream'],
+  ['--live --simulate', '--live cannot be used with --simulate'],
+  ['crash --nodes 5', 'explain scenario:crash > crash.yaml'],
+  ['--fault loss:2% gc-pause', 'explain scenario:gc-pause > gc-pause.yaml'],
+  ['--suite standard --transport stream', 'remove --suite'],
+])('run %s is refused with "%s"', async (flags, expected) => {
+  const { exitCode, stderr } = await flatline(toArgs(`run ${flags} --list`), { cwd: createTestFolder() });
+
+  expect(stderr).toContain(expected);
+  expect(exitCode).toBe(64);
+});
+
+test.each([
+  ['mine --no-config', 'live'],
+  ['./mine/', 'simulated'],
+  ['--live', 'live'],
+])('run %s selects the scenarios of a directory, %s', async (args, cluster) => {
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, {
+    'flatline.config.yaml': 'projects: [{ name: all, cluster: simulated, scenarios: [./mine] }]',
+    'mine/a.yaml': 'duration: 1 minute',
+    'mine/b.mjs': "export default { duration: '1m' };",
+    'mine/detector.ts': "export default defineDetector({ params: { duration: '1s' } });",
+    'mine/notes.md': 'duration: 1m',
+  });
+  const { stdout, stderr } = await flatline(toArgs(`run ${args} --list --json`), { cwd });
+
+  expect(JSON.parse(stdout), stderr).toMatchObject([
+    { name: 'a', cluster },
+    { name: 'b', cluster },
+  ]);
+});

@@ -1,0 +1,36 @@
+import { expect, test } from 'vitest';
+import { buildConfigurationGrids, parseDetectorArguments } from '../tuning/grid.ts';
+import { resolveCandidatesByName } from './resolve.ts';
+
+const resolve = (spec, interval = 1000) => resolveCandidatesByName([spec], interval, 'test');
+
+test.each([
+  ['timeout:5s', 'fixed:timeout=5s'],
+  ['phi:8|12,window=100', 'phi:threshold=8|12,window=100'],
+  ['akka:12', 'akka:threshold=12'],
+  ['missed:3', 'missed:misses=3'],
+])('%s means %s', async (short, long) => {
+  expect(await resolve(short)).toEqual(await resolve(long));
+});
+
+test.each([1000, 30_000])('durations follow an interval of %i ms', async (interval) => {
+  const [{ params }] = await resolve('fixed:3.5 interval,minTimeout=2 intervals + 1s', interval);
+
+  expect(params).toEqual({ timeout: 3.5 * interval, minTimeout: 2 * interval + 1000 });
+});
+
+test.each([
+  ['phi:8,threshold=9', 'set twice'],
+  ['fixed:5', 'expected a duration'],
+  ['phi:3 interval', 'threshold'],
+  ['standard:8', 'expected param=value'],
+])('%s is refused', async (spec, message) => {
+  await expect(resolve(spec)).rejects.toThrow(message);
+});
+
+test('tuning keeps a bare value', async () => {
+  const named = parseDetectorArguments(['fixed:5s'], '.');
+  const grids = await buildConfigurationGrids(named, { folder: '.', thresholds: 5 }, 1000);
+
+  expect(grids).toMatchObject([{ tasks: [{ settings: [{ params: { timeout: 5000 } }] }] }]);
+});

@@ -1,0 +1,80 @@
+/** Warns of recurring faults that, by chance, occurred in no trial. Such a run cannot name a winner. */
+
+import type { Ms } from '../../base/model/cluster.ts';
+import type { FaultEvent } from '../../base/model/fault.ts';
+import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
+import type { FaultSpec } from '../../base/model/scenario.ts';
+import type { TrialPlan } from '../../base/model/trial-plan.ts';
+import type { ResultWarning } from '../../base/result.ts';
+import { formatDuration } from '../../base/util/format-time.ts';
+import { roundUpDuration } from '../../base/util/units.ts';
+import { faults } from '../../catalogue/faults/index.ts';
+import { CRASH_FAULTS } from './random-faults.ts';
+
+export const ABSENT_FAULT_WARNING = 'absent-fault';
+
+/** A run of this many mean periods misses a fault once in 22,000 times. */
+const ADVISED_PERIODS = 10;
+
+export function warnOfAbsentFaults({
+  cluster,
+  repeats,
+  scenario,
+  trials,
+  planOf,
+}: PlannedScenario): ResultWarning[] {
+  if (cluster === 'real' || repeats !== undefined || scenario.chaos) return [];
+  const listed = [
+    ...scenario.background.map((spec) => ({ spec, phase: undefined })),
+    ...scenario.phases.flatMap(({ name, score, faults: specs }) =>
+      score ? specs.map((spec) => ({ spec, phase: name })) : [],
+    ),
+  ];
+  return listed.flatMap(({ spec, phase }): ResultWarning[] => {
+    const period = findMeanPeriod(spec);
+    if (period === undefined || CRASH_FAULTS.includes(spec.fault)) return [];
+    const hasNamesake = listed.some((other) => other.spec !== spec && other.spec.fault === spec.fault);
+    if (trials.some((index) => hasOccurred(spec, listEventsIn(planOf(index), phase), hasNamesake))) return [];
+    return [
+      {
+        id: ABSENT_FAULT_WARNING,
+        message: `the fault ${spec.fault}, which comes every ${formatDuration(period)} on average, never occurred`,
+        advice: `make it more frequent, or run longer, as with --simulate ${formatDuration(roundUpDuration(ADVISED_PERIODS * period))}`,
+      },
+    ];
+  });
+}
+
+function findMeanPeriod(spec: FaultSpec): Ms | undefined {
+  if (typeof spec.every === 'object') return spec.every.mean;
+  return spec.fault === 'burst-loss' ? Number(spec['good']) + Number(spec['bad']) : undefined;
+}
+
+/**
+ * Returns the events after the warm-up, apart from those that fill their phase.
+ * @param phase undefined for the background
+ */
+function listEventsIn({ faultEvents, phases, end }: TrialPlan, phase: string | undefined): FaultEvent[] {
+  const span = phases.find(({ name }) => name === phase) ?? { from: 0, until: end };
+  return faultEvents.filter(({ from, until }) => {
+    const fillsSpan = from <= span.from && until >= span.until;
+    return from < span.until && until > Math.max(span.from, phases[0]!.from) && !fillsSpan;
+  });
+}
+
+/** The faults whose one event lasts exactly as long as an occurrence. */
+const SINGLE_EVENT_FAULTS: readonly string[] = ['pause', 'stall', 'partition', 'loss', 'latency'];
+
+/** An event does not name its entry in the scenario. Where several entries could be its source, all count. */
+function hasOccurred(
+  { fault, for: length }: FaultSpec,
+  events: readonly FaultEvent[],
+  hasNamesake: boolean,
+): boolean {
+  // The events of a user's fault can have any name.
+  if (!Object.hasOwn(faults, fault)) return events.length > 0;
+  const named = events.filter((event) => event.fault === fault);
+  if (!hasNamesake || typeof length !== 'number' || !SINGLE_EVENT_FAULTS.includes(fault))
+    return named.length > 0;
+  return named.some(({ from, until }) => Math.abs(until - from - length) < 1);
+}

@@ -1,0 +1,48 @@
+import { expect, test } from 'vitest';
+import { parseDetectorInputs } from '../../../judge/candidates/resolve.ts';
+import { CAPABILITIES_BY_CLUSTER } from '../../cluster/capabilities.ts';
+import { loadScenario } from '../load.ts';
+import { buildScenarioFromFlags } from './build.ts';
+import { FAULT_FLAG_EXAMPLES, parseFaultFlag } from './parse-fault.ts';
+
+async function plan(flags, cluster = 'simulated') {
+  const given = await buildScenarioFromFlags(flags, cluster);
+  const detectors = parseDetectorInputs(['fixed'], '.');
+  return (await loadScenario(given, CAPABILITIES_BY_CLUSTER[cluster], { detectors })).planOf(0);
+}
+
+test.each(Object.entries(FAULT_FLAG_EXAMPLES))('the example %s:%s is injected', async (name, params) => {
+  const transport = ['bandwidth', 'tcp-outage', 'reset'].includes(name) ? 'stream' : undefined;
+  const { faultEvents, phases } = await plan({ fault: [`${name}:${params}`], transport });
+
+  expect(faultEvents.find(({ fault }) => fault === name).from).toBeLessThan(phases.at(-1).from);
+});
+
+test.each([
+  ['ramp:2s,for=1m', { end: '2s' }],
+  ['pause:3 interval', { for: '3 interval', node: 'senders' }],
+  ['stall:for.mean=1s,node=observer', { for: { mean: '1s' }, node: 'observer' }],
+  [
+    'latency:law=lognormal:median=80ms,sigma=0.4,from=n1',
+    { law: 'lognormal:median=80ms,sigma=0.4', from: 'n1' },
+  ],
+])('reads %s', async (text, entry) => {
+  expect((await parseFaultFlag(text, 1000)).entry).toMatchObject(entry);
+});
+
+test('a live trial takes about a minute, and only lasting faults span its warm-up', async () => {
+  const { end, scenario } = await plan({ fault: ['loss:2%', 'pause:2s,every=5m', 'crash:node=n1'] }, 'live');
+
+  expect(end).toBe(62_000);
+  expect(scenario).toMatchObject({
+    background: [{ fault: 'loss' }],
+    phases: [{ faults: [{ every: { mean: 300_000 } }] }, { faults: [{ fault: 'crash', node: 'n1' }] }],
+  });
+});
+
+test('a trial holds a whole number of each period', async () => {
+  const { faultEvents, scenario } = await plan({ nodes: 1, fault: ['pause:2s,every=7m', 'stall:2s'] });
+  const { pause, stall } = Object.groupBy(faultEvents, ({ fault }) => fault);
+
+  expect([scenario.phases[0].for, pause.length, stall.length]).toEqual([70 * 60_000, 10, 14]);
+});
