@@ -7,7 +7,7 @@ test.each([
   ['run crash --list --fail-on-warnings -o out', '--fail-on-warnings needs a value'],
   ['run crash --list --seed --out=x', '--seed needs a value'],
   ['run crash --list -d --simulate', '--detector needs a value'],
-  ['run crash --live', 'live unless you pass --simulate'],
+  ['run --loss 2%', 'run --fault loss:2%'],
   ['run crash --list -d timeout', 'did you mean "fixed"'],
   ['validate nodes.yaml', '"topology.nodes"'],
   ['validate interval.yaml', '"heartbeat.interval"'],

@@ -134,7 +134,7 @@ test.each([
   const { stdout, stderr } = await flatline(toArgs(`run ${args} --list --json`), { cwd });
 
   expect(JSON.parse(stdout), stderr).toMatchObject([
-    { name: 'a', cluster },
-    { name: 'b', cluster },
+    { scenario: 'a', cluster },
+    { scenario: 'b', cluster },
   ]);
 });
