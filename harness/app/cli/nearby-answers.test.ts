@@ -8,7 +8,7 @@ test.each([
   ['run crash --list --seed --out=x', '--seed needs a value'],
   ['run crash --list -d --simulate', '--detector needs a value'],
   ['run --loss 2%', 'run --fault loss:2%'],
-  ['run crash --list -d timeout', 'did you mean "fixed"'],
+  ['run crash --list -d fixed-timeout', 'did you mean "fixed"'],
   ['validate nodes.yaml', '"topology.nodes"'],
   ['validate interval.yaml', '"heartbeat.interval"'],
   ['validate max.yaml', 'write p(99)'],

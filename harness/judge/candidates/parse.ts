@@ -38,7 +38,8 @@ export function parseCandidateSpec(text: string, where: string): CandidateSpec {
   const assignments = parseAssignments(params ?? []);
   const [first] = assignments;
   const hasMainParam = !use.startsWith(SYSTEM_MODEL_PREFIX) && !Object.hasOwn(detectorPresets, use);
-  const bare = hasMainParam && first?.value === undefined ? first?.name : undefined;
+  // A bare word, as in `fixed:timeout`, is a parameter that lacks its value.
+  const bare = hasMainParam && first && /^[-.\d][^=]*$/.test(first.text) ? first.text : undefined;
   const fixed: Record<string, unknown> = {};
   const grid: Record<string, unknown[]> = {};
   let last = bare ?? '';

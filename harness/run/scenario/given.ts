@@ -8,7 +8,7 @@ export type GivenScenario = string | ScenarioInput | ScenarioFromFlags;
 export interface ScenarioFromFlags {
   readonly kind: 'from flags';
   readonly name: string;
-  /** Its problems point at the flags. */
+  /** The scenario's content, whose problems point at the flags. */
   readonly source: ParsedSourceFile;
   /** The arguments that stand for the scenario in a command. */
   readonly args: readonly string[];
