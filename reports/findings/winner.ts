@@ -1,7 +1,7 @@
 /** Describes the best configuration, or the closest one if none is within the false-positive budget. */
 
 import type { Finding } from '../../harness/base/result/findings.ts';
-import { meetsBudget } from '../../harness/judge/scoring/choice.ts';
+import { meetsBudget, reliesOnThresholds } from '../../harness/judge/scoring/choice.ts';
 import {
   describeRateUpperBound,
   explainChoice,
@@ -54,7 +54,11 @@ export function describeWinner(
   const choice = configurationCount > 1 && names.length === 1 && explainChoice(finding, group, whyOthersLost);
   const breach = describeBudgetBreach(candidates, group, result.scenarios);
   const winner = group.configurations.find(({ label }) => label === finding.candidate);
-  const isPlainChoice = whyOthersLost === undefined && winner !== undefined && meetsBudget(winner) === true;
+  const isPlainChoice =
+    whyOthersLost === undefined &&
+    winner !== undefined &&
+    meetsBudget(winner) === true &&
+    !reliesOnThresholds(winner);
   const addsToTable = configurationCount === 1 || (finding.suspectedWhileCut ?? 0) > 0;
   return {
     text: [formatWinnerHeadline(finding, group, names), breach].filter(Boolean).join(' '),

@@ -34,7 +34,7 @@ function hasKeyAdvice(scenario: ScenarioResult, findings: readonly Finding[]): b
     warnings.some(({ id }) => KEY_WARNING_IDS.includes(id)) ||
     checks.some(({ verdict }) => verdict === 'fail' || verdict === 'inconclusive') ||
     (fit?.settings ?? []).some(({ outcome }) => needsOtherScenario(outcome)) ||
-    findings.some((finding) => suggestsOtherTruth(finding, scenario))
+    findings.some((finding) => suggestsOtherKeys(finding, scenario))
   );
 }
 
@@ -44,7 +44,9 @@ function needsOtherScenario(outcome: FittedSetting['outcome']): boolean {
   return outcome.kind === 'over budget';
 }
 
-function suggestsOtherTruth(finding: Finding, { title, rows }: ScenarioResult): boolean {
+function suggestsOtherKeys(finding: Finding, { title, rows }: ScenarioResult): boolean {
+  if (finding.kind === 'nothing to compare')
+    return ['restarted first', 'ended first'].includes(finding.reason);
   if (finding.kind === 'persistent suspicion') return finding.scenarios.includes(title);
   return (
     finding.kind === 'nobody without false positives' &&

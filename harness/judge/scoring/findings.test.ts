@@ -455,7 +455,7 @@ test('a configuration that skipped a scenario is not said to have suspected live
   const short = { times: [100], hours: 0.1 };
   const given = run(short, short, short, { ...short, accuracy: 0.1 });
   expect(describeFindings(inTwoScenarios(given, [0, 1, 2, 3], [0, 1, 3]))[0]!.text).toBe(
-    'No winner yet: fixed 1s and fixed 2s could still be the best; fixed 3s had no results in some scenarios; fixed 4s suspected live peers most of the time.',
+    'No winner yet: fixed 1s and fixed 2s could still be the best; fixed 3s had no results in some scenarios; fixed 4s suspected live peers most of the time in at least one scenario.',
   );
 });
 

@@ -3,6 +3,7 @@
 import type { Ms } from '../../base/model/cluster.ts';
 import type { ScenarioBody } from '../../base/model/scenario.ts';
 import type { ClusterCapabilities } from '../cluster/capabilities.ts';
+import { drawsFaults } from './chaos/schema.ts';
 import { isTimedForDetector } from './detector-timing.ts';
 import { referToBuiltInScenario } from './find.ts';
 import type { GivenScenario } from './given.ts';
@@ -19,13 +20,7 @@ export async function readScenarioInterval(given: GivenScenario): Promise<Ms> {
 }
 
 /** What a built-in scenario was written to test. */
-export type ScenarioSubject =
-  | 'detector'
-  | 'detector verdict'
-  | 'protocol'
-  | 'system'
-  | 'connection'
-  | 'cluster';
+export type ScenarioSubject = 'detector' | 'detector verdict' | 'protocol' | 'connection' | 'cluster';
 
 /**
  * Returns the description of a built-in scenario, and the given clusters that are able to run it. The list is
@@ -50,27 +45,11 @@ export async function describeScenario(
     name,
     description: scenario.description,
     clusters: clusters.filter(canRun),
-    subject: findSubject(name, body),
+    subject: findSubject(body),
   };
 }
 
-/** These also run with detectors, and nothing in their files says that they were written for systems. */
-const SYSTEM_SCENARIOS: readonly string[] = [
-  'crash-after-pause',
-  'failover',
-  'isolation-in-turn',
-  'link-by-link',
-  'long-isolation',
-  'one-link',
-  'shutdown',
-  'silent-crash',
-  'systems-crash',
-  'systems-outage',
-  'systems-rough',
-];
-
-function findSubject(name: string, body: ScenarioBody): ScenarioSubject {
-  if (isTimedForDetector(body) || name === 'chaos') return 'detector verdict';
-  if (SYSTEM_SCENARIOS.includes(name)) return 'system';
+function findSubject(body: ScenarioBody): ScenarioSubject {
+  if (isTimedForDetector(body) || drawsFaults(body.chaos)) return 'detector verdict';
   return body.heartbeat.pattern.length === 0 ? 'detector' : 'protocol';
 }
