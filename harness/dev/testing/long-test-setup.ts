@@ -1,15 +1,17 @@
 /** Keeps the runs inside a long test from starting more threads and child processes than they need. */
 import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
-import { beforeAll } from 'vitest';
 import { ChildReserve } from '../../run/programs/virtual/child-reserve.ts';
+import { WASM_WRAPPER_FLAG } from './vitest-settings.ts';
 
 // Other test files keep the other cores busy, so a run gets one job unless it asks for more.
 os.availableParallelism = (): number => 1;
 syncBuiltinESMExports();
 
-// No child outlives its test file, so the order of the files does not matter.
-beforeAll(() => {
-  const reserve = ChildReserve.hold();
-  return () => reserve.release();
-});
+// The children serve all test files of this worker, and end with it. A child is reused only with an unchanged
+// environment, and Vitest changes this variable for each file.
+ChildReserve.hold();
+delete process.env['VITEST_WORKER_ID'];
+
+// A process that inherits this flag cannot use the code that Node.js has compiled in advance.
+process.execArgv = process.execArgv.filter((flag) => flag !== WASM_WRAPPER_FLAG);
