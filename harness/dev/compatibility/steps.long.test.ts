@@ -13,8 +13,9 @@ import { listAcceptedCodes, parseExitCodes } from './replay.ts';
 
 /** Prints each step as tab-separated words, instead of running it. */
 const LIST_STEPS = `package=$2 caller=$2; t() { local IFS=$'\\t'; echo "$*"; }; . "$1"`;
-/** These steps search or wait, and other steps open the same files. */
-const NIGHTLY_STEP = /^(tune-(run|trace)|own-(outage|search))$/;
+/** These steps search, calibrate or wait, and other steps open the same files. */
+const NIGHTLY_STEP =
+  /^(tune-(run|trace|akka|regions)|own-(outage|search)|cliff|(page|stream|warning)-passes)$/;
 
 async function listSteps(kit, cwd) {
   const own = join(kit.folder, 'steps');
@@ -28,6 +29,16 @@ function identifyRelease({ expected }) {
   return [...parseExitCodes(expected).keys()].join();
 }
 
+/**
+ * A run that may pass shows little more than its plan, unless it must replay a stored file or accept a known
+ * failure. A later step reads a named run.
+ */
+function isPlanEnough(args, expected) {
+  if (args.includes('--name')) return false;
+  const usesStoredInput = args.some((word) => word === '--known-failures' || word.startsWith('stored/'));
+  return expected === 'verdict' || (expected === '0' && !usesStoredInput);
+}
+
 const newest = identifyRelease(listRepositoryKits().at(-1));
 const olderKits = listFullestKits().filter((kit) => identifyRelease(kit) !== newest);
 
@@ -38,8 +49,7 @@ test.for(olderKits)('commands and files of $name still work', async (kit) => {
   for (const [step, program, ...args] of await listSteps(kit, cwd)) {
     const expected = expectedCodes.get(step);
     if (expected === undefined || program !== 'f' || NIGHTLY_STEP.test(step)) continue;
-    // A run that may end with any verdict shows little more than its plan. A later step reads a named run.
-    const isOnlyPlanned = args[0] === 'run' && expected === 'verdict' && !args.includes('--name');
+    const isOnlyPlanned = args[0] === 'run' && isPlanEnough(args, expected);
     const { exitCode, stderr } = await flatline(isOnlyPlanned ? [...args, '--list'] : args, { cwd });
     const accepted = isOnlyPlanned ? ['0'] : listAcceptedCodes(step, expected);
     expect.soft(String(exitCode), `${step}: ${stderr}`).toBeOneOf(accepted);
