@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
 import { packageRoot } from '../../base/util/host.ts';
-import { readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
+import { flatline, readLatestResult } from '../../dev/testing/cli.ts';
 import { buildLiveScenarioYaml, startLiveRun, waitForRecordedTime } from '../../dev/testing/live-runs.ts';
 import {
   countMatchingProcesses,
@@ -26,7 +26,7 @@ test('SIGKILL of the harness ends paused nodes and Toxiproxy too, and the run ca
   // The killed run wrote no result, but `report` can still score what it recorded.
   const [id] = readdirSync(join(cwd, 'out', 'runs'));
   const killed = join('out', 'runs', id!);
-  const { exitCode, stdout } = await spawnFlatline(['report', killed, '--json'], { cwd });
+  const { exitCode, stdout } = await flatline(['report', killed, '--json'], { cwd });
   expect(exitCode).toBe(0);
   const { state, scenarios } = JSON.parse(stdout) as Result;
   expect(state).toBe('interrupted');
@@ -34,12 +34,12 @@ test('SIGKILL of the harness ends paused nodes and Toxiproxy too, and the run ca
   expect(scenarios[0]!.heartbeats.heard).toBeGreaterThan(10);
 
   // Other commands treat the killed run like any interrupted run.
-  const tuned = await spawnFlatline(['tune', killed, '-d', 'fixed:timeout=200ms|400ms', '--json'], { cwd });
+  const tuned = await flatline(['tune', killed, '-d', 'fixed:timeout=200ms|400ms', '--json'], { cwd });
   expect(tuned.exitCode, tuned.stderr).toBe(0);
   expect((JSON.parse(tuned.stdout) as { traces: unknown[] }).traces.length).toBe(1);
-  const reported = await spawnFlatline(['report', killed, '--reporter', 'json'], { cwd });
+  const reported = await flatline(['report', killed, '--reporter', 'json'], { cwd });
   expect(reported.exitCode, reported.stderr).toBe(0);
-  const compared = await spawnFlatline(['compare', killed, killed], { cwd });
+  const compared = await flatline(['compare', killed, killed], { cwd });
   expect(compared.exitCode, compared.stderr).toBe(0);
   expect(compared.stdout).toMatch(/: 0 worse, (\d+ inconclusive, )?\d+ unchanged/);
 });

@@ -17,7 +17,7 @@ test('a report that cannot be written causes a warning, and the exit code is tha
   const folder = createTestFolder();
   mkdirSync(join(folder, 'outage.html', 'blocked'), { recursive: true });
   const { args } = await startRefusingCluster();
-  const run = await spawnFlatline([...args, '--times', '1', '--max', '300ms', '-o', folder]);
+  const run = await flatline([...args, '--times', '1', '--max', '300ms', '-o', folder]);
   expect(run.stdout).toMatch(/^Write downtime: /m);
   expect(run.stderr).toMatch(/^warning: cannot write outage\.html/m);
   expect(run.exitCode).toBe(1);
@@ -26,7 +26,7 @@ test('a report that cannot be written causes a warning, and the exit code is tha
 test('a failing --heal keeps its trial, and no further fault is injected', async () => {
   const folder = createTestFolder();
   const { args, changes } = await startRefusingCluster();
-  const run = await spawnFlatline([...args, '--heal', 'exit 7', '-o', folder, '--json']);
+  const run = await flatline([...args, '--heal', 'exit 7', '-o', folder, '--json']);
   expect(run.stderr).toMatch(/^error: the --heal command failed, .*\[command-failed\]/m);
   expect(run.exitCode).toBe(69);
   expect(changes).toEqual(['/break']);

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
-import { readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
+import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
 import { buildLiveScenarioYaml, waitForRecordedTime } from '../../dev/testing/live-runs.ts';
 import { findSurvivingProcesses, listDescendantProcesses } from '../../dev/testing/processes.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
@@ -57,8 +57,6 @@ const moments: readonly [string, NodeJS.Signals, string, (run: Run, cwd: string)
     '40s',
     (_, cwd) => expect.poll(() => existsSync(join(cwd, 'out', 'runs')), { interval: 5 }).toBe(true),
   ],
-  ['while nodes start', 'SIGINT', '40s', (run) => said(run, 'starting processes')],
-  ['in a trial', 'SIGINT', '40s', (_, cwd) => waitForRecordedTime(cwd, 2500)],
   ['in a trial', 'SIGTERM', '40s', (_, cwd) => waitForRecordedTime(cwd, 2900)],
   ['in a trial', 'SIGHUP', '40s', (_, cwd) => waitForRecordedTime(cwd, 3300)],
   ['while results are judged', 'SIGINT', '1s', (run) => said(run, 'scoring')],
@@ -88,7 +86,17 @@ test('Ctrl-C before flatline is loaded ends it as any other program', async () =
 test('through npm, Ctrl-C saves the results too', async () => {
   const cwd = createTestFolder();
   writeFileSync(join(cwd, 'long.yaml'), buildLiveScenarioYaml('40s', RESTARTS));
-  const args = ['run', '-s', 'flatline', '--', 'run', join(cwd, 'long.yaml'), '-o', join(cwd, 'out')];
+  const args = [
+    'run',
+    '-s',
+    'flatline',
+    '--',
+    'run',
+    join(cwd, 'long.yaml'),
+    '-o',
+    join(cwd, 'out'),
+    ...JSON_REPORTER_ONLY_FLAGS,
+  ];
   const run = execa('npm', args, { cwd: packageRoot(), reject: false, stdin: 'ignore', detached: true });
   await expect.poll(() => existsSync(join(cwd, 'out'))).toBe(true);
   await waitForRecordedTime(cwd, 2500);

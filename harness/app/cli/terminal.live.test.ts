@@ -4,7 +4,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
+import {
+  flatline,
+  JSON_REPORTER_ONLY_FLAGS,
+  readLatestResult,
+  spawnFlatline,
+} from '../../dev/testing/cli.ts';
 import {
   buildLiveScenarioYaml,
   readRunningTrial,
@@ -124,7 +129,7 @@ test('Ctrl-C during doctor leaves no folder behind', async () => {
 });
 
 test.skipIf(process.platform !== 'linux')('exits with 69 if the run folder cannot be created', async () => {
-  const { exitCode, stderr } = await spawnFlatline(['run', 'crash', '-o', '/proc/nope']);
+  const { exitCode, stderr } = await flatline(['run', 'crash', '-o', '/proc/nope']);
   expect(stderr).toMatch(/\[write-failed\][\s\S]*fix: .*--out/);
   expect(exitCode).toBe(69);
 });

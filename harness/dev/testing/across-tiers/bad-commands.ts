@@ -1,6 +1,6 @@
 /** Runs a client that is a command against a server that only listens. */
 import { expect } from 'vitest';
-import { spawnFlatline } from '../cli.ts';
+import { flatline, spawnFlatline } from '../cli.ts';
 import { createTestFolder, writeTestFiles } from '../projects.ts';
 
 const NODE = JSON.stringify(process.execPath);
@@ -25,7 +25,9 @@ export const runCommandProject = (cwd: string, ...args: string[]) =>
   spawnFlatline(['run', ...args, '--system', './system.mjs'], { cwd });
 
 export async function expectCommandError(client: object, program: string, cause: string): Promise<void> {
-  const { exitCode, stderr } = await runCommandProject(writeCommandProject(client, program), 'only-sends');
+  const { exitCode, stderr } = await flatline(['run', 'only-sends', '--system', './system.mjs'], {
+    cwd: writeCommandProject(client, program),
+  });
   expect(stderr.replace(/\s+/g, ' ')).toContain(cause);
   expect(exitCode).toBe(64);
 }

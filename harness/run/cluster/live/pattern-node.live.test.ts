@@ -5,7 +5,7 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Result } from '../../../base/result.ts';
-import { spawnFlatline } from '../../../dev/testing/cli.ts';
+import { flatline } from '../../../dev/testing/cli.ts';
 import { listLeftoverTempFiles, startLiveRun, waitForRecordedTime } from '../../../dev/testing/live-runs.ts';
 import { countMatchingProcesses, findSurvivingProcesses } from '../../../dev/testing/processes.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
@@ -53,7 +53,7 @@ test('SIGKILL ends all nodes, and the run can be recovered', async () => {
   await run;
   expect(await findSurvivingProcesses(children)).toEqual([]);
   const [id] = readdirSync(join(cwd, 'out', 'runs'));
-  const { exitCode, stdout, stderr } = await spawnFlatline(['report', join('out', 'runs', id!), '--json'], {
+  const { exitCode, stdout, stderr } = await flatline(['report', join('out', 'runs', id!), '--json'], {
     cwd,
   });
   expect(exitCode, stderr).toBe(0);
@@ -80,7 +80,7 @@ export default definePattern({
 `,
   );
   writeFileSync(join(cwd, 'own.yaml'), scenario('./mine.ts', '60s'));
-  const { exitCode, stderr } = await spawnFlatline(['run', 'own.yaml'], { cwd });
+  const { exitCode, stderr } = await flatline(['run', 'own.yaml'], { cwd });
   expect(exitCode).toBe(64);
   expect(stderr).toMatch(
     /error: the protocol threw an error: oops \[pattern-failed\]\n {2}at: \S*mine\.ts:5:13/,

@@ -1,4 +1,4 @@
-/** Toxiproxy and the kernel network deliver each kind of fault, with the events of virtual time. */
+/** Toxiproxy delivers each kind of fault, with the events of virtual time. The kernel network runs nightly. */
 import { expect, test } from 'vitest';
 import { defineParityTests } from '../../../dev/testing/across-tiers/connection-parity.ts';
 import { PARITY_CASES } from '../../../dev/testing/parity-cases.ts';
@@ -34,4 +34,3 @@ test('the sample has each kind of fault', () => {
 });
 
 defineParityTests('live', SAMPLE);
-defineParityTests('kernel', SAMPLE);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { Result } from '../../../base/result.ts';
-import { spawnFlatline } from '../../../dev/testing/cli.ts';
+import { flatline, spawnFlatline } from '../../../dev/testing/cli.ts';
 import { countPreciselyTimedCrashes } from '../../../dev/testing/fault-checks.ts';
 import { readRunningTrial, startLiveRun, waitForRecordedTime } from '../../../dev/testing/live-runs.ts';
 import { findSurvivingProcesses } from '../../../dev/testing/processes.ts';
@@ -50,7 +50,7 @@ describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''
     const traces = join(cwd, 'out', 'runs', id!, 'traces');
     await expect.poll(() => readdirSync(traces, { recursive: true }).map(String)).not.toContain('long.1/n1');
     expect(readdirSync(traces, { recursive: true }).map(String)).toContain('long.1/n1.log');
-    const { stdout } = await spawnFlatline(['report', join('out', 'runs', id!), '--json'], { cwd });
+    const { stdout } = await flatline(['report', join('out', 'runs', id!), '--json'], { cwd });
     const { state, scenarios } = JSON.parse(stdout) as Result;
     expect(state).toBe('interrupted');
     const product = scenarios[0]!.rows.find(({ modelOf }) => modelOf === undefined);

@@ -1,7 +1,7 @@
 /** A live run calls the offered functions, and gives the verdicts of virtual time. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readLatestResult, spawnFlatline } from '../../../dev/testing/cli.ts';
+import { flatline, readLatestResult } from '../../../dev/testing/cli.ts';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
 
 const CLIENT = join(import.meta.dirname, '../../../dev/testing/subjects/offering-client.js');
@@ -24,7 +24,7 @@ test('a call that does nothing after the last attempt fails, and its twin passes
     },
   });
   const system = `${CLIENT}:${SETTINGS},staysDownAfterLimit=false|true`;
-  const { stdout } = await spawnFlatline(['run', './given-up.yaml', '--system', system, '--out', 'out'], {
+  const { stdout } = await flatline(['run', './given-up.yaml', '--system', system, '--out', 'out'], {
     cwd,
   });
   expect(readLatestResult(cwd).failures, stdout).toMatchObject([

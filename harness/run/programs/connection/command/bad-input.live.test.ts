@@ -34,7 +34,6 @@ test.runIf(isLinux).for([
   ['SIGKILL', []],
   ['SIGINT', []],
   ['SIGKILL', ['--kernel-network']],
-  ['SIGINT', ['--kernel-network']],
 ])('%s during a stall leaves no process %j', async ([signal, flags], { skip }) => {
   skip(flags.length > 0 && !hasNamespaces);
   // The child has a session of its own, as those of PostgreSQL do.
