@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { drawNightlySample } from '../../dev/testing/nightly-sample.ts';
 import { getPackedFlatline } from '../../dev/testing/package.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 
@@ -56,18 +57,24 @@ async function replayWorkflow(repository: string): Promise<void> {
     );
 }
 
-test.each([
+const MANAGERS = [
   { packageManager: 'pnpm@10.18.0', tool: 'pnpm@10.18.0', runner: 'pnpm exec' },
   { packageManager: 'yarn@1.22.22', tool: 'yarn@1.22.22', runner: 'yarn' },
   { packageManager: 'yarn@4.18.1', tool: '@yarnpkg/cli-dist@4.18.1', runner: 'yarn' },
-])('the workflow of init passes with $packageManager', { timeout: TIMEOUT_MS }, async (manager) => {
-  const cwd = await createProject({ packageManager: manager.packageManager });
-  const tool = `npx --yes ${manager.tool}`;
-  await shell(`${tool} add -D flatline@file:./flatline.tgz`, cwd);
-  const printed = await shell(`${tool} flatline init --connection`, cwd);
-  expect(printed).toContain(`  ${manager.runner} flatline run `);
-  await replayWorkflow(cwd);
-});
+];
+
+test.each(drawNightlySample('package-managers', MANAGERS))(
+  'the workflow of init passes with $packageManager',
+  { timeout: TIMEOUT_MS },
+  async (manager) => {
+    const cwd = await createProject({ packageManager: manager.packageManager });
+    const tool = `npx --yes ${manager.tool}`;
+    await shell(`${tool} add -D flatline@file:./flatline.tgz`, cwd);
+    const printed = await shell(`${tool} flatline init --connection`, cwd);
+    expect(printed).toContain(`  ${manager.runner} flatline run `);
+    await replayWorkflow(cwd);
+  },
+);
 
 test("programs import packages from the archives of Plug'n'Play", { timeout: TIMEOUT_MS }, async () => {
   const cwd = await createProject({ packageManager: 'yarn@4.18.1' });

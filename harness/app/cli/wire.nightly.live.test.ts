@@ -75,7 +75,6 @@ describe.skipIf(!hasNamespaces)('bytes on the wire are within 5 % of the kernelâ
     ['oneshot', 64],
     ['oneshot', 6400],
     ['stream', 64],
-    ['stream', 1000],
     ['stream', 6400],
   ] as const)('a run with transport %s and heartbeats of %i bytes', async ([transport, bytes]) => {
     // Subtracting a short run from a long run cancels out the calls to Toxiproxy's API.

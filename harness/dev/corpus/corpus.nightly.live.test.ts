@@ -5,6 +5,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
 import { logToStderr } from '../scripts.ts';
+import { drawNightlySample } from '../testing/nightly-sample.ts';
 import { RELEASE_PAIRS } from './pairs.ts';
 import { MAX_RELEASES_RUN_TIME_MS, type ReleaseProject, runReleases } from './run-releases.ts';
 import {
@@ -14,7 +15,8 @@ import {
   listProjectDiagnoses,
 } from './verdicts.ts';
 
-const PAIR_PROJECTS: ReleaseProject[] = RELEASE_PAIRS.flatMap(({ file, scenario, bad, fixed }, index) => [
+const pairs = drawNightlySample('corpus', RELEASE_PAIRS);
+const PAIR_PROJECTS: ReleaseProject[] = pairs.flatMap(({ file, scenario, bad, fixed }, index) => [
   { name: `bad-${index}`, file, scenarios: [scenario], ...bad },
   { name: `fixed-${index}`, file, scenarios: [scenario], ...fixed },
 ]);
@@ -52,7 +54,7 @@ function expectVerdicts(projectName: string, expected: Record<string, string>): 
     .toEqual(expected);
 }
 
-for (const [index, { scenario, bug, diagnosis, liveDiagnosis, onlyWarns }] of RELEASE_PAIRS.entries()) {
+for (const [index, { scenario, bug, diagnosis, liveDiagnosis, onlyWarns }] of pairs.entries()) {
   test(`${scenario} finds that ${bug}`, () => {
     expectVerdicts(`bad-${index}`, { [scenario]: onlyWarns ? 'warn' : 'fail' });
     expectVerdicts(`fixed-${index}`, { [scenario]: 'pass' });

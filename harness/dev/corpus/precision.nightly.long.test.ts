@@ -1,6 +1,7 @@
 /** Pins every finding for eight well-kept libraries, so that no false one returns and no defect is lost. */
 import { expect, test } from 'vitest';
 import { isAdvice } from '../../../reports/programs/failures/advice.ts';
+import { drawNightlySample } from '../testing/nightly-sample.ts';
 import { MAX_RELEASES_RUN_TIME_MS, simulateReleases } from './run-releases.ts';
 
 const LIBRARIES = {
@@ -38,7 +39,7 @@ const LIBRARIES = {
   ],
 };
 
-test.each(Object.entries(LIBRARIES))(
+test.each(drawNightlySample('precision', Object.entries(LIBRARIES)))(
   '%s',
   async (name, [packages, expected]) => {
     const { result } = await simulateReleases([

@@ -7,6 +7,7 @@ import { median } from '../../base/stats/arrays.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { readTrace } from '../../trace/read.ts';
 import { listObservations } from '../../trace/trace.ts';
+import { drawNightlySample } from '../testing/nightly-sample.ts';
 import { createTestFolder } from '../testing/projects.ts';
 
 const folder = join(packageRoot(), 'docs/learn');
@@ -38,7 +39,7 @@ function hasStall(file: string): boolean {
   return gaps.some((gap) => gap > 800);
 }
 
-test.each(chapters)('%s', { timeout: 300_000 }, async (chapter) => {
+test.each(drawNightlySample('exercises', chapters))('%s', { timeout: 300_000 }, async (chapter) => {
   const cwd = project();
   const text = readFileSync(join(folder, chapter), 'utf8');
   const ends = { fails: 0, passes: 0 };

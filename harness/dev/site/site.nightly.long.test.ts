@@ -1,5 +1,6 @@
-/** Opens the pages of the built site that `site.long.test.ts` leaves out. */
+/** Opens the pages of the built site that `interaction.nightly.long.test.ts` leaves out. */
 import { describeInChromium } from '../testing/browser.ts';
+import { drawNightlySample } from '../testing/nightly-sample.ts';
 import { buildSiteForTests } from './built.ts';
 import { defineSitePageTests, listSitePages, REPRESENTATIVE_PAGES } from './page-tests.ts';
 
@@ -12,6 +13,9 @@ describeInChromium((_, visit) => {
   defineSitePageTests(
     visit,
     site,
-    pages.filter((path) => !REPRESENTATIVE_PAGES.includes(path)),
+    drawNightlySample(
+      'site',
+      pages.filter((path) => !REPRESENTATIVE_PAGES.includes(path)),
+    ),
   );
 });

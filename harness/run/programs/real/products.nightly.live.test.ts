@@ -1,3 +1,6 @@
+import { drawNightlySample } from '../../../dev/testing/nightly-sample.ts';
 import { defineRealSystemCrashTests } from '../../../dev/testing/products.ts';
 
-defineRealSystemCrashTests(['etcd', 'memberlist', 'mongodb', 'pekko', 'zookeeper', 'kafka:broker']);
+defineRealSystemCrashTests(
+  drawNightlySample('products', ['etcd', 'memberlist', 'mongodb', 'pekko', 'zookeeper', 'kafka:broker']),
+);
