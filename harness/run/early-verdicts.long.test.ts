@@ -107,6 +107,7 @@ describe('a program with one failure', () => {
   });
 
   test('ends a timed search at its first failure with --bail', async () => {
+    writeTestFiles(cwd, { 'app.mjs': `${DEAF}export const recoveryLimit = '5s';` });
     const { exitCode, result } = await runProgram(cwd, 'chaos --search-for 1h --bail');
     expect(exitCode).toBe(1);
     expect(result.scenarios[0].trialCount.completed).toBeLessThan(50);

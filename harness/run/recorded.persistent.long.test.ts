@@ -52,7 +52,7 @@ async function replay(detectors: readonly string[]): Promise<{ scenario: Scenari
   return { scenario: result.scenarios[0]!, exit };
 }
 
-test.each([
+const SUSPICIONS = [
   ['from the first heartbeat', 'from=0', 1, { count: 1, endless: 1, longest: 99_900 }, ['fail', 'fail']],
   ['from the warm-up', 'from=50', 1, { count: 1, endless: 1, longest: 94_900 }, ['fail', 'fail']],
   [
@@ -69,12 +69,21 @@ test.each([
   // The allowance starts with heartbeat 501, which is the first heartbeat sent after the suspicion began.
   ['until the allowance ends', 'from=500,to=506', 1, undefined, ['pass', 'pass']],
   ['one heartbeat longer', 'from=500,to=507', 1, { count: 1, endless: 0, longest: 700 }, ['pass', 'pass']],
-])('a suspicion %s in a trace', async (_, params, falsePositives, persistent, verdicts) => {
-  const { scenario, exit } = await replay([`./distrust.ts:${params}`]);
-  const [row] = scenario.rows;
-  expect([row!.figures.falsePositives, row!.persistent]).toEqual([falsePositives, persistent]);
-  expect(scenario.checks.map(({ verdict }) => verdict)).toEqual(verdicts);
-  expect(exit).toBe(verdicts.includes('fail') ? 1 : 0);
+];
+
+test.each([0, 1])('suspicions in a trace that exit with %i', async (expectedExit) => {
+  const cases = SUSPICIONS.filter((row) => Number(row.at(-1).includes('fail')) === expectedExit);
+  const { scenario, exit } = await replay(cases.map(([, params]) => `./distrust.ts:${params}`));
+  for (const [index, [name, , falsePositives, persistent, verdicts]] of cases.entries()) {
+    const row = scenario.rows[index]!;
+    const checks = scenario.checks.filter((check) => check.row === row.label);
+    expect([row.figures.falsePositives, row.persistent], name).toEqual([falsePositives, persistent]);
+    expect(
+      checks.map(({ verdict }) => verdict),
+      name,
+    ).toEqual(verdicts);
+  }
+  expect(exit).toBe(expectedExit);
 });
 
 test('a recorded row with 1 % accuracy is not ranked, although none of its suspicions persists', async () => {

@@ -1,6 +1,4 @@
-import { chmodSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
-import { execa } from 'execa';
+import { readdirSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { buildDetectorSource, createRepository } from '../../dev/testing/compared-commits.ts';
 import { writeTestFiles } from '../../dev/testing/projects.ts';
@@ -31,17 +29,6 @@ test('runs each commit with its own detector, and the working tree with uncommit
   expect(await leftovers()).toEqual([]);
 });
 
-test('gives the commands that compare two versions of a real system', async () => {
-  const { commit, compare, leftovers } = await createRepository();
-  await commit({ 'flatline.config.yaml': 'projects: [{ name: store, system: etcd, scenarios: [crash] }]' });
-  const { exitCode, stderr } = await compare('HEAD', '.');
-  expect(exitCode).toBe(64);
-  expect(stderr).toContain(
-    'fix: run `flatline run --project store --name before` on the old code and `flatline run --project store --name after` on the new code, then `flatline compare before after`',
-  );
-  expect(await leftovers()).toEqual([]);
-});
-
 test('removes the checkout when interrupted', async () => {
   const { compare, temporary, leftovers } = await createRepository();
   const running = compare('HEAD~1', '.', './mine.yaml', '--observe', '20h');
@@ -52,28 +39,4 @@ test('removes the checkout when interrupted', async () => {
   running.kill('SIGINT');
   expect((await running).exitCode).toBe(130);
   expect(await leftovers()).toEqual([]);
-});
-
-test('ends detectors in other languages when interrupted', async () => {
-  const { cwd, compare } = await createRepository();
-  // This detector program keeps running even after its standard input is closed.
-  const program = `#!${process.execPath}
-const answer = (line) => line.includes('"flatline"') ? { name: 'slow', params: {} }
-  : line.includes('"params"') ? {} : { deadline: JSON.parse(line).at + 300 };
-require('readline').createInterface({ input: process.stdin }).on('line', (line) => console.log(JSON.stringify(answer(line))));
-setInterval(() => undefined, 1000);
-`;
-  writeTestFiles(cwd, { 'slow.sh': program });
-  chmodSync(join(cwd, 'slow.sh'), 0o755);
-  const path = join(cwd, 'slow.sh');
-  const left = async (): Promise<string[]> =>
-    (await execa('ps', ['-A', '-o', 'args='])).stdout
-      .split('\n')
-      .filter((line) => line === `${process.execPath} ${path}`);
-  const running = compare('.', '.', './mine.yaml', '--observe', '20h', '-d', path);
-  onTestFinished(() => void running.kill('SIGKILL'));
-  await expect.poll(left).not.toEqual([]);
-  running.kill('SIGINT');
-  expect((await running).exitCode).toBe(130);
-  await expect.poll(left, { timeout: 5000 }).toEqual([]);
 });

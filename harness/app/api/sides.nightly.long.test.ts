@@ -1,8 +1,10 @@
 /** Further cases of `compare` on commits: missing files, failed runs and connection systems. */
-import { readFileSync } from 'node:fs';
+import { chmodSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { execa } from 'execa';
+import { expect, onTestFinished, test } from 'vitest';
 import { createRepository, SCENARIO } from '../../dev/testing/compared-commits.ts';
+import { writeTestFiles } from '../../dev/testing/projects.ts';
 import type { CompareResult } from '../../judge/compare/result.ts';
 
 const CONNECTION_PROJECT = '{ name: chat, system: ./chat.mjs, scenarios: [idle] }';
@@ -59,4 +61,39 @@ test('shows why a run failed, and its command', async () => {
   expect(stderr).toMatch(/^ {2}at: flatline run \.\/mine\.yaml .*--observe 20s.*/m);
   expect(stderr).not.toContain('flatline-compare-');
   expect(await leftovers()).toEqual([]);
+});
+
+test('gives the commands that compare two versions of a real system', async () => {
+  const { commit, compare, leftovers } = await createRepository();
+  await commit({ 'flatline.config.yaml': 'projects: [{ name: store, system: etcd, scenarios: [crash] }]' });
+  const { exitCode, stderr } = await compare('HEAD', '.');
+  expect(exitCode).toBe(64);
+  expect(stderr).toContain(
+    'fix: run `flatline run --project store --name before` on the old code and `flatline run --project store --name after` on the new code, then `flatline compare before after`',
+  );
+  expect(await leftovers()).toEqual([]);
+});
+
+test('ends detectors in other languages when interrupted', async () => {
+  const { cwd, compare } = await createRepository();
+  // This detector program keeps running even after its standard input is closed.
+  const program = `#!${process.execPath}
+const answer = (line) => line.includes('"flatline"') ? { name: 'slow', params: {} }
+  : line.includes('"params"') ? {} : { deadline: JSON.parse(line).at + 300 };
+require('readline').createInterface({ input: process.stdin }).on('line', (line) => console.log(JSON.stringify(answer(line))));
+setInterval(() => undefined, 1000);
+`;
+  writeTestFiles(cwd, { 'slow.sh': program });
+  chmodSync(join(cwd, 'slow.sh'), 0o755);
+  const path = join(cwd, 'slow.sh');
+  const left = async (): Promise<string[]> =>
+    (await execa('ps', ['-A', '-o', 'args='])).stdout
+      .split('\n')
+      .filter((line) => line === `${process.execPath} ${path}`);
+  const running = compare('.', '.', './mine.yaml', '--observe', '20h', '-d', path);
+  onTestFinished(() => void running.kill('SIGKILL'));
+  await expect.poll(left).not.toEqual([]);
+  running.kill('SIGINT');
+  expect((await running).exitCode).toBe(130);
+  await expect.poll(left, { timeout: 5000 }).toEqual([]);
 });

@@ -1,6 +1,5 @@
 /** Checks that a chaos search finds planted bugs, and raises no alarm for the same subjects without them. */
 import { expect, test } from 'vitest';
-import { installReleases, linkReleases } from '../../dev/corpus/packages.ts';
 import {
   copyPattern,
   expectNoAlarm,
@@ -8,9 +7,6 @@ import {
   PATTERNS,
   search,
 } from '../../dev/testing/chaos-searches.ts';
-import { readLatestResult } from '../../dev/testing/cli.ts';
-import { extractGuideExampleFiles } from '../../dev/testing/guides.ts';
-import { createTestFolder } from '../../dev/testing/projects.ts';
 
 const DETECTOR = new URL('../../base/detector.ts', import.meta.url);
 
@@ -60,19 +56,4 @@ test('gossip fails on recovery if a restarted node reuses its counter values', a
     './reused.ts fanout=2 detection pass',
     './reused.ts fanout=2 recovery fail',
   ]);
-});
-
-test('the ws example of the guide raises no alarm in virtual time', async () => {
-  const cwd = createTestFolder();
-  const packages = { ws: '8.23.4' };
-  linkReleases(await installReleases([packages]), packages, cwd);
-  const files = { 'heartbeat.js': extractGuideExampleFiles('docs/connections.md')['heartbeat.js']! };
-  const run = await search(['--system', './heartbeat.js', '--trials', '20'], files, cwd);
-  expect(listVerdicts(run)).toEqual([
-    'heartbeat detection pass',
-    'heartbeat recovery pass',
-    'heartbeat stability pass',
-  ]);
-  expect(run.output).toContain('No rule was violated in 20 simulated trials.');
-  expect(readLatestResult(cwd).scenarios[0].uncheckedRules.length).toBeGreaterThan(0);
 });

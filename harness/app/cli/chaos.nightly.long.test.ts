@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { installReleases, linkReleases } from '../../dev/corpus/packages.ts';
 import { copyPattern, expectNoAlarm, listVerdicts, search } from '../../dev/testing/chaos-searches.ts';
+import { readLatestResult } from '../../dev/testing/cli.ts';
 import { extractGuideExampleFiles } from '../../dev/testing/guides.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 
@@ -67,4 +68,19 @@ test('the ws example of the guide needs its handshake timeout to recover', async
     'patient recovery fail',
   ]);
   expect(run.output).not.toContain('Warning');
+});
+
+test('the ws example of the guide raises no alarm in virtual time', async () => {
+  const cwd = createTestFolder();
+  const packages = { ws: '8.23.4' };
+  linkReleases(await installReleases([packages]), packages, cwd);
+  const files = { 'heartbeat.js': extractGuideExampleFiles('docs/connections.md')['heartbeat.js']! };
+  const run = await search(['--system', './heartbeat.js', '--trials', '20'], files, cwd);
+  expect(listVerdicts(run)).toEqual([
+    'heartbeat detection pass',
+    'heartbeat recovery pass',
+    'heartbeat stability pass',
+  ]);
+  expect(run.output).toContain('No rule was violated in 20 simulated trials.');
+  expect(readLatestResult(cwd).scenarios[0].uncheckedRules.length).toBeGreaterThan(0);
 });

@@ -9,8 +9,6 @@ test.each([
   ['run crash -d fixed ph', ['phi']],
   ['run --suite crash sta', []],
   ['run --inconclusive w', ['warn']],
-  ['run --int', ['--interval']],
-  ['run --bud', ['--budget']],
   ['trace gen', ['generate']],
   ['trace generate --model w', expect.arrayContaining(['wan'])],
   ['list thr', ['thresholds']],

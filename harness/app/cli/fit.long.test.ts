@@ -45,18 +45,7 @@ test('a preset offers the command that fits, whose settings can be pasted', asyn
 
 test('threads and shards give the result of one job', async () => {
   const cwd = createTestFolder();
-  const args = [
-    'mixed-links',
-    '--fit',
-    '--simulate',
-    '--trials',
-    '8',
-    '--budget',
-    '10/h',
-    '-d',
-    'fixed',
-    'cassandra',
-  ];
+  const args = [...SHORT, '--fit', '-d', 'fixed', 'chen'];
   const { result: single } = await runIn(cwd, [...args, '--jobs', '1']);
   await runIn(cwd, [...args, '--jobs', '2', '--shard', '1/2', '--name', 'one']);
   await runIn(cwd, [...args, '--jobs', '1', '--shard', '2/2', '--name', 'two']);

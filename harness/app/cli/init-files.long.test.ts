@@ -1,6 +1,5 @@
 import { globSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { packageRoot } from '../../base/util/host.ts';
@@ -214,7 +213,7 @@ test('the baseline of --connection fails a client that reconnects three times as
   const source = readFileSync(file, 'utf8');
   const expectExitCode = async (ms, expected) => {
     writeFileSync(file, source.replace('DELAY_MS = 200', `DELAY_MS = ${ms}`));
-    await execa('bash', ['-c', `${FLATLINE_FROM_SOURCE} ${run.join(' ')} --jobs 1`], { cwd });
+    expect((await flatline(run, { cwd })).exitCode).toBe(0);
     const { exitCode, stderr } = await flatline(['compare', 'latest', '--baseline', '--fail-on-uncompared'], {
       cwd,
     });

@@ -9,7 +9,6 @@ import {
   simulate,
   simulateTwoCrashes,
 } from '../../dev/testing/known-causes.ts';
-import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 
 test('one entry accepts a crash in every scenario, also after its line has moved, but no other crash', async () => {
   const crashes = crashesWith("'the old crash'");
@@ -59,17 +58,4 @@ test('a search of steps reports what it saw at the steps whose trials it does no
   const [{ acceptedAtSteps, warnings }] = result.scenarios;
   expect(acceptedAtSteps).toEqual([{ row: 'it', rule: 'no-crash', causes: [OLD_CRASH] }]);
   expect(warnings.map(({ id }) => id)).toEqual(['unfired-timer']);
-});
-
-test('an accepted leak hides no other one in another file', async () => {
-  const cwd = createTestFolder();
-  writeTestFiles(cwd, { 'other.mjs': 'export const leak = () => setInterval(() => {}, 60_000);' });
-  const source = `import { leak } from './other.mjs';\n${HEALTHY}`.replace(
-    SCHEDULE_RETRY,
-    `${SCHEDULE_RETRY} leak();\nsetInterval(() => {}, 60_000); setInterval(() => {}, 60_000);`,
-  );
-  const args = ['fifty-reconnects', '--known-failures', 'client:leaked-timer:it.mjs'];
-  const { exitCode, entries } = await simulate(source, args, cwd);
-  expect([exitCode, entries]).toEqual([1, 'client:leaked-timer:it.mjs,client:leaked-timer:other.mjs']);
-  expect((await simulate(source, [...args, '--known-failures', entries], cwd)).exitCode).toBe(0);
 });

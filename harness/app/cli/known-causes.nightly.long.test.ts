@@ -8,10 +8,11 @@ import {
   NEW_CRASH,
   neverGivesUp,
   OLD_CRASH,
+  SCHEDULE_RETRY,
   simulate,
   simulateTwoCrashes,
 } from '../../dev/testing/known-causes.ts';
-import { createTestFolder } from '../../dev/testing/projects.ts';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 
 test('an accepted cause hides no other one when shards are merged', async () => {
   const mergeShards = async (entries) => {
@@ -97,4 +98,17 @@ test('a failure of idle does not absorb one that has another diagnosis', async (
     ['server-restart', 'no-further-attempt'],
     ['idle', 'input-ignored'],
   ]);
+});
+
+test('an accepted leak hides no other one in another file', async () => {
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, { 'other.mjs': 'export const leak = () => setInterval(() => {}, 60_000);' });
+  const source = `import { leak } from './other.mjs';\n${HEALTHY}`.replace(
+    SCHEDULE_RETRY,
+    `${SCHEDULE_RETRY} leak();\nsetInterval(() => {}, 60_000); setInterval(() => {}, 60_000);`,
+  );
+  const args = ['fifty-reconnects', '--known-failures', 'client:leaked-timer:it.mjs'];
+  const { exitCode, entries } = await simulate(source, args, cwd);
+  expect([exitCode, entries]).toEqual([1, 'client:leaked-timer:it.mjs,client:leaked-timer:other.mjs']);
+  expect((await simulate(source, [...args, '--known-failures', entries], cwd)).exitCode).toBe(0);
 });

@@ -28,20 +28,6 @@ test('the entry of a check accepts one end, and the other end still fails', asyn
   expect(checks.flatMap(({ staleEntries = [] }) => staleEntries)).toContain('detection/server');
 });
 
-test('a leak that is known at one end hides none at the other, also after a merge', async () => {
-  const cwd = createTestFolder();
-  const leaky = HEALTHY.replace('clearInterval(heartbeats);', '').replace('interval: 500', 'interval: 2000');
-  const args = ['fifty-reconnects', '--known-failures', 'fifty-reconnects/no-leak/server'];
-  await simulate(leaky, [...args, '--shard', '1/1'], cwd);
-  const { exitCode } = await flatline(['merge', 'out/latest', '--out', 'out'], { cwd });
-  expect(exitCode).toBe(1);
-  expect(readLatestResult(cwd).scenarios[0].checks.find(({ name }) => name === 'no-leak')).toMatchObject({
-    level: 'fail',
-    knownEnd: 'server',
-    ends: [{ end: 'client' }],
-  });
-});
-
 test.each([
   ['silent/detecton', 'silent has no check "detecton"'],
   ['silent/detection/broker', 'unknown end "broker"'],

@@ -1,7 +1,8 @@
 /** A known check hides no other check at a later step. */
 import { expect, test } from 'vitest';
-import { readLatestResult } from '../../dev/testing/cli.ts';
+import { flatline, readLatestResult } from '../../dev/testing/cli.ts';
 import { HEALTHY, simulate } from '../../dev/testing/known-checks.ts';
+import { createTestFolder } from '../../dev/testing/projects.ts';
 
 test('a known failure at an early step hides no new one at a later step', async () => {
   const twoBugs = HEALTHY.replace('clearTimeout(retry);', 'retry?.unref();').replace(
@@ -27,4 +28,18 @@ test('a known failure at an early step hides no new one at a later step', async 
     rule: { exercised: 3, held: 1 },
   });
   expect(stdout).not.toContain('remove it from the known failures');
+});
+
+test('a leak that is known at one end hides none at the other, also after a merge', async () => {
+  const cwd = createTestFolder();
+  const leaky = HEALTHY.replace('clearInterval(heartbeats);', '').replace('interval: 500', 'interval: 2000');
+  const args = ['fifty-reconnects', '--known-failures', 'fifty-reconnects/no-leak/server'];
+  await simulate(leaky, [...args, '--shard', '1/1'], cwd);
+  const { exitCode } = await flatline(['merge', 'out/latest', '--out', 'out'], { cwd });
+  expect(exitCode).toBe(1);
+  expect(readLatestResult(cwd).scenarios[0].checks.find(({ name }) => name === 'no-leak')).toMatchObject({
+    level: 'fail',
+    knownEnd: 'server',
+    ends: [{ end: 'client' }],
+  });
 });

@@ -77,3 +77,17 @@ test('the recipe for a socket.io server tests a NestJS gateway', async () => {
   await expectRecipeToPass(cwd, ['idle', 'silent', 'server-restart']);
   await expectMissingLine(cwd, recipe, 'client');
 });
+
+test.each([
+  ['client', 'server'],
+  ['server', 'client'],
+])('a socket.io %s is told the line for its %s, as the guide has it', async (own, missing) => {
+  const recipe = STACK_RECIPES[`socket-io-${own}.flatline.ts`].replace(
+    "/chat'",
+    "/chat', { transports: ['websocket'] }",
+  );
+  const cwd = await createRecipeProject(SOCKET_IO_PACKAGES, {
+    'src/main.ts': "import { Server } from 'socket.io';\nnew Server(3000);",
+  });
+  await expectMissingLine(cwd, recipe, missing);
+});

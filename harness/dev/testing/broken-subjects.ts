@@ -75,11 +75,14 @@ const BROKEN: Readonly<Record<PlantedBugSubjectKind, readonly BrokenSubject[]>> 
 
 export const SIMULATED = ['--project', 'simulated', '-o', 'out', ...SINGLE_JOB_FLAGS];
 
-/** Between them, these bugs fail every check of the project. Only the nightly tier runs the others. */
+/**
+ * Between them, these bugs fail every check of the project but those of traffic, which
+ * `guide-requirements.long.test.ts` has. Only the nightly tier runs the others.
+ */
 const SAMPLED_BUGS: Readonly<Record<PlantedBugSubjectKind, readonly string[]>> = {
   detector: ['always-suspects', 'flaps-late'],
-  'judged-pattern': ['ignores-one-peer', 'too-many-bytes'],
-  'deciding-pattern': ['revives-the-dead', 'too-many-messages'],
+  'judged-pattern': ['ignores-one-peer'],
+  'deciding-pattern': ['revives-the-dead'],
 };
 
 export const SUBJECT_KINDS = Object.keys(BROKEN) as PlantedBugSubjectKind[];

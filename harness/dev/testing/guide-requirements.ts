@@ -510,7 +510,7 @@ const EXEMPT_RECIPES = [
   ['docs/outage.md', '--max 10s'],
 ] as const;
 
-/** The markers of the recipes whose own commands take five CPU seconds or more. */
+/** The markers of the recipes whose own commands take three CPU seconds or more. */
 const SLOW_MARKERS = [
   '# strict.yaml',
   "name: 'simulated'",
@@ -520,6 +520,9 @@ const SLOW_MARKERS = [
   'false_positive_rate < 10/d',
   '# lossy.yaml',
   '# scenarios/gc.yaml',
+  '{ false_positive_rate:',
+  '# half-open.yaml',
+  '# minute-outage.yaml',
 ];
 
 export function listRecipeEntries(speed: 'fast' | 'slow'): RecipeEntry[] {

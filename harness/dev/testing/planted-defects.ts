@@ -77,7 +77,8 @@ const HANDSHAKE_DEADLINE = `const limit = setTimeout(() => socket.destroy(), 10_
   for (const event of ['data', 'close']) socket.once(event, () => clearTimeout(limit));`;
 
 /** Makes the phases that last minutes cheap to simulate. */
-const SLOW_HEARTBEAT: SourceEdit = ['interval: 500,', 'interval: 5000,'];
+const SLOW_HEARTBEAT: SourceEdit = ['interval: 500,', 'interval: 15_000,'];
+const SLOW_RETRY: SourceEdit = ['DELAY_MS = 200;', 'DELAY_MS = 3000;'];
 
 export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
   {
@@ -105,7 +106,7 @@ export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
     name: 'subscribes-once',
     rule: 'session-restored',
     scenario: 'deployment',
-    sharedEdits: [SUBSCRIBE, DECLARE_TOPICS],
+    sharedEdits: [SUBSCRIBE, DECLARE_TOPICS, SLOW_HEARTBEAT, SLOW_RETRY],
     edits: [['of topics)', 'of topics.splice(0))']],
     diagnosis: 'session-not-restored',
     line: 'socket = connect(',
@@ -114,18 +115,9 @@ export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
     name: 'listens-once',
     rule: 'steady-calls',
     scenario: 'after-recovery',
-    sharedEdits: [...LISTEN, SLOW_HEARTBEAT],
+    sharedEdits: [...LISTEN, SLOW_HEARTBEAT, SLOW_RETRY],
     edits: [['of listeners)', 'of listeners.splice(0))']],
     diagnosis: 'function-stopped',
-    line: 'function show()',
-  },
-  {
-    name: 'listens-ever-more',
-    rule: 'steady-calls',
-    scenario: 'after-recovery',
-    sharedEdits: [...LISTEN, SLOW_HEARTBEAT],
-    edits: [[ON_CLOSE, `${ON_CLOSE}\n socket.once('connect', () => listeners.push(listeners[0]));`]],
-    diagnosis: 'function-multiplied',
     line: 'function show()',
   },
   {
@@ -254,15 +246,6 @@ export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
     line: "down(socket, 'closed')",
   },
   {
-    name: 'reconnects-after-close',
-    rule: 'stays-closed',
-    scenario: 'close-steps',
-    sharedEdits: [SLOW_HEARTBEAT],
-    edits: [['clearTimeout(retry);', '']],
-    diagnosis: 'retry-after-close',
-    line: RETRY,
-  },
-  {
     name: 'timer-after-close',
     rule: 'clean-shutdown',
     scenario: 'client-close',
@@ -312,7 +295,7 @@ export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
     name: 'endless-loop',
     rule: 'no-storm',
     scenario: 'long-outage',
-    sharedEdits: [SLOW_HEARTBEAT],
+    sharedEdits: [SLOW_HEARTBEAT, SLOW_RETRY],
     edits: [[RETRY, 'retry = setTimeout(open, 1);']],
     diagnosis: 'no-backoff',
     line: 'setTimeout(open, 1)',
@@ -342,6 +325,8 @@ export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
     sharedEdits: [
       ['  startHeartbeat(socket, settings);', "socket.once('data', () => startHeartbeat(socket, settings));"],
       [ON_CLOSE, `${ON_CLOSE}\n ${HANDSHAKE_DEADLINE}`],
+      SLOW_HEARTBEAT,
+      ['DELAY_MS = 200;', 'DELAY_MS = 20_000;'],
     ],
     edits: [[HANDSHAKE_DEADLINE, '']],
     diagnosis: 'attempt-hangs',

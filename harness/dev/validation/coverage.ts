@@ -24,7 +24,7 @@ const frequentOutages = { every: { mean: '12s' }, for: { mean: '2s' } } as const
  * The scenarios whose coverage is measured. A short run lasts two minutes, so some runs see no false
  * positive.
  */
-export const coverageCases: readonly CoverageCase[] = [
+const coverageCases: readonly CoverageCase[] = [
   {
     title: 'loss',
     detector: 'fixed:timeout=350ms',
@@ -88,10 +88,9 @@ export interface IntervalCoverage {
 export async function measureIntervalCoverage(
   seed: number,
   signal?: AbortSignal,
-  cases: readonly CoverageCase[] = coverageCases,
 ): Promise<IntervalCoverage[]> {
   const coverages: IntervalCoverage[] = [];
-  for (const { title, scenario, detector } of cases) {
+  for (const { title, scenario, detector } of coverageCases) {
     const simulateMetrics = async (runSeed: number, simulate: true | string): Promise<Row['metrics']> => {
       const result = await runFromOptions({
         scenario: { ...scenario, duration: '120s' },

@@ -21,11 +21,3 @@ test('a client that leaves nothing behind passes without a warning', async () =>
     warnings: [],
   });
 });
-
-test.each([false, true])(
-  'a stale deadline without a timer is found (counts ticks: %s)',
-  async (countsTicks) => {
-    const settings = `staleIn=1,limit=200000,isStored=true,countsTicks=${countsTicks}`;
-    expect((await simulateStaleTimer(['handshake-steps'], settings)).exitCode).toBe(1);
-  },
-);

@@ -18,3 +18,11 @@ test('a longer time to recover shows what a timer of an hour does', async () => 
   const { exitCode, warnings } = await simulateStaleTimer(['./long.yaml'], 'staleIn=1,limit=3600000', files);
   expect({ exitCode, warnings }).toEqual({ exitCode: 1, warnings: [] });
 });
+
+test.each([false, true])(
+  'a stale deadline without a timer is found (counts ticks: %s)',
+  async (countsTicks) => {
+    const settings = `staleIn=1,limit=200000,isStored=true,countsTicks=${countsTicks}`;
+    expect((await simulateStaleTimer(['handshake-steps'], settings)).exitCode).toBe(1);
+  },
+);

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { flatline, readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
+import { flatline, readLatestResult } from '../../dev/testing/cli.ts';
 import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 
 const HEARTBEAT = readFileSync(new URL('../../dev/testing/subjects/heartbeat.js', import.meta.url), 'utf8');
@@ -18,13 +18,13 @@ function readRun(cwd) {
 }
 
 test.each([
-  ['a program', ['--system', './heartbeat.mjs'], '1s'],
+  ['a program', ['--system', './heartbeat.mjs:interval=5s'], '500ms'],
   ['two protocols', ['-p', 'ping', 'ring'], '300ms'],
 ])('the last line of a timed search of %s repeats it exactly', async (_, subject, time) => {
   const cwd = createTestFolder();
   writeTestFiles(cwd, { 'heartbeat.mjs': HEARTBEAT });
   const args = ['run', 'chaos', '--simulate', '--seed', '7', ...subject, '--search-for', time, ...OUTPUT];
-  const { stderr, exitCode } = await spawnFlatline(args, { cwd });
+  const { stderr, exitCode } = await flatline(args, { cwd });
   const timed = readRun(cwd);
 
   const command = stderr.trim().split('\n').at(-1);

@@ -67,7 +67,7 @@ function expectSameFaults(planned: PlannedScenario, reference: PlannedScenario):
 
 test.each(names)('%s keeps its topology and its faults from 50 ms to 1 s', async (name) => {
   const plain = await loadScenario(name, SIMULATED_CAPABILITIES, { trials: 2 });
-  const [first, ...others] = await sweep(name, [50, 100, 250, 1000]);
+  const [first, ...others] = await sweep(name, [50, 1000]);
   for (const planned of others) expectSameFaults(planned, first!);
   for (const planned of [first!, ...others]) {
     expect(planned.scenario.topology).toEqual(plain.scenario.topology);

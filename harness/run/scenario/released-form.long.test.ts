@@ -1,7 +1,7 @@
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
+import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../dev/testing/cli.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 
 /** The hashes of `phases` that flatline 0.4.0 stores for an interval and a timeout of 500 ms. */
@@ -19,8 +19,17 @@ test('a changed built-in scenario keeps its hash, and a user’s copy of it has 
   copyFileSync(new URL('../../dev/testing/subjects/heartbeat.js', import.meta.url), join(cwd, 'it.mjs'));
   copyFileSync(new URL('../../../scenarios/silent.yaml', import.meta.url), join(cwd, 'silent.yaml'));
   const readHashes = async (scenarios) => {
-    const flags = ['--system', './it.mjs', '--simulate', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
-    await spawnFlatline(['run', ...scenarios, ...flags], { cwd });
+    const flags = [
+      '--system',
+      './it.mjs',
+      '--simulate',
+      '--trials',
+      '1',
+      '--out',
+      'out',
+      ...JSON_REPORTER_ONLY_FLAGS,
+    ];
+    await flatline(['run', ...scenarios, ...flags], { cwd });
     return Object.fromEntries(
       readLatestResult(cwd).scenarios.map(({ name, content }) => [name, content.phases]),
     );

@@ -9,6 +9,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hashJson } from '../../../base/util/hash.ts';
 import { flatline, readLatestResult, SINGLE_JOB_FLAGS } from '../cli.ts';
 import { HEALTHY_SOURCE, PLANTED_DEFECTS, type PlantedDefect } from '../planted-defects.ts';
+import { type SlowTier, selectTierCases } from './variations.ts';
 
 function applyEdits(original: string, edits: PlantedDefect['edits']): string {
   let source = original;
@@ -37,10 +38,16 @@ function writeProjects(cwd: string, { name, scenario, edits, sharedEdits = [] }:
   ];
 }
 
-export function definePlantedDefectTests(mode: 'simulated' | 'live'): void {
+export function listSimulatedDefects(tier: SlowTier): PlantedDefect[] {
+  return selectTierCases(tier, PLANTED_DEFECTS, ({ rule, diagnosis }) => `${rule} ${diagnosis}`);
+}
+
+export function definePlantedDefectTests(
+  mode: 'simulated' | 'live',
+  defects: readonly PlantedDefect[],
+): void {
   const cwd = mkdtempSync(join(tmpdir(), 'flatline-rules-'));
   afterAll(() => rmSync(cwd, { recursive: true, force: true }));
-  const defects = PLANTED_DEFECTS.filter(({ isLive }) => mode === 'simulated' || isLive);
   let result: ReturnType<typeof readLatestResult>;
   beforeAll(async () => {
     const projects = defects.flatMap((defect) => writeProjects(cwd, defect));

@@ -6,23 +6,21 @@ import { expect } from 'vitest';
 import type { Result } from '../../../base/result.ts';
 import { packageRoot } from '../../../base/util/host.ts';
 import { countPlannedScenarios, flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../cli.ts';
+import type { PlantedBug } from '../planted-bugs.ts';
 import { createTestFolder, writeTestFiles } from '../projects.ts';
+import { plantBug } from './diagnoses.ts';
 
 const RUN = ['run', '--out', 'out', ...JSON_REPORTER_ONLY_FLAGS];
 
-/**
- * Only the nightly tier runs these with the fast heartbeat of the example. Slower heartbeats pass them in
- * `connection-rules/rules.long.test.ts`, `connection-suite.long.test.ts` and `stale-timers.long.test.ts`.
- */
-export const SLOW_SCENARIOS_PATTERN = '(day|-steps)$';
-
 /** Runs `init --connection` in a CommonJS project, such as `npm init` creates. */
-async function createProject(): Promise<string> {
+async function createProject(edits: PlantedBug['edits']): Promise<string> {
   const cwd = createTestFolder();
   mkdirSync(join(cwd, 'node_modules'));
   symlinkSync(packageRoot(), join(cwd, 'node_modules', 'flatline'));
   writeTestFiles(cwd, { 'package.json': '{ "type": "commonjs" }\n' });
   await flatline(['init', '--connection', '--no-install'], { cwd });
+  const name = 'heartbeat.mjs';
+  writeTestFiles(cwd, { [name]: plantBug(readFileSync(join(cwd, name), 'utf8'), { name, edits }) });
   return cwd;
 }
 
@@ -33,8 +31,11 @@ function listFailedScenarios({ scenarios }: Result): string[] {
 }
 
 /** Expects the example to pass, and to fail without its heartbeat. Returns the result of the intact example. */
-export async function checkExampleProjects(flags: readonly string[]): Promise<Result> {
-  const cwd = await createProject();
+export async function checkExampleProjects(
+  flags: readonly string[],
+  edits: PlantedBug['edits'] = [],
+): Promise<Result> {
+  const cwd = await createProject(edits);
   const healthyRun = await flatline([...RUN, ...flags], { cwd });
   expect(healthyRun.exitCode, healthyRun.stderr).toBe(0);
   const healthy = readLatestResult(cwd);
@@ -43,7 +44,7 @@ export async function checkExampleProjects(flags: readonly string[]): Promise<Re
     healthy.scenarios.flatMap(({ checks }) => checks).filter(({ verdict }) => verdict !== 'pass'),
   ).toEqual([]);
 
-  const brokenFolder = await createProject();
+  const brokenFolder = await createProject(edits);
   const source = readFileSync(join(brokenFolder, 'heartbeat.mjs'), 'utf8');
   writeTestFiles(brokenFolder, { 'heartbeat.mjs': source.replace(/(?<=Delete the next line.*\n).*\n/, '') });
   const brokenRun = await flatline([...RUN, ...flags, '--grep', '(idle|silent)$'], { cwd: brokenFolder });

@@ -35,7 +35,7 @@ test.each([
     'pings=true',
     ["the kernel's retransmission limit, not the client, detected the silence of connection #1"],
   ],
-  ['keepalive=true,pings=true,checks=true', []],
+  ['keepalive=true,pings=true,checks=true,interval=5s,timeout=15s', []],
 ])(
   'a client with %s passes, and the result says if its kernel detected the silence',
   async (settings, said) => {

@@ -11,6 +11,7 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 
 export const settings = { interval: 1000, timeout: 1000, throws: false };
+export const recoveryLimit = '10s';
 export const watchers = ['client'];
 
 export async function server({ host, port }) {
@@ -77,10 +78,17 @@ test('finds a bug in a handshake, stores the aimed faults, and repeats with any 
   expect(Number.isInteger(at)).toBe(false);
   expect(faultEvents.at(-1)!.from).toBeCloseTo(scenario.warmup + at, 3);
 
-  await search(cwd, './greeter.mjs', '--jobs', '2', '--name', 'two');
-  expect(readRun('two')).toEqual(readRun('one'));
   for (const shard of [1, 2])
-    await search(cwd, './greeter.mjs', '--shard', `${shard}/2`, '--name', `part${shard}`);
+    await search(
+      cwd,
+      './greeter.mjs',
+      '--jobs',
+      `${shard}`,
+      '--shard',
+      `${shard}/2`,
+      '--name',
+      `part${shard}`,
+    );
   await flatline(['merge', 'out/runs/part1', 'out/runs/part2', '--out', 'out', '--name', 'all'], { cwd });
   expect(readRun('all')).toEqual(readRun('one'));
   expect(readLatestResult(cwd).shrunk!.map(({ yaml }) => yaml)).toEqual([failure!.yaml]);

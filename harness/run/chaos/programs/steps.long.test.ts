@@ -3,9 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { flatline, readLatestResult } from '../../../dev/testing/cli.ts';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
-import { expectStaleTimerFound, FIXED, FLAGS } from '../../../dev/testing/stale-feed.ts';
-
-test('a stale timer is found, and its file repeats it', () => expectStaleTimerFound('5s'));
+import { FIXED, FLAGS } from '../../../dev/testing/stale-feed.ts';
 
 test('a parser that keeps half a message is found only by a fault inside a message', async () => {
   const cwd = createTestFolder();

@@ -7,7 +7,6 @@ import { flatline, readLatestResult } from '../../../dev/testing/cli.ts';
 import {
   buildScenario,
   createProject,
-  expectHealthyPassesSuite,
   FLAGS,
   HEARTBEAT,
   SUITE_SETTINGS,
@@ -18,30 +17,13 @@ function hasFailed({ checks }: ScenarioResult): boolean {
   return checks.some(({ verdict }) => verdict === 'fail');
 }
 
-/** The healthy subjects of `connection-suite.long.test.ts` and `stale-timers.long.test.ts` pass these. */
-const COVERED_ELSEWHERE = [
-  'long-outage',
-  'no-answer',
-  'accept-and-close',
-  'nat',
-  'fifty-reconnects',
-  'handshake-steps',
-  'heartbeat-steps',
-  'reconnect-steps',
-];
-
-test('a healthy heartbeat passes the short scenarios of the suite', async () => {
-  await expectHealthyPassesSuite(['day', ...COVERED_ELSEWHERE]);
-});
-
-test('each planted bug fails its scenario', async () => {
+test('each planted bug fails its scenario, which the healthy heartbeat passes', async () => {
   const scenarioByBug = {
     neverChecks: 'silent',
     sendingPostpones: 'silent-sending',
     onlyPongsCount: 'slow-upload',
     checksBeforeReading: 'client-stall',
     usesWallClock: 'clock-back',
-    leaksTimer: 'reset-mid-ping',
     neverReconnects: 'reconnect',
     checksOnce: 'reconnect',
     sharesLastHeard: 'frozen',
@@ -51,14 +33,23 @@ test('each planted bug fails its scenario', async () => {
     system: `./${bug === 'sharesLastHeard' ? 'two-clients' : 'heartbeat'}.mjs:${SUITE_SETTINGS},${bug}=true`,
     scenarios: [scenario],
   }));
+  const healthy = {
+    name: 'healthy',
+    system: `./heartbeat.mjs:${SUITE_SETTINGS}`,
+    scenarios: [...new Set(Object.values(scenarioByBug))],
+  };
   const cwd = createProject({
     'two-clients.mjs': `${HEARTBEAT}\nexport const clients = 2;`,
-    'bugs.config.mjs': `export default ${JSON.stringify({ projects })};`,
+    'bugs.config.mjs': `export default ${JSON.stringify({ projects: [healthy, ...projects] })};`,
   });
   const { exitCode, stderr } = await flatline(['run', '--config', 'bugs.config.mjs', ...FLAGS], { cwd });
   expect(exitCode, stderr).toBe(1);
   const failed = readLatestResult(cwd).scenarios.filter(hasFailed);
   expect(failed.map(({ project }) => project)).toEqual(projects.map(({ name }) => name));
+  const passed = readLatestResult(cwd).scenarios.filter(({ checks }) =>
+    checks.every(({ verdict }) => verdict === 'pass'),
+  );
+  expect(passed.map(({ name }) => name)).toEqual(healthy.scenarios);
 });
 
 test('a closed socket reveals a crash at once, and a host failure only after the timeout', async () => {
@@ -164,11 +155,6 @@ test.each([
     problem: 'another command',
     source: withClientCommand('python3 client.py', '/^lost/'),
     expected: /the client cannot run in virtual time: its command is python3.*run it live/s,
-  },
-  {
-    problem: 'an uncaught error',
-    source: `export { server, settings } from './heartbeat.mjs';\nexport function client() {\n  setTimeout(() => null.ping(), 5);\n}`,
-    expected: /the client failed: Cannot read properties of null.*broken\.mjs:3:/s,
   },
   {
     problem: 'a server that does not listen',

@@ -3,10 +3,10 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
+  flatline,
   JSON_REPORTER_ONLY_FLAGS,
   readLatestResult,
   SINGLE_JOB_FLAGS,
-  spawnFlatline,
 } from '../../../../dev/testing/cli.ts';
 import { createPageProject, readClientLog } from '../../../../dev/testing/page-project.ts';
 
@@ -49,7 +49,7 @@ beforeAll(async () => {
     join(cwd, 'flatline.config.mjs'),
     `export default ${JSON.stringify({ projects: PROJECTS })};`,
   );
-  const { exitCode, stderr } = await spawnFlatline(['run', '--config', 'flatline.config.mjs', ...FLAGS], {
+  const { exitCode, stderr } = await flatline(['run', '--config', 'flatline.config.mjs', ...FLAGS], {
     cwd,
   });
   expect(exitCode, stderr).toBe(1);
@@ -96,7 +96,7 @@ test.each([
 test('a page that never connects is told its uncaught error', async () => {
   const system = ['--system', './subject.mjs:throwsAtStart=true'];
   const flags = ['--simulate', ...SINGLE_JOB_FLAGS, ...JSON_REPORTER_ONLY_FLAGS];
-  const { exitCode, stderr } = await spawnFlatline(['run', 'idle', ...system, ...flags], { cwd });
+  const { exitCode, stderr } = await flatline(['run', 'idle', ...system, ...flags], { cwd });
   expect(exitCode).toBe(64);
   expect(stderr).toMatch(/uncaught error: subject\.mjs:\d+:\d+: no token/);
 });

@@ -3,14 +3,17 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { definePlantedDefectTests } from '../../../../dev/testing/across-tiers/connection-rules.ts';
+import {
+  definePlantedDefectTests,
+  listSimulatedDefects,
+} from '../../../../dev/testing/across-tiers/connection-rules.ts';
 import { flatline, readLatestResult } from '../../../../dev/testing/cli.ts';
 import { BEATS, HEALTHY_SOURCE, ON_CLOSE } from '../../../../dev/testing/planted-defects.ts';
 import { createTestFolder } from '../../../../dev/testing/projects.ts';
 
 const SIMULATE = ['--simulate', '--out', 'out', '--reporter', 'terminal,json'];
 
-definePlantedDefectTests('simulated');
+definePlantedDefectTests('simulated', listSimulatedDefects('long'));
 
 /** Returns the level and the scenario of each failure of the latest run. */
 function listFailures(cwd) {

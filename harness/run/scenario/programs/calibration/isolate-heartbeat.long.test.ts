@@ -7,10 +7,7 @@ import {
 import { listWarnings, simulate } from '../../../../dev/testing/short-file-runs.ts';
 import { buildSweepingServer, writeShortFile } from '../../../../dev/testing/short-files.ts';
 
-test.each([0, 1, 2, 3])(
-  'the settings of seed %i are the drawn ones, or unknown',
-  expectDrawnSettingsOrUnknown,
-);
+test.each([0, 1])('the settings of seed %i are the drawn ones, or unknown', expectDrawnSettingsOrUnknown);
 
 test("neither pushed data nor the client's pace is held against a slower server", async () => {
   const cwd = writePacedEnds({

@@ -1,6 +1,10 @@
 import { test } from 'vitest';
 import { expectDrawnSettingsOrUnknown } from '../../../../dev/testing/across-tiers/drawn-ends.ts';
+import { drawNightlySample } from '../../../../dev/testing/nightly-sample.ts';
 
-const SEEDS = Array.from({ length: 56 }, (_, i) => 4 + i);
+const SEEDS = Array.from({ length: 58 }, (_, i) => 2 + i);
 
-test.each(SEEDS)('the settings of seed %i are the drawn ones, or unknown', expectDrawnSettingsOrUnknown);
+test.each(drawNightlySample('isolate-heartbeat', SEEDS))(
+  'the settings of seed %i are the drawn ones, or unknown',
+  expectDrawnSettingsOrUnknown,
+);

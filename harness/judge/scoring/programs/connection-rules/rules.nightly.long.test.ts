@@ -1,0 +1,6 @@
+import {
+  definePlantedDefectTests,
+  listSimulatedDefects,
+} from '../../../../dev/testing/across-tiers/connection-rules.ts';
+
+definePlantedDefectTests('simulated', listSimulatedDefects('nightly'));

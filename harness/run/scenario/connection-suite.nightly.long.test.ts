@@ -1,0 +1,3 @@
+import { defineReconnectBugTests } from '../../dev/testing/across-tiers/reconnect-bugs.ts';
+
+defineReconnectBugTests('nightly');
