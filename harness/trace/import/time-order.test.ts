@@ -14,6 +14,8 @@ function importTable(header: string, formatRow: (i: number) => string) {
 test.each<[string, string, (i: number) => string]>([
   ['with a counter', 'seq,time_ms', (i) => `${i},${roundTrip(i).toFixed(2)}`],
   ['in whole milliseconds', 'seq,time_ms', (i) => `${i},${Math.round(roundTrip(i))}`],
+  ['of a queue that drains', 'seq,time_ms', (i) => `${i},${20 + ((i * 7919) % 2003) / 100}`],
+  ['of a queue that fills', 'seq,time_ms', (i) => `${i},${20 + (i % 10) + i / 1000}`],
   ['without a counter', 'host,time_ms', (i) => `db1,${roundTrip(i).toFixed(2)}`],
 ])('refuses round trips %s', async (_, header, formatRow) => {
   await expect(importTable(header, formatRow)).rejects.toMatchObject({
@@ -27,6 +29,11 @@ test.each<[string, string, (i: number) => string]>([
   ['shuffled', 'seq,time_ms', (i) => `${shuffle(i)},${1000 * shuffle(i)}`],
   ['shuffled, without a counter', 'host,time_ms', (i) => `db1,${1000 * shuffle(i)}`],
   ['shuffled, with restarts', 'seq,time_ms', (i) => `${shuffle(i) % 30},${1000 * shuffle(i)}`],
+  [
+    'sorted by a counter that restarted',
+    'seq,time_ms',
+    (i) => `${i >> 1},${1000 * (i >> 1) + 60_000 * (i % 2)}`,
+  ],
   ['often overtaken', 'seq,time_ms', (i) => `${i},${1000 * i + (i % 3 === 1 ? 1500 : 0)}`],
 ])('imports arrival times that are %s', async (_, header, formatRow) => {
   const { trial } = await importTable(header, formatRow);

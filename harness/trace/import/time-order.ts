@@ -14,7 +14,7 @@ const MIN_BACKWARD_STEPS = 3;
 /** A counter may fall by this much, or by this fraction of its range, through reordering. Judgement calls. */
 const MAX_REORDERED_HEARTBEATS = 4;
 const MAX_REORDERED_FRACTION = 0.1;
-/** Rows may be shuffled, so without a counter, only times as dense as this are refused. A judgement call. */
+/** Rows may be shuffled and senders may restart, but not with heartbeats this dense. A judgement call. */
 const MAX_IMPOSSIBLE_GAP_MICROS = 1000;
 
 interface Steps {
@@ -27,11 +27,20 @@ interface TimedCounter {
   readonly seq: number;
 }
 
+interface SenderRows {
+  lastAt: number;
+  lastSeq?: number;
+  lowestSeq: number;
+  highestSeq: number;
+}
+
 /** Counts how often times and counters go back. Times are in microseconds. */
 export class TimeOrderChecker {
-  readonly #senders = new Map<number, { lastAt: number; lowestSeq: number; highestSeq: number }>();
+  readonly #senders = new Map<number, SenderRows>();
   /** The steps of the times, in the order of the file. */
   readonly #times: Steps = { forward: 0, backward: 0 };
+  /** The steps in the order of the file, which are backward if the time moves against the counter. */
+  readonly #rows: Steps = { forward: 0, backward: 0 };
   /** The steps of the counters, in the order of time. */
   readonly #counters: Steps = { forward: 0, backward: 0 };
 
@@ -39,9 +48,12 @@ export class TimeOrderChecker {
   addRow(peer: number, at: number, seq: number | undefined): void {
     const sender = this.#senders.get(peer) ?? { lastAt: at, lowestSeq: Infinity, highestSeq: -Infinity };
     this.#senders.set(peer, sender);
-    if (at !== sender.lastAt) this.#times[at > sender.lastAt ? 'forward' : 'backward']++;
+    const elapsed = at - sender.lastAt;
+    if (elapsed !== 0) this.#times[elapsed > 0 ? 'forward' : 'backward']++;
     sender.lastAt = at;
     if (seq === undefined) return;
+    this.#rows[elapsed * (seq - (sender.lastSeq ?? seq)) < 0 ? 'backward' : 'forward']++;
+    sender.lastSeq = seq;
     sender.lowestSeq = Math.min(sender.lowestSeq, seq);
     sender.highestSeq = Math.max(sender.highestSeq, seq);
   }
@@ -65,19 +77,20 @@ export class TimeOrderChecker {
   }
 
   #findProblem(medianGap: number): string | undefined {
-    const { forward, backward } = this.#times;
-    // A log may start with its oldest row or with its newest.
-    const turns = Math.min(forward, backward);
-    if (turns === 0) return undefined;
     const counters = this.#counters;
-    if (isOutOfOrder(counters.backward, counters)) return 'they do not rise with the sequence numbers';
     const hasCounter = counters.forward + counters.backward > 0;
-    if (!hasCounter && isOutOfOrder(turns, this.#times) && medianGap <= MAX_IMPOSSIBLE_GAP_MICROS)
+    // A log may start with its oldest row or with its newest.
+    const turns = Math.min(this.#times.forward, this.#times.backward);
+    const mostlyFall = hasCounter && this.#rows.backward > Math.max(this.#rows.forward, MIN_BACKWARD_STEPS);
+    if (mostlyFall || (turns > 0 && isOutOfOrder(counters)))
+      return 'they do not rise with the sequence numbers';
+    const disorder = hasCounter ? Math.min(turns, counters.backward) : turns;
+    if (disorder >= MIN_BACKWARD_STEPS && medianGap <= MAX_IMPOSSIBLE_GAP_MICROS)
       return 'they go up and down, and would put heartbeats 1 ms apart or less';
     return undefined;
   }
 }
 
-function isOutOfOrder(wrongSteps: number, { forward, backward }: Steps): boolean {
-  return wrongSteps >= MIN_BACKWARD_STEPS && wrongSteps > MAX_BACKWARD_FRACTION * (forward + backward);
+function isOutOfOrder({ forward, backward }: Steps): boolean {
+  return backward >= MIN_BACKWARD_STEPS && backward > MAX_BACKWARD_FRACTION * (forward + backward);
 }
