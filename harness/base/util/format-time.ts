@@ -4,7 +4,6 @@
  *
  * This file imports nothing, so that it adds little to a page of the documentation site.
  */
-import { HOUR, MINUTE } from './units.ts';
 
 type Ms = number;
 
@@ -134,6 +133,6 @@ export function formatDateIso(at: number | Date): string {
 /** Writes a duration exactly, and as a user would type it: in hours or minutes if it is a whole number of them. */
 export function formatDurationAsFlag(ms: number): string {
   if (ms === 0) return '0s';
-  if (ms % HOUR === 0) return `${ms / HOUR}h`;
-  return ms % MINUTE === 0 ? `${ms / MINUTE}m` : formatDurationExact(ms);
+  if (ms % 3_600_000 === 0) return `${ms / 3_600_000}h`;
+  return ms % 60_000 === 0 ? `${ms / 60_000}m` : formatDurationExact(ms);
 }
