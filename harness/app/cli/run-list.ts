@@ -34,6 +34,8 @@ interface ListedScenario {
    */
   readonly heartbeats: number;
   readonly candidates: number;
+  /** The time of a search with `--search-for`, in ms. Its numbers of trials are upper limits. */
+  readonly searchFor?: number;
 }
 
 /** A skipped scenario is not planned, so it has no trials and no seed. */
@@ -79,7 +81,7 @@ export function formatRunListText(selected: SelectedRunPlan): string {
   const entries = listAll(selected).map((entry) => ({ ...entry, cluster: getReportedOrigin(entry) }));
   const width = Math.max(0, ...[...entries, ...(selected.skipped ?? [])].map(({ title }) => title.length));
   const lines = entries.map(
-    ({ title, cluster, seed, trials, trialCount, length, heartbeats, candidates }) => {
+    ({ title, cluster, seed, trials, trialCount, length, heartbeats, candidates, searchFor }) => {
       const configurations = pluralize(candidates, 'configuration');
       if (cluster === 'recorded') {
         const content =
@@ -88,11 +90,15 @@ export function formatRunListText(selected: SelectedRunPlan): string {
       }
       const count = trials === trialCount ? `${trials}` : `${trials} of ${trialCount}`;
       const time = `${formatDuration(length)} of ${cluster === 'simulated' ? 'simulated' : 'real'} time`;
+      if (searchFor !== undefined)
+        return `${title.padEnd(width)}  trials of ${time} for ${formatDuration(searchFor)}, ${configurations}, seed ${seed}`;
       return `${title.padEnd(width)}  ${count} × ${time}${formatHeartbeatCount(heartbeats)}, ${configurations}, seed ${seed}`;
     },
   );
   const totals = Object.keys(CAPABILITIES_BY_CLUSTER).flatMap((cluster) => {
-    const clusterEntries = entries.filter((entry) => entry.cluster === cluster && entry.trials > 0);
+    const clusterEntries = entries.filter(
+      (entry) => entry.cluster === cluster && entry.trials > 0 && entry.searchFor === undefined,
+    );
     if (clusterEntries.length === 0) return [];
     const trials = pluralize(sum(clusterEntries.map((entry) => entry.trials)), 'trial');
     const time = formatDuration(sum(clusterEntries.map((entry) => entry.trials * entry.length)));
@@ -100,6 +106,8 @@ export function formatRunListText(selected: SelectedRunPlan): string {
       `${cluster}: ${trials}, ${time} in total${formatHeartbeatCount(sum(clusterEntries.map((entry) => entry.heartbeats)))}`,
     ];
   });
+  const searchTime = sum(entries.map(({ searchFor = 0 }) => searchFor));
+  if (searchTime > 0) totals.push(`searches: as many trials as fit into ${formatDuration(searchTime)}`);
   const traces = entries.filter(({ cluster, trials }) => cluster === 'recorded' && trials > 0);
   if (traces.length > 0)
     totals.push(
@@ -120,24 +128,27 @@ function listAll({ scenarios, traces }: SelectedRunPlan): ListedScenario[] {
 }
 
 function listScenario(planned: PlannedScenario): ListedScenario {
-  const { planOf, scenario, candidates, cluster } = planned;
+  const { planOf, scenario, candidates, cluster, timed } = planned;
   // Trials of a system's model are simulated and finish almost at once, so they are not listed.
   const isListed = ({ pattern }: Pick<Candidate, 'pattern'>): boolean =>
     selectClusterForPattern(cluster, pattern) === cluster;
-  const trials =
-    cluster === 'real' ? planned.trials.filter((trialIndex) => isListed(planOf(trialIndex))) : planned.trials;
+  // A timed search has too many trials to draw them all, so its first repetition stands for the others.
+  const sample = planned.trials.slice(0, timed?.trialsPerRepetition);
+  const trials = cluster === 'real' ? sample.filter((trialIndex) => isListed(planOf(trialIndex))) : sample;
+  const count = timed ? (trials.length * planned.trials.length) / timed.trialsPerRepetition : trials.length;
   const listedCandidates = candidates.filter(isListed);
   const first = trials.length > 0 ? planOf(trials[0]!) : undefined;
   return {
     ...identifyScenario(planned),
-    trials: trials.length,
+    trials: count,
     trialCount: (scenario.trials * listedCandidates.length) / candidates.length,
     // Unless the trials have their own lengths, use the scenario's, because this shard may have no trial.
     length: first?.hasOwnTimes
       ? sum(trials.map((trialIndex) => planOf(trialIndex).end)) / trials.length
       : sum([scenario.warmup, ...scenario.phases.map((phase) => phase.for)]),
-    heartbeats: first && !first.pattern ? Math.round(trials.length * estimateTrialHeartbeats(first)) : 0,
+    heartbeats: first && !first.pattern ? Math.round(count * estimateTrialHeartbeats(first)) : 0,
     candidates: listedCandidates.length,
+    ...(timed && { searchFor: timed.time }),
   };
 }
 
