@@ -39,3 +39,18 @@ test.each([
 ])('a kept backoff with %s is found', (style, share) => {
   expect(measureWarnedShare(style, 30, 12)).toBeGreaterThan(share);
 });
+
+test.each([1.2, 1.5, 2])(
+  'a backoff that grows by %d without jitter is blamed only if it is kept',
+  (factor) => {
+    for (const cap of [5000, 30_000, 240_000, Infinity]) {
+      const delays = Array.from(
+        { length: 40 },
+        (_, n) => Math.min(cap, 1000 * factor ** n) + (n > 0 ? 2 : 0),
+      );
+      const fresh = delays.slice(0, FRESH_DELAYS);
+      expect(hasKeptBackoff(fresh, delays.slice(6, 6 + LATER_DELAYS)), `cap ${cap}`).toBe(true);
+      expect(hasKeptBackoff(fresh, delays.slice(0, LATER_DELAYS)), `cap ${cap}`).toBe(false);
+    }
+  },
+);
