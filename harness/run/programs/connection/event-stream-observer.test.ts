@@ -23,3 +23,19 @@ test.each([
     expect(reports).toEqual(expected);
   }
 });
+
+test.each([
+  ['POST', [HEAD + EVENT + END], []],
+  ['POST', [HEAD, EVENT, END], ['up', 'planned']],
+  ['GET', [HEAD, EVENT, END], ['up', 'lost']],
+])('only the answer to a GET is lost by finishing: %s %#', (method, chunks, expected) => {
+  const socket = new Socket();
+  const reports = [];
+  const reporter = {
+    up: () => reports.push('up'),
+    down: (_socket, _reason, isPlanned) => reports.push(isPlanned ? 'planned' : 'lost'),
+  };
+  watchResponses(socket, 'client', reporter, new WeakMap([[socket, method]]));
+  for (const chunk of chunks) socket.push(chunk);
+  expect(reports).toEqual(expected);
+});

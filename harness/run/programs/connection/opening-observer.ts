@@ -7,7 +7,7 @@ import { classifyRequest } from '../../../catalogue/systems/connection/addresses
 import { readWebSocketFrame } from '../event-log/message-labels.ts';
 import type { OpeningRequest, OpeningStep } from './opening.ts';
 
-const REQUEST_CHANNELS = ['http.client.request.start', 'undici:client:sendHeaders'];
+export const REQUEST_CHANNELS: readonly string[] = ['http.client.request.start', 'undici:client:sendHeaders'];
 /** Both bound the work for a client that is past its start. Judgement calls. */
 const MAX_OBSERVED_REQUESTS = 30;
 const MAX_OBSERVED_BYTES = 16_384;
@@ -24,7 +24,7 @@ interface RequestLine {
 }
 
 /** undici names the socket beside the request, and `node:http` in it. */
-interface SentRequest {
+export interface SentRequest {
   readonly request: RequestLine & { readonly socket?: Socket | null };
   readonly socket?: Socket;
 }

@@ -63,6 +63,8 @@ export interface LinkActivity {
   readonly ends: Readonly<Record<ConnectionEndName, EndActivity>>;
   /** How long the first connection lasted that ended unplanned while the link was healthy. */
   readonly lostAfter: Ms | undefined;
+  /** The time of the first unplanned loss, or else the end of the trial. */
+  readonly lostAt: Ms;
   /** When the client last came up. */
   readonly lastUpAt: Ms;
   readonly hasPlannedCloses: boolean;
@@ -96,6 +98,7 @@ export function readLinkActivity({ log, silentFrom, end, plannedCloses }: Calibr
       client: readEnd(client, events, losses, silentFrom),
     },
     lostAfter: lostAt < silentFrom ? lostAt - findUpTime(lostAt) : undefined,
+    lostAt,
     lastUpAt: findUpTime(silentFrom),
     hasPlannedCloses: plannedCloses.length > 0,
     hasGaps: select(events, 'omitted').length > 0,

@@ -91,3 +91,8 @@ test('a few messages are no heartbeat', () => {
     lastMessageAt: 9000,
   });
 });
+
+test('a single retry after a loss is no heartbeat, but a ping before it is', () => {
+  expect(read(up(5), down(10), ping(1000)).kind).toBe('no-ping');
+  expect(read(ping(1000), down(1500))).toMatchObject({ kind: 'gives-up', interval: 1000, timeout: 500 });
+});

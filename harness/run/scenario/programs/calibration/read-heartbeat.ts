@@ -113,7 +113,8 @@ function findOwnPings(rhythms: readonly Rhythm[], { ownEnds }: MeasuredEnds): Rh
 /** A connection that is lost after its first ping shows only when that ping comes. */
 function findFirstPing(link: LinkActivity, { ownEnds }: MeasuredEnds, lostAfter: Ms): Pace | undefined {
   const isOwn = ({ sender }: Pick<Pace, 'sender'>): boolean => ownEnds.includes(sender);
-  const sent = link.healthyMessages.filter(isOwn);
+  // What follows the loss is a retry.
+  const sent = link.healthyMessages.filter(isOwn).filter(({ at }) => at <= link.lostAt);
   const first = sent.find(isPingFrame) ?? sent.find(({ answeredAt }) => answeredAt !== undefined) ?? sent[0];
   if (first) return { sender: first.sender, interval: roundMeasuredTime(first.at - first.upAt) };
   const frame = link.openingMessages.filter(isOwn).find(isPingFrame);
