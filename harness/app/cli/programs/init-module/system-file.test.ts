@@ -35,9 +35,11 @@ test('a class gets a short file, which says what is left to do', async () => {
 // export const environment = 'browser';
 
 // UNFINISHED, delete this line when done: check that this starts your client as your application does.
-export function client() {
+export function client({ offer }) {
   const instance = new Feed('wss://example.com/live');
   instance.connect(/* token */ undefined);
+  // UNFINISHED, delete this line when done: offer what your application usually does, such as sending a message, and any Retry button.
+  // offer({ send: () => instance.send('hello') });
   return () => instance.disconnect();
 }
 `);
@@ -51,7 +53,7 @@ test.each([
   ['open.js', 'export function format() {}\nexport default function connectFeed() {}', '  connectFeed();'],
   ['main.ts', 'export function format() {}\napp.listen(3000);', "server = () => import('./main.ts');"],
   ['start.ts', 'export function start(port: number) { app.listen(port); }', '  await start(3000);'],
-  ["it's #1.cjs", '\uFEFFmodule.exports = {};\r\n', "client = () => import('./it%27s %231.cjs');"],
+  ["it's #1.cjs", '\uFEFFmodule.exports = {};\r\n', "await import('./it%27s %231.cjs');"],
 ])('%s gets its likely form', (name, source, expected) => {
   expect(render(name, source)).toContain(expected);
 });

@@ -47,7 +47,7 @@ export function renderSystemFile(module: string, folder: string): string {
     : [
         ...environment,
         formatOpenStep(`check that importing the module starts your ${role}; otherwise start it here.`),
-        `export const ${role} = () => import(${specifier});`,
+        ...renderImportAsStart(role, specifier),
       ];
   return `${lines.join('\n')}\n`;
 }
@@ -109,23 +109,44 @@ function renderImports(
 function renderStart(role: 'server' | 'client', start: ImportedExport): string[] {
   return [
     formatOpenStep(`check that this starts your ${role} as your application does.`),
-    `export ${role === 'server' ? 'async ' : ''}function ${role}() {`,
-    ...renderStatements(start, role === 'server' ? 'await ' : '').map((statement) => `  ${statement}`),
+    `export ${role === 'server' ? 'async ' : ''}function ${role}(${role === 'client' ? '{ offer }' : ''}) {`,
+    ...renderStatements(start, role).map((statement) => `  ${statement}`),
     '}',
   ];
 }
 
-/** @param wait goes before the call that starts the code */
-function renderStatements(start: ImportedExport, wait: string): string[] {
+function renderImportAsStart(role: 'server' | 'client', specifier: string): string[] {
+  if (role === 'server') return [`export const server = () => import(${specifier});`];
+  const statements = [`await import(${specifier});`, ...renderOffer("send('hello')")];
+  return [
+    'export async function client({ offer }) {',
+    ...statements.map((statement) => `  ${statement}`),
+    '}',
+  ];
+}
+
+function renderOffer(example: string): string[] {
+  return [
+    formatOpenStep(
+      'offer what your application usually does, such as sending a message, and any Retry button.',
+    ),
+    `// offer({ send: () => ${example} });`,
+  ];
+}
+
+function renderStatements(start: ImportedExport, role: 'server' | 'client'): string[] {
   const { binding, value } = start;
+  const wait = role === 'server' ? 'await ' : '';
+  const offer = (example: string): string[] => (role === 'client' ? renderOffer(example) : []);
   const noStop = '// To test a shutdown too, return a function that stops it.';
   if (value.kind === 'other') return [];
   if (value.kind === 'function') {
     const call = renderCall(binding, value.parameters);
-    if (!isHook(start)) return [`${wait}${call};`, noStop];
+    if (!isHook(start)) return [`${wait}${call};`, ...offer("send('hello')"), noStop];
     return [
       "const root = createRoot(document.createElement('div'));",
       `root.render(createElement(() => void ${call}));`,
+      ...offer("send('hello')"),
       'return () => root.unmount();',
     ];
   }
@@ -139,6 +160,7 @@ function renderStatements(start: ImportedExport, wait: string): string[] {
   return [
     ...(value.kind === 'class' ? [`const instance = new ${renderCall(binding, value.parameters)};`] : []),
     ...(starting ? [`${wait}${starting};`] : []),
+    ...offer(`${instance}.send('hello')`),
     stopping ? `return () => ${stopping};` : noStop,
   ];
 }
