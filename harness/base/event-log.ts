@@ -143,6 +143,8 @@ export interface WriteContent {
   readonly isCountable: boolean;
   /** Set for TLS and HTTP/2, which no middlebox of flatline speaks. */
   readonly isOpaque?: true;
+  /** Set from the request of a standard `WebSocket` in Node.js on, whose owner can only call `close()`. */
+  readonly isStandardWebSocket?: true | undefined;
   readonly hasCloseFrame?: true | undefined;
   /** The code of a WebSocket's close frame. */
   readonly closeCode?: number | undefined;
@@ -176,6 +178,10 @@ export type NodeEvent = { readonly node: NodeId } & (
   | { readonly kind: 'started' }
   /** A client has begun to speak TLS or HTTP/2, in a trial that would answer it with a 502. */
   | { readonly kind: 'opaque-traffic' }
+  /** A client in Node.js has opened its first standard `WebSocket`. */
+  | { readonly kind: 'standard-websocket' }
+  /** It has sent the close frame of such a socket, which is all that it can do to end one. */
+  | { readonly kind: 'websocket-closing'; readonly connection: number }
   /** `reason` is set if no fault has stopped the process, as in `exit code 1`. */
   | { readonly kind: 'exited'; readonly reason?: string }
   /** A node of a cluster has logged that `leader` leads, which can be the node itself. */
@@ -343,6 +349,8 @@ export type EventOfKind<Kind extends TrialEvent['kind']> = TrialEvent & { readon
 const SUMMARY_KINDS: ReadonlySet<TrialEvent['kind']> = new Set([
   'started',
   'opaque-traffic',
+  'standard-websocket',
+  'websocket-closing',
   'exited',
   'connect',
   'open',

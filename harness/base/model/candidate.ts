@@ -2,7 +2,7 @@
 
 import type { WriteLossMitigations } from '../loss-causes.ts';
 import type { ClusterKind, Ms, NodeId } from './cluster.ts';
-import type { ConnectionEndName, ConnectionSetup, OfferingHint } from './connection.ts';
+import type { ConnectionEndName, ConnectionSetup, OfferedActions, OfferingHint } from './connection.ts';
 import type { Scenario, ScenarioBody } from './scenario.ts';
 
 /** Parameters in the syntax of a flag, such as `{ timeout: '500ms' }`, in the order of the label. */
@@ -168,6 +168,8 @@ export interface ConnectionSystemConfiguration extends RealSystemProperties {
   readonly recoveryLimit?: Ms;
   /** Absent if the source of the client shows that it never calls `offer()`. */
   readonly offering?: OfferingHint;
+  /** Measured only for a search that makes calls. Absent if no offered function is an action. */
+  readonly actions?: OfferedActions;
   /** The ends that are commands instead of functions. */
   readonly commands: readonly ConnectionEndName[];
   /** Set if a command reports a lost connection by its exit. */

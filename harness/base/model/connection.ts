@@ -101,3 +101,10 @@ export interface ConnectionSetup {
 
 /** The source of a client `mentions` `offer`, or passes its context on, so that its use is `unknown`. */
 export type OfferingHint = 'mentions' | 'unknown';
+
+/** The offered functions that send data on a healthy connection and keep it open. They need not connect. */
+export interface OfferedActions {
+  readonly names: readonly string[];
+  /** How the client comes back after a reset. */
+  readonly reconnects: 'by-itself' | 'when-asked';
+}

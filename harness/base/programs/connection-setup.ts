@@ -60,4 +60,5 @@ export function listPeerExports(protocol: PeerProtocol): string[] {
 }
 
 /** The reason for which the scenarios that call offered functions are skipped. */
-export const NO_OFFER = 'the client passes no function to offer(), such as connect or reconnect';
+export const NO_OFFER =
+  'the client passes no function to offer(), so its use during a reconnect is untested; offer its usual action, such as sending a message';

@@ -7,7 +7,7 @@ import { formatFrame } from '../../base/util/stack-frames.ts';
 import { SourceLocator } from './locate.ts';
 import type { FormerFinding, RuleFinding } from './rules/rule.ts';
 import { SourceReader } from './source-maps.ts';
-import { findTimerHelpers, findTimerOnlyFiles } from './timer-helpers.ts';
+import { findFormerTimerHelpers, findTimerHelpers, findTimerOnlyFiles } from './timer-helpers.ts';
 
 export interface FormerCause {
   readonly diagnosis?: Pick<Diagnosis, 'rule'>;
@@ -21,9 +21,9 @@ const FORMER_OBJECT_REASONS = ['Object', 'Event', 'ErrorEvent', 'CloseEvent'].ma
 const FORMER_HELPER_CALL = /\bset(?:Timeout|Interval)\(\s*\w+,\s*\w+\s*\)/;
 
 /**
- * Lists the causes that a failure may have had up to 0.7.0. Those versions recognised a timer helper by its
- * source text, which affected the blamed file and the diagnosis. The failure is therefore diagnosed both with
- * and without skipping the helpers.
+ * Lists the causes that a failure may have had up to 0.8.0. Those versions took other frames for timer
+ * helpers, which affected the blamed file and the diagnosis. The failure is therefore diagnosed with each
+ * set of helpers.
  */
 export function listFormerCauses(
   log: EventLog,
@@ -31,7 +31,8 @@ export function listFormerCauses(
   current: RuleFinding | undefined,
 ): FormerCause[] {
   const helpers = findTimerHelpers(log);
-  const alternatives = [new Set<string>(), new Set([...helpers, ...listPossibleHelpers(log)])];
+  const former = new Set([...helpers, ...findFormerTimerHelpers(log)]);
+  const alternatives = [new Set<string>(), former, new Set([...former, ...listPossibleHelpers(log)])];
   const locators = alternatives
     .filter(({ size }) => size !== helpers.size)
     .map((skipped) => new SourceLocator(log, skipped));

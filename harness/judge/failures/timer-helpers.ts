@@ -32,13 +32,20 @@ const MAX_COMPARED_CALLERS = 30;
 
 /** Returns the frames of all timer helpers, as `formatFrame` writes them. */
 export function findTimerHelpers(log: Log): Set<string> {
-  const timerFiles = findTimerOnlyFiles(log);
-  const setters = listUsesByNode(log).flatMap((uses) => groupByFrame(uses, 0));
-  const frames = setters.flatMap((uses) => [
-    ...listSharedFrames(uses, 1),
-    ...listForwardingFrames(uses, timerFiles, log),
-  ]);
+  const frames = groupUsesBySetter(log).flatMap((uses) => listSharedFrames(uses, 1));
   return new Set(frames.map(formatFrame));
+}
+
+/** Returns the further frames that 0.8.0 took for helpers. Known failures may name the files of their callers. */
+export function findFormerTimerHelpers(log: Log): string[] {
+  const timerFiles = findTimerOnlyFiles(log);
+  return groupUsesBySetter(log)
+    .flatMap((uses) => listForwardingFrames(uses, timerFiles, log))
+    .map(formatFrame);
+}
+
+function groupUsesBySetter(log: Log): TimerUse[][] {
+  return listUsesByNode(log).flatMap((uses) => groupByFrame(uses, 0));
 }
 
 /** Returns the files that were seen to do nothing but set and clear timers. */
@@ -70,10 +77,7 @@ function listSharedFrames(uses: readonly TimerUse[], depth: number): StackFrame[
   ];
 }
 
-/**
- * Lists the frames of a helper that has a single caller. Such a helper is recognised only if it has a file to
- * itself, and its timer runs code in another file.
- */
+/** Lists the frames of a timer that has a single caller and a file to itself, and runs code in another file. */
 function listForwardingFrames(
   uses: readonly TimerUse[],
   timerFiles: ReadonlySet<string>,

@@ -70,6 +70,8 @@ const LATER_EVENT_KINDS: readonly TrialEvent['kind'][] = [
   'closed-first',
   'page-closed',
   'opaque-traffic',
+  'standard-websocket',
+  'websocket-closing',
   'pinged-on-offline',
   'browser-retried',
   'acted-after-close',

@@ -11,8 +11,8 @@ const ELLIPSIS = '…';
 const MIN_WIDTH_AFTER_CARET = 24;
 
 /** Formats a location as `file:line:column`, which terminals and editors turn into a link. */
-export function formatFailureLocation({ file, line, column }: SourceLocation): string {
-  return `${file}:${line}:${column}`;
+export function formatFailureLocation({ file, line, column, caller }: SourceLocation): string {
+  return `${file}:${line}:${column}${caller === undefined ? '' : `, called from ${caller}`}`;
 }
 
 /** Returns no lines if the file could not be read. */

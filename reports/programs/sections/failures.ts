@@ -75,9 +75,10 @@ function moveDrawingsFirst(blocks: readonly ReportBlock[]): ReportBlock[] {
 function buildBriefWarning(result: Result, failure: Failure, diagnosis: Diagnosis): ReportBlock[] {
   const { location } = failure;
   const place = location ? `  ${location.file}:${location.line}` : '';
+  const caller = location?.caller === undefined ? '' : `, called from ${location.caller}`;
   const others = new Set(failure.checks.map(({ scenario }) => scenario)).size - 1;
   const subject = formatFailureSubject(result, failure) + (others > 0 ? ` and ${others} more` : '');
-  const title = `${subject}: ${diagnosis.cause}${place}`;
+  const title = `${subject}: ${diagnosis.cause}${place}${caller}`;
   const fix = findBriefFix(diagnosis);
   const command = buildFailureExplainCommandLine(result, failure) ?? failure.reproduce;
   return [

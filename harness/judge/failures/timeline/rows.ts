@@ -258,6 +258,8 @@ export class RowBuilder {
       case 'closed-first':
       case 'page-closed':
       case 'opaque-traffic':
+      case 'standard-websocket':
+      case 'websocket-closing':
       case 'client-rejected':
       case 'pinged-on-offline':
       case 'browser-retried':

@@ -2,6 +2,7 @@
 import { getCalledNode, targetsLinks } from '../../../base/effects.ts';
 import type { EventOfKind, TrialEvent } from '../../../base/event-log.ts';
 import type { Link, Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { getPromise, requireConnectionSystem } from '../../../base/subject.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 
@@ -10,7 +11,8 @@ const MAX_REACTION_MS: Ms = 100;
 
 /**
  * - `connection`: the client must end connected, as in a trial without calls.
- * - `nothing`: it was closed, has refused while it was not connected, or was asked while it could not connect.
+ * - `nothing`: it was closed, has refused while it was not connected, was asked while it could not connect,
+ *   or was only used while it waited to be asked.
  * - `unknown`: the planned calls were not made, or are among the omitted events.
  */
 export type DutyAfterCalls = 'connection' | 'nothing' | 'unknown';
@@ -25,12 +27,27 @@ export function findDutyAfterCalls(trial: RecordedTrial): DutyAfterCalls {
   if (faultEvents.every(({ effect }) => getCalledNode(effect) === undefined)) return 'connection';
   const events = trial.product?.events ?? [];
   if (wasClosedByCall(trial)) return 'nothing';
-  const position = events.findLastIndex(({ kind }) => kind === 'called');
+  if (!events.some(({ kind }) => kind === 'called')) return 'unknown';
+  const position = events.findLastIndex((event) => asksForConnection(trial.plan, event));
   const call = events[position];
-  if (call?.kind !== 'called') return 'unknown';
+  if (call?.kind !== 'called') return findDutyAfterActions(trial.plan);
   const wasRefused = events.slice(position).some((event) => event.kind === 'call-refused');
   const isExcused = wasRefused && !isConnectedAfter(events.slice(0, position), call.node);
   return isExcused || cameTooEarly(trial, events, call) ? 'nothing' : 'connection';
+}
+
+function asksForConnection({ pattern }: TrialPlan, event: TrialEvent): event is EventOfKind<'called'> {
+  return event.kind === 'called' && !requireConnectionSystem(pattern).actions?.names.includes(event.name);
+}
+
+/** An action need not connect, but must not keep a client from coming back by itself. */
+function findDutyAfterActions({ pattern, scenario, faultEvents }: TrialPlan): DutyAfterCalls {
+  const impairments = faultEvents.flatMap(({ effect }) => (targetsLinks(effect) ? effect.impairment : []));
+  // Only a search that aims its calls lets a client rely on them.
+  if (impairments.length === 0 || scenario.chaos?.aim === undefined) return 'connection';
+  const mayHaveGivenUp = impairments.some(({ cut }) => cut !== undefined);
+  const waitsForCall = requireConnectionSystem(pattern).actions?.reconnects === 'when-asked';
+  return mayHaveGivenUp || waitsForCall ? 'nothing' : 'connection';
 }
 
 function isConnectedAfter(events: readonly TrialEvent[], client: NodeId): boolean {
@@ -49,7 +66,7 @@ export function wasClosedByCall({ product }: RecordedTrial): boolean {
 export function followsCall({ plan, product }: RecordedTrial, link: Link, lostAt: Ms): boolean {
   return (product?.events ?? []).some(
     (event) =>
-      event.kind === 'called' &&
+      asksForConnection(plan, event) &&
       (event.node === link.from || event.node === link.to) &&
       event.at <= lostAt &&
       lostAt <= event.at + getPromise(requireConnectionSystem(plan.pattern)),

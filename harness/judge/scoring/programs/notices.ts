@@ -2,6 +2,7 @@
 import { getPageCondition, getSendingNode } from '../../../base/effects.ts';
 import type { RoleNotice } from '../../../base/notice.ts';
 import type { ResultWarning } from '../../../base/result.ts';
+import { requireConnectionSystem } from '../../../base/subject.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 
 /** Bounds the size of a result, because URLs can contain IDs. */
@@ -14,10 +15,20 @@ const UNTESTED_502_NOTICE: RoleNotice = {
   advice: 'if an HTTP proxy is on your path, also run the test over plain HTTP/1',
 };
 
+const NO_ACTION_NOTICE: RoleNotice = {
+  id: 'no-action',
+  message:
+    'no offered function sent data on a healthy connection, so using the client during a reconnect is untested',
+  advice: "offer its usual action, as in offer({ send: () => socket.send('hello') })",
+};
+
 /** Leaves out the notices on late heartbeats that the trial's faults, or another notice, explain better. */
 export function listNoticeWarnings({ plan, product }: RecordedTrial): ResultWarning[] {
   const isOpaque = product?.events?.some(({ kind }) => kind === 'opaque-traffic');
   const notices = [...(product?.notices ?? []), ...(isOpaque ? [UNTESTED_502_NOTICE] : [])];
+  const { chaos } = plan.scenario;
+  const triesAllCalls = chaos?.aim === 'call' && chaos.trial === undefined;
+  if (triesAllCalls && !requireConnectionSystem(plan.pattern).actions) notices.push(NO_ACTION_NOTICE);
   if (notices.length === 0) return [];
   const conditions = plan.faultEvents
     .filter(({ effect }) => getSendingNode(effect) === undefined)

@@ -8,6 +8,7 @@ import { CI_TAIL_PROBABILITY } from '../../../base/stats/intervals.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { ConnectionHistory } from './connection-rules/history.ts';
+import { listRepeatedReplacements } from './connection-rules/replacements.ts';
 
 /** A client that never comes back has no time. The checks of recovery report it. */
 export function measureReconnects(trial: RecordedTrial): Ms[] {
@@ -17,7 +18,11 @@ export function measureReconnects(trial: RecordedTrial): Ms[] {
     const faultEnds = history.faults
       .filter(({ effect }) => canKeepAway(effect, client))
       .map(({ until }) => until);
-    return listDisconnections(trial, client).flatMap(({ from, until }) => {
+    const replaced = listRepeatedReplacements(history, client).map(({ lostAt, replacedAt }) => ({
+      from: lostAt,
+      until: replacedAt,
+    }));
+    return [...listDisconnections(trial, client), ...replaced].flatMap(({ from, until }) => {
       const start = findMax([from, ...faultEnds.filter((end) => end <= until)]);
       return omissions.some((omitted) => omitted.at < until && omitted.until > start) ? [] : until - start;
     });
@@ -31,7 +36,7 @@ function canKeepAway(effect: FaultEffect, client: NodeId): boolean {
 }
 
 /** Returns the spans from the loss of a client's last connection to its next one, unless it was stopped. */
-function listDisconnections({ product }: RecordedTrial, client: NodeId): TimeSpan[] {
+export function listDisconnections({ product }: RecordedTrial, client: NodeId): TimeSpan[] {
   const spans: TimeSpan[] = [];
   const open = new Set<number>();
   let lostAt: Ms | undefined;

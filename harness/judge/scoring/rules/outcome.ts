@@ -11,7 +11,7 @@ export interface ViolatedOutcome extends Pick<ExpectationViolation, 'cause'> {
   readonly violation: string;
   /** Absent if no single node is to blame at a certain time. */
   readonly symptom?: Symptom;
-  /** Set if the subject may have acted on purpose. A check with only such violations warns. */
+  /** Set if the subject may have acted on purpose, or did no harm. A check with only such violations warns. */
   readonly canBePolicy?: true;
 }
 
@@ -43,7 +43,8 @@ export function notCalmEnough(reason: OutcomeReason, neededCalm: Ms): RuleNotJud
 
 /** Combines the parts of a rule, such as its sockets and its timers. The rule held only if every part did. */
 export function combineParts(parts: readonly RuleOutcome[]): RuleOutcome {
-  const violated = parts.find(({ kind }) => kind === 'violated');
+  const violations = parts.filter((part) => part.kind === 'violated');
+  const violated = violations.find(({ canBePolicy }) => !canBePolicy) ?? violations[0];
   if (violated) return violated;
   const reason = selectOutcomeReason(
     parts.flatMap((part) => (part.kind === 'not-judged' ? part.reason : [])),

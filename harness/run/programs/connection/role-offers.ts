@@ -33,7 +33,7 @@ export class OfferedFunctions {
     const names = new Set([...this.#functions.keys(), ...entries.map(([name]) => name)]);
     if (names.size > MAX_OFFERED_FUNCTIONS)
       throw new TypeError(
-        `offer() takes at most ${MAX_OFFERED_FUNCTIONS} names, but got ${names.size}; offer only the functions that ask for a connection`,
+        `offer() takes at most ${MAX_OFFERED_FUNCTIONS} names, but got ${names.size}; offer the usual action, and the functions that ask for a connection`,
       );
     for (const [name, offered] of entries) {
       if (!this.#functions.has(name)) this.#listener.onAction({ kind: 'offered', name });
@@ -75,7 +75,7 @@ function readOffer(functions: unknown): [string, () => unknown][] {
       );
     if (name === 'close')
       throw new TypeError(
-        'offer() cannot take `close`, but only functions that ask for a connection; return the one that closes from client() instead',
+        'offer() cannot take `close`; return the function that closes from client() instead',
       );
     if (typeof value !== 'function')
       throw new TypeError(

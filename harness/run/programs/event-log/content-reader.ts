@@ -11,6 +11,8 @@ const OPCODE_MASK = 0x0f;
 /** The first frame of a text or a binary message. */
 const MESSAGE_OPCODES = [1, 2];
 const CLOSE_CODE_BYTES = 2;
+/** The standard `WebSocket` connects through `fetch`, which adds this header. Libraries such as ws do not. */
+const STANDARD_WEBSOCKET_HEADER = /^sec-fetch-mode: *websocket/im;
 
 type Protocol = 'http' | 'websocket' | 'opaque' | 'plain';
 
@@ -19,6 +21,7 @@ export class ContentReader {
   /** The start of a frame that cannot be read yet. */
   #partialFrame: Buffer | undefined;
   #bytesToSkip = 0;
+  #isStandardWebSocket: true | undefined;
 
   /** Must get every write, in order. */
   read(data: Uint8Array): WriteContent {
@@ -38,6 +41,7 @@ export class ContentReader {
     if (headEnd < 0 || !/^upgrade: *websocket/im.test(text.slice(0, headEnd)))
       return { sizes: text === LAST_HTTP_CHUNK ? [] : [write.length], isCountable: false };
     this.#protocol = 'websocket';
+    if (STANDARD_WEBSOCKET_HEADER.test(text)) this.#isStandardWebSocket = true;
     return this.#readFrames(write.subarray(headEnd + END_OF_HEAD.length));
   }
 
@@ -61,7 +65,13 @@ export class ContentReader {
     }
     this.#partialFrame = offset < bytes.length ? Buffer.from(bytes.subarray(offset)) : undefined;
     this.#bytesToSkip = Math.max(0, offset - bytes.length);
-    return { sizes, isCountable: true, hasCloseFrame, closeCode };
+    return {
+      sizes,
+      isCountable: true,
+      isStandardWebSocket: this.#isStandardWebSocket,
+      hasCloseFrame,
+      closeCode,
+    };
   }
 }
 

@@ -88,6 +88,7 @@ export class EventRecorder {
   readonly #builtInPeer: ConnectionEndName | undefined;
   readonly #commands = new Set<string>();
   readonly #keyMasks = new Map<NodeId, PrivateKeyMask>();
+  readonly #standardWebSocketUsers = new Set<NodeId>();
   #events: TrialEvent[] = [];
   #summary: TrialEvent[] = [];
   #connectionCount = 0;
@@ -139,6 +140,7 @@ export class EventRecorder {
     const connection = this.#numberByKey.get(key);
     if (connection === undefined) return;
     if (content.isOpaque && !this.#hasOpaqueTraffic) this.#addOpaqueTraffic(node, at);
+    if (content.isStandardWebSocket) this.#addStandardWebSocketWrite(node, connection, at, content);
     if (content.hasCloseFrame) this.#firstCloses?.addClosing({ node, peer, connection, at });
     if (node === 'server') this.#goodbyes?.addContent(peer, connection, at, content);
     else this.#openings?.addContent(connection, at, content);
@@ -265,6 +267,12 @@ export class EventRecorder {
     this.#hasOpaqueTraffic = true;
     if (this.#plan.faultEvents.some(({ effect }) => answersWithHttpError(effect)))
       this.#add({ at, kind: 'opaque-traffic', node });
+  }
+
+  #addStandardWebSocketWrite(node: NodeId, connection: number, at: Ms, content: WriteContent): void {
+    if (!this.#standardWebSocketUsers.has(node)) this.#add({ at, kind: 'standard-websocket', node });
+    this.#standardWebSocketUsers.add(node);
+    if (content.hasCloseFrame) this.#add({ at, kind: 'websocket-closing', node, connection });
   }
 
   #listKeptEvents(): readonly TrialEvent[] {

@@ -16,7 +16,7 @@ export function rejectIfNothingOffered(
       code: 'unsupported',
       message: `${source.name} does not apply: ${NO_OFFER}`,
       where: source.file,
-      fix: 'take `offer` from the first argument of client(), and call offer({ connect: () => socket.connect() })',
+      fix: "take `offer` from the first argument of client(), and call offer({ send: () => socket.send('hello') })",
     },
     NO_OFFER,
   );

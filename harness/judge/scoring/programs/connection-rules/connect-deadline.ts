@@ -5,14 +5,17 @@ import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import { MAX_BROWSER_HANDSHAKE_MS } from '../../../../base/programs/backoff.ts';
 import { isPageSystem } from '../../../../base/subject.ts';
 import { combineOccasions, notJudged, RULE_HELD, type RuleOutcome } from '../../rules/outcome.ts';
+import { hasStandardWebSocket } from '../standard-websocket.ts';
 import { formatLength, nameNode } from '../trial-wording.ts';
 import { type ConnectionRuleDefinition, defineConnectionRule } from './define.ts';
 import type { ConnectionHistory } from './history.ts';
 
 /** Linux takes 127 s or more. An earlier ETIMEDOUT is a library's own. */
 const MIN_KERNEL_TIMEOUT_MS: Ms = 120_000;
-/** The browser's timer starts a little before the attempt is recorded. */
-const MAX_TIMER_OFFSET_MS: Ms = 1000;
+/** How long a standard `WebSocket` waits for its handshake. In Node.js, that is undici's `headersTimeout`. */
+const HANDSHAKE_LIMITS_MS = { 'the browser': MAX_BROWSER_HANDSHAKE_MS, 'Node.js': 300_000 } as const;
+/** The browser's timer starts a little before the attempt is recorded, and those of undici are coarse. */
+const MAX_TIMER_OFFSET_MS: Ms = 3000;
 
 export const CONNECT_DEADLINE_RULE: ConnectionRuleDefinition = defineConnectionRule({
   demand: 'a client ends an unanswered attempt itself',
@@ -53,7 +56,8 @@ function judgeAttempts(history: ConnectionHistory, client: NodeId): RuleOutcome[
   const ups = history.list('up', client);
   const downs = history.list('down', client);
   const attempts = history.list('connect', client);
-  const isPage = isPageSystem(history.trial.plan.pattern);
+  const isStandard = hasStandardWebSocket(history.trial, 'client');
+  const platform = isPageSystem(history.trial.plan.pattern) ? 'the browser' : 'Node.js';
 
   return attempts.flatMap(({ at: from, connection }, i) => {
     const until = closings.get(connection);
@@ -63,11 +67,12 @@ function judgeAttempts(history: ConnectionHistory, client: NodeId): RuleOutcome[
 
     const length = until - from;
     const isByKernel = errors.get(connection) === 'ETIMEDOUT' && length >= MIN_KERNEL_TIMEOUT_MS;
-    const isByBrowser = isPage && Math.abs(length - MAX_BROWSER_HANDSHAKE_MS) <= MAX_TIMER_OFFSET_MS;
+    const isByPlatform =
+      isStandard && Math.abs(length - HANDSHAKE_LIMITS_MS[platform]) <= MAX_TIMER_OFFSET_MS;
     const hasMovedOn = (attempts[i + 1]?.at ?? Infinity) < until;
-    if (hasMovedOn || !(isByKernel || isByBrowser)) return RULE_HELD;
+    if (hasMovedOn || !(isByKernel || isByPlatform)) return RULE_HELD;
     if (history.isBrowserRetry(attempts[i]!)) return notJudged('browser-retries');
-    const description = `${nameNode(client)} waited ${formatLength(length)} for an attempt to connect, until the ${isByKernel ? 'kernel' : 'browser'} ended it`;
+    const description = `${nameNode(client)} waited ${formatLength(length)} for an attempt to connect, until ${isByKernel ? 'the kernel' : platform} ended it`;
     return history.reportDefect('unlimited-attempt', client, { from, until }, description);
   });
 }

@@ -19,6 +19,7 @@ import { formatLength, nameNode } from '../trial-wording.ts';
 import { type ConnectionRuleDefinition, defineConnectionRule } from './define.ts';
 import type { ConnectionHistory, InjectedFault, SocketLife } from './history.ts';
 import { findOpeningPrompt, findPromptBefore, findPromptBeside } from './prompted-duplicates.ts';
+import { findEndlessReplacement } from './replacements.ts';
 import { measureTrafficGrowth } from './traffic.ts';
 import { BACKLOG_PROMISES } from './traffic-spans.ts';
 
@@ -50,13 +51,14 @@ function judgeDuplicates(history: ConnectionHistory): RuleOutcome {
   if (end - calmFrom < MIN_LASTING_MS) return notJudged(early ? 'ended-early' : 'ends-too-soon');
   const outcomes = clients.map((client) => {
     const atEnd = judgeClient(history, client);
-    return atEnd.kind === 'violated' ? atEnd : (findDroppedDuplicate(history, client) ?? atEnd);
+    if (atEnd.kind === 'violated') return atEnd;
+    return findDroppedDuplicate(history, client) ?? findEndlessReplacement(history, client) ?? atEnd;
   });
   return combineOccasions(outcomes, 'no-reconnect');
 }
 
 function judgeClient(history: ConnectionHistory, client: NodeId): RuleOutcome {
-  const { end, traffic } = history;
+  const { end, traffic, faults, firstFaultAt } = history;
   const atServer = new Set(history.listOpenSockets('server', end).map(({ connection }) => connection));
   // A dead socket that the client has given up is a matter for `no-leak`.
   const lasting = history
@@ -71,12 +73,13 @@ function judgeClient(history: ConnectionHistory, client: NodeId): RuleOutcome {
   const extra = lasting.length - before;
   if (extra <= 0) return RULE_HELD;
   const unexplained = renewed.filter(
-    (socket) => traffic.isIdle(socket.beganAt) && !hasOtherReason(history, socket, renewed[0]!),
+    (socket) =>
+      !traffic.mayAwaitAnswers(socket.beganAt, faults) && !hasOtherReason(history, socket, renewed[0]!),
   );
   const prompt = findOpeningPrompt(history, client, renewed);
   if (!prompt && (unexplained.length <= before || !hasComeUpTwice(history, client, renewed))) {
     // A pool may grow to any size under the application's traffic, and keep that size.
-    if (traffic.firstAt <= end) return notJudged('application-traffic');
+    if (!traffic.isOverBy(firstFaultAt)) return notJudged('application-traffic');
     const isBusier = history.nodes.some((node) => measureTrafficGrowth(history, node).kind === 'grown');
     if (extra <= MAX_POOL_GROWTH && !isBusier) return notJudged('possible-pool');
   }
@@ -109,7 +112,8 @@ function findDroppedDuplicate(history: ConnectionHistory, client: NodeId): RuleV
         client,
         lasting.map(({ beganAt }) => beganAt),
       ) !== undefined;
-    const mayBePool = !traffic.isIdle(newest.beganAt) || hasOtherReason(history, newest, lasting[0]!);
+    const mayBePool =
+      traffic.mayAwaitAnswers(newest.beganAt, history.faults) || hasOtherReason(history, newest, lasting[0]!);
     if (!isPrompted && mayBePool) continue;
     if (!prompt && !isDoubleReconnect(history, client, lasting, at)) continue;
     const description = `${nameNode(client)} kept ${lasting.length} connections open for ${formatLength(at - from)} after ${prompt ?? 'it had reconnected'}, until the server dropped the silent one, and had ${before} before the faults`;

@@ -4,6 +4,7 @@ import {
   getCalledNode,
   getSendingNode,
   silencesOpenConnections,
+  targetsLinks,
 } from '../../../../base/effects.ts';
 import type { EventOfKind, TrialEvent } from '../../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
@@ -14,6 +15,7 @@ import type { TimeSpan } from '../../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../../trace/trace.ts';
 import { findEndOfFaults } from '../../checks/chaos-recovery.ts';
 import type { RuleViolation } from '../../rules/outcome.ts';
+import { STANDARD_CLOSING_TIME_MS } from '../standard-websocket.ts';
 import { TrafficSpans } from './traffic-spans.ts';
 
 /** One end of a connection whose handshake was completed. */
@@ -22,7 +24,7 @@ export interface SocketLife {
   /** When the client began to connect, or the server accepted. */
   readonly beganAt: Ms;
   readonly openedAt: Ms;
-  /** Infinity if the socket is open when the trial ends. */
+  /** Infinity if the socket is open when the trial ends. A standard `WebSocket` closes as in a browser. */
   closedAt: Ms;
 }
 
@@ -139,6 +141,15 @@ export class ConnectionHistory {
     return this.list('omitted').every(({ at }) => at > this.firstFaultAt);
   }
 
+  /** Whether neither a fault nor the application's traffic touches a span. A reset is over at once. */
+  isUndisturbed({ from, until }: TimeSpan): boolean {
+    const touches = (fault: InjectedFault): boolean => {
+      const isReset = targetsLinks(fault.effect) && fault.effect.impairment.reset;
+      return fault.from <= until && from <= (isReset ? fault.from : fault.until);
+    };
+    return this.traffic.isIdle(from, until) && !this.faults.some(touches);
+  }
+
   /** Counts the connections that a node has reported as up since the first fault. */
   countReconnects(node: NodeId): number {
     return this.list('up', node).filter(({ at }) => at > this.firstFaultAt).length;
@@ -178,8 +189,10 @@ export class ConnectionHistory {
         const beganAt = attempts.get(connection) ?? at;
         sockets.set(connection, { connection, beganAt, openedAt: at, closedAt: Infinity });
       }
-      const socket = kind === 'closed' ? sockets.get(connection) : undefined;
-      if (socket) socket.closedAt = Math.min(socket.closedAt, at);
+      const socket = sockets.get(connection);
+      if (socket && kind === 'closed') socket.closedAt = Math.min(socket.closedAt, at);
+      if (socket && kind === 'websocket-closing' && at + STANDARD_CLOSING_TIME_MS < this.end)
+        socket.closedAt = Math.min(socket.closedAt, at + STANDARD_CLOSING_TIME_MS);
     }
     return [...sockets.values()];
   }

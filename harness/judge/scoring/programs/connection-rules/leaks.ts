@@ -2,12 +2,13 @@
 import { type EventOfKind, LONG_TIMER_MS } from '../../../../base/event-log.ts';
 import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import { findMax } from '../../../../base/stats/arrays.ts';
-import { isPageSystem, listCommandEnds, requireConnectionSystem } from '../../../../base/subject.ts';
+import { listCommandEnds, requireConnectionSystem } from '../../../../base/subject.ts';
 import { pluralize } from '../../../../base/util/text.ts';
 import { getNodeRole } from '../../../../base/watching.ts';
 import type { EarlyEnd } from '../../../../trace/trace.ts';
 import { formatChaosTime } from '../../checks/chaos-pairs.ts';
 import { combineParts, notJudged, RULE_HELD, type RuleOutcome } from '../../rules/outcome.ts';
+import { hasStandardWebSocket, STANDARD_CLOSING_TIME_MS } from '../standard-websocket.ts';
 import { formatLength, nameConnection, nameNode } from '../trial-wording.ts';
 import { type ConnectionRuleDefinition, defineConnectionRule } from './define.ts';
 import type { ConnectionHistory } from './history.ts';
@@ -16,8 +17,7 @@ import { measureTrafficGrowth } from './traffic.ts';
 // The following numbers are judgement calls.
 /** ws waits 30 s for the answer to its close frame. */
 const MIN_CLOSING_TIME_MS: Ms = 35_000;
-/** A browser waits 60 s, and a page cannot shorten that. */
-const MIN_PAGE_CLOSING_TIME_MS: Ms = 65_000;
+const MIN_STANDARD_CLOSING_TIME_MS: Ms = STANDARD_CLOSING_TIME_MS + 5000;
 const CLOSING_PROMISES = 5;
 /** Node.js and libraries set a few timers now and then. */
 const MIN_GROWTH = 3;
@@ -112,8 +112,8 @@ function judgeGivenUpSockets(history: ConnectionHistory, node: NodeId): RuleOutc
     .filter((socket) => node === 'server' || !history.isUsable(socket))
     .flatMap(({ connection }) => history.findGivingUp(node, connection) ?? []);
   if (downs.length === 0) return RULE_HELD;
-  const isPage = node !== 'server' && isPageSystem(trial.plan.pattern);
-  const latest = end - Math.max(getClosingTime(history), isPage ? MIN_PAGE_CLOSING_TIME_MS : 0);
+  const isStandard = hasStandardWebSocket(trial, getNodeRole(node));
+  const latest = end - Math.max(getClosingTime(history), isStandard ? MIN_STANDARD_CLOSING_TIME_MS : 0);
   const down = downs.find(({ at }) => at <= latest);
   if (!down || calmFrom > latest) return notJudged('ends-too-soon');
   const description = `${nameNode(node)} gave ${nameConnection(down.connection)} up at ${formatChaosTime(trial, down.at)}, and its socket was still open ${formatLength(end - down.at)} later`;

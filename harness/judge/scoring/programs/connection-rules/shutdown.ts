@@ -17,6 +17,8 @@ import type { ConnectionHistory, InjectedFault } from './history.ts';
 // The following numbers are judgement calls.
 /** A program may say goodbye over a new connection, and wait for a short timer. */
 const GRACE_MS: Ms = 1000;
+/** A last timer that delays the exit by no more than this only warns. `docker stop` waits as long. */
+const MAX_HARMLESS_DELAY_MS: Ms = 10_000;
 /** Long enough for a library's own time limit for closing. */
 const MAX_CLOSING_TIME_MS: Ms = 120_000;
 
@@ -110,6 +112,8 @@ function judgeExit(history: ConnectionHistory, node: NodeId, { from, effect }: I
   if (isPage && !hasSocket(history, node, wasKilled ? from + grace - 1 : until))
     return judgePageEffects(history, node, { from, until });
   if (exitedAt === undefined || wasKilled) {
+    if (awaitsOnlyCloseFrames(history, node, Math.min(until, from + grace - 1)))
+      return notJudged('still-closing');
     if (!wasKilled && !isIdleTooLong && until - from < MAX_CLOSING_TIME_MS) return notJudged('still-closing');
     const sockets = history.listOpenSockets(node, until).length;
     const state = sockets > 0 ? `with ${pluralize(sockets, 'open socket')}` : 'without an open socket';
@@ -118,7 +122,21 @@ function judgeExit(history: ConnectionHistory, node: NodeId, { from, effect }: I
   }
   if (!isIdleTooLong) return RULE_HELD;
   const description = `after close(), a timer kept ${nameNode(node)} alive for ${formatLength(until - idleFrom)} without a socket`;
-  return history.reportDefect('alive-after-close', node, { from, until }, description);
+  const violation = history.reportDefect('alive-after-close', node, { from, until }, description);
+  return until - idleFrom <= MAX_HARMLESS_DELAY_MS ? { ...violation, canBePolicy: true } : violation;
+}
+
+/** Whether a node's only sockets are standard WebSockets that it has closed, for which Node.js keeps it alive. */
+function awaitsOnlyCloseFrames(history: ConnectionHistory, node: NodeId, time: Ms): boolean {
+  const listConnections = (kind: 'connect' | 'closed' | 'websocket-closing'): (number | undefined)[] =>
+    history
+      .list(kind, node)
+      .filter(({ at }) => at <= time)
+      .map(({ connection }) => connection);
+  const closed = new Set(listConnections('closed'));
+  const closing = new Set(listConnections('websocket-closing'));
+  const remaining = listConnections('connect').filter((connection) => !closed.has(connection));
+  return remaining.length > 0 && remaining.every((connection) => closing.has(connection));
 }
 
 /**

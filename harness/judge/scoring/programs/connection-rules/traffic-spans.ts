@@ -7,6 +7,8 @@ import type { TimeSpan } from '../../../../trace/timeline.ts';
 
 /** Requests that were held up may still be waiting for this many promises. A judgement call. */
 export const BACKLOG_PROMISES = 5;
+/** On a healthy link, the last request has its answer within this time. A judgement call. */
+const MAX_ANSWER_TIME_MS: Ms = 1000;
 
 interface SendingSpan extends TimeSpan {
   readonly messages: number;
@@ -43,6 +45,20 @@ export class TrafficSpans {
   /** Whether neither traffic nor its backlog touches a time, or the span from it to `until`. */
   isIdle(from: Ms, until: Ms = from): boolean {
     return this.#spans.every((span) => until < span.from || from >= span.until + this.#backlog);
+  }
+
+  /** Whether requests may be waiting for their answers at a time. Only traffic that met a fault has a backlog. */
+  mayAwaitAnswers(time: Ms, faults: readonly TimeSpan[]): boolean {
+    return this.#spans.some(({ from, until }) => {
+      const answeredBy = until + MAX_ANSWER_TIME_MS;
+      const metFault = faults.some((fault) => fault.from <= answeredBy && fault.until >= from);
+      return from <= time && time < (metFault ? until + this.#backlog : answeredBy);
+    });
+  }
+
+  /** Whether all traffic had its answers by a time. */
+  isOverBy(time: Ms): boolean {
+    return this.lastAt + MAX_ANSWER_TIME_MS < time;
   }
 
   /** Counts the messages of all traffic that has begun by a time. */

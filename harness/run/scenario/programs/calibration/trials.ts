@@ -41,7 +41,7 @@ interface CalibrationTrial extends LoggedTrial {
   readonly pattern: ConnectionSystemConfiguration;
 }
 
-const COMMON_KEYS = { name: 'calibration', warmup: '1ms', stretch: false, trials: 1 } as const;
+export const COMMON_KEYS = { name: 'calibration', warmup: '1ms', stretch: false, trials: 1 } as const;
 /** The lengths of the phases, in intervals plus timeouts. They are odd, so that each meets a periodic check elsewhere. */
 const PHASE_LENGTHS = { healthy: 1.13, slow: 2.21 } as const;
 const SLOW_PHASE_COUNT = 3;
