@@ -1,4 +1,6 @@
 /** Reports the scenarios that the user lists as known failures. */
+
+import { joinCauseEntries, parseCauseEntry } from '../../harness/base/result/cause-entries.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
 import {
   findKnownFailure,
@@ -33,7 +35,12 @@ export function buildBriefKnownFailureBlock(verdicts: readonly ScenarioVerdict[]
 function listAcceptedNames({ checks }: ScenarioResult): string[] {
   const accepted = checks.filter(({ known, verdict }) => known && verdict === 'fail');
   return [
-    ...new Set(accepted.flatMap(({ knownCauses, name, condition }) => knownCauses ?? name ?? condition)),
+    ...new Set(
+      accepted.flatMap(
+        ({ knownCauses, name, condition }) =>
+          knownCauses?.map((entry) => parseCauseEntry(entry).cause) ?? name ?? condition,
+      ),
+    ),
   ];
 }
 
@@ -43,7 +50,7 @@ export function buildKnownFailureRemarks({ scenarios, unmatchedCauses = [] }: Re
   return [
     ...buildUntestedCheckBlocks(scenarios),
     ...fixed.map((entry) => createTextBlock(`${entry} passed: remove it from the known failures.`, 'pass')),
-    ...unmatchedCauses.map((entry) =>
+    ...joinCauseEntries(unmatchedCauses).map((entry) =>
       createTextBlock(
         `${entry} matched no failure: if it is fixed, remove it from the known failures.`,
         'pass',

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { listFormerCauses } from './former-causes.ts';
-import { findTimerHelpers } from './timer-helpers.ts';
+import { SourceLocator } from './locate.ts';
+import { findFormerTimerHelpers, findTimerHelpers, findTimerOnlyFiles } from './timer-helpers.ts';
 
 /** Each event may have a `stack`, such as `app:1 app:20`, from its innermost frame. */
 function toLog(...written) {
@@ -69,8 +70,19 @@ test.each([
     [set(1, 10, 'app:1 app:20'), { ...set(2, 25, 'app:1 app:30'), node: 'server' }],
     [],
   ],
-])('finds the helpers of %s', (_, events, helpers) => {
-  expect([...findTimerHelpers(toLog(...events))]).toEqual(helpers);
+])('finds the current and former helpers of %s', (_, events, helpers) => {
+  const log = toLog(...events);
+  expect([...new Set([...findTimerHelpers(log), ...findFormerTimerHelpers(log)])]).toEqual(helpers);
+});
+
+test('a timer with a single caller in another file keeps its line, and the caller is named too', () => {
+  const log = toLog(set(1, 10, 'base:4 feed:11'), fire(1, 'feed:6'));
+  const locator = new SourceLocator(log, findTimerHelpers(log));
+  const call = { site: log.events[0].site };
+  expect([locator.format(call), locator.formatCaller(call, findTimerOnlyFiles(log))]).toEqual([
+    'base:4',
+    'feed:11',
+  ]);
 });
 
 test.each([

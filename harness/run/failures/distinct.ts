@@ -37,6 +37,12 @@ export function hasSameCause(a: FailureIdentity, b: FailureIdentity): boolean {
   return a.symptom.kind === 'defect' || a.symptom.kind === 'error' || a.scenario === b.scenario;
 }
 
+/** Whether a failure without a line or a diagnosis shows the same symptom as one that has either. */
+export function mayLackLineOf(known: FailureIdentity, other: FailureIdentity): boolean {
+  if (other.location || other.diagnosis || !(known.location ?? known.diagnosis)) return false;
+  return known.row === other.row && known.end === other.end && nameSymptom(known) === nameSymptom(other);
+}
+
 function nameSymptom({ symptom, crashReason }: FailureIdentity): string {
   if (crashReason !== undefined) return `crash ${normalizeCrashReason(crashReason)}`;
   return symptom.kind === 'defect' ? symptom.defect : symptom.kind;

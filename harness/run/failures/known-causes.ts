@@ -70,7 +70,7 @@ async function judgeViolations(
       for (const requirement of splitRequirementByEnd(findSymptom, recorded, row, { ...ofCheck, end })) {
         if (planned.virtualTime && violations.length === countBefore)
           (progress.step ?? progress.log)(`replaying ${formatTrialName(plan)} of ${scenario.title}`);
-        const analysed = await analyst.analyse({ planned, plan, recorded, row, requirement });
+        const analysed = await analyst.analyse({ planned, plan, recorded, row, requirement, check: name });
         violations.push({
           check,
           symptomKind: findSymptom(recorded, row, requirement)!.kind,

@@ -1,56 +1,62 @@
-/** Tells a search of steps which of its failed trials have only causes that the user accepts. */
+/** Tells a search of steps the causes of its failed trials, and which of them the user accepts. */
 import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
+import type { AcceptedStepFailure } from '../../base/result/checks.ts';
 import { getErrorMessage } from '../../base/util/errors.ts';
+import type { Requirement } from '../../judge/failures/symptoms.ts';
 import { splitRequirementByEnd } from '../../judge/failures/symptoms.ts';
-import type { RecordedTrial } from '../../trace/trace.ts';
+import type { FailingStep, RecordedTrial } from '../../trace/trace.ts';
 import type { ChaosViolation } from '../chaos/violations.ts';
 import type { FailingVariantSearch } from '../cluster/trials.ts';
-import {
-  type AnalysedViolation,
-  type AnalysisReplayer,
-  FailureAnalyst,
-  hasOnlyKnownCauses,
-  listAcceptingEntries,
-} from './analyst.ts';
+import { type AnalysisReplayer, FailureAnalyst, listAcceptingEntries } from './analyst.ts';
 
 type Simulator = Parameters<FailingVariantSearch>[1];
 
-/** Resolves to the listed causes of each violation, up to the first violation that has another cause. */
-export type KnownCauseFinder = (
+interface StepCauses {
+  readonly accepted: AcceptedStepFailure[];
+  readonly failing: FailingStep[];
+}
+
+export type StepCauseFinder = (
   trial: RecordedTrial,
   violations: readonly ChaosViolation[],
   simulator: Simulator,
-) => Promise<ReadonlyMap<ChaosViolation, readonly string[]>>;
+) => Promise<StepCauses>;
 
-export function createKnownCauseFinder(
+export function createStepCauseFinder(
   planned: PlannedScenario,
   knownCauses: readonly string[],
   runFolder: string,
-): KnownCauseFinder {
+): StepCauseFinder {
   return async (recorded, violations, simulator) => {
-    const causesByViolation = new Map<ChaosViolation, readonly string[]>();
-    if (violations.length === 0 || knownCauses.length === 0) return causesByViolation;
+    const found: StepCauses = { accepted: [], failing: [] };
+    if (violations.length === 0) return found;
+    const { plan } = recorded;
     const analyst = new FailureAnalyst(runFolder, toReplayer(simulator), false);
     const findSymptom = await analyst.getSymptomFinder(planned);
-    for (const violation of violations) {
-      const { candidate, rule, end } = violation;
-      if (rule === 'error') break;
+    for (const { candidate, rule, end: judgedEnd, why } of violations) {
+      if (rule === 'error') continue;
       const row = candidate.label;
-      const analyses: (AnalysedViolation | undefined)[] = [];
-      for (const requirement of splitRequirementByEnd(findSymptom, recorded, row, {
-        kind: 'rule',
-        name: rule,
-        end,
-      }))
-        analyses.push(await analyst.analyse({ planned, plan: recorded.plan, recorded, row, requirement }));
-      if (analyses.length === 0 || !analyses.every((analysed) => hasOnlyKnownCauses(analysed, knownCauses)))
-        break;
-      causesByViolation.set(
-        violation,
-        analyses.flatMap((analysed) => listAcceptingEntries(analysed, knownCauses)),
-      );
+      const ofRule: Requirement = { kind: 'rule', name: rule, end: judgedEnd };
+      const byEnd = splitRequirementByEnd(findSymptom, recorded, row, ofRule);
+      for (const requirement of byEnd.length > 0 ? byEnd : [ofRule]) {
+        const analysed = await analyst.analyse({ planned, plan, recorded, row, requirement, check: rule });
+        const accepting = listAcceptingEntries(analysed, knownCauses);
+        const { end } = requirement;
+        const causes = analysed?.causeEntries ?? [];
+        const line = analysed?.analysis.location?.line;
+        if (accepting.length > 0) found.accepted.push({ row, rule, causes: accepting });
+        else
+          found.failing.push({
+            rule,
+            ...(end && { end }),
+            causes,
+            ...(line && { line }),
+            why,
+            faults: plan.chaos!.faults,
+          });
+      }
     }
-    return causesByViolation;
+    return found;
   };
 }
 

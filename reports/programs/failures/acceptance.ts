@@ -1,6 +1,7 @@
 /** Lists the entries of the known failures that accept a failure, or all failures of a run. */
 
 import { quoteShellArgument } from '../../../harness/base/platform/quoting.ts';
+import { joinCauseEntries } from '../../../harness/base/result/cause-entries.ts';
 import type { CheckResult } from '../../../harness/base/result/checks.ts';
 import type { Failure } from '../../../harness/base/result/failure.ts';
 import type { Result, ScenarioResult } from '../../../harness/base/result.ts';
@@ -8,7 +9,10 @@ import { listFailuresOfCheck } from '../../explained.ts';
 import type { LabelledValue } from '../../model.ts';
 
 export function listAcceptanceFacts(result: Result, failure: Failure): LabelledValue[] {
-  return toFlagFacts('to accept', listEntriesOfFailure(result, failure));
+  const unmatched = (failure.unmatchedEntries ?? []).map(
+    (entry): LabelledValue => ['listed', `${entry} no longer matches. After a rename, replace it.`],
+  );
+  return [...unmatched, ...toFlagFacts('to accept', listEntriesOfFailure(result, failure))];
 }
 
 /** Includes the failed checks that no failure explains. Returns no facts if no failure has an entry. */
@@ -25,16 +29,20 @@ export function listCombinedAcceptanceFacts(result: Result): LabelledValue[] {
   return toFlagFacts('to accept all', [...ofFailures, ...ofUnexplained]);
 }
 
-/** A check whose cause has no entry, as in a cluster or in an old result, is accepted by its name. */
-function listEntriesOfFailure(result: Result, failure: Failure): string[] {
-  return result.scenarios.flatMap((scenario) =>
-    scenario.checks.flatMap((check) => {
-      const reference = failure.checks.find(
-        (own) => own.scenario === scenario.id && own.row === check.row && own.condition === check.condition,
-      );
-      if (!reference || check.level === 'warn') return [];
-      return reference.causes ?? listEntriesOfCheck(scenario, check);
-    }),
+/**
+ * Includes the warnings with the same cause. A check whose cause has no entry, as in an old result, is accepted by
+ * its name.
+ */
+function listEntriesOfFailure({ scenarios }: Result, { level, checks }: Failure): string[] {
+  if (level === 'warn') return [];
+  return scenarios.flatMap((scenario) =>
+    checks
+      .filter((reference) => reference.scenario === scenario.id)
+      .flatMap(({ row, condition, causes }) => {
+        const check = scenario.checks.find((other) => other.row === row && other.condition === condition);
+        if (check?.known && !check.knownCauses) return [];
+        return causes ?? (check ? listEntriesOfCheck(scenario, check) : []);
+      }),
   );
 }
 
@@ -46,6 +54,6 @@ function listEntriesOfCheck(scenario: ScenarioResult, { name, level, ends }: Che
 
 function toFlagFacts(label: string, entries: readonly string[]): LabelledValue[] {
   if (entries.length === 0) return [];
-  const text = `--known-failures ${quoteShellArgument([...new Set(entries)].join(','))}`;
+  const text = `--known-failures ${quoteShellArgument(joinCauseEntries(entries).join(','))}`;
   return [[label, { text, code: true }]];
 }

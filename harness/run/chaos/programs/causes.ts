@@ -18,6 +18,8 @@ const MAX_SCREENED_TRIALS = 16;
 
 export interface FoundFailure extends FailedTrial {
   readonly planned: PlannedScenario;
+  /** Set if a search of steps has diagnosed it. Steps with the same cause have the same text. */
+  readonly stepCause?: string;
 }
 
 export interface CauseTools {
@@ -42,10 +44,10 @@ export class CauseFinder {
   }
 
   /**
-   * Like `find`, for the first trials. Each later one counts as known if its rule has a diagnosed failure.
+   * Like `find`, for steps and for the first trials. Each later one counts as known if its rule has a diagnosed failure.
    */
   async screen(found: FoundFailure): Promise<FoundCause> {
-    if (this.#screenedTrials++ < MAX_SCREENED_TRIALS) return this.find(found);
+    if (found.stepCause || this.#screenedTrials++ < MAX_SCREENED_TRIALS) return this.find(found);
     const [check] = this.#describe(found).checks;
     const isDiagnosed =
       check !== undefined && this.#tools.collector.findFailure(check)?.diagnosis !== undefined;
@@ -72,18 +74,32 @@ export class CauseFinder {
     this.#tools.collector.add(toViolation(found), cause.analysed, context);
   }
 
+  /** Records a failing step that gets no file of its own, so that its entries are not lost. */
+  addUnsaved(found: FoundFailure, cause: FoundCause): void {
+    if (cause.kind === 'known' || !cause.analysed) return;
+    const context = withCauseEntries(this.#describe(found), cause.analysed);
+    this.#tools.collector.addFurther(toViolation(found), cause.analysed, context);
+  }
+
   #isAccepted({ planned }: FoundFailure, analysed: AnalysedViolation): boolean {
     return hasOnlyKnownCauses(analysed, listKnownCauses(this.#tools.knownFailures, planned.id));
   }
 
-  #describe({ planned: { id, again }, violation }: FoundFailure): FailureContext {
+  /** The kept trials of a search may all meet a rule that a later step violates, so the plan names the check. */
+  #describe({ planned, violation }: FoundFailure): FailureContext {
+    const { id, again } = planned;
+    const row = violation.candidate.label;
+    const violated = planned.checks.expectations.filter(
+      ({ configuration = row, rule }) => configuration === row && rule?.name === violation.rule,
+    );
     const { checks } = this.#result.scenarios.find((scenario) => scenario.id === id)!;
-    const violated = checks.filter(
-      ({ row, rule }) => row === violation.candidate.label && rule?.name === violation.rule,
+    const isKnown = checks.some(
+      (check) =>
+        check.row === row && check.rule?.name === violation.rule && check.known && !check.knownCauses,
     );
     return {
-      checks: violated.map(({ row, condition }) => ({ scenario: id, row, condition })),
-      level: violated[0]?.level ?? 'fail',
+      checks: violated.map(({ text }) => ({ scenario: id, row, condition: text })),
+      level: isKnown ? 'warn' : 'fail',
       scenario: id,
       reproduce: again,
     };
@@ -93,5 +109,12 @@ export class CauseFinder {
 function toViolation({ planned, plan, violation: { candidate, rule, end } }: FoundFailure): Violation {
   const requirement =
     rule === 'error' ? ({ kind: 'no-error' } as const) : ({ kind: 'rule', name: rule, end } as const);
-  return { planned, plan, recorded: undefined, row: candidate.label, requirement };
+  return {
+    planned,
+    plan,
+    recorded: undefined,
+    row: candidate.label,
+    requirement,
+    check: rule === 'error' ? undefined : rule,
+  };
 }

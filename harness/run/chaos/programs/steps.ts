@@ -13,7 +13,7 @@ import { roundToMicroseconds } from '../../../base/util/units.ts';
 import { formatLength } from '../../../judge/scoring/programs/trial-wording.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import type { FailingVariantSearch } from '../../cluster/trials.ts';
-import type { KnownCauseFinder } from '../../failures/known-step-causes.ts';
+import type { StepCauseFinder } from '../../failures/known-step-causes.ts';
 import { type Aim, type Exchange, getAim, getAimWindow } from '../../scenario/chaos/aims.ts';
 import { CallAim, isCallTarget, type Offer } from '../../scenario/chaos/call-aims.ts';
 import { createViolationFinder, type KnownRuleTest } from '../violations.ts';
@@ -33,43 +33,44 @@ const TOO_MANY_TIMERS: ResultWarning = {
 };
 
 type TriedVariant =
-  | { readonly kind: 'fails-anew'; readonly variant: TrialPlan }
+  | { readonly kind: 'ends-search'; readonly variant: TrialPlan }
   | { readonly kind: 'goes-on'; readonly struck: RecordedTrial };
 
 /**
- * Returns a search that finds the first step at which a fault makes the trial fail anew. Each step gets the whole
- * trial: a program that has recovered may still hold a stale deadline, with or without a timer.
+ * Returns a search that keeps the first step at which a fault makes the trial fail anew, and notes the causes of
+ * all others, so that accepting one uncovers no further one. Each step gets the whole trial:
+ * a program that has recovered may still hold a stale deadline, with or without a timer.
  */
 export async function createStepSearch(
   planned: PlannedScenario,
   planner: ChaosPlanner,
   target: AimTarget,
   isKnown: KnownRuleTest,
-  findKnownCauses: KnownCauseFinder,
+  findCauses: StepCauseFinder,
 ): Promise<FailingVariantSearch> {
   const findUnlistedViolations = await createViolationFinder(planned, isKnown);
   const findViolations = await createViolationFinder(planned);
   return async (trial, simulator) => {
     const { plan } = trial;
     const findings = new StepFindings(plan);
-    const judge = async (triedPlan: TrialPlan, tried: RecordedTrial): Promise<'fails-anew' | 'goes-on'> => {
-      const unlisted = findUnlistedViolations(tried);
-      const causesByViolation = await findKnownCauses(tried, unlisted, simulator);
-      if (causesByViolation.size < unlisted.length) return 'fails-anew';
-      const accepted = findViolations(tried).map(({ candidate, rule }) => {
-        const explained = unlisted.find((violation) => violation.rule === rule);
-        return { row: candidate.label, rule, causes: explained ? causesByViolation.get(explained)! : [] };
-      });
-      findings.addTrial(triedPlan, tried, accepted);
-      return 'goes-on';
+    const judge = async (triedPlan: TrialPlan, tried: RecordedTrial): Promise<'ends-search' | 'goes-on'> => {
+      if (tried.end.how === 'failed') return 'ends-search';
+      const violations = findViolations(tried);
+      const unlisted = violations.length > 0 ? findUnlistedViolations(tried) : [];
+      const { accepted, failing } = await findCauses({ ...tried, plan: triedPlan }, unlisted, simulator);
+      const acceptedByName = violations
+        .filter(({ rule }) => !unlisted.some((violation) => violation.rule === rule))
+        .map(({ candidate, rule }) => ({ row: candidate.label, rule, causes: [] }));
+      findings.addTrial(triedPlan, tried, [...accepted, ...acceptedByName], failing);
+      return failing.length > 0 && hasRunAway(tried) ? 'ends-search' : 'goes-on';
     };
 
     const tryFaults = async (faults: readonly ChaosFault[]): Promise<TriedVariant> => {
       const variant = planner.planWith(plan.trialIndex, faults);
       // An error recurs when the caller records the trial, and is reported there.
       const struck = await simulator.simulateTrial(variant).catch(() => undefined);
-      const failsAnew = !struck || (await judge(variant, struck)) === 'fails-anew';
-      return failsAnew ? { kind: 'fails-anew', variant } : { kind: 'goes-on', struck };
+      const endsSearch = !struck || (await judge(variant, struck)) === 'ends-search';
+      return endsSearch ? { kind: 'ends-search', variant } : { kind: 'goes-on', struck };
     };
     const logExchange = async (exchange: Exchange): Promise<EventLog | undefined> => {
       const logged = await simulator.replayWithEventLog(
@@ -78,7 +79,7 @@ export async function createStepSearch(
       );
       return logged?.log;
     };
-    const findFailingRace = async (
+    const raceTimers = async (
       exchange: Exchange,
       log: EventLog,
       steps: readonly Ms[],
@@ -100,7 +101,7 @@ export async function createStepSearch(
       for await (const { at, delaying } of races) {
         for (const rival of exchange.listRivals(at)) {
           const tried = await tryFaults([...exchange.prelude, ...delaying, ...rival]);
-          if (tried.kind === 'fails-anew') return tried.variant;
+          if (tried.kind === 'ends-search') return tried.variant;
         }
       }
       return undefined;
@@ -113,21 +114,20 @@ export async function createStepSearch(
       const offers = listOffers(callAim, trial);
       const skipReason = callAim.explainIfNothingOffered(offers);
       if (skipReason !== undefined) return { variant: undefined, skipReason };
-      if ((await judge(plan, trial)) === 'fails-anew') {
-        if (target === 'event') return findings.conclude(plan);
-        // The plan was made before the names of the functions were known.
-        return findings.conclude(planner.planWith(plan.trialIndex, callAim.nameUnaimedFaults(offers[0]!)));
-      }
+      // The plan was made before the names of the functions were known.
+      const named =
+        target === 'event' ? plan : planner.planWith(plan.trialIndex, callAim.nameUnaimedFaults(offers[0]!));
+      if ((await judge(named, trial)) === 'ends-search') return findings.conclude(named);
       const exchangeLog = callAim.hasSteps ? await logExchange(callAim) : undefined;
       if (callAim.hasSteps && !exchangeLog) findings.addWarning({ id: 'unreached-steps', ...NOT_REPLAYED });
       const { pauses, longestPause } = readSteps(callAim, exchangeLog);
       for (const faults of callAim.listVariants(pauses, longestPause, offers)) {
         const tried = await tryFaults(faults);
-        if (tried.kind === 'fails-anew') return findings.conclude(tried.variant);
+        if (tried.kind === 'ends-search') return findings.conclude(tried.variant);
       }
-      return findings.conclude(exchangeLog && (await findFailingRace(callAim, exchangeLog, pauses)));
+      return findings.conclude(exchangeLog && (await raceTimers(callAim, exchangeLog, pauses)));
     }
-    if ((await judge(plan, trial)) === 'fails-anew') return findings.conclude(plan);
+    if ((await judge(plan, trial)) === 'ends-search') return findings.conclude(plan);
     const aim = getAim(target, plan);
     const log = await logExchange(aim);
     const steps = readSteps(aim, log);
@@ -136,13 +136,18 @@ export async function createStepSearch(
     if (gap && findViolations(trial).length === 0) findings.addWarning({ id: 'unreached-steps', ...gap });
     for (const fault of faults) {
       const tried = await tryFaults([...aim.prelude, fault]);
-      if (tried.kind === 'fails-anew') return findings.conclude(tried.variant);
+      if (tried.kind === 'ends-search') return findings.conclude(tried.variant);
       // Some bugs need the attempt after a reset to fail too, as it does when the server restarts.
       if (fault.fault === 'reset' && retriesDuring(fault, aim.client, tried.struck))
         faults.push({ ...fault, fault: 'partition', kind: 'refuse' });
     }
-    return findings.conclude(log && (await findFailingRace(aim, log, steps.pauses)));
+    return findings.conclude(log && (await raceTimers(aim, log, steps.pauses)));
   };
+}
+
+/** A program that has reached a limit of the simulation would take as long at every further step. */
+function hasRunAway({ end: { early } }: RecordedTrial): boolean {
+  return early !== undefined && (early.kind !== 'crash' || early.limit !== undefined);
 }
 
 /** Returns undefined if the log shows the whole exchange. */

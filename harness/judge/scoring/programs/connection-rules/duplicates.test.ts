@@ -345,3 +345,11 @@ describe('a second connection that the server drops', () => {
     expect(judgeLiteralTrial('one-connection', trial)).toBe(expected);
   });
 });
+
+test.each([
+  ['ended before the fault excuses no duplicate', 12_000, DUPLICATE],
+  ['met the fault may have grown a pool', 20_000, 'not judged: application-traffic'],
+])('traffic that %s', (_, until, expected) => {
+  const trial = reopen(TWICE, { faults: [sendDuring(10_000, until), resetAt(20_000)] });
+  expect(judgeLiteralTrial('one-connection', trial)).toBe(expected);
+});

@@ -34,7 +34,8 @@ export function findOfferedActions(
     const simulate: Simulate = async (length, faults) => {
       const planned = await plan({ ...COMMON_KEYS, duration: `${Math.ceil(length)}ms`, faults });
       pool ??= await VirtualTrialPool.open({ jobs: 1, stop });
-      return pool.simulateWithMessages({ ...planned, pattern: { ...system, mode: 'virtual' } });
+      const pattern: ConnectionSystemConfiguration = { ...system, mode: 'virtual' };
+      return pool.simulateWithMessages({ ...planned, pattern });
     };
     try {
       return await tryOfferedFunctions(simulate, getPromise(system));

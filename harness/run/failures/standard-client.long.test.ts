@@ -1,0 +1,62 @@
+/** Verdicts and printed entries for a client on the standard WebSocket of Node.js. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { joinCauseEntries } from '../../base/result/cause-entries.ts';
+import { flatline, JSON_REPORTER_ONLY_FLAGS } from '../../dev/testing/cli.ts';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
+
+const SOURCE = readFileSync(
+  join(import.meta.dirname, '../../dev/testing/subjects/standard-client.js'),
+  'utf8',
+);
+
+async function run(scenarios, system, known = []) {
+  const cwd = createTestFolder();
+  writeTestFiles(cwd, { [system.split(':')[0]]: SOURCE });
+  const flags = ['--system', `./${system}`, '--simulate', '--seed', '42', ...JSON_REPORTER_ONLY_FLAGS];
+  const accepted = known.flatMap((entry) => ['--known-failures', entry]);
+  const { exitCode } = await flatline(['run', ...scenarios.split(' '), ...flags, ...accepted], { cwd });
+  const { failures = [] } = JSON.parse(readFileSync(join(cwd, '.flatline/latest/result.json'), 'utf8'));
+  const entries = joinCauseEntries(
+    failures.flatMap(({ checks }) => checks.flatMap(({ causes }) => causes ?? [])),
+  );
+  const findings = failures.map(({ level, diagnosis }) => `${level} ${diagnosis?.rule}`);
+  return { exitCode, failures, entries, findings };
+}
+
+test.each([
+  ['nat no-answer client-close', 'feed.mjs', []],
+  [
+    'no-answer client-close',
+    'feed.mjs:lacksConnectDeadline=true,exitDelay=5000',
+    ['warn attempt-hangs', 'warn timer-after-close'],
+  ],
+  ['client-close', 'feed.mjs:exitDelay=11000', ['fail timer-after-close']],
+  ['call-steps call-after-outage --trials 1', 'feed.mjs:maxFailures=0', []],
+  ['call-steps --trials 1', 'feed.mjs:cancelsRetryOnSend=true', ['fail no-further-attempt']],
+])('%s with %s', async (scenarios, system, findings) => {
+  expect((await run(scenarios, system)).findings).toEqual(findings);
+});
+
+test('one bug is one finding, whose entries make the run pass until its file is renamed', async () => {
+  const scenarios = 'heartbeat-steps';
+  const { findings, failures, entries } = await run(scenarios, 'feed.mjs:lacksTimeout=true');
+  expect(findings).toEqual(['fail unanswered-heartbeats']);
+  expect(failures[0].diagnosis.fix).toContain('call close()');
+  expect((await run(scenarios, 'feed.mjs:lacksTimeout=true', entries)).exitCode).toBe(0);
+  const renamed = await run(scenarios, 'news.mjs:lacksTimeout=true', entries);
+  expect([renamed.exitCode, renamed.failures[0].unmatchedEntries]).toEqual([1, entries]);
+});
+
+test('the entry of a policy accepts no bug with the same diagnosis, unlike a broad one', async () => {
+  const { entries, failures } = await run(
+    'handshake-steps --trials 1',
+    'feed.mjs:stopsAfterFirstAttempt=true',
+  );
+  expect(entries).toEqual(['client:no-further-attempt:feed.mjs:no-recovery=handshake-steps/recovery']);
+  expect(failures[0].diagnosis.evidence).toContain('After 1 failed attempt');
+  const broken = 'feed.mjs:maxFailures=1';
+  expect((await run('server-restart', broken, entries)).exitCode).toBe(1);
+  expect((await run('server-restart', broken, ['client:no-further-attempt:feed.mjs'])).exitCode).toBe(0);
+});
