@@ -121,6 +121,15 @@ export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
     line: 'function show()',
   },
   {
+    name: 'listens-ever-more',
+    rule: 'steady-calls',
+    scenario: 'after-recovery',
+    sharedEdits: [...LISTEN, SLOW_HEARTBEAT, SLOW_RETRY],
+    edits: [[ON_CLOSE, `${ON_CLOSE}\n socket.once('connect', () => listeners.push(listeners[0]));`]],
+    diagnosis: 'function-multiplied',
+    line: 'function show()',
+  },
+  {
     name: 'first-connect',
     rule: 'no-crash',
     scenario: {
