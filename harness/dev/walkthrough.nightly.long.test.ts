@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, describe, expect, test } from 'vitest';
 import { packageRoot } from '../base/util/host.ts';
-import { readGuideText } from './testing/guides.ts';
 import {
   defineNewUserTests,
   followSteps,
@@ -32,12 +31,13 @@ async function createClone() {
 describe.skipIf(!existsSync(join(root, '.git')))('a new user', () => {
   defineNewUserTests(createClone, drawNightlySample('walkthrough', ['README', 'Getting started']));
 
-  test('runs the demo in a clone, which prints what the README shows and repeats its settings live', async () => {
+  test('runs the demo in a clone, which repeats its settings live, and then the first example', async () => {
     // Skip the README's `npm test` step, because `.ci/run` runs it.
     const steps = README_STEPS.inClone.filter((step) => !isCommandStep(step, 'npm test'));
-    const [, output] = /^```\n(Best with a heartbeat.*?)\n```$/ms.exec(readGuideText('README.md'));
+    // The README draws its figure from the latest run, which must therefore be the demo.
+    const example = steps.find((step) => isCommandStep(step, 'npx flatline run'));
     await followSteps(
-      steps.map((step) => ({ ...step, output: `…\n${output}` })),
+      steps.filter((step) => step !== example),
       clone,
     );
     const { scenarios, findings } = JSON.parse(
@@ -54,5 +54,6 @@ describe.skipIf(!existsSync(join(root, '.git')))('a new user', () => {
       isHarsher: true,
     });
     expect(existsSync(join(clone, '.flatline/latest/report.html'))).toBe(true);
+    await followSteps([example], clone);
   });
 });

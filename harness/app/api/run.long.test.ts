@@ -267,7 +267,7 @@ test('rejects what it cannot use, with a code and advice', async () => {
     'return an absolute deadline, such as at + 300',
   );
   const wrong: readonly [object, string][] = [
-    [{ simulate: '10 minutes' }, 'run(), simulate: expected a duration such as \'10m\', not "10 minutes"'],
+    [{ simulate: '10 moons' }, 'run(), simulate: expected a duration such as \'10m\', not "10 moons"'],
     [{ jobs: 0 }, 'run(), jobs: must be at least 1, not 0'],
     [{ detectors: [] }, 'run(), detectors: empty: expected at least one'],
     [{ detector: ['phi'] }, 'run(), detector: unknown key "detector"; did you mean "detectors"?'],

@@ -257,8 +257,17 @@ function writeTrace(
   writeTestTrace(path, buildTestTrace([buildTestObservation(beats)], { about: { interval } }));
 }
 
+/** At 2% loss, two heartbeats in a row are lost 34 times a day, and four once in 74 days. */
+const checkFirstExample: RecipeTest = async (recipe) => {
+  const command = recipe.text.replace(/^.*?flatline /, '').replace('fixed:5s phi:8 akka', 'fixed:2.5s|4.5s');
+  const { findings } = await runCommand(recipe, command.split(' '), 0);
+  expect(findings[0]).toMatchObject({ candidates: ['fixed timeout=4.5s'] });
+};
+
 /** Each entry has a guide, a text that identifies the recipe in it, and the test. */
 const RECIPES: readonly RecipeEntry[] = [
+  ['README.md', 'phi:8 akka', checkFirstExample],
+  ['docs/getting-started.md', 'phi:8 akka', checkFirstExample],
   [
     'README.md',
     '# lossy.yaml',
@@ -501,7 +510,7 @@ const RECIPES: readonly RecipeEntry[] = [
 /** Recipes that cannot be given two subjects in virtual time. */
 const EXEMPT_RECIPES = [
   // These commands search for a configuration, so they choose their own subjects.
-  ['README.md', '--fit --budget 10/h'],
+  ['docs/getting-started.md', '--simulate --fit'],
   ['docs/run.md', '--fit --budget 10/h'],
   ['docs/timeout.md', 'tune wan.fltrace --from'],
   ['docs/timeout.md', 'tune may.fltrace --test'],
@@ -512,6 +521,7 @@ const EXEMPT_RECIPES = [
 
 /** The markers of the recipes whose own commands take three CPU seconds or more. */
 const SLOW_MARKERS = [
+  'phi:8 akka',
   '# strict.yaml',
   "name: 'simulated'",
   '# rough-link.yaml',
