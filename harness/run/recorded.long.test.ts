@@ -284,5 +284,5 @@ test('flatline run lists traces, reports progress and sets the exit code', async
   const { exitCode, stderr, stdout } = await flatline(['run', '--project', 'wan'], { cwd });
   expect(exitCode).toBe(1);
   expect(stderr).toMatch(/^✓ wan › office: replayed 5m\nreport: /);
-  expect(stdout).toMatch(/^FAIL {2}wan › office › fixed 2s: detection_time p\(50\) < 1s /);
+  expect(stdout).toMatch(/^FAIL {2}wan › office › fixed 2s: detection_time p\(50\) < 1s /m);
 });

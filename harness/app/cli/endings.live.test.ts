@@ -34,7 +34,7 @@ test('two runs at the same time do not affect each other, and end with all their
     expect(countMatchingProcesses(children, '/node.')).toBe(3);
     const { exitCode, stdout, stderr } = ended;
     expect(exitCode).toBe(0);
-    expect(stdout).toMatch(/^No node crashed/);
+    expect(stdout).toMatch(/^No node crashed/m);
     expect(stderr).toMatch(/network: toxiproxy 2\.12\.0( \(.{1,53}\))?\n[\s\S]*✓ long: complete/);
     expect(await findSurvivingProcesses(children)).toEqual([]);
     expect(listLeftoverTempFiles(cwd)).toEqual([]);

@@ -43,7 +43,9 @@ async function sweep({
   const cwd = createTestFolder();
   writeFileSync(join(cwd, 'pauses.yaml'), `${PAUSES}thresholds: { ${thresholds} }\n`);
   const args = ['./pauses.yaml', '--interval', intervals, '-d', detectors, '--trials', `${trials}`, ...flags];
-  const { exitCode, stdout } = await flatline(['run', ...args, '--simulate', '-o', 'out'], { cwd });
+  const { exitCode, stdout } = await flatline(['run', ...args, '--simulate', '--verbose', '-o', 'out'], {
+    cwd,
+  });
   const result = readLatestResult(cwd);
   const frontier = result.findings.find((finding) => finding.kind === 'interval frontier');
   return { cwd, exitCode, result, frontier, stdout, prose: stdout.replaceAll('\n', ' ') };
@@ -229,7 +231,18 @@ phases: [{ name: calm, for: 60s }, { name: crashes, for: 4s, faults: [{ fault: c
     writeFileSync(join(cwd, 'pauses.yaml'), PAUSES);
     writeFileSync(join(cwd, 'calm.yaml'), CALM);
     const args = ['./pauses.yaml', './calm.yaml', '--interval', '100ms|250ms', '-d', TIMEOUTS, ...flags];
-    const run = ['run', ...args, '--budget', '10/h', '--trials', '30', '--simulate', '-o', 'out'];
+    const run = [
+      'run',
+      ...args,
+      '--budget',
+      '10/h',
+      '--trials',
+      '30',
+      '--simulate',
+      '--verbose',
+      '-o',
+      'out',
+    ];
     const { stdout } = await flatline(run, { cwd });
     return { steps: readLatestResult(cwd).findings[0].steps, prose: stdout.replaceAll('\n', ' ') };
   }
@@ -307,7 +320,10 @@ test('the page opens at the recommended interval, and a node’s traffic stands 
     '--trials',
     '3',
   ];
-  const { stdout } = await flatline(['run', './mesh.yaml', ...flags, '--simulate', '-o', 'out'], { cwd });
+  const { stdout } = await flatline(
+    ['run', './mesh.yaml', ...flags, '--simulate', '--verbose', '-o', 'out'],
+    { cwd },
+  );
   expect(stdout.replaceAll('\n', ' ')).toMatch(
     /^FAIL {2}mesh at 50 ms and 100 ms › .*: (messages|wire_bytes|bytes)_sent /,
   );

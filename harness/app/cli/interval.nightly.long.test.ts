@@ -221,7 +221,7 @@ describe('a sweep', () => {
 
   test('can be explained at each interval, also by the command that it prints', async () => {
     const cwd = createTestFolder();
-    const { stdout } = await flatline(SWEEP, { cwd });
+    const { stdout } = await flatline([...SWEEP, '--verbose'], { cwd });
     const explained = async (scenario: string) =>
       (await flatline(['explain', readLatestRunId(cwd), '-d', 'phi', '--scenario', scenario], { cwd }))
         .stdout;

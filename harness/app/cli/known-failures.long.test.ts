@@ -40,7 +40,7 @@ test('a known failure stays visible, one that passes is reported, and a new one 
   }
   const failed = await flatline(['run', 'old', 'new', ...flags], { cwd });
   expect(failed.exitCode).toBe(1);
-  expect(failed.stdout).toMatch(/^FAIL {2}new › .* Accepted 1 known failure\.\n/);
+  expect(failed.stdout).toMatch(/^FAIL {2}new › .* Accepted 1 known failure\.\n/m);
 });
 
 test('the known failures of a project apply to its merged shards, and to no other project', async () => {

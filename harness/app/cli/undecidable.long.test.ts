@@ -48,7 +48,7 @@ describe('crashes that are shorter than the limit', () => {
     const cwd = project(thresholds);
     const { exitCode, stdout } = await simulate(cwd, ['-d', BLIND, '--inconclusive', policy]);
     expect(exitCode).toBe(1);
-    expect(stdout).toMatch(/^FAIL {2}crashes › .*\n {2}measured +32 of 32 crashes /);
+    expect(stdout).toMatch(/^FAIL {2}crashes › .*\n {2}measured +32 of 32 crashes /m);
     expect(stdout).not.toMatch(/--observe|to decide/);
     expect(checksIn(cwd)[0]).not.toHaveProperty('moreObservedTime');
   });

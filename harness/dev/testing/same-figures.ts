@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { expect } from 'vitest';
+import { describeFindings } from '../../../reports/findings.ts';
 import type { Result } from '../../base/result.ts';
 import { run } from '../../index.ts';
 import { groupScenarios } from '../../judge/scoring/summary.ts';
@@ -21,12 +22,14 @@ interface PrintedRow {
 }
 
 /**
- * Parses the table below the headline. Cells are separated by two spaces, and the last header line names the
+ * Parses the ranked table. Cells are separated by two spaces, and the last header line names the
  * columns.
  */
 function parsePrintedTable(printed: string): PrintedRow[] {
   const lines = printed.split('\n');
-  const first = lines.findIndex((line) => /^configuration {2}/.test(line));
+  const first = lines.findIndex((line) =>
+    /^(configuration|(ranking )?(at )?[\d.]+ m?s) {2}.*\(95% CI\)/.test(line),
+  );
   const heads = lines[first]!.trimEnd().split(/ {2,}/);
   const rows: PrintedRow[] = [];
   for (const line of lines.slice(first + 1).filter((text) => !text.startsWith('  -d '))) {
@@ -35,7 +38,7 @@ function parsePrintedTable(printed: string): PrintedRow[] {
     const count = cells[heads.indexOf('count')];
     rows.push({
       name: cells[0]!,
-      mean: cells[heads.findIndex((head) => head.startsWith('detection'))],
+      mean: cells[heads.findIndex((head) => /^(mean )?detection/.test(head))],
       falsePositives: count === undefined ? undefined : Number(count.replaceAll(',', '')),
     });
   }
@@ -127,8 +130,8 @@ export async function expectSameFigures(selection: string, detectors?: string[])
   const read = (file: string): string => readFileSync(join(cwd, '.flatline/latest', file), 'utf8');
   const result = JSON.parse(read('result.json')) as Result;
   const table = parsePrintedTable(stdout);
-  const [, amount, unit] = /^Ranking with a heartbeat every ([\d.]+) (m?s)$/m.exec(stdout) ?? [];
-  const featuredInterval = amount && String(Number(amount) * (unit === 's' ? 1000 : 1));
+  const sweep = result.findings.find((finding) => finding.kind === 'interval frontier');
+  const featuredInterval = sweep && String(sweep.mainInterval);
   const csv = (parse(read('metrics.csv'), { columns: true }) as CsvRow[]).filter(
     ({ phase, interval_ms }) => phase === '' && interval_ms === (featuredInterval ?? interval_ms),
   );
@@ -152,7 +155,9 @@ export async function expectSameFigures(selection: string, detectors?: string[])
       expect(formatAsPrinted(only!.detection_time_mean_ms), name).toBe(mean);
   }
 
-  const headline = stdout.split('\n\n')[0]!.replaceAll('\n', ' ');
+  const { text, more = '' } = describeFindings(result)[0]!;
+  expect(stdout.replaceAll('\n', ' ')).toContain(text);
+  const headline = `${text} ${more}`;
   const first = table
     .filter(({ name }) => headline.toLowerCase().includes(name.toLowerCase()))
     .sort((a, b) => headline.toLowerCase().indexOf(a.name) - headline.toLowerCase().indexOf(b.name))[0];

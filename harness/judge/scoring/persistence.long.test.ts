@@ -5,6 +5,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { formatRunHeadline } from '../../../reports/findings.ts';
 import { patterns } from '../../catalogue/patterns/index.ts';
 import { flatline, readLatestResult } from '../../dev/testing/cli.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
@@ -126,8 +127,10 @@ describe('a protocol that readmits a restarted node', () => {
   });
 
   test('never is the headline, with the time that the node stayed suspected', async () => {
-    const { text } = await runProtocol(1e9, restart());
-    expect(text).toMatch(/^ ?own.* kept a live, reachable peer suspected for up to (69|70)\.\d s in test\./);
+    const { text, result } = await runProtocol(1e9, restart());
+    expect(formatRunHeadline(result())).toMatch(
+      /^own.* kept a live, reachable peer suspected for up to (69|70)\.\d s in test\./,
+    );
     expect(text).toContain(
       '4 false positives outlasted the time allowed for trusting a peer again, and they never ended.',
     );
