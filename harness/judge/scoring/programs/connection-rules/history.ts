@@ -15,7 +15,6 @@ import type { TimeSpan } from '../../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../../trace/trace.ts';
 import { findEndOfFaults } from '../../checks/chaos-recovery.ts';
 import type { RuleViolation } from '../../rules/outcome.ts';
-import { STANDARD_CLOSING_TIME_MS } from '../standard-websocket.ts';
 import { TrafficSpans } from './traffic-spans.ts';
 
 /** One end of a connection whose handshake was completed. */
@@ -24,7 +23,7 @@ export interface SocketLife {
   /** When the client began to connect, or the server accepted. */
   readonly beganAt: Ms;
   readonly openedAt: Ms;
-  /** Infinity if the socket is open when the trial ends. A standard `WebSocket` closes as in a browser. */
+  /** Infinity if the socket is open when the trial ends. */
   closedAt: Ms;
 }
 
@@ -189,10 +188,8 @@ export class ConnectionHistory {
         const beganAt = attempts.get(connection) ?? at;
         sockets.set(connection, { connection, beganAt, openedAt: at, closedAt: Infinity });
       }
-      const socket = sockets.get(connection);
-      if (socket && kind === 'closed') socket.closedAt = Math.min(socket.closedAt, at);
-      if (socket && kind === 'websocket-closing' && at + STANDARD_CLOSING_TIME_MS < this.end)
-        socket.closedAt = Math.min(socket.closedAt, at + STANDARD_CLOSING_TIME_MS);
+      const socket = kind === 'closed' ? sockets.get(connection) : undefined;
+      if (socket) socket.closedAt = Math.min(socket.closedAt, at);
     }
     return [...sockets.values()];
   }

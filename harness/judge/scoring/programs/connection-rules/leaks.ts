@@ -11,7 +11,7 @@ import { combineParts, notJudged, RULE_HELD, type RuleOutcome } from '../../rule
 import { hasStandardWebSocket, STANDARD_CLOSING_TIME_MS } from '../standard-websocket.ts';
 import { formatLength, nameConnection, nameNode } from '../trial-wording.ts';
 import { type ConnectionRuleDefinition, defineConnectionRule } from './define.ts';
-import type { ConnectionHistory } from './history.ts';
+import type { ConnectionHistory, SocketLife } from './history.ts';
 import { measureTrafficGrowth } from './traffic.ts';
 
 // The following numbers are judgement calls.
@@ -98,17 +98,25 @@ function getClosingTime({ promise }: ConnectionHistory): Ms {
   return Math.max(MIN_CLOSING_TIME_MS, CLOSING_PROMISES * promise);
 }
 
+/** Lists the sockets that are open at the end, except standard WebSockets that a browser would have closed. */
+function listKeptSockets(history: ConnectionHistory, node: NodeId): SocketLife[] {
+  const closings = history
+    .list('websocket-closing', node)
+    .filter(({ at }) => at + STANDARD_CLOSING_TIME_MS < history.end);
+  const closed = new Set(closings.map(({ connection }) => connection));
+  return history.listOpenSockets(node, history.end).filter(({ connection }) => !closed.has(connection));
+}
+
 function hasMoreSockets(history: ConnectionHistory, node: NodeId): boolean {
   const before = history.listOpenSockets(node, history.firstFaultAt - 1);
-  return history.listOpenSockets(node, history.end).length > before.length;
+  return listKeptSockets(history, node).length > before.length;
 }
 
 function judgeGivenUpSockets(history: ConnectionHistory, node: NodeId): RuleOutcome {
   const { trial, end, calmFrom } = history;
   if (!hasMoreSockets(history, node)) return RULE_HELD;
   // A pool may use a socket again on which a request has failed. `one-connection` judges such sockets.
-  const downs = history
-    .listOpenSockets(node, end)
+  const downs = listKeptSockets(history, node)
     .filter((socket) => node === 'server' || !history.isUsable(socket))
     .flatMap(({ connection }) => history.findGivingUp(node, connection) ?? []);
   if (downs.length === 0) return RULE_HELD;
@@ -132,9 +140,7 @@ function judgeAbandonedSockets(history: ConnectionHistory, node: NodeId, reconne
       .flatMap((peer) => history.list('closed', peer))
       .flatMap(({ at, connection }) => (at <= latest ? [connection] : [])),
   );
-  const abandoned = history
-    .listOpenSockets(node, end)
-    .filter(({ connection }) => closedByPeers.has(connection));
+  const abandoned = listKeptSockets(history, node).filter(({ connection }) => closedByPeers.has(connection));
   if (!hasGrown(abandoned.length, reconnects)) return RULE_HELD;
   const description = `${nameNode(node)} still had ${abandoned.length} sockets that its peer had closed, after ${pluralize(reconnects, 'reconnect')}`;
   return history.reportDefect('open-socket', node, { from: abandoned[0]!.openedAt, until: end }, description);
