@@ -105,6 +105,6 @@ export type OfferingHint = 'mentions' | 'unknown';
 /** The offered functions that send data on a healthy connection and keep it open. They need not connect. */
 export interface OfferedActions {
   readonly names: readonly string[];
-  /** How the client comes back after a reset. */
-  readonly reconnects: 'by-itself' | 'when-asked';
+  /** When the client comes back without a call: even after a long outage, only after a reset, or never. */
+  readonly reconnects: 'after-outage' | 'after-reset' | 'never';
 }

@@ -1,7 +1,8 @@
 /** Says what a client owes after the calls of its application. */
-import { getCalledNode, targetsLinks } from '../../../base/effects.ts';
+import { getCalledNode, getSendingNode, targetsLinks } from '../../../base/effects.ts';
 import type { EventOfKind, TrialEvent } from '../../../base/event-log.ts';
 import type { Link, Ms, NodeId } from '../../../base/model/cluster.ts';
+import type { FaultEvent } from '../../../base/model/fault.ts';
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { getPromise, requireConnectionSystem } from '../../../base/subject.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
@@ -41,13 +42,14 @@ function asksForConnection({ pattern }: TrialPlan, event: TrialEvent): event is 
 }
 
 /** An action need not connect, but must not keep a client from coming back by itself. */
-function findDutyAfterActions({ pattern, scenario, faultEvents }: TrialPlan): DutyAfterCalls {
-  const impairments = faultEvents.flatMap(({ effect }) => (targetsLinks(effect) ? effect.impairment : []));
-  // Only a search that aims its calls lets a client rely on them.
-  if (impairments.length === 0 || scenario.chaos?.aim === undefined) return 'connection';
-  const mayHaveGivenUp = impairments.some(({ cut }) => cut !== undefined);
-  const waitsForCall = requireConnectionSystem(pattern).actions?.reconnects === 'when-asked';
-  return mayHaveGivenUp || waitsForCall ? 'nothing' : 'connection';
+function findDutyAfterActions({ pattern, faultEvents }: TrialPlan): DutyAfterCalls {
+  const { reconnects } = requireConnectionSystem(pattern).actions!;
+  const isSurvived = ({ effect }: FaultEvent): boolean => {
+    if (reconnects === 'after-outage' || (getCalledNode(effect) ?? getSendingNode(effect)) !== undefined)
+      return true;
+    return reconnects === 'after-reset' && targetsLinks(effect) && effect.impairment.reset === true;
+  };
+  return faultEvents.every(isSurvived) ? 'connection' : 'nothing';
 }
 
 function isConnectedAfter(events: readonly TrialEvent[], client: NodeId): boolean {

@@ -1,6 +1,6 @@
 /**
  * Finds the losses of a connection that no check counts: those that an end has planned, and those in the time
- * that the recovery limit adds to a scenario, which tests only whether a client comes back.
+ * that the recovery limit adds to a scenario, which tests only whether a client comes back and stays.
  */
 import { type Link, linkName, type Ms } from '../../../base/model/cluster.ts';
 import type { ResultWarning } from '../../../base/result.ts';
@@ -45,7 +45,7 @@ const getPlannedDrops = memoizeWeak((trial: RecordedTrial): Map<string, Ms[]> =>
   return new Map([...byLink].map(([name, drops]) => [name, drops.map(({ at }) => at)]));
 });
 
-function wasPlanned(trial: RecordedTrial, link: Link, lostAt: Ms): boolean {
+export function wasPlanned(trial: RecordedTrial, link: Link, lostAt: Ms): boolean {
   const times = getPlannedDrops(trial).get(linkName(link)) ?? [];
   return (times[lowerBound(times, lostAt - SAME_TIME_MS)] ?? Infinity) <= lostAt;
 }

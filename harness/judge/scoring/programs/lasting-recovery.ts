@@ -13,7 +13,7 @@ import type { InjectedFault } from './connection-rules/history.ts';
 import { ConnectionHistory } from './connection-rules/history.ts';
 import { touchesClient } from './connection-rules/losses.ts';
 import { MIN_REPEATED_LOSSES } from './connection-rules/replacements.ts';
-import { isLossExcused } from './excused-losses.ts';
+import { wasPlanned } from './excused-losses.ts';
 import { listDisconnections } from './reconnects.ts';
 import { formatLength, nameNode } from './trial-wording.ts';
 
@@ -97,7 +97,7 @@ function judgeRepeatedLosses(
     .slice(1)
     .map(({ from }, i) => ({ from: absences[i]!.until, until: from }))
     .filter((life) => life.from > calmFrom && history.isUndisturbed(life))
-    .filter(({ until }) => !isLossExcused(trial, { from: 'server', to: client }, until));
+    .filter(({ until }) => !wasPlanned(trial, { from: 'server', to: client }, until));
   if (lost.length < MIN_REPEATED_LOSSES) return RULE_HELD;
   const at = lost[0]!.until;
   return {

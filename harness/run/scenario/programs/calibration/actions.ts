@@ -4,22 +4,20 @@ import type { ConnectionSystemConfiguration } from '../../../../base/model/candi
 import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import type { OfferedActions } from '../../../../base/model/connection.ts';
 import { sumBy } from '../../../../base/stats/arrays.ts';
-import { getPromise } from '../../../../base/subject.ts';
+import { getPromise, getRecoveryLimit } from '../../../../base/subject.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { ConnectionHistory } from '../../../../judge/scoring/programs/connection-rules/history.ts';
 import type { LoggedTrial } from '../../../../trace/trace.ts';
 import { VirtualTrialPool } from '../../../programs/virtual/pool.ts';
 import { getSettlingTime } from '../../chaos/aims.ts';
+import { getCallWindow } from '../../chaos/call-aims.ts';
 import type { ScenarioInput } from '../../schema.ts';
 import { limitCalibrationTime } from './time-limit.ts';
 import type { PlanCalibrationTrial } from './trials.ts';
 import { COMMON_KEYS } from './trials.ts';
 
-// The following numbers are judgement calls.
-/** A client may collect messages for this long before it sends them. */
+/** A client may collect messages for this long before it sends them. A judgement call. */
 const MAX_SEND_DELAY_MS: Ms = 2000;
-/** A client that takes longer than this to retry after a reset is taken to wait for a call. */
-const MAX_FIRST_RETRY_MS: Ms = 60_000;
 
 type Faults = NonNullable<ScenarioInput['faults']>;
 type Simulate = (length: Ms, faults: Faults) => Promise<LoggedTrial>;
@@ -38,7 +36,8 @@ export function findOfferedActions(
       return pool.simulateWithMessages({ ...planned, pattern });
     };
     try {
-      return await tryOfferedFunctions(simulate, getPromise(system));
+      const names = await listActions(simulate, getPromise(system));
+      return names.length > 0 ? { names, reconnects: await measureRetries(simulate, system) } : undefined;
     } catch (error) {
       // A simulated run meets the same error in its first trial, and reports it there.
       if (error instanceof FlatlineError) return undefined;
@@ -50,7 +49,7 @@ export function findOfferedActions(
 }
 
 /** A trial without a call shows the heartbeats, from which the data of a call must differ. */
-async function tryOfferedFunctions(simulate: Simulate, promise: Ms): Promise<OfferedActions | undefined> {
+async function listActions(simulate: Simulate, promise: Ms): Promise<string[]> {
   const callAt = Math.ceil(getSettlingTime(promise));
   const end = Math.ceil(callAt + promise + MAX_SEND_DELAY_MS);
   const control = await simulate(end, []);
@@ -72,13 +71,22 @@ async function tryOfferedFunctions(simulate: Simulate, promise: Ms): Promise<Off
     const open = listOpenReports(new ConnectionHistory(called.trial), client);
     if (hasSent && isDeepStrictEqual(open, usual)) names.push(name);
   }
-  if (names.length === 0) return undefined;
+  return names;
+}
 
-  const { trial } = await simulate(end + MAX_FIRST_RETRY_MS, [
-    { fault: 'reset', at: `${callAt}ms`, for: '1ms' },
-  ]);
-  const hasRetried = new ConnectionHistory(trial).list('connect', client).some(({ at }) => at >= callAt);
-  return { names, reconnects: hasRetried ? 'by-itself' : 'when-asked' };
+/** The outage is as long as that of `call-after-outage`. */
+async function measureRetries(
+  simulate: Simulate,
+  system: ConnectionSystemConfiguration,
+): Promise<OfferedActions['reconnects']> {
+  const promise = getPromise(system);
+  const from = Math.ceil(getSettlingTime(promise));
+  const until = Math.ceil(getCallWindow('give-up', promise));
+  const outage = { fault: 'partition', kind: 'refuse', at: `${from}ms`, for: `${until - from}ms` } as const;
+  const { trial } = await simulate(until + getRecoveryLimit(system), [outage]);
+  const lastAttemptAt = new ConnectionHistory(trial).list('connect').at(-1)?.at ?? 0;
+  if (lastAttemptAt >= until) return 'after-outage';
+  return lastAttemptAt >= from ? 'after-reset' : 'never';
 }
 
 /** Lists the connections that a client reports as up when the trial ends. */
