@@ -1,4 +1,4 @@
-/** The entry that a failure prints accepts its cause in every scenario, and no other cause. */
+/** An entry without a check accepts its cause in every scenario, and no other cause. */
 import { expect, test } from 'vitest';
 import {
   crashesWith,
@@ -12,7 +12,10 @@ import {
 
 test('one entry accepts a crash in every scenario, also after its line has moved, but no other crash', async () => {
   const crashes = crashesWith("'the old crash'");
-  expect(await simulate(crashes, ['silent'])).toMatchObject({ exitCode: 1, entries: OLD_CRASH });
+  expect(await simulate(crashes, ['silent'])).toMatchObject({
+    exitCode: 1,
+    entries: `${OLD_CRASH}=silent/no-crash`,
+  });
 
   const args = ['silent', 'reset-mid-ping', '--known-failures', OLD_CRASH];
   const accepted = await simulate(`\n\n${crashes}`, args);
@@ -22,7 +25,7 @@ test('one entry accepts a crash in every scenario, also after its line has moved
   expect(accepted.stdout).toContain('Not tested because of an accepted crash: silent (detection)');
 
   const other = await simulate(crashesWith("'a new crash'"), args);
-  expect(other).toMatchObject({ exitCode: 1, entries: NEW_CRASH });
+  expect(other).toMatchObject({ exitCode: 1, causes: NEW_CRASH });
 
   const fixed = await simulate(HEALTHY, args);
   expect(fixed.exitCode).toBe(0);
@@ -32,8 +35,8 @@ test('one entry accepts a crash in every scenario, also after its line has moved
 
 test('an accepted cause hides no other one in a later trial', async () => {
   // Whichever crash the first trial has, one of these two runs accepts it.
-  expect(await simulateTwoCrashes(OLD_CRASH)).toMatchObject({ exitCode: 1, entries: NEW_CRASH });
-  expect(await simulateTwoCrashes(NEW_CRASH)).toMatchObject({ exitCode: 1, entries: OLD_CRASH });
+  expect(await simulateTwoCrashes(OLD_CRASH)).toMatchObject({ exitCode: 1, causes: NEW_CRASH });
+  expect(await simulateTwoCrashes(NEW_CRASH)).toMatchObject({ exitCode: 1, causes: OLD_CRASH });
 });
 
 test('a search accepts a cause, and shrinks another one', async () => {
@@ -41,7 +44,7 @@ test('a search accepts a cause, and shrinks another one', async () => {
   const accepted = await simulate(crashesWith("'the old crash'"), args);
   expect([accepted.exitCode, accepted.result.shrunk]).toEqual([0, undefined]);
   const other = await simulate(crashesWith("'a new crash'"), args);
-  expect(other).toMatchObject({ exitCode: 1, entries: NEW_CRASH });
+  expect(other).toMatchObject({ exitCode: 1, causes: NEW_CRASH });
   expect(other.result.shrunk).toHaveLength(1);
 });
 
@@ -58,4 +61,13 @@ test('a search of steps reports what it saw at the steps whose trials it does no
   const [{ acceptedAtSteps, warnings }] = result.scenarios;
   expect(acceptedAtSteps).toEqual([{ row: 'it', rule: 'no-crash', causes: [OLD_CRASH] }]);
   expect(warnings.map(({ id }) => id)).toEqual(['unfired-timer']);
+});
+
+test('the printed entries cover the causes of later steps and trials, each with a finding', async () => {
+  const source = crashesWith("socket.errored ? 'the old crash' : 'a new crash'");
+  const args = ['heartbeat-steps', '--trials', '2'];
+  const { entries, causes, result } = await simulate(source, args);
+  expect([causes.split(',').sort(), result.failures.length]).toEqual([[NEW_CRASH, OLD_CRASH], 2]);
+  expect((await simulate(source, [...args, '--known-failures', entries])).exitCode).toBe(0);
+  expect((await simulateTwoCrashes('idle')).causes.split(',').sort()).toEqual([NEW_CRASH, OLD_CRASH]);
 });

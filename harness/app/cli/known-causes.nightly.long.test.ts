@@ -26,13 +26,13 @@ test('an accepted cause hides no other one when shards are merged', async () => 
 });
 
 test('each end has its own entry, and the flag can be repeated', async () => {
-  const server = 'server:deadline-without-effect:it.mjs';
-  const client = 'client:deadline-without-effect:it.mjs';
+  const server = 'server:deadline-without-effect:it.mjs:missed-detection';
+  const client = 'client:deadline-without-effect:it.mjs:missed-detection';
   const source = neverGivesUp('true');
-  const { entries } = await simulate(source, ['silent', 'silent-sending']);
-  expect(entries.split(',').sort()).toEqual([client, server]);
+  const { causes } = await simulate(source, ['silent', 'silent-sending']);
+  expect(causes.split(',').sort()).toEqual([client, server]);
   const args = ['silent', 'silent-sending', '--known-failures', server];
-  expect(await simulate(source, args)).toMatchObject({ exitCode: 1, entries: client });
+  expect(await simulate(source, args)).toMatchObject({ exitCode: 1, causes: client });
   expect((await simulate(source, [...args, '--known-failures', client])).exitCode).toBe(0);
 });
 
@@ -45,15 +45,15 @@ test('another diagnosis in an accepted check fails', async () => {
   );
   expect(await simulate(waitsTooLong, args)).toMatchObject({
     exitCode: 1,
-    entries: 'server:timer-too-long:it.mjs',
+    entries: 'server:timer-too-long:it.mjs:missed-detection=silent/detection',
   });
 });
 
 test('a client that never comes back needs one entry for its expectations and thresholds', async () => {
   const givesUpForGood = HEALTHY.replace("socket.on('close', scheduleRetry);", '');
   const scenarios = ['frozen', 'server-restart', 'reset-mid-ping'];
-  const { entries } = await simulate(givesUpForGood, scenarios);
-  expect(entries).toBe('client:no-further-attempt:it.mjs');
+  const { entries, causes } = await simulate(givesUpForGood, scenarios);
+  expect(causes).toBe('client:no-further-attempt:it.mjs:no-recovery');
   expect((await simulate(givesUpForGood, [...scenarios, '--known-failures', entries])).exitCode).toBe(0);
 });
 
@@ -61,7 +61,10 @@ test('an interval that close() forgets is diagnosed, and one that keeps no proce
   const withTimers = (code) => HEALTHY.replace('let retry;', `let retry; ${code}`);
   const harmless = 'setInterval(() => {}, 1000).unref();';
   const forgotten = await simulate(withTimers(`${harmless}\nsetInterval(() => {}, 2000);`), ['client-close']);
-  expect(forgotten).toMatchObject({ exitCode: 1, entries: 'client:timer-after-close:it.mjs' });
+  expect(forgotten).toMatchObject({
+    exitCode: 1,
+    entries: 'client:timer-after-close:it.mjs:alive-after-close=client-close/clean-shutdown',
+  });
   expect(forgotten.result.failures[0].diagnosis.evidence).toMatch(/repeats every 2 s\. It had no socket/);
   expect((await simulate(withTimers(harmless), ['client-close'])).exitCode).toBe(0);
   const unproven = await simulate(withTimers(`${harmless}\nsetTimeout(() => {}, 1e9);`), ['client-close']);
@@ -82,7 +85,7 @@ test('an accepted cause at the first and the last step hides no other one in bet
   expect(accepted.stdout).toContain('Not tested because of an accepted crash: close-steps');
   expect(await simulate(crashesInClose('a new crash'), args)).toMatchObject({
     exitCode: 1,
-    entries: NEW_CRASH,
+    causes: NEW_CRASH,
   });
 });
 
@@ -108,7 +111,10 @@ test('an accepted leak hides no other one in another file', async () => {
     `${SCHEDULE_RETRY} leak();\nsetInterval(() => {}, 60_000); setInterval(() => {}, 60_000);`,
   );
   const args = ['fifty-reconnects', '--known-failures', 'client:leaked-timer:it.mjs'];
-  const { exitCode, entries } = await simulate(source, args, cwd);
-  expect([exitCode, entries]).toEqual([1, 'client:leaked-timer:it.mjs,client:leaked-timer:other.mjs']);
+  const { exitCode, entries, causes } = await simulate(source, args, cwd);
+  expect([exitCode, causes]).toEqual([
+    1,
+    'client:leaked-timer:it.mjs:growing-timers,client:leaked-timer:other.mjs:growing-timers',
+  ]);
   expect((await simulate(source, [...args, '--known-failures', entries], cwd)).exitCode).toBe(0);
 });

@@ -6,12 +6,18 @@ import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts'
 
 test('the entry of a check accepts one end, and the other end still fails', async () => {
   const { entries, exitCode } = await simulate(neverGivesUp('socket.server'), ['silent']);
-  expect([exitCode, entries]).toEqual([1, 'server:deadline-without-effect:it.mjs']);
+  expect([exitCode, entries]).toEqual([
+    1,
+    'server:deadline-without-effect:it.mjs:missed-detection=silent/detection',
+  ]);
   const args = ['silent', '--known-failures', 'silent/detection/server'];
   expect((await simulate(neverGivesUp('socket.server'), args)).exitCode).toBe(0);
 
   const both = await simulate(neverGivesUp('true'), args);
-  expect([both.exitCode, both.entries]).toEqual([1, 'client:deadline-without-effect:it.mjs']);
+  expect([both.exitCode, both.entries]).toEqual([
+    1,
+    'client:deadline-without-effect:it.mjs:missed-detection=silent/detection',
+  ]);
   expect(readLatestResult(both.cwd).scenarios[0].checks).toContainEqual(
     expect.objectContaining({
       verdict: 'fail',
@@ -51,10 +57,13 @@ test('an entry may name a check that its scenario has in only one project', asyn
 
 test('an accepted check leaves the other checks of its scenario in force', async () => {
   const givesUpForGood = HEALTHY.replace("socket.on('close', scheduleRetry);", '');
-  const { entries } = await simulate(givesUpForGood, ['frozen']);
-  expect(entries).toBe('client:no-further-attempt:it.mjs');
+  const { causes } = await simulate(givesUpForGood, ['frozen']);
+  expect(causes).toBe('client:no-further-attempt:it.mjs:no-recovery');
   const args = ['frozen', '--known-failures', 'frozen/recovery,frozen/false_positives@recovery'];
   expect((await simulate(givesUpForGood, args)).exitCode).toBe(0);
   const other = await simulate(neverGivesUp('socket.server'), args);
-  expect([other.exitCode, other.entries]).toEqual([1, 'server:deadline-without-effect:it.mjs']);
+  expect([other.exitCode, other.causes]).toEqual([
+    1,
+    'server:deadline-without-effect:it.mjs:missed-detection',
+  ]);
 });

@@ -1,8 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { parseCauseEntry } from '../../base/result/cause-entries.ts';
 import { PAGE, simulatePage, writePinger } from '../../dev/testing/across-tiers/habits.ts';
 import { findLine, simulateSource } from '../../dev/testing/page-project.ts';
 
-const listEntries = ({ checks }) => [...new Set(checks.flatMap(({ causes }) => causes))];
+const listEntries = ({ checks }) => [
+  ...new Set(checks.flatMap(({ causes }) => causes).map((entry) => parseCauseEntry(entry).cause)),
+];
 
 test('a page may keep an unrelated timer after close(), but not that of its pings', async () => {
   const { result, stdout } = await simulatePage('clock+late-timer', 'client-close');
@@ -59,7 +62,7 @@ describe('a client that stops after a failed attempt', () => {
 
   test('has one finding with one entry, which leaves no warning', async () => {
     const { failures } = await simulateSource(source, scenarios);
-    expect(failures.map(listEntries)).toEqual([['client:no-further-attempt:subject.mjs']]);
+    expect(failures.map(listEntries)).toEqual([['client:no-further-attempt:subject.mjs:no-recovery']]);
     const accepted = await simulateSource(
       source,
       `${scenarios} --known-failures ${listEntries(failures[0])}`,
@@ -80,7 +83,7 @@ describe('a client that stops after a failed attempt', () => {
   test('keeps the HTTP error as its cause if it retries after other errors', async () => {
     const picky = writePinger({ onClose: 'if (!/502/.test(failure)) setTimeout(client, 1000)' });
     const { failures } = await simulateSource(picky, scenarios);
-    expect(failures.map(listEntries)).toEqual([['client:stops-after-http-error:subject.mjs']]);
+    expect(failures.map(listEntries)).toEqual([['client:stops-after-http-error:subject.mjs:no-recovery']]);
   });
 });
 

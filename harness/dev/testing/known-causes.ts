@@ -1,5 +1,6 @@
 /** Simulates variants of the template of `init --connection`, and reads the entries that accept their failures. */
 import { readFileSync } from 'node:fs';
+import { parseCauseEntry } from '../../base/result/cause-entries.ts';
 import { flatline, readLatestResult } from './cli.ts';
 import { createTestFolder, writeTestFiles } from './projects.ts';
 
@@ -21,7 +22,11 @@ export async function simulate(source: string, args: readonly string[], cwd = cr
   const command = ['run', ...args, '--system', './it.mjs', ...FLAGS];
   const { exitCode, stdout } = await flatline(command, { cwd });
   const entries = /\nto accept all {2}--known-failures "?([^\s"]+)"?$/m.exec(stdout)?.[1];
-  return { exitCode, stdout, entries, result: readLatestResult(cwd) };
+  const causes = entries
+    ?.split(',')
+    .map((entry) => parseCauseEntry(entry).cause)
+    .join(',');
+  return { exitCode, stdout, entries, causes, result: readLatestResult(cwd) };
 }
 
 /** Simulates six trials, some with the old crash and some with the new one. */

@@ -20,7 +20,7 @@ type FailureIdentity = Pick<
  * @param a the failure that was found first
  */
 export function hasSameCause(a: FailureIdentity, b: FailureIdentity): boolean {
-  const isSameLine = a.location?.file === b.location?.file && a.location?.line === b.location?.line;
+  const isSameLine = hasSameLine(a, b);
   if (a.row !== b.row) return false;
   // Two checks with different deadlines can see the same event.
   const isSameEvent = (['kind', 'node', 'peer', 'since'] as const).every(
@@ -37,10 +37,17 @@ export function hasSameCause(a: FailureIdentity, b: FailureIdentity): boolean {
   return a.symptom.kind === 'defect' || a.symptom.kind === 'error' || a.scenario === b.scenario;
 }
 
-/** Whether a failure without a line or a diagnosis shows the same symptom as one that has either. */
-export function mayLackLineOf(known: FailureIdentity, other: FailureIdentity): boolean {
-  if (other.location || other.diagnosis || !(known.location ?? known.diagnosis)) return false;
+/** Whether a failure has the end and the symptom of a known one, and no other diagnosis or line. */
+export function showsNothingNew(known: FailureIdentity, other: FailureIdentity): boolean {
+  // In another scenario, the same diagnosis may be that of another bug.
+  const isSameDiagnosis =
+    other.diagnosis?.rule === known.diagnosis?.rule && other.scenario === known.scenario;
+  if ((other.diagnosis && !isSameDiagnosis) || (other.location && !hasSameLine(known, other))) return false;
   return known.row === other.row && known.end === other.end && nameSymptom(known) === nameSymptom(other);
+}
+
+function hasSameLine(a: FailureIdentity, b: FailureIdentity): boolean {
+  return a.location?.file === b.location?.file && a.location?.line === b.location?.line;
 }
 
 function nameSymptom({ symptom, crashReason }: FailureIdentity): string {

@@ -34,7 +34,6 @@ test.each([
   ],
   ['client-close', 'feed.mjs:exitDelay=11000', ['fail timer-after-close']],
   ['call-steps call-after-outage --trials 1', 'feed.mjs:maxFailures=0', []],
-  ['call-steps --trials 1', 'feed.mjs:cancelsRetryOnSend=true', ['fail no-further-attempt']],
 ])('%s with %s', async (scenarios, system, findings) => {
   expect((await run(scenarios, system)).findings).toEqual(findings);
 });
@@ -59,4 +58,10 @@ test('the entry of a policy accepts no bug with the same diagnosis, unlike a bro
   const broken = 'feed.mjs:maxFailures=1';
   expect((await run('server-restart', broken, entries)).exitCode).toBe(1);
   expect((await run('server-restart', broken, ['client:no-further-attempt:feed.mjs'])).exitCode).toBe(0);
+});
+
+test('an action that cancels the retry fails, at the line that clears the timer', async () => {
+  const { findings, failures } = await run('call-steps --trials 1', 'feed.mjs:cancelsRetryOnSend=true');
+  expect(findings).toEqual(['fail no-further-attempt']);
+  expect(SOURCE.split('\n')[failures[0].location.line - 1]).toContain('cancelsRetryOnSend) clearTimeout');
 });

@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { parseCauseEntry } from '../../../base/result/cause-entries.ts';
 import type { Result } from '../../../base/result.ts';
 import { run } from '../../../index.ts';
 import { checkSandboxSupport } from '../../../run/programs/real/sandbox-problem.ts';
@@ -80,7 +81,10 @@ export function defineLostContactTest(mode: 'simulated' | 'live'): void {
       ({ symptom }) => symptom.kind === 'no-recovery',
     )!;
     expect(diagnosis?.rule).toBe('no-further-contact');
-    expect([level, checks[0]!.causes]).toEqual(['fail', ['cluster:no-further-contact']]);
+    expect([level, checks[0]!.causes?.map((entry) => parseCauseEntry(entry).cause)]).toEqual([
+      'fail',
+      ['cluster:no-further-contact:no-recovery'],
+    ]);
     expect([timeline.mode, timeline.columns]).toEqual([mode, ['n1', 'n2']]);
     expect(timeline.rows.map(({ text }) => text)).toEqual(
       expect.arrayContaining(['n1 is cut off from n2', 'log: 10.0.0.2 is down', 'stops sending to n1']),
