@@ -104,8 +104,8 @@ describe('the frontier', () => {
     expect(prose).toMatch(/^No configuration meets the budget of 10 false positives per link-hour/);
   });
 
-  test('never offers a configuration that misses crashes', async () => {
-    const { frontier } = await sweep({ detectors: 'fixed:timeout=480ms|1m', intervals: '50ms|100ms' });
+  test('never offers a configuration whose deadline is beyond the ceiling', async () => {
+    const { frontier } = await sweep({ detectors: 'fixed:timeout=480ms|1h', intervals: '50ms|100ms' });
     expect(frontier.steps.map(({ verdict, best }) => [verdict, best.candidate])).toEqual([
       ['within budget', 'fixed timeout=480ms'],
       ['over budget', 'fixed timeout=480ms'],
