@@ -14,8 +14,9 @@ import { listAcceptedCodes, parseExitCodes } from './replay.ts';
 /** Prints each step as tab-separated words, instead of running it. */
 const LIST_STEPS = `package=$2 caller=$2; t() { local IFS=$'\\t'; echo "$*"; }; . "$1"`;
 /** These steps search, calibrate or wait, and other steps open the same files. */
-const NIGHTLY_STEP =
-  /^(tune-(run|trace|akka|regions)|own-(outage|search)|cliff|(page|stream|warning)-passes)$/;
+const NIGHTLY_STEP = /^(tune-(run|trace|akka|regions)|own-(outage|search)|cliff)$/;
+/** Only a run shows that a page, a stream and a client with warnings still pass. */
+const ALWAYS_RUN_STEP = /^(page|stream|warning)-passes$/;
 
 async function listSteps(kit, cwd) {
   const own = join(kit.folder, 'steps');
@@ -49,7 +50,7 @@ test.for(olderKits)('commands and files of $name still work', async (kit) => {
   for (const [step, program, ...args] of await listSteps(kit, cwd)) {
     const expected = expectedCodes.get(step);
     if (expected === undefined || program !== 'f' || NIGHTLY_STEP.test(step)) continue;
-    const isOnlyPlanned = args[0] === 'run' && isPlanEnough(args, expected);
+    const isOnlyPlanned = args[0] === 'run' && !ALWAYS_RUN_STEP.test(step) && isPlanEnough(args, expected);
     const { exitCode, stderr } = await flatline(isOnlyPlanned ? [...args, '--list'] : args, { cwd });
     const accepted = isOnlyPlanned ? ['0'] : listAcceptedCodes(step, expected);
     expect.soft(String(exitCode), `${step}: ${stderr}`).toBeOneOf(accepted);

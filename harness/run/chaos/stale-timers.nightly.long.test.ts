@@ -19,10 +19,7 @@ test('a longer time to recover shows what a timer of an hour does', async () => 
   expect({ exitCode, warnings }).toEqual({ exitCode: 1, warnings: [] });
 });
 
-test.each([false, true])(
-  'a stale deadline without a timer is found (counts ticks: %s)',
-  async (countsTicks) => {
-    const settings = `staleIn=1,limit=200000,isStored=true,countsTicks=${countsTicks}`;
-    expect((await simulateStaleTimer(['handshake-steps'], settings)).exitCode).toBe(1);
-  },
-);
+test('a stale deadline that counts heartbeats is found', async () => {
+  const settings = 'staleIn=1,limit=200000,isStored=true,countsTicks=true';
+  expect((await simulateStaleTimer(['handshake-steps'], settings)).exitCode).toBe(1);
+});

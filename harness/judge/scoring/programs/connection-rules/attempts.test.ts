@@ -168,6 +168,13 @@ describe('retry-jitter', () => {
   const TOGETHER = comeBack([3000, 3000, 3000, 3000, 3000]);
   const IN_STEP = 'violated: all 5 clients came back within 1 ms of each other';
 
+  function addBrowserRetries(at: number, clients = TOGETHER.clients): LiteralConnectionTrial {
+    return addEvents(
+      TOGETHER,
+      clients.map((node) => ({ kind: 'browser-retried', node, at })),
+    );
+  }
+
   /** Each client's last attempt fails, and the next follows after its delay, at about 50 s. */
   function retryTogether(delays: number[], gap = 0): LiteralConnectionTrial {
     const times = delays.map((_, i) => 50_000 + (i === 0 ? gap : 0));
@@ -205,6 +212,9 @@ describe('retry-jitter', () => {
       retryTogether([1000, 1000, 1000, 1000, 1000], 50),
       'held',
     ],
+    ['the browser made every attempt', addBrowserRetries(3000), 'not judged: browser-retries'],
+    ['the browser made one attempt of five', addBrowserRetries(3000, ['client1']), IN_STEP],
+    ['the browser retried only during the outage', addBrowserRetries(1001), IN_STEP],
     ['four clients', comeBack([3000, 3000, 3000, 3000]), 'not judged: few-clients'],
     [
       'one of five tried only during the outage',
