@@ -180,7 +180,7 @@ export type NodeEvent = { readonly node: NodeId } & (
   | { readonly kind: 'opaque-traffic' }
   /** A client in Node.js has opened its first standard `WebSocket`. */
   | { readonly kind: 'standard-websocket' }
-  /** It has sent the close frame of such a socket, which is all that it can do to end one. */
+  /** A client has sent the close frame of a standard `WebSocket`, which is all that it can do to end one. */
   | { readonly kind: 'websocket-closing'; readonly connection: number }
   /** `reason` is set if no fault has stopped the process, as in `exit code 1`. */
   | { readonly kind: 'exited'; readonly reason?: string }

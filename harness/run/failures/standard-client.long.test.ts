@@ -17,12 +17,15 @@ async function run(scenarios, system, known = []) {
   const flags = ['--system', `./${system}`, '--simulate', '--seed', '42', ...JSON_REPORTER_ONLY_FLAGS];
   const accepted = known.flatMap((entry) => ['--known-failures', entry]);
   const { exitCode } = await flatline(['run', ...scenarios.split(' '), ...flags, ...accepted], { cwd });
-  const { failures = [] } = JSON.parse(readFileSync(join(cwd, '.flatline/latest/result.json'), 'utf8'));
+  const { failures = [], scenarios: results } = JSON.parse(
+    readFileSync(join(cwd, '.flatline/latest/result.json'), 'utf8'),
+  );
   const entries = joinCauseEntries(
     failures.flatMap(({ checks }) => checks.flatMap(({ causes }) => causes ?? [])),
   );
   const findings = failures.map(({ level, diagnosis }) => `${level} ${diagnosis?.rule}`);
-  return { exitCode, failures, entries, findings };
+  const verdicts = results.flatMap(({ checks }) => checks.map(({ name, verdict }) => `${name} ${verdict}`));
+  return { exitCode, verdicts, failures, entries, findings };
 }
 
 test.each([
@@ -33,7 +36,6 @@ test.each([
     ['warn attempt-hangs', 'warn timer-after-close'],
   ],
   ['client-close', 'feed.mjs:exitDelay=11000', ['fail timer-after-close']],
-  ['call-steps call-after-outage --trials 1', 'feed.mjs:maxFailures=0', []],
 ])('%s with %s', async (scenarios, system, findings) => {
   expect((await run(scenarios, system)).findings).toEqual(findings);
 });
@@ -64,4 +66,12 @@ test('an action that cancels the retry fails, at the line that clears the timer'
   const { findings, failures } = await run('call-steps --trials 1', 'feed.mjs:cancelsRetryOnSend=true');
   expect(findings).toEqual(['fail no-further-attempt']);
   expect(SOURCE.split('\n')[failures[0].location.line - 1]).toContain('cancelsRetryOnSend) clearTimeout');
+});
+
+test.each([
+  ['an action need not connect', false, ['stability pass']],
+  ['a Retry button beside it must', true, ['recovery pass', 'stability pass']],
+])('after the client has given up, %s', async (_, offersRetry, expected) => {
+  const { verdicts } = await run('call-after-outage', `feed.mjs:maxFailures=0,offersRetry=${offersRetry}`);
+  expect(verdicts).toEqual(expected);
 });

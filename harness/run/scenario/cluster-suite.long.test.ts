@@ -101,7 +101,8 @@ test('a cluster that cannot restart as a whole fails, and is told how to accept 
   const result = await simulate({ scenario: 'all-down', system });
   expect(listUnpassedChecks(result)).toEqual(['only-joins: all-down/leader-elected: fail']);
   const { diagnosis, checks } = result.failures![0]!;
-  expect(diagnosis!.fix).toContain(`--known-failures ${checks[0]!.causes![0]}`);
+  expect(diagnosis!.fix).toContain('accept this failure');
+  expect(checks[0]!.causes).toEqual(['cluster:no-bootstrap:no-leader=all-down/leader-elected']);
 
   const knownFailures = ['cluster:no-leader:all-down'];
   const withFormerEntry = await simulate({ scenario: 'all-down', system, knownFailures });

@@ -7,6 +7,7 @@ export const settings = {
   lacksTimeout: false,
   lacksConnectDeadline: false,
   cancelsRetryOnSend: false,
+  offersRetry: false,
   exitDelay: 0,
 };
 
@@ -57,6 +58,7 @@ export function client({ offer }, options) {
       else if (options.cancelsRetryOnSend) clearTimeout(retry);
     },
   });
+  if (options.offersRetry) offer({ retry: () => socket.readyState === WebSocket.CLOSED && open() });
   return () => {
     abandon();
     setTimeout(() => {}, options.exitDelay);

@@ -23,7 +23,7 @@ export function diagnoseFailedBootstrap(
       rule: 'no-bootstrap',
       cause: `The cluster finds no ${role} after all its nodes have restarted.`,
       evidence: `${term.node} was the last ${role} before all nodes were down at ${formatClusterTime(context, crash.from)}. All had restarted by ${formatClusterTime(context, at)}, and none had become the ${role}.`,
-      fix: `Let a restarted node try to become the ${role} without word from a running one, and let stored leases expire. If your cluster needs a manual bootstrap by design, pass \`--known-failures cluster:no-bootstrap\`.`,
+      fix: `Let a restarted node try to become the ${role} without word from a running one, and let stored leases expire. If your cluster needs a manual bootstrap by design, accept this failure.`,
     },
     events: [term.began, crash.began, crash.ended],
     nodes,

@@ -34,7 +34,10 @@ export const RECOVERY_RULE: RuleDefinition<ChaosRule> = defineChaosRule({
   // A system that has no allowance may never log that it trusts a node again.
   appliesTo: ({ candidate: { pattern } }) => !isRealSystem(pattern) || pattern.allowance !== undefined,
   judge: ({ trial, pairs }, { recovery }) => {
-    if (findDutyAfterCalls(trial) !== 'connection') return notJudged('excused-by-call');
+    const duty = findDutyAfterCalls(trial);
+    // No further trial would decide this, so the check is left out instead of being inconclusive.
+    if (duty === 'not-asked') return notJudged('not-recorded');
+    if (duty !== 'connection') return notJudged('excused-by-call');
     return judgeChaosRecovery(trial, pairs, recovery);
   },
 });

@@ -12,11 +12,11 @@ const MAX_REACTION_MS: Ms = 100;
 
 /**
  * - `connection`: the client must end connected, as in a trial without calls.
- * - `nothing`: it was closed, has refused while it was not connected, was asked while it could not connect,
- *   or was only used while it waited to be asked.
+ * - `nothing`: it was closed, has refused while it was not connected, or was asked while it could not connect.
+ * - `not-asked`: it waits to be asked for a connection, and only its actions were called.
  * - `unknown`: the planned calls were not made, or are among the omitted events.
  */
-export type DutyAfterCalls = 'connection' | 'nothing' | 'unknown';
+export type DutyAfterCalls = 'connection' | 'nothing' | 'not-asked' | 'unknown';
 
 export function findDutyAfterCalls(trial: RecordedTrial): DutyAfterCalls {
   const { scenario, faultEvents } = trial.plan;
@@ -49,7 +49,7 @@ function findDutyAfterActions({ pattern, faultEvents }: TrialPlan): DutyAfterCal
       return true;
     return reconnects === 'after-reset' && targetsLinks(effect) && effect.impairment.reset === true;
   };
-  return faultEvents.every(isSurvived) ? 'connection' : 'nothing';
+  return faultEvents.every(isSurvived) ? 'connection' : 'not-asked';
 }
 
 function isConnectedAfter(events: readonly TrialEvent[], client: NodeId): boolean {

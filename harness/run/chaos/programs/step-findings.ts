@@ -20,6 +20,7 @@ export class StepFindings {
   readonly #failing = new Map<string, FailingStep>();
   #newlyFailing: TrialPlan | undefined;
   #withLateExit: TrialPlan | undefined;
+  #ifAllPass: TrialPlan | undefined;
   #knownToFail: TrialPlan | undefined;
   #withUnfiredTimer: TrialPlan | undefined;
 
@@ -53,6 +54,10 @@ export class StepFindings {
     this.addWarning(warning);
   }
 
+  keepIfAllPass(plan: TrialPlan): void {
+    this.#ifAllPass = plan;
+  }
+
   addWarning(warning: ResultWarning): void {
     if (!this.#newlyFailing && !this.#warnings.includes(warning)) this.#warnings.push(warning);
   }
@@ -63,7 +68,12 @@ export class StepFindings {
    */
   conclude(last?: TrialPlan): VariantSearchOutcome {
     const kept =
-      this.#newlyFailing ?? last ?? this.#knownToFail ?? this.#withLateExit ?? this.#withUnfiredTimer;
+      this.#newlyFailing ??
+      last ??
+      this.#knownToFail ??
+      this.#withLateExit ??
+      this.#withUnfiredTimer ??
+      this.#ifAllPass;
     const hasCalls = this.#calls.length > 0;
     const failing = [...this.#failing.values()];
     const steps = {

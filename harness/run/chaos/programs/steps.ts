@@ -118,6 +118,11 @@ export async function createStepSearch(
       const named =
         target === 'event' ? plan : planner.planWith(plan.trialIndex, callAim.nameUnaimedFaults(offers[0]!));
       if ((await judge(named, trial)) === 'ends-search') return findings.conclude(named);
+      // Only a function that must connect shows that the client recovers.
+      const { actions } = requireConnectionSystem(plan.pattern);
+      const asking = offers.find(({ name }) => !actions?.names.includes(name));
+      if (target !== 'event' && asking && asking !== offers[0])
+        findings.keepIfAllPass(planner.planWith(plan.trialIndex, callAim.nameUnaimedFaults(asking)));
       const exchangeLog = callAim.hasSteps ? await logExchange(callAim) : undefined;
       if (callAim.hasSteps && !exchangeLog) findings.addWarning({ id: 'unreached-steps', ...NOT_REPLAYED });
       const { pauses, longestPause } = readSteps(callAim, exchangeLog);

@@ -7,17 +7,15 @@ import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { Callee } from '../../../base/model/fault.ts';
 import type { AimTarget } from '../../../base/model/scenario.ts';
 import type { ChaosFault, TrialPlan } from '../../../base/model/trial-plan.ts';
+import { getOutageLength, getSettlingTime } from '../../../base/programs/aim-times.ts';
 import { NO_OFFER } from '../../../base/programs/connection-setup.ts';
 import { getPromise, requireConnectionSystem } from '../../../base/subject.ts';
-import { MINUTE, roundToMicroseconds } from '../../../base/util/units.ts';
+import { roundToMicroseconds } from '../../../base/util/units.ts';
 import { noticesSilence } from '../../../base/watching.ts';
 import { formatLength } from '../../../judge/scoring/programs/trial-wording.ts';
-import { buildLinkFault, type Exchange, getAimWindow, getSettlingTime, type TimerRival } from './aims.ts';
+import { buildLinkFault, type Exchange, getAimWindow, type TimerRival } from './aims.ts';
 
 // The following numbers are judgement calls.
-const OUTAGE_PROMISES = 5;
-/** As in `long-outage`, which the usual limits on attempts do not outlast. */
-const LONG_OUTAGE_MS: Ms = 10 * MINUTE;
 /** The later steps of an outage repeat these, and those of a reconnect. */
 const MAX_OUTAGE_STEPS = 6;
 /** An outage ends this long before a call, so that a client with a limit on attempts can come back. */
@@ -80,10 +78,6 @@ export function isCallTarget(target: AimTarget | undefined): target is CallTarge
 export function getCallWindow(target: CallTarget, promise: Ms): Ms {
   if (target !== 'give-up') return getAimWindow(promise);
   return getSettlingTime(promise) + getOutageLength(target, promise) + LATE_CALL_DELAY_MS;
-}
-
-function getOutageLength(target: CallTarget, promise: Ms): Ms {
-  return OUTAGE_PROMISES * promise + (target === 'give-up' ? LONG_OUTAGE_MS : 0);
 }
 
 /** Successive trials take the situations in turn. Times count from the end of the warm-up. */

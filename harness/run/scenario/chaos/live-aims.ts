@@ -7,8 +7,9 @@ import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { ConnectionEnding } from '../../../base/model/fault.ts';
 import type { AimTarget } from '../../../base/model/scenario.ts';
 import type { ChaosFault, TrialPlan } from '../../../base/model/trial-plan.ts';
+import { getSettlingTime } from '../../../base/programs/aim-times.ts';
 import { getPromise, requireConnectionSystem } from '../../../base/subject.ts';
-import { buildCloseFault, buildLinkFault, buildRestartFault, getSettlingTime } from './aims.ts';
+import { buildCloseFault, buildLinkFault, buildRestartFault } from './aims.ts';
 import { isCallTarget } from './call-aims.ts';
 import { countLiveCallTrials, listLiveCallFaults } from './live-call-aims.ts';
 

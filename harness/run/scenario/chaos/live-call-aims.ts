@@ -6,8 +6,9 @@
 
 import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { ChaosFault, TrialPlan } from '../../../base/model/trial-plan.ts';
+import { getSettlingTime } from '../../../base/programs/aim-times.ts';
 import { getPromise, requireConnectionSystem } from '../../../base/subject.ts';
-import { buildLinkFault, getSettlingTime } from './aims.ts';
+import { buildLinkFault } from './aims.ts';
 import {
   buildClosingCall,
   buildPromptFault,

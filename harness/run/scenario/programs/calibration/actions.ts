@@ -3,14 +3,13 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ConnectionSystemConfiguration } from '../../../../base/model/candidate.ts';
 import type { Ms, NodeId } from '../../../../base/model/cluster.ts';
 import type { OfferedActions } from '../../../../base/model/connection.ts';
+import { getOutageLength, getSettlingTime } from '../../../../base/programs/aim-times.ts';
 import { sumBy } from '../../../../base/stats/arrays.ts';
 import { getPromise, getRecoveryLimit } from '../../../../base/subject.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
 import { ConnectionHistory } from '../../../../judge/scoring/programs/connection-rules/history.ts';
 import type { LoggedTrial } from '../../../../trace/trace.ts';
 import { VirtualTrialPool } from '../../../programs/virtual/pool.ts';
-import { getSettlingTime } from '../../chaos/aims.ts';
-import { getCallWindow } from '../../chaos/call-aims.ts';
 import type { ScenarioInput } from '../../schema.ts';
 import { limitCalibrationTime } from './time-limit.ts';
 import type { PlanCalibrationTrial } from './trials.ts';
@@ -81,7 +80,7 @@ async function measureRetries(
 ): Promise<OfferedActions['reconnects']> {
   const promise = getPromise(system);
   const from = Math.ceil(getSettlingTime(promise));
-  const until = Math.ceil(getCallWindow('give-up', promise));
+  const until = from + Math.ceil(getOutageLength('give-up', promise));
   const outage = { fault: 'partition', kind: 'refuse', at: `${from}ms`, for: `${until - from}ms` } as const;
   const { trial } = await simulate(until + getRecoveryLimit(system), [outage]);
   const lastAttemptAt = new ConnectionHistory(trial).list('connect').at(-1)?.at ?? 0;
