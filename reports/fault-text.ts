@@ -1,10 +1,12 @@
 /** Puts a fault of a scenario into words. */
 
 import * as z from 'zod';
+import type { Ms } from '../harness/base/model/cluster.ts';
 import type { FaultSpec } from '../harness/base/model/scenario.ts';
-import { formatDurationExact } from '../harness/base/util/format-time.ts';
+import { formatDurationAsFlag } from '../harness/base/util/format-time.ts';
 import { type ParamSchema, toScenarioParamSyntax } from '../harness/base/util/params.ts';
 import { pluralize } from '../harness/base/util/text.ts';
+import { DAY } from '../harness/base/util/units.ts';
 import { faults } from '../harness/catalogue/faults/index.ts';
 import type { ReportLength } from './model.ts';
 import { formatAbbreviatedList } from './text.ts';
@@ -70,7 +72,12 @@ function describeTarget(preposition: string, target: FaultSpec['node']): string[
 
 function describeTime(preposition: string, time: FaultSpec['for']): string[] {
   if (time === undefined) return [];
-  const text =
-    typeof time === 'number' ? formatDurationExact(time) : `${formatDurationExact(time.mean)} on average`;
+  const text = typeof time === 'number' ? formatFaultTime(time) : `${formatFaultTime(time.mean)} on average`;
   return [`${preposition} ${text}`];
+}
+
+function formatFaultTime(time: Ms): string {
+  const days = time / DAY;
+  if (days === 0 || !Number.isInteger(days)) return formatDurationAsFlag(time);
+  return days % 7 === 0 ? `${days / 7}w` : `${days}d`;
 }

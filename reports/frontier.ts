@@ -5,6 +5,7 @@ import type { Result } from '../harness/base/result.ts';
 import { findMax } from '../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
 import { formatList, pluralize } from '../harness/base/util/text.ts';
+import { hasAbsentFault } from '../harness/judge/scoring/absent-faults.ts';
 import type { LongerSimulation } from '../harness/judge/scoring/longer-simulation.ts';
 import { groupScenarios, type ScenarioGroup } from '../harness/judge/scoring/summary.ts';
 import { FALSE_POSITIVE_THRESHOLDS_PHRASE, formatAllCrashesPhrase, formatWinnerNames } from './best.ts';
@@ -26,7 +27,13 @@ import {
   formatObservedLinkTime,
   formatRateConfidenceInterval,
 } from './quantities.ts';
-import { findTiedConfigurations, formatTooBriefToRank, formatTried, isTooBriefToRank } from './ranking.ts';
+import {
+  ABSENT_FAULT_PHRASE,
+  findTiedConfigurations,
+  formatTooBriefToRank,
+  formatTried,
+  isTooBriefToRank,
+} from './ranking.ts';
 import { formatAbbreviatedList } from './text.ts';
 import { nameTimedFailure } from './timed-failure.ts';
 
@@ -166,7 +173,7 @@ function formatHeadline(step: IntervalSweepStep, context: Context, run: ResultWi
     case 'over budget':
       return `No configuration meets the budget of ${formatFalsePositiveBudget(budget, groups[0]!.rateUnit)}${where} ${heartbeat} (${origin}).`;
     case 'none eligible':
-      return `No configuration can be chosen${where} ${heartbeat}: each one missed crashes or was ruled out.`;
+      return `No configuration can be chosen${where} ${heartbeat}: ${hasAbsentFault(stepGroup.scenarios) ? ABSENT_FAULT_PHRASE : 'each one missed crashes or was ruled out'}.`;
   }
 }
 

@@ -10,7 +10,7 @@ import { groupScenarios } from '../harness/judge/scoring/summary.ts';
 import { buildHeartbeatIntervalPoints, describeSweepTrafficAxis } from './charts/tradeoff/data.ts';
 import { describeFindings } from './findings.ts';
 import { chooseHeadlineTraffic } from './headline-traffic.ts';
-import { buildTrafficFacts } from './sections/overhead.ts';
+import { buildOverheadLine, buildTrafficFacts } from './sections/overhead.ts';
 
 function buildSweep(transport: Transport, per: Traffic['per']): Result {
   const run = buildTimeoutRun({ times: [100] }, { times: [200] });
@@ -63,4 +63,16 @@ test('counts the fragments of a large heartbeat, and nothing for a silent link',
   const traffic: Traffic = { per: 'link', messages: 2, bytes: 4000, wireBytes: 0, seconds: 1 };
   expect(computeWireByteRate(traffic, 'datagram')).toBe(2 * (2000 + 8 + 2 * 20));
   expect(computeWireByteRate({ ...traffic, messages: 0, bytes: 0 }, 'datagram')).toBe(0);
+});
+
+test.each([
+  [2, 'under 10 µs.'],
+  [1, 'under 10 µs, but not measured for fixed 2s.'],
+  [0, 'not measured.'],
+])('with the CPU time of %d of 2 detectors, the overhead line says "%s"', (count, text) => {
+  const [group] = groupScenarios(buildSweep('oneshot', 'link').scenarios);
+  const detectors = group.configurations.map(({ label }, i) =>
+    i < count ? { label, cpuPerHeartbeat: { value: 50 } } : { label, notMeasured: 'it took too long' },
+  );
+  expect(buildOverheadLine(group, { detectors })[0].text).toContain(`CPU per heartbeat: ${text}`);
 });

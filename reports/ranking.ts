@@ -19,6 +19,8 @@ const MIN_RANKED_LINK_TIME_MS = 10 * MINUTE;
 
 export const RANKING_REQUIREMENT: string = `A ranking needs at least ${formatObservedLinkTime(MIN_RANKED_LINK_TIME_MS, 'hour')}.`;
 
+export const ABSENT_FAULT_PHRASE = 'a recurring fault never occurred, so its effect was not measured';
+
 type RankedGroup = Pick<ScenarioGroup, 'configurations'>;
 
 /** Whether a group has several configurations, but too little observed time to rank them. */

@@ -65,3 +65,13 @@ test.each([
   const faults = [{ fault: 'latency', at: 0, delay, maxDelay: 250, jitter: 0 }];
   expect(describeRunConditions({ scenarios: [{ ...SCENARIO, faults }] })[0]).toBe(sentence);
 });
+
+test.each([
+  [604_800_000, '1w'],
+  [172_800_000, '2d'],
+  [300_000, '5m'],
+  [90_500, '90.5s'],
+])('writes a period of %d ms as %s', (every, text) => {
+  const scenarios = [{ ...SCENARIO, faults: [{ fault: 'pause', at: 0, for: 6000, every }] }];
+  expect(describeRunConditions({ scenarios })[0]).toContain(`pause for 6s every ${text}.`);
+});

@@ -8,6 +8,7 @@ import { findMax, findMin } from '../../harness/base/stats/arrays.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import type { RateUnit } from '../../harness/base/util/rate.ts';
 import { formatList } from '../../harness/base/util/text.ts';
+import { hasAbsentFault } from '../../harness/judge/scoring/absent-faults.ts';
 import type { ScenarioGroup } from '../../harness/judge/scoring/summary.ts';
 import {
   chooseSweepTraffic,
@@ -26,7 +27,7 @@ import {
   formatRateWithConfidenceInterval,
   formatRoundedNumber,
 } from '../quantities.ts';
-import { isTooBriefToRank, markIfTied } from '../ranking.ts';
+import { ABSENT_FAULT_PHRASE, isTooBriefToRank, markIfTied } from '../ranking.ts';
 import { formatAbbreviatedList } from '../text.ts';
 
 type Best = NonNullable<IntervalSweepStep['best']>;
@@ -115,7 +116,9 @@ function buildVerdictNotes(finding: IntervalSweepFinding, groups: readonly Scena
     'over budget': 'no configuration is within the budget, and this one is the closest',
     'none eligible': 'every configuration missed crashes or was ruled out',
   };
-  const explainVerdict = ({ verdict, missing }: IntervalSweepStep): string | undefined => {
+  const explainVerdict = ({ verdict, missing, group }: IntervalSweepStep): string | undefined => {
+    if (groups.some(({ title, scenarios }) => title === group && hasAbsentFault(scenarios)))
+      return ABSENT_FAULT_PHRASE;
     if (missing)
       return `there are no valid results for ${formatAbbreviatedList(missing)}, so this interval cannot be compared`;
     return verdict === 'within budget' ? undefined : meanings[verdict];

@@ -61,14 +61,30 @@ export function buildOverheadLine(
   const sentences: string[] = [];
   const traffic = findWithSharedTraffic(group)?.traffic;
   if (traffic) sentences.push(`Overhead per link: ${formatLinkTraffic(traffic, group.configurations)}.`);
-  const times = group.configurations.map(
-    (configuration) => findCosts(configuration, measured)?.cpuPerHeartbeat?.value,
-  );
-  if (times.length > 0 && times.every((time) => typeof time === 'number')) {
-    const isUniform = new Set(times.map((time) => formatCpuTime(time))).size === 1;
-    sentences.push(`CPU per heartbeat: ${isUniform ? '' : 'up to '}${formatCpuTime(findMax(times))}.`);
-  }
+  const cpu = describeCpuTime(group, measured);
+  if (cpu) sentences.push(`CPU per heartbeat: ${cpu}.`);
   return sentences.length > 0 ? [createTextBlock(sentences.join(' '))] : [];
+}
+
+/** Returns undefined if the run tried to measure none of the group's detectors. */
+function describeCpuTime(
+  { configurations }: ScenarioGroup,
+  measured: MeasuredOverhead | undefined,
+): string | undefined {
+  const findTime = (configuration: ConfigurationSummary): number | undefined =>
+    findCosts(configuration, measured)?.cpuPerHeartbeat?.value ?? undefined;
+  const times = configurations.flatMap((configuration) => findTime(configuration) ?? []);
+  if (times.length === 0) {
+    const wasTried = configurations.some(
+      (configuration) => !configuration.cluster && findCosts(configuration, measured),
+    );
+    return wasTried ? 'not measured' : undefined;
+  }
+  const isUniform = new Set(times.map((time) => formatCpuTime(time))).size === 1;
+  const longest = `${isUniform ? '' : 'up to '}${formatCpuTime(findMax(times))}`;
+  const missing = configurations.filter((configuration) => findTime(configuration) === undefined);
+  if (missing.length === 0) return longest;
+  return `${longest}, but not measured for ${formatAbbreviatedList(missing.map(({ name }) => name))}`;
 }
 
 function formatLinkTraffic(traffic: Traffic, configurations: readonly ConfigurationSummary[]): string {

@@ -69,6 +69,25 @@ test.each([
   expect(findings.some(({ kind }) => kind.startsWith('fastest'))).toBe(!isAbsent);
 });
 
+test('a sweep names no winner if a fault never occurred', async () => {
+  const { findings } = await run(
+    'run --interval 20s|30s --fault pause:for=2m,every=1000w -d fixed:5m|9m --simulate --trials 2',
+  );
+
+  expect(findings).toMatchObject([{ reason: 'fault never occurred' }, { reason: 'fault never occurred' }]);
+});
+
+test.each([
+  ['1000w', 'inconclusive'],
+  ['10m', 'pass'],
+])('with a pause every %s, a threshold that is met has the verdict %s', async (period, verdict) => {
+  const { checks } = await run(
+    `run --interval 30s --fault pause:for=5s,every.mean=${period} -d fixed:5m --simulate --trials 2 --threshold false_positives<=0`,
+  );
+
+  expect(checks).toMatchObject([{ verdict }]);
+});
+
 const BRIEF = '--interval 30s --simulate --trials 1 -d fixed:75s';
 
 test('guessed flags, and a stored run with -d, print commands that work', async () => {
@@ -108,7 +127,7 @@ test.each([
   ['--nodes 0', 'such as 5'],
   ['--transport tcp', 'oneshot, stream'],
   ['--live --simulate', '--live cannot be used with --simulate'],
-  ['crash --nodes 5', 'explain scenario:crash > crash.yaml'],
+  ['wan-spikes --nodes 5', 'explain scenario:wan-spikes > wan-spikes.yaml'],
   ['--fault loss:2% gc-pause', 'explain scenario:gc-pause > gc-pause.yaml'],
   ['--suite standard --transport stream', 'remove --suite'],
 ])('run %s is refused with "%s"', async (flags, expected) => {

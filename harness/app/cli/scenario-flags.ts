@@ -1,11 +1,9 @@
 /** Reads `run --fault`, `--nodes` and `--transport`, which describe a scenario instead of naming one. */
 
-import { extname } from 'node:path';
-import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { flatlineCommandPrefix } from '../../base/util/host.ts';
 import { isYamlOrJsonPath } from '../../base/util/source-file.ts';
 import { faults } from '../../catalogue/faults/index.ts';
+import { formatCopyCommand } from '../../run/scenario/copy-command.ts';
 import {
   findSuite,
   isBuiltInScenarioFile,
@@ -67,7 +65,5 @@ async function findConflict(
 async function suggestEditing(scenario: string): Promise<string> {
   const path = await resolveScenarioPath(scenario);
   if (!isBuiltInScenarioFile(path)) return `edit the faults, \`topology\` and \`heartbeat\` of ${scenario}`;
-  const name = await readScenarioName(path);
-  const copy = quoteShellArgument(name + extname(path));
-  return `edit a copy: ${flatlineCommandPrefix()} explain scenario:${name} > ${copy}`;
+  return `edit a copy: ${formatCopyCommand(await readScenarioName(path))}`;
 }

@@ -1,17 +1,18 @@
-/** Warns of recurring faults that, by chance, occurred in no trial. Such a run cannot name a winner. */
+/** Warns of recurring faults that, by chance, occurred in no trial. Such a run has no winner and no pass. */
 
 import type { Ms } from '../../base/model/cluster.ts';
 import type { FaultEvent } from '../../base/model/fault.ts';
 import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import type { FaultSpec } from '../../base/model/scenario.ts';
 import type { TrialPlan } from '../../base/model/trial-plan.ts';
-import type { ResultWarning } from '../../base/result.ts';
+import type { CheckResult } from '../../base/result/checks.ts';
+import type { ResultWarning, ScenarioResult } from '../../base/result.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { roundUpDuration } from '../../base/util/units.ts';
 import { faults } from '../../catalogue/faults/index.ts';
 import { CRASH_FAULTS } from './random-faults.ts';
 
-export const ABSENT_FAULT_WARNING = 'absent-fault';
+const ABSENT_FAULT_WARNING = 'absent-fault';
 
 /** A run of this many mean periods misses a fault once in 22,000 times. */
 const ADVISED_PERIODS = 10;
@@ -42,6 +43,21 @@ export function warnOfAbsentFaults({
         advice: `make it more frequent, or run longer, as with --simulate ${formatDuration(roundUpDuration(ADVISED_PERIODS * period))}`,
       },
     ];
+  });
+}
+
+export function hasAbsentFault(scenarios: readonly ScenarioResult[]): boolean {
+  return scenarios.some(({ warnings }) => warnings.some(({ id }) => id === ABSENT_FAULT_WARNING));
+}
+
+/** Makes passes inconclusive if `warnOfAbsentFaults` gave a warning. A failure stands. */
+export function limitChecksToOccurredFaults(
+  checks: readonly CheckResult[],
+  [warning]: readonly ResultWarning[],
+): CheckResult[] {
+  return checks.map((check): CheckResult => {
+    if (!warning || check.verdict !== 'pass') return check;
+    return { ...check, verdict: 'inconclusive', why: `${warning.message}; ${warning.advice}` };
   });
 }
 

@@ -6,6 +6,7 @@
 import type { CheckResult } from '../../base/result/checks.ts';
 import type { BudgetVerdict } from '../../base/result/row.ts';
 import { memoizeWeak } from '../../base/stats/memoize.ts';
+import { hasAbsentFault } from './absent-faults.ts';
 import { findEligibleConfigurations } from './answer.ts';
 import { isFalsePositiveBudgetCheck, resolveFalsePositiveBudget } from './budget.ts';
 import { chooseBestConfiguration, estimateTimeToDecide, meetsBudget } from './choice.ts';
@@ -77,7 +78,8 @@ function chooseWithChecks(
   const eligible = findEligibleConfigurations(applyBudget(group, budget, shouldCount)).filter(
     ({ flaw }) => flaw === undefined || flaw === 'on a cliff',
   );
-  if (eligible.length === 0) return { verdict: 'none eligible', rivals: [], tied: [] };
+  if (eligible.length === 0 || hasAbsentFault(group.scenarios))
+    return { verdict: 'none eligible', rivals: [], tied: [] };
   const choice = chooseBestConfiguration(eligible);
   const open =
     choice.kind === 'nobody'

@@ -5,6 +5,7 @@
 
 import { countUntimedCrashes } from '../../../harness/base/result/row.ts';
 import { formatMeasuredSeconds } from '../../../harness/base/util/format-time.ts';
+import { hasAbsentFault } from '../../../harness/judge/scoring/absent-faults.ts';
 import { resolveFalsePositiveBudget } from '../../../harness/judge/scoring/budget.ts';
 import { reliesOnThresholds } from '../../../harness/judge/scoring/choice.ts';
 import type { ConfigurationSummary, ScenarioGroup } from '../../../harness/judge/scoring/summary.ts';
@@ -20,7 +21,13 @@ import {
 } from '../../charts/tradeoff/data.ts';
 import { ranInDifferentScenarios } from '../../findings/ruled-out.ts';
 import { formatFalsePositiveRate, formatRateValue } from '../../quantities.ts';
-import { findTiedConfigurations, formatTooBriefToRank, isRuledOut, isTooBriefToRank } from '../../ranking.ts';
+import {
+  ABSENT_FAULT_PHRASE,
+  findTiedConfigurations,
+  formatTooBriefToRank,
+  isRuledOut,
+  isTooBriefToRank,
+} from '../../ranking.ts';
 import { formatAbbreviatedList } from '../../text.ts';
 import { type Html, html } from '../markup.ts';
 import {
@@ -66,6 +73,7 @@ function renderBudgetChoice(group: ScenarioGroup, budget: number): Html {
   const fastest = findFastestWithinBudget(group, budget);
   const { verdict, setting: configuration, rivals } = fastest;
   if (ranInDifferentScenarios(group)) return html`Not ranked: the configurations ran in different scenarios.`;
+  if (hasAbsentFault(group.scenarios)) return html`No winner: ${ABSENT_FAULT_PHRASE}.`;
   if (!configuration) return html`<b class="bad">Every configuration is ruled out.</b>`;
   const tied = findTiedConfigurations(group, budget);
   if (tied.length > 0) return renderTie(tied, budget);

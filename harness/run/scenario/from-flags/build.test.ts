@@ -46,3 +46,20 @@ test('a trial holds a whole number of each period', async () => {
 
   expect([scenario.phases[0].for, pause.length, stall.length]).toEqual([70 * 60_000, 10, 14]);
 });
+
+test('`at` is refused only if the period does not fit a trial', async () => {
+  await expect(plan({ fault: ['pause:6s,every=1d,at=10s'] })).rejects.toThrow('remove `at`');
+  const { scenario } = await plan({ fault: ['pause:6s,every=2h,at=10s'] });
+
+  expect(scenario.phases[0]).toMatchObject({ for: 7_200_000, faults: [{ at: 10_000, every: 7_200_000 }] });
+});
+
+test.each([
+  ['2 interval', [1000, 5000], [expect.stringContaining('counts intervals of 5s')]],
+  ['2 interval', [5000], []],
+  ['10s', [1000, 5000], []],
+])('a pause of %s at %j has a notice only if its length is ambiguous', async (length, interval, notices) => {
+  const fault = [`pause:for=${length},every=5m`];
+
+  expect((await buildScenarioFromFlags({ fault, interval }, 'simulated')).notices).toEqual(notices);
+});

@@ -26,6 +26,7 @@ export async function buildScenarioFromFlags(
 ): Promise<ScenarioFromFlags> {
   const { fault: texts = [], nodes, transport = 'oneshot', pattern } = flags;
   const interval = Math.max(...(flags.interval ?? [DEFAULT_INTERVAL_MS]));
+  const isSweep = new Set(flags.interval).size > 1;
   const faults = await Promise.all(texts.map((text) => parseFaultFlag(text, interval)));
   const { lasting = [], timed = [], final = [] } = Object.groupBy(faults, ({ kind }) => kind);
   const lengths = chooseTrialLengths(cluster, interval);
@@ -59,8 +60,17 @@ export async function buildScenarioFromFlags(
       written: (path) => pointAtFlag(path, flagsByKey),
     },
     args: listScenarioArguments(flags),
-    notices: service.notices,
+    notices: [...service.notices, ...(isSweep ? describeRelativeFaults(faults, interval) : [])],
   };
+}
+
+function describeRelativeFaults(faults: readonly FaultFlag[], longestInterval: Ms): string[] {
+  return faults
+    .filter(({ hasRelativeDuration }) => hasRelativeDuration)
+    .map(
+      ({ text }) =>
+        `${text} counts intervals of ${formatDurationAsFlag(longestInterval)} throughout, so that every interval has the same faults`,
+    );
 }
 
 /** In a protocol, every node is a sender, and some must survive to notice the crash. */

@@ -27,6 +27,8 @@ export interface FaultFlag {
   readonly entry: FaultEntry;
   /** The times of `entry`, in milliseconds. */
   readonly schedule: FaultSchedule;
+  /** Whether a duration is written like `2 interval`. */
+  readonly hasRelativeDuration: boolean;
   /** A `lasting` fault fills the trial, a `timed` one comes and goes, and a `final` crash ends the trial. */
   readonly kind: 'lasting' | 'timed' | 'final';
 }
@@ -71,7 +73,7 @@ export async function parseFaultFlag(text: string, interval: Ms): Promise<FaultF
   const values = readValues(text, findMainParam(fault, definition), Object.keys(schema.shape));
   if (definition.target === 'node') values['node'] ??= 'senders';
 
-  const { value } = inlineRelativeDurations({ faults: values }, { interval });
+  const { value, relative } = inlineRelativeDurations({ faults: values }, { interval });
   const absolute = (value as { faults: unknown }).faults;
   const parsed = schema.safeParse(absolute);
   if (!parsed.success) {
@@ -82,7 +84,13 @@ export async function parseFaultFlag(text: string, interval: Ms): Promise<FaultF
     throw createFaultFlagError(text, lines.join('\n'));
   }
   const schedule = parsed.data as FaultSchedule;
-  return { text, entry: { fault, ...values }, schedule, kind: classifyFault(text, schedule) };
+  return {
+    text,
+    entry: { fault, ...values },
+    schedule,
+    hasRelativeDuration: relative.length > 0,
+    kind: classifyFault(text, schedule),
+  };
 }
 
 async function findFault(text: string): Promise<FaultDefinition> {
@@ -134,7 +142,7 @@ function classifyFault(text: string, { at, for: length, every }: FaultSchedule):
   return at > 0 ? 'timed' : 'lasting';
 }
 
-function createFaultFlagError(text: string, message: string): FlatlineError {
+export function createFaultFlagError(text: string, message: string): FlatlineError {
   const { use } = splitSpec(text);
   const fix = Object.hasOwn(FAULT_FLAG_EXAMPLES, use)
     ? `write it like --fault ${use}:${FAULT_FLAG_EXAMPLES[use as FaultName]} (see \`flatline explain ${use}\`)`

@@ -2,7 +2,7 @@
 import type { Ms } from '../../../base/model/cluster.ts';
 import { formatDurationAsFlag } from '../../../base/util/format-time.ts';
 import { HOUR, MINUTE } from '../../../base/util/units.ts';
-import type { FaultEntry, FaultFlag } from './parse-fault.ts';
+import { createFaultFlagError, type FaultEntry, type FaultFlag } from './parse-fault.ts';
 
 export interface TrialLengths {
   readonly warmup: Ms;
@@ -69,11 +69,17 @@ export function layOutServicePhase(faults: readonly FaultFlag[], lengths: TrialL
     const multiple = leastCommonMultiple(commonPeriod, Math.ceil(period));
     if (multiple <= lengths.maxService) commonPeriod = multiple;
     // A fault that is longer than its period stays as it is, and planning reports it.
-    if (hasStart || duration > period) return { ...entry, every };
+    if (duration > period) return { ...entry, every };
     if (multiple > lengths.maxService && schedule.every !== undefined) {
+      if (hasStart)
+        throw createFaultFlagError(
+          text,
+          'its period does not fit a trial, so `at` would restart it in each trial and change its rate; remove `at`',
+        );
       notices.push(`${text} comes at random times with that mean, because its period does not fit a trial`);
       return { ...entry, every: { mean: every } };
     }
+    if (hasStart) return { ...entry, every };
     const start = (period - duration) * (((i + 1) * GOLDEN_FRACTION) % 1);
     return { ...entry, every, at: formatDurationAsFlag(Math.floor(start / 100) * 100) };
   });
