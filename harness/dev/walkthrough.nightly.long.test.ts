@@ -10,6 +10,7 @@ import {
   followSteps,
   isCommandStep,
   README_STEPS,
+  runCommand,
   runSetupCommand,
 } from './testing/new-user.ts';
 import { drawNightlySample } from './testing/nightly-sample.ts';
@@ -33,7 +34,11 @@ describe.skipIf(!existsSync(join(root, '.git')))('a new user', () => {
 
   test('runs the demo in a clone, which repeats its settings live, and then the first example', async () => {
     // Skip the README's `npm test` step, because `.ci/run` runs it.
-    const steps = README_STEPS.inClone.filter((step) => !isCommandStep(step, 'npm test'));
+    const [demo, ...steps] = README_STEPS.inClone.filter((step) => !isCommandStep(step, 'npm test'));
+    // What npm prints ends with the command of the script.
+    const [, printed] = (await runCommand(demo, clone)).split(/^> .* run --suite production$/m);
+    expect(printed).toContain('Best with a heartbeat every 1 s: akka and phi, which tie (simulated).');
+    expect(printed.trim().split('\n').length).toBeLessThanOrEqual(30);
     // The README draws its figure from the latest run, which must therefore be the demo.
     const example = steps.find((step) => isCommandStep(step, 'npx flatline run'));
     await followSteps(

@@ -31,6 +31,7 @@ interface Sweep {
   readonly intervals?: string;
   readonly trials?: number;
   readonly flags?: readonly string[];
+  readonly outputFlags?: readonly string[];
 }
 
 async function sweep({
@@ -39,11 +40,12 @@ async function sweep({
   intervals = '50ms|100ms|250ms',
   trials = 30,
   flags = ['--budget', '10/h'],
+  outputFlags = ['--verbose'],
 }: Sweep = {}) {
   const cwd = createTestFolder();
   writeFileSync(join(cwd, 'pauses.yaml'), `${PAUSES}thresholds: { ${thresholds} }\n`);
   const args = ['./pauses.yaml', '--interval', intervals, '-d', detectors, '--trials', `${trials}`, ...flags];
-  const { exitCode, stdout } = await flatline(['run', ...args, '--simulate', '--verbose', '-o', 'out'], {
+  const { exitCode, stdout } = await flatline(['run', ...args, '--simulate', ...outputFlags, '-o', 'out'], {
     cwd,
   });
   const result = readLatestResult(cwd);
@@ -79,6 +81,15 @@ describe('the frontier', () => {
     const markdown = readFileSync(join(cwd, 'out/latest/summary.md'), 'utf8');
     expect(markdown).toMatch(/^\| 250 ms \| fixed 700ms \| 0\.58 s \| .* \| 1\.9 kB\/s \|$/m);
     expect(markdown).toMatch(/overhead per link: 9\.4 msg\/s.*\n.*85 kB\/s as a star.*\n.*persistent TCP/);
+  });
+
+  test('is printed by default, with the winner once and last', async () => {
+    const { stdout } = await sweep({ outputFlags: [] });
+    expect(stdout).toMatch(/^250 ms +fixed 700ms +0\.58 s +< 6 +3\.9 +3[56]\d B\/s$/m);
+    expect(stdout.match(/^Best /gm)).toHaveLength(1);
+    expect(stdout.split('\n\n').at(-1)).toContain(
+      'Best with a heartbeat every 100 ms: fixed 560ms (simulated).',
+    );
   });
 
   test('describes the first interval listed if the scenario’s own did not run', async () => {

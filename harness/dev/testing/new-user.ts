@@ -62,11 +62,12 @@ function runInShell(command: string, cwd: string, env: Record<string, string> = 
   });
 }
 
-async function runCommand({ command, exitCode, output }: CommandStep, cwd: string): Promise<void> {
+/** Returns the command's standard output. */
+export async function runCommand({ command, exitCode, output }: CommandStep, cwd: string): Promise<string> {
   const ran = await runInShell(command, cwd);
   expect(ran.exitCode, `${command}\n${ran.stdout}\n${ran.stderr}`).toBe(exitCode);
-  if (output === undefined) return;
-  expect(elideOutputLikeGuide(ran.stdout, output)).toBe(output);
+  if (output !== undefined) expect(elideOutputLikeGuide(ran.stdout, output)).toBe(output);
+  return ran.stdout;
 }
 
 function replaceInFile(cwd: string, path: string, before: string, after: string): void {
@@ -84,8 +85,8 @@ export async function followSteps(steps: readonly WalkthroughStep[], cwd: string
   }
 }
 
-export function runSetupCommand(command: string, cwd: string): Promise<void> {
-  return runCommand({ kind: 'command', command, exitCode: 0 }, cwd);
+export async function runSetupCommand(command: string, cwd: string): Promise<void> {
+  await runCommand({ kind: 'command', command, exitCode: 0 }, cwd);
 }
 
 /**

@@ -155,9 +155,12 @@ export async function expectSameFigures(selection: string, detectors?: string[])
       expect(formatAsPrinted(only!.detection_time_mean_ms), name).toBe(mean);
   }
 
-  const { text, more = '' } = describeFindings(result)[0]!;
+  // Only the verbose output has the evidence for the headline.
+  const verbose = await flatline(['report', 'latest', '--reporter', 'terminal', '--verbose'], { cwd });
+  const headline = verbose.stdout.split('\n\n')[0]!.replaceAll('\n', ' ');
+  const { text } = describeFindings(result)[0]!;
+  expect(headline).toContain(text);
   expect(stdout.replaceAll('\n', ' ')).toContain(text);
-  const headline = `${text} ${more}`;
   const first = table
     .filter(({ name }) => headline.toLowerCase().includes(name.toLowerCase()))
     .sort((a, b) => headline.toLowerCase().indexOf(a.name) - headline.toLowerCase().indexOf(b.name))[0];
