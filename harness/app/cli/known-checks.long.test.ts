@@ -57,13 +57,15 @@ test('an entry may name a check that its scenario has in only one project', asyn
 
 test('an accepted check leaves the other checks of its scenario in force', async () => {
   const givesUpForGood = HEALTHY.replace("socket.on('close', scheduleRetry);", '');
-  const { causes } = await simulate(givesUpForGood, ['frozen']);
-  expect(causes).toBe('client:no-further-attempt:it.mjs:no-recovery');
+  const { entries } = await simulate(givesUpForGood, ['frozen']);
+  expect(entries).toBe(
+    'client:no-further-attempt:it.mjs:no-recovery=frozen/recovery+frozen/false_positives@recovery',
+  );
   const args = ['frozen', '--known-failures', 'frozen/recovery,frozen/false_positives@recovery'];
   expect((await simulate(givesUpForGood, args)).exitCode).toBe(0);
   const other = await simulate(neverGivesUp('socket.server'), args);
-  expect([other.exitCode, other.causes]).toEqual([
+  expect([other.exitCode, other.entries]).toEqual([
     1,
-    'server:deadline-without-effect:it.mjs:missed-detection',
+    'server:deadline-without-effect:it.mjs:missed-detection=frozen/detection@frozen',
   ]);
 });
