@@ -3,7 +3,7 @@
 import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { parseAssignments } from '../../base/util/assignments.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { type CandidateSpec, detectorPresets, SYSTEM_MODEL_PREFIX } from './lineups.ts';
+import { type CandidateSpec, DETECTOR_PRESET_NAMES, SYSTEM_MODEL_PREFIX } from './lineups.ts';
 
 /** How error messages refer to the `--detector` flag. */
 export const DETECTOR_FLAG_ERROR_LOCATION = 'flag --detector';
@@ -37,7 +37,8 @@ export function parseCandidateSpec(text: string, where: string): CandidateSpec {
   const { use, params } = splitSpec(text);
   const assignments = parseAssignments(params ?? []);
   const [first] = assignments;
-  const hasMainParam = !use.startsWith(SYSTEM_MODEL_PREFIX) && !Object.hasOwn(detectorPresets, use);
+  const hasMainParam =
+    !use.startsWith(SYSTEM_MODEL_PREFIX) && !DETECTOR_PRESET_NAMES.some((name) => name === use);
   // A bare word, as in `fixed:timeout`, is a parameter that lacks its value.
   const bare = hasMainParam && first && /^[-.\d][^=]*$/.test(first.text) ? first.text : undefined;
   const fixed: Record<string, unknown> = {};
