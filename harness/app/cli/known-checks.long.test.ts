@@ -59,7 +59,7 @@ test('an accepted check leaves the other checks of its scenario in force', async
   const givesUpForGood = HEALTHY.replace("socket.on('close', scheduleRetry);", '');
   const { entries } = await simulate(givesUpForGood, ['frozen']);
   expect(entries).toBe(
-    'client:no-further-attempt:it.mjs:no-recovery=frozen/recovery+frozen/false_positives@recovery',
+    'client:no-further-attempt:it.mjs:no-recovery=frozen/false_positives@recovery+frozen/recovery',
   );
   const args = ['frozen', '--known-failures', 'frozen/recovery,frozen/false_positives@recovery'];
   expect((await simulate(givesUpForGood, args)).exitCode).toBe(0);
