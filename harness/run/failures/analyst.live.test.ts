@@ -30,6 +30,7 @@ test('a damaged event log leaves the symptom, says so, and matches no known caus
     recorded,
     row: check.row,
     requirement: toRequirement(check),
+    check: check.name,
   };
   const analyse = () => new FailureAnalyst(folder, undefined, false).analyse(violation);
 
