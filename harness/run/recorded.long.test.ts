@@ -239,7 +239,7 @@ test('shards run each trace once, and merge to the whole run', async () => {
   // The directory of an earlier run can be used as a trace too.
   const other = folderWith({ traces: [whole.run.folder] });
   expect((await selectProjectScenariosAndTraces(other)).traces.map(titled)).toEqual(['wan › virtual.a']);
-}, 30_000);
+});
 
 function titled({ title }: { readonly title: string }): string {
   return title;

@@ -45,7 +45,7 @@ describe('detectors check', () => {
     // The check takes three seconds on an idle machine. The limit is generous, because CPU time grows on a
     // busy machine too.
     expect(process.cpuUsage(start).user / 1e6).toBeLessThan(30);
-  }, 60_000);
+  });
 
   test('names the intervals that do not fit, and fails only at one that is given', async () => {
     const args = ['detectors', 'check', 'fixed:timeout=5s', '--allow-unbounded-memory', '--json'];

@@ -154,7 +154,7 @@ describe.each(WALKS)('%s', (_, command, { mode, line, leaves }) => {
       expect(exitCode, `${flag}: ${stderr}`).toBe(isRefused ? 64 : plain.exitCode);
       expect(stderr).toContain(isRefused ? flag : `warning: ${flag} has no effect with ${mode.description}`);
     }
-  }, 120_000);
+  });
 });
 
 test('tune --analytic refuses --write, and saves its result in --out', async () => {

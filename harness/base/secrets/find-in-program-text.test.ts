@@ -105,6 +105,16 @@ test('a variable of several lines is redacted line by line', () => {
   expect(['{', 'MIIEvQIBADANBgkqhkiG'].map(redact)).toEqual(['{', '•••']);
 });
 
+/** The coarsest resolution of CPU time, which is that of Windows. */
+const CPU_CLOCK_TICK_US = 15_625;
+
+function measureRedaction(texts) {
+  const before = process.threadCpuUsage();
+  for (const text of texts) redactOutput(text);
+  const { user, system } = process.threadCpuUsage(before);
+  return user + system;
+}
+
 test.each([
   ['password', ' '],
   ['password:', ' '],
@@ -119,10 +129,10 @@ test.each([
   ['see ', 'a://a/'],
   ['', '?key=no&'],
 ])('the time is linear for %j and many %j', (start, unit) => {
-  const text = `${start}${unit.repeat(100_000 / unit.length)} @`;
-  const before = process.threadCpuUsage();
-  redactOutput(text);
-  const { user, system } = process.threadCpuUsage(before);
-  // A linear search takes about 50 ms for this length, and a quadratic one several seconds.
-  expect((user + system) / 1000).toBeLessThan(1000);
+  const createText = (length) => `${start}${unit.repeat(length / unit.length)} @`;
+  const inParts = measureRedaction(Array(40).fill(createText(1000)));
+  // A garbage collection can take longer than the search, so the least of three times counts.
+  const atOnce = Math.min(...Array.from({ length: 3 }, () => measureRedaction([createText(40_000)])));
+  // The ratio is 1 for a linear search and up to 40 for a quadratic one, on any machine.
+  expect(atOnce).toBeLessThan(8 * Math.max(inParts, CPU_CLOCK_TICK_US));
 });

@@ -42,7 +42,7 @@ beforeAll(async () => {
     cwd,
   });
   result = readLatestResult(cwd);
-}, 300_000);
+});
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
 const listScenarios = (name: string) => result.scenarios.filter(({ project }) => project === name);
