@@ -43,11 +43,6 @@ test.each([
     [set(1, 10, 'app:1 app:20'), set(2, 10, 'app:1 app:30'), fire(1, 'app:21'), fire(2, 'app:31')],
     ['app:1:1'],
   ],
-  [
-    'a single sleep from another file',
-    [set(1, 10, 'sleep:2 sleep:1 app:20'), fire(1, 'app:21')],
-    ['sleep:2:1', 'sleep:1:1'],
-  ],
   ['a timer that runs the code of its own file', [set(1, 10, 'ping:1 app:20'), fire(1, 'app:40 ping:2')], []],
   [
     'a backoff that two handlers start',
@@ -70,9 +65,16 @@ test.each([
     [set(1, 10, 'app:1 app:20'), { ...set(2, 25, 'app:1 app:30'), node: 'server' }],
     [],
   ],
-])('finds the current and former helpers of %s', (_, events, helpers) => {
+])('finds the helpers of %s', (_, events, helpers) => {
   const log = toLog(...events);
-  expect([...new Set([...findTimerHelpers(log), ...findFormerTimerHelpers(log)])]).toEqual(helpers);
+  expect([...findTimerHelpers(log)]).toEqual(helpers);
+  expect(findFormerTimerHelpers(log)).toEqual([]);
+});
+
+test('a single sleep from another file is a helper only for stored known failures', () => {
+  const log = toLog(set(1, 10, 'sleep:2 sleep:1 app:20'), fire(1, 'app:21'));
+  expect([...findTimerHelpers(log)]).toEqual([]);
+  expect(findFormerTimerHelpers(log)).toEqual(['sleep:2:1', 'sleep:1:1']);
 });
 
 test('a timer with a single caller in another file keeps its line, and the caller is named too', () => {

@@ -25,7 +25,8 @@ async function run(scenarios, system, known = []) {
   );
   const findings = failures.map(({ level, diagnosis }) => `${level} ${diagnosis?.rule}`);
   const verdicts = results.flatMap(({ checks }) => checks.map(({ name, verdict }) => `${name} ${verdict}`));
-  return { exitCode, verdicts, failures, entries, findings };
+  const warnings = results.flatMap((result) => result.warnings.map(({ id }) => id));
+  return { exitCode, verdicts, failures, entries, findings, warnings };
 }
 
 test.each([
@@ -63,8 +64,12 @@ test('the entry of a policy accepts no bug with the same diagnosis, unlike a bro
 });
 
 test('an action that cancels the retry fails, at the line that clears the timer', async () => {
-  const { findings, failures } = await run('call-steps --trials 1', 'feed.mjs:cancelsRetryOnSend=true');
+  const { findings, failures, warnings } = await run(
+    'call-steps --trials 1',
+    'feed.mjs:cancelsRetryOnSend=true',
+  );
   expect(findings).toEqual(['fail no-further-attempt']);
+  expect(warnings).not.toContain('no-action');
   expect(SOURCE.split('\n')[failures[0].location.line - 1]).toContain('cancelsRetryOnSend) clearTimeout');
 });
 

@@ -95,7 +95,7 @@ beforeAll(async () => {
   });
   await flatline(['run', ...FLAGS], { cwd });
   result = readLatestResult(cwd);
-}, 180_000);
+});
 
 afterAll(() => rmSync(cwd, { recursive: true }));
 
@@ -106,6 +106,13 @@ test.each(Object.keys(CORRECT))('the correct client "%s" passes', (name) => {
     expect([checks.filter(({ verdict }) => verdict !== 'pass'), invalid]).toEqual([[], []]);
     expect(heldRules.map((rule) => rule.name)).toContain('no-crash');
   }
+});
+
+test('a client that offers no action is told so by one scenario', () => {
+  const told = result.scenarios.filter(
+    ({ project, warnings }) => project === 'idempotent' && warnings.some(({ id }) => id === 'no-action'),
+  );
+  expect(told.map(({ id }) => id)).toEqual(['idempotent.call-steps']);
 });
 
 test('stability has no verdict without the trial that fires events during a heartbeat', () => {
