@@ -776,3 +776,30 @@ describe('the deadline of a built-in server', () => {
     expect(diagnose([...expiry, ...pings], BUILT_IN).diagnosis.cause).toBe('The heartbeats stopped.');
   });
 });
+
+describe('stale-handler', () => {
+  const replacement = [
+    client.callConnect(0, 7),
+    client.connect(0),
+    client.setTimeout(0, 1, 1000),
+    client.fireAndDestroy(1000, 1),
+    client.callConnect(1500, 8),
+    client.connect(1500, 2),
+  ];
+  const diagnoseWithOldSocketUntil = (at) =>
+    diagnose([...replacement, client.closed(at), client.destroy(5000, { connection: 2 })], {}, 2);
+
+  test('gives the line that opened the old socket, whose end closed the current one', () => {
+    expect(diagnoseWithOldSocketUntil(5000)).toMatchObject({
+      diagnosis: { rule: 'stale-handler' },
+      call: { site: 7 },
+    });
+  });
+
+  test('is not diagnosed if the old socket had ended earlier', () => {
+    expect(diagnoseWithOldSocketUntil(4000)).toEqual({
+      events: ['destroy-called at 5000'],
+      call: { site: CALL_SITES.destroy },
+    });
+  });
+});
