@@ -145,3 +145,30 @@ test('estimates are compared by their intervals alone', () => {
   expect(moverRatioTest(none, { value: 20, low: 12, high: 31 }).large(1)).toBeLessThan(1e-4);
   expect(moverRatioTest(none, none).within(0.025)).toEqual({ low: null, high: null });
 });
+
+// The exact probabilities of no event are 92% and 0.005%.
+test.each([
+  { expected: 0.08, differs: false },
+  { expected: 10, differs: true },
+])(
+  'a short side without events, where $expected are expected: differs is $differs',
+  ({ expected, differs }) => {
+    const long = [...ones(80), ...zeros(920)];
+    const scale = 80 / expected;
+    const ofShortA = fiellerRatioTest([{ a: zeros(20), b: long, paired: false, scale }]).large(1);
+    const shortB = { a: long.map((count) => count / scale), b: zeros(20), paired: false, scale: 1 / scale };
+    expect(ofShortA < 0.025).toBe(differs);
+    expect(fiellerRatioTest([shortB]).small(1)).toBeCloseTo(ofShortA, 8);
+  },
+);
+
+test.each([0.5, 2, 5])('equal rates rarely differ if the short side expects %d events', (expected) => {
+  const rng = new Rng(1, expected);
+  const draw = (length) => Array.from({ length }, () => Number(rng.float() < expected / 20));
+  const pValues = Array.from({ length: 400 }, () =>
+    fiellerRatioTest([
+      { a: draw(20).map((count) => 20 * count), b: draw(400), paired: false, scale: 20 },
+    ]).large(1),
+  );
+  expect(pValues.filter((p) => p <= 0.05).length).toBeLessThanOrEqual(0.05 * 400);
+});

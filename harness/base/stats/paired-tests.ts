@@ -81,6 +81,8 @@ export interface ComparisonSamples {
   readonly b: readonly number[];
   /** Whether `a[i]` and `b[i]` were measured on the same sampling unit. */
   readonly paired: boolean;
+  /** The factor by which `a` has been scaled to the exposure of `b`, such as its observed time (default: 1). */
+  readonly scale?: number;
 }
 
 /**
@@ -90,14 +92,15 @@ export interface ComparisonSamples {
  * falls on side b with probability θ / (1 + θ), so m units all favour b with probability (θ / (1 + θ))^m, and
  * no outcome of m units is less likely. For θ = 1, this floor is the sign test.
  */
-function computePValue({ a, b, paired }: ComparisonSamples, ratio: number, side: 1 | -1): number {
+function computePValue({ a, b, paired, scale = 1 }: ComparisonSamples, ratio: number, side: 1 | -1): number {
   const groups = paired
     ? [b.map((amount, i) => amount - ratio * a[i]!)]
     : [b, a.map((amount) => -ratio * amount)];
   if (groups.some(({ length }) => length < 2)) return 1;
   const nonZeroUnits = groups.flat().filter((difference) => difference !== 0).length;
   const minPValue = ((side === 1 ? ratio : 1) / (1 + ratio)) ** nonZeroUnits;
-  const variances = groups.map(varianceOfSum);
+  const observed = groups.map(varianceOfSum);
+  const variances = paired ? observed : raiseVarianceOfShorterSide(observed, ratio, scale);
   const variance = sum(variances);
   const total = side * sum(groups.flat());
   if (variance === 0) return total > 0 ? minPValue : 1;
@@ -105,6 +108,17 @@ function computePValue({ a, b, paired }: ComparisonSamples, ratio: number, side:
   const degreesOfFreedom =
     variance ** 2 / sum(variances.map((groupVariance, i) => groupVariance ** 2 / (groups[i]!.length - 1)));
   return Math.max(minPValue, jstat.jStat.studentt.cdf(-total / Math.sqrt(variance), degreesOfFreedom));
+}
+
+/**
+ * A short side may have seen no event by chance, and then has a sample variance of 0. If the ratio is θ, the scaled
+ * count of `a` has θ · scale times the variance of `b`. Only the excess of exposure counts, so that equal sides
+ * keep Welch's test.
+ */
+function raiseVarianceOfShorterSide([ofB, ofA]: readonly number[], ratio: number, scale: number): number[] {
+  return scale >= 1
+    ? [ofB!, Math.max(ofA!, ofB! * ratio * (scale - 1))]
+    : [Math.max(ofB!, (ofA! / ratio) * (1 / scale - 1)), ofA!];
 }
 
 function varianceOfSum(values: readonly number[]): number {
