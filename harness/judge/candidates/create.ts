@@ -3,9 +3,10 @@ import type { Detector, DetectorDefinition } from '../../base/detector.ts';
 import type { Candidate } from '../../base/model/candidate.ts';
 import type { Ms } from '../../base/model/cluster.ts';
 import { messageWithSourceLocation } from '../../base/util/error-place.ts';
+import { listDurationParams } from '../../base/util/params.ts';
 import { explainSchemaIssues, type ValidationProblem } from '../../base/util/problems.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
-import { HOUR } from '../../base/util/units.ts';
+import { HOUR, parseDuration } from '../../base/util/units.ts';
 import { PeerMonitor } from './monitor.ts';
 
 export interface FoundDetector {
@@ -27,7 +28,13 @@ export function createCandidate(
 ): Candidate | undefined {
   const parsed = definition.params.safeParse(written);
   if (!parsed.success) {
-    explainSchemaIssues(parsed.error.issues, definition.params, written).forEach(report);
+    const durations = listDurationParams(definition.params);
+    for (const problem of explainSchemaIssues(parsed.error.issues, definition.params, written)) {
+      const name = String(problem.path[0]);
+      const isUnreadable = durations.has(name) && parseDuration(String(written[name])) === undefined;
+      const hint = isUnreadable ? '; a duration can also be "3.5 interval"' : '';
+      report({ ...problem, message: `${problem.message}${hint}` });
+    }
     return undefined;
   }
   const params = parsed.data as Record<string, unknown>;

@@ -52,7 +52,7 @@ export function parseCandidateSpec(text: string, where: string): CandidateSpec {
         fix:
           last !== '' && assignment !== '' && !assignment.includes('=')
             ? `to try several values, write ${quoteShellArgument(text.replaceAll(/,(?=[^=,]+(?:,|$))/g, '|'))}`
-            : 'write name:param=value,param=value',
+            : 'write name:param=value,param=value, as in phi:threshold=8, or one value, as in "fixed:3.5 interval"',
       });
     }
     last = name;

@@ -22,6 +22,7 @@ test.each([1000, 30_000])('durations follow an interval of %i ms', async (interv
 test.each([
   ['phi:8,threshold=9', 'set twice'],
   ['fixed:5', 'expected a duration'],
+  ['fixed:3 intervls', '"3.5 interval"'],
   ['phi:3 interval', 'threshold'],
   ['standard:8', 'expected param=value'],
 ])('%s is refused', async (spec, message) => {
