@@ -16,6 +16,7 @@ const announce = (pattern, flags, wallTime = 1_200_000) =>
 
 test.for([
   [undefined, 'crash', 'crash --simulate'],
+  [undefined, 'crash --name first -q', 'crash -q --simulate'],
   [{ ...GO_CLIENT, commands: [] }, '--system ./go.mjs --kernel-network', '--system ./go.mjs --simulate'],
   [GO_CLIENT, '--system ./go.mjs -q', '--system "./go.mjs:interval=9s,timeout=1s" -q'],
   [GO_CLIENT, '--system=go.mjs:timeout=6s,tls=1', '"--system=go.mjs:tls=1,interval=9s,timeout=1s"'],

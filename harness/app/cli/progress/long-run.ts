@@ -37,7 +37,10 @@ function adviseQuickerRun(scenarios: readonly PlannedScenario[], args: readonly 
   const clusters = patterns.filter((pattern) => pattern.kind === 'cluster');
   if (clusters.some(({ file }) => file === undefined)) return [];
   const condition = clusters.length > 0 ? ', if the nodes run on Node.js' : '';
-  const simulated = [...args.filter((arg) => arg !== '--kernel-network' && arg !== '--live'), '--simulate'];
+  // The live run has already taken its name.
+  const isOfLiveRun = (arg: string, i: number): boolean =>
+    /^--(kernel-network|live|name)(=|$)/.test(arg) || args[i - 1] === '--name';
+  const simulated = [...args.filter((arg, i) => !isOfLiveRun(arg, i)), '--simulate'];
   return [`A simulation is quicker${condition}:`, formatCommand(simulated)];
 }
 
