@@ -8,6 +8,7 @@ import * as z from 'zod';
 import { type ErrorDetails, FlatlineError } from '../../base/util/errors.ts';
 import { escapeToSingleLine } from '../../base/util/escape.ts';
 import { decodeTextFile, readTextFile } from '../../base/util/files.ts';
+import { loadOncePerRun } from '../../base/util/loading/loading-scope.ts';
 import { importDefaultExport } from '../../base/util/modules.ts';
 import { explainSchemaIssues } from '../../base/util/problems.ts';
 import { positiveRateSchema } from '../../base/util/rate.ts';
@@ -32,7 +33,7 @@ const EXTENSION = /\.(ya?ml|json|[cm]?[tj]s)$/i;
 
 /** Returns the names of all built-in scenarios, sorted. */
 export async function listBuiltInScenarios(): Promise<string[]> {
-  const files = await readdir(builtInFolder);
+  const files = await loadOncePerRun(['built-in scenarios'], () => readdir(builtInFolder));
   return files
     .filter((file) => /\.(yaml|ts|js)$/.test(file) && !/\.(d|test)\.ts$|^suites\.yaml$/.test(file))
     .map((file) => file.replace(EXTENSION, ''))
@@ -158,8 +159,14 @@ async function readSource(path: string): Promise<ParsedSourceFile> {
   }
   const relativePath = relative(process.cwd(), path);
   const file = relativePath.startsWith('..') ? path : relativePath;
-  if (isYamlOrJsonPath(path)) return parseYamlSource(file, readTextFile(file, 'scenario').text);
-  return createModuleSource(file, await importDefaultExport(path, file, 'scenario', 'defineScenario'));
+  if (!isYamlOrJsonPath(path))
+    return createModuleSource(file, await importDefaultExport(path, file, 'scenario', 'defineScenario'));
+  const { text } = readTextFile(file, 'scenario');
+  // A run reads a scenario for its name, and again for each plan.
+  const source = await loadOncePerRun(['scenario', file, text], () =>
+    Promise.resolve(parseYamlSource(file, text)),
+  );
+  return { ...source, value: structuredClone(source.value) };
 }
 
 const suitesFile = fileURLToPath(new URL('../../../scenarios/suites.yaml', import.meta.url));
