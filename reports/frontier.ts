@@ -53,16 +53,15 @@ export function describeIntervalSweep(
   const context = createContext(finding, run);
   const featured = findHeadlineStep(finding);
   const next = suggestLongerRun(context, run);
-  const evidence = [
-    explainChoice(featured, context),
-    describeEvidence(featured, context),
-    describeOtherIntervals(featured, context),
-  ];
+  const otherIntervals = describeOtherIntervals(featured, context);
+  const evidence = [explainChoice(featured, context), describeEvidence(featured, context), otherIntervals];
+  // On its own, the headline would seem to recommend its interval over the shorter ones.
+  const needsOthers = finding.recommendedInterval === undefined && featured !== finding.steps[0];
   const caveats = [describeTrafficLimit(context), ...describeUndecidableIntervals(context), next?.text];
   return {
     text: formatHeadline(featured, context, run),
     more: [...evidence, ...caveats].filter(Boolean).join(' '),
-    caveats: caveats.filter(Boolean).join(' '),
+    caveats: [needsOthers ? otherIntervals : '', ...caveats].filter(Boolean).join(' '),
     ...(next?.command !== undefined && { command: next.command }),
   };
 }

@@ -157,3 +157,21 @@ test.each([
     { scenario: 'b', cluster },
   ]);
 });
+
+test('a sweep whose headline has the slower heartbeat also states what the faster one gives', async () => {
+  const args = [
+    'run',
+    '--interval',
+    '10s|30s',
+    '-d',
+    'fixed:3 interval',
+    '--simulate',
+    '--reporter',
+    'terminal',
+  ];
+  const { stdout } = await flatline(args, { cwd: createTestFolder() });
+
+  // A crash comes half an interval after a heartbeat on average, which leaves 2.5 intervals.
+  const [, median] = /a 10 s interval gives a p50 of ([\d.]+) s/.exec(stdout.replace(/\s+/g, ' '));
+  expect(Math.abs(median - 25)).toBeLessThan(1);
+});
