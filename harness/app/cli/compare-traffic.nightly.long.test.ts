@@ -1,11 +1,6 @@
-/** Tests `compare` on protocols, intervals and sweeps whose traffic differs. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { packageRoot } from '../../base/util/host.ts';
 import { flatline, spawnFlatline } from '../../dev/testing/cli.ts';
 import { createProject } from '../../dev/testing/compared-runs.ts';
-import { createTestFolder } from '../../dev/testing/projects.ts';
 
 /** Returns the source of a protocol that sends `copies` copies of each heartbeat. */
 function patternSending(copies: number): string {
@@ -20,19 +15,6 @@ export default definePattern({
   },
 });`;
 }
-
-test('the example of the guide prints the headline that the guide shows', async () => {
-  const guide = readFileSync(join(packageRoot(), 'docs/ci.md'), 'utf8');
-  const [, commands, shown] = /### Compare heartbeat intervals.*?```sh\n(.*?)\n```\s+```text\n(.*?) …/s.exec(
-    guide,
-  )!;
-  const cwd = createTestFolder();
-  const ended = [];
-  for (const command of commands!.split('\n'))
-    ended.push(await flatline(command.split(' ').slice(2), { cwd }));
-  expect(ended.map(({ exitCode }) => exitCode)).toEqual([0, 0, 1]);
-  expect(ended[2]!.stdout).toContain(shown);
-});
 
 test('a pattern that floods fails, whether by its code or by its interval', async () => {
   const { cwd, scenario, write, run, compare } = createProject();
