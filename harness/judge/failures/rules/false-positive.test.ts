@@ -253,6 +253,19 @@ describe('stale-timer', () => {
   ];
   const setAgainAt = (at: number, site = 1) => client.setInterval(at, 2, 2000, { site });
 
+  test('an old timer that only sets a timer of another line is not blamed', () => {
+    const unrelated = [
+      client.setTimeout(3000, 5, 1500),
+      client.fire(4500, 5),
+      client.setTimeout(4500, 6, 9000, { inTimer: 5 }),
+    ];
+    const events = [first, second, client.setTimeout(4000, 1, 1000), unrelated, dropSecond];
+    expect(diagnose(events, {}, 2)).toEqual({
+      events: ['timer-fired at 5000', 'destroy-called at 5000'],
+      call: { site: 1 },
+    });
+  });
+
   test('names the connection that set the timer and the one that it closed', () => {
     expect(diagnose([first, deadline, second, dropSecond], {}, 2)).toEqual({
       diagnosis: {
