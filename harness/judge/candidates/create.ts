@@ -31,7 +31,9 @@ export function createCandidate(
     const durations = listDurationParams(definition.params);
     for (const problem of explainSchemaIssues(parsed.error.issues, definition.params, written)) {
       const name = String(problem.path[0]);
-      const isUnreadable = durations.has(name) && parseDuration(String(written[name])) === undefined;
+      const value = written[name];
+      const isUnreadable =
+        durations.has(name) && typeof value === 'string' && parseDuration(value) === undefined;
       const hint = isUnreadable ? '; a duration can also be "3.5 interval"' : '';
       report({ ...problem, message: `${problem.message}${hint}` });
     }
