@@ -159,17 +159,8 @@ test.each([
 });
 
 test('a sweep whose headline has the slower heartbeat also states what the faster one gives', async () => {
-  const args = [
-    'run',
-    '--interval',
-    '10s|30s',
-    '-d',
-    'fixed:3 interval',
-    '--simulate',
-    '--reporter',
-    'terminal',
-  ];
-  const { stdout } = await flatline(args, { cwd: createTestFolder() });
+  const command = 'run --nodes 20 --interval 10s|30s --simulate --reporter terminal -d';
+  const { stdout } = await flatline([...command.split(' '), 'fixed:3 interval'], { cwd: createTestFolder() });
 
   // A crash comes half an interval after a heartbeat on average, which leaves 2.5 intervals.
   const [, median] = /a 10 s interval gives a p50 of ([\d.]+) s/.exec(stdout.replace(/\s+/g, ' '));
