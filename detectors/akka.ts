@@ -1,7 +1,7 @@
 import { type Detector, defineDetector } from '../harness/base/detector.ts';
 import { RunningWindow } from '../harness/base/stats/moving-window.ts';
 import { inverseLogisticPhi, logisticPhi } from '../harness/base/stats/normal.ts';
-import { duration, positiveDuration } from '../harness/base/util/units.ts';
+import { duration, positiveDuration } from '../harness/base/util/unit-schemas.ts';
 import { gapWindowParam, phiThresholdParam } from './shared/params.ts';
 
 /** Beyond this level, Akka's probability rounds to 0, and its φ is infinite. A higher threshold acts alike. */

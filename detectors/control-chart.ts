@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
-import { positiveDuration } from '../harness/base/util/units.ts';
+import { positiveDuration } from '../harness/base/util/unit-schemas.ts';
 
 /**
  * Roberts' EWMA control chart, applied to gaps: suspect when the current gap would raise the weighted mean

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
-import { duration } from '../harness/base/util/units.ts';
+import { duration } from '../harness/base/util/unit-schemas.ts';
 
 /**
  * Exponentially weighted mean and deviation of the gaps. It is similar to φ but needs no window, and adapts

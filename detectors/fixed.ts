@@ -1,5 +1,5 @@
 import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
-import { positiveDuration } from '../harness/base/util/units.ts';
+import { positiveDuration } from '../harness/base/util/unit-schemas.ts';
 
 /** Suspects after a fixed silence, as most systems do: the baseline for every other detector. */
 export default defineDetector({

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { type Detector, defineDetector } from '../harness/base/detector.ts';
-import { duration, positiveDuration } from '../harness/base/util/units.ts';
+import { duration, positiveDuration } from '../harness/base/util/unit-schemas.ts';
 
 /**
  * A timeout that grows after each false positive: the textbook construction of an eventually perfect

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { defineDetector } from '../harness/base/detector.ts';
-import { duration } from '../harness/base/util/units.ts';
+import { duration } from '../harness/base/util/unit-schemas.ts';
 import { ExpectedArrivalState } from './shared/arrivals.ts';
 import { arrivalWindowParam } from './shared/params.ts';
 

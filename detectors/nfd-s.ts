@@ -1,5 +1,5 @@
 import { defineDetector } from '../harness/base/detector.ts';
-import { duration } from '../harness/base/util/units.ts';
+import { duration } from '../harness/base/util/unit-schemas.ts';
 import { SendTimeState } from './shared/arrivals.ts';
 
 /**

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { type Detector, defineDetector } from '../harness/base/detector.ts';
 import type { Ms } from '../harness/base/model/cluster.ts';
-import { positiveDuration } from '../harness/base/util/units.ts';
+import { positiveDuration } from '../harness/base/util/unit-schemas.ts';
 
 /**
  * The failure detector of the Mu consensus system, which periodically reads a counter in its peer's memory

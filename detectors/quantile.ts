@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { defineDetector } from '../harness/base/detector.ts';
-import { duration } from '../harness/base/util/units.ts';
+import { duration } from '../harness/base/util/unit-schemas.ts';
 import { GapQuantileState } from './shared/arrivals.ts';
 import { createQuantileWindow } from './shared/moving-quantile.ts';
 import { gapWindowParam } from './shared/params.ts';

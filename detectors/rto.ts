@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
-import { duration } from '../harness/base/util/units.ts';
+import { duration } from '../harness/base/util/unit-schemas.ts';
 
 /**
  * TCP's retransmission timer, applied to gaps between heartbeats. It remembers only about a dozen gaps, so it

@@ -1,5 +1,5 @@
 import { defineDetector, type FamilyState } from '../harness/base/detector.ts';
-import { positiveDuration } from '../harness/base/util/units.ts';
+import { positiveDuration } from '../harness/base/util/unit-schemas.ts';
 import { DecayingHistogram } from './shared/moving-quantile.ts';
 import { gapQuantileParam, gapScaleParam, gapWindowParam } from './shared/params.ts';
 

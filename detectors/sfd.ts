@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { type Detector, defineDetector } from '../harness/base/detector.ts';
-import { duration, percent, positiveDuration } from '../harness/base/util/units.ts';
+import { duration, percent, positiveDuration } from '../harness/base/util/unit-schemas.ts';
 import { ArrivalEstimator } from './shared/arrivals.ts';
 import { arrivalWindowParam } from './shared/params.ts';
 

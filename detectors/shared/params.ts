@@ -1,6 +1,6 @@
 /** Parameters that several detectors share. */
 import * as z from 'zod';
-import { duration } from '../../harness/base/util/units.ts';
+import { duration } from '../../harness/base/util/unit-schemas.ts';
 
 /** Suspicion level on the φ scale: −log10 of the probability that a heartbeat arrives even later. */
 export const phiThresholdParam = z

@@ -1,6 +1,6 @@
 import { defineWrapper } from '../../harness/base/detector.ts';
 import type { Ms } from '../../harness/base/model/cluster.ts';
-import { positiveDuration } from '../../harness/base/util/units.ts';
+import { positiveDuration } from '../../harness/base/util/unit-schemas.ts';
 
 /**
  * Models probes with a timeout: a reply that takes longer counts as lost. A peer that is suspected as a

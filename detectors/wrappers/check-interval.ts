@@ -1,5 +1,5 @@
 import { defineWrapper, withAdjustedDeadline } from '../../harness/base/detector.ts';
-import { positiveDuration } from '../../harness/base/util/units.ts';
+import { positiveDuration } from '../../harness/base/util/unit-schemas.ts';
 
 /**
  * Models systems that check deadlines periodically. A peer is suspected at the first check after its

@@ -1,6 +1,6 @@
 import { defineWrapper } from '../../harness/base/detector.ts';
 import type { Ms } from '../../harness/base/model/cluster.ts';
-import { positiveDuration } from '../../harness/base/util/units.ts';
+import { positiveDuration } from '../../harness/base/util/unit-schemas.ts';
 
 /**
  * Chen's cutoff ignores heartbeats that took too long to arrive. With a fixed timeout, detection then takes

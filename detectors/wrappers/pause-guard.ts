@@ -1,6 +1,6 @@
 import { defineWrapper, withAdjustedDeadline } from '../../harness/base/detector.ts';
 import type { Ms } from '../../harness/base/model/cluster.ts';
-import { positiveDuration } from '../../harness/base/util/units.ts';
+import { positiveDuration } from '../../harness/base/util/unit-schemas.ts';
 
 /**
  * Cassandra's local pause guard: after a pause of its own, an observer suspects no peer for a while, because

@@ -1,5 +1,5 @@
 import { defineWrapper, withAdjustedDeadline } from '../../harness/base/detector.ts';
-import { positiveDuration } from '../../harness/base/util/units.ts';
+import { positiveDuration } from '../../harness/base/util/unit-schemas.ts';
 
 /** Sets a lower bound on the timeout after each heartbeat. */
 export const minTimeoutWrapper = defineWrapper<number>({

@@ -5,7 +5,7 @@
  */
 import * as z from 'zod';
 import { positiveRateSchema } from '../../base/util/rate.ts';
-import { duration, observedTimeSchema } from '../../base/util/units.ts';
+import { duration, observedTimeSchema } from '../../base/util/unit-schemas.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import type { DetectorInput } from '../../judge/candidates/resolve.ts';
 import { apiIntervalsSchema, fileIntervalsSchema } from '../../run/scenario/interval-option.ts';

@@ -4,7 +4,7 @@
  */
 import * as z from 'zod';
 import { formatDurationExact } from './format-time.ts';
-import { duration, percent } from './units.ts';
+import { duration, percent } from './unit-schemas.ts';
 
 /**
  * A parameter definition: a zod schema, or just a default value such as a number, `true`, `'200ms'` or

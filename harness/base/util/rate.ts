@@ -3,7 +3,8 @@
  * in which they wrote it.
  */
 import * as z from 'zod';
-import { DAY, expectedValueMessage, formatThreeDigits, HOUR, MINUTE, parseDuration, WEEK } from './units.ts';
+import { expectedValueMessage } from './unit-schemas.ts';
+import { DAY, formatThreeDigits, HOUR, MINUTE, parseDuration, WEEK } from './units.ts';
 
 /** The period to which a displayed rate refers. A month is 30 days, and a year 365. */
 export type RateUnit = 'second' | 'minute' | 'hour' | 'day' | 'week' | 'month' | 'year';

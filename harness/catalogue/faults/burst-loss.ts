@@ -1,4 +1,4 @@
-import { percent, positiveDuration } from '../../base/util/units.ts';
+import { percent, positiveDuration } from '../../base/util/unit-schemas.ts';
 import { defineFault, type TimedEffect } from './define.ts';
 
 /**

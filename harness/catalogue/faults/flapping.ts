@@ -1,4 +1,4 @@
-import { positiveDuration } from '../../base/util/units.ts';
+import { positiveDuration } from '../../base/util/unit-schemas.ts';
 import { defineFault, type TimedEffect } from './define.ts';
 import { partitionKindParam } from './partition.ts';
 

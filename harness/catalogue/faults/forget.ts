@@ -1,4 +1,4 @@
-import { positiveDuration } from '../../base/util/units.ts';
+import { positiveDuration } from '../../base/util/unit-schemas.ts';
 import { applyThroughoutFault, defineFault } from './define.ts';
 
 export default defineFault({

@@ -1,5 +1,5 @@
 import { WAKE_UP_PERIOD_MS } from '../../base/effects.ts';
-import { duration } from '../../base/util/units.ts';
+import { duration } from '../../base/util/unit-schemas.ts';
 import { applyThroughoutFault, defineFault } from './define.ts';
 
 export default defineFault({

@@ -1,4 +1,4 @@
-import { percent } from '../../base/util/units.ts';
+import { percent } from '../../base/util/unit-schemas.ts';
 import { applyThroughoutFault, defineFault } from './define.ts';
 
 export default defineFault({

@@ -1,5 +1,5 @@
 import { distributionTextSchema } from '../../base/stats/distributions.ts';
-import { percent } from '../../base/util/units.ts';
+import { percent } from '../../base/util/unit-schemas.ts';
 import { applyThroughoutFault, defineFault } from './define.ts';
 
 export default defineFault({

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { positiveDuration } from '../../base/util/units.ts';
+import { positiveDuration } from '../../base/util/unit-schemas.ts';
 import { applyThroughoutFault, defineFault } from './define.ts';
 
 export default defineFault({

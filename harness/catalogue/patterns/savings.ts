@@ -6,7 +6,7 @@ import * as z from 'zod';
 import type { Ms } from '../../base/model/cluster.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import type { ParamSchema } from '../../base/util/params.ts';
-import { percent, positiveDuration } from '../../base/util/units.ts';
+import { percent, positiveDuration } from '../../base/util/unit-schemas.ts';
 import {
   APPLICATION_MESSAGE_KIND,
   type Handlers,

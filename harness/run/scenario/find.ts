@@ -20,7 +20,7 @@ import {
   parseYamlSource,
 } from '../../base/util/source-file.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
-import { positiveDuration } from '../../base/util/units.ts';
+import { positiveDuration } from '../../base/util/unit-schemas.ts';
 import type { GivenScenario } from './given.ts';
 import { isFromFlags } from './given.ts';
 import { fileIntervalsSchema } from './interval-option.ts';

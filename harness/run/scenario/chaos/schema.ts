@@ -1,6 +1,6 @@
 /** The schema of the scenario key `chaos`. */
 import * as z from 'zod';
-import { positiveDuration } from '../../../base/util/units.ts';
+import { positiveDuration } from '../../../base/util/unit-schemas.ts';
 
 /** The faults that a chaos search can draw. */
 export const CHAOS_KINDS = [

@@ -1,6 +1,6 @@
 /** Finds out what a connection is for, before it opens. HTTP clients know their request by then. */
 import { subscribe } from 'node:diagnostics_channel';
-import { Agent, type ClientRequest } from 'node:http';
+import type { Agent, ClientRequest } from 'node:http';
 import { type ConnectionPurpose, classifyRequest } from './request-kinds.ts';
 
 /** A request of undici, which implements `fetch` and `WebSocket`. */
@@ -13,6 +13,9 @@ interface UndiciRequest {
 interface UndiciConnection {
   readonly connectParams: { readonly protocol: string; readonly host: string };
 }
+
+/** An `import` would read the module's `WebSocket` too, which loads all of undici. */
+const http = process.getBuiltinModule('node:http');
 
 /** The purpose of the socket that an HTTP client is creating right now. */
 let announced: ConnectionPurpose | undefined;
@@ -35,8 +38,9 @@ export function takeConnectionPurpose({ headers }: { readonly headers?: unknown 
 }
 
 function watchAgents(): void {
-  const createSocket = Reflect.get(Agent.prototype, 'createSocket') as (...values: unknown[]) => unknown;
-  Reflect.set(Agent.prototype, 'createSocket', function (this: Agent, ...values: unknown[]): unknown {
+  const { prototype } = http.Agent;
+  const createSocket = Reflect.get(prototype, 'createSocket') as (...values: unknown[]) => unknown;
+  Reflect.set(prototype, 'createSocket', function (this: Agent, ...values: unknown[]): unknown {
     const request = values[0] as Partial<ClientRequest> | undefined;
     announced = classifyRequest(request?.getHeader?.('upgrade'), request?.path ?? '');
     try {
