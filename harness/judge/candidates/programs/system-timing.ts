@@ -1,7 +1,6 @@
 /** Estimates the times by which a run of a real system is planned. They never appear as measurements. */
 import type { Ms } from '../../../base/model/cluster.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
-import { memoizeWeak } from '../../../base/stats/memoize.ts';
 import type { SettingValues, System } from '../../../catalogue/systems/model/define.ts';
 import { hasModel } from '../../../catalogue/systems/model/missing.ts';
 import {
@@ -27,20 +26,9 @@ export function estimateSystemTiming(system: System, values: SettingValues): Sys
   return { interval, slowest: slowest + (system.run?.slower ?? 0) };
 }
 
-/**
- * Caches a system's predictions. Each samples many timings, and every scenario of a suite asks for it again.
- */
-const getPredictions = memoizeWeak((_: System) => new Map<string, SystemTiming>());
-
 function predictFromModel(system: System, values: SettingValues): SystemTiming {
-  const predictions = getPredictions(system);
-  const key = JSON.stringify(values);
-  const timing = predictions.get(key) ?? {
-    interval: system.model(values).interval,
-    slowest: maxOverRandomTiming((luck) => createFaultTolerancePredictor(system, values).takeover(luck)),
-  };
-  predictions.set(key, timing);
-  return timing;
+  const { takeover } = createFaultTolerancePredictor(system, values);
+  return { interval: system.model(values).interval, slowest: maxOverRandomTiming(takeover) };
 }
 
 /**
