@@ -4,6 +4,7 @@ import { isAbsolute, sep } from 'node:path';
 import { getCallSites } from 'node:util';
 import type { LoggedCallSite } from '../../../base/event-log.ts';
 import { isInSchedulerPackage, MAX_INNER_FRAMES } from '../../../base/programs/scheduler-frames.ts';
+import { memoize } from '../../../base/stats/memoize.ts';
 import { findOriginalPosition } from '../../../base/util/loading/original-positions.ts';
 import type { StackFrame } from '../../../base/util/stack-frames.ts';
 import { parseStackFrames, toScriptPath } from '../../../base/util/stack-frames.ts';
@@ -15,6 +16,12 @@ const MAX_CAPTURED_FRAMES = 31;
 /** Each operator of RxJS puts about six frames between a timer and the code that subscribed. */
 const MAX_CAPTURED_SCHEDULER_FRAMES = 200;
 const SOCKET_SCRIPTS = new Set(['node:net', 'node:internal/stream_base_commons']);
+
+// A replay captures thousands of stacks, which name the same few scripts.
+const getScriptPath = memoize(toScriptPath);
+const isProgramFile = memoize(
+  (file: string) => file.includes(sep) && !file.startsWith('node:') && !isInFlatline(file),
+);
 
 /** Returns undefined if only Node.js and flatline are on the stack. */
 export function captureProgramCallSite(): LoggedCallSite | undefined {
@@ -54,7 +61,7 @@ export function parseProgramCallSite(stack: string): LoggedCallSite | undefined 
 
 function selectProgramFrames(all: readonly StackFrame[]): LoggedCallSite | undefined {
   const withPaths = all.flatMap(
-    ({ file, line, column }) => findOriginalPosition({ file: toScriptPath(file), line, column }) ?? [],
+    ({ file, line, column }) => findOriginalPosition({ file: getScriptPath(file), line, column }) ?? [],
   );
   const located = omitBrowserFrames(withPaths, ({ file }) => file);
   const innermost = located.findIndex(isInProgram);
@@ -67,5 +74,5 @@ function selectProgramFrames(all: readonly StackFrame[]): LoggedCallSite | undef
 }
 
 function isInProgram({ file }: StackFrame): boolean {
-  return file.includes(sep) && !file.startsWith('node:') && !isInFlatline(file);
+  return isProgramFile(file);
 }
