@@ -13,7 +13,6 @@ import { runVirtualConnectionTrial } from './connection-trial.ts';
 import { runCountedTrial } from './counted-trial.ts';
 import { clearPerformanceTimeline } from './runtime/unsimulated.ts';
 import { ProgramSimulation, type SimulationHost } from './simulation.ts';
-import { runVirtualSystemTrial } from './system-trial.ts';
 
 /** Runs the trial whose plan is in a directory, and records it there. */
 export async function runVirtualTrial(
@@ -26,10 +25,12 @@ export async function runVirtualTrial(
   if (isPageSystem(pattern)) await preparePages();
   if (pattern?.kind === 'connection' && pattern.setup) installAddressRouting();
   if (pattern?.kind === 'connection' && pattern.setup?.builtInPeer === 'server') await shareBuiltInServer();
+  // Only a cluster needs the catalogue of systems, which is over half of the modules that a child would load.
+  const cluster = testsConnectionSystem(plan) ? undefined : await import('./system-trial.ts');
   restoreResolution();
   clearPerformanceTimeline();
   const simulation = new ProgramSimulation(plan, folder, host, eventLog);
-  if (!testsConnectionSystem(plan)) return simulation.run(runVirtualSystemTrial);
+  if (cluster) return simulation.run(cluster.runVirtualSystemTrial);
   const countsCalls = process.features.inspector && listCallWindows(plan).length > 0;
   return countsCalls ? runCountedTrial(simulation, host) : simulation.run(runVirtualConnectionTrial);
 }
