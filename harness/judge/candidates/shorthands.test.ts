@@ -29,6 +29,15 @@ test.each([
   await expect(resolve(spec)).rejects.toThrow(message);
 });
 
+test.each([
+  ['phi:8s', 'phi:threshold=8'],
+  ['timeout:5', 'fixed:timeout=1s'],
+  ['akka:8,pause=3', 'akka:pause=3s'],
+])('the error for %s shows %s, which works', async (spec, example) => {
+  await expect(resolve(spec)).rejects.toMatchObject({ fix: expect.stringContaining(`like ${example} `) });
+  expect(await resolve(example)).toHaveLength(1);
+});
+
 test('tuning keeps a bare value', async () => {
   const named = parseDetectorArguments(['fixed:5s'], '.');
   const grids = await buildConfigurationGrids(named, { folder: '.', thresholds: 5 }, 1000);
