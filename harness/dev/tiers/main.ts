@@ -18,6 +18,8 @@ import { formatTestSummary } from './summary.ts';
  */
 const THRIFTY_GO_RUNTIME = { GOMAXPROCS: '1', GOGC: '400' };
 
+const CHECK_SCRIPTS = ['typecheck', 'lint', 'lint:types'];
+
 const terminal = createProcessTerminal();
 
 function readResultsSince(startedAt: number): TestFileResult[] {
@@ -51,11 +53,11 @@ async function runAndSummarise(runTests: (stop: AbortSignal) => Promise<boolean>
   return hasPassed;
 }
 
-/** Runs the type checker and the linters at once, and returns whether both passed. */
+/** Runs the type checker and the linters at once, and returns whether all passed. */
 function runStaticChecks(): Promise<boolean> {
   terminal.log('checking types and style');
   return runInterruptibly(terminal, 'stopping', async (stop) => {
-    const outcomes = await Promise.all([runCheckScript('typecheck', stop), runCheckScript('lint', stop)]);
+    const outcomes = await Promise.all(CHECK_SCRIPTS.map((script) => runCheckScript(script, stop)));
     stop.throwIfAborted();
     return outcomes.every((hasPassed) => hasPassed);
   });
