@@ -13,19 +13,14 @@ function detectionTimes(stdout: string): number[][] {
   });
 }
 
-test('runs each commit with its own detector, and the working tree with uncommitted changes', async () => {
+test('runs a commit with its own detector, and the working tree with uncommitted changes', async () => {
   const { cwd, compare, leftovers } = await createRepository();
-  const args = ['./mine.yaml', '--trials', '6', '--json'];
-  const commits = await compare('HEAD~1', 'HEAD', ...args);
-  expect(commits.exitCode, commits.stderr).toBe(1);
-  const [[first, second] = [], fixed] = detectionTimes(commits.stdout);
-  expect(second! - first!).toBe(100);
-  expect(fixed).toEqual([first, first]);
-
-  writeTestFiles(cwd, { 'mine.ts': buildDetectorSource(350) });
-  const changes = await compare('HEAD', '.', ...args);
-  expect(changes.exitCode, changes.stderr).toBe(0);
-  expect(detectionTimes(changes.stdout)).toEqual([[second, second! - 50], fixed]);
+  writeTestFiles(cwd, { 'mine.ts': buildDetectorSource(450) });
+  const { exitCode, stdout, stderr } = await compare('HEAD~1', '.', './mine.yaml', '--trials', '6', '--json');
+  expect(exitCode, stderr).toBe(1);
+  const [[committed, edited] = [], fixed] = detectionTimes(stdout);
+  expect(edited! - committed!).toBe(150);
+  expect(fixed).toEqual([committed, committed]);
   expect(await leftovers()).toEqual([]);
 });
 

@@ -73,7 +73,7 @@ test('compare matches fitted rows by what the user wrote, and fails a slower fit
   expect(exitCode).toBe(1);
 });
 
-test.each(['chen', 'chen window=10'])('a project fits, and a failure of “%s” reproduces', async (tag) => {
+test('a project fits, and failures reproduce whether their threshold names a detector or its written label', async () => {
   const cwd = createTestFolder();
   const project = {
     name: 'tuned',
@@ -84,17 +84,20 @@ test.each(['chen', 'chen window=10'])('a project fits, and a failure of “%s”
     trials: 8,
     thresholds: {
       false_positive_rate: '< 100/h',
-      [`detection_time{detector:${tag}}`]: 'p(50) < 100ms',
+      'detection_time{detector:chen}': 'p(50) < 100ms',
+      'detection_time{detector:chen window=10}': 'p(50) < 90ms',
     },
   };
   writeFileSync(join(cwd, 'flatline.config.json'), JSON.stringify({ projects: [project] }));
   const { result, exitCode } = await runIn(cwd, []);
   const [{ fit, checks, again }] = result.scenarios;
-  expect([exitCode, fit.budget, checks.map(({ verdict }) => verdict)]).toEqual([1, 100, ['pass', 'fail']]);
+  expect([exitCode, fit.budget]).toEqual([1, 100]);
+  expect(checks.map(({ verdict }) => verdict)).toEqual(['pass', 'fail', 'fail']);
 
   const rerun = await runIn(cwd, again.replaceAll('"', '').split(' ').slice(3));
   expect(rerun.exitCode).toBe(1);
   expect(rerun.result.scenarios[0].rows).toEqual(result.scenarios[0].rows);
+  expect(rerun.result.scenarios[0].checks.map(({ verdict }) => verdict)).toEqual(['pass', 'fail', 'fail']);
 });
 
 test('says what it could not fit, meet or prove', async () => {

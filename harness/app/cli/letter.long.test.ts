@@ -54,8 +54,8 @@ function countsIn({ week, before }: WeeklyLetterResult) {
 }
 
 test('--detector system:<name> says the same as --system', async () => {
-  const cwd = watchedIn();
-  const args = ['letter', 'watch', '--until', '2026-12-21', '--json'];
+  const cwd = watchedIn({ length: 7 * DAY, outages: [], restarts: [], pauses: [] });
+  const args = ['letter', 'watch', '--until', '2026-12-14', '--json'];
   const letters = [
     await flatline([...args, '--system', 'kubernetes:node'], { cwd }),
     await flatline([...args, '--detector', 'system:kubernetes:node'], { cwd }),

@@ -52,6 +52,8 @@ function formatSection({ name: kind, items, columns = [] }: CatalogueSection): s
   );
 }
 
+let builtCatalogue: Promise<CatalogueSection[]> | undefined;
+
 /**
  * Returns the lists of built-in scenarios, detectors, systems and so on. Reads them from the `catalogue.json`
  * that `npm run build` writes, if that file exists, because loading all definitions is slow.
@@ -59,5 +61,6 @@ function formatSection({ name: kind, items, columns = [] }: CatalogueSection): s
 export async function readCatalogue(): Promise<readonly CatalogueSection[]> {
   const saved = new URL('./catalogue.json', import.meta.url);
   if (existsSync(saved)) return JSON.parse(readFileSync(saved, 'utf8')) as CatalogueSection[];
-  return (await import('./catalogue.ts')).buildCatalogue();
+  builtCatalogue ??= (await import('./catalogue.ts')).buildCatalogue();
+  return builtCatalogue;
 }

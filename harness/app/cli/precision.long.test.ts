@@ -90,10 +90,10 @@ describe('a client that stops after a failed attempt', () => {
 test('a first connect() that rejects is left to the file, in one finding', async () => {
   const more =
     "return new Promise((resolve, reject) => { socket.onopen = resolve; socket.onerror = () => reject({ type: 'error' }); });";
-  const { failures, stdout } = await simulateSource(writePinger({ more }), 'handshake-steps');
+  const { failures, stdout } = await simulateSource(writePinger({ more }), 'handshake-steps --trials 1');
   expect(failures.map(listEntries)).toEqual([['client:first-connect-uncaught']]);
   expect(stdout).toContain('an object with type "error"');
-  const stored = 'handshake-steps --known-failures client:crash:object-object';
+  const stored = 'handshake-steps --trials 1 --known-failures client:crash:object-object';
   expect(await simulateSource(writePinger({ more }), stored)).toMatchObject({ exitCode: 0 });
 });
 

@@ -14,7 +14,7 @@ import { listAcceptedCodes, parseExitCodes } from './replay.ts';
 /** Prints each step as tab-separated words, instead of running it. */
 const LIST_STEPS = `package=$2 caller=$2; t() { local IFS=$'\\t'; echo "$*"; }; . "$1"`;
 /** These steps search, calibrate or wait, and other steps open the same files. */
-const NIGHTLY_STEP = /^(tune-(run|trace|akka|regions)|own-(outage|search)|cliff)$/;
+const NIGHTLY_STEP = /^(tune-(run|trace|akka|regions|watch)|network|own-(outage|search)|cliff)$/;
 /** Only a run shows that a page, a stream and a client with warnings still pass. */
 const ALWAYS_RUN_STEP = /^(page|stream|warning)-passes$/;
 

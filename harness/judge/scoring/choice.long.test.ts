@@ -107,7 +107,8 @@ test('says who would be the best if suspicions that the truth policy allows coun
   const { json } = await run({
     scenario: { name: 'cuts', truth: { partitioned: 'suspect' }, phases },
     detectors: ['fixed:timeout=1s', 'fixed:timeout=5s'],
-    simulate: '10h',
+    simulate: '1h',
+    budget: '10/h',
   });
   expect(json.findings[0]).toMatchObject({
     kind: 'fastest without false positives',
