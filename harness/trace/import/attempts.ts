@@ -113,7 +113,7 @@ export class ProbeAttemptCollector {
       }
     }
     repeated += numbering?.end() ?? 0;
-    this.#order.requireArrivalTimes(this.#job.log.file, rows.medianGap);
+    this.#order.requireArrivalTimes(this.#job.log.file, rows);
     return repeated;
   }
 

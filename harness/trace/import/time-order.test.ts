@@ -14,11 +14,20 @@ function importTable(header: string, formatRow: (i: number) => string) {
 test.each<[string, string, (i: number) => string]>([
   ['with a counter', 'seq,time_ms', (i) => `${i},${roundTrip(i).toFixed(2)}`],
   ['in whole milliseconds', 'seq,time_ms', (i) => `${i},${Math.round(roundTrip(i))}`],
+  ['of only two values', 'seq,time_ms', (i) => `${i},${roundTrip(i) < 30 ? 27 : 28}`],
   ['of a queue that drains', 'seq,time_ms', (i) => `${i},${20 + ((i * 7919) % 2003) / 100}`],
   ['of a queue that fills', 'seq,time_ms', (i) => `${i},${20 + (i % 10) + i / 1000}`],
   ['without a counter', 'host,time_ms', (i) => `db1,${roundTrip(i).toFixed(2)}`],
 ])('refuses round trips %s', async (_, header, formatRow) => {
   await expect(importTable(header, formatRow)).rejects.toMatchObject({
+    code: 'invalid-file',
+    fix: expect.stringContaining('--from rtt'),
+  });
+});
+
+test('refuses a few round trips that would give a negative interval', async () => {
+  const rows = [30.2, 31.3, 29.2, 34.8, 34.4, 29.1, 30.1, 27.8].map((ms, i) => `${i},${ms}`);
+  await expect(importLogText(['seq,time_ms', ...rows].join('\n'))).rejects.toMatchObject({
     code: 'invalid-file',
     fix: expect.stringContaining('--from rtt'),
   });
@@ -34,6 +43,7 @@ test.each<[string, string, (i: number) => string]>([
     'seq,time_ms',
     (i) => `${i >> 1},${1000 * (i >> 1) + 60_000 * (i % 2)}`,
   ],
+  ['often overtaken, 1 ms apart', 'seq,time_ms', (i) => `${i},${i + (i % 3 === 1 ? 1.5 : 0)}`],
   ['often overtaken', 'seq,time_ms', (i) => `${i},${1000 * i + (i % 3 === 1 ? 1500 : 0)}`],
 ])('imports arrival times that are %s', async (_, header, formatRow) => {
   const { trial } = await importTable(header, formatRow);

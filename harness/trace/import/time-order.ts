@@ -27,8 +27,18 @@ interface TimedCounter {
   readonly seq: number;
 }
 
+/** The time between two heartbeats of the result. */
+interface ImportedGaps {
+  readonly medianGap: number;
+  readonly meanGap: number;
+}
+
 interface SenderRows {
   lastAt: number;
+  earliestAt: number;
+  latestAt: number;
+  /** The longest time by which a row moved against its counter. */
+  longestReversal: number;
   lastSeq?: number;
   lowestSeq: number;
   highestSeq: number;
@@ -46,13 +56,17 @@ export class TimeOrderChecker {
 
   /** Adds a row in the order of the file. */
   addRow(peer: number, at: number, seq: number | undefined): void {
-    const sender = this.#senders.get(peer) ?? { lastAt: at, lowestSeq: Infinity, highestSeq: -Infinity };
+    const sender = this.#senders.get(peer) ?? createSenderRows(at);
     this.#senders.set(peer, sender);
     const elapsed = at - sender.lastAt;
     if (elapsed !== 0) this.#times[elapsed > 0 ? 'forward' : 'backward']++;
     sender.lastAt = at;
+    sender.earliestAt = Math.min(sender.earliestAt, at);
+    sender.latestAt = Math.max(sender.latestAt, at);
     if (seq === undefined) return;
-    this.#rows[elapsed * (seq - (sender.lastSeq ?? seq)) < 0 ? 'backward' : 'forward']++;
+    const isReversal = elapsed * (seq - (sender.lastSeq ?? seq)) < 0;
+    this.#rows[isReversal ? 'backward' : 'forward']++;
+    if (isReversal) sender.longestReversal = Math.max(sender.longestReversal, Math.abs(elapsed));
     sender.lastSeq = seq;
     sender.lowestSeq = Math.min(sender.lowestSeq, seq);
     sender.highestSeq = Math.max(sender.highestSeq, seq);
@@ -66,9 +80,8 @@ export class TimeOrderChecker {
     this.#counters[earlier.seq - later.seq > allowedFall ? 'backward' : 'forward']++;
   }
 
-  /** @param medianGap the usual time between two heartbeats of the result */
-  requireArrivalTimes(file: string, medianGap: number): void {
-    const problem = this.#findProblem(medianGap);
+  requireArrivalTimes(file: string, gaps: ImportedGaps): void {
+    const problem = this.#findProblem(gaps);
     if (problem === undefined) return;
     throw new FlatlineError('invalid-file', `these cannot be arrival times: ${problem}`, {
       where: file,
@@ -76,19 +89,37 @@ export class TimeOrderChecker {
     });
   }
 
-  #findProblem(medianGap: number): string | undefined {
+  #findProblem({ medianGap, meanGap }: ImportedGaps): string | undefined {
     const counters = this.#counters;
     const hasCounter = counters.forward + counters.backward > 0;
     // A log may start with its oldest row or with its newest.
     const turns = Math.min(this.#times.forward, this.#times.backward);
     const mostlyFall = hasCounter && this.#rows.backward > Math.max(this.#rows.forward, MIN_BACKWARD_STEPS);
-    if (mostlyFall || (turns > 0 && isOutOfOrder(counters)))
+    if (mostlyFall || meanGap < 0 || (turns > 0 && isOutOfOrder(counters)))
       return 'they do not rise with the sequence numbers';
-    const disorder = hasCounter ? Math.min(turns, counters.backward) : turns;
+    // Round trips in whole milliseconds have so few distinct times that their counters rarely fall.
+    const reversals = this.#senders.values().some(hasLongReversal) ? this.#rows.backward : counters.backward;
+    const disorder = hasCounter ? Math.min(turns, reversals) : turns;
     if (disorder >= MIN_BACKWARD_STEPS && medianGap <= MAX_IMPOSSIBLE_GAP_MICROS)
       return 'they go up and down, and would put heartbeats 1 ms apart or less';
     return undefined;
   }
+}
+
+function createSenderRows(at: number): SenderRows {
+  return {
+    lastAt: at,
+    earliestAt: at,
+    latestAt: at,
+    longestReversal: 0,
+    lowestSeq: Infinity,
+    highestSeq: -Infinity,
+  };
+}
+
+/** No heartbeat is overtaken by half of the time that its log covers. */
+function hasLongReversal({ longestReversal, earliestAt, latestAt }: SenderRows): boolean {
+  return longestReversal > (latestAt - earliestAt) / 2;
 }
 
 function isOutOfOrder({ forward, backward }: Steps): boolean {
