@@ -45,7 +45,7 @@ test('simulates two versions of a connection system, and finds the one that brok
   const projects = 'projects: [{ name: chat, cluster: simulated, system: ./chat.mjs, scenarios: [silent] }]';
   await commit({ 'chat.mjs': healthy, 'flatline.config.yaml': projects });
   await commit({ 'chat.mjs': healthy.replace('neverChecks: false', 'neverChecks: true') });
-  const { exitCode, stdout, stderr } = await compare('HEAD~1', '.', '--trials', '10', '--json');
+  const { exitCode, stdout, stderr } = await compare('HEAD~1', 'HEAD', '--trials', '10', '--json');
   expect(exitCode, stderr).toBe(1);
   expect((JSON.parse(stdout) as CompareResult).scenarios).toMatchObject([
     { name: 'chat › silent', clusters: ['simulated'], virtualTime: true },
