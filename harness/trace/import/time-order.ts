@@ -98,7 +98,8 @@ export class TimeOrderChecker {
     if (mostlyFall || meanGap < 0 || (turns > 0 && isOutOfOrder(counters)))
       return 'they do not rise with the sequence numbers';
     // Round trips in whole milliseconds have so few distinct times that their counters rarely fall.
-    const reversals = this.#senders.values().some(hasLongReversal) ? this.#rows.backward : counters.backward;
+    const senders = [...this.#senders.values()];
+    const reversals = senders.some(hasLongReversal) ? this.#rows.backward : counters.backward;
     const disorder = hasCounter ? Math.min(turns, reversals) : turns;
     if (disorder >= MIN_BACKWARD_STEPS && medianGap <= MAX_IMPOSSIBLE_GAP_MICROS)
       return 'they go up and down, and would put heartbeats 1 ms apart or less';
