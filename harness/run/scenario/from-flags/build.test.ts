@@ -63,3 +63,10 @@ test.each([
 
   expect((await buildScenarioFromFlags({ fault, interval }, 'simulated')).notices).toEqual(notices);
 });
+
+test('a brief fault without a period says how often it comes', async () => {
+  const fault = ['partition:at=30s,for=20s', 'loss:10%,at=30s'];
+  const { notices } = await buildScenarioFromFlags({ fault }, 'simulated');
+
+  expect(notices).toEqual([expect.stringContaining('once in each trial, so once per 1h')]);
+});

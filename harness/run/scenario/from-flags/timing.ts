@@ -55,9 +55,10 @@ interface ServicePhase {
 export function layOutServicePhase(faults: readonly FaultFlag[], lengths: TrialLengths): ServicePhase {
   const notices: string[] = [];
   let commonPeriod: Ms = 1;
-  const entries = faults.map(({ text, entry, schedule }, i): FaultEntry => {
+  const entries = faults.map((fault, i): FaultEntry => {
+    const { text, entry, schedule } = fault;
+    if (typeof schedule.every === 'object' || occursOnce(fault)) return entry;
     const hasStart = 'at' in entry;
-    if (typeof schedule.every === 'object' || (hasStart && schedule.every === undefined)) return entry;
     const duration = getMeanTime(schedule.for);
     const period = schedule.every ?? Math.max(lengths.defaultPeriod, 2 * duration);
     const every = entry['every'] ?? formatDurationAsFlag(period);
@@ -91,7 +92,18 @@ export function layOutServicePhase(faults: readonly FaultFlag[], lengths: TrialL
   // The phase outlasts the first occurrence of each fault, so that its effect is seen.
   const needed = faults.map(({ schedule }) => 2 * (schedule.at + getMeanTime(schedule.for)));
   const periods = Math.max(wanted, Math.ceil(Math.max(0, ...needed) / commonPeriod));
-  return { length: periods * commonPeriod, entries, notices };
+  const length = periods * commonPeriod;
+  const once = faults
+    .filter((fault) => occursOnce(fault) && fault.schedule.for !== undefined)
+    .map(
+      ({ text }) =>
+        `${text} comes once in each trial, so once per ${formatDurationAsFlag(length)}; to choose its rate, replace \`at\` with \`every\``,
+    );
+  return { length, entries, notices: [...notices, ...once] };
+}
+
+function occursOnce({ entry, schedule }: FaultFlag): boolean {
+  return 'at' in entry && schedule.every === undefined;
 }
 
 function getMeanTime(time: Ms | { readonly mean: Ms } = 0): Ms {
