@@ -198,3 +198,6 @@ export type ScenarioTimes = Pick<ScenarioBody, 'warmup' | 'rewarm' | 'background
 
 /** The seed of a scenario that does not set one. The value is arbitrary. */
 export const DEFAULT_SEED = 42;
+
+/** Occurrences of a fault with random times never overlap, and leave time for a heartbeat or two. */
+export const RANDOM_FAULT_GAP_INTERVALS = 2;
