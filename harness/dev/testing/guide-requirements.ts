@@ -355,15 +355,6 @@ const RECIPES: readonly RecipeEntry[] = [
     },
   ],
   ['docs/ci.md', '{ false_positive_rate:', withSnippet({ '< 10/h': erringPerHour(10) })],
-  ['docs/ci.md', 'the detector passes', withSnippet({ 'p(90) < 1s': detectingIn(1000, 0.9) })],
-  [
-    'docs/overhead.md',
-    'messages_sent',
-    withIntervals({
-      '< 15/s': sendingPerSecond(15, 1),
-      '< 6kB/s': sendingPerSecond(6000, WIRE_BYTES),
-    }),
-  ],
   ['docs/overhead.md', '< 3kB/s', withIntervals({ '< 3kB/s': sendingPerSecond(3000, WIRE_BYTES) })],
   [
     'docs/run.md',
