@@ -56,7 +56,7 @@ async function checkAnswer({ answer, trials }: ExerciseCheckRequest): Promise<Ex
   const interval = trials?.[0]?.plan.scenario.heartbeat.interval ?? 1000;
   const candidate = await buildCandidate(answer, interval);
   reply('working');
-  return trials ? scoreTrials(candidate, trials) : checkContract(candidate, interval);
+  return trials ? scoreTrials(candidate, trials) : checkContract(candidate);
 }
 
 async function buildCandidate(answer: ExerciseSolution, interval: number): Promise<Candidate> {
@@ -154,10 +154,11 @@ function statementToSentences(statement: FindingStatement): string[] {
   return [[text, more].filter(Boolean).join(' ')];
 }
 
-async function checkContract(candidate: Candidate, interval: number): Promise<ExerciseFeedback> {
+async function checkContract(candidate: Candidate): Promise<ExerciseFeedback> {
   installContractPolyfills();
   const definition = dropFamilyIfWrapped(await loadDetector(candidate), candidate.params, detectorWrappers);
-  const verdicts = buildContractChecks(definition, candidate.params, interval, 1_000_000).map((clause) => {
+  // The exercise's command names no interval either.
+  const verdicts = buildContractChecks(definition, candidate.params, undefined, 1_000_000).map((clause) => {
     reply('working');
     return evaluateClause(clause);
   });

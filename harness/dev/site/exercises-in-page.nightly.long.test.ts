@@ -72,11 +72,11 @@ describeInChromium((_, visit) => {
         expect((await exercise.locator('.is-fail').count()) > 0).toBe(exit === 1);
         const { exitCode, said } = await runInTerminal(exercise);
         expect(exitCode, said).toBe(exit);
-        // The terminal lists every contract rule, but only the failed checks of a scenario.
-        const rules =
-          (await exercise.locator('[data-scenario]').count()) === 0 ? '.ticks :is(b, small)' : '.is-fail b';
+        // The terminal lists only what failed, so a correct detector gets just the count of its rules.
+        const isContract = (await exercise.locator('[data-scenario]').count()) === 0;
+        const rules = isContract ? '.is-fail :is(b, small)' : '.is-fail b';
         const shown = await exercise.locator(`.headline, .said, ${rules}`).allTextContents();
-        expect(shown.length).toBeGreaterThan(1);
+        expect(shown.length > 1).toBe(!isContract || exit === 1);
         for (const sentence of shown) expect(said).toContain(inOneLine(sentence));
       }
       expect(problems).toEqual([]);
