@@ -60,7 +60,9 @@ function hasCrashed({ faults }: TunedNode): boolean {
 }
 
 function listPeersStillSuspected({ result }: TunedNode): string[] {
-  return result.suspicions.filter(({ lasted }) => lasted === null).map(({ peer }) => peer);
+  return result.suspicions
+    .filter(({ lasted, cameBack }) => lasted === null && !cameBack)
+    .map(({ peer }) => peer);
 }
 
 test('etcd: a deposed leader steps down, and its followers suspect it', { timeout: TEST_TIMEOUT_MS }, async ({

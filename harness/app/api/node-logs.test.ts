@@ -87,6 +87,21 @@ describe('Redis Sentinel, where the faults struck n1, n3 and n3', () => {
     expect(result.options.find(({ value }) => value === 5000)!.avoided).toBe(0);
   });
 
+  test.each([
+    ['as TILT mode ends', '40.329', 0],
+    ['well after TILT mode', '30.329', 1],
+  ])('a brief alarm %s', async (_, tiltEnd, avoided) => {
+    const { options } = await analyze(system, [
+      '36:X 03 Jan 2027 00:43:00.284 # +tilt #tilt mode entered',
+      `36:X 03 Jan 2027 00:43:${tiltEnd} # -tilt #tilt mode exited`,
+      '36:X 03 Jan 2027 00:43:40.329 # +sdown master mymaster 10.0.0.2 6379',
+      '36:X 03 Jan 2027 00:43:40.531 # -sdown master mymaster 10.0.0.2 6379',
+    ]);
+
+    // A silence that began in TILT mode can be much longer than the timeout plus the alarm.
+    expect(options.find(({ value }) => value === 3000)!.avoided).toBe(avoided);
+  });
+
   test('a suspicion long after the failover is a new alarm', async () => {
     const lines = readLines('redis-sentinel-n1').map((line) => line.replace('07:42:49.553', '07:52:49.553'));
     expect((await analyze(system, lines)).suspicions).toMatchObject([

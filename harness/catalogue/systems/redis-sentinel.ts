@@ -66,6 +66,7 @@ const redis = defineSystem({
     // A data server may write to the same log. Its lines have the role M, S or C, where a Sentinel's have X.
     routine: [/\b\d+:[MSC] \d\d \w{3} /],
     slow: { 'stood still, or its clock jumped': [/\+tilt\b/] },
+    resumes: [/-tilt #tilt mode exited/],
     inForce: { 'down-after-milliseconds': [/\+set .*\bdown-after-milliseconds (?<ms>\d+)/] },
   }),
   run: defineRealSentinelSystem('redis-server', {

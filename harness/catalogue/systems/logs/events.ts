@@ -64,8 +64,8 @@ export type SystemLogEvent =
   | (LoggedPeer & {
       readonly state: 'suspect' | 'trust';
       /**
-       * Set if the suspected peer itself logged the suspicion, after learning of it later. The log then does
-       * not show how long the suspicion lasted.
+       * Set if the suspicion was logged late: by the suspected peer itself, or by a node that had suspended
+       * its failure detection. The log then does not show how long the suspicion lasted.
        */
       readonly isBelated?: true;
     })
@@ -80,6 +80,8 @@ export type SystemLogEvent =
   | { readonly state: 'failover' }
   /** The node that wrote the log has lost its leadership, and is still running. */
   | { readonly state: 'stepped down' }
+  /** The node that wrote the log has resumed its failure detection. */
+  | { readonly state: 'resumed' }
   /** The node that wrote the log was slow itself. `what` describes how, such as "waited for its disk". */
   | { readonly state: 'slow'; readonly what: string; readonly took?: Ms }
   /** The timeout `setting` fired after the time `after`, so its value is at most that long. */

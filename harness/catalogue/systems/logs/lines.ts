@@ -32,6 +32,8 @@ interface LogLines
   readonly failover?: Patterns;
   /** Lines in which a node reports that it has lost its own leadership. */
   readonly stepsDown?: Patterns;
+  /** Lines in which a node resumes failure detection, after it had suspended it. */
+  readonly resumes?: Patterns;
   /** Lines that report the start of a peer. No heartbeats are expected from the peer before then. */
   readonly started?: Patterns;
   /** Lines that report that the node itself was slow, keyed by a description of what happened. */
@@ -57,6 +59,7 @@ const PATTERN_LISTS = [
   'heartbeat',
   'failover',
   'stepsDown',
+  'resumes',
   'started',
   'routine',
 ] as const;
@@ -86,6 +89,7 @@ export function logLines(lines: LogLines): SystemLogParser {
   );
   add(lines.failover, () => [{ state: 'failover' }]);
   add(lines.stepsDown, () => [{ state: 'stepped down' }]);
+  add(lines.resumes, () => [{ state: 'resumed' }]);
   add(lines.late, (groups) => {
     const silence = parseCapturedTime(groups);
     return silence === undefined ? [] : [{ peer: groups['peer'] ?? '', state: 'late', silence }];

@@ -94,6 +94,9 @@ const RECOGNIZING_STATES: ReadonlySet<SystemLogEvent['state']> = new Set([
  */
 const MAX_LINE_LENGTH = 16 * 1024 * 1024;
 
+/** A node that resumes its failure detection logs the overdue suspicions within this time. A judgement call. */
+const MAX_OVERDUE_DELAY_MS: Ms = 1000;
+
 /**
  * Parses the log files of a system into events. Throws if the logs contain nothing usable.
  * @param logs the logs of one node, or of several nodes if the logs contain heartbeats
@@ -121,6 +124,7 @@ export async function readSystemLog(
   const heads: string[] = [];
   let first = Number.NaN;
   let last = Number.NaN;
+  let resumedAt = Number.NEGATIVE_INFINITY;
   for (const log of await sortLogsByStart(logs)) {
     files.push(log.file);
     heads.push(...log.head);
@@ -145,6 +149,10 @@ export async function readSystemLog(
         leftovers.explain(last);
         return;
       }
+      if (event.state === 'resumed') {
+        resumedAt = last;
+        return;
+      }
       if (event.state === 'slow') {
         const { state: _, ...about } = event;
         slow.push({ ...about, at: last - first });
@@ -162,7 +170,9 @@ export async function readSystemLog(
         const at = last - first + (event.state === 'trust' ? clock.precision - 1 : 0);
         if (!heartbeats?.count && at < (events.at(-1)?.at ?? 0) - MAX_LOG_TIME_REGRESSION_MS)
           throw outOfOrderError(fields.where);
-        events.push({ ...event, ...(event.peer === '' && named), at });
+        const timed = { ...event, ...(event.peer === '' && named), at };
+        const hasJustResumed = Math.abs(last - resumedAt) <= MAX_OVERDUE_DELAY_MS;
+        events.push(timed.state === 'suspect' && hasJustResumed ? { ...timed, isBelated: true } : timed);
       }
     };
     const handle = (line: string, fields: LineFieldParser): void => {
