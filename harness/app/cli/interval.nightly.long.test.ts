@@ -99,7 +99,7 @@ describe('one interval', () => {
       ['fixed timeout=5s', 16, 0],
       ['system:akka', 16, 0],
     ]);
-    expect(stderr.match(/crashes are lengthened to 12s/g)).toHaveLength(1);
+    expect(stderr.match(/grow with the interval in crash/g)).toHaveLength(1);
   });
 });
 
