@@ -16,6 +16,8 @@ test.each([
   ['for=500ms,every.mean=4s', 5000, 10.8],
   ['for=1s,every.mean=10s', 5000, 14.3],
   ['for.mean=500ms,every=4s', 5000, 10.5],
+  ['for.mean=8s,every=12s', 5000, 18.2],
+  ['for.mean=6s,every.mean=6s', 5000, 16.6],
 ])(
   'the warning for pauses with %s states the period that is planned',
   async (schedule, interval, seconds) => {
@@ -32,6 +34,7 @@ test.each([
 test.each([
   ['for=500ms,every.mean=10m', 30_000],
   ['for=500ms,every=4s', 30_000],
+  ['for=500ms,every.mean=4s,times=1', 30_000],
   ['for=500ms,every.mean=4s', 100],
 ])('pauses with %s keep their rate at an interval of %d ms', async (schedule, interval) => {
   expect(warnOfSparseFaults(await planPauses(schedule, interval))).toEqual([]);

@@ -25,16 +25,25 @@ export function warnOfSparseFaults({ cluster, repeats, scenario, sweep }: Planne
   }));
 }
 
-function describeSparseFault({ fault, every, for: length }: FaultSpec, gap: Ms): string | undefined {
-  if (every === undefined || length === undefined || CRASH_FAULTS.includes(fault)) return undefined;
-  if (typeof every === 'number' && typeof length === 'number') return undefined;
+function describeSparseFault({ fault, every, for: length, times }: FaultSpec, gap: Ms): string | undefined {
+  if (every === undefined || length === undefined || times === 1) return undefined;
+  if (CRASH_FAULTS.includes(fault)) return undefined;
   const written = typeof every === 'number' ? every : every.mean;
-  const shortest = gap + (typeof length === 'number' ? length : length.mean);
-  // The mean of an exponential time that is raised to a minimum. A random length counts with its mean.
-  const actual =
-    typeof every === 'number'
-      ? Math.max(every, shortest)
-      : shortest + written * Math.exp(-shortest / written);
+  const actual = computeMeanPeriod(every, length, gap);
   if (actual < MIN_PERIOD_RATIO * written) return undefined;
-  return `the fault ${fault} comes about every ${formatDuration(actual)} instead of every ${formatDuration(written)}, because random faults stay ${formatDuration(gap)} (${RANDOM_FAULT_GAP_INTERVALS} heartbeat intervals) apart`;
+  return `the fault ${fault} comes about every ${formatDuration(actual)} instead of every ${formatDuration(written)}, because random faults never overlap, and stay ${formatDuration(gap)} (${RANDOM_FAULT_GAP_INTERVALS} heartbeat intervals) apart`;
+}
+
+/** A fixed time, or an exponentially distributed one. */
+type FaultTime = NonNullable<FaultSpec['every']>;
+
+/** Returns the mean of max(`every`, `length` + `gap`). The gap does not apply if both times are fixed. */
+function computeMeanPeriod(every: FaultTime, length: FaultTime, gap: Ms): Ms {
+  if (typeof every === 'number') {
+    if (typeof length === 'number') return every;
+    return Math.max(every, gap) + length.mean * Math.exp(-Math.max(0, every - gap) / length.mean);
+  }
+  if (typeof length === 'number') return gap + length + every.mean * Math.exp(-(gap + length) / every.mean);
+  const probabilityOfWait = (Math.exp(-gap / every.mean) * every.mean) / (every.mean + length.mean);
+  return gap + length.mean + every.mean * probabilityOfWait;
 }
