@@ -74,7 +74,7 @@ async function serve(): Promise<void> {
   const restoreResolution = resolveOwnImportsDirectly();
   await import('./runtime/install.ts');
   const { setFlagsFromString } = await import('./runtime/internals.ts');
-  const { getLastingChange, shouldReplaceChild } = await import('./runtime/health.ts');
+  const { getLastingChange, markChildSpent, shouldReplaceChild } = await import('./runtime/health.ts');
   const { takeLoadedFiles } = await import('./runtime/loaded-files.ts');
   const { setSharedBundleFolder } = await import('../../../base/util/loading/import-bundle.ts');
   const { runSelfTest } = await import('./runtime/self-test.ts');
@@ -96,10 +96,10 @@ async function serve(): Promise<void> {
     setSharedBundleFolder(message.bundleFolder);
     const { folder } = order;
     const outcome = await runVirtualTrial(order, { onStep: reportProgress, exit: exitInTurn }).catch(
-      (error: unknown): VirtualTrialOutcome => ({
-        how: 'failed',
-        error: asFlatlineError(error, folder).details,
-      }),
+      (error: unknown): VirtualTrialOutcome => {
+        markChildSpent();
+        return { how: 'failed', error: asFlatlineError(error, folder).details };
+      },
     );
     tell({
       kind: 'ended',

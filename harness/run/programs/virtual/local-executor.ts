@@ -85,8 +85,7 @@ export class LocalExecutor implements TrialExecutor {
       } as const;
     });
     this.#takeLoadedFiles(child);
-    // A trial that failed may have stopped in the middle of a program's turn.
-    if (outcome.how === 'failed' || child.isSpent) await child.kill();
+    if (child.isSpent) await child.kill();
     else this.#idle.push(child);
     return outcome;
   }

@@ -21,6 +21,11 @@ function runOnConnect(code: string): string {
   return HEARTBEAT.replace('isUp = true;', `isUp = true; ${code}`);
 }
 
+/** Returns the heartbeat with code that the client runs when it starts. */
+function runOnStart(code: string): string {
+  return HEARTBEAT.replace(/^export function client\(.*\{$/m, (start) => `${start} ${code}`);
+}
+
 async function planTrial(scenario: string, source = HEARTBEAT): Promise<TrialPlan> {
   const folder = createTestFolder();
   writeFileSync(join(folder, 'heartbeat.mjs'), source);
@@ -82,6 +87,25 @@ test('a child whose memory has grown is replaced, and any other child is kept', 
   expect(starts).toHaveBeenCalledTimes(2);
 });
 
+test('a child outlasts a program that fails to start, but not one that is refused', async () => {
+  const pool = await openPool({ jobs: 1 });
+  const healthy = await planTrial('silent');
+  const first = await pool.simulateTrial(healthy);
+  const starts = vi.spyOn(SimulationChild.prototype, 'waitUntilReady');
+  onTestFinished(() => starts.mockRestore());
+
+  const leftovers = 'globalThis.setInterval(() => {}, 1); Math.floor = () => 0; globalThis.left = true;';
+  const failing = await planTrial('silent', runOnStart(`${leftovers} throw new Error('no config');`));
+  await expect(pool.simulateTrial(failing)).rejects.toThrow('no config');
+  expect(await pool.simulateTrial(healthy)).toEqual(first);
+  expect(starts).toHaveBeenCalledTimes(0);
+
+  const refused = await planTrial('silent', runOnStart("new BroadcastChannel('tabs');"));
+  await expect(pool.simulateTrial(refused)).rejects.toMatchObject({ code: 'unsupported' });
+  expect(await pool.simulateTrial(healthy)).toEqual(first);
+  expect(starts).toHaveBeenCalledTimes(1);
+});
+
 test('a failing self-test blames the version of Node.js', async () => {
   const cwd = createTestFolder();
   writeFileSync(join(cwd, 'heartbeat.mjs'), HEARTBEAT);
@@ -89,7 +113,8 @@ test('a failing self-test blames the version of Node.js', async () => {
   const ready = vi.spyOn(SimulationChild.prototype, 'waitUntilReady').mockRejectedValue(failure);
   onTestFinished(() => ready.mockRestore());
   const args = ['run', 'idle', '--system', './heartbeat.mjs', '--simulate'];
-  const { exitCode, stderr } = await flatline(args, { cwd });
+  // In another environment, no child of an earlier test is taken over.
+  const { exitCode, stderr } = await flatline(args, { cwd, env: { FEED_REGION: 'west' } });
   expect(stderr).toContain(`Node.js ${process.versions.node} cannot simulate programs`);
   expect(exitCode).toBe(69);
 });

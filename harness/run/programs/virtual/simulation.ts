@@ -16,6 +16,7 @@ import { VirtualMachine } from './machine.ts';
 import { VirtualNetwork } from './network/network.ts';
 import { SimulationObserver } from './observer.ts';
 import { listPreloadWarnings } from './preloads.ts';
+import { markChildSpent } from './runtime/health.ts';
 import { ProcessScheduler } from './runtime/scheduler.ts';
 import { VirtualTrialClock } from './trial-clock.ts';
 
@@ -183,6 +184,8 @@ export class ProgramSimulation {
         return outcome !== undefined || this.#failure !== undefined;
       });
     } catch (error) {
+      // The scheduler may have stopped in the middle of a program's turn.
+      markChildSpent();
       // A program often fails because of a refusal, so the refusal is the better explanation.
       this.#failure = { error };
     }

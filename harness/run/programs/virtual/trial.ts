@@ -2,6 +2,7 @@
 
 import { listCallWindows } from '../../../base/call-counts.ts';
 import { isPageSystem } from '../../../base/subject.ts';
+import { FlatlineError } from '../../../base/util/errors.ts';
 import { resolveOwnImportsDirectly } from '../../../base/util/own-imports.ts';
 import { readTrialPlan } from '../../../trace/live-trial.ts';
 import { preparePages } from '../connection/role-page.ts';
@@ -14,7 +15,10 @@ import { runCountedTrial } from './counted-trial.ts';
 import { clearPerformanceTimeline } from './runtime/unsimulated.ts';
 import { ProgramSimulation, type SimulationHost } from './simulation.ts';
 
-/** Runs the trial whose plan is in a directory, and records it there. */
+/**
+ * Runs the trial whose plan is in a directory, and records it there.
+ * @throws after an unforeseen error, which leaves the state of this process unknown
+ */
 export async function runVirtualTrial(
   { folder, eventLog }: TrialOrder,
   host: SimulationHost,
@@ -30,7 +34,14 @@ export async function runVirtualTrial(
   restoreResolution();
   clearPerformanceTimeline();
   const simulation = new ProgramSimulation(plan, folder, host, eventLog);
-  if (cluster) return simulation.run(cluster.runVirtualSystemTrial);
-  const countsCalls = process.features.inspector && listCallWindows(plan).length > 0;
-  return countsCalls ? runCountedTrial(simulation, host) : simulation.run(runVirtualConnectionTrial);
+  try {
+    if (cluster) return await simulation.run(cluster.runVirtualSystemTrial);
+    const countsCalls = process.features.inspector && listCallWindows(plan).length > 0;
+    return await (countsCalls
+      ? runCountedTrial(simulation, host)
+      : simulation.run(runVirtualConnectionTrial));
+  } catch (error) {
+    if (!(error instanceof FlatlineError)) throw error;
+    return { how: 'failed', error: error.details };
+  }
 }
