@@ -4,6 +4,7 @@
  */
 import * as z from 'zod';
 import { formatDurationExact } from './format-time.ts';
+import { toInputJsonSchema } from './json-schema.ts';
 import { duration, percent } from './unit-schemas.ts';
 
 /**
@@ -96,7 +97,7 @@ export function toScenarioParamSyntax(
 
 /** Returns the names of the parameters that are durations. */
 export function listDurationParams(schema: z.ZodType): ReadonlySet<string> {
-  const { properties = {} } = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
+  const { properties = {} } = toInputJsonSchema(schema);
   return new Set(
     Object.keys(properties).filter((name) => (properties[name] as { unit?: string }).unit === 'ms'),
   );
@@ -107,7 +108,7 @@ export function listDurationParams(schema: z.ZodType): ReadonlySet<string> {
  * declare.
  */
 export function getParamBounds(schema: ParamSchema, name: string): number[] {
-  const { properties = {} } = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
+  const { properties = {} } = toInputJsonSchema(schema);
   const { minimum, maximum } = properties[name] as { minimum?: number; maximum?: number };
   return [minimum, maximum].filter((limit) => typeof limit === 'number');
 }

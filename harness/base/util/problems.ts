@@ -1,6 +1,7 @@
 /** Turns schema errors in scenarios, config files and detector parameters into readable messages. */
-import * as z from 'zod';
+import type * as z from 'zod';
 import type { ErrorDetails } from './errors.ts';
+import { toInputJsonSchema } from './json-schema.ts';
 import { didYouMean, findClosestName } from './suggest.ts';
 
 export interface ValidationProblem {
@@ -183,21 +184,12 @@ function valueAt(input: unknown, path: KeyPath): unknown {
   );
 }
 
-/** Caches JSON Schemas, because generating a schema takes milliseconds and every unknown key needs it. */
-const jsonSchemas = new WeakMap<z.ZodType, JsonSchema>();
-
-function toCachedJsonSchema(schema: z.ZodType): JsonSchema {
-  if (!jsonSchemas.has(schema))
-    jsonSchemas.set(schema, z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }) as JsonSchema);
-  return jsonSchemas.get(schema)!;
-}
-
 /**
  * Returns the keys that the schema allows at a path. For a union, only the alternatives that match the input
  * count: `fault: 'crash'` selects the keys of the crash fault, for example.
  */
 export function listValidKeys(schema: z.ZodType, path: KeyPath, input: unknown): string[] {
-  const root = toCachedJsonSchema(schema);
+  const root = toInputJsonSchema(schema) as JsonSchema;
   const expand = (node: JsonSchema | undefined, value: unknown): JsonSchema[] => {
     if (!node || typeof node !== 'object') return [];
     if (node.$ref) return expand(root.$defs?.[node.$ref.split('/').at(-1)!], value);

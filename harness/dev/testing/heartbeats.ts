@@ -1,7 +1,7 @@
 /** Fixtures for detector tests: detectors, heartbeat sequences, observer pauses and a virtual clock. */
-import { detectors } from '../../../detectors/index.ts';
-import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
-import { type Detector, withWrapperParams } from '../../base/detector.ts';
+
+import { getWrappedDetector } from '../../../detectors/wrappers/built-in.ts';
+import type { Detector } from '../../base/detector.ts';
 import type { Clock, Ms } from '../../base/model/cluster.ts';
 import { fc } from './scenarios.ts';
 
@@ -41,7 +41,7 @@ export function createTestDetector(
   interval: Ms = 100,
   phase = 0,
 ): Detector {
-  const definition = withWrapperParams(detectors[name]!, detectorWrappers);
+  const definition = getWrappedDetector(name);
   return definition.create(definition.params.parse(params) as Record<string, unknown>, { interval, phase });
 }
 

@@ -2,9 +2,8 @@
  * Helpers for the detector that models a system. They format, parse and scale its parameters, and compute the
  * longest silence that it tolerates.
  */
-import { detectors } from '../../../../detectors/index.ts';
-import { detectorWrappers } from '../../../../detectors/wrappers/index.ts';
-import { type DetectorDefinition, withWrapperParams } from '../../../base/detector.ts';
+import { getWrappedDetector } from '../../../../detectors/wrappers/built-in.ts';
+import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { listDurationParams, toScenarioParamSyntax } from '../../../base/util/params.ts';
 import { parseDuration } from '../../../base/util/units.ts';
@@ -16,7 +15,7 @@ import {
 } from './define.ts';
 
 export function getModelDetectorDefinition({ use }: ModelledDetectorSpec): DetectorDefinition {
-  return withWrapperParams(detectors[use]!, detectorWrappers);
+  return getWrappedDetector(use);
 }
 
 /** Returns the detector's parameters as a scenario writes them, where durations have a unit. */
