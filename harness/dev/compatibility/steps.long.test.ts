@@ -8,15 +8,16 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../../base/util/host.ts';
 import { flatline } from '../testing/cli.ts';
+import { skipOverheadMeasurement } from '../testing/overhead.ts';
 import { copyKitProject, listFullestKits, listRepositoryKits } from './kits.ts';
 import { listAcceptedCodes, parseExitCodes } from './replay.ts';
+
+skipOverheadMeasurement();
 
 /** Prints each step as tab-separated words, instead of running it. */
 const LIST_STEPS = `package=$2 caller=$2; t() { local IFS=$'\\t'; echo "$*"; }; . "$1"`;
 /** These steps search, calibrate or wait, and other steps open the same files. */
 const NIGHTLY_STEP = /^(tune-(run|trace|akka|regions|watch)|network|own-(outage|search)|cliff)$/;
-/** Only a run shows that a page, a stream and a client with warnings still pass. */
-const ALWAYS_RUN_STEP = /^(page|stream|warning)-passes$/;
 
 async function listSteps(kit, cwd) {
   const own = join(kit.folder, 'steps');
@@ -31,13 +32,13 @@ function identifyRelease({ expected }) {
 }
 
 /**
- * A run that may pass shows little more than its plan, unless it must replay a stored file or accept a known
- * failure. A later step reads a named run.
+ * Planning loads the user's files. Only a run replays a stored file, or shows that an entry accepts what
+ * still fails without it. A later step reads a named run.
  */
-function isPlanEnough(args, expected) {
-  if (args.includes('--name')) return false;
+function isPlanEnough(step, args, expected) {
+  if (args.includes('--name') || step.endsWith('-still-fails')) return false;
   const usesStoredInput = args.some((word) => word === '--known-failures' || word.startsWith('stored/'));
-  return expected === 'verdict' || (expected === '0' && !usesStoredInput);
+  return expected === 'verdict' || !usesStoredInput;
 }
 
 const newest = identifyRelease(listRepositoryKits().at(-1));
@@ -50,7 +51,7 @@ test.for(olderKits)('commands and files of $name still work', async (kit) => {
   for (const [step, program, ...args] of await listSteps(kit, cwd)) {
     const expected = expectedCodes.get(step);
     if (expected === undefined || program !== 'f' || NIGHTLY_STEP.test(step)) continue;
-    const isOnlyPlanned = args[0] === 'run' && !ALWAYS_RUN_STEP.test(step) && isPlanEnough(args, expected);
+    const isOnlyPlanned = args[0] === 'run' && isPlanEnough(step, args, expected);
     const { exitCode, stderr } = await flatline(isOnlyPlanned ? [...args, '--list'] : args, { cwd });
     const accepted = isOnlyPlanned ? ['0'] : listAcceptedCodes(step, expected);
     expect.soft(String(exitCode), `${step}: ${stderr}`).toBeOneOf(accepted);

@@ -95,7 +95,7 @@ function whyImpossible({ file, pattern, modelOf }: Candidate): string | undefine
   return undefined;
 }
 
-class DetectorMeter {
+export class DetectorMeter {
   readonly #stop: AbortSignal;
   readonly #limits: MeasurementTimeLimits;
   readonly #startedAt: Ms = getProcessCpuTime();
