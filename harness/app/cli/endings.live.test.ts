@@ -7,13 +7,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { describe, expect, test } from 'vitest';
 import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
-import {
-  buildLiveScenarioYaml,
-  listLeftoverTempFiles,
-  readRunningTrial,
-  startLiveRun,
-  waitForRecordedTime,
-} from '../../dev/testing/live-runs.ts';
+import { buildLiveScenarioYaml, listLeftoverTempFiles, startLiveRun } from '../../dev/testing/live-runs.ts';
 import { createProcessStartLog } from '../../dev/testing/process-log.ts';
 import { countMatchingProcesses, findSurvivingProcesses } from '../../dev/testing/processes.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
@@ -50,26 +44,6 @@ test('two runs at the same time do not affect each other, and end with all their
       'traces',
     ]);
   }
-});
-
-test('Ctrl-C saves the results so far, and exits with 130', async () => {
-  const { run, children, cwd, result } = await startLiveRun(
-    buildLiveScenarioYaml('10m'),
-    JSON_REPORTER_ONLY_FLAGS,
-  );
-  const heard = () => readRunningTrial(cwd).observations.flatMap(({ heard }) => [...heard.at]).length;
-  await waitForRecordedTime(cwd, 2000);
-  await expect.poll(heard).toBeGreaterThan(20);
-  run.kill('SIGINT');
-  const { exitCode, stderr } = await run;
-  expect(exitCode).toBe(130);
-  expect(stderr).toMatch(/stopping and saving the results so far/);
-  const { state, scenarios } = result();
-  expect(state).toBe('interrupted');
-  expect(scenarios[0]).toMatchObject({ name: 'long', state: 'interrupted' });
-  expect(scenarios[0]!.heartbeats.heard).toBeGreaterThan(20);
-  expect(await findSurvivingProcesses(children)).toEqual([]);
-  expect(listLeftoverTempFiles(cwd)).toEqual([]);
 });
 
 test('a second Ctrl-C stops at once, and leaves nothing running', async () => {

@@ -12,6 +12,7 @@ import {
 } from '../../dev/testing/cli.ts';
 import {
   buildLiveScenarioYaml,
+  listLeftoverTempFiles,
   readRunningTrial,
   startLiveRun,
   waitForRecordedTime,
@@ -41,7 +42,15 @@ test('Ctrl-C does not wait for a stalled node, and counts its stall so far', asy
   };
   await expect.poll(isStalledAndSuspected).toBe(true);
   run.kill('SIGINT');
-  expect((await run).exitCode).toBe(130);
+  const { exitCode, stderr } = await run;
+  expect(stderr).toContain('stopping and saving the results so far');
+  expect(exitCode).toBe(130);
+  expect(result()).toMatchObject({
+    state: 'interrupted',
+    scenarios: [{ name: 'long', state: 'interrupted' }],
+  });
+  expect(result().scenarios[0]!.heartbeats.heard).toBeGreaterThan(10);
+  expect(listLeftoverTempFiles(cwd)).toEqual([]);
   const trial = readSingleLiveTrial(cwd);
   expect(trial.nodes.find(({ id }) => id === 'n1')!.stalls).toMatchObject([{ until: trial.end.end }]);
   const suspicions = listRecordedSuspicions(trial);

@@ -1,4 +1,4 @@
-/** Each planted bug gets its diagnosis in virtual time. */
-import { defineDiagnosisTests } from '../../dev/testing/across-tiers/diagnoses.ts';
+/** For each rule of diagnosis, a planted bug gets that diagnosis in virtual time. */
+import { defineDiagnosisTests, listSimulatedBugs } from '../../dev/testing/across-tiers/diagnoses.ts';
 
-defineDiagnosisTests('simulated');
+defineDiagnosisTests('simulated', listSimulatedBugs('long'));

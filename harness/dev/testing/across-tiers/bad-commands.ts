@@ -1,6 +1,8 @@
 /** Runs a client that is a command against a server that only listens. */
 import { expect } from 'vitest';
-import { flatline, spawnFlatline } from '../cli.ts';
+import { readProcFile } from '../../../base/platform/proc.ts';
+import { flatline, JSON_REPORTER_ONLY_FLAGS, spawnFlatline } from '../cli.ts';
+import { findSurvivingProcesses, listDescendantProcesses } from '../processes.ts';
 import { createTestFolder, writeTestFiles } from '../projects.ts';
 
 const NODE = JSON.stringify(process.execPath);
@@ -22,7 +24,7 @@ export function writeCommandProject(client: object, program = ''): string {
 }
 
 export const runCommandProject = (cwd: string, ...args: string[]) =>
-  spawnFlatline(['run', ...args, '--system', './system.mjs'], { cwd });
+  spawnFlatline(['run', ...args, '--system', './system.mjs', ...JSON_REPORTER_ONLY_FLAGS], { cwd });
 
 export async function expectCommandError(client: object, program: string, cause: string): Promise<void> {
   const { exitCode, stderr } = await flatline(['run', 'only-sends', '--system', './system.mjs'], {
@@ -30,4 +32,26 @@ export async function expectCommandError(client: object, program: string, cause:
   });
   expect(stderr.replace(/\s+/g, ' ')).toContain(cause);
   expect(exitCode).toBe(64);
+}
+
+export async function expectNoSurvivorOfStall(signal: NodeJS.Signals, ...flags: string[]): Promise<void> {
+  // The child has a session of its own, as those of PostgreSQL do.
+  const program = `${CONNECT_SOURCE} socket.on('connect', () => console.log('connected'));
+    require('node:child_process').spawn('sleep', ['601'], { detached: true });`;
+  const cwd = writeCommandProject({}, program);
+  const scenario = { warmup: '1s', duration: '5m', faults: [{ fault: 'stall', node: 'client' }] };
+  writeTestFiles(cwd, { 'stall.yaml': JSON.stringify(scenario) });
+  const running = runCommandProject(cwd, './stall.yaml', ...flags);
+  const isChildStopped = async (): Promise<boolean> => {
+    const child = (await listDescendantProcesses(running.pid!)).find(
+      ({ command }) => command === 'sleep 601',
+    );
+    return child !== undefined && readProcFile(`${child.pid}/status`).includes('T (stopped)');
+  };
+  await expect.poll(isChildStopped, { interval: 250 }).toBe(true);
+  const processes = await listDescendantProcesses(running.pid!);
+  running.kill(signal);
+  await running;
+  // A namespace ends with its last process.
+  expect(await findSurvivingProcesses(processes, 60_000)).toEqual([]);
 }

@@ -7,11 +7,14 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Failure } from '../../../base/result/failure.ts';
 import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult, SINGLE_JOB_FLAGS } from '../cli.ts';
 import { PLANTED_BUGS, type PlantedBug } from '../planted-bugs.ts';
+import { type SlowTier, selectTierCases } from './variations.ts';
 
 const HEALTHY = readFileSync(new URL('../subjects/deadline-heartbeat.js', import.meta.url), 'utf8');
 const HEALTHY_PROJECT = { name: 'healthy', scenario: 'silent', edits: [] };
 /** A run shows at most 30 failures. */
 const PROJECTS_PER_RUN = 24;
+/** A test reads the whole timelines of these bugs. */
+const TIMELINE_BUGS = ['no-effect', 'up-on-connect'];
 
 export function plantBug(healthySource: string, { name, edits }: Pick<PlantedBug, 'name' | 'edits'>): string {
   let source = healthySource;
@@ -39,10 +42,15 @@ function describeRows(timeline: Failure['timeline']): string[] {
     .map((row) => `${row.at} ${'node' in row ? row.node : ''} ${row.text}`);
 }
 
-export function defineDiagnosisTests(mode: 'simulated' | 'live'): void {
+export function listSimulatedBugs(tier: SlowTier): PlantedBug[] {
+  return selectTierCases(tier, PLANTED_BUGS, ({ name, rule }) =>
+    TIMELINE_BUGS.includes(name) ? name : rule,
+  );
+}
+
+export function defineDiagnosisTests(mode: 'simulated' | 'live', bugs: readonly PlantedBug[]): void {
   const root = mkdtempSync(join(tmpdir(), 'flatline-diagnoses-'));
   afterAll(() => rmSync(root, { recursive: true, force: true }));
-  const bugs = PLANTED_BUGS.filter(({ isSimulatedOnly }) => mode === 'simulated' || !isSimulatedOnly);
   const failures: Failure[] = [];
   /** The directory of the run, by the name of a project. */
   const folders = new Map<string, string>();
@@ -78,6 +86,13 @@ export function defineDiagnosisTests(mode: 'simulated' | 'live'): void {
     expect(existsSync(join(folders.get(name)!, eventLog!))).toBe(true);
   });
 
+  test('the healthy subject has no failure, and leaves no event log', () => {
+    expect(failures.filter(({ row }) => row === 'healthy')).toEqual([]);
+    expect(existsSync(join(folders.get('healthy')!, 'event-logs', 'healthy.silent.1.jsonl'))).toBe(false);
+  });
+
+  if (!bugs.some(({ name }) => TIMELINE_BUGS.includes(name))) return;
+
   test('a log line is in the timeline once, and a report follows its connection', () => {
     const listRows = (name: string) =>
       failures.find(({ row }) => row === name)!.timeline.rows.filter((row) => 'category' in row);
@@ -95,10 +110,5 @@ export function defineDiagnosisTests(mode: 'simulated' | 'live'): void {
       'connects #2',
       'UP #2',
     ]);
-  });
-
-  test('the healthy subject has no failure, and leaves no event log', () => {
-    expect(failures.filter(({ row }) => row === 'healthy')).toEqual([]);
-    expect(existsSync(join(folders.get('healthy')!, 'event-logs', 'healthy.silent.1.jsonl'))).toBe(false);
   });
 }

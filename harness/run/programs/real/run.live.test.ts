@@ -1,15 +1,13 @@
-/** However a run with a real system ends, it saves what it can and leaves nothing running. */
-import { readdirSync, writeFileSync } from 'node:fs';
+/** A run with a real system that a signal ends saves what it can and leaves nothing running. */
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { Result } from '../../../base/result.ts';
-import { flatline, spawnFlatline } from '../../../dev/testing/cli.ts';
+import { flatline, JSON_REPORTER_ONLY_FLAGS } from '../../../dev/testing/cli.ts';
 import { countPreciselyTimedCrashes } from '../../../dev/testing/fault-checks.ts';
 import { readRunningTrial, startLiveRun, waitForRecordedTime } from '../../../dev/testing/live-runs.ts';
 import { findSurvivingProcesses } from '../../../dev/testing/processes.ts';
-import { createTestFolder } from '../../../dev/testing/projects.ts';
-import { mountSmallDisk } from '../../../dev/testing/small-disk.ts';
 import { checkSandboxSupport } from './sandbox-problem.ts';
 
 const small = fileURLToPath(new URL('../../../dev/testing/real-system/system.ts', import.meta.url));
@@ -27,7 +25,7 @@ describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''
       children,
       cwd,
       result,
-    } = await startLiveRun(LONG, ['steady', '-j', '1', '--system', small]);
+    } = await startLiveRun(LONG, ['steady', '-j', '1', '--system', small, ...JSON_REPORTER_ONLY_FLAGS]);
     await waitForRecordedTime(cwd, 3000);
     running.kill('SIGINT');
     expect((await running).exitCode).toBe(130);
@@ -55,15 +53,5 @@ describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''
     expect(state).toBe('interrupted');
     const product = scenarios[0]!.rows.find(({ modelOf }) => modelOf === undefined);
     expect(product!.figures.crashes).toBeGreaterThan(0);
-  });
-
-  test('a full disk ends the run, and leaves nothing running', async ({ skip }) => {
-    const cwd = createTestFolder();
-    const disk = join(cwd, 'out');
-    await mountSmallDisk(disk, '64k', skip);
-    writeFileSync(join(cwd, 'long.yaml'), LONG);
-    const full = await spawnFlatline(['run', 'long.yaml', '-o', 'out', '--system', small], { cwd });
-    expect(full.stderr).toMatch(/error: the disk is full/);
-    expect(full.exitCode).toBe(69);
   });
 });

@@ -5,9 +5,11 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { findTippingPoints } from '../../../app/api/cliff.ts';
 import redisSentinel from '../../../catalogue/systems/redis-sentinel.ts';
+import { spawnFlatline } from '../../../dev/testing/cli.ts';
 import { countPreciselyTimedCrashes } from '../../../dev/testing/fault-checks.ts';
 import { installProgramsForTest } from '../../../dev/testing/installed-programs.ts';
-import { createTestFolder } from '../../../dev/testing/projects.ts';
+import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
+import { mountSmallDisk } from '../../../dev/testing/small-disk.ts';
 import { listRecordedSuspicions, readRealSystemTrials } from '../../../dev/testing/suspicions.ts';
 import { run } from '../../../index.ts';
 import { listRequiredPrograms } from './install.ts';
@@ -18,6 +20,17 @@ const sentinel = fileURLToPath(new URL('../../../dev/testing/real-system/sentine
 const problem = await checkSandboxSupport();
 
 describe.skipIf(problem)(`a small product${problem ? `: ${problem.message}` : ''}`, () => {
+  test('a full disk ends the run', async ({ skip }) => {
+    const cwd = createTestFolder();
+    const disk = join(cwd, 'out');
+    await mountSmallDisk(disk, '64k', skip);
+    const faults = [{ fault: 'crash', node: 'senders', at: '1s', every: '4s', for: '2s' }];
+    writeTestFiles(cwd, { 'long.yaml': { warmup: '500ms', duration: '60s', faults } });
+    const full = await spawnFlatline(['run', 'long.yaml', '-o', 'out', '--system', small], { cwd });
+    expect(full.stderr).toMatch(/error: the disk is full/);
+    expect(full.exitCode).toBe(69);
+  });
+
   test('survives a pause shorter than its timeout, and no longer one', async () => {
     const out = createTestFolder();
     const [product, model] = await findTippingPoints({
