@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { ScenarioResult } from '../base/result.ts';
+import { skipOverheadMeasurement } from '../dev/testing/overhead.ts';
 import {
   createTestFolder,
   selectProjectScenariosAndTraces,
@@ -19,6 +20,8 @@ import { parseDetectorArguments } from '../judge/tuning/grid.ts';
 import { resolveCurrentConfigurations } from '../judge/tuning/in-use.ts';
 import { recommendConfigurationForTargets } from '../judge/tuning/recommend.ts';
 import { parseTargets } from '../judge/tuning/targets.ts';
+
+skipOverheadMeasurement();
 
 const INDEX = new URL('../index.ts', import.meta.url).href;
 

@@ -42,8 +42,8 @@ function writeSmall(): { bytes: Buffer; flushed: number[] } {
 }
 
 /** Returns the error from reading these bytes as a trace, if any. */
-function errorOf(bytes: Buffer, name = 'x.fltrace'): FlatlineError | undefined {
-  const path = join(createTestFolder(), name);
+function errorOf(bytes: Buffer, folder = createTestFolder()): FlatlineError | undefined {
+  const path = join(folder, 'x.fltrace');
   writeFileSync(path, bytes);
   try {
     readTrace(path);
@@ -134,10 +134,11 @@ test('what is missing at the end of an unfinished trace is no silence', () => {
 
 test('detects any flipped bit', () => {
   const { bytes } = writeSmall();
+  const folder = createTestFolder();
   for (let at = 0; at < bytes.length; at++) {
     const damaged = Buffer.from(bytes);
     damaged[at]! ^= 1 << (at % 8);
-    expect(errorOf(damaged)?.code, `byte ${at}`).toBe('invalid-file');
+    expect(errorOf(damaged, folder)?.code, `byte ${at}`).toBe('invalid-file');
   }
 });
 

@@ -7,6 +7,9 @@ import {
   expectSameCountsOfDetectors,
   explain,
 } from '../../dev/testing/explained-runs.ts';
+import { skipOverheadMeasurement } from '../../dev/testing/overhead.ts';
+
+skipOverheadMeasurement();
 
 const FLAGS = ['--reporter', 'terminal,json'];
 

@@ -7,6 +7,9 @@ import {
   PATTERNS,
   search,
 } from '../../dev/testing/chaos-searches.ts';
+import { skipOverheadMeasurement } from '../../dev/testing/overhead.ts';
+
+skipOverheadMeasurement();
 
 const DETECTOR = new URL('../../base/detector.ts', import.meta.url);
 

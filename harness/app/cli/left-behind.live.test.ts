@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import type { Result } from '../../base/result.ts';
 import { packageRoot } from '../../base/util/host.ts';
-import { flatline, readLatestResult } from '../../dev/testing/cli.ts';
+import { flatline, JSON_REPORTER_ONLY_FLAGS, readLatestResult } from '../../dev/testing/cli.ts';
 import { buildLiveScenarioYaml, startLiveRun, waitForRecordedTime } from '../../dev/testing/live-runs.ts';
 import {
   countMatchingProcesses,
@@ -48,7 +48,11 @@ test('a run stops and saves its results if npm is terminated', async () => {
   const cwd = createTestFolder();
   writeFileSync(join(cwd, 'long.yaml'), buildLiveScenarioYaml('40s'));
   const args = ['run', '-s', 'flatline', '--', 'run', join(cwd, 'long.yaml'), '-o', join(cwd, 'out')];
-  const npm = execa('npm', args, { cwd: packageRoot(), reject: false, stdin: 'ignore' });
+  const npm = execa('npm', [...args, ...JSON_REPORTER_ONLY_FLAGS], {
+    cwd: packageRoot(),
+    reject: false,
+    stdin: 'ignore',
+  });
   await new Promise<void>((resolve) =>
     npm.stderr.on('data', (chunk: Buffer) => chunk.includes('▸') && resolve()),
   );

@@ -17,7 +17,7 @@ function project(more: object = {}): string {
   return cwd;
 }
 
-const RUN = ['run', './own.yaml', '--simulate', '-o', 'out'];
+const RUN = ['run', './own.yaml', '--simulate', '-o', 'out', '--reporter', 'terminal,json,csv'];
 const simulate = (cwd: string, flags: readonly string[]) => flatline([...RUN, ...flags], { cwd });
 const fileIn = (cwd: string, name: string, folder = 'out/latest'): string =>
   readFileSync(join(cwd, folder, name), 'utf8');

@@ -10,6 +10,7 @@ import type { Result } from '../../base/result.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import type { SbomComponent } from '../../dev/sbom.ts';
 import { flatline, LOG_MODULES_NODE_OPTION, parseLoadedPackages } from '../../dev/testing/cli.ts';
+import { THRIFTY_GO_RUNTIME } from '../../dev/testing/go-runtime.ts';
 import { extractGuideExampleFiles } from '../../dev/testing/guides.ts';
 import { installPackedFlatline } from '../../dev/testing/package.ts';
 import { writeTestFiles } from '../../dev/testing/projects.ts';
@@ -65,7 +66,7 @@ test('the files of all guides work in an empty project', async () => {
   // The project that `init` creates runs with the installed package.
   for (const verb of [
     ['init', '--no-install'],
-    ['run', '--project', 'simulated', '--observe', '1m'],
+    ['run', '--project', 'simulated', '--observe', '1m', '--jobs', '1', '--reporter', 'json'],
   ]) {
     const fresh = await execa(process.execPath, [bin, ...verb], { cwd: project, reject: false });
     expect(fresh.exitCode, fresh.stderr).toBe(0);
@@ -91,7 +92,11 @@ test('the files of all guides work in an empty project', async () => {
   const tsc = join(root, 'node_modules', '.bin', 'tsc');
   const typed = [...Object.keys(files).filter((name) => name.endsWith('.ts')), 'flatline.config.ts'];
   const check = (names: readonly string[]) =>
-    execa(tsc, [...options, '--allowImportingTsExtensions', ...names], { cwd: project, reject: false });
+    execa(tsc, [...options, '--allowImportingTsExtensions', ...names], {
+      cwd: project,
+      env: THRIFTY_GO_RUNTIME,
+      reject: false,
+    });
   // Skip test files, because Vitest's types need further packages.
   expect((await check(typed.filter((name) => !name.endsWith('.test.ts')))).stdout).toBe('');
 

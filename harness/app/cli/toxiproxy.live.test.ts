@@ -1,6 +1,7 @@
 /** Tests runs with a Toxiproxy that is already running, dies, or is busy. */
 import { createServer } from 'node:http';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { JSON_REPORTER_ONLY_FLAGS } from '../../dev/testing/cli.ts';
 import {
   buildLiveScenarioYaml,
   listLeftoverTempFiles,
@@ -11,7 +12,10 @@ import { countMatchingProcesses, findSurvivingProcesses } from '../../dev/testin
 import { ToxiproxyApiClient } from '../../run/cluster/live/toxiproxy/client.ts';
 
 test('a run is invalid if Toxiproxy dies, and exits with 3', async () => {
-  const { run, children, cwd, result } = await startLiveRun(buildLiveScenarioYaml('40s'));
+  const { run, children, cwd, result } = await startLiveRun(
+    buildLiveScenarioYaml('40s'),
+    JSON_REPORTER_ONLY_FLAGS,
+  );
   process.kill(children.find(({ command }) => command.includes('toxiproxy-server'))!.pid, 'SIGKILL');
   const { exitCode, stderr } = await run;
   expect(stderr.match(/toxiproxy-server exited unexpectedly/g)).toHaveLength(1);
@@ -32,7 +36,9 @@ describe('a Toxiproxy that already runs', () => {
       upstream: '127.0.0.1:9',
       enabled: false,
     });
-    const { run, children } = await startLiveRun(buildLiveScenarioYaml('1s'), [], { TOXIPROXY_URL: url });
+    const { run, children } = await startLiveRun(buildLiveScenarioYaml('1s'), JSON_REPORTER_ONLY_FLAGS, {
+      TOXIPROXY_URL: url,
+    });
     expect(countMatchingProcesses(children, 'toxiproxy-server')).toBe(0);
     const { exitCode, stderr } = await run;
     expect(exitCode).toBe(0);

@@ -2,7 +2,6 @@
 import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 import { ChildReserve } from '../../run/programs/virtual/child-reserve.ts';
-import { WASM_WRAPPER_FLAG } from './vitest-settings.ts';
 
 // Other test files keep the other cores busy, so a run gets one job unless it asks for more.
 os.availableParallelism = (): number => 1;
@@ -12,6 +11,3 @@ syncBuiltinESMExports();
 // environment, and Vitest changes this variable for each file.
 ChildReserve.hold();
 delete process.env['VITEST_WORKER_ID'];
-
-// A process that inherits this flag cannot use the code that Node.js has compiled in advance.
-process.execArgv = process.execArgv.filter((flag) => flag !== WASM_WRAPPER_FLAG);

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { flatlineVersion, packageRoot } from '../../base/util/host.ts';
 import { spawnFlatline } from './cli.ts';
+import { THRIFTY_GO_RUNTIME } from './go-runtime.ts';
 import { createTestFolder, writeTestFiles } from './projects.ts';
 import { getSharedBuild } from './shared-builds.ts';
 
@@ -21,7 +22,7 @@ export function getInitialisedRepository(): Promise<string> {
     await git('init', '-q', '-b', 'main');
     // Like many real projects, this repository ignores archives.
     writeTestFiles(cwd, { '.gitignore': '*.tgz\nnode_modules\n' });
-    const env = { npm_config_prefer_offline: 'true' };
+    const env = { npm_config_prefer_offline: 'true', ...THRIFTY_GO_RUNTIME };
     const { failed, stderr } = await spawnFlatline(['init', '-o', cwd], { env, timeout: MAX_BUILD_TIME_MS });
     if (failed) throw new Error(`flatline init failed:\n${stderr}`);
     await git('add', '.');

@@ -5,18 +5,13 @@ import { createProcessTerminal, runInterruptibly } from '../../app/cli/terminal.
 import { FlatlineError } from '../../base/util/errors.ts';
 import { packageRoot } from '../../base/util/host.ts';
 import { pluralize } from '../../base/util/text.ts';
+import { THRIFTY_GO_RUNTIME } from '../testing/go-runtime.ts';
 import { openSharedBuilds } from '../testing/shared-builds.ts';
 import { formatGateTimes } from './gate-times.ts';
 import { LONG_LANES, NIGHTLY_LANES, QUICK_LANES, runLanes } from './lanes.ts';
 import { mergeRecordedTimes, readRecordedTimes, saveRecordedTimes } from './recorded-times.ts';
 import { readTestResults, type TestFileResult } from './results.ts';
 import { formatTestSummary } from './summary.ts';
-
-/**
- * The type checker and the type-aware linter are Go programs. With one thread and rarer garbage collection,
- * they need about 40 % less CPU time, and they run beside each other.
- */
-const THRIFTY_GO_RUNTIME = { GOMAXPROCS: '1', GOGC: '400' };
 
 const CHECK_SCRIPTS = ['typecheck', 'lint', 'lint:types'];
 

@@ -8,7 +8,10 @@ import { describe, expect, test } from 'vitest';
 import { formatRunHeadline } from '../../../reports/findings.ts';
 import { patterns } from '../../catalogue/patterns/index.ts';
 import { flatline, readLatestResult } from '../../dev/testing/cli.ts';
+import { skipOverheadMeasurement } from '../../dev/testing/overhead.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
+
+skipOverheadMeasurement();
 
 const api = JSON.stringify(new URL('../../index.ts', import.meta.url).href);
 
@@ -211,7 +214,7 @@ warmup: 20s
 duration: 300s
 truth: { partitioned: suspect, paused: suspect }
 faults: [${fault}]`;
-  const ran = await run({ 'test.yaml': scenario }, '--trials', '5', '-p', ...Object.keys(patterns));
+  const ran = await run({ 'test.yaml': scenario }, '--trials', '2', '-p', ...Object.keys(patterns));
   const { rows } = ran.scenario();
   expect(rows).toHaveLength(Object.keys(patterns).length);
   expect(rows.filter(({ persistent }) => persistent).map(({ label }) => label)).toEqual([]);

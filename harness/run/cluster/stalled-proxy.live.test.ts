@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
+import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 
 const CALM = `topology: { shape: star, senders: 1 }
@@ -22,7 +22,10 @@ test.runIf(existsSync('/proc/thread-self/children'))(
   async () => {
     const cwd = createTestFolder();
     writeFileSync(join(cwd, 'calm.yaml'), CALM);
-    const run = spawnFlatline(['run', 'calm.yaml', '-d', 'fixed:timeout=2s', '-o', 'out'], { cwd });
+    const run = spawnFlatline(
+      ['run', 'calm.yaml', '-d', 'fixed:timeout=2s', '-o', 'out', ...JSON_REPORTER_ONLY_FLAGS],
+      { cwd },
+    );
     await new Promise((begun) => run.stderr.on('data', (text) => text.includes('▸') && begun()));
     await sleep(1000);
     const toxiproxy = findToxiproxy(run.pid);

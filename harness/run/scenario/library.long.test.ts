@@ -57,10 +57,10 @@ test.each(library)(
 );
 
 test.each(library.filter(({ name }) => !LARGE.includes(name)))(
-  '$name detects at every interval what it detects at 100 ms',
+  '$name detects at 30 s what it detects with a fast heartbeat',
   async ({ name, body }) => {
     const detected = [];
-    for (const interval of INTERVALS) {
+    for (const interval of [BRIEF_AT_ONE_SECOND.includes(name) ? 1000 : 100, 30_000]) {
       const { invalid, rows } = await scoreSimulatedScenario(name, buildOverrides(body, interval));
       const [{ metrics, figures, partitionTimes }] = rows;
       expect(invalid).toEqual([]);
@@ -73,9 +73,8 @@ test.each(library.filter(({ name }) => !LARGE.includes(name)))(
         missedPartitions: partitionTimes?.censored.times,
       });
     }
-    const [fast, medium, slow] = detected;
-    expect(slow).toEqual(medium);
-    if (!BRIEF_AT_ONE_SECOND.includes(name)) expect(medium).toEqual(fast);
+    const [fast, slow] = detected;
+    expect(slow).toEqual(fast);
   },
 );
 

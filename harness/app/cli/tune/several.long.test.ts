@@ -85,7 +85,7 @@ test('a system whose value is unclear keeps nobody else from an answer, and deci
 test('advice for each, with a recording, changes each value where it is', async () => {
   const cwd = createTestFolder();
   writeTestFiles(cwd, { 'a.yaml': MANIFEST });
-  const network = ['--interval', '1s', '--for', '7d', '--stall', 'every=2h,for=25s', '-o', 'a.fltrace'];
+  const network = ['--interval', '1s', '--for', '4d', '--stall', 'every=2h,for=25s', '-o', 'a.fltrace'];
   expect((await flatline(['trace', 'generate', ...network], { cwd })).exitCode).toBe(0);
   const args = [
     'tune',

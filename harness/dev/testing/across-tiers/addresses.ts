@@ -96,7 +96,17 @@ export function createAddressProject(projects: readonly object[]): string {
 /** Without a network, not even a broken guard can reach another host. */
 function runInNamespace(cwd: string, flags: readonly string[]) {
   const bin = join(packageRoot(), 'harness/app/cli/bin.ts');
-  const command = [process.execPath, '--conditions=flatline-source', bin, 'run', '--out', 'out', ...flags];
+  const command = [
+    process.execPath,
+    '--conditions=flatline-source',
+    bin,
+    'run',
+    '--out',
+    'out',
+    '--reporter',
+    'terminal,json',
+    ...flags,
+  ];
   const script = 'ip link set lo up && exec "$@"';
   return execa('unshare', ['-rn', 'sh', '-c', script, 'sh', ...command], { cwd, reject: false });
 }

@@ -20,12 +20,22 @@ function applyEdits(original: string, edits: PlantedDefect['edits']): string {
   return source;
 }
 
+/** Defects that have the same healthy subject and the same scenario share its project. */
+function nameHealthyProject({ scenario, edits, sharedEdits = [] }: PlantedDefect): string {
+  return `healthy-${hashJson([scenario, sharedEdits, hasSeveralClients(edits)]).slice(0, 16)}`;
+}
+
+function hasSeveralClients(edits: PlantedDefect['edits']): boolean {
+  return edits.some(([, after]) => after.includes('export const clients'));
+}
+
 /** Returns the project of the defect, and that of the healthy subject in the same scenario. */
-function writeProjects(cwd: string, { name, scenario, edits, sharedEdits = [] }: PlantedDefect) {
+function writeProjects(cwd: string, defect: PlantedDefect) {
+  const { name, scenario, edits, sharedEdits = [] } = defect;
   const healthySource = applyEdits(HEALTHY_SOURCE, sharedEdits);
   const source = applyEdits(healthySource, edits);
   writeFileSync(join(cwd, `${name}.mjs`), source);
-  const clients = source.includes('export const clients') ? 'export const clients = 2;' : '';
+  const clients = hasSeveralClients(edits) ? 'export const clients = 2;' : '';
   // Equal subjects share a file, because each file is read in a process of its own.
   const healthyFile = `healthy-${hashJson(healthySource + clients)}.mjs`;
   writeFileSync(join(cwd, healthyFile), healthySource + clients);
@@ -34,7 +44,7 @@ function writeProjects(cwd: string, { name, scenario, edits, sharedEdits = [] }:
   const scenarios = [isBuiltIn ? scenario : `./${name}.yaml`];
   return [
     { name, system: `./${name}.mjs`, scenarios },
-    { name: `healthy-${name}`, system: `./${healthyFile}`, scenarios },
+    { name: nameHealthyProject(defect), system: `./${healthyFile}`, scenarios },
   ];
 }
 
@@ -50,7 +60,8 @@ export function definePlantedDefectTests(
   afterAll(() => rmSync(cwd, { recursive: true, force: true }));
   let result: ReturnType<typeof readLatestResult>;
   beforeAll(async () => {
-    const projects = defects.flatMap((defect) => writeProjects(cwd, defect));
+    const written = defects.flatMap((defect) => writeProjects(cwd, defect));
+    const projects = [...new Map(written.map((project) => [project.name, project])).values()];
     writeFileSync(join(cwd, 'flatline.config.mjs'), `export default ${JSON.stringify({ projects })};`);
     const flags = ['--config', 'flatline.config.mjs', '--out', 'out', '--reporter', 'json'];
     const { exitCode, stderr } = await flatline(
@@ -61,7 +72,8 @@ export function definePlantedDefectTests(
     result = readLatestResult(cwd);
   }, 900_000);
 
-  test.each(defects)('$name violates $rule', ({ name, rule, diagnosis, line }) => {
+  test.each(defects)('$name violates $rule', (defect) => {
+    const { name, rule, diagnosis, line } = defect;
     const findScenario = (wanted: string) => result.scenarios.find(({ project }) => project === wanted)!;
     const violated = findScenario(name).checks.find((check) => check.rule?.name === rule);
     expect(violated?.verdict).toBe('fail');
@@ -72,7 +84,7 @@ export function definePlantedDefectTests(
     const shownLine = failure.location?.excerpt.find((shown) => shown.line === failure.location!.line)?.text;
     expect(shownLine).toEqual(line && expect.stringContaining(line));
 
-    const healthy = findScenario(`healthy-${name}`);
+    const healthy = findScenario(nameHealthyProject(defect));
     expect(healthy.checks.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
     expect(healthy.heldRules!.map((held) => held.name)).toContain(rule);
   });

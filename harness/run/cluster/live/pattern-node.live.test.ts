@@ -5,7 +5,7 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Result } from '../../../base/result.ts';
-import { flatline } from '../../../dev/testing/cli.ts';
+import { flatline, JSON_REPORTER_ONLY_FLAGS } from '../../../dev/testing/cli.ts';
 import { listLeftoverTempFiles, startLiveRun, waitForRecordedTime } from '../../../dev/testing/live-runs.ts';
 import { countMatchingProcesses, findSurvivingProcesses } from '../../../dev/testing/processes.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
@@ -22,7 +22,10 @@ faults: [{ fault: crash, node: n1, at: 1s }]
 `;
 
 test('all nodes notice a crash, with a pattern that decides and one that does not, and nothing is left', async () => {
-  const { run, children, cwd, result } = await startLiveRun(scenario('swim, "ring:successors=4"', '10s'));
+  const { run, children, cwd, result } = await startLiveRun(
+    scenario('swim, "ring:successors=4"', '10s'),
+    JSON_REPORTER_ONLY_FLAGS,
+  );
   expect(countMatchingProcesses(children, '/node.')).toBeGreaterThanOrEqual(5);
   const { exitCode, stderr } = await run;
   expect(exitCode, stderr).toBe(0);

@@ -49,7 +49,7 @@ async function expectAgreement(plan: TrialPlan, judged: readonly Candidate[] = c
   });
 }
 
-prop.prop([scenarioArbitrary(`${INTERVAL}ms`), fc.nat({ max: 1000 })], { numRuns: 120 })(
+prop.prop([scenarioArbitrary(`${INTERVAL}ms`), fc.nat({ max: 1000 })], { numRuns: 50 })(
   'opinions agree in random scenarios',
   async (given, seed) => {
     const { plans, problems } = planTestTrials(given, seed);

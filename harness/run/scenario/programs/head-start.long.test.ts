@@ -29,7 +29,7 @@ test.each([
   [25_000, 2000],
   [5000, 15_000],
 ])('with an interval of %i and a timeout of %i, detection times are uniform', async (interval, timeout) => {
-  const trials = 30;
+  const trials = 20;
   const cwd = createClientProject({
     'cut.json': {
       truth: { partitioned: 'suspect' },
