@@ -1,6 +1,6 @@
 /** Recovered means that it works again: the listeners of a client, and a server that meets it twice. */
 import { expect, test } from 'vitest';
-import { ONE_SEAT_SERVERS } from '../../dev/testing/one-seat-servers.ts';
+import { defineOneSeatTests } from '../../dev/testing/across-tiers/one-seat.ts';
 import { findLine, simulateSource } from '../../dev/testing/page-project.ts';
 
 const MESSAGE = "export const message = 'news';";
@@ -57,23 +57,7 @@ test('a leaked timer stays one finding', async () => {
   expect(failures.map(({ diagnosis }) => diagnosis.rule)).toEqual(['leaked-timer']);
 });
 
-test.each(ONE_SEAT_SERVERS)(
-  'a server that %s of a returning client',
-  async (_, option, onConnection, rules) => {
-    const source = `import { WebSocketServer } from 'ws';
-    export const watchers = [];
-    export function server({ port }) {
-      let seat;
-      new WebSocketServer({ port, ${option} }).on('connection', (socket) => {
-        ${onConnection}
-        seat = socket.on('error', () => {}).on('close', () => seat === socket && (seat = undefined));
-      });
-    }`;
-    const { exitCode, failures } = await simulateSource(source, 'nat');
-    expect(failures.map(({ diagnosis }) => diagnosis?.rule)).toEqual(rules);
-    expect(exitCode).toBe(rules.length);
-  },
-);
+defineOneSeatTests('long');
 
 test.each([
   [': beat\n\n', true],

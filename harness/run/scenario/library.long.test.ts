@@ -79,7 +79,7 @@ test.each(library.filter(({ name }) => !LARGE.includes(name)))(
 );
 
 // A timeout of 3.5 intervals expires if a heartbeat arrives and the next three are lost.
-describe.each(INTERVALS)('at %i ms', (interval) => {
+describe.each([100, 30_000])('at %i ms', (interval) => {
   test.each([
     { name: 'lossy-link', loss: 0.1, trials: 200 },
     { name: 'steady-loss', loss: 0.1, trials: 60 },

@@ -1,46 +1,18 @@
 import { describe, expect, test } from 'vitest';
 import { detectors } from '../../../../detectors/index.ts';
-import { detectorWrappers } from '../../../../detectors/wrappers/index.ts';
-import { dropFamilyIfWrapped } from '../../../base/detector.ts';
-import { systems } from '../../../catalogue/systems/index.ts';
-import { getDefaultSettingValues } from '../../../catalogue/systems/model/define.ts';
+import { defineWrappedContractTests } from '../../../dev/testing/across-tiers/wrapped-contracts.ts';
 import falling from '../../../dev/testing/broken/falling.ts';
 import outage from '../../../dev/testing/broken/outage.ts';
 import shared from '../../../dev/testing/broken/shared.ts';
 import slower from '../../../dev/testing/broken/slower.ts';
 import timer from '../../../dev/testing/broken/timer.ts';
-import { loadDetector } from '../load.ts';
-import { resolveCandidatesByName } from '../resolve.ts';
-import { buildContractChecks, contractOf } from './index.ts';
+import { contractOf } from './index.ts';
 
 describe.each(Object.values(detectors))('$name', (definition) => {
   for (const { sentence, check } of contractOf(definition)) test(sentence, check);
 });
 
-describe('with wrappers and settings of real systems', () => {
-  const specs = [
-    ...['check=1s', 'minTimeout=5s', 'maxTimeout=20s', 'health=8', 'pauseGuard=1s', 'cutoff=5s'].map(
-      (wrapper) => `phi:${wrapper}`,
-    ),
-    ...['keep', 'skip-if-suspected', 'drop-above:5s', 'clamp:5s'].flatMap((policy) =>
-      ['phi', 'chen', 'two-window', 'kappa', 'akka'].map((name) => `${name}:samples=${policy}`),
-    ),
-    ...Object.entries(systems)
-      // Skip the systems that by design never forget a missed heartbeat.
-      .filter(([, system]) => system.model(getDefaultSettingValues(system)).with['reset'] !== 'never')
-      // By default, Dask checks its workers only every 600 heartbeats, so its timeout is shortened here.
-      .map(([name]) => `system:${name}${name === 'dask' ? ':distributed.scheduler.worker-ttl=30s' : ''}`),
-  ];
-  test.each(specs)('%s keeps the contract', async (spec) => {
-    const [candidate] = await resolveCandidatesByName([spec], 1000, 'test');
-    const definition = dropFamilyIfWrapped(
-      await loadDetector(candidate!),
-      candidate!.params,
-      detectorWrappers,
-    );
-    for (const { check } of buildContractChecks(definition, candidate!.params, undefined, 20_000)) check();
-  });
-});
+describe('with wrappers and settings of real systems', () => defineWrappedContractTests('long'));
 
 /**
  * Checks a detector against the contract. Returns the error message of each violated rule, keyed by the

@@ -1,0 +1,3 @@
+import { defineOneSeatTests } from '../../dev/testing/across-tiers/one-seat.ts';
+
+defineOneSeatTests('nightly');
