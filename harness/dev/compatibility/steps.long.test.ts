@@ -32,11 +32,11 @@ function identifyRelease({ expected }) {
 }
 
 /**
- * Planning loads the user's files. Only a run replays a stored file, or shows that an entry accepts what
- * still fails without it. A later step reads a named run.
+ * Planning loads the user's files. Only a run replays a stored file, shows that a check fails, or shows that
+ * a `--known-failures` entry accepts the failure. A later step reads a named run.
  */
-function isPlanEnough(step, args, expected) {
-  if (args.includes('--name') || step.endsWith('-still-fails')) return false;
+function isPlanEnough(args, expected) {
+  if (args.includes('--name') || expected === '1') return false;
   const usesStoredInput = args.some((word) => word === '--known-failures' || word.startsWith('stored/'));
   return expected === 'verdict' || !usesStoredInput;
 }
@@ -51,7 +51,7 @@ test.for(olderKits)('commands and files of $name still work', async (kit) => {
   for (const [step, program, ...args] of await listSteps(kit, cwd)) {
     const expected = expectedCodes.get(step);
     if (expected === undefined || program !== 'f' || NIGHTLY_STEP.test(step)) continue;
-    const isOnlyPlanned = args[0] === 'run' && isPlanEnough(step, args, expected);
+    const isOnlyPlanned = args[0] === 'run' && isPlanEnough(args, expected);
     const { exitCode, stderr } = await flatline(isOnlyPlanned ? [...args, '--list'] : args, { cwd });
     const accepted = isOnlyPlanned ? ['0'] : listAcceptedCodes(step, expected);
     expect.soft(String(exitCode), `${step}: ${stderr}`).toBeOneOf(accepted);

@@ -11,7 +11,7 @@ import { type SlowTier, selectTierCases } from './variations.ts';
 
 interface ContractCase {
   readonly spec: string;
-  /** Cases of the same kind run the same code. */
+  /** The gate runs one case of each kind, and the nightly tier runs the others. */
   readonly kind: string;
 }
 
@@ -31,11 +31,12 @@ function listWrapperCases(): ContractCase[] {
 function listSystemCases(): ContractCase[] {
   return Object.entries(systems).flatMap(([name, system]) => {
     const model = system.model(getDefaultSettingValues(system));
-    // Such a system by design never forgets a missed heartbeat.
+    // A model that never resets breaks the contract by design: it never forgets a missed heartbeat.
     if (model.with['reset'] === 'never') return [];
     // By default, Dask checks its workers only every 600 heartbeats.
     const settings = name === 'dask' ? ':distributed.scheduler.worker-ttl=30s' : '';
-    return { spec: `system:${name}${settings}`, kind: [model.use, ...Object.keys(model.with).sort()].join() };
+    const kind = [model.use, model.with['mode'], ...Object.keys(model.with).sort()].join();
+    return { spec: `system:${name}${settings}`, kind };
   });
 }
 

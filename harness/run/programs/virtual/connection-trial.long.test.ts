@@ -157,6 +157,11 @@ test.each([
     expected: /the client cannot run in virtual time: its command is python3.*run it live/s,
   },
   {
+    problem: 'a server that does not listen',
+    source: `export { client, settings } from './heartbeat.mjs';\nexport function server() {}`,
+    expected: /the server did not listen on 10\.0\.0\.1:4000 within 30/,
+  },
+  {
     problem: "the server's port on localhost",
     source: withClientThatConnectsTo("port, 'localhost'"),
     expected:

@@ -97,14 +97,3 @@ test('each trial has random numbers of its own', async () => {
   expect(crashes).toBe(8);
   expect(slowest! - typical!).toBeGreaterThan(200);
 });
-
-test('a server that does not listen ends the run with an explanation', async () => {
-  const source = `export { client, settings } from './heartbeat.mjs';\nexport function server() {}`;
-  const { exitCode, stderr } = await simulate(
-    createProject({ 'deaf.mjs': source }),
-    ['silent'],
-    './deaf.mjs',
-  );
-  expect(stderr).toContain('the server did not listen on 10.0.0.1:4000 within 30');
-  expect(exitCode).toBe(64);
-});

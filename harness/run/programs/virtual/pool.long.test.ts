@@ -113,7 +113,7 @@ test('a failing self-test blames the version of Node.js', async () => {
   const ready = vi.spyOn(SimulationChild.prototype, 'waitUntilReady').mockRejectedValue(failure);
   onTestFinished(() => ready.mockRestore());
   const args = ['run', 'idle', '--system', './heartbeat.mjs', '--simulate'];
-  // In another environment, no child of an earlier test is taken over.
+  // A changed variable keeps the run from reusing a child of an earlier test.
   const { exitCode, stderr } = await flatline(args, { cwd, env: { FEED_REGION: 'west' } });
   expect(stderr).toContain(`Node.js ${process.versions.node} cannot simulate programs`);
   expect(exitCode).toBe(69);

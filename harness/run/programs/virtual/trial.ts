@@ -17,7 +17,8 @@ import { ProgramSimulation, type SimulationHost } from './simulation.ts';
 
 /**
  * Runs the trial whose plan is in a directory, and records it there.
- * @throws after an unforeseen error, which leaves the state of this process unknown
+ * A `FlatlineError` of the simulation is returned as `failed`.
+ * @throws any other error, which leaves the state of this process unknown
  */
 export async function runVirtualTrial(
   { folder, eventLog }: TrialOrder,
