@@ -85,6 +85,17 @@ describeInChromium((openPage) => {
     expect(await page.locator('.chart-row figcaption:visible').innerText()).toMatch(/every 50\sms/);
   });
 
+  test('closes the table of contents on Escape, and when the focus leaves it', async () => {
+    const { page } = await open(valid);
+    const menu = page.locator('.contents nav');
+    for (const key of ['Escape', 'Tab']) {
+      await page.locator('.contents summary').press('Enter');
+      expect(await menu.isVisible()).toBe(true);
+      await menu.locator('a').last().press(key);
+      expect(await menu.isVisible(), key).toBe(false);
+    }
+  });
+
   test('names no winner if the run is invalid', async () => {
     const { page, problems } = await open(SAMPLE_RUN_RESULT);
     expect(await page.locator('h1').innerText()).toBe(

@@ -41,17 +41,6 @@ describeInChromium((openPage) => {
     },
   );
 
-  test('closes the table of contents on Escape, and when the focus leaves it', async () => {
-    const { page } = await open(valid);
-    const menu = page.locator('.contents nav');
-    for (const key of ['Escape', 'Tab']) {
-      await page.locator('.contents summary').press('Enter');
-      expect(await menu.isVisible()).toBe(true);
-      await menu.locator('a').last().press(key);
-      expect(await menu.isVisible(), key).toBe(false);
-    }
-  });
-
   test('shows few of many settings, and the others on request', async () => {
     const { page } = await open(withSettings(60, 12));
     const rows = page.locator('.overviews > table tbody tr:visible');

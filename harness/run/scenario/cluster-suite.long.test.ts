@@ -69,10 +69,10 @@ test('an election that waits by the wall clock fails when the clocks step back',
 
 test('a lease that counts from the reply fails when slow replies end in a cut', async () => {
   const system = [writeLeaseDefinition('healthy'), writeLeaseDefinition('from-reply')];
-  const checks = listChecks(await simulate({ scenario: 'slow-then-cut', system }));
-  expect(checks.filter((check) => !check.endsWith('pass'))).toEqual([
-    'from-reply: slow-then-cut/single-owner: fail',
-  ]);
+  const result = await simulate({ scenario: 'slow-then-cut', system });
+  expect(listUnpassedChecks(result)).toEqual(['from-reply: slow-then-cut/single-owner: fail']);
+  // The healthy owner gives its lease up under the slowest replies, which is right.
+  expect(result.scenarios[0]!.rows[0]!.metrics['needless_elections']!.value).toBe(0);
 });
 
 test('a request timeout leaves the cuts after long delays untested, and short delays find the bug', async () => {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { importLogText, listArrivedHeartbeatRows } from '../../dev/testing/logs.ts';
+import { TextHostFinder } from './text-hosts.ts';
 
 const A = '192.0.2.1';
 const B = '192.0.2.2';
@@ -120,6 +121,7 @@ test('an unknown word about one host of a line stops the import', async () => {
 test('the words of a long message are no hosts', async () => {
   const message =
     'A late timer may cause failure detection to mark members as unreachable, so check the load of the machine';
+  expect(new TextHostFinder([message]).find(message)).toBeUndefined();
   await expect(importLogText(writeRounds((_, time) => `${time} ${message}`))).rejects.toMatchObject({
     code: 'not-enough-data',
   });

@@ -1,7 +1,7 @@
 /** Tests the interactive view of `flatline watch` in a real terminal, which the `script` program provides. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 import { inTerminal, LEAVE, onScreen } from '../../../dev/testing/across-tiers/watch-view.ts';
 import { spawnFlatline } from '../../../dev/testing/cli.ts';
 import { findSurvivingProcesses, listDescendantProcesses } from '../../../dev/testing/processes.ts';
@@ -17,6 +17,22 @@ inTerminal('ends when its terminal is closed, says so, and frees its folder', as
   expect(await findSurvivingProcesses(children)).toEqual([]);
   expect(readdirSync(join(cwd, 'rec'))).toEqual(['events.jsonl']);
   expect(readWatchEvents(join(cwd, 'rec')).at(-1)!.text).toContain('terminal');
+});
+
+inTerminal('under npm, names the closed terminal also if it loses its parent before any SIGHUP', async () => {
+  const cwd = createTestFolder();
+  // The outer shell leads the session, and ignores the SIGHUP. The inner one stands for npm.
+  const launch = (flatline: string) => `trap '' HUP; sh -c '${flatline}; :'; exec sleep 120`;
+  const env = { npm_lifecycle_event: 'watch' };
+  const { run, text } = onScreen('watch -d fixed:timeout=1s --udp 0 -o rec', cwd, env, launch);
+  await expect.poll(text).toMatch(/udp 127\.0\.0\.1:\d+/);
+  const [leader, npm, watch] = await listDescendantProcesses(run.pid!);
+  onTestFinished(() => void process.kill(leader!.pid, 'SIGKILL'));
+  run.kill('SIGKILL');
+  await run;
+  process.kill(npm!.pid, 'SIGKILL');
+  expect(await findSurvivingProcesses([watch!])).toEqual([]);
+  expect(readWatchEvents(join(cwd, 'rec')).at(-1)?.text).toContain('terminal');
 });
 
 inTerminal('shows who is suspected, answers keys, and leaves its last view', async () => {

@@ -1,32 +1,16 @@
 /** Tests the interactive view in unusual terminals, and during a live run. */
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished } from 'vitest';
+import { expect } from 'vitest';
 import { inTerminal, LEAVE, onScreen } from '../../../dev/testing/across-tiers/watch-view.ts';
 import { JSON_REPORTER_ONLY_FLAGS, readLatestResult, spawnFlatline } from '../../../dev/testing/cli.ts';
 import { buildLiveScenarioYaml } from '../../../dev/testing/live-runs.ts';
-import { findSurvivingProcesses, listDescendantProcesses } from '../../../dev/testing/processes.ts';
+import { listDescendantProcesses } from '../../../dev/testing/processes.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { listRecordedSuspicions, readSingleLiveTrial } from '../../../dev/testing/suspicions.ts';
 import { readWatchEvents } from '../../../judge/watch/events.ts';
 
 const ENTER = '\x1b[?1049h';
-
-inTerminal('under npm, names the closed terminal also if it loses its parent before any SIGHUP', async () => {
-  const cwd = createTestFolder();
-  // The outer shell leads the session, and ignores the SIGHUP. The inner one stands for npm.
-  const launch = (flatline: string) => `trap '' HUP; sh -c '${flatline}; :'; exec sleep 120`;
-  const env = { npm_lifecycle_event: 'watch' };
-  const { run, text } = onScreen('watch -d fixed:timeout=1s --udp 0 -o rec', cwd, env, launch);
-  await expect.poll(text).toMatch(/udp 127\.0\.0\.1:\d+/);
-  const [leader, npm, watch] = await listDescendantProcesses(run.pid!);
-  onTestFinished(() => void process.kill(leader!.pid, 'SIGKILL'));
-  run.kill('SIGKILL');
-  await run;
-  process.kill(npm!.pid, 'SIGKILL');
-  expect(await findSurvivingProcesses([watch!])).toEqual([]);
-  expect(readWatchEvents(join(cwd, 'rec')).at(-1)?.text).toContain('terminal');
-});
 
 inTerminal('a terminal without cursor movement gets lines', async () => {
   const { run, text, press } = onScreen('watch -d fixed --udp 0 -o rec', createTestFolder(), {
