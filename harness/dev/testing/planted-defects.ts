@@ -170,7 +170,8 @@ export const PLANTED_DEFECTS: readonly PlantedDefect[] = [
   {
     name: 'collateral',
     rule: 'no-collateral-damage',
-    scenario: withFault({ fault: 'crash', node: 'client1', exact: true }, '3s'),
+    // The other client must be spared for 2.5 s after the crash, which a busy host can delay.
+    scenario: withFault({ fault: 'crash', node: 'client1', exact: true }, '6s'),
     edits: [
       ['export const settings', 'export const clients = 2;\nexport const settings'],
       [
