@@ -33,6 +33,19 @@ test('after an outage of 8 s, all heartbeats arrive at once, 13.3 s after the fi
   expect(heard.at[24]).toBe(24_005);
 });
 
+test('a heartbeat that was overtaken keeps its recorded arrival', () => {
+  const beats = [
+    { seq: 1, sentAt: 1000, at: 1005 },
+    { seq: 2, sentAt: 2000, at: 2005 },
+    { seq: 0, sentAt: 0, at: 2500 },
+    { seq: 3, sentAt: 3000, at: 3005 },
+    { seq: 4, sentAt: 4000 },
+  ];
+  const trace = buildTestTrace([buildTestObservation(beats, { until: 6000 })]);
+  const { heard } = simulateTcpDelivery(trace).trials[0]!.observations[0]!;
+  expect([...heard.at]).toEqual([1005, 2005, 2500, 3005, 4213]);
+});
+
 test('all times stay whole microseconds, which take less memory', () => {
   const beats = Array.from({ length: 100 }, (_, seq) => {
     const sentAt = 1000 * seq + 0.123;

@@ -28,14 +28,14 @@ export function simulateTcpDelivery(trace: Trace): Trace {
  */
 function retransmitLost({ heard, lost, until }: Observation): HeardAndLostHeartbeats {
   if (lost.seq.length === 0 || heard.incarnation) return { heard, lost };
-  const { seq, sentAt, at } = mergeInSendOrder({ heard, lost });
+  const { seq, sentAt, at } = insertLostHeartbeats({ heard, lost });
   const network = new SampledNetwork(sentAt, at);
   // Assume no fast retransmission, which needs a following heartbeat: the system's own heartbeats may be
   // rarer than the recorded ones.
   const timing = { roundTrip: 0, interval: Number.POSITIVE_INFINITY };
   const arrivals = new Float64Array(at.length);
   let delay: Ms = 0;
-  let passed: Ms = Number.NEGATIVE_INFINITY;
+  let blockedUntil: Ms = Number.NEGATIVE_INFINITY;
   let newest: Ms = 0;
   let count = 0;
   for (let i = 0; i < at.length; i++) {
@@ -43,10 +43,12 @@ function retransmitLost({ heard, lost, until }: Observation): HeardAndLostHeartb
     const isLost = Number.isNaN(at[i]!);
     // Assume that a lost heartbeat would have had the same delay as the previous heartbeat.
     if (!isLost) delay = at[i]! - firstSentAt;
-    const isLostAt = (time: Ms): boolean => (time === firstSentAt ? isLost : network.loses(time));
-    if (firstSentAt >= passed) passed = findTransmissionTime(firstSentAt, timing, isLostAt, Infinity);
+    const isLostAt = (time: Ms): boolean => time === firstSentAt || network.loses(time);
+    if (isLost && firstSentAt >= blockedUntil)
+      blockedUntil = findTransmissionTime(firstSentAt, timing, isLostAt, Infinity);
+    const transmittedAt = Math.max(firstSentAt, blockedUntil);
     // Round to whole microseconds, like all times in a trace. Finer times take four times the memory.
-    newest = Math.max(newest, Math.round(1000 * (passed + delay)) / 1000);
+    newest = Math.max(newest, Math.round(1000 * (transmittedAt + delay)) / 1000);
     arrivals[i] = newest;
     if (newest <= until) count++;
   }
@@ -61,8 +63,11 @@ function retransmitLost({ heard, lost, until }: Observation): HeardAndLostHeartb
   };
 }
 
-/** Merges received and lost heartbeats in send order. Lost heartbeats have NaN as their arrival time. */
-function mergeInSendOrder({ heard, lost }: HeardAndLostHeartbeats) {
+/**
+ * Inserts the lost heartbeats among the received ones by their send times, with NaN as their arrival time.
+ * The received ones stay in the order of their arrival, so send times can go backwards.
+ */
+function insertLostHeartbeats({ heard, lost }: HeardAndLostHeartbeats) {
   const count = heard.seq.length + lost.seq.length;
   const { seq, sentAt, at } = allocateHeartbeatColumns(count);
   for (let i = 0, row = 0; i < count; i++) {
