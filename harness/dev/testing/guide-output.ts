@@ -1,5 +1,7 @@
 /** Checks that the output shown in a guide is what its command prints. */
+import { relative } from 'node:path';
 import { expect, test } from 'vitest';
+import { packageRoot } from '../../base/util/host.ts';
 import { flatline } from './cli.ts';
 import {
   createGuideProject,
@@ -33,5 +35,7 @@ async function expectDocumentedOutput(guide: string, command: string, output: st
   );
   if (make) expect((await flatline(splitShellArguments(make), { cwd })).exitCode).toBe(0);
   const { stdout } = await flatline([...splitShellArguments(command), '--quiet'], { cwd });
-  expect(elideOutputLikeGuide(stdout, output)).toBe(output);
+  // The project's packages are symlinks into this repository, whereas a reader has installed them.
+  const printed = stdout.replaceAll(`${relative(cwd, packageRoot())}/node_modules/`, 'node_modules/');
+  expect(elideOutputLikeGuide(printed, output)).toBe(output);
 }
