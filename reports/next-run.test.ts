@@ -79,4 +79,6 @@ test('the time comes from this run, or from what a live run measured', () => {
   expect(time({}, simulated)).toBe(20_000);
   expect(time({ simulationSpeed: 100 }, singleScenario)).toBe(24_000);
   expect(time({}, singleScenario)).toBeUndefined();
+  // The tutorial's exercises score trials without timing them.
+  expect(time({ tookMs: 0 }, simulated)).toBeUndefined();
 });

@@ -185,7 +185,8 @@ export function estimateSimulationTime(
 ): Ms | undefined {
   const next = sum(scenarios.map(({ length, phases }) => (observe * length) / sumScoredTime(phases)));
   if (simulationSpeed !== undefined) return next / simulationSpeed;
-  if (ranScenarios.some((scenario) => getReportedOrigin(scenario) !== 'simulated')) return undefined;
+  const isSimulated = ranScenarios.every((scenario) => getReportedOrigin(scenario) === 'simulated');
+  if (!isSimulated || tookMs === 0) return undefined;
   const simulated = sum(ranScenarios.map(({ length, trialCount }) => length * trialCount.completed));
   return (tookMs * next) / simulated;
 }
