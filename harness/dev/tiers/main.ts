@@ -9,6 +9,7 @@ import { THRIFTY_GO_RUNTIME } from '../testing/go-runtime.ts';
 import { openSharedBuilds } from '../testing/shared-builds.ts';
 import { formatGateTimes } from './gate-times.ts';
 import { LONG_LANES, NIGHTLY_LANES, QUICK_LANES, runLanes } from './lanes.ts';
+import { moveTemporaryFilesToMemory } from './memory-folder.ts';
 import { mergeRecordedTimes, readRecordedTimes, saveRecordedTimes } from './recorded-times.ts';
 import { readTestResults, type TestFileResult } from './results.ts';
 import { formatTestSummary } from './summary.ts';
@@ -86,8 +87,10 @@ async function runCommand(command: string, args: readonly string[]): Promise<boo
     case 'check':
       return runStaticChecks();
     case 'quick':
+      moveTemporaryFilesToMemory();
       return runAndSummarise((stop) => runLanes(QUICK_LANES, { args, stop }));
     case 'long':
+      moveTemporaryFilesToMemory();
       return runAndSummarise((stop) => runLanes(LONG_LANES, { args, stop }));
     case 'nightly':
       return runAndSummarise((stop) => runLanes(NIGHTLY_LANES, { args, stop }));
