@@ -1,39 +1,11 @@
 /** The commands that take a detector, with an external program. */
-import { chmodSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import {
-  flatline,
-  JSON_REPORTER_ONLY_FLAGS,
-  readLatestResult,
-  SINGLE_JOB_FLAGS,
-} from '../../dev/testing/cli.ts';
-import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
+import { createProgramFolder } from '../../dev/testing/across-tiers/detector-program.ts';
+import { flatline, JSON_REPORTER_ONLY_FLAGS, SINGLE_JOB_FLAGS } from '../../dev/testing/cli.ts';
 import { CheckedDetector } from '../../judge/candidates/contract/checked-detector.ts';
 import { buildContractChecks } from '../../judge/candidates/contract/index.ts';
-
-/**
- * Creates a directory with the program `mine`, which counts its heartbeats in the file `count`.
- * @param respond JavaScript for the response to `request`, as text or an object. `peer` holds the state.
- */
-function createProgramFolder(description, respond, files = {}) {
-  const cwd = createTestFolder();
-  const source = `#!${process.execPath}
-const fs = require('node:fs');
-const count = fs.openSync(${JSON.stringify(join(cwd, 'count'))}, 'a');
-const peers = {};
-require('node:readline').createInterface({ input: process.stdin }).on('line', (line) => {
-  const request = JSON.parse(line);
-  const peer = (peers[request.peer] ??= request);
-  if ('at' in request) fs.writeSync(count, '.');
-  const response = request.flatline ? ${JSON.stringify({ name: 'mine', ...description })} : request.params ? {} : ${respond};
-  fs.writeSync(1, (typeof response === 'string' ? response : JSON.stringify(response)) + '\\n');
-});
-`;
-  writeTestFiles(cwd, { mine: source, ...files });
-  chmodSync(join(cwd, 'mine'), 0o755);
-  return cwd;
-}
 
 const countHeartbeats = (cwd) => readFileSync(join(cwd, 'count')).length;
 const TIMEOUT = { params: { timeout: { default: '3500ms', effect: 'Allowed silence.' } } };
@@ -65,25 +37,6 @@ test.each([
     './mine:timeout=4s',
   ]);
   expect(Math.floor(countHeartbeats(cwd) / (2 * 500))).toBe(replays);
-});
-
-test('--fit tunes a program without a grid, although it exits on a small or fractional value', async () => {
-  const cwd = createProgramFolder(
-    { params: { misses: { default: 20, effect: 'Allowed losses.' } } },
-    'Number.isInteger(peer.params.misses) && peer.params.misses > 1 ? { deadline: request.at + 1000 * peer.params.misses } : process.exit(1)',
-    {
-      'paused.yaml': `heartbeat: { interval: 1s }
-topology: { shape: star, senders: 1 }
-warmup: 2s
-duration: 1m
-faults: [{ fault: pause, node: senders, at: 5s, for: 5.5s }, { fault: crash, node: senders, at: 30s }]`,
-    },
-  );
-  const args =
-    'run paused.yaml --simulate --trials 8 --fit --steady-state --budget 40/h --out out -d ./mine'.split(' ');
-  await flatline([...args, ...SINGLE_JOB_FLAGS, ...JSON_REPORTER_ONLY_FLAGS], { cwd });
-  // The pause makes a gap of 5.5 to 6.5 s.
-  expect(readLatestResult(cwd).scenarios[0].fit.settings).toMatchObject([{ argument: './mine:misses=7' }]);
 });
 
 /** A level that is written as `infinite` after a silence of more than `limit` ms. */

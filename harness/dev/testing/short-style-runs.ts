@@ -20,8 +20,8 @@ const SCENARIOS = [
 ];
 const SEARCH_TRIALS = 5;
 
-/** A one-sided heartbeat, a long backoff, a stream and a pool. Only the nightly tier runs the other styles. */
-const SAMPLED_STYLES = ['server-only-pings', 'backoff-to-2m', 'sse', 'pool'];
+/** A socket with a one-sided heartbeat, and a stream. Only the nightly tier runs the other styles. */
+const SAMPLED_STYLES = ['server-only-pings', 'sse'];
 
 export function defineShortStyleTests(tier: 'long' | 'nightly'): void {
   const styles = CORRECT_STYLES.filter(({ name }) => SAMPLED_STYLES.includes(name) === (tier === 'long'));
