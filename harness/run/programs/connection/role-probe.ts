@@ -8,7 +8,7 @@ import type { LoggedCallSite } from '../../../base/event-log.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { readHostTime } from '../../cluster/host-time.ts';
 import { captureProgramCallSite } from '../event-log/call-stack.ts';
-import { type ProgramObservation, ProgramProbe } from '../event-log/program-probe.ts';
+import { type ObservedTrigger, type ProgramObservation, ProgramProbe } from '../event-log/program-probe.ts';
 import { installSocketHooks, isSystemError, readSocketPorts } from '../event-log/socket-hooks.ts';
 import { installTimerHooks } from '../event-log/timer-hooks.ts';
 
@@ -42,6 +42,8 @@ export class LiveProbe {
     });
     this.canSeeTimers = installTimerHooks(() => (this.#isObserving ? this.probe : undefined));
     installSocketHooks(() => this.probe);
+    // This hook lies inside that of the input, so that it sees a system error as the socket's own input.
+    keepTriggerOfClosing(this.probe);
     watchInput(this.probe);
     watchOutput(this.probe);
   }
@@ -77,6 +79,28 @@ export class LiveProbe {
     this.cost += readHostTime() - start;
     return site;
   }
+}
+
+/**
+ * Gives the `finish` and `close` events of a socket the trigger of the call that ended or destroyed it.
+ * Node.js may read other sockets between the call and the event.
+ */
+function keepTriggerOfClosing(probe: ProgramProbe): void {
+  const triggers = new WeakMap<Socket, ObservedTrigger | undefined>();
+  const { end, destroy, emit } = Socket.prototype;
+  Socket.prototype.end = function (this: Socket, ...values: unknown[]): Socket {
+    if (!this.writableEnded && !this.destroyed) triggers.set(this, probe.trigger);
+    return Reflect.apply(end, this, values);
+  };
+  Socket.prototype.destroy = function (this: Socket, ...values: unknown[]): Socket {
+    if (!this.destroyed) triggers.set(this, probe.trigger);
+    return Reflect.apply(destroy, this, values);
+  };
+  Socket.prototype.emit = function (this: Socket, ...values: unknown[]): boolean {
+    const isClosing = values[0] === 'finish' || values[0] === 'close';
+    if (isClosing && triggers.has(this)) probe.beginCallback(triggers.get(this));
+    return Reflect.apply(emit, this, values);
+  };
 }
 
 /** HTTP/2 and the server of `node:http` read in C++, so their reads are not seen. */
