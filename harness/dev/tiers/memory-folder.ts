@@ -1,5 +1,5 @@
 /** Keeps the temporary files of tests in memory, because a disk costs the kernel more CPU time. */
-import { accessSync, chmodSync, constants, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
+import { accessSync, constants, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 const MEMORY_FOLDER = '/dev/shm';
@@ -15,15 +15,13 @@ export function moveTemporaryFilesToMemory(): void {
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
 }
 
-/** Creates a directory like `/tmp` in `parent`. Returns undefined if that lacks room or cannot run programs. */
+/** Creates an empty directory in `parent`. Returns undefined if that lacks room or cannot run programs. */
 export function createScratchFolder(parent: string, minFreeBytes: number): string | undefined {
   let folder: string | undefined;
   try {
     const { bavail, bsize } = statfsSync(parent);
     if (bavail * bsize < minFreeBytes) return undefined;
     folder = mkdtempSync(join(parent, 'flatline-'));
-    // Some tests run programs as another user.
-    chmodSync(folder, 0o1777);
     requireExecutableFiles(folder);
     return folder;
   } catch {
