@@ -42,7 +42,7 @@ export class LiveProbe {
     });
     this.canSeeTimers = installTimerHooks(() => (this.#isObserving ? this.probe : undefined));
     installSocketHooks(() => this.probe);
-    // This hook lies inside that of the input, so that it sees a system error as the socket's own input.
+    // Install `watchInput` second, so that its hook runs first and makes a system error the trigger.
     keepTriggerOfClosing(this.probe);
     watchInput(this.probe);
     watchOutput(this.probe);
