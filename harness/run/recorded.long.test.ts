@@ -24,7 +24,7 @@ import {
   writeTestTrace,
 } from '../dev/testing/traces.ts';
 import { parseDetectorFlag } from '../judge/candidates/parse.ts';
-import { computeTradeoffCurves } from '../judge/tuning/curves.ts';
+import { computeTradeoffCurves } from '../operations/tune/judge/curves.ts';
 import { decideExitCode } from './exit-code.ts';
 import { mergeRuns } from './merge.ts';
 import type { RunOutcome } from './request.ts';

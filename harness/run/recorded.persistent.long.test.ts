@@ -16,10 +16,10 @@ import {
   writeTestTrace,
 } from '../dev/testing/traces.ts';
 import { groupScenarios } from '../judge/scoring/summary.ts';
-import { parseDetectorArguments } from '../judge/tuning/grid.ts';
-import { resolveCurrentConfigurations } from '../judge/tuning/in-use.ts';
-import { recommendConfigurationForTargets } from '../judge/tuning/recommend.ts';
 import { parseTargets } from '../judge/tuning/targets.ts';
+import { parseDetectorArguments } from '../operations/tune/judge/grid.ts';
+import { resolveCurrentConfigurations } from '../operations/tune/judge/in-use.ts';
+import { recommendConfigurationForTargets } from '../operations/tune/judge/recommend.ts';
 
 skipOverheadMeasurement();
 

@@ -9,7 +9,7 @@ import {
 } from '../dev/testing/traces.ts';
 import { runWatchWithRandomFaults } from '../dev/testing/troubled-watch.ts';
 import { buildReplayInput } from '../judge/tuning/replay-input.ts';
-import { listSilencesLongestFirst } from '../judge/tuning/silences.ts';
+import { listSilencesLongestFirst } from '../operations/tune/judge/silences.ts';
 import { computeTraceInfo } from './info/info.ts';
 import { findRecordingGaps, mergeWatchTrace } from './one-recording.ts';
 import { readTraceParts } from './parts.ts';

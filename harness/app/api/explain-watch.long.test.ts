@@ -12,11 +12,11 @@ import { resolveCandidateByName } from '../../judge/candidates/resolve.ts';
 import { explainTraceEvent } from '../../judge/explain/recording.ts';
 import { describeCandidateToExplain } from '../../judge/explain/settings.ts';
 import { buildReplayInput } from '../../judge/tuning/replay-input.ts';
-import { listSilencesLongestFirst } from '../../judge/tuning/silences.ts';
-import { EVENTS_FILE, readWatchEvents } from '../../judge/watch/events.ts';
-import { readWeekSummary } from '../../judge/watch/letter/week.ts';
-import type { WatchEvent } from '../../judge/watch/peer.ts';
+import { readWeekSummary } from '../../operations/letter/week.ts';
+import { listSilencesLongestFirst } from '../../operations/tune/judge/silences.ts';
 import { joinTraceParts, readTraceParts, TracePartsFolder } from '../../trace/parts.ts';
+import type { WatchEvent } from '../../trace/watch/events.ts';
+import { EVENTS_FILE, readWatchEvents } from '../../trace/watch/events.ts';
 import { removeWatchPauses } from '../../trace/without-pauses.ts';
 import { explainTrace } from './explain.ts';
 

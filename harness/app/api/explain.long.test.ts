@@ -14,7 +14,7 @@ import {
 } from '../../dev/testing/traces.ts';
 import { createTestWatchSession } from '../../dev/testing/watch-session.ts';
 import type { Explanation } from '../../judge/explain/explain.ts';
-import { appendWatchEvents } from '../../judge/watch/events.ts';
+import { appendWatchEvents } from '../../trace/watch/events.ts';
 import { explainTrace, findTracePaths } from './explain.ts';
 
 type Options = Omit<Parameters<typeof explainTrace>[1], 'recording'>;

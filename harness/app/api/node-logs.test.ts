@@ -6,11 +6,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { buildSystemLogReport } from '../../../reports/sections/system-log.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import type { LogAnalysisResult } from '../../judge/tuning/result.ts';
-import { analyzeSystemLogs } from './system-log.ts';
+import { buildSystemLogReport } from '../../operations/logs/report.ts';
+import { analyzeSystemLogs } from '../../operations/logs/system-log.ts';
 
 function readLines(name: string): string[] {
   const path = join(import.meta.dirname, '../../dev/testdata/node-logs', `${name}.log`);

@@ -6,9 +6,10 @@ import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { isProcessRunning } from '../../base/platform/signals.ts';
 import { spawnFlatline } from '../../dev/testing/cli.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
-import { readOutageMeasurement } from '../../judge/outage/read.ts';
+import { readOutageMeasurement } from '../../operations/outage/judge/read.ts';
+import { WRITES_JOURNAL_FILE } from '../../operations/outage/trace/format.ts';
+import { TRIES_FILE } from '../../trace/format.ts';
 import { JournalReader } from '../../trace/journal.ts';
-import { TRIES_FILE, WRITES_JOURNAL_FILE } from '../../trace/outage/format.ts';
 import { measureOutages, type OutageOptions } from './outage.ts';
 
 /** For how many ms the test server stops responding after a fault is injected. */

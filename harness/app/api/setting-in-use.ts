@@ -16,12 +16,12 @@ import {
   loadSystemWithCurrentValues,
   type SystemWithCurrentValues,
 } from '../../catalogue/systems/settings/current.ts';
-import type { SettingsAnalysisResult } from '../../judge/tuning/result.ts';
 import {
   loadDetectorSpecNeighbours,
   loadSystemNeighbours,
   type WatchedConfigurations,
-} from '../../judge/watch/settings.ts';
+} from '../../judge/tuning/neighbours.ts';
+import type { SettingsAnalysisResult } from '../../judge/tuning/result.ts';
 import type { TraceMetadata } from '../../trace/trace.ts';
 
 export interface CurrentConfigurationFlags extends UnreadInputOptions {

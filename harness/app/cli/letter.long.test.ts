@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { type SimulatedWatchOptions, writeSimulatedWatchFolder } from '../../dev/testing/watched.ts';
-import type { WeeklyLetterResult } from '../../judge/watch/letter/letter.ts';
+import type { WeeklyLetterResult } from '../../operations/letter/letter.ts';
 
 const SECOND = 1000;
 const HOUR = 3_600_000;

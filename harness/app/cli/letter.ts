@@ -76,9 +76,9 @@ export function letterCommand(terminal: Terminal) {
       );
       const { SYSTEM_MODEL_PREFIX } = await import('../../judge/candidates/lineups.ts');
       const { requireLatestTraceHeader, computeWeeklyLetter } = await import(
-        '../../judge/watch/letter/letter.ts'
+        '../../operations/letter/letter.ts'
       );
-      const { renderWeeklyLetter } = await import('../../../reports/letter.ts');
+      const { renderWeeklyLetter } = await import('../../operations/letter/report.ts');
       const { parseTargets } = await import('../../judge/tuning/targets.ts');
       const { decisionToExitCode } = await import('./tune/output.ts');
       const { system, settings, detector, ignoreUnread, useDefaults } = setting;

@@ -9,9 +9,9 @@ import {
 } from '../../dev/testing/across-tiers/outage-mishaps.ts';
 import { flatline, spawnFlatline } from '../../dev/testing/cli.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
-import type { OutageResult } from '../../judge/outage/result.ts';
+import type { OutageResult } from '../../operations/outage/judge/result.ts';
+import { WRITES_JOURNAL_FILE } from '../../operations/outage/trace/format.ts';
 import { JournalReader } from '../../trace/journal.ts';
-import { WRITES_JOURNAL_FILE } from '../../trace/outage/format.ts';
 
 test('a report that cannot be written causes a warning, and the exit code is that of the result', async () => {
   const folder = createTestFolder();

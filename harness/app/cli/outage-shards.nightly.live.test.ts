@@ -5,9 +5,9 @@ import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import { findRedisBinary, TEST_REDIS_PASSWORD, withRedisCluster } from '../../dev/testing/redis.ts';
-import { readOutageMeasurement } from '../../judge/outage/read.ts';
+import { readOutageMeasurement } from '../../operations/outage/judge/read.ts';
+import { WRITES_JOURNAL_FILE } from '../../operations/outage/trace/format.ts';
 import { SHARDED_JOURNAL_VERSION } from '../../trace/journal.ts';
-import { WRITES_JOURNAL_FILE } from '../../trace/outage/format.ts';
 
 const program = await findRedisBinary();
 

@@ -10,8 +10,9 @@ import {
   writeOutageFixture,
 } from '../../dev/testing/outage-recording.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
+import { WRITES_JOURNAL_FILE } from '../../operations/outage/trace/format.ts';
+import { TRIES_FILE } from '../../trace/format.ts';
 import { RECORD_BYTES } from '../../trace/journal.ts';
-import { TRIES_FILE, WRITES_JOURNAL_FILE } from '../../trace/outage/format.ts';
 
 /** Returns a directory with a measurement of two 1 s outages, as flatline 0.3.0 stored it. */
 function released(): string {

@@ -10,9 +10,9 @@ import type { InconclusivePolicy } from '../../base/result/checks.ts';
 import { EXIT_CODES, type ExitCode, FlatlineError } from '../../base/util/errors.ts';
 import { formatDateIso, formatMeasuredSeconds } from '../../base/util/format-time.ts';
 import { pluralize } from '../../base/util/text.ts';
-import type { OutageComparison } from '../../judge/outage/comparison.ts';
-import type { OutageResult } from '../../judge/outage/result.ts';
-import type { OutageTryResult } from '../../judge/outage/tries.ts';
+import type { OutageComparison } from '../../operations/outage/judge/comparison.ts';
+import type { OutageResult } from '../../operations/outage/judge/result.ts';
+import type { OutageTryResult } from '../../operations/outage/judge/tries.ts';
 import type { OutageMeasurementOutcome } from '../api/outage.ts';
 import { inconclusivePolicySchema } from '../config/run-options.ts';
 import {
@@ -257,7 +257,7 @@ async function publishOutageResult(
   { comparison, open, json }: OutageOutputOptions,
   terminal: Terminal,
 ): Promise<void> {
-  const { buildOutageReport } = await import('../../../reports/outage/report.ts');
+  const { buildOutageReport } = await import('../../operations/outage/reports/report.ts');
   const { renderMarkdownReport } = await import('../../../reports/markdown.ts');
   const { printReportPaths, warnIfReportUnwritten, writeReports } = await import('./output.ts');
   const resultWithComparison = comparison
@@ -290,12 +290,12 @@ async function publishOutageResult(
 }
 
 async function compareWith(earlier: OutageResult, now: OutageResult): Promise<OutageComparison> {
-  const { compareOutageMeasurements } = await import('../../judge/outage/comparison.ts');
+  const { compareOutageMeasurements } = await import('../../operations/outage/judge/comparison.ts');
   return compareOutageMeasurements(['before', earlier.settings[0]!], ['now', now.settings[0]!]);
 }
 
 async function readEarlierResult(named: string): Promise<OutageResult> {
-  const { readOutageMeasurement } = await import('../../judge/outage/read.ts');
+  const { readOutageMeasurement } = await import('../../operations/outage/judge/read.ts');
   const stored = readOutageMeasurement(named);
   if (stored?.result.settings.some(({ tries }) => tries.length > 0)) return stored.result;
   throw new FlatlineError('file-not-found', 'no completed flatline outage trial was found at this path', {

@@ -20,12 +20,6 @@ import {
   decideKeepOrChange,
   MIN_TRACE_DURATIONS_FOR_CHANGE,
 } from '../../judge/tuning/decision.ts';
-import {
-  buildSystemOptions,
-  classifyTargets,
-  meetsTargets,
-  searchSystemValues,
-} from '../../judge/tuning/judge.ts';
 import { loadReplayLoops } from '../../judge/tuning/loops.ts';
 import type {
   ConfigurationReplayResult,
@@ -35,6 +29,12 @@ import type {
 import { DownsampledSystemTrace, replaySystemConfigurations } from '../../judge/tuning/system-replay.ts';
 import { parseTargets, type TuneTarget } from '../../judge/tuning/targets.ts';
 import { runReplayTask } from '../../judge/tuning/task.ts';
+import {
+  buildSystemOptions,
+  classifyTargets,
+  meetsTargets,
+  searchSystemValues,
+} from '../../operations/tune/judge/judge.ts';
 import type { BacktestNetwork } from './networks.ts';
 
 export const BACKTESTED_SYSTEMS = ['akka', 'cassandra', 'redis-sentinel', 'consul', 'kubernetes'] as const;

@@ -1,8 +1,8 @@
 import { createReadStream, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { importLog } from '../../operations/import/index.ts';
 import { openTrace } from '../../trace/find.ts';
-import { importLog } from '../../trace/import/index.ts';
 import { backtestNetwork, type RecommendationOutcome } from './backtest.ts';
 import {
   type BacktestNetwork,

@@ -1,9 +1,10 @@
 /** Simulates a fleet of peers that send one heartbeat per second to a `HeartbeatWatcher` in virtual time. */
-import { WatchEventHistory } from '../../../reports/watch/history.ts';
-import { takeWatchSnapshot, type WatchSnapshot } from '../../../reports/watch/snapshot.ts';
+
 import { HOUR } from '../../base/util/units.ts';
-import { loadDetectorSpecNeighbours } from '../../judge/watch/settings.ts';
-import { HeartbeatWatcher } from '../../judge/watch/watch.ts';
+import { loadDetectorSpecNeighbours } from '../../judge/tuning/neighbours.ts';
+import { HeartbeatWatcher } from '../../operations/watch/judge/watch.ts';
+import { WatchEventHistory } from '../../operations/watch/reports/history.ts';
+import { takeWatchSnapshot, type WatchSnapshot } from '../../operations/watch/reports/snapshot.ts';
 
 /**
  * What happens to a peer's heartbeat in a given second. `is new` means that the peer restarted, so its

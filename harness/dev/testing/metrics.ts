@@ -3,7 +3,7 @@
  * carry them.
  */
 import type { Ms } from '../../base/model/cluster.ts';
-import type { PrometheusSeries } from '../../judge/tuning/prometheus/counters.ts';
+import type { PrometheusSeries } from '../../operations/prometheus/judge/counters.ts';
 
 /** The upper bounds in seconds of Prometheus's default histogram buckets, which the kubelet uses. */
 const BUCKET_BOUNDS_SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, Infinity];

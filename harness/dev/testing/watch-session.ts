@@ -2,10 +2,10 @@
  * Creates a watch session without a real clock or sockets, with a 4 s timeout and a 1 s heartbeat interval.
  */
 import { DAY } from '../../base/util/units.ts';
-import { loadPreviousWatch } from '../../judge/watch/recall.ts';
-import { WatchSession } from '../../judge/watch/session.ts';
-import { loadDetectorSpecNeighbours } from '../../judge/watch/settings.ts';
-import type { WatchListener } from '../../judge/watch/watch.ts';
+import { loadDetectorSpecNeighbours } from '../../judge/tuning/neighbours.ts';
+import { loadPreviousWatch } from '../../operations/watch/judge/recall.ts';
+import { WatchSession } from '../../operations/watch/judge/session.ts';
+import type { WatchListener } from '../../operations/watch/judge/watch.ts';
 
 /**
  * Starts a session in `folder`.

@@ -1,7 +1,7 @@
 /** Writes the directory that `flatline watch` would leave behind after a simulated period. */
 import type { Ms, NodeId } from '../../base/model/cluster.ts';
 import { Rng } from '../../base/stats/random.ts';
-import { RollingTraceWriter } from '../../judge/watch/rolling-trace.ts';
+import { RollingTraceWriter } from '../../operations/watch/judge/rolling-trace.ts';
 
 const DAY_MS: Ms = 86_400_000;
 

@@ -1,7 +1,7 @@
 /** Checks that the experiments with crashes can reject a wrong formula. */
 import { expect, test } from 'vitest';
 import { Rng } from '../../base/stats/random.ts';
-import { computeNfdQuality } from '../../judge/tuning/chen-quality.ts';
+import { computeNfdQuality } from '../../operations/tune/judge/chen-quality.ts';
 import {
   type DetectorExperiment,
   estimateMeanWithError,

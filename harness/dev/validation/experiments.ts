@@ -6,7 +6,7 @@ import type { Ms } from '../../base/model/cluster.ts';
 import { parseDistribution } from '../../base/stats/distributions.ts';
 import { formatDurationExact } from '../../base/util/format-time.ts';
 import { formatPercent } from '../../base/util/units.ts';
-import { computeNfdQuality } from '../../judge/tuning/chen-quality.ts';
+import { computeNfdQuality } from '../../operations/tune/judge/chen-quality.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import type { DetectorExperiment, FormulaValidationCase, ValidatedMetricName } from './agreement.ts';
 import {

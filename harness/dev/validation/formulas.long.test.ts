@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { parseDistribution } from '../../base/stats/distributions.ts';
-import { computeNfdQuality } from '../../judge/tuning/chen-quality.ts';
+import { computeNfdQuality } from '../../operations/tune/judge/chen-quality.ts';
 import {
   predictNfdEFalsePositiveRecurrence,
   predictPhiFalsePositiveProbability,

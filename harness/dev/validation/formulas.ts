@@ -2,7 +2,7 @@
 import jstat from 'jstat';
 import type { Ms } from '../../base/model/cluster.ts';
 import { deviationsOfPhi, logNormalUpperTail } from '../../base/stats/normal.ts';
-import { computeNfdQuality, type DelayDistribution } from '../../judge/tuning/chen-quality.ts';
+import { computeNfdQuality, type DelayDistribution } from '../../operations/tune/judge/chen-quality.ts';
 
 // With exponential delays, Chen's detector NFD-E equals NFD-S with δ = margin + the mean of the last `window`
 // delays. That mean has a gamma distribution. It is independent of the delays that decide whether the next

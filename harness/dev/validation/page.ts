@@ -115,7 +115,7 @@ const GUIDE = [
   '',
   'The experiments use the same code as the commands. flatline plans a scenario, simulates it and writes its traces. It then replays the traces as `flatline tune` does, or scores them as `flatline run` does. φ with independent gaps is the exception: senders in a scenario keep a fixed schedule, so its heartbeats come from `flatline trace generate`.',
   '',
-  'The formulas for NFD-S are the paper’s, and are in `harness/judge/tuning/chen-quality.ts`. We derived the others from the definitions of the detectors, in `harness/dev/validation/formulas.ts`. Unit tests compare the formulas with the results of independent programs. Three expected values for φ have no formula and come from an independent simulation.',
+  'The formulas for NFD-S are the paper’s, and are in `harness/operations/tune/judge/chen-quality.ts`. We derived the others from the definitions of the detectors, in `harness/dev/validation/formulas.ts`. Unit tests compare the formulas with the results of independent programs. Three expected values for φ have no formula and come from an independent simulation.',
   '',
   '## How to read the tables',
   '',

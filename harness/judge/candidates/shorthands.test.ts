@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { buildConfigurationGrids, parseDetectorArguments } from '../tuning/grid.ts';
+import { buildConfigurationGrids, parseDetectorArguments } from '../../operations/tune/judge/grid.ts';
 import { resolveCandidatesByName } from './resolve.ts';
 
 const resolve = (spec, interval = 1000) => resolveCandidatesByName([spec], interval, 'test');

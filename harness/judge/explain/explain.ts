@@ -14,7 +14,7 @@ import type { TimeSpan } from '../../trace/timeline.ts';
 import type { TracedScenarioRun, TraceMetadata } from '../../trace/trace.ts';
 import { buildFalsePositiveIncident, buildIncident } from '../scoring/incident.ts';
 import type { ReplayablePeerHistory } from '../scoring/stories.ts';
-import type { WatchedConfiguration } from '../watch/settings.ts';
+import type { WatchedConfiguration } from '../tuning/neighbours.ts';
 import { EVENT_TIME_TOLERANCE_MS, type UnrecordedPeriod } from './gaps.ts';
 import { type ConfigurationOutcome, chooseRemedy, replayEventWithConfiguration } from './remedies.ts';
 import type { ScorablePeerHistory } from './run-stories.ts';

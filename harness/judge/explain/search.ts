@@ -14,7 +14,7 @@ import {
   replayPeerIncarnation,
 } from '../scoring/incident.ts';
 import type { ReplayablePeerHistory } from '../scoring/stories.ts';
-import type { WatchedConfiguration } from '../watch/settings.ts';
+import type { WatchedConfiguration } from '../tuning/neighbours.ts';
 import { EVENT_TIME_TOLERANCE_MS } from './gaps.ts';
 import { findPersistentSuspicionsInLife, mergePersistenceCounts } from './persistent.ts';
 import type { ScorablePeerHistory } from './run-stories.ts';

@@ -17,7 +17,7 @@ import {
   loadSystemNeighbours,
   type WatchedConfiguration,
   type WatchedConfigurations,
-} from '../watch/settings.ts';
+} from '../tuning/neighbours.ts';
 
 export interface ExplainedConfiguration {
   readonly kind: 'system' | 'detector';

@@ -2,11 +2,11 @@
 import { describe, expect, test } from 'vitest';
 import type { ConfidenceBounds } from '../../base/stats/intervals.ts';
 import { generateSmallLossyTrace } from '../../dev/testing/traces.ts';
+import { buildExactReplayTasks } from '../../operations/tune/judge/grid.ts';
 import type { Trace } from '../../trace/trace.ts';
 import { parseDetectorFlag } from '../candidates/parse.ts';
 import { Replay } from '../candidates/replay.ts';
 import { TradeoffCurveAccumulator } from './curve.ts';
-import { buildExactReplayTasks } from './grid.ts';
 import { buildReplayInput } from './replay-input.ts';
 import type { ConfigurationReplayResult } from './result.ts';
 import { runReplayTask } from './task.ts';

@@ -1,6 +1,7 @@
 /** Tests which gaps a replay leaves out if a scenario excuses suspicions. */
 import { describe, expect, test } from 'vitest';
 import { buildSteadyHeartbeats, buildTestObservation, buildTestTrace } from '../../dev/testing/traces.ts';
+import { listSilencesLongestFirst } from '../../operations/tune/judge/silences.ts';
 import type { TimeSpan } from '../../trace/timeline.ts';
 import { findExcusedRows, toReplayableLife } from '../scoring/margins/heartbeats.ts';
 import { findLongestSilence } from './lives.ts';
@@ -11,7 +12,6 @@ import {
   stretchSilences,
   sumReplayObservedTime,
 } from './replay-input.ts';
-import { listSilencesLongestFirst } from './silences.ts';
 
 /** Heartbeats from 0 to 200 s, with gaps from 10 s to 11 s and from 150 s to 158 s. */
 const observation = buildTestObservation(

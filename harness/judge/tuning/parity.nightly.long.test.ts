@@ -4,13 +4,13 @@ import { Rng } from '../../base/stats/random.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { getDefaultSettingValues } from '../../catalogue/systems/model/define.ts';
 import { buildTestObservation, buildTestTrace } from '../../dev/testing/traces.ts';
+import { recommendSystemSettings } from '../../operations/tune/judge/advice.ts';
+import { parseDetectorArguments } from '../../operations/tune/judge/grid.ts';
+import { resolveCurrentConfigurations, type TraceWithPath } from '../../operations/tune/judge/in-use.ts';
+import { recommendConfigurationForTargets } from '../../operations/tune/judge/recommend.ts';
 import { buildModelFromFlags } from '../../trace/generate/flags.ts';
 import { generateHeartbeats } from '../../trace/generate/generate.ts';
 import type { Trace } from '../../trace/trace.ts';
-import { recommendSystemSettings } from './advice.ts';
-import { parseDetectorArguments } from './grid.ts';
-import { resolveCurrentConfigurations, type TraceWithPath } from './in-use.ts';
-import { recommendConfigurationForTargets } from './recommend.ts';
 import { parseTargets } from './targets.ts';
 
 const TARGETS = [

@@ -8,7 +8,7 @@ import {
   listTunableSettings,
 } from '../../catalogue/systems/model/suggested-values.ts';
 import { buildSteadyHeartbeats, buildTestObservation, buildTestTrace } from '../../dev/testing/traces.ts';
-import { recommendSystemSettings } from './advice.ts';
+import { recommendSystemSettings } from '../../operations/tune/judge/advice.ts';
 import { DownsampledSystemTrace, filterReplayableValues } from './system-replay.ts';
 
 const adjustable = Object.entries(systems).filter(([, system]) => listTunableSettings(system).length > 0);

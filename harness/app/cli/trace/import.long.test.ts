@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { flatline, spawnFlatline } from '../../../dev/testing/cli.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
-import type { ImportSummary } from '../../../trace/import/index.ts';
+import type { ImportSummary } from '../../../operations/import/index.ts';
 import { readTrace } from '../../../trace/read.ts';
 
 const CSV = 'seq,sent_ms,arrived_ms\n0,0,10\n1,100,\n2,200,260\n';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { detectors } from '../../../../detectors/index.ts';
 import { parseDetectorFlag } from '../../../judge/candidates/parse.ts';
-import type { AnalyticTuneResult } from '../../../judge/tuning/chen.ts';
+import type { AnalyticTuneResult } from '../../../operations/tune/judge/chen.ts';
 import { type AnalyticTuneOptions, printAnalyticConfiguration } from './analytic.ts';
 
 const law = {

@@ -20,7 +20,7 @@ import {
   type ChenRecommendation,
   type NamedDelayDistribution,
   tuneAnalytically,
-} from '../../../judge/tuning/chen.ts';
+} from '../../../operations/tune/judge/chen.ts';
 
 export function parseLossFlag(text: string): number {
   const ratio = parsePercent(text);

@@ -29,7 +29,7 @@ export interface TuneOutputOptions {
 
 export async function showTradeoffCurves(options: TuneOptions, output: TuneOutputOptions): Promise<void> {
   const { tuneFromTraces } = await import('../../api/tune.ts');
-  const { buildTradeoffCurveReport } = await import('../../../../reports/sections/curves.ts');
+  const { buildTradeoffCurveReport } = await import('../../../operations/tune/reports/curves.ts');
   await publishTuneReport(
     buildTradeoffCurveReport(await tuneFromTraces(options)),
     ['json', 'csv', 'html'],
@@ -44,7 +44,7 @@ export async function showSettingsRecommendation(
   log?: LogAnalysisResult,
 ): Promise<void> {
   const { tuneFromTraces } = await import('../../api/tune.ts');
-  const { buildSystemRecommendationReport } = await import('../../../../reports/sections/advice.ts');
+  const { buildSystemRecommendationReport } = await import('../../../operations/tune/reports/advice.ts');
   const { parseSystemSpec } = await import('../../../catalogue/systems/model/parse-spec.ts');
   const { system } = await parseSystemSpec(options.system, process.cwd());
   const result = { ...(await tuneFromTraces(options)), ...(log && { log }) };
@@ -95,9 +95,9 @@ export async function showSettingsAnalysis(
   regions?: SelectedRegions,
 ): Promise<void> {
   const { loadSystemWithCurrentValues } = await import('../../../catalogue/systems/settings/current.ts');
-  const { evaluateSettingsAcrossRegions } = await import('../../../judge/tuning/between-regions.ts');
-  const { evaluateSettingsWithoutTrace } = await import('../../../judge/tuning/answer.ts');
-  const { buildSettingsToleranceReport } = await import('../../../../reports/sections/first-answer.ts');
+  const { evaluateSettingsAcrossRegions } = await import('../../../operations/tune/judge/between-regions.ts');
+  const { evaluateSettingsWithoutTrace } = await import('../../../operations/tune/judge/answer.ts');
+  const { buildSettingsToleranceReport } = await import('../../../operations/tune/reports/first-answer.ts');
   const { name, system, values, today, settingsFile } = await loadSystemWithCurrentValues(written, settings, {
     reading,
   });
@@ -130,7 +130,7 @@ export async function showLoggedSuspicions(
   written: string,
   output: TuneOutputOptions,
 ): Promise<void> {
-  const { buildSystemLogReport } = await import('../../../../reports/sections/system-log.ts');
+  const { buildSystemLogReport } = await import('../../../operations/logs/report.ts');
   const { parseSystemSpec } = await import('../../../catalogue/systems/model/parse-spec.ts');
   const { system } = await parseSystemSpec(written, process.cwd());
   await publishTuneReport(buildSystemLogReport(result, system), ['json', 'html'], output);
@@ -144,7 +144,7 @@ export async function showDetectorRecommendation(
 ): Promise<void> {
   const { tuneFromTraces } = await import('../../api/tune.ts');
   const { buildDetectorRecommendationReport } = await import(
-    '../../../../reports/sections/recommendation.ts'
+    '../../../operations/tune/reports/recommendation.ts'
   );
   const result = await tuneFromTraces(options);
   await publishTuneReport(buildDetectorRecommendationReport(result), ['json', 'html'], output);

@@ -7,7 +7,7 @@ import { packageRoot } from '../../../base/util/host.ts';
 import { flatline } from '../../../dev/testing/cli.ts';
 import { buildKubeletProbeSeries, formatPrometheusApiResponse } from '../../../dev/testing/metrics.ts';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
-import { recommendFromPrometheus } from '../../api/prometheus/index.ts';
+import { recommendFromPrometheus } from '../../../operations/prometheus/query/index.ts';
 
 const SERIES_NAMES = ['prober_probe_duration_seconds_bucket', 'prober_probe_total'];
 const answers = Array.from({ length: 7 * 8640 }, (_, i) => (i === 5000 ? Infinity : 20));

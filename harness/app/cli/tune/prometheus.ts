@@ -1,6 +1,6 @@
 /** `flatline tune --prometheus`: evaluates a system's settings against its Prometheus metrics. */
 import { FlatlineError } from '../../../base/util/errors.ts';
-import type { PrometheusTuneRequest } from '../../api/prometheus/index.ts';
+import type { PrometheusTuneRequest } from '../../../operations/prometheus/query/index.ts';
 import { decisionToExitCode, publishTuneReport, type TuneOutputOptions } from './output.ts';
 
 export async function showPrometheusRecommendation(
@@ -12,9 +12,9 @@ export async function showPrometheusRecommendation(
       where: 'flag --settings',
       fix: `pass only one, such as --settings ${files[0]}`,
     });
-  const { recommendFromPrometheus } = await import('../../api/prometheus/index.ts');
-  const { PROMETHEUS_TOKEN_VARIABLE } = await import('../../api/prometheus/server.ts');
-  const { buildPrometheusReport } = await import('../../../../reports/sections/prometheus.ts');
+  const { recommendFromPrometheus } = await import('../../../operations/prometheus/query/index.ts');
+  const { PROMETHEUS_TOKEN_VARIABLE } = await import('../../../operations/prometheus/query/server.ts');
+  const { buildPrometheusReport } = await import('../../../operations/prometheus/report.ts');
   const { terminal } = output;
   const { result, system } = await recommendFromPrometheus({
     ...request,

@@ -4,24 +4,24 @@
  */
 
 import { Command, Option } from '@commander-js/extra-typings';
-import { describeSettingsSource } from '../../../../reports/sections/settings-file.ts';
-import { formatEventLine, formatStillSuspectedLine } from '../../../../reports/watch/words.ts';
 import { escapeToSingleLine } from '../../../base/util/escape.ts';
 import { DAY } from '../../../base/util/units.ts';
 import { listSettingsFileNotices } from '../../../catalogue/systems/settings/notices.ts';
-import { deleteOldEvents, serializeWatchEvent } from '../../../judge/watch/events.ts';
-import { LOCK_RENEWAL_INTERVAL_MS, WatchFolderLock } from '../../../judge/watch/lock.ts';
-import { loadPreviousWatch } from '../../../judge/watch/recall.ts';
-import { WatchSession } from '../../../judge/watch/session.ts';
-import type { WatchListener } from '../../../judge/watch/watch.ts';
-import { HeartbeatFileInput } from '../../../judge/watch/watched-file.ts';
-import { isWatchFolder } from '../../../judge/watch/watched-recording.ts';
-import { STDIN_DISPLAY_NAME } from '../../../trace/import/lines.ts';
-import { parseAllowedPeers } from '../../../trace/record/allowed-peers.ts';
-import { LiveClock } from '../../../trace/record/clock.ts';
-import { followFileOrPipe, followStandardInput } from '../../../trace/record/follow.ts';
-import { receiveHeartbeats } from '../../../trace/record/hear.ts';
-import { listenForHeartbeats, type OnHeartbeat } from '../../../trace/record/receiver.ts';
+import { STDIN_DISPLAY_NAME } from '../../../operations/import/lines.ts';
+import { parseAllowedPeers } from '../../../operations/record/allowed-peers.ts';
+import { followFileOrPipe, followStandardInput } from '../../../operations/record/follow.ts';
+import { receiveHeartbeats } from '../../../operations/record/hear.ts';
+import { listenForHeartbeats, type OnHeartbeat } from '../../../operations/record/receiver.ts';
+import { describeSettingsSource } from '../../../operations/tune/reports/settings-file.ts';
+import { LOCK_RENEWAL_INTERVAL_MS, WatchFolderLock } from '../../../operations/watch/judge/lock.ts';
+import { loadPreviousWatch } from '../../../operations/watch/judge/recall.ts';
+import { WatchSession } from '../../../operations/watch/judge/session.ts';
+import type { WatchListener } from '../../../operations/watch/judge/watch.ts';
+import { HeartbeatFileInput } from '../../../operations/watch/judge/watched-file.ts';
+import { formatEventLine, formatStillSuspectedLine } from '../../../operations/watch/reports/words.ts';
+import { LiveClock } from '../../../trace/live-clock.ts';
+import { isWatchFolder } from '../../../trace/watch/daily-traces.ts';
+import { deleteOldEvents, serializeWatchEvent } from '../../../trace/watch/events.ts';
 import { resolveCurrentConfiguration } from '../../api/setting-in-use.ts';
 import {
   IGNORE_UNREAD_FLAG_HELP,

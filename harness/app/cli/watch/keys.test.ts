@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { filterAndSortPeers, INITIAL_VIEW_STATE } from '../../../../reports/watch/choices.ts';
-import type { PeerSnapshot } from '../../../../reports/watch/snapshot.ts';
+import { filterAndSortPeers, INITIAL_VIEW_STATE } from '../../../operations/watch/reports/choices.ts';
+import type { PeerSnapshot } from '../../../operations/watch/reports/snapshot.ts';
 import { applyKeyPress, type KeyPress } from './keys.ts';
 
 const peers = ['db1', 'db2', 'db10', 'web1'].map(

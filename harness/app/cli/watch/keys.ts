@@ -4,8 +4,8 @@ import {
   INITIAL_VIEW_STATE,
   PEER_SORT_ORDERS,
   type WatchViewState,
-} from '../../../../reports/watch/choices.ts';
-import type { PeerSnapshot } from '../../../../reports/watch/snapshot.ts';
+} from '../../../operations/watch/reports/choices.ts';
+import type { PeerSnapshot } from '../../../operations/watch/reports/snapshot.ts';
 
 /** A key press, as the `keypress` event of Node's readline reports it. */
 export interface KeyPress {

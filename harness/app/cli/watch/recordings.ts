@@ -4,23 +4,26 @@
  */
 
 import { resolve, sep } from 'node:path';
-import { WatchEventHistory } from '../../../../reports/watch/history.ts';
-import { formatPeerName } from '../../../../reports/watch/peer-name.ts';
-import {
-  type PeerSnapshot,
-  takeWatchSnapshot,
-  type WatchSnapshot,
-} from '../../../../reports/watch/snapshot.ts';
-import { formatEventLine, formatEventTime } from '../../../../reports/watch/words.ts';
 import { raiseSignal } from '../../../base/platform/signals.ts';
 import { escapeToSingleLine } from '../../../base/util/escape.ts';
 import { formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { pluralize } from '../../../base/util/text.ts';
 import { WEEK } from '../../../base/util/units.ts';
 import { listSettingsFileNotices } from '../../../catalogue/systems/settings/notices.ts';
-import { readWatchEvents, serializeWatchEvent } from '../../../judge/watch/events.ts';
-import type { WatchEvent } from '../../../judge/watch/peer.ts';
-import { readNewestTraceHeader, WatchFolderFollower } from '../../../judge/watch/watched-recording.ts';
+import {
+  readNewestTraceHeader,
+  WatchFolderFollower,
+} from '../../../operations/watch/judge/watched-recording.ts';
+import { WatchEventHistory } from '../../../operations/watch/reports/history.ts';
+import { formatPeerName } from '../../../operations/watch/reports/peer-name.ts';
+import {
+  type PeerSnapshot,
+  takeWatchSnapshot,
+  type WatchSnapshot,
+} from '../../../operations/watch/reports/snapshot.ts';
+import { formatEventLine, formatEventTime } from '../../../operations/watch/reports/words.ts';
+import type { WatchEvent } from '../../../trace/watch/events.ts';
+import { readWatchEvents, serializeWatchEvent } from '../../../trace/watch/events.ts';
 import {
   type CurrentConfigurationFlags,
   resolveCurrentConfiguration,

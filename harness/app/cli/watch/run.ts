@@ -2,9 +2,10 @@
  * `flatline run --watch`: shows live trials in the interactive view of `flatline watch`. The run's progress
  * output is held back until the view closes.
  */
-import type { PeerSnapshot } from '../../../../reports/watch/snapshot.ts';
+
 import { quoteShellArgument } from '../../../base/platform/quoting.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
+import type { PeerSnapshot } from '../../../operations/watch/reports/snapshot.ts';
 import type { SelectedRunPlan } from '../../config/select.ts';
 import { createProgressDisplay } from '../progress/index.ts';
 import type { ProgressDisplay } from '../progress/line.ts';

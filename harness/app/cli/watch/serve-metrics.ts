@@ -4,9 +4,9 @@ import type { AddressInfo } from 'node:net';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { isLoopbackHost } from '../../../base/util/host.ts';
-import type { WatchSession } from '../../../judge/watch/session.ts';
-import type { WatchListener } from '../../../judge/watch/watch.ts';
-import { formatAddress, listenError } from '../../../trace/record/receiver.ts';
+import { formatAddress, listenError } from '../../../operations/record/receiver.ts';
+import type { WatchSession } from '../../../operations/watch/judge/session.ts';
+import type { WatchListener } from '../../../operations/watch/judge/watch.ts';
 
 /**
  * Creates the metrics listener and its HTTP endpoint, or returns undefined without `--metrics`. The
@@ -25,7 +25,7 @@ export async function createMetricsEndpoint(
       fix,
     });
   }
-  const { WatchMetrics } = await import('../../../judge/watch/metrics.ts');
+  const { WatchMetrics } = await import('../../../operations/watch/judge/metrics.ts');
   const metrics = new WatchMetrics(interval);
   const host = metricsHost ?? '127.0.0.1';
   let server: Server | undefined;

@@ -6,7 +6,7 @@ import { inTerminal, LEAVE, onScreen } from '../../../dev/testing/across-tiers/w
 import { spawnFlatline } from '../../../dev/testing/cli.ts';
 import { findSurvivingProcesses, listDescendantProcesses } from '../../../dev/testing/processes.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
-import { readWatchEvents } from '../../../judge/watch/events.ts';
+import { readWatchEvents } from '../../../trace/watch/events.ts';
 
 inTerminal('ends when its terminal is closed, says so, and frees its folder', async () => {
   const cwd = createTestFolder();

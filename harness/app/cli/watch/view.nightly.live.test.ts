@@ -8,7 +8,7 @@ import { buildLiveScenarioYaml } from '../../../dev/testing/live-runs.ts';
 import { listDescendantProcesses } from '../../../dev/testing/processes.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { listRecordedSuspicions, readSingleLiveTrial } from '../../../dev/testing/suspicions.ts';
-import { readWatchEvents } from '../../../judge/watch/events.ts';
+import { readWatchEvents } from '../../../trace/watch/events.ts';
 
 const ENTER = '\x1b[?1049h';
 

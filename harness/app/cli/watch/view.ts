@@ -5,12 +5,16 @@
 import { emitKeypressEvents } from 'node:readline';
 import type { ReadStream } from 'node:tty';
 import { styleText } from 'node:util';
-import { filterAndSortPeers, getPeerKey, INITIAL_VIEW_STATE } from '../../../../reports/watch/choices.ts';
-import type { ScreenLine } from '../../../../reports/watch/line.ts';
-import { type RenderedScreen, renderWatchScreen } from '../../../../reports/watch/screen.ts';
-import type { PeerSnapshot, WatchSnapshot } from '../../../../reports/watch/snapshot.ts';
 import { RESUME_SIGNAL, raiseSignal } from '../../../base/platform/signals.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
+import {
+  filterAndSortPeers,
+  getPeerKey,
+  INITIAL_VIEW_STATE,
+} from '../../../operations/watch/reports/choices.ts';
+import type { ScreenLine } from '../../../operations/watch/reports/line.ts';
+import { type RenderedScreen, renderWatchScreen } from '../../../operations/watch/reports/screen.ts';
+import type { PeerSnapshot, WatchSnapshot } from '../../../operations/watch/reports/snapshot.ts';
 import type { Terminal } from '../terminal.ts';
 import { applyKeyPress, type KeyPress } from './keys.ts';
 import { AlternateScreen, openKeyboard } from './screen.ts';

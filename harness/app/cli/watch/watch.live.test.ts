@@ -9,7 +9,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { spawnFlatline } from '../../../dev/testing/cli.ts';
 import { createTestFolder } from '../../../dev/testing/projects.ts';
 import { writeSimulatedWatchFolder } from '../../../dev/testing/watched.ts';
-import { readWatchEvents } from '../../../judge/watch/events.ts';
+import { readWatchEvents } from '../../../trace/watch/events.ts';
 
 const WATCH = ['watch', '-d', 'fixed:timeout=1s', '--flush', '100ms', '--udp', '0', '-o', 'rec'];
 

@@ -1,18 +1,19 @@
 /** Tracks the state that `flatline run --watch` shows: all running trials, or the last finished trial. */
-import { WatchEventHistory } from '../../../../reports/watch/history.ts';
-import {
-  type ObserverWatchSource,
-  takeWatchSnapshot,
-  type WatchSnapshot,
-} from '../../../../reports/watch/snapshot.ts';
+
 import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import type { TrialProgressInfo } from '../../../base/progress.ts';
 import { HOUR } from '../../../base/util/units.ts';
-import type { WatchedConfigurations } from '../../../judge/watch/settings.ts';
-import { LiveTrialWatcher, loadRunConfigurations } from '../../../judge/watch/trial-watch.ts';
-import { LiveClock } from '../../../trace/record/clock.ts';
+import type { WatchedConfigurations } from '../../../judge/tuning/neighbours.ts';
+import { LiveTrialWatcher, loadRunConfigurations } from '../../../operations/watch/judge/trial-watch.ts';
+import { WatchEventHistory } from '../../../operations/watch/reports/history.ts';
+import {
+  type ObserverWatchSource,
+  takeWatchSnapshot,
+  type WatchSnapshot,
+} from '../../../operations/watch/reports/snapshot.ts';
+import { LiveClock } from '../../../trace/live-clock.ts';
 import { liveTrialFolder } from '../../../trace/run-traces.ts';
 import { describeActiveFault } from '../fault-now.ts';
 

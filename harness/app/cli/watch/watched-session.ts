@@ -1,13 +1,14 @@
 /** Connects a `flatline watch` session to the interactive terminal view. */
-import { WatchEventHistory } from '../../../../reports/watch/history.ts';
-import { type PeerSnapshot, takeWatchSnapshot } from '../../../../reports/watch/snapshot.ts';
+
 import type { Ms } from '../../../base/model/cluster.ts';
 import { raiseSignal } from '../../../base/platform/signals.ts';
 import { WEEK } from '../../../base/util/units.ts';
-import { readWatchEvents } from '../../../judge/watch/events.ts';
-import type { WatchEvent } from '../../../judge/watch/peer.ts';
-import type { WatchSession } from '../../../judge/watch/session.ts';
-import type { WatchListener } from '../../../judge/watch/watch.ts';
+import type { WatchSession } from '../../../operations/watch/judge/session.ts';
+import type { WatchListener } from '../../../operations/watch/judge/watch.ts';
+import { WatchEventHistory } from '../../../operations/watch/reports/history.ts';
+import { type PeerSnapshot, takeWatchSnapshot } from '../../../operations/watch/reports/snapshot.ts';
+import type { WatchEvent } from '../../../trace/watch/events.ts';
+import { readWatchEvents } from '../../../trace/watch/events.ts';
 import type { Terminal } from '../terminal.ts';
 import { explainPeerInSubprocess } from './explain-peer.ts';
 import { InteractiveWatchView } from './view.ts';

@@ -3,12 +3,12 @@
  * as in `flatline tune` and docs/failovers.md.
  */
 import { renderMarkdownReport } from '../../../../reports/markdown.ts';
-import { buildSettingsToleranceReport } from '../../../../reports/sections/first-answer.ts';
-import { formatSystemSettingValue } from '../../../../reports/sections/options.ts';
 import { quoteShellArgument } from '../../../base/platform/quoting.ts';
 import { escapeMarkdown } from '../../../base/util/escape.ts';
 import { formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { listTunableSettings } from '../../../catalogue/systems/model/suggested-values.ts';
+import { buildSettingsToleranceReport } from '../../../operations/tune/reports/first-answer.ts';
+import { formatSystemSettingValue } from '../../../operations/tune/reports/options.ts';
 import { readFailoverResults } from '../../failovers/data.ts';
 import { FAILOVERS_JSON_PATH, renderSystemFailoverTable } from '../../failovers/page.ts';
 import { computeDefaultFailoverTimes, type DefaultFailoverTime, renderFailoverTimeChart } from './wait.ts';

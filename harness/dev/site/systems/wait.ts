@@ -7,8 +7,8 @@ import { formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
 import { getDefaultSettingValues, type System } from '../../../catalogue/systems/model/define.ts';
-import { evaluateSettingsWithoutTrace } from '../../../judge/tuning/answer.ts';
 import type { SettingsAnalysisResult } from '../../../judge/tuning/result.ts';
+import { evaluateSettingsWithoutTrace } from '../../../operations/tune/judge/answer.ts';
 
 export interface DefaultFailoverTime {
   readonly system: System;

@@ -2,7 +2,7 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { onTestFinished } from 'vitest';
-import type { OutageResult } from '../../../judge/outage/result.ts';
+import type { OutageResult } from '../../../operations/outage/judge/result.ts';
 
 /** How many writes each fault refuses. Their records take more than a page of 4 kB, and so need new space. */
 export const REFUSED_WRITES = 150;

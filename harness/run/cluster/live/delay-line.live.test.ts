@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { LiveClock } from '../../../trace/record/clock.ts';
+import { LiveClock } from '../../../trace/live-clock.ts';
 import { HeartbeatDelayLine } from './delay-line.ts';
 import { encodeFrame, FrameDecoder } from './frames.ts';
 

@@ -7,7 +7,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import type { Clock, Ms, Transport } from '../../../base/model/cluster.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import type { CombinedImpairment } from '../../../catalogue/faults/combine.ts';
-import { LiveClock } from '../../../trace/record/clock.ts';
+import { LiveClock } from '../../../trace/live-clock.ts';
 import { type LinkEntry, PacketQueue } from '../packet-queue.ts';
 import { encodeFrame, FrameDecoder } from './frames.ts';
 import { type LiveHeartbeat, LiveRetransmitter, type RetransmitterSettings } from './retransmitter.ts';

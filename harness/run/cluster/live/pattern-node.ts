@@ -13,7 +13,7 @@ import type {
 } from '../../../catalogue/patterns/define.ts';
 import { PeriodicTimerSchedule } from '../../../catalogue/patterns/schedule.ts';
 import { JOURNAL_OPINION_STATES, JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';
-import { LagProbe, type LiveClock } from '../../../trace/record/clock.ts';
+import { LagProbe, type LiveClock } from '../../../trace/live-clock.ts';
 import type { Heartbeat } from '../push.ts';
 import { UndeclaredBytesEstimator } from '../undeclared-bytes.ts';
 import { encodeFrame, type MessageFrame } from './frames.ts';

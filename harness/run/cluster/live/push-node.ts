@@ -6,7 +6,7 @@ import type { Candidate } from '../../../base/model/candidate.ts';
 import type { Ms, NodeId } from '../../../base/model/cluster.ts';
 import { isScoredByReplay } from '../../../judge/candidates/kinds.ts';
 import { JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';
-import { LagProbe, type LiveClock } from '../../../trace/record/clock.ts';
+import { LagProbe, type LiveClock } from '../../../trace/live-clock.ts';
 import { LiveDetectorRunner, type LoadedCandidate } from '../observer.ts';
 import { type Heartbeat, PushHeartbeatScheduler, type PushSchedulerContext } from '../push.ts';
 import { encodeFrame, type MessageFrame } from './frames.ts';

@@ -5,7 +5,7 @@ import type { Callee } from '../../../base/model/fault.ts';
 import { hasProcFiles } from '../../../base/platform/proc.ts';
 import { hasSignals, PAUSE_SIGNAL } from '../../../base/platform/signals.ts';
 import { RECORD_KIND } from '../../../trace/journal.ts';
-import type { LiveClock } from '../../../trace/record/clock.ts';
+import type { LiveClock } from '../../../trace/live-clock.ts';
 import type { EarlyEnd } from '../../../trace/trace.ts';
 import { DelayLog } from '../../cluster/delay-log.ts';
 import type { ProcessWatcher } from '../../cluster/live/reaper.ts';

@@ -12,7 +12,7 @@ import type { Rng } from '../../../base/stats/random.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import type { MessageTransit } from '../../../catalogue/faults/arrivals/earliest.ts';
 import { combineImpairments, dropsEverything } from '../../../catalogue/faults/combine.ts';
-import { LiveClock } from '../../../trace/record/clock.ts';
+import { LiveClock } from '../../../trace/live-clock.ts';
 import type { UndoFault } from '../../cluster/cluster.ts';
 import { isCommandCalled } from '../system-processes.ts';
 import { IpBatchProcess, runIpInNamespace } from './ip.ts';

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { Member, SystemClient } from '../../../catalogue/systems/run/shared/define.ts';
 import { JournalWriter } from '../../../trace/journal.ts';
-import { LiveClock } from '../../../trace/record/clock.ts';
+import { LiveClock } from '../../../trace/live-clock.ts';
 import { ReadBackRecorder } from '../read-back.ts';
 import { createSystemReader, readFromAnyMember } from '../system-writes.ts';
 import { createRequesterWithTimeout } from './ask.ts';

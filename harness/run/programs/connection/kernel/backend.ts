@@ -2,7 +2,7 @@
 import type { NodeId } from '../../../../base/model/cluster.ts';
 import type { TrialPlan } from '../../../../base/model/trial-plan.ts';
 import { Rng } from '../../../../base/stats/random.ts';
-import { LiveClock } from '../../../../trace/record/clock.ts';
+import { LiveClock } from '../../../../trace/live-clock.ts';
 import { NamespaceNetwork } from '../../real/network.ts';
 import type { ClientLink, NetworkBackend, NodeHost } from '../client-link.ts';
 import { EventLoopLagMeter } from '../role-lag.ts';

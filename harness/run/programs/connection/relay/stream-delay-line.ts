@@ -1,7 +1,7 @@
 /** Delays one direction of a relayed connection behind Toxiproxy, write by write. */
 import type { Rng } from '../../../../base/stats/random.ts';
 import type { CombinedImpairment } from '../../../../catalogue/faults/combine.ts';
-import { LiveClock } from '../../../../trace/record/clock.ts';
+import { LiveClock } from '../../../../trace/live-clock.ts';
 import { type LinkEntry, PacketQueue } from '../../../cluster/packet-queue.ts';
 
 /** A write that is in the proxy. */

@@ -1,0 +1,142 @@
+/**
+ * The messages of `flatline tune` for a trace that is too short: how long the trace must be, and how to
+ * record it.
+ */
+
+import { createTextBlock, type LabelledValue, type ReportBlock } from '../../../../reports/model.ts';
+import type { Ms } from '../../../base/model/cluster.ts';
+import { quoteShellArgument } from '../../../base/platform/quoting.ts';
+import { EXIT_CODES } from '../../../base/util/errors.ts';
+import { formatDurationCoarse, formatDurationExact } from '../../../base/util/format-time.ts';
+import { flatlineCommandPrefix, OPEN_PORT_WARNING } from '../../../base/util/host.ts';
+import { pluralize } from '../../../base/util/text.ts';
+import { DAY, HOUR } from '../../../base/util/units.ts';
+import type { SettingsAnalysisResult, SystemRecommendationResult } from '../../../judge/tuning/result.ts';
+
+function roundUpToDays(time: Ms): number {
+  return Math.ceil(time / DAY - 0.05);
+}
+
+function formatDays(time: Ms): string {
+  return pluralize(roundUpToDays(time), 'day');
+}
+
+function countHoursPerScenario(needed: Ms, scenarioCount: number): number {
+  return Math.ceil(needed / scenarioCount / HOUR);
+}
+
+function formatSimulatedTime(needed: Ms, scenarioCount: number): string {
+  return `${countHoursPerScenario(needed, scenarioCount)} h${scenarioCount > 1 ? ' of each scenario' : ''}`;
+}
+
+/** Appended to inconclusive answers, to explain why the command printed a result but did not exit with 0. */
+export const INCONCLUSIVE_EXIT_CODE_NOTE = `(exit code ${EXIT_CODES.inconclusive})`;
+
+/**
+ * Formats the headline for a trace that allows no decision.
+ * @param needed The required trace length, or undefined if a longer trace would not help.
+ */
+export function formatInconclusiveHeadline(
+  length: Ms,
+  needed: Ms | undefined,
+  scenarioCount: number | undefined,
+  traceName = 'the trace',
+): string {
+  return needed === undefined
+    ? `Inconclusive ${INCONCLUSIVE_EXIT_CODE_NOTE}: the measured values are too close to the targets.`
+    : `Too little data ${INCONCLUSIVE_EXIT_CODE_NOTE}: ${traceName} covers ${formatDurationCoarse(length)}, and a recommendation needs ${scenarioCount === undefined ? formatDays(needed) : formatSimulatedTime(needed, scenarioCount)}.`;
+}
+
+/** Labels that say where to run the two commands that record a trace, as in "on one host". */
+interface HostLabels {
+  readonly observer: string;
+  readonly sender: string;
+}
+
+const DEFAULT_HOST_LABELS: HostLabels = { observer: 'on one host', sender: 'on another' };
+
+function buildStep(label: string, command: string): LabelledValue {
+  return [label, { text: `${flatlineCommandPrefix()} ${command}`, code: true }];
+}
+
+function buildRecordingSteps(interval: Ms, days: number, file: string, hosts: HostLabels): LabelledValue[] {
+  const every = formatDurationExact(interval);
+  return [
+    buildStep(hosts.observer, `trace record --host 0.0.0.0 --interval ${every} --for ${days}d -o ${file}`),
+    buildStep(hosts.sender, `trace send <first host>:7700 --interval ${every}`),
+  ];
+}
+
+/** The parts of a result that tell where its heartbeats come from. */
+type HeartbeatOrigin = Pick<SystemRecommendationResult, 'about' | 'log' | 'scenarioCount'>;
+
+/**
+ * Builds the instructions for getting a trace that is long enough.
+ * @param needed The required trace length, or undefined if a longer trace would not help.
+ * @param interval The heartbeat interval to record at.
+ */
+export function buildLongerTraceInstructions(
+  needed: Ms | undefined,
+  interval: Ms,
+  { about, log, scenarioCount }: HeartbeatOrigin,
+): ReportBlock[] {
+  if (needed === undefined) return [createTextBlock('A longer trace would not help.')];
+  if (log) return [createTextBlock(`If you still have older logs, pass them too, as in ${log.logs[0]}*.`)];
+  if (scenarioCount !== undefined) {
+    const hours = countHoursPerScenario(needed, scenarioCount);
+    return [createTextBlock(`Repeat the run with --simulate ${hours}h, then run flatline tune again.`)];
+  }
+  if (about.watched)
+    return [
+      createTextBlock(
+        `Let flatline watch run until it has recorded ${formatDays(needed)}, then run flatline tune again.`,
+      ),
+    ];
+  return [
+    createTextBlock('Record a longer trace, then run flatline tune again on heartbeats.fltrace:'),
+    {
+      kind: 'facts',
+      facts: buildRecordingSteps(interval, roundUpToDays(needed), 'heartbeats.fltrace', DEFAULT_HOST_LABELS),
+    },
+    createTextBlock(OPEN_PORT_WARNING),
+  ];
+}
+
+type RecordedSystem = Pick<SettingsAnalysisResult, 'interval' | 'system' | 'settingsFile'>;
+
+/** Builds the commands that record heartbeats for a system and then evaluate its settings on the trace. */
+export function buildRecordAndTuneInstructions(
+  { interval, system, settingsFile }: RecordedSystem,
+  hosts: HostLabels = DEFAULT_HOST_LABELS,
+  length: 'day' | 'week' = 'week',
+): ReportBlock[] {
+  const { path, choice } = settingsFile ?? {};
+  const file = [path, choice].filter((part) => part !== undefined).join(':');
+  const settings = file ? ` --settings ${quoteShellArgument(file)}` : '';
+  const trace = length === 'week' ? 'week.fltrace' : 'heartbeats.fltrace';
+  const facts = [
+    ...buildRecordingSteps(interval, length === 'week' ? 7 : 1, trace, hosts),
+    buildStep('then', `tune ${trace} --system ${quoteShellArgument(system)}${settings}`),
+  ];
+  return [{ kind: 'facts', facts }, createTextBlock(OPEN_PORT_WARNING)];
+}
+
+/**
+ * If confirming a configuration would need a trace of more days than this, the report states the length but
+ * does not suggest recording it. The value is a judgement call.
+ */
+const MAX_SUGGESTED_DAYS = 90;
+
+/** Says how long a trace must be to confirm a configuration that meets the targets so far. */
+export function describeTraceLengthToConfirm(needed: Ms): string {
+  return roundUpToDays(needed) > MAX_SUGGESTED_DAYS
+    ? `Confirming this would take a trace of ${formatDays(needed)}.`
+    : `To confirm this, record ${formatDays(needed)}.`;
+}
+
+/**
+ * Says how long a trace must be to find out whether a faster value is safe. Used when there are no targets.
+ */
+export function describeTraceLengthToImprove(needed: Ms): string {
+  return `Another value may detect crashes faster without adding false positives. To find out, record ${formatDays(needed)}.`;
+}
