@@ -16,7 +16,7 @@ import {
   countCliffReplayHeartbeats,
   type ShiftedStretches,
   sumBlockFalsePositives,
-} from './cliff.ts';
+} from './false-positive-cliff.ts';
 import { scoreObservation } from './observation.ts';
 import type { ObserverPeerPair, TrialPairOpinions } from './pairs.ts';
 import { buildScoringScope, sumPairScores, type TrialScoringScope } from './scope.ts';

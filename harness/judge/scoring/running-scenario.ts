@@ -17,7 +17,7 @@ import type { ScoredScenario } from './aggregation/pool.ts';
 import type { SerializedScenarioTally } from './aggregation/scenario-tally.ts';
 import { hasLiveChecks } from './busy-host/review.ts';
 import { createEarlyStopCheck } from './checks/early-stop.ts';
-import { countCliffReplayHeartbeats } from './cliff.ts';
+import { countCliffReplayHeartbeats } from './false-positive-cliff.ts';
 import { buildTrialAggregationPlan, createScoringFollowUp } from './follow-up.ts';
 import { extractTrialFailovers, hasFailedToFailOver } from './programs/failovers.ts';
 import { saveScenarioScore } from './saved.ts';

@@ -3,7 +3,7 @@ import type { FitConstraint } from '../../../base/fit.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { sum } from '../../../base/stats/arrays.ts';
 import { HOUR } from '../../../base/util/units.ts';
-import { CLIFF_TIMEOUT_SHIFT_FRACTION, MIN_CLIFF_FACTOR } from '../../scoring/cliff.ts';
+import { CLIFF_TIMEOUT_SHIFT_FRACTION, MIN_CLIFF_FACTOR } from '../../scoring/false-positive-cliff.ts';
 import { countTuningCrashes, listVariants, type TuningRecording } from '../../scoring/margins/recording.ts';
 import {
   computeScoreMean,
