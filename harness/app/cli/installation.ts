@@ -6,16 +6,10 @@ import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { execa } from 'execa';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
-import {
-  copyFile,
-  createNewFiles,
-  ensureFolder,
-  readTextFile,
-  replaceFileContents,
-  writeFilesAtomically,
-} from '../../base/util/files.ts';
+import { copyFile, createNewFiles, ensureFolder, writeFilesAtomically } from '../../base/util/files.ts';
 import { flatlineVersion, packageRoot } from '../../base/util/host.ts';
 import { findPackageManager } from '../../base/util/package-manager.ts';
+import { appendLineToFile } from '../../base/util/text-files.ts';
 import { getManagerCommands, type ManagerCommands } from './manager-commands.ts';
 
 type Manifest = Partial<Record<'dependencies' | 'devDependencies', Record<string, string>>>;
@@ -150,15 +144,6 @@ export class ProjectInstaller {
       },
     );
   }
-}
-
-/**
- * Appends a line to one of the user's text files, adding a newline first if the file does not end with one.
- */
-export function appendLineToFile(path: string, line: string): void {
-  const file = readTextFile(path, 'file');
-  const end = file.text === '' || file.text.endsWith('\n') ? '' : '\n';
-  replaceFileContents(path, { ...file, text: `${file.text}${end}${line}` });
 }
 
 /** Returns the nearest directory, from `folder` up to `top`, that contains a file called `name`. */

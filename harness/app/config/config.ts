@@ -9,7 +9,6 @@ import { isReporterPath, validateReporterName } from '../../../reports/index.ts'
 import type { HeartbeatOrigin } from '../../base/model/cluster.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { escapeToSingleLine } from '../../base/util/escape.ts';
-import { readTextFile } from '../../base/util/files.ts';
 import { importDefaultExport } from '../../base/util/modules.ts';
 import { explainSchemaIssues, type ValidationProblem } from '../../base/util/problems.ts';
 import {
@@ -20,6 +19,7 @@ import {
   parseYamlSource,
 } from '../../base/util/source-file.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
+import { readTextFile } from '../../base/util/text-files.ts';
 import { thresholdsSchema } from '../../judge/scoring/checks/thresholds.ts';
 import { loadBuiltInSuites, type ScenarioSuite, suiteHasRunOptions } from '../../run/scenario/find.ts';
 import { inconclusivePolicySchema, runOptionDefinitions } from './run-options.ts';
@@ -166,7 +166,7 @@ export async function findAndLoadConfig(
 
 async function readSource(path: string, file: string): Promise<ParsedSourceFile> {
   if (isYamlOrJsonPath(path))
-    return parseYamlSource(file, readTextFile(path, 'config file').text, 'invalid-config');
+    return parseYamlSource(file, readTextFile(path, 'config file'), 'invalid-config');
   return createModuleSource(
     file,
     await importDefaultExport(path, file, 'config file', 'defineConfig'),

@@ -1,4 +1,5 @@
 /** Suggests the name that the user probably meant, for "did you mean" messages. */
+import { distance as editDistance } from 'fastest-levenshtein';
 
 /**
  * Returns the known name that is closest to a misspelt name, or undefined if none is similar. A unique prefix
@@ -28,18 +29,4 @@ export function findClosestName(name: string, known: Iterable<string>): string |
 export function didYouMean(name: string, known: Iterable<string>): string {
   const near = findClosestName(name, known);
   return near === undefined ? '' : `; did you mean "${near}"?`;
-}
-
-/** Computes the Levenshtein distance, keeping one row of the matrix at a time. */
-function editDistance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, j) => j);
-  for (let i = 1; i <= a.length; i++) {
-    const next = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const substitution = row[j - 1]! + (a[i - 1] === b[j - 1] ? 0 : 1);
-      next[j] = Math.min(row[j]! + 1, next[j - 1]! + 1, substitution);
-    }
-    row = next;
-  }
-  return row[b.length]!;
 }

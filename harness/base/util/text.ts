@@ -35,15 +35,15 @@ export function nounForCount(count: number | string, singular: string, plural = 
 }
 
 /**
- * Joins items as in a sentence. Unlike `Intl.ListFormat` for `en`, it puts no comma before the conjunction.
+ * Joins items as in a sentence. The British form has no comma before the conjunction.
  *
  * @example
  * formatList(['a', 'b', 'c']); // 'a, b and c'
  * formatList(['a', 'b'], 'or'); // 'a or b'
  */
-export function formatList(items: readonly string[], conjunction = 'and'): string {
-  if (items.length < 2) return items.join('');
-  return `${items.slice(0, -1).join(', ')} ${conjunction} ${items.at(-1)}`;
+export function formatList(items: readonly string[], conjunction: 'and' | 'or' = 'and'): string {
+  const type = conjunction === 'and' ? 'conjunction' : 'disjunction';
+  return new Intl.ListFormat('en-GB', { type }).format(items);
 }
 
 /**

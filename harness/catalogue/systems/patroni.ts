@@ -119,7 +119,7 @@ export default defineSystem({
     own: /^(?:restapi:|bootstrap:\s|\s+dcs:)/m,
     note: 'Change a running cluster with: patronictl edit-config',
     initial: {
-      found: /^[ \t\uFEFF]*bootstrap:/m,
+      found: /^[ \t]*bootstrap:/m,
       why: 'Patroni reads bootstrap.dcs only when it creates a cluster',
       inForce: 'patronictl show-config',
     },

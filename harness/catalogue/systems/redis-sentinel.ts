@@ -17,7 +17,7 @@ const redis = defineSystem({
     // that.
     takes: (detectionTime, random) => detectionTime() + 1000 * (random() + random()),
   },
-  recognized: /^[ \t\uFEFF]*sentinel\s+(?:monitor|down-after-milliseconds|known-sentinel)\s/im,
+  recognized: /^[ \t]*sentinel\s+(?:monitor|down-after-milliseconds|known-sentinel)\s/im,
   settings: {
     'down-after-milliseconds': millisecondsSetting(
       '30s',

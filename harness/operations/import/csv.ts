@@ -42,7 +42,6 @@ const csv: ImportFormat = {
     const separator = detectCsvSeparator(job.log.head) ?? detectNumberTableSeparator(job.log.head) ?? ',';
     const reader = new RecordReader(job, unrelatedClocks, separator);
     const parser = parse({
-      bom: true,
       delimiter: separator,
       record_delimiter: ['\r\n', '\n'],
       relax_column_count: true,

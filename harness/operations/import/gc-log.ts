@@ -53,6 +53,7 @@ const gcLog: ImportFormat = {
   description:
     'a JVM log from -Xlog:gc*, -Xlog:safepoint or -Xloggc; flatline simulates a heartbeat sender that stops during each logged pause',
   options: ['stalled', 'delay'],
+  acceptsUndecodedText: true,
   recognize: (head) =>
     head
       .map((line) => line.replace(CONTAINER_PREFIX, ''))

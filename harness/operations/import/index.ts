@@ -5,6 +5,7 @@ import type { Readable } from 'node:stream';
 import { linkName, type Ms } from '../../base/model/cluster.ts';
 import { sumBy } from '../../base/stats/arrays.ts';
 import { quoteInputLine } from '../../base/unread.ts';
+import { notUtf8Error, REPLACEMENT_CHARACTER } from '../../base/util/encoding.ts';
 import { FlatlineError, writeFailedError } from '../../base/util/errors.ts';
 import { escapeToSingleLine } from '../../base/util/escape.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
@@ -28,6 +29,7 @@ import rtt from './rtt.ts';
 import { ScratchFile } from './scratch.ts';
 import type { SenderSilence } from './silences.ts';
 import statusLog from './status-log.ts';
+import { rejectUndecodedText } from './undecoded.ts';
 import { UnusedInputTracker } from './unused.ts';
 
 export const builtInImportFormats = {
@@ -116,11 +118,12 @@ export async function importLog(
   // Without an error listener, a missing file would crash the process if a check below throws first.
   source.on('error', () => undefined);
   requireWritable(out);
-  const log = await openTextLog(source, path, stop);
+  const opened = await openTextLog(source, path, stop);
   const availableFormats: ImportFormatsByName = request.formats ?? builtInImportFormats;
-  const name = request.from ?? recognizeFormat(log, path, availableFormats, report);
+  const name = request.from ?? recognizeFormat(opened, path, availableFormats, report);
   const format = availableFormats[name]!;
   checkOptions(name, availableFormats, options);
+  const log = format.acceptsUndecodedText ? opened : rejectUndecodedText(opened);
   const scratch = new ScratchFile(`${out}.scratch`);
   try {
     const rows = new HeartbeatRowCollector(scratch);
@@ -230,6 +233,7 @@ function recognizeFormat(
     report(`recognized as ${matches[0]}`);
     return matches[0]!;
   }
+  if (head.some((line) => line.includes(REPLACEMENT_CHARACTER))) throw notUtf8Error('log', path);
   const problem =
     matches.length > 1 ? `the log fits the formats ${formatList(matches)}` : 'unknown log format';
   throw new FlatlineError('invalid-file', `${problem}${describeFirstLine(head)}`, {

@@ -5,12 +5,12 @@ import { addAbortSignal, pipeline, Readable } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
 import { createGunzip } from 'node:zlib';
 import { quoteInputLine } from '../../base/unread.ts';
+import { createTextDecoder } from '../../base/util/encoding.ts';
 import { FlatlineError, getErrorMessage } from '../../base/util/errors.ts';
 import { TRACE_FILE_SIGNATURE } from '../../trace/format.ts';
 import { splitDuration } from './durations.ts';
 import { LocaleNumberParser } from './numbers.ts';
 import { removeLeadingPrompt } from './prompt-line.ts';
-import { convertToUtf8Text, detectUtf16Encoding } from './text.ts';
 
 /** A log that can be read once, from start to end. */
 export interface TextLogSource {
@@ -18,7 +18,7 @@ export interface TextLogSource {
   readonly file: string;
   /** The first complete lines, without line breaks. */
   readonly head: readonly string[];
-  /** The whole content, decompressed and converted to UTF-8, with LF or CRLF line endings. */
+  /** The whole content, decompressed, in UTF-8 and with LF or CRLF line endings. U+FFFD replaces invalid bytes. */
   readonly bytes: AsyncIterable<Uint8Array>;
 }
 
@@ -185,8 +185,19 @@ export async function openTextLog(source: Readable, path: string, stop: AbortSig
     start = await peek(gunzip, path);
   }
   requireText(start.head, path, compressed);
-  const text = await peek(convertToUtf8Text(start.bytes, start.head), path, removeLeadingPrompt);
+  const text = await peek(convertToUtf8(start.bytes, start.head), path, removeLeadingPrompt);
   return { file, head: completeLines(text.head), bytes: text.bytes };
+}
+
+async function* convertToUtf8(bytes: AsyncIterable<Uint8Array>, head: Buffer): AsyncIterable<Uint8Array> {
+  const decoder = createTextDecoder(head);
+  // Classic Mac OS ends lines with a bare carriage return, as Excel's "CSV (Macintosh)" still does.
+  const isMac = head.includes('\r') && !head.includes('\n');
+  // The decoder is not flushed, because a log that still grows can end within a character.
+  for await (const chunk of bytes) {
+    const text = decoder.decode(chunk, { stream: true });
+    yield Buffer.from(isMac ? text.replaceAll('\r', '\n') : text);
+  }
 }
 
 /**
@@ -260,8 +271,11 @@ function requireText(head: Buffer, path: string, compressed: boolean): void {
       'this file is a spreadsheet or an archive, not text',
       'save the sheet as CSV, or extract the archive',
     );
-  if (head.includes(0) && detectUtf16Encoding(head) === undefined)
-    reject('this file contains NUL characters, so it is binary or damaged');
+  if (createTextDecoder(head).decode(head).includes('\0'))
+    reject(
+      'this file contains NUL characters, so it is binary, damaged, or UTF-16 without a byte order mark',
+      'if it is text, save it as UTF-8',
+    );
 }
 
 /**
@@ -269,10 +283,7 @@ function requireText(head: Buffer, path: string, compressed: boolean): void {
  * is the only line.
  */
 function completeLines(head: Buffer): string[] {
-  const lines = head
-    .toString()
-    .replace(/^\ufeff/, '')
-    .split(/\r?\n/);
+  const lines = head.toString().split(/\r?\n/);
   const complete = lines.length > 1 ? lines.slice(0, -1) : lines;
   return complete.filter((line) => line.trim() !== '');
 }

@@ -5,6 +5,7 @@ import { forEachLogLine } from './lines.ts';
 import { convertPingRuns, DEFAULT_PING_INTERVAL_MS } from './ping-conversion.ts';
 import { isUnmistakablePingLine, parsePingTargetHost, parseUnixPingLine } from './ping-lines.ts';
 import { PingRunCollector } from './ping-runs.ts';
+import { rejectUndecodedText } from './undecoded.ts';
 import { UnixPingReader } from './unix-ping.ts';
 import { isWindowsPingLog, WINDOWS_TIMED_OUT_REQUEST_MS, WindowsPingReader } from './windows-ping.ts';
 
@@ -15,6 +16,7 @@ const ping: ImportFormat = {
   description:
     'output of ping on any system and in any language: one run, or repeated runs for any number of hosts, with times on their lines or between them',
   options: [],
+  acceptsUndecodedText: true,
   recognize(head) {
     const isPingLine = (line: string): boolean =>
       isUnmistakablePingLine(line) || parseUnixPingLine(line).kind === 'header';
@@ -45,7 +47,9 @@ export default ping;
 
 async function readUnixPing(job: ImportJob, runs: PingRunCollector): Promise<void> {
   const reader = new UnixPingReader(job, runs);
-  await forEachLogLine(job.log, (text, fields, ended) => reader.addLine(text, fields, ended));
+  // Unix ping writes ASCII, so other bytes come from a script, and may be part of a date.
+  const log = rejectUndecodedText(job.log);
+  await forEachLogLine(log, (text, fields, ended) => reader.addLine(text, fields, ended));
   runs.end();
   const { untimed } = reader;
   requireReplies(job, runs, untimed > 0 ? 'run ping without -s, or with at least -s 16' : undefined);

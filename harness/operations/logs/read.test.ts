@@ -5,7 +5,7 @@ import type { System } from '../../catalogue/systems/model/define.ts';
 import { openTextLog } from '../import/lines.ts';
 import { readSystemLog, unwrapLogMessage } from './read.ts';
 
-function read(system: System, ...texts: string[]) {
+function read(system: System, ...texts: (string | Buffer)[]) {
   const open = async function* () {
     const { signal } = new AbortController();
     for (const text of texts) yield await openTextLog(Readable.from([Buffer.from(text)]), 'node.log', signal);
@@ -447,5 +447,17 @@ describe('rejects', () => {
     ['a system whose log nobody has described', systems['nats']!, [line('')], 'unsupported'],
   ] as const)('%s', async (_, system, texts, code) => {
     await expect(read(system, ...texts)).rejects.toMatchObject({ code });
+  });
+});
+
+test('bytes that are not UTF-8 are rejected only in the line of an event', async () => {
+  const suspicion = '1:X 03 Mar 2025 10:00:00.000 # +sdown master köln 10.0.0.1 6379\n';
+  const other = Buffer.from('1:X 03 Mar 2025 09:59:00.000 * Grüße\n', 'latin1');
+  const readAs = (encoding: BufferEncoding) =>
+    read(systems['redis-sentinel']!, Buffer.concat([other, Buffer.from(suspicion, encoding)]));
+  expect((await readAs('utf8')).events).toMatchObject([{ at: 60_000, state: 'suspect' }]);
+  await expect(readAs('latin1')).rejects.toMatchObject({
+    message: 'the log is not UTF-8 text',
+    where: 'node.log:2',
   });
 });

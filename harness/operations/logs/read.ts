@@ -5,6 +5,7 @@ import type { Ms } from '../../base/model/cluster.ts';
 import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { rejectOrWarnUnparsedLines } from '../../base/unread.ts';
+import { notUtf8Error, REPLACEMENT_CHARACTER } from '../../base/util/encoding.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import type { LoggedPeer, SystemLogEvent, SystemLogParser } from '../../catalogue/systems/logs/events.ts';
@@ -182,6 +183,9 @@ export async function readSystemLog(
       if (Number.isNaN(first)) first = last;
       const message = unwrapLogMessage(line);
       const lineEvents = parser.read(message);
+      // Other lines may hold any bytes, but the time and the peer of an event must be read exactly.
+      if (lineEvents.length > 0 && line.includes(REPLACEMENT_CHARACTER))
+        throw notUtf8Error('log', fields.where);
       for (const event of lineEvents) handleEvent(event, fields);
       leftovers.trackLeader(message);
       if (!lineEvents.some(({ state }) => RECOGNIZING_STATES.has(state))) {

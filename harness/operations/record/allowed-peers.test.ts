@@ -16,7 +16,6 @@ test.each([
   ['as it is', LIST],
   ['from Windows', `\ufeff${LIST.replaceAll('\n', '\r\n')}`],
   ['in UTF-16', Buffer.from(`\ufeff${LIST}`, 'utf16le')],
-  ['in Latin-1', Buffer.from(LIST, 'latin1')],
   ['in one line', '"db1", db-ü;web-*-eu\t10.1.0.0/16 fd00::/8'],
 ])('a file %s', (_, content) => {
   const { hasName, hasAddress } = parseAllowedPeers([fileWith(content)]);

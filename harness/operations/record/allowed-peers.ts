@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { BlockList, isIP } from 'node:net';
 import type { NodeId } from '../../base/model/cluster.ts';
 import { FlatlineError } from '../../base/util/errors.ts';
-import { readTextFile } from '../../base/util/files.ts';
+import { readTextFile } from '../../base/util/text-files.ts';
 import { isPeerName, PEER_NAME_DESCRIPTION } from './receiver.ts';
 
 export interface AllowedPeers {
@@ -73,7 +73,7 @@ function readEntries(flagValue: string): Entry[] {
       },
     );
   const entries = readTextFile(flagValue, '--peers file')
-    .text.split(/\r\n?|\n/)
+    .split(/\r\n?|\n/)
     .flatMap((line, i) =>
       line
         .replace(/#.*/, '')

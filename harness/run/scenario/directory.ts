@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { FlatlineError } from '../../base/util/errors.ts';
 import { escapeToSingleLine } from '../../base/util/escape.ts';
-import { readTextFile } from '../../base/util/files.ts';
+import { readTextFile } from '../../base/util/text-files.ts';
 
 const NEVER_A_SCENARIO =
   /^\.|^flatline[.-](config|baseline)\.|^(suites\.yaml|schema\.json)$|\.(d|test|spec)\.\w+$/i;
@@ -32,7 +32,7 @@ export function listScenarioFiles(directory: string, where?: string): string[] {
 function isScenarioFile(path: string): boolean {
   if (/\.ya?ml$/i.test(path)) return true;
   if (!/\.(json|[cm]?[tj]s)$/i.test(path)) return false;
-  const { text } = readTextFile(path, 'scenario');
+  const text = readTextFile(path, 'scenario');
   const isLoadable = /\.json$/i.test(path) || /\bdefault\b|\bmodule\.exports\b/.test(text);
   return isLoadable && SIGN_OF_SCENARIO.test(text) && !SIGN_OF_PLUGIN.test(text);
 }

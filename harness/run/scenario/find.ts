@@ -7,7 +7,6 @@ import { fileURLToPath } from 'node:url';
 import * as z from 'zod';
 import { type ErrorDetails, FlatlineError } from '../../base/util/errors.ts';
 import { escapeToSingleLine } from '../../base/util/escape.ts';
-import { decodeTextFile, readTextFile } from '../../base/util/files.ts';
 import { loadOncePerRun } from '../../base/util/loading/loading-scope.ts';
 import { importDefaultExport } from '../../base/util/modules.ts';
 import { explainSchemaIssues } from '../../base/util/problems.ts';
@@ -20,6 +19,7 @@ import {
   parseYamlSource,
 } from '../../base/util/source-file.ts';
 import { didYouMean } from '../../base/util/suggest.ts';
+import { decodeTextFile, readTextFile } from '../../base/util/text-files.ts';
 import { positiveDuration } from '../../base/util/unit-schemas.ts';
 import type { GivenScenario } from './given.ts';
 import { isFromFlags } from './given.ts';
@@ -155,13 +155,13 @@ async function readSource(path: string): Promise<ParsedSourceFile> {
   if (path === STANDARD_INPUT) {
     // Standard input can be read only once, so cache its content.
     stdinContent ??= buffer(process.stdin);
-    return parseYamlSource('stdin', decodeTextFile(await stdinContent, 'stdin', 'scenario').text);
+    return parseYamlSource('stdin', decodeTextFile(await stdinContent, 'stdin', 'scenario'));
   }
   const relativePath = relative(process.cwd(), path);
   const file = relativePath.startsWith('..') ? path : relativePath;
   if (!isYamlOrJsonPath(path))
     return createModuleSource(file, await importDefaultExport(path, file, 'scenario', 'defineScenario'));
-  const { text } = readTextFile(file, 'scenario');
+  const text = readTextFile(file, 'scenario');
   // A run reads a scenario for its name, and again for each plan.
   const source = await loadOncePerRun(['scenario', file, text], () =>
     Promise.resolve(parseYamlSource(file, text)),

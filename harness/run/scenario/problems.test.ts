@@ -47,7 +47,7 @@ test('reads scenarios as other programs save them', async () => {
     'capital.YAML': text,
     'json.json': JSON.stringify(parse(text)),
     'notepad.yaml': Buffer.from(`\uFEFF${text}`, 'utf16le'),
-    'windows.yml': Buffer.from(text.replaceAll('\n', '\r\n'), 'latin1'),
+    'windows.yml': `\uFEFF${text.replaceAll('\n', '\r\n')}`,
     'mac.yaml': text.replaceAll('\n', '\r'),
     'fenced.yaml': `\`\`\`yaml\n${text}\`\`\`\n`,
     'copied.yaml': text.replace(/^ +|(?<=:) /gm, (spaces) => '\u00a0'.repeat(spaces.length)),

@@ -24,7 +24,7 @@ export interface SystemWithCurrentValues {
  */
 export function detectSystemsInFile(settings: string): string[][] {
   const { path } = parseSettingsArgument(settings);
-  const detected = detectSystemsInText(readSettingsFile(path).text, path);
+  const detected = detectSystemsInText(readSettingsFile(path), path);
   if (detected.length > 0) return detected;
   throw new FlatlineError('missing-value', 'found no settings of a supported system in this file', {
     where: path,
@@ -62,7 +62,7 @@ export async function loadSystemWithCurrentValues(
   const file = source && {
     ...source,
     beside: createIncludeReader(source.path),
-    ...readSettingsFile(source.path),
+    text: readSettingsFile(source.path),
   };
   const fileSettings =
     file && readSystemSettings(baseSystem, file.text, { ...file, given: values, ignoreUnread, useDefaults });

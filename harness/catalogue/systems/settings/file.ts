@@ -1,7 +1,7 @@
 /** Reads the file that the user passes to `--settings`. */
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
-import { readTextFile } from '../../../base/util/files.ts';
+import { readTextFile } from '../../../base/util/text-files.ts';
 import type { SettingsFileReadOptions } from './find.ts';
 import { type IncludedFileReader, MAX_SETTINGS_BYTES } from './include.ts';
 
@@ -10,7 +10,7 @@ const SIZE_LIMIT = {
   fix: 'pass a smaller file that contains only the relevant settings',
 };
 
-export function readSettingsFile(path: string, kind = 'settings file'): ReturnType<typeof readTextFile> {
+export function readSettingsFile(path: string, kind = 'settings file'): string {
   return readTextFile(path, kind, SIZE_LIMIT);
 }
 
@@ -36,7 +36,7 @@ export function createIncludeReader(path: string): IncludedFileReader {
     const existingPath = ['', '.conf', '.json', '.properties']
       .map((ending) => localPath + ending)
       .find(isFile);
-    return existingPath === undefined ? undefined : readSettingsFile(existingPath, 'included file').text;
+    return existingPath === undefined ? undefined : readSettingsFile(existingPath, 'included file');
   };
 }
 

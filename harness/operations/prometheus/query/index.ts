@@ -3,8 +3,9 @@ import { existsSync } from 'node:fs';
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { UnreadInputOptions } from '../../../base/unread.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { fileSizeBytes, readTextFile } from '../../../base/util/files.ts';
+import { fileSizeBytes } from '../../../base/util/files.ts';
 import { formatDuration } from '../../../base/util/format-time.ts';
+import { readTextFile } from '../../../base/util/text-files.ts';
 import { WEEK } from '../../../base/util/units.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
 import type { SystemPrometheusMetrics } from '../../../catalogue/systems/model/define.ts';
@@ -133,7 +134,7 @@ async function loadSeries(
     throw responseTooLargeError(location);
   const allSeries = server
     ? await server.query('')
-    : parsePrometheusSeries(readTextFile(location, 'Prometheus response').text, location, fix);
+    : parsePrometheusSeries(readTextFile(location, 'Prometheus response'), location, fix);
   return { source, series: selectSeries(allSeries, selection, source, fix) };
 }
 

@@ -87,7 +87,7 @@ test.each(
     'both directions': 'from,to,ms\nparis,berlin,21.5\nberlin,paris,20\nberlin,köln,9\nparis,köln,14',
     'a German spreadsheet':
       '\uFEFFvon;nach;Zeit\r\nBerlin;Paris;21,5 ms\r\nBerlin;Köln;9ms\r\nParis;Köln;14\r\n;;\r\n',
-    'Latin-1': Buffer.from('berlin;paris;21,5\nberlin;köln;9\nparis;köln;14', 'latin1'),
+    'UTF-16': Buffer.from('\uFEFFberlin;paris;21,5\nberlin;köln;9\nparis;köln;14', 'utf16le'),
     'more columns':
       'Our sites, 2026\n\nmin,Target,Source,avg,max\n1,berlin,paris,21.5,99\n1,berlin,köln,9,99\n1,paris,köln,14,99',
     seconds: 'from,to,rtt_s\nberlin,paris,0.0215\nberlin,köln,0.009\nparis,köln,14ms',

@@ -5,7 +5,8 @@
 import { CsvError, parse } from 'csv-parse/sync';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
-import { fileSizeBytes, readTextFile } from '../../../base/util/files.ts';
+import { fileSizeBytes } from '../../../base/util/files.ts';
+import { readTextFile } from '../../../base/util/text-files.ts';
 import { MINUTE, roundToMicroseconds } from '../../../base/util/units.ts';
 import { normalizeRegionName, RoundTripTable } from './round-trips.ts';
 
@@ -74,7 +75,7 @@ function readTableLines(file: string): Line[] {
       where: file,
       fix: 'keep only your regions, with one value per pair',
     });
-  const text = readTextFile(file, 'table of round trips').text.replace(/^\uFEFF/, '');
+  const text = readTextFile(file, 'table of round trips');
   const delimiter = detectSeparator(text);
   const lines: Line[] = [];
   try {

@@ -3,7 +3,6 @@ import { existsSync, statSync } from 'node:fs';
 import { dirname, extname, join, resolve } from 'node:path';
 import { type ESTree, parseSync } from 'rolldown/utils';
 import { FlatlineError } from '../../../../base/util/errors.ts';
-import { readTextFile } from '../../../../base/util/files.ts';
 import { listDeclaredNames } from '../../../../base/util/loading/free-names.ts';
 import {
   getImportedSpecifier,
@@ -12,6 +11,7 @@ import {
   listSyntaxNodes,
   parseSourceFile,
 } from '../../../../base/util/loading/syntax.ts';
+import { readTextFile } from '../../../../base/util/text-files.ts';
 
 type Node = ESTree.Node;
 export type NamedSyntaxNode = readonly [name: string, node: Node];
@@ -158,7 +158,7 @@ function isScriptFile(path: string): boolean {
 }
 
 function parseEntry(file: string): ESTree.Program {
-  const source = readTextFile(file, 'module').text;
+  const source = readTextFile(file, 'module');
   const extension = extname(file);
   if (!SCRIPT_EXTENSION.test(extension))
     throw new FlatlineError('invalid-file', 'the module is neither JavaScript nor TypeScript', {

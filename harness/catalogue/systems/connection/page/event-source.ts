@@ -1,16 +1,21 @@
 /** The `EventSource` of a page, which happy-dom lacks. That of Node.js would send its requests anywhere. */
 import { Buffer } from 'node:buffer';
+import { createParser } from 'eventsource-parser';
 import type { Ms } from '../../../../base/model/cluster.ts';
 import { setBrowserTimer } from './browser-timer.ts';
 import type { PageContext } from './context.ts';
 import { defineEventHandlers, defineReadyStates } from './event-handlers.ts';
-import { type EventStreamItem, parseEventStream } from './event-stream.ts';
 import type { PageHttpClient, PageResponse } from './http-client.ts';
 
 const READY_STATES = ['CONNECTING', 'OPEN', 'CLOSED'] as const;
 const EVENT_STREAM = 'text/event-stream';
 /** Chromium's `EventSource::kDefaultReconnectDelay`. */
 const DEFAULT_RETRY_DELAY_MS: Ms = 3000;
+
+type EventStreamItem =
+  | { readonly kind: 'event'; readonly type: string; readonly data: string }
+  | { readonly kind: 'id'; readonly id: string }
+  | { readonly kind: 'retry'; readonly delay: Ms };
 
 export function installEventSource({ window, scope, activity }: PageContext, client: PageHttpClient): void {
   class EventSource extends window.EventTarget {
@@ -97,6 +102,20 @@ export function installEventSource({ window, scope, activity }: PageContext, cli
   defineReadyStates(EventSource, READY_STATES);
   defineEventHandlers(EventSource.prototype, ['open', 'message', 'error']);
   scope.define('EventSource', EventSource);
+}
+
+async function* parseEventStream(body: PageResponse['body']): AsyncIterable<EventStreamItem> {
+  const items: EventStreamItem[] = [];
+  const parser = createParser({
+    onEvent: ({ event = 'message', data }) => items.push({ kind: 'event', type: event, data }),
+    onId: (id) => items.push({ kind: 'id', id }),
+    onRetry: (delay) => items.push({ kind: 'retry', delay }),
+  });
+  const decoder = new TextDecoder();
+  for await (const chunk of body) {
+    parser.feed(decoder.decode(chunk, { stream: true }));
+    yield* items.splice(0);
+  }
 }
 
 function isEventStream({ status, headers }: PageResponse): boolean {

@@ -94,7 +94,7 @@ export function parseBraceBlocks(text: string): {
   return { entries, blocks };
 }
 
-const SPACE = /(?:[\s,;\uFEFF]+|#[^\n]*|\/\/[^\n]*|\/\*[\s\S]*?\*\/)*/y;
+const SPACE = /(?:[\s,;]+|#[^\n]*|\/\/[^\n]*|\/\*[\s\S]*?\*\/)*/y;
 const INCLUDE = /include\s+(?:\w+\()*"[^"\n]*"[^\n]*/y;
 const NAME = /(?:"(?:[^"\\\n]|\\.)*"|[^\s"{}[\]=:,;#+$]+|\+(?!=)|[ \t]+(?=["\w]))+/y;
 const ASSIGN = /[ \t]*(?:\+?=>?|:)\s*|\s*(?=\{)|[ \t]*/y;
