@@ -11,6 +11,7 @@ import {
   isBuiltInScenarioFile,
   listBuiltInScenarios,
   readScenarioName,
+  referToBuiltInScenario,
   resolveScenarioPath,
 } from '../../run/scenario/find.ts';
 import {
@@ -77,8 +78,10 @@ async function findConflict(
   );
   const name = named[0] ?? swallowed;
   if (name !== undefined) return { name, alternative: await suggestEditing(name) };
-  if (suite !== undefined)
-    return { name: '--suite', alternative: await suggestEditing((await findSuite(suite)).scenarios[0]!) };
+  if (suite !== undefined) {
+    const first = await referToBuiltInScenario((await findSuite(suite)).scenarios[0]!);
+    return { name: '--suite', alternative: await suggestEditing(first) };
+  }
   if (project) return { name: '--project', alternative: 'edit the scenarios of the project' };
   return system && { name: '--system', alternative: await suggestEditing('crash') };
 }

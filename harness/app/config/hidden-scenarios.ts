@@ -1,11 +1,14 @@
-/** Finds the user's scenario files that do not run, because their names selected built-in scenarios. */
+/**
+ * Finds the user's scenario files that do not run although they were named: the name selected the built-in
+ * scenario of a suite, or the file lies beside a config file in another directory.
+ */
 import { relative, resolve, sep } from 'node:path';
 import { escapeToSingleLine } from '../../base/util/escape.ts';
 import { findScenarioFile, isBuiltInScenarioFile } from '../../run/scenario/find.ts';
 import type { LoadedConfig } from './config.ts';
 import type { ScenarioRef } from './projects.ts';
 
-/** Returns a warning for each hidden file. A suite hides none, because it always means built-in scenarios. */
+/** Returns a warning for each hidden file. A suite alone hides none, because it names no scenario of the user. */
 export async function describeHiddenScenarioFiles(
   refs: readonly ScenarioRef[],
   config: LoadedConfig | undefined,
@@ -20,7 +23,7 @@ export async function describeHiddenScenarioFiles(
       if (file === undefined || selectedPaths.has(file)) continue;
       const shown = escapeToSingleLine(relative('.', file).replaceAll(sep, '/'));
       warnings.push(
-        `warning: ${shown} is ignored, because "${name}" means the built-in scenario. To use your file, write its path or rename it`,
+        `warning: ${shown} is ignored, because "${name}" means the built-in scenario here. To use your file, write its path or rename it`,
       );
     }
   }

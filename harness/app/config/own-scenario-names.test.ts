@@ -4,7 +4,6 @@ import { expect, onTestFinished, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
 import { createTestFolder, SMALL_TEST_SCENARIO, writeTestFiles } from '../../dev/testing/projects.ts';
 import { listBuiltInScenarios, loadBuiltInSuites } from '../../run/scenario/find.ts';
-import { RESERVED_SCENARIO_NAMES } from '../../run/scenario/reserved-names.ts';
 import { resolveScenarioRefs } from './projects.ts';
 
 const builtIn = await listBuiltInScenarios();
@@ -22,13 +21,11 @@ function enterFolderWithScenarios(names: readonly string[]): string {
   return folder;
 }
 
-test('the user’s file wins, except for the 45 names of released versions', async () => {
+test('the user’s file wins over every built-in scenario', async () => {
   const named = [...builtIn, 'mine'];
   const folder = enterFolderWithScenarios(named);
   const refs = await resolveScenarioRefs(undefined, { named });
-  const hidden = refs.filter(({ path }) => !path.startsWith(folder)).map(({ name }) => name);
-  expect(new Set(hidden)).toEqual(RESERVED_SCENARIO_NAMES);
-  expect(hidden).toHaveLength(45);
+  expect(refs.filter(({ path }) => path.startsWith(folder)).map(({ name }) => name)).toEqual(named);
 });
 
 test('a suite runs the built-in scenarios', async () => {
@@ -40,13 +37,17 @@ test('a suite runs the built-in scenarios', async () => {
 });
 
 test.each([
-  ['run crash --list', ['scenarios/crash.yaml']],
-  ['validate crash', ['scenarios/crash.yaml']],
-  ['run --list --config projects.json', ['scenarios/crash.yaml']],
-  ['run scenarios/crash.yaml mine steady --list', []],
+  ['run crash mine steady --list', []],
+  ['run --list --config named.json', []],
+  ['run --list --config suite.json', []],
+  ['run crash --list --config suite.json', ['scenarios/crash.yaml']],
+  ['validate crash --config suite.json', ['scenarios/crash.yaml']],
 ])('flatline %s warns of the hidden files %j', async (command, files) => {
   const cwd = enterFolderWithScenarios(['crash', 'mine']);
-  writeTestFiles(cwd, { 'projects.json': { projects: [{ name: 'all', scenarios: ['crash'] }] } });
+  writeTestFiles(cwd, {
+    'named.json': { projects: [{ name: 'all', scenarios: ['crash'] }] },
+    'suite.json': { projects: [{ name: 'all', suite: 'standard' }] },
+  });
   const { exitCode, stderr } = await flatline(command.split(' '), { cwd });
   expect([exitCode, stderr.match(/\S+(?= is ignored)/g) ?? []]).toEqual([0, files]);
 });

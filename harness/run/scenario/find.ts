@@ -24,7 +24,6 @@ import { positiveDuration } from '../../base/util/unit-schemas.ts';
 import type { GivenScenario } from './given.ts';
 import { isFromFlags } from './given.ts';
 import { fileIntervalsSchema } from './interval-option.ts';
-import { RESERVED_SCENARIO_NAMES } from './reserved-names.ts';
 
 const builtInFolder = fileURLToPath(new URL('../../../scenarios/', import.meta.url));
 /** The path that means "read the scenario from standard input". */
@@ -103,16 +102,14 @@ export function isScenarioPath(name: string): boolean {
 
 /**
  * Returns the path of a scenario. A name is looked up in the directory `scenarios`, then among the built-in
- * scenarios. A reserved name always means the built-in scenario.
+ * scenarios.
  * @param from the directory against which relative paths are resolved
  * @param where the flag or file that gave the name, for the error message
  */
 export async function resolveScenarioPath(name: string, from = '.', where?: string): Promise<string> {
   if (name === STANDARD_INPUT) return name;
   if (isScenarioPath(name)) return resolve(from, name);
-  const own = RESERVED_SCENARIO_NAMES.has(name)
-    ? undefined
-    : await findScenarioFile(resolve(from, 'scenarios'), name);
+  const own = await findScenarioFile(resolve(from, 'scenarios'), name);
   const path = own ?? (await findScenarioFile(builtInFolder, name));
   if (path !== undefined) return path;
   if (Object.hasOwn(await loadBuiltInSuites(), name))
