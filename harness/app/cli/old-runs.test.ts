@@ -29,7 +29,7 @@ test('every command that takes a run accepts its name', async () => {
   for (const args of [
     ['report', 'v1.2'],
     ['compare', 'v1.2', 'latest'],
-    ['tune', 'v1.2', '-d', 'fixed', '--thresholds', '2'],
+    ['tune', 'v1.2', '-d', 'fixed', '--points', '2'],
     ['trace', 'info', 'v1.2'],
     ['trace', 'export', 'v1.2', '--to', 'csv'],
   ]) {

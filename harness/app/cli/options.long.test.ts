@@ -26,8 +26,8 @@ test('every command finds `latest` in the folder that the configuration sets', a
   const commands: [args: string[], leaves?: string][] = [
     [['report', 'latest']],
     [['compare', 'latest', 'latest'], 'compare/compare.json'],
-    [['tune', 'latest', '-d', 'fixed', '--thresholds', '2'], 'tune/tune.csv'],
-    [['tune', 'latest', '-d', 'fixed', '--thresholds', '2', '--warmup', '1', ...TARGET], 'tune/tune.json'],
+    [['tune', 'latest', '-d', 'fixed', '--points', '2'], 'tune/tune.csv'],
+    [['tune', 'latest', '-d', 'fixed', '--points', '2', '--warmup', '1', ...TARGET], 'tune/tune.json'],
     [['trace', 'info', 'latest']],
     [['trace', 'export', 'latest', '--to', 'csv', '--force']],
   ];
@@ -46,7 +46,7 @@ test('every command finds `latest` in the folder that the configuration sets', a
     [['run', '../a.yaml', '--simulate', '--reporter', 'json', '--last-failed'], ''],
     [['report', 'latest', '--reporter', 'csv'], 'metrics.csv'],
     [['compare', 'latest', 'latest'], 'compare/compare.json'],
-    [['tune', 'latest', '-d', 'fixed', '--thresholds', '2'], 'tune/tune.csv'],
+    [['tune', 'latest', '-d', 'fixed', '--points', '2'], 'tune/tune.csv'],
   ];
   for (const [args, writes] of writing) {
     const ended = await flatline([...args, '--out', 'elsewhere'], { cwd });

@@ -50,8 +50,7 @@ describe('flatline tune without --target', () => {
     [['small.fltrace', '-d', 'phi:treshold=3'], /unknown key "treshold"; did you mean "threshold"\?/],
     [['small.fltrace', '--from', 'system:aka'], /unknown system "aka"; did you mean "akka"\?/],
     [['small.fltrace', '--warmup', '9999'], /\[not-enough-data\]/],
-    [['small.fltrace', '--thresholds', '1'], /at least 2/],
-    [['small.fltrace', '--points', '9', '--thresholds', '9'], /--thresholds has no effect with --points/],
+    [['small.fltrace', '--points', '1'], /at least 2/],
   ])('rejects %j', async (args, says) => {
     const cwd = createTestFolder();
     const path = traceIn(cwd);
