@@ -87,7 +87,7 @@ export default {
         ],
         'waited for its disk': [/slow fdatasync.*took\W+(?<time>[\w.]+)/],
         // Only requests of a second or more are matched, because shorter delays are frequent and harmless.
-        'took long for requests': [/request took too long.*"took\W+(?<time>(?:\d+m)?[\d.]+s)/],
+        'served requests slowly': [/request took too long.*"took\W+(?<time>(?:\d+m)?[\d.]+s)/],
       },
       inForce: {
         'election-timeout': [/etcdserver: election = (?<time>\S+)/, /"election-timeout":\s*"(?<time>\w+)"/],

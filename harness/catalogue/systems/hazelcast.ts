@@ -42,7 +42,7 @@ const log = logLines({
     /^\s*Member (?<peer>\[\S+\]:\d+)(?: - [\w-]+)?(?: this| lite)*$/,
   ],
   heartbeat: [/Received heartbeat from (?:Member )?(?<peer>\[[^\]]+\]:\d+)/],
-  slow: { 'stood still, or its clock jumped': [/System clock apparently jumped .*\(\+(?<ms>\d+) ms\)/] },
+  slow: { 'stalled or had a clock jump': [/System clock apparently jumped .*\(\+(?<ms>\d+) ms\)/] },
   inForce: {
     'hazelcast.max.no.heartbeat.seconds': [
       /has not sent any heartbeats for (?<ms>\d+) ms/,

@@ -32,7 +32,7 @@ const POLL_EXCEEDED = String.raw`Application maximum poll interval \((?<ms>\d+)m
  */
 const MEMBER_ID_IN_JSON = `"memberId": ?"(?<peer>[^"]+?)(?:-(?<instance>${UUID}|[^"-]+))?"`;
 
-const SLOW_POLL = 'took longer than max.poll.interval.ms for its messages';
+const SLOW_POLL = 'exceeded max.poll.interval.ms';
 
 /**
  * The parser for the logs of Kafka brokers and consumers. At debug level, a consumer also logs each

@@ -316,7 +316,7 @@ export default {
       // The kubelet records these metrics in `doProbe` (pkg/kubelet/prober/worker.go).
       metrics: {
         timeout: 'timeoutSeconds',
-        histograms: { prober_probe_duration_seconds: 'answers' },
+        histograms: { prober_probe_duration_seconds: 'responses' },
         labels: { probe_type: 'Liveness' },
         apart: ['container'],
         probes: { counter: 'prober_probe_total', inRow: 'failureThreshold' },

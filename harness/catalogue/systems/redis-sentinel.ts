@@ -65,7 +65,7 @@ const redis = defineSystem({
     failover: [/\+switch-master\b/],
     // A data server may write to the same log. Its lines have the role M, S or C, where a Sentinel's have X.
     routine: [/\b\d+:[MSC] \d\d \w{3} /],
-    slow: { 'stood still, or its clock jumped': [/\+tilt\b/] },
+    slow: { 'stalled or had a clock jump': [/\+tilt\b/] },
     resumes: [/-tilt #tilt mode exited/],
     inForce: { 'down-after-milliseconds': [/\+set .*\bdown-after-milliseconds (?<ms>\d+)/] },
   }),

@@ -62,7 +62,7 @@ const ENVIRONMENTS: readonly Environment[] = [
     source: TYRELL,
   },
   {
-    where: 'Azure updates a host',
+    where: 'Azure host maintenance',
     longest: 30_000,
     stated: 'mostly under 10 s, rarely 30 s',
     source: {

@@ -142,7 +142,7 @@ Members {size:2, ver:4} [
 	session.timeout.ms = 10000
 	group.consumer.session.timeout.ms = 45000`,
     [
-      '10000 slow: took longer than max.poll.interval.ms for its messages',
+      '10000 slow: exceeded max.poll.interval.ms',
       'session.timeout.ms = 10000',
       '0 suspect shop-1',
       '4000 trust shop-1',

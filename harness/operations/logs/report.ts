@@ -38,7 +38,6 @@ import {
   describeFailoverTime,
   formatWorstCaseFootnote,
 } from '../tune/reports/takeover.ts';
-import { toDisplayText } from '../tune/reports/wording.ts';
 
 export function buildSystemLogReport(result: LogAnalysisResult, system: System): Report<LogAnalysisResult> {
   const { settingsFile, stated = [] } = result;
@@ -91,7 +90,7 @@ function formatHeadline(result: LogAnalysisResult, system: System): string {
   if (!worst) return describeEvents(result, system);
   const remedy = system.log?.cures?.[worst.what];
   const sentences = isSlownessMainCause(result)
-    ? [`Likely cause: this node ${toDisplayText(worst.what)}.`, remedy]
+    ? [`Likely cause: this node ${rewordSlowness(worst.what)}.`, remedy]
     : [describeSlowness(worst), remedy, describeEvents(result, system)];
   return sentences.filter((sentence) => sentence !== undefined).join(' ');
 }
@@ -126,7 +125,7 @@ function describeSlowness({ what, count, longest, near }: SlowOperationSummary):
   const time = longest === undefined ? '' : ` (up to ${formatDurationCoarse(longest)})`;
   const alarmsSentence =
     near === 0 ? '' : ` ${pluralize(near, 'alarm')} occurred at such a time or shortly afterwards.`;
-  return `The node that wrote this log ${toDisplayText(what)} ${formatOccurrences(count)}${time}.${alarmsSentence}`;
+  return `The node that wrote this log ${rewordSlowness(what)} ${formatOccurrences(count)}${time}.${alarmsSentence}`;
 }
 
 function hasAlarmsOrStepDowns({ suspicions, stepDowns }: LogAnalysisResult): boolean {
@@ -333,4 +332,14 @@ function buildNextStep(result: LogAnalysisResult, system: System): ReportBlock[]
     ),
     ...buildRecordAndTuneInstructions({ ...result, interval }, undefined, 'day'),
   ];
+}
+
+/** The wording for those values of `slow[].what` that do not read well in a report. */
+const SLOWNESS_TEXTS: ReadonlyMap<string, string> = new Map([
+  ['stood still', 'stalled'],
+  ['waited for its disk', 'stalled on disk I/O'],
+]);
+
+function rewordSlowness(what: string): string {
+  return SLOWNESS_TEXTS.get(what) ?? what;
 }

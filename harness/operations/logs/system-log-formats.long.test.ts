@@ -161,7 +161,7 @@ agent_3  |     2026/03/13 09:02:06 [INFO] serf: EventMemberJoin: db-2 10.1.0.2
 {"level":"warn","ts":"2026-03-13T09:10:01.000Z","msg":"apply request took too long","took":"1.5s","expected-duration":"100ms"}
 {"level":"info","ts":"2026-03-13T09:10:02.200Z","msg":"raft.node: a1 elected leader c3 at term 5"}
 `,
-    { suspicions: [['b2', null]], slow: [['took long for requests', 1, 1500]] },
+    { suspicions: [['b2', null]], slow: [['served requests slowly', 1, 1500]] },
   ],
   [
     'etcd that sends its heartbeats late',

@@ -57,7 +57,7 @@ const LOGS: Readonly<Record<string, Expected>> = {
   'date-german.log': twoDays,
   'date-iso.log': twoDays,
   'date-tomcat.log': twoDays,
-  'etcd-13352.log': { system: 'etcd', lasted: [null], slow: { 'took long for requests': 2000 } },
+  'etcd-13352.log': { system: 'etcd', lasted: [null], slow: { 'served requests slowly': 2000 } },
   'etcd-500.log': {
     system: 'etcd',
     lasted: [800],

@@ -34,7 +34,6 @@ import {
 } from '../tune/reports/recording-length.ts';
 import { describeSettingsSource } from '../tune/reports/settings-file.ts';
 import { buildWorstCaseFailoverColumn, formatWorstCaseFootnote } from '../tune/reports/takeover.ts';
-import { toDisplayText } from '../tune/reports/wording.ts';
 import type {
   GuaranteedBounds,
   HistogramSummary,
@@ -134,7 +133,7 @@ function describeFindings(result: PrometheusResult, system: System): string[] {
     ];
   }
   const limit = formatDurationSpaced(today[system.metrics!.timeout]!);
-  const slow = histograms.map(({ name, what }) => formatBounds(longer[name]!, toDisplayText(what)));
+  const slow = histograms.map(({ name, what }) => formatBounds(longer[name]!, what));
   const times = leaderChanges === 1 ? 'once' : `${formatCount(leaderChanges ?? 0)} times`;
   const leader = leaderChanges
     ? `${system.title} lost or changed its leader at least ${times} ${when}.`
@@ -154,7 +153,7 @@ function describeCoincidences({ histograms, period }: PrometheusResult): string[
   return histograms.flatMap(({ what, nearLeaderChanges: near }) =>
     near?.count && near.over > 0
       ? [
-          `${pluralize(near.count, 'leader change')} occurred within ${formatDurationCoarse(2 * period!.step)} of ${toDisplayText(what)} that took over ${formatDurationSpaced(near.over)}.`,
+          `${pluralize(near.count, 'leader change')} occurred within ${formatDurationCoarse(2 * period!.step)} of ${what} that took over ${formatDurationSpaced(near.over)}.`,
         ]
       : [],
   );
@@ -164,7 +163,7 @@ function buildHistogramTable({ histograms }: PrometheusResult): ReportBlock {
   const unlessEmpty = (cell: (histogram: HistogramSummary) => string) => (histogram: HistogramSummary) =>
     histogram.count.most > 0 ? cell(histogram) : '–';
   return buildTable(histograms, [
-    defineTextColumn('', ({ what }) => toDisplayText(what)),
+    defineTextColumn('', ({ what }) => what),
     defineNumberColumn('count', ({ count }) => formatCountRange(count)),
     defineNumberColumn(
       'p50',
@@ -192,9 +191,9 @@ function buildOptionTable(
       buildWorstCaseFailoverColumn(system),
       ...histograms.map(({ name, what }) =>
         defineNumberColumn<PrometheusEvaluatedConfiguration>(
-          `slower ${toDisplayText(what)}`,
+          `slower ${what}`,
           ({ longer }) => formatCountRange(longer[name]!),
-          `Number of ${toDisplayText(what)} that took longer than ${timeout}.`,
+          `Number of ${what} that took longer than ${timeout}.`,
         ),
       ),
       defineNumberColumn(

@@ -43,7 +43,7 @@ test('JSON keeps the released name of a place that the report words differently'
   expect(text.stdout).toContain('Azure host maintenance');
   const json = await flatline(['tune', '--system', 'kafka', '--json'], { cwd });
   expect(JSON.parse(json.stdout).yardsticks.places).toContainEqual(
-    expect.objectContaining({ where: 'Azure updates a host' }),
+    expect.objectContaining({ where: 'Azure host maintenance' }),
   );
 });
 

@@ -11,7 +11,6 @@ import { pluralize } from '../../../base/util/text.ts';
 import { HOUR } from '../../../base/util/units.ts';
 import type { SettingsAnalysisResult } from '../../../judge/tuning/result.ts';
 import type { PublishedSilenceStatistics } from '../../../judge/tuning/yardsticks.ts';
-import { toDisplayText } from './wording.ts';
 
 export function buildPublishedGapsTable({
   silence,
@@ -20,7 +19,7 @@ export function buildPublishedGapsTable({
   return buildTable<PublishedSilenceStatistics>(
     places,
     [
-      defineTextColumn('environment', ({ where }) => toDisplayText(where)),
+      defineTextColumn('environment', ({ where }) => where),
       defineNumberColumn('observed', ({ observed }) =>
         observed ? pluralize(Math.round(observed / HOUR), 'hour') : '–',
       ),
