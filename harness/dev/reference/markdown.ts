@@ -42,11 +42,6 @@ export function toHeadingAnchor(heading: string): string {
     .replaceAll(' ', '-');
 }
 
-/** Returns whether a page only forwards old links, with a line "Moved: …" directly below its title. */
-export function isForwardingPage(markdown: string): boolean {
-  return /^# .*\n\nMoved: /.test(markdown);
-}
-
 /** Renders a one-line table of contents that links to headings on the same page. */
 export function renderTableOfContents(headings: readonly string[]): string {
   return headings.map((heading) => `[${inlineCode(heading)}](#${toHeadingAnchor(heading)})`).join(' · ');

@@ -2,12 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../base/util/host.ts';
-import {
-  GENERATED_PAGE_FOOTER,
-  isForwardingPage,
-  renderMarkdownTable,
-  renderReferencePage,
-} from './markdown.ts';
+import { GENERATED_PAGE_FOOTER, renderMarkdownTable, renderReferencePage } from './markdown.ts';
 
 /** The sections of the index, each with the names of its pages in docs/reference/. */
 const INDEX_SECTIONS: Readonly<Record<string, readonly string[]>> = {
@@ -64,7 +59,7 @@ export function renderReferenceIndexPage(generated: Readonly<Record<string, stri
     throw new Error(`INDEX_SECTIONS and docs/reference/ must have the same pages: ${unmatched.join(', ')}`);
   return renderReferencePage('Reference', [
     // Released versions had a section with this anchor.
-    '<a id="rules-and-edge-cases"></a>The exact rules, the edge cases and everything that is built in. For the common tasks, see the [guides](README.md).',
+    'The exact rules, the edge cases and everything that is built in. For the common tasks, see the [guides](README.md).',
     ...Object.entries(INDEX_SECTIONS).flatMap(([title, names]) => [
       `## ${title}`,
       renderPageTable(names.map(toFileName).map((name) => [name, texts.get(name)!])),
@@ -82,7 +77,7 @@ function readHandWrittenPages(): [name: string, text: string][] {
     .filter((name) => name.endsWith('.md'))
     .toSorted()
     .map((name): [string, string] => [name, readFileSync(join(directory, name), 'utf8')])
-    .filter(([, text]) => !text.includes(GENERATED_PAGE_FOOTER) && !isForwardingPage(text));
+    .filter(([, text]) => !text.includes(GENERATED_PAGE_FOOTER));
 }
 
 function renderPageTable(pages: readonly (readonly [name: string, text: string])[]): string {

@@ -17,7 +17,7 @@ import { describeSchemaType, type JsonSchema, listSchemaKeys, type SchemaKey } f
 
 const ALLOWANCE_SECTION = [
   '## Allowance',
-  'The allowance is the time that a detector, protocol or system has to trust a live peer again after the warm-up, a restart, a pause or a healed partition. A suspicion that lasts longer is a [persistent false positive](../results.md#persistent-suspicions), even during `rewarm`, the period after a restart in which other false positives are not counted.',
+  'The allowance is the time that a detector, protocol or system has to trust a live peer again after the warm-up, a restart, a pause or a healed partition. A suspicion that lasts longer is a [persistent false positive](scoring.md#persistent-suspicions), even during `rewarm`, the period after a restart in which other false positives are not counted.',
   renderMarkdownTable(
     ['under test', 'the allowance starts', 'default length'],
     [

@@ -1,7 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { packageRoot } from '../../base/util/host.ts';
-import { isForwardingPage } from '../reference/markdown.ts';
 import { createTestFolder, writeTestFiles } from './projects.ts';
 
 function listMarkdownFiles(directory: string, recursive = false): string[] {
@@ -16,7 +15,7 @@ export const GUIDE_PATHS: readonly string[] = [
   'README.md',
   ...listMarkdownFiles('docs'),
   ...listMarkdownFiles('docs/reference'),
-].filter((page) => !isForwardingPage(readGuideText(page)));
+];
 
 /** Every Markdown file of the documentation, including the tutorial, the decisions and the evidence. */
 export const ALL_MARKDOWN_PATHS: readonly string[] = [

@@ -102,8 +102,6 @@ const TAIL_PROBABILITIES = [
 ];
 
 const GUIDE = [
-  'Moved: <a id="tune-underestimates-detection-times-when-heartbeats-are-reordered"></a>[Reordered heartbeats](#reordered-heartbeats)',
-  '',
   '## What is validated',
   '',
   'For four detectors, a formula predicts the behaviour on a known network:',
