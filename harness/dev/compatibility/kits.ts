@@ -27,7 +27,7 @@ export function listRepositoryKits(): ReleaseKit[] {
   return readKits(REPOSITORY_KITS_FOLDER);
 }
 
-export function listFullKits(): ReleaseKit[] {
+function listFullKits(): ReleaseKit[] {
   return existsSync(FULL_KITS_FOLDER) ? readKits(FULL_KITS_FOLDER) : [];
 }
 

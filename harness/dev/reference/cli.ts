@@ -35,7 +35,7 @@ export async function renderCliPage(): Promise<string> {
 }
 
 /** Loads all commands in the order of `flatline --help`, each followed by its subcommands. */
-export async function loadAllCommands(): Promise<NamedCommand[]> {
+async function loadAllCommands(): Promise<NamedCommand[]> {
   const commands: NamedCommand[] = [];
   for (const { description, load } of Object.values(CLI_COMMANDS)) {
     const create = await load();
