@@ -6,7 +6,7 @@ import { type Annotation, renderGitHubOutput } from './github-output.ts';
 import { describeUncomparedPart, type UncomparedPolicy } from './sections/comparison-gaps.ts';
 import { formatComparedValue, listComparisonLines } from './sections/comparison-tables.ts';
 
-export function createGitHubComparisonReporter(isFailure: UncomparedPolicy): Reporter<CompareResult> {
+export function createGitHubComparisonReporter({ isFailure }: UncomparedPolicy): Reporter<CompareResult> {
   return {
     render(report, options) {
       const { result } = report;

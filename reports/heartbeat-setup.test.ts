@@ -67,16 +67,4 @@ describe('patterns', () => {
       '10 nodes run swim with an interval of 100 ms.',
     ]);
   });
-
-  test.each([
-    ['push:interval=50ms', ['fixed timeout=1s', 'phi'], 'push with an interval of 50 ms'],
-    [
-      'push:interval=50ms|250ms',
-      ['push+fixed interval=50ms timeout=1s', 'push+fixed interval=250ms timeout=1s'],
-      'push with an interval of 50 ms or 250 ms',
-    ],
-    ['swim, ring:successors=2', ['swim', 'ring successors=2'], 'swim or ring with an interval of 100 ms'],
-  ])('of an earlier version are read from the labels: %s', (pattern, labels, expected) => {
-    expect(summarizeHeartbeatSetup(withRows(labels, { pattern }))).toBe(expected);
-  });
 });

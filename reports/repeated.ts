@@ -25,15 +25,8 @@ export function describeLiveRepeat(
   const where =
     group === undefined ? '' : ` (${stripSimulatedPrefix(group).replace(/^every /, 'heartbeat every ')})`;
   const invalid = describeInvalidRepeats(finding);
-  const [best] = configurations;
-  if (!best)
+  if (configurations.length === 0)
     return { text: `The live run could not confirm the simulation${where}.`, more: invalid.join('') };
-  if (best.agreement === undefined) {
-    return {
-      text: `The scenarios were repeated live${where}.`,
-      more: [describeLegacyCounts(finding, best, nameOf), ...invalid].join(' '),
-    };
-  }
   const disagreements = listDisagreeingConfigurations(finding)
     .slice(0, MAX_LISTED_NAMES)
     .map((configuration) => describeDisagreement(configuration, nameOf));
@@ -51,7 +44,7 @@ export function describeLiveRepeat(
 
 /** Returns how many false positives the simulation predicts for the observed time of the live run. */
 export function predictLiveFalsePositives({ live, simulated }: LiveRepeatConfiguration): number | undefined {
-  if (live.observedTime === undefined || !simulated.observedTime) return undefined;
+  if (simulated.observedTime === 0) return undefined;
   return Math.round((simulated.falsePositives * live.observedTime) / simulated.observedTime);
 }
 
@@ -67,7 +60,7 @@ function filterByAgreement(
   { settings: configurations }: LiveRepeatFinding,
   ...wanted: readonly LiveAgreement[]
 ): LiveRepeatConfiguration[] {
-  return configurations.filter(({ agreement }) => agreement !== undefined && wanted.includes(agreement));
+  return configurations.filter(({ agreement }) => wanted.includes(agreement));
 }
 
 export function hasRateDisagreement({ agreement }: LiveRepeatConfiguration): boolean {
@@ -105,7 +98,7 @@ function describeSample({ settings, rateUnit = 'hour' }: LiveRepeatFinding): str
   const count = sumBy(settings, ({ live }) => live.falsePositives);
   const predicted = sumBy(settings, (setting) => predictLiveFalsePositives(setting) ?? 0);
   // A persistent suspicion shortens the observed time of its configuration.
-  const observedTime = findMax(settings.map(({ live }) => live.observedTime ?? 0));
+  const observedTime = findMax(settings.map(({ live }) => live.observedTime));
   return `In ${formatObservedLinkTime(observedTime, rateUnit)}, it had ${pluralize(count, 'false positive')} in all (simulated: ${formatRoundedNumber(predicted)}).`;
 }
 
@@ -137,18 +130,4 @@ function describeInvalidRepeats({ scenarios, planned, reason = '' }: LiveRepeatF
       ? 'Every live scenario is invalid'
       : `${missing} of ${planned} live scenarios ${missing === 1 ? 'is' : 'are'} invalid`;
   return [`${which}${cause === '' ? '' : `: ${cause}`}.`];
-}
-
-/**
- * Lists raw false-positive counts for results of flatline 0.3.0 and earlier. Those results lack the observed
- * time, so their rates cannot be compared.
- */
-function describeLegacyCounts(
-  { trials }: LiveRepeatFinding,
-  best: LiveRepeatConfiguration,
-  nameOf: NameLookup,
-): string {
-  const live = `${best.live.falsePositives} in ${pluralize(trials.live, 'live trial')}`;
-  const simulated = `${best.simulated.falsePositives} in ${pluralize(trials.simulated, 'simulated trial')}`;
-  return `False positives of ${nameOf(best.candidate)}: ${live} of each scenario, and ${simulated}.`;
 }

@@ -4,6 +4,7 @@ import type { Ms } from '../base/model/cluster.ts';
 import type { Finding } from '../base/result/findings.ts';
 import { type MetricInfo, RESULT_SCHEMA, type Result } from '../base/result.ts';
 import type { FlatlineError } from '../base/util/errors.ts';
+import { flatlineVersion } from '../base/util/host.ts';
 import { deriveFindings } from '../judge/scoring/findings.ts';
 import { perCandidateMetrics } from '../judge/scoring/metrics.ts';
 import { scenarioMetrics } from '../judge/scoring/overhead/overhead.ts';
@@ -40,7 +41,12 @@ export async function buildResult(
   acceptKnownCauses: KnownCauseJudge,
 ): Promise<Result> {
   const { id, flatline, startedAt, machine, shard, inconclusive, skipped, knownFailures } = manifest;
-  const scores = { scenarios: await concludeRun(scenarios, knownFailures, acceptKnownCauses), pooled };
+  // A killed run or a shard may be scored by another version than the one that ran its trials.
+  const measured =
+    flatline === flatlineVersion()
+      ? scenarios
+      : scenarios.map((scenario) => ({ ...scenario, revision: null }));
+  const scores = { scenarios: await concludeRun(measured, knownFailures, acceptKnownCauses), pooled };
   const findings = deriveFindings({ ...scores, ...ending, inconclusive, ...(shard && { shard }) });
   const isWholeRun = ending.state === 'complete' && !shard && !skipped?.some(({ notRun }) => notRun);
   const unmatchedCauses = isWholeRun ? listUnmatchedCauses(scores.scenarios, knownFailures) : [];

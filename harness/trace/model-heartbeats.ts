@@ -36,7 +36,7 @@ export function hasTrialsAtOtherIntervals(run: TracedScenarioRun | undefined): b
 
 /**
  * Corrects the origin and the clock of a trace whose heartbeats belong to models. It is applied on reading,
- * so that it also covers the traces of earlier versions.
+ * so that it also covers stored traces.
  */
 export function withModelOrigin(about: TraceMetadata, run: TracedScenarioRun | undefined): TraceMetadata {
   const systems = listModelledSystems(run);

@@ -50,7 +50,7 @@ export function findRecordingGaps({ listened }: Pick<MergedWatchTrace, 'listened
 
 /**
  * Returns when `flatline watch` was recording or paused during a trial, and which peers it stopped tracking.
- * Earlier versions of flatline did not store this, so it is reconstructed for their traces. By default, they
+ * If a trace does not store this, it is reconstructed, on the assumption that the watch
  * dropped a peer after a day of silence.
  */
 export function getWatchLog({ watch, observations }: Trial, from: Ms = 0): WatchActivityLog {

@@ -27,7 +27,7 @@ const TRACE_EXTENSION = '.fltrace';
 export function scenarioTracePath(run: string, id: string): string {
   const toPath = (name: string): string => join(run, 'traces', `${name}${TRACE_EXTENSION}`);
   const name = toPortableFileName(id);
-  // Versions up to 0.3 used the id as the file name without making it portable.
+  // A stored run may have the id as the file name, without making it portable.
   return name !== id && traceExists(toPath(id)) ? toPath(id) : toPath(name);
 }
 

@@ -1,6 +1,6 @@
 import type { TopLevelSpec } from 'vega-lite';
 import type { MetricUnit } from '../../harness/base/model/checks.ts';
-import type { MetricInfo, ScenarioResult } from '../../harness/base/result.ts';
+import type { ScenarioResult } from '../../harness/base/result.ts';
 import { findMax } from '../../harness/base/stats/arrays.ts';
 import type { BenchResult, BenchRow } from '../../harness/judge/candidates/bench/result.ts';
 import { hasSeveralRowIntervals } from '../../harness/judge/scoring/row-pattern.ts';
@@ -14,15 +14,10 @@ import { DEFAULT_CHART_WIDTH_PX, listLogAxisTicks, themeColour, VEGA_THEME_CONFI
  */
 export function buildOverheadChart(
   scenario: ScenarioResult,
-  metrics: readonly MetricInfo[],
   width: number = DEFAULT_CHART_WIDTH_PX,
 ): TopLevelSpec | undefined {
-  // Results saved by earlier versions have CPU time only per heartbeat, not as a fraction of a core.
-  const hasCpuFraction = metrics.some(({ id }) => id === 'observer_cpu_share');
   const cpu = ['sender', 'observer'].flatMap((role) =>
-    hasCpuFraction
-      ? buildBar(role, scenario.metrics[`${role}_cpu_share`]?.value, 'share')
-      : buildBar(role, scenario.metrics[`${role}_cpu`]?.value, 'us'),
+    buildBar(role, scenario.metrics[`${role}_cpu_share`]?.value, 'share'),
   );
   const getShortName = createShortNameLookup(scenario);
   const state = scenario.rows.flatMap((row) =>
@@ -74,9 +69,7 @@ export function buildOverheadChart(
     description: 'Process CPU, memory per peer and bytes on the wire.',
     padding: 4,
     vconcat: [
-      ...(cpu.length > 0
-        ? [buildPanel(cpu, hasCpuFraction ? 'Process CPU, % of a core' : 'Process CPU per heartbeat, µs')]
-        : []),
+      ...(cpu.length > 0 ? [buildPanel(cpu, 'Process CPU, % of a core')] : []),
       ...(state.length > 0 ? [buildPanel(state, 'Memory per peer, bytes')] : []),
       ...(traffic.length > 0 ? [buildPanel(traffic, 'Traffic per node, B/s')] : []),
     ],

@@ -7,7 +7,6 @@ import { renderReportFiles } from '../../harness/dev/testing/reports.ts';
 import { SAMPLE_RESULT_WITH_CHECKS } from '../../harness/dev/testing/results.ts';
 import { deriveFindings } from '../../harness/judge/scoring/findings.ts';
 import { groupScenarios } from '../../harness/judge/scoring/summary.ts';
-import { recomputeOutdatedFigures } from '../../harness/judge/stored/recounted.ts';
 import { buildTradeoffData } from '../charts/tradeoff/data.ts';
 import { describeFindings } from '../findings.ts';
 import { buildRunReport } from '../sections/run.ts';
@@ -134,17 +133,6 @@ test('a crash ranks configurations only if it leaves the sockets open', () => {
 test('a refused connection is not a silent failure', () => {
   const run = buildRun([STEADY, SLOW], { faults: [{ fault: 'partition', kind: 'refuse', at: 0 }] });
   expect(run.findings[0]).toMatchObject({ kind: 'nothing to compare' });
-});
-
-test('a result of flatline 0.6 gets the common ranking', async () => {
-  const rows = [SLOW, STEADY].map(({ partitionsByTrial: _, ...row }) => row);
-  const run = recomputeOutdatedFigures({
-    ...buildRun(rows),
-    findings: [{ kind: 'nothing to compare', reason: 'no crashes', crashes: 0, settings: 2, clean: 2 }],
-  });
-  expect(run.findings[0]).toMatchObject({ candidates: ['steady'] });
-  const files = await renderReportFiles(buildRunReport(run), ['markdown']);
-  expect(Object.values(files)[0]).toMatch(/slow +\| +\*\*7\.75 s\*\* \| +12\.5 s \| \\< 0\.3 \| +0 \|/);
 });
 
 test('claims nothing about false positives if no live peer was observed', () => {

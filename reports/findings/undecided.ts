@@ -30,9 +30,10 @@ export function describeUndecidedRun(
   result: ResultWithFindings,
   nameOf: (label: string) => string,
 ): Omit<FindingStatement, 'kind'> {
-  const { group: title, candidates = [] } = finding;
+  const { group: title, candidates } = finding;
   const { observe, next = 'simulate' } = finding;
-  const group = groupScenarios(result.scenarios).find((other) => other.title === title)!;
+  const group = groupScenarios(result.scenarios).find((other) => other.title === title);
+  if (!group) return { text: `No winner yet in ${title}: the run is too short.` };
   const { scenarios, configurations } = group;
   const remaining = configurations.filter(({ label }) => candidates.includes(label));
   const where = title === undefined ? '' : ` in ${title}`;
@@ -64,7 +65,7 @@ export function describeUndecidedRun(
 }
 
 function describeState(
-  { open, settings, candidates = [], ruledOut = [], observe }: UndecidedFinding,
+  { open, settings, candidates, ruledOut = [], observe }: UndecidedFinding,
   remaining: readonly ConfigurationSummary[],
   group: ScenarioGroup,
   nameOf: (label: string) => string,

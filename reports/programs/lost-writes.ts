@@ -51,10 +51,9 @@ export function formatLossHeadline(
   where: string,
   losses: readonly WriteLoss[],
 ): string {
-  const count =
-    acknowledged === undefined
-      ? pluralize(lost, 'acknowledged write')
-      : `${lost} of ${pluralize(acknowledged, 'acknowledged write')}`;
+  const count = !acknowledged
+    ? pluralize(lost, 'acknowledged write')
+    : `${lost} of ${pluralize(acknowledged, 'acknowledged write')}`;
   const wipes = losses.filter(isTotalLoss).length;
   const which = losses.length > 1 ? pluralize(wipes, 'fault') : 'The fault';
   const extent = wipes === 0 ? '' : ` ${which} erased every earlier write.`;

@@ -21,7 +21,7 @@ export type SystemWriteResults = Extract<Finding, { readonly kind: 'writes faile
 export type LabelledSystemValue = readonly [label: string, value: string];
 
 export function buildWriteDowntimeFacts(writes: SystemWriteResults): LabelledSystemValue[] {
-  const { after = [], anyClient } = writes;
+  const { after, anyClient } = writes;
   const facts: LabelledSystemValue[] = [['Write downtime', formatDowntime(writes)]];
   const omissions = anyClient && describeOmittedFaults(anyClient);
   if (omissions) facts.push(['Left out', omissions]);
@@ -116,7 +116,7 @@ const CRASH_KINDS: readonly MedianFailover['kind'][] = ['killed', 'silent', 'sto
  * number of faults behind the write downtime. Returns undefined if the numbers are equal.
  */
 export function explainSampleSizeDifference(writes: SystemWriteResults, row: Row): string | undefined {
-  const { after = [] } = writes;
+  const { after } = writes;
   const { faults } = getShownDowntimes(writes);
   const { crashes } = row.figures;
   if (crashes === faults) return undefined;

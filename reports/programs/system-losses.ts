@@ -9,7 +9,7 @@ import { getRowWarmup } from '../row-warmup.ts';
 import { describeFaultKind, describeInjectedFault } from './failovers.ts';
 import { buildLossFacts, formatLossHeadline, formatLostShare, type LossDescription } from './lost-writes.ts';
 
-/** The write counts of one system. Results of earlier versions have only `lost`. */
+/** The write counts of one system. */
 interface SystemWriteCounts {
   readonly lost: number | null;
   readonly acknowledged?: number;

@@ -1,6 +1,6 @@
 /**
- * Selects the write downtime that reports show: the time until any client could write. Results of earlier
- * versions lack it, and show the outage of their first client instead.
+ * Selects the write downtime that reports show: the time until any client could write. Where that was not
+ * measured, they show the outage of the first client.
  */
 
 import type {

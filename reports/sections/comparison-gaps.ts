@@ -2,24 +2,33 @@
 import { formatTruncatedList } from '../../harness/base/util/text.ts';
 import type { CompareResult } from '../../harness/judge/compare/result.ts';
 import { listUncomparedParts, type UncomparedPart } from '../../harness/judge/compare/uncompared.ts';
-import { createTextBlock, type ReportSection } from '../model.ts';
+import { createTextBlock, type ReportBlock, type ReportSection } from '../model.ts';
 
-/** Whether the flags of `compare` make it fail for a part that it left out. */
-export type UncomparedPolicy = (part: UncomparedPart) => boolean;
+/** What `compare` does about the parts that it left out. */
+export interface UncomparedPolicy {
+  isFailure(part: UncomparedPart): boolean;
+  /** The command that saves the baseline again. Absent if the old side is no baseline. */
+  readonly saveCommand?: string;
+  /** Set if this comparison saves the baseline again, and so needs no advice. */
+  readonly isAccepted?: true;
+}
 
-export function buildUncomparedSections(result: CompareResult, isFailure: UncomparedPolicy): ReportSection[] {
+export function buildUncomparedSections(result: CompareResult, policy: UncomparedPolicy): ReportSection[] {
   const parts = listUncomparedParts(result);
   if (parts.length === 0) return [];
   const items = parts.map((part) => ({
     text: describeUncomparedPart(part, result),
-    tone: isFailure(part) ? ('fail' as const) : ('warning' as const),
+    tone: policy.isFailure(part) ? ('fail' as const) : ('warning' as const),
   }));
-  const advice = parts.some(isFailure) ? [createTextBlock(adviseOnUncomparedParts(parts, result))] : [];
+  const needsAdvice = parts.some((part) => part.kind === 'revision' || policy.isFailure(part));
+  const advice = needsAdvice && !policy.isAccepted ? buildAdvice(parts, policy) : [];
   return [{ heading: 'Left out of the comparison', blocks: [{ kind: 'list', items }, ...advice] }];
 }
 
-export function describeUncomparedPart(part: UncomparedPart, { b }: CompareResult): string {
+export function describeUncomparedPart(part: UncomparedPart, { a, b }: CompareResult): string {
   switch (part.kind) {
+    case 'revision':
+      return `${part.scenario}: measured differently by flatline ${a.flatline} and ${b.flatline}`;
     case 'scenario':
       return `${part.scenario}: ${b.name} did not run this scenario`;
     case 'configurations':
@@ -31,15 +40,11 @@ export function describeUncomparedPart(part: UncomparedPart, { b }: CompareResul
   }
 }
 
-/**
- * Says what to do about the parts that were not compared. If a scenario is missing, the baseline must be
- * deleted first, because `--update-baseline` keeps the scenarios that a run lacks.
- */
-export function adviseOnUncomparedParts(parts: readonly UncomparedPart[], { a }: CompareResult): string {
-  const has = (kind: UncomparedPart['kind']): boolean => parts.some((part) => part.kind === kind);
-  const save = has('scenario') ? 'delete the baseline and save it again' : 'save the baseline again';
-  const remedy = a.what.startsWith('baseline')
-    ? `To accept the change, ${save} with --update-baseline.`
-    : 'Run both sides with the same scenarios and version of flatline.';
-  return has('configurations') ? `Compare a renamed configuration with --pair "old=new". ${remedy}` : remedy;
+function buildAdvice(parts: readonly UncomparedPart[], { saveCommand }: UncomparedPolicy): ReportBlock[] {
+  const remedy: ReportBlock =
+    saveCommand === undefined
+      ? createTextBlock('Run both sides with the same scenarios and version of flatline.')
+      : { kind: 'facts', facts: [['save the baseline again', { text: saveCommand, code: true }]] };
+  if (!parts.some(({ kind }) => kind === 'configurations')) return [remedy];
+  return [createTextBlock('Compare a renamed configuration with --pair "old=new".'), remedy];
 }

@@ -39,36 +39,16 @@ test('the headline counts worse, better and undecided comparisons', () => {
   );
 });
 
-test('the headline leaves no figure out that a version computes differently', async () => {
-  const given = { pattern: 'swim', cluster: 'simulated' } as const;
-  const side = (flatline: string, time: number) => {
-    const times = { detection: trials.map((i) => [time + (i % 7)]) };
-    const observed = buildComparisonSide({ swim: times }).scenarios[0]!.trials;
-    return buildComparisonSide({ swim: { ...times, observed } }, { ...given, flatline }, flatline);
-  };
-  const corrected = compareSides(side('0.1.0', 300), side('0.2.0', 600), DEFAULT_TEST_COMPARE_OPTIONS);
-  expect(formatComparisonHeadline(corrected)).toMatch(
-    /^0\.1\.0 → 0\.2\.0: 0 worse, \d unchanged, \d computed differently$/,
-  );
-  const text = await compareText(corrected);
-  expect(text).toMatch(/^Computed differently since flatline 0\.2\.0, because/m);
+test('sides of unequal revisions show their values, and no verdict', async () => {
+  const [a, b] = [300, 600].map((value, revision) => {
+    const [row] = buildComparisonSide({ fixed: {} }).scenarios[0].rows;
+    const rows = [{ ...row, metrics: { detection_time_mean: { value } } }];
+    return buildComparisonSide({ fixed: {} }, { revision, rows }, `r${revision}`);
+  });
+  const text = await compareText(compareSides(a, b, DEFAULT_TEST_COMPARE_OPTIONS));
+  expect(text).toMatch(/^r0 → r1: not compared/);
+  expect(text).toMatch(/300 ms +600 ms .*computed differently/);
   expect(text).not.toContain('A longer run');
-});
-
-test('names the metrics that were redefined since a baseline, and says to save it again', async () => {
-  const before = {
-    ...buildComparisonSide(rows(300, 4), { flatline: '0.3.0' }),
-    what: 'baseline flatline-baseline.json',
-  };
-  const now = buildComparisonSide(rows(300, 12), { flatline: '0.4.0' }, 'b');
-  const text = (await compareText(compareSides(before, now, DEFAULT_TEST_COMPARE_OPTIONS))).replace(
-    /\s+/g,
-    ' ',
-  );
-  expect(text).toMatch(/^a → b: 1 worse/);
-  expect(text).toContain('Definition changed in flatline 0.4.0: false_positives, false_positive_rate (');
-  expect(text).toContain('false_positive_duration, query_accuracy, observed_time (');
-  expect(text).toContain('save the baseline again with --update-baseline');
 });
 
 test('explains rows that trade speed for false positives', async () => {

@@ -117,7 +117,7 @@ function describeFaults(allScenarios: readonly ScenarioResult[], length: ReportL
   return [[faults, ...describeLostHeartbeats(scenarios)].join(' ')];
 }
 
-/** Results of earlier versions name their faults only in the timelines of their links. */
+/** A scenario without a list of faults, such as a search, names them in the timelines of its links. */
 function listFaults({ faults, links, replaysTrace }: ScenarioResult): readonly Pick<FaultSpec, 'fault'>[] {
   const own = faults ?? links.flatMap((link) => link.faults);
   return replaysTrace ? [{ fault: 'latency' }, ...own] : own;

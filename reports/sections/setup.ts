@@ -51,7 +51,7 @@ export function formatScenarioOverhead(
   { metrics }: Pick<Result, 'metrics'>,
   scenario: ScenarioResult,
 ): string {
-  // CPU use as a fraction of a core is preferred, but results from earlier versions do not have it.
+  // CPU use as a fraction of a core is preferred where it was measured.
   const isReplaced = (id: string): boolean =>
     CPU_PER_HEARTBEAT_METRICS.includes(id) && `${id}_share` in scenario.metrics;
   // Without a protocol, all rows have the same traffic, so any row will do.

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline } from '../../dev/testing/cli.ts';
@@ -93,7 +93,7 @@ test('names a configuration that the run has lost, and fails it only with --fail
   const plain = await flatline(['compare', 'latest', '--baseline'], { cwd });
   expect([plain.exitCode, plain.stdout]).toEqual([0, expect.stringMatching(/^.*; missing in latest: chen/)]);
   const failed = await flatline(gate, { cwd });
-  expect([failed.exitCode, failed.stderr]).toEqual([1, expect.stringContaining('latest lacks chen')]);
+  expect([failed.exitCode, failed.stdout]).toEqual([1, expect.stringContaining('latest lacks chen')]);
 
   await flatline([...RUN, '-d', 'phi'], { cwd });
   const disjoint = await flatline(gate, { cwd });
@@ -108,6 +108,46 @@ async function compareOnGitHub(cwd: string, ...flags: string[]) {
   return { ...result, summary: readFileSync(file, 'utf8') };
 }
 
+function runPrintedCommand({ stdout }, cwd) {
+  return flatline(/save the baseline again +flatline (.*)/.exec(stdout)[1].split(' '), { cwd });
+}
+
+test('a baseline of another revision is not compared, and the printed command leaves one that passes', async () => {
+  const cwd = folderWithScenario();
+  writeTestFiles(cwd, { 'b.yaml': SMALL_TEST_SCENARIO });
+  await flatline([...RUN, './b.yaml', '--update-baseline', 'nightly'], { cwd });
+  const file = join(cwd, 'flatline-baseline-nightly.json');
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/"revision": \d+/g, '"revision": 1'));
+  await flatline(RUN, { cwd });
+  const gate = ['compare', 'latest', '--baseline', 'nightly', '--fail-on-uncompared'];
+  const refused = await flatline(gate, { cwd });
+  expect([refused.exitCode, refused.stdout]).toEqual([1, expect.stringContaining('a: measured differently')]);
+  await runPrintedCommand(refused, cwd);
+  expect((await flatline(gate, { cwd })).exitCode).toBe(0);
+});
+
+test.for([
+  ['stream', 'retransmit', 'stream', 0],
+  ['stream', 'drop', 'stream', 64],
+  ['oneshot', 'drop', 'oneshot', 0],
+  ['oneshot', 'auto', 'stream', 0],
+])(
+  'a partition on %s of the kind %s against `auto` on %s exits %i',
+  async ([before, kind, after, exitCode]) => {
+    const cwd = createTestFolder();
+    const runPartition = async (transport, partitionKind) => {
+      const faults = `[{ fault: partition, kind: ${partitionKind}, at: 5s, for: 1s }]`;
+      writeTestFiles(cwd, {
+        'a.yaml': `heartbeat: { transport: ${transport} }\nduration: 20s\nfaults: ${faults}\n`,
+      });
+      await flatline([...RUN, '-d', 'fixed:5s', '--name', `${transport}-${partitionKind}`], { cwd });
+      return `${transport}-${partitionKind}`;
+    };
+    const sides = [await runPartition(before, kind), await runPartition(after, 'auto')];
+    expect((await flatline(['compare', ...sides], { cwd })).exitCode).toBe(exitCode);
+  },
+);
+
 test('annotates a lost scenario, and fails it only with --fail-on-uncompared', async () => {
   const cwd = folderWithScenario();
   writeTestFiles(cwd, { 'b.yaml': SMALL_TEST_SCENARIO });
@@ -120,11 +160,11 @@ test('annotates a lost scenario, and fails it only with --fail-on-uncompared', a
   expect(await compareOnGitHub(cwd, '--fail-on-uncompared')).toMatchObject({
     exitCode: 1,
     stdout: expect.stringContaining('::error title=NOT COMPARED b::'),
-    summary: expect.stringMatching(/^# .*failed[\s\S]*❌ b: [\s\S]*delete the baseline/),
+    summary: expect.stringMatching(/^# .*failed[\s\S]*❌ b: [\s\S]*--update-baseline/),
   });
 
-  rmSync(join(cwd, 'flatline-baseline.json'));
-  await flatline([...RUN, '--update-baseline'], { cwd });
+  const saved = await runPrintedCommand(await compareOnGitHub(cwd, '--fail-on-uncompared'), cwd);
+  expect([saved.exitCode, saved.stderr]).toEqual([0, expect.stringContaining('dropped b,')]);
   expect(await compareOnGitHub(cwd, '--fail-on-uncompared')).toMatchObject({ exitCode: 0 });
 });
 

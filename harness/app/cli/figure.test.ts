@@ -26,7 +26,7 @@ test('writes a figure to the current folder, or a file whose name says the forma
 
 test('draws what flatline tune has stored, also an earlier version', async () => {
   const cwd = createTestFolder();
-  const stored = join(packageRoot(), 'harness/dev/testdata/released/0.1.0/project/stored/outputs/tune.json');
+  const stored = join(packageRoot(), 'harness/dev/testdata/released/0.1.0/outputs/tune.json');
   writeTestFiles(cwd, { '.flatline/tune/tune.json': readFileSync(stored, 'utf8') });
   const draw = (...args: string[]) => flatline(['report', 'tune', ...args], { cwd });
   const drawn = await draw('--figure', 'tradeoff', '--highlight', 'fixed', '-o', 'recording.tex');

@@ -57,10 +57,11 @@ test('threads and shards give the result of one job', async () => {
   expect(exitCode).toBe(0);
   expect(merged.scenarios[0].fit).toEqual(single.scenarios[0].fit);
   expect(merged.scenarios[0].curves).toEqual(single.scenarios[0].curves);
-  const { settings, budget } = merged.scenarios[0].fit;
-  const { curve } = settings[0].outcome;
-  expect(curve[0].perHour.value).toBeGreaterThan(budget);
-  expect(curve.at(-1).perHour.value).toBeLessThan(budget);
+  const { fit, curves } = merged.scenarios[0];
+  const { points, observedTime } = curves.find(({ rows }) => rows.includes(fit.settings[0].label));
+  const rates = points.map(({ falsePositives }) => (3_600_000 * falsePositives) / observedTime);
+  expect(rates[0]).toBeGreaterThan(fit.budget);
+  expect(rates.at(-1)).toBeLessThan(fit.budget);
   expect(listRows(merged)).toEqual(listRows(single));
 });
 

@@ -330,7 +330,7 @@ async function parseDowntimeThreshold(text: string) {
   const limit = parseLimitExpression(expression, metric, thresholdMetrics[metric]!);
   if (isLimitParseError(limit))
     throw new FlatlineError('invalid-value', limit.message, { where, fix: limit.fix });
-  // Programs identify the check by this text, so it keeps the released name. Reports show write_downtime.
+  // The JSON identifies the check by this text, which the manual shows. Reports show write_downtime.
   return { text: `write_outage ${expression}`, limit };
 }
 

@@ -223,12 +223,23 @@ export function loadBaselineBeforeRun(
   return undefined;
 }
 
-export function saveBaseline(name: string | true, side: ComparisonSide, log: (line: string) => void): void {
+export function saveBaseline(
+  name: string | true,
+  side: ComparisonSide,
+  log: (line: string) => void,
+  removed: readonly string[] = [],
+): void {
   const file = resolveBaselinePath(name);
   const isNew = !existsSync(file);
-  const { figures, changed, unread } = updateBaseline(file, side);
+  const { figures, changed, outdated, unread } = updateBaseline(file, side, removed);
   if (unread !== undefined) log(`${file}: replaced a file that could not be read: ${unread}`);
   log(isNew ? `${file}: created with ${figures} values` : `${file}: ${changed} of ${figures} values changed`);
+  if (removed.length > 0)
+    log(`${file}: dropped ${formatTruncatedList(removed)}, which ${side.name} did not run`);
+  if (outdated)
+    log(
+      `${file}: dropped ${formatTruncatedList(outdated)}, which another version of flatline measured differently`,
+    );
 }
 
 /**

@@ -2,7 +2,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { legacyRedisKeys } from '../../base/workers/work.ts';
 import { flatline, readLatestResult, spawnFlatline } from '../../dev/testing/cli.ts';
 import { createTestFolder } from '../../dev/testing/projects.ts';
 import {
@@ -185,7 +184,7 @@ describe.skipIf(program === undefined)('workers', { timeout }, () => {
   test('of another version take no part, and their queue needs its password', async () => {
     await withServer(async (server) => {
       const other = { name: 'old:1', version: '0.1.0', build: 'x', threads: 8, trusts: false };
-      await registerFakeWorker(server, other, legacyRedisKeys);
+      await registerFakeWorker(server, other);
       await registerFakeWorker(server, { ...other, name: 'new:1', version: '9.0.0' });
       const [worker] = await startWorkers(server, 1);
       const short = runFor('10m');

@@ -16,7 +16,7 @@ export interface OwnerProcess {
 
 /**
  * How long an owner of unknown liveness keeps a directory without writing to it. Without a limit, a service
- * could never restart on another machine. Released versions use the same value.
+ * could never restart on another machine.
  */
 export const MAX_OWNER_IDLE_MS = 30_000;
 

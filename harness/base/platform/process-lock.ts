@@ -18,7 +18,7 @@ import { readProcFile } from './proc.ts';
 /**
  * - `released`: the holder ran on this machine, and has ended or let go.
  * - `unknown`: the file is unreadable, or its holder ran on another machine, whose locks may not show here.
- * - `never-held`: the file is missing or empty, as with flatline up to 0.7.0 or a file system without locks.
+ * - `never-held`: the file is missing or empty, as on a file system without locks.
  */
 type ProcessLockState = 'held' | 'released' | 'unknown' | 'never-held';
 

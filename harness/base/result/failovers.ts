@@ -83,7 +83,7 @@ export interface MedianFailover {
   readonly noticed: Ms | null;
   /** The median time until another node became the leader; null if none did. */
   readonly led: Ms | null;
-  /** The times until any client could write. Absent without writes, and in results of earlier versions. */
+  /** The times until any client could write. Absent if they were not measured, as without writes. */
   readonly anyClient?: WriteDowntimeSummary;
   /** The write outages of the first client. Absent if the system accepts no writes. */
   readonly writes?: WriteDowntimes;

@@ -27,14 +27,11 @@ export type Finding =
       readonly systems: readonly (Required<Figures>['writes'] &
         MedianWriteOutage & {
           readonly candidate: string;
-          /**
-           * The typical failover for each kind of fault, in the order in which the faults occurred. Absent in
-           * results from flatline 0.2.0 and earlier.
-           */
-          readonly after?: readonly MedianFailover[];
-          /** The number of acknowledged writes. Absent in results of earlier versions. */
-          readonly acknowledged?: number;
-          /** The lost writes by trial and fault. Absent if there are none, and in results of earlier versions. */
+          /** The typical failover for each kind of fault, in the order in which the faults occurred. */
+          readonly after: readonly MedianFailover[];
+          /** The number of acknowledged writes. */
+          readonly acknowledged: number;
+          /** The lost writes by trial and fault. Absent if there are none, or if that was not measured. */
           readonly losses?: readonly TrialWriteLoss[];
         })[];
     }
@@ -102,11 +99,8 @@ export type Finding =
       readonly open: number;
       /** The total number of configurations. */
       readonly settings: number;
-      /**
-       * The labels of the configurations that could still be the best. Absent in results from flatline 0.2.0
-       * and earlier.
-       */
-      readonly candidates?: readonly string[];
+      /** The labels of the configurations that could still be the best. Empty if they were not recorded. */
+      readonly candidates: readonly string[];
       readonly ruledOut?: readonly RuledOutConfigurations[];
       readonly observedTime: Ms;
       /**
@@ -165,8 +159,8 @@ export type Finding =
       readonly isHarsher?: true;
       /** The number of trials per scenario. */
       readonly trials: { readonly simulated: number; readonly live: number };
-      /** The false-positive budget per link-hour. Absent in results from flatline 0.3.0 and earlier. */
-      readonly budget?: number;
+      /** The false-positive budget per link-hour. */
+      readonly budget: number;
       /** The unit in which reports show rates, unless it is an hour. Stored rates are per hour. */
       readonly rateUnit?: RateUnit;
       /**
@@ -177,7 +171,7 @@ export type Finding =
         readonly candidate: string;
         readonly simulated: LiveRepeatFigures;
         readonly live: LiveRepeatFigures;
-        readonly agreement?: LiveAgreement;
+        readonly agreement: LiveAgreement;
         /** Set if the detection times differ significantly. */
         readonly detection?: 'slower live' | 'faster live';
       }[];
@@ -235,12 +229,11 @@ export type Finding =
       readonly outage?: Ms;
     };
 
-/**
- * The simulated or the live results of a configuration in a live repeat. Results from flatline 0.3.0 and
- * earlier have no rate, observed time or number of crashes.
- */
-export type LiveRepeatFigures = Pick<Figures, 'typical' | 'falsePositives'> &
-  Partial<Pick<Figures, 'perHour' | 'observedTime' | 'crashes'>>;
+/** The simulated or the live results of a configuration in a live repeat. */
+export type LiveRepeatFigures = Pick<
+  Figures,
+  'typical' | 'falsePositives' | 'perHour' | 'observedTime' | 'crashes'
+>;
 
 /**
  * How the live false-positive rate of a configuration compares with the simulated rate.
@@ -334,11 +327,8 @@ interface BestConfigurationFinding<K extends string> {
   /** Set if deadlines gave some short crashes their detection time. `unnoticed` leaves those out. */
   readonly hasCompletedTimes?: true;
   readonly falsePositives: number;
-  /**
-   * The number of false positives that a partition caused. Absent in results from flatline 0.2.0 and
-   * earlier.
-   */
-  readonly suspectedWhileCut?: number;
+  /** The number of false positives that a partition caused. */
+  readonly suspectedWhileCut: number;
   /** The number of configurations that were compared. */
   readonly settings: number;
   /** The number of configurations that detected no crash, and were therefore not compared. */

@@ -24,13 +24,11 @@ export function lacksSuspicions(label: string, rows: Rows): boolean {
 /** Whether the scenarios compare several configurations of connection systems. */
 export function isConnectionSweep({ scenarios }: { readonly scenarios: readonly ScenarioResult[] }): boolean {
   return scenarios.some(
-    ({ cluster, testsConnections, rows, skippedRows = [] }) =>
-      rows.length + skippedRows.length > 1 &&
-      (testsConnections ?? (cluster === 'real' && rows.some(({ partitionTimes }) => partitionTimes))),
+    ({ testsConnections, rows, skippedRows = [] }) =>
+      testsConnections && rows.length + skippedRows.length > 1,
   );
 }
 
-export function isConnectionRun({ testsConnections, cluster, engine }: ScenarioResult): boolean {
-  // In results without the field, only the traffic of a connection system crosses Toxiproxy.
-  return testsConnections ?? (cluster === 'real' && engine.name.startsWith('toxiproxy '));
+export function isConnectionRun({ testsConnections }: ScenarioResult): boolean {
+  return testsConnections === true;
 }

@@ -1,5 +1,5 @@
 /**
- * The oldest supported Node.js version. Older versions must be able to load this file to show a clear error,
+ * The oldest supported Node.js version. An older Node.js must be able to load this file to show a clear error,
  * so it has no imports and no recent syntax.
  */
 const MIN_NODE_VERSION = [22, 18] as const;

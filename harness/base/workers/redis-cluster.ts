@@ -56,10 +56,6 @@ export function withRedisClusterConnector(given: RedisServerOptions): RedisServe
   };
 }
 
-export function isRedisClusterConnection({ options }: Redis): boolean {
-  return options.Connector !== undefined;
-}
-
 /**
  * Detects a cluster by its redirect errors. This is needed for servers whose INFO does not reveal cluster
  * mode.

@@ -13,7 +13,7 @@ export const partitionKindParam = z
 /** Replaces the kind `auto` with the kind of partition that it stands for on a transport. */
 export function resolvePartitionKind(
   kind: PartitionMode | 'auto',
-  { transport }: FaultContext,
+  { transport }: Pick<FaultContext, 'transport'>,
 ): PartitionMode {
   if (kind !== 'auto') return kind;
   return transport === 'stream' ? 'retransmit' : 'drop';

@@ -223,8 +223,7 @@ async function checkScenarioInSuite(random: Rng, kind: SubjectKind): Promise<voi
 /**
  * A copy of a built-in scenario has the same plan. Under another name, only its random numbers differ.
  *
- * Exceptions: only an original keeps the hash with which it was released, so that baselines match, and only a
- * copy gets advice to edit the file.
+ * Exception: only a copy gets advice to edit the file.
  */
 async function checkCopy(random: Rng, kind: SubjectKind): Promise<void> {
   const name = await drawBuiltIn(

@@ -1,4 +1,5 @@
 /** Fixtures for tests of `compare`. */
+import { MEASUREMENT_REVISIONS } from '../../base/result/revision.ts';
 import type { PerTrialValues } from '../../base/result/row.ts';
 import type {
   ComparisonSide,
@@ -20,6 +21,8 @@ export function buildComparisonSide(
   const perTrial = <T>(value: T): T[] => Array.from({ length: trials }, () => value);
   const scenario: ComparisonSideScenario = {
     name: 'test',
+    subject: 'detector',
+    revision: MEASUREMENT_REVISIONS.detector,
     seed: 42,
     interval: 100,
     transport: 'oneshot',
@@ -47,6 +50,7 @@ export function buildComparisonSide(
             .map((setting) => setting.split('=')),
         ),
         phases: [],
+        persistent: { count: 0, endless: 0, longest: 0 },
         metrics: { false_positives: { value: 1 } },
         trials: {
           falsePositives: perTrial([0]),

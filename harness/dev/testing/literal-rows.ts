@@ -26,6 +26,7 @@ export function buildTestRow(
     figures: {
       crashes: 0,
       typical: null,
+      p99: null,
       slowest: null,
       mean: null,
       unnoticed: 0,

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { execa } from 'execa';
 import { expect } from 'vitest';
-import { type legacyRedisKeys, redisKeys, type WorkerInfo } from '../../base/workers/work.ts';
+import { redisKeys, type WorkerInfo } from '../../base/workers/work.ts';
 import { systems } from '../../catalogue/systems/index.ts';
 import { PortPool } from '../../run/cluster/live/ports.ts';
 import { listRequiredPrograms } from '../../run/programs/real/install.ts';
@@ -118,14 +118,10 @@ async function assignSlots(nodes: readonly TestRedisServer[]): Promise<void> {
 }
 
 /** Registers a worker in Redis without starting it, so that runs believe it exists. */
-export async function registerFakeWorker(
-  { ask }: TestRedisServer,
-  worker: WorkerInfo,
-  where: typeof legacyRedisKeys = redisKeys,
-): Promise<void> {
-  await ask('SET', where.worker(worker.name), JSON.stringify(worker), 'EX', '600');
-  await ask('SADD', where.workers, worker.name);
-  await ask('EXPIRE', where.workers, '600');
+export async function registerFakeWorker({ ask }: TestRedisServer, worker: WorkerInfo): Promise<void> {
+  await ask('SET', redisKeys.worker(worker.name), JSON.stringify(worker), 'EX', '600');
+  await ask('SADD', redisKeys.workers, worker.name);
+  await ask('EXPIRE', redisKeys.workers, '600');
 }
 
 /** Resolves when the stream has printed `text`, and rejects if the stream closes first. */

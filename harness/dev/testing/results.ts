@@ -2,6 +2,7 @@
 import type { Ms } from '../../base/model/cluster.ts';
 import type { CheckResult } from '../../base/result/checks.ts';
 import type { Incident } from '../../base/result/incident.ts';
+import { MEASUREMENT_REVISIONS } from '../../base/result/revision.ts';
 import type { PerTrialValues, Row } from '../../base/result/row.ts';
 import { RESULT_SCHEMA, type Result, type ScenarioResult } from '../../base/result.ts';
 import type { Estimate } from '../../base/stats/intervals.ts';
@@ -39,6 +40,7 @@ export const SAMPLE_RUN_RESULT: Result = {
   scenarios: [
     {
       id: 'crash',
+      revision: MEASUREMENT_REVISIONS.detector,
       title: 'crash',
       name: 'crash',
       cluster: 'live',

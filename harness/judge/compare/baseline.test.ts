@@ -148,3 +148,12 @@ test('adds the earlier figure to checks of an unchanged scenario', () => {
   ]);
   expect(baselines({ ...now, scenarios: [{ ...allowed, checks: [rate] }] })).toEqual([undefined]);
 });
+
+test('an update drops the entries of another revision, and keeps the others', () => {
+  const file = join(createTestFolder(), 'flatline-baseline.json');
+  const save = (fields) => updateBaseline(file, buildComparisonSide({ fixed: {} }, fields));
+  save({ name: 'current' });
+  save({ name: 'old', revision: 1 });
+  expect(save({ name: 'new' }).outdated).toEqual(['old']);
+  expect(readBaseline(file).scenarios.map(({ name }) => name)).toEqual(['current', 'new']);
+});

@@ -4,12 +4,7 @@ import { Rng } from '../../base/stats/random.ts';
 import { buildComparisonSide, DEFAULT_TEST_COMPARE_OPTIONS } from '../../dev/testing/comparisons.ts';
 import { perCandidateMetrics } from '../scoring/metrics.ts';
 import { compareSides } from './compare.ts';
-import {
-  findCorrectionFavouringNewSide,
-  findMetricCorrections,
-  METRIC_CORRECTIONS,
-  TRUTH_DEPENDENT_METRICS,
-} from './corrections.ts';
+import { TRUTH_DEPENDENT_METRICS } from './corrections.ts';
 import type { ComparisonSide, ComparisonSideScenario, MetricComparison } from './result.ts';
 
 /**
@@ -228,62 +223,6 @@ test('a single figure of each side is enough to compare sizes', () => {
 
 describe('figures that both sides compute differently', () => {
   const crashes = (time: number) => ({ detection: Array.from({ length: 30 }, (_, i) => [time + (i % 10)]) });
-  /** Builds a run of a protocol. Another flatline version need not reproduce a protocol's trials. */
-  const side = (flatline: string, time: number, observedTime: number) => {
-    const trials = {
-      observedTime: Array.from({ length: 30 }, () => [observedTime]),
-      crashes: Array.from({ length: 30 }, () => ['n1.0']),
-    };
-    const given = { cluster: 'simulated', pattern: 'swim', flatline, trials } as const;
-    return buildComparisonSide({ swim: { ...crashes(time), observed: trials } }, given, flatline);
-  };
-
-  test('get no verdict, and say why', () => {
-    const { verdicts, scenarios } = compareSides(
-      side('0.1.0', 300, 60_000),
-      side('0.10.0', 600, 59_000),
-      DEFAULT_TEST_COMPARE_OPTIONS,
-    );
-    expect(verdicts).toMatchObject({ worse: 0, better: 0 });
-    const [row] = scenarios[0]!.rows;
-    expect(row!.comparisons.find(({ metric }) => metric === 'detection_time_mean')).toMatchObject({
-      verdict: 'inconclusive',
-      corrected: { version: '0.2.0' },
-    });
-    expect(row).not.toHaveProperty('typical');
-  });
-
-  test('are judged between results of the same rules', () => {
-    const { verdicts } = compareSides(
-      side('0.2.0', 300, 60_000),
-      side('0.10.0', 600, 60_000),
-      DEFAULT_TEST_COMPARE_OPTIONS,
-    );
-    expect(verdicts.worse).toBeGreaterThan(0);
-  });
-
-  test('are those of a system whose model changed, but not of a detector with other settings', () => {
-    const side = (flatline: string, label: string, timeout: number, detector = 'fixed') => {
-      const made = buildComparisonSide({ [label]: crashes(timeout) }, { flatline }, flatline);
-      const [scenario] = made.scenarios;
-      const rows = scenario!.rows.map((row) => ({ ...row, detector, params: { timeout } }));
-      return { ...made, scenarios: [{ ...scenario!, rows }] };
-    };
-    const verdictsOf = (label: string) =>
-      compareSides(side('0.2.0', label, 300), side('0.2.1', label, 600), DEFAULT_TEST_COMPARE_OPTIONS)
-        .verdicts;
-    expect(verdictsOf('system:keepalived')).toMatchObject({ worse: 0, better: 0 });
-    expect(verdictsOf('system:./mine.ts').worse).toBeGreaterThan(0);
-    expect(verdictsOf('fixed').worse).toBeGreaterThan(0);
-    const chen = (before: string) =>
-      compareSides(
-        side(before, 'chen', 300, 'chen'),
-        side('0.4.0', 'chen', 600, 'chen'),
-        DEFAULT_TEST_COMPARE_OPTIONS,
-      ).verdicts;
-    expect(chen('0.2.0')).toMatchObject({ worse: 0, better: 0 });
-    expect(chen('0.3.0').worse).toBeGreaterThan(0);
-  });
 
   test('are those of false positives if the scenario of one side allows some', () => {
     const run = (partitioned: 'trust' | 'suspect', observedTime: number, time: number) =>
@@ -314,166 +253,40 @@ describe('figures that both sides compute differently', () => {
   test('are metrics', () => {
     const ids = perCandidateMetrics.map(({ id }) => id);
     const known = (metric: string) => ids.some((id) => id === metric || id.startsWith(`${metric}_`));
-    const named = [...TRUTH_DEPENDENT_METRICS, ...METRIC_CORRECTIONS.flatMap(({ metrics }) => metrics)];
-    expect(named.filter((metric) => !known(metric))).toEqual([]);
+    expect(TRUTH_DEPENDENT_METRICS.filter((metric) => !known(metric))).toEqual([]);
   });
 });
 
-describe('a baseline from an earlier version', () => {
-  const TRIALS = 30;
+describe('two sides with different false positives', () => {
   /** Builds a result in which each trial has `count` or `count + 1` false positives of 100 ms each. */
-  const side = (
-    flatline: string,
-    count: number,
-    given: Partial<ComparisonSideScenario> = {},
-    observedTime = 60_000,
-  ) => {
-    const falsePositives = Array.from({ length: TRIALS }, (_, i) => [count + (i % 2)]);
+  const side = (count: number, given: Partial<ComparisonSideScenario> = {}) => {
+    const falsePositives = Array.from({ length: 30 }, (_, i) => [count + (i % 2)]);
     const suspected = falsePositives.map(([one]) => [100 * one!]);
-    const trials = {
-      observedTime: falsePositives.map(() => [observedTime]),
-      crashes: falsePositives.map(() => ['n1.0']),
-    };
-    const scenario = { cluster: 'simulated', flatline, trials, ...given } as const;
-    return buildComparisonSide({ 'x y=1': { falsePositives, suspected } }, scenario, flatline);
+    return buildComparisonSide(
+      { 'x y=1': { falsePositives, suspected } },
+      { cluster: 'simulated', ...given },
+    );
   };
   const verdictsOf = (a: ComparisonSide, b: ComparisonSide): string[] => {
     const found = compareSides(a, b, DEFAULT_TEST_COMPARE_OPTIONS);
     return ['false_positive_rate', 'query_accuracy'].map((metric) => only(found, metric).verdict);
   };
 
-  test('still fails more false positives', () => {
-    expect(verdictsOf(side('0.3.0', 20), side('0.4.0', 40))).toEqual(['worse', 'worse']);
+  test('are judged at equal revisions, whatever their versions', () => {
+    expect(verdictsOf(side(20, { flatline: '1.0.0' }), side(40))).toEqual(['worse', 'worse']);
+    expect(verdictsOf(side(40, { flatline: '1.0.0' }), side(20))).toEqual(['better', 'better']);
   });
 
-  test('gives no verdict on a scenario whose faults only the new side delivered', () => {
-    const spiky = side('0.6.0', 40, { hasInFlightFaults: true }, 59_000);
-    const found = compareSides(side('0.5.0', 20), spiky, DEFAULT_TEST_COMPARE_OPTIONS);
-    expect(only(found, 'false_positive_rate')).toMatchObject({
-      verdict: 'inconclusive',
-      corrected: { version: '0.6.0' },
-    });
-  });
-
-  test('gives no verdict on a scenario whose times the new side has measured differently', () => {
-    const timed = (scored) => ({
-      timing: { warmup: 0, rewarm: 0, scored },
-      content: { phases: `${scored}` },
-    });
-    const measured = (scored) => side('0.7.0', 40, { ...timed(scored), hasMeasuredSettings: true });
-    expect(verdictsOf(side('0.6.0', 20, timed(1)), measured(2))).toEqual(['inconclusive', 'inconclusive']);
-    expect(verdictsOf(side('0.6.0', 20, timed(1)), measured(1))).toEqual(['worse', 'worse']);
-  });
-
-  test('credits no program with the messages that its scenario no longer sends', () => {
-    const [before, after] = [side('0.5.0', 20), side('0.6.0', 20)].map(({ scenarios }) => scenarios[0]);
-    const findFor = (newer) => findCorrectionFavouringNewSide('bytes_sent', before, newer);
-    expect(findFor({ ...after, hasSpacedTraffic: true })).toMatchObject({ version: '0.6.0' });
-    expect(findFor(after)).toBeUndefined();
-  });
-
-  test('blames no page for the events that its scenario has gained', () => {
-    const page = { ...side('0.7.0', 20).scenarios[0], name: 'page-event-steps', virtualTime: true };
-    expect(findMetricCorrections('false_positive_rate', { ...page, flatline: '0.6.0' }, page)).toMatchObject([
-      { where: 'page events' },
-    ]);
-  });
-
-  test('judges all other scenarios, and those whose faults both sides delivered', () => {
-    expect(verdictsOf(side('0.5.0', 20), side('0.6.0', 40))).toEqual(['worse', 'worse']);
-    const given = { hasInFlightFaults: true };
-    expect(verdictsOf(side('0.6.0', 20, given), side('0.7.0', 40, given))).toEqual(['worse', 'worse']);
-  });
-
-  test('accepts other background faults only for a replayed trace, and only across the correction', () => {
-    const old = (flatline) => side(flatline, 20, { content: { background: 'a' } });
-    const replay = { content: { background: 'b' }, hasInFlightFaults: true, replaysTrace: true };
-    expect(verdictsOf(old('0.5.0'), side('0.6.0', 40, replay))).toEqual(['inconclusive', 'inconclusive']);
-    const refusal = expect.objectContaining({ code: 'not-comparable' });
-    expect(() => verdictsOf(old('0.6.0'), side('0.6.0', 40, replay))).toThrow(refusal);
-    const { replaysTrace: _, ...edited } = replay;
-    expect(() => verdictsOf(old('0.5.0'), side('0.6.0', 40, edited))).toThrow(refusal);
-  });
-
-  test('names the correction of --fit, and judges fits within one version', () => {
-    const fitted = (flatline, count) => {
-      const rows = side(flatline, count).scenarios[0].rows.map((row) => ({ ...row, writtenLabel: 'x' }));
-      return side(flatline, count, { rows });
-    };
-    const found = compareSides(fitted('0.7.0', 20), fitted('0.8.0', 40), DEFAULT_TEST_COMPARE_OPTIONS);
-    expect(found.verdicts.worse).toBe(0);
-    expect(only(found, 'false_positive_rate').corrected.why).toContain('--fit');
-    expect(verdictsOf(fitted('0.8.0', 20), fitted('0.8.0', 40))).toEqual(['worse', 'worse']);
-  });
-
-  test('names the correction of --network, and judges replays within one version', () => {
-    const replay = (flatline, count, background) =>
-      side(flatline, count, { content: { background }, replaysTrace: true });
-    const found = compareSides(
-      replay('0.6.0', 20, 'a'),
-      replay('0.7.0', 40, 'b'),
-      DEFAULT_TEST_COMPARE_OPTIONS,
-    );
-    expect(found.verdicts.worse).toBe(0);
-    expect(only(found, 'false_positive_rate').corrected).toEqual({
-      version: '0.7.0',
-      why: expect.stringContaining('--network'),
-      coversRow: true,
-    });
-    expect(verdictsOf(replay('0.7.0', 20, 'b'), replay('0.7.0', 40, 'b'))).toEqual(['worse', 'worse']);
-    const refusal = expect.objectContaining({ code: 'not-comparable' });
-    expect(() => verdictsOf(replay('0.7.0', 20, 'a'), replay('0.7.0', 20, 'b'))).toThrow(refusal);
-    const withoutTrace = side('0.6.0', 20, { content: { background: 'a' } });
-    expect(() => verdictsOf(withoutTrace, replay('0.7.0', 20, 'b'))).toThrow(refusal);
-  });
-
-  test('passes an unchanged subject, and names the redefined metrics all the same', () => {
-    const found = compareSides(side('0.3.0', 20), side('0.4.0', 20), DEFAULT_TEST_COMPARE_OPTIONS);
-    expect(found.verdicts).toMatchObject({ worse: 0, better: 0, inconclusive: 0 });
-    expect(found.redefined!.flatMap(({ metrics }) => metrics).sort()).toEqual(
-      [...TRUTH_DEPENDENT_METRICS].sort(),
-    );
-    expect(
-      compareSides(side('0.4.0', 20), side('0.10.0', 20), DEFAULT_TEST_COMPARE_OPTIONS),
-    ).not.toHaveProperty('redefined');
-  });
-
-  test('gives no verdict on an improvement that the definition could explain', () => {
-    expect(verdictsOf(side('0.3.0', 40), side('0.4.0', 20))).toEqual(['better', 'inconclusive']);
-    expect(verdictsOf(side('0.4.0', 40), side('0.3.0', 20))).toEqual(['inconclusive', 'inconclusive']);
-    expect(verdictsOf(side('0.4.0', 40), side('0.4.0', 20))).toEqual(['better', 'better']);
-  });
-
-  test('or with another allowance can be worse, but not better', () => {
+  test('and another allowance can be worse, but not better', () => {
     const lenient = { truth: { paused: 'trust', partitioned: 'trust', allowance: 60_000 } } as const;
-    expect(verdictsOf(side('0.3.0', 20), side('0.4.0', 40, lenient))).toEqual(['worse', 'worse']);
-    expect(verdictsOf(side('0.4.0', 40), side('0.4.0', 20, lenient))).toEqual([
-      'inconclusive',
-      'inconclusive',
-    ]);
+    expect(verdictsOf(side(20), side(40, lenient))).toEqual(['worse', 'worse']);
+    expect(verdictsOf(side(40), side(20, lenient))).toEqual(['inconclusive', 'inconclusive']);
   });
 
-  test('may have another observed time, but no other crashes', () => {
-    expect(verdictsOf(side('0.3.0', 20), side('0.4.0', 40, {}, 59_000))).toEqual(['worse', 'worse']);
-    const each = <T>(value: T): T[][] => Array.from({ length: TRIALS }, () => [value]);
-    const other = side('0.4.0', 20, { trials: { observedTime: each(60_000), crashes: each('n2.0') } });
-    expect(() => compareSides(side('0.3.0', 20), other, DEFAULT_TEST_COMPARE_OPTIONS)).toThrow(
-      /ran different trials/,
-    );
-  });
-
-  test('of a real system is compared on the pairs that watch each other', () => {
-    const real = { cluster: 'real' } as const;
-    // In a cluster of one server and 3 clients, only 3 of the 12 pairs are monitored.
-    const before = side('0.3.0', 20, real, 240_000);
-    const unchanged = compareSides(before, side('0.4.0', 20, real), DEFAULT_TEST_COMPARE_OPTIONS);
-    // An average of 20.5 false positives per minute is 1230 per hour.
-    expect(only(unchanged, 'false_positive_rate')).toMatchObject({ a: 1230, b: 1230 });
-    expect(unchanged.verdicts.worse).toBe(0);
-    expect(unchanged.redefined!.flatMap(({ metrics }) => metrics)).toEqual(
-      expect.arrayContaining(['missed', 'undetected', 'disagreement', 'writes_lost']),
-    );
-    expect(verdictsOf(before, side('0.4.0', 40, real))).toEqual(['worse', 'worse']);
+  test('are refused if their crashes differ', () => {
+    const each = <T>(value: T): T[][] => Array.from({ length: 30 }, () => [value]);
+    const other = side(20, { trials: { observedTime: each(60_000), crashes: each('n2.0') } });
+    expect(() => verdictsOf(side(20), other)).toThrow(/ran different trials/);
   });
 });
 

@@ -53,6 +53,7 @@ function buildSide(outcomes: readonly Outcome[], overrides: Partial<ScenarioResu
       ...sample,
       title: `silent-${i}`,
       cluster: 'real',
+      testsConnections: true,
       interval: 2000,
       invalid: [],
       trials: { observedTime: [[1000]], crashes: [[]] },
@@ -194,8 +195,8 @@ test('a baseline keeps the checks and detection times of a connection system', (
 });
 
 test.each<[string, Partial<ScenarioResult>]>([
-  ['a detector', { cluster: 'live' }],
-  ['another real system', { engine: { name: 'etcd 3.5.21', origin: 'PATH' } }],
+  ['a detector', { cluster: 'live', testsConnections: undefined }],
+  ['another real system', { testsConnections: undefined }],
 ])('the checks and partitions of %s are not compared', (_, overrides) => {
   const a = buildSide([{ server: 3500 }, { server: 3500 }], overrides);
   const b = buildSide([{ server: 7500 }, { server: 7500, check: 'fail' }], overrides);

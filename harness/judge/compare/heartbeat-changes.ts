@@ -5,7 +5,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Ms } from '../../base/model/cluster.ts';
 import { sum } from '../../base/stats/arrays.ts';
-import { findHeartbeatSize } from './heartbeat-size.ts';
 import type { ChangedValue, ComparisonSideScenario, HeartbeatChanges } from './result.ts';
 
 /**
@@ -19,7 +18,7 @@ export function findHeartbeatChanges(a: ComparisonSideScenario, b: ComparisonSid
     ...recordIfChanged('pattern', a.pattern, b.pattern),
   };
   if (a.content['heartbeat'] !== b.content['heartbeat']) {
-    const bytes = { a: findHeartbeatSize(a) ?? null, b: findHeartbeatSize(b) ?? null };
+    const bytes = { a: a.heartbeatBytes ?? null, b: b.heartbeatBytes ?? null };
     const isUnexplained = Object.keys(changes).length === 0 && bytes.a === null;
     if (bytes.a !== bytes.b || isUnexplained) Object.assign(changes, { bytes });
   }
@@ -45,9 +44,7 @@ export function canAffectTraffic({ interval, bytes, transport, pattern }: Heartb
 export function hasDifferentSchedule(a: ComparisonSideScenario, b: ComparisonSideScenario): boolean {
   if (a.interval !== b.interval || longestInterval(a) !== longestInterval(b)) return true;
   // Even at an equal interval, `--interval` rescales times that the scenario file states explicitly.
-  if (!a.retimed && !b.retimed) return false;
-  if (a.timing && b.timing) return !isDeepStrictEqual(a.timing, b.timing);
-  return a.content['warmup'] !== b.content['warmup'];
+  return (a.retimed === true || b.retimed === true) && !isDeepStrictEqual(a.timing, b.timing);
 }
 
 /**

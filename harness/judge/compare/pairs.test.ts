@@ -7,18 +7,6 @@ import type { ComparisonSide, ComparisonSideScenario } from './result.ts';
 const rows = { 'x y=1': { falsePositives: [[1], [0]] } };
 
 describe('sides', () => {
-  test('of a simulated cluster are unpaired if the default number of trials changed between their versions', () => {
-    const cluster = { cluster: 'real', virtualTime: true, flatline: '0.7.0' } as const;
-    const pairWith = (flatline: string) =>
-      pairScenariosAndRows(
-        buildComparisonSide(rows, { ...cluster, flatline, trials: { observedTime: [[1]], crashes: [[]] } }),
-        buildComparisonSide(rows, cluster, 'b'),
-        DEFAULT_TEST_COMPARE_OPTIONS,
-      );
-    expect(pairWith('0.6.0')).toMatchObject([{ paired: false }]);
-    expect(() => pairWith('0.7.0')).toThrow(/differ in trials/);
-  });
-
   test.each<[string, Partial<ComparisonSideScenario>, RegExp]>([
     ['another engine', { engine: 'toxiproxy 2.5.0' }, /differ in engine/],
     ['another topology', { interval: 200, topology: '9 senders → 1 observer' }, /differ in topology/],

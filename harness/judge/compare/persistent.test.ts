@@ -70,10 +70,3 @@ test('getting rid of them is better, and no trade-off', () => {
   expect(byMetric).toMatchObject({ false_positives_persistent: 'better' });
   expect(row.trade).toBe(false);
 });
-
-test('a side that does not record them is not assumed to have none', () => {
-  const { row, verdicts, byMetric } = compare(side(300, 5), side(200, 5, ENDLESS));
-  expect(byMetric).toMatchObject({ false_positives_persistent: 'inconclusive' });
-  expect(verdicts).toMatchObject({ better: 0, worse: 0 });
-  expect(row.persistent).toEqual({ a: null, b: ENDLESS });
-});

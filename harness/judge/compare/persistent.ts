@@ -17,7 +17,6 @@ import type { ComparisonSideRow } from './result.ts';
 export function measurePersistentSuspicions(row: MatchedRowPair): UnjudgedComparison | undefined {
   const a = row.a.persistent;
   const b = row.b.persistent;
-  if (!b || (!a && b.count === 0)) return undefined;
   const common = {
     metric: 'false_positives_persistent',
     label: 'persistent suspicions',
@@ -27,14 +26,6 @@ export function measurePersistentSuspicions(row: MatchedRowPair): UnjudgedCompar
     identical: false,
     evidence: `longest suspicion of a live peer: ${formatLongestSuspicion(a)} (old), ${formatLongestSuspicion(b)} (new)`,
   } as const;
-  if (!a)
-    return {
-      ...common,
-      a: null,
-      b: b.count,
-      ratio: Number.NaN,
-      unjudged: 'the old side did not record them',
-    };
   if (isOneSided(a.count, b.count))
     return { ...common, a: a.count, b: b.count, ratio: b.count / a.count, repeatable: true };
   if (!isOneSided(a.endless, b.endless)) return undefined;
@@ -57,15 +48,14 @@ export interface NewRowWithCounterpart {
 
 /** Returns whether the new row's persistent suspicions could explain an improvement in its other metrics. */
 export function canSuspicionsExplainImprovement({ a, b }: NewRowWithCounterpart): boolean {
-  if (!b.persistent?.count) return false;
-  return b.persistent.endless > 0 || b.persistent.count > (a?.persistent?.count ?? 0);
+  if (b.persistent.count === 0) return false;
+  return b.persistent.endless > 0 || b.persistent.count > (a?.persistent.count ?? 0);
 }
 
 function isOneSided(countA: number, countB: number): boolean {
   return (countA === 0) !== (countB === 0);
 }
 
-function formatLongestSuspicion(suspicions: PersistentSuspicions | undefined): string {
-  if (!suspicions) return 'unknown';
+function formatLongestSuspicion(suspicions: PersistentSuspicions): string {
   return suspicions.count === 0 ? 'within the allowance' : formatDuration(suspicions.longest);
 }

@@ -28,13 +28,7 @@ export function withholdScheduleDependentVerdicts(
  * Withholds the verdicts on undetected crashes that a different crash length could explain. A longer crash is
  * missed less often.
  */
-function withholdForCrashLength({
-  a,
-  b,
-  changes: { scoredTime },
-}: ScenarioPair): UnjudgedComparison['withheld'] {
-  if (!a.timing && b.interval > a.interval)
-    return { verdicts: ['better'], why: 'the old side did not record how long its crashes lasted' };
+function withholdForCrashLength({ changes: { scoredTime } }: ScenarioPair): UnjudgedComparison['withheld'] {
   if (!scoredTime) return undefined;
   const isLongerInB = scoredTime.b > scoredTime.a;
   return {

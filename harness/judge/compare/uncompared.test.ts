@@ -35,11 +35,21 @@ test.each<[string, Partial<ComparisonSideRow>]>([
   expect(listParts(plain, richer)).toEqual([]);
 });
 
-test('lists the metrics that an upgrade has corrected', () => {
-  const current = buildComparisonSide({ fixed: {} }, { flatline: '0.8.0', hasShiftedTrials: true });
-  const withVersion = (flatline: string) => buildComparisonSide({ fixed: {} }, { flatline });
-  expect(listParts(withVersion('0.6.0'), current)).toMatchObject([{ kind: 'corrected metrics' }]);
-  expect(listParts(withVersion('0.7.0'), current)).toEqual([]);
+test.for([
+  [1, 2],
+  [2, 1],
+  [null, null],
+])('the revisions %s and %s stand side by side, and count as not compared', (revisions) => {
+  const [a, b] = revisions.map((revision, i) => {
+    const rows = [
+      { ...plain.scenarios[0].rows[0], metrics: { detection_time_mean: { value: 300 * (i + 1) } } },
+    ];
+    return buildComparisonSide({ fixed: {} }, { revision, rows, seed: i, content: { phases: `${i}` } });
+  });
+  const result = compareSides(a, b, DEFAULT_TEST_COMPARE_OPTIONS);
+  expect(result.verdicts).toEqual({ worse: 0, better: 0, 'no difference': 0, inconclusive: 1 });
+  expect(result.scenarios[0].rows[0].comparisons).toMatchObject([{ a: 300, b: 600, ratio: null }]);
+  expect(listUncomparedParts(result)).toEqual([{ kind: 'revision', scenario: 'test' }]);
 });
 
 test.for([

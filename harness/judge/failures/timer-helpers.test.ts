@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
-import { listFormerCauses } from './former-causes.ts';
 import { SourceLocator } from './locate.ts';
-import { findFormerTimerHelpers, findTimerHelpers, findTimerOnlyFiles } from './timer-helpers.ts';
+import { findTimerHelpers, findTimerOnlyFiles } from './timer-helpers.ts';
 
 /** Each event may have a `stack`, such as `app:1 app:20`, from its innermost frame. */
 function toLog(...written) {
@@ -68,13 +67,11 @@ test.each([
 ])('finds the helpers of %s', (_, events, helpers) => {
   const log = toLog(...events);
   expect([...findTimerHelpers(log)]).toEqual(helpers);
-  expect(findFormerTimerHelpers(log)).toEqual([]);
 });
 
-test('a single sleep from another file is a helper only for stored known failures', () => {
+test('a single sleep from another file is no helper', () => {
   const log = toLog(set(1, 10, 'sleep:2 sleep:1 app:20'), fire(1, 'app:21'));
   expect([...findTimerHelpers(log)]).toEqual([]);
-  expect(findFormerTimerHelpers(log)).toEqual(['sleep:2:1', 'sleep:1:1']);
 });
 
 test('a timer with a single caller in another file keeps its line, and the caller is named too', () => {
@@ -85,13 +82,4 @@ test('a timer with a single caller in another file keeps its line, and the calle
     'base:4',
     'feed:11',
   ]);
-});
-
-test.each([
-  ['is skipped', [set(1, 10, 'later:1 app:20'), set(2, 25, 'later:1 app:30')]],
-  ['is not recognised', [set(1, 10, 'later:1 app:20')]],
-])('if a helper %s, a known failure may name its file or that of its caller', (_, events) => {
-  const finding = { call: { site: 0 } };
-  const causes = listFormerCauses(toLog(...events), () => finding, finding);
-  expect(new Set(causes.flatMap(({ otherFiles }) => otherFiles))).toEqual(new Set(['later', 'app']));
 });

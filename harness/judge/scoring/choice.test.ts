@@ -6,7 +6,7 @@
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../base/result/checks.ts';
 import { HOUR } from '../../base/util/units.ts';
-import { parseCondition } from '../stored/check-fields.ts';
+import { parseCondition } from '../stored/migrations/check-fields.ts';
 import {
   chooseBestConfiguration,
   countRowTrials,

@@ -115,20 +115,3 @@ test('too few simulated trials confirm nothing', () => {
     /^The live run is too short to confirm or contradict.*too little data to compare fixed 2s and fixed 1s/,
   );
 });
-
-test('a stored finding with only counts shows them, and claims no agreement', () => {
-  const counts = (falsePositives) => ({ typical: 250, falsePositives });
-  const stored = {
-    kind: 'repeated live',
-    scenarios: 1,
-    planned: 1,
-    trials: { simulated: 100, live: 1 },
-    settings: [{ candidate: 'fixed timeout=1s', simulated: counts(2750), live: counts(26) }],
-  };
-  const run = { ...buildRun([26, 0]), findings: [stored] };
-  expect(describeLiveRun(run)).toContain(
-    '26 in 1 live trial of each scenario, and 2750 in 100 simulated trials',
-  );
-  expect(describeLiveRun(run)).not.toContain('agree');
-  expect(listLiveCells(run)).toEqual([{ text: '–' }, { text: '26' }]);
-});

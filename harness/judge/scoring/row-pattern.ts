@@ -9,7 +9,6 @@ import type { Scenario } from '../../base/model/scenario.ts';
 import { getPatternIntervalOverride } from '../../base/pattern-interval.ts';
 import type { Row } from '../../base/result/row.ts';
 import type { ScenarioResult } from '../../base/result.ts';
-import { parseDuration } from '../../base/util/units.ts';
 import { collectSystemNotes } from './programs/system-notes.ts';
 
 /**
@@ -42,12 +41,7 @@ type RowLabel = Pick<Row, 'label' | 'interval'>;
  */
 export function getRowHeartbeatInterval(scenario: ScenarioResult, row: RowLabel): Ms | undefined {
   if (scenario.cluster === 'real') return undefined;
-  return (
-    row.interval ??
-    findStoredPattern(scenario, row)?.interval ??
-    parseIntervalFromLabel(scenario, row) ??
-    scenario.interval
-  );
+  return row.interval ?? findStoredPattern(scenario, row)?.interval ?? scenario.interval;
 }
 
 /** Whether the rows of a scenario without a protocol ran at different heartbeat intervals. */
@@ -57,7 +51,7 @@ export function hasSeveralRowIntervals({ rows }: Pick<ScenarioResult, 'rows'>): 
 
 /** Returns the name of a row's pattern without its parameters, such as `push`. */
 export function getRowPatternName(scenario: ScenarioResult, row: RowLabel): string {
-  return findStoredPattern(scenario, row)?.name ?? getRowPatternLabel(scenario, row).split(/[ +]/)[0]!;
+  return findStoredPattern(scenario, row)?.name ?? scenario.pattern;
 }
 
 /**
@@ -65,20 +59,9 @@ export function getRowPatternName(scenario: ScenarioResult, row: RowLabel): stri
  * their trials, and therefore their traffic.
  */
 export function getRowPatternLabel(scenario: ScenarioResult, row: RowLabel): string {
-  const stored = findStoredPattern(scenario, row);
-  if (stored) return stored.label;
-  // In results of flatline 0.3.0 and earlier, the label of a row names its pattern only if the scenario has
-  // several.
-  const hasSeveral = /, |\|/.test(scenario.pattern);
-  return hasSeveral ? row.label : scenario.pattern.replace(/[:,]/g, ' ');
+  return findStoredPattern(scenario, row)?.label ?? scenario.pattern;
 }
 
 function findStoredPattern({ patterns }: ScenarioResult, { label }: RowLabel) {
   return patterns?.find(({ rows }) => rows.includes(label));
-}
-
-function parseIntervalFromLabel(scenario: ScenarioResult, row: RowLabel): Ms | undefined {
-  if (!scenario.pattern.includes('interval=')) return undefined;
-  const intervalText = / interval=(\S+)/.exec(getRowPatternLabel(scenario, row))?.[1];
-  return intervalText === undefined ? undefined : parseDuration(intervalText);
 }

@@ -64,7 +64,7 @@ const MEMORY_PER_FILE_BYTE = 3;
  * the heap is nearly full, because the scores of all scenarios must be in memory at once.
  */
 export function loadSavedScenarioScore(folder: string, id: string): ScoredScenario | undefined {
-  // Versions up to 0.3 used the unescaped ID as the file name.
+  // A stored run may have the unescaped ID as the file name.
   const path = [toPortableFileName(id), id].map((name) => join(folder, SCORES_FOLDER, name)).find(existsSync);
   if (path === undefined) return undefined;
   assertHeapAvailable(MEMORY_PER_FILE_BYTE * (statSync(path, { throwIfNoEntry: false })?.size ?? 0));

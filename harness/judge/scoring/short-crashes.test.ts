@@ -3,7 +3,6 @@ import { describeShortCrashes } from '../../../reports/sections/short-faults.ts'
 import { defineDetector } from '../../base/detector.ts';
 import { scoreSimulatedScenario } from '../../dev/testing/score-simulated.ts';
 import { parseDetectorInputs } from '../candidates/resolve.ts';
-import { findShortCrashCorrection } from '../compare/corrections.ts';
 import { findEligibleConfigurations } from './answer.ts';
 import { groupScenarios } from './summary.ts';
 
@@ -71,15 +70,4 @@ test('completed times do not stand in for the crashes that a detector would neve
 test('a protocol gets no completed times', async () => {
   const [row] = (await crashFor('2s', {}, { patterns: ['push'] })).rows;
   expect(row.figures).toMatchObject({ slowest: null, unnoticed: 10 });
-});
-
-test('compare corrects only the detection times of rows that 0.8.0 left without one', () => {
-  const completed = { trials: { outcomes: ['dm'], completed: [[null, 5000]] } };
-  const correct = (metric, version, outcomes) =>
-    findShortCrashCorrection(metric, version, '0.9.0', { a: { trials: { outcomes } }, b: completed })
-      ?.version;
-  expect(correct('detection_time_mean', '0.8.0', ['dm'])).toBe('0.9.0');
-  expect(correct('detection_time_mean', '0.8.0', ['dd'])).toBeUndefined();
-  expect(correct('detection_time_mean', '0.9.0', ['dm'])).toBeUndefined();
-  expect(correct('false_positive_rate', '0.8.0', ['dm'])).toBeUndefined();
 });

@@ -20,7 +20,7 @@ const storedSchema = z.object({
 
 /**
  * Reads the detectors' CPU time and memory from a run's directory. Returns undefined if the directory has no
- * measurements of this run, as with runs of earlier versions.
+ * measurements of this run.
  * @param warn Called if the file cannot be read. That is not an error, because the result is complete without
  * the file.
  */

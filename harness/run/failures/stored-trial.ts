@@ -62,7 +62,7 @@ function withNote(timeline: SequenceTimeline, note: string): SequenceTimeline {
   return { ...timeline, notes: [...timeline.notes, note] };
 }
 
-/** The kinds of events that the traces of earlier versions lack. */
+/** The kinds of events that a stored trace may lack. */
 const LATER_EVENT_KINDS: readonly TrialEvent['kind'][] = [
   'beat',
   'opening-messages',
@@ -84,7 +84,7 @@ function isSameTrial(a: RecordedTrial, b: RecordedTrial): boolean {
   const isInAllVersions = ({ kind }: TrialEvent): boolean => !LATER_EVENT_KINDS.includes(kind);
   const describe = ({ end, product, observations, traffic }: RecordedTrial): unknown => [
     end.how,
-    // A trace from flatline 0.4.0 has no events.
+    // A stored trace may have no events.
     a.product?.events && product?.events?.filter(isInAllVersions).map(describeEvent),
     observations.map(({ opinions }) => opinions[0]?.map(({ state }) => state)),
     Object.values(traffic).map(({ messages, bytes }) =>

@@ -38,7 +38,7 @@ export async function extendFittedTimeoutByCalculation(
   // Drop the measurements of the trials, which belong to the shorter timeout.
   return {
     changes: { timeout: formatDurationExact(timeout) },
-    outcome: { kind: 'within budget', limitedBy: 'budget', cliffDistance: null, curve: [] },
+    outcome: { kind: 'within budget', limitedBy: 'budget', cliffDistance: null },
     heldOut: [],
   };
 }

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -68,24 +68,4 @@ test('tune says that it replays one interval only, and that it scaled a model', 
 test('a run warns if it cannot keep the interval, even without a fault that would show it', async () => {
   const output = await run('run', 'steady', '--simulate', '--trials', '1', '-p', 'push', '-d', MODELS[1]!);
   expect(output).toContain('sends a heartbeat every 2s, but ran with one every 100ms');
-});
-
-test('compare names the correction across its version, and otherwise judges the change', async () => {
-  // An explicit scale gives the row that earlier versions computed.
-  await simulate('scaled', '-d', 'system:keepalived:advert_int=0.1,down_timer_adverts=30,scale=10');
-  await simulate('unscaled', '-d', MODELS[2]!);
-  const compareWith = async (oldVersion: string): Promise<string> => {
-    writeFileSync(getResultPath('scaled'), JSON.stringify({ ...readResult('scaled'), flatline: oldVersion }));
-    writeFileSync(
-      getResultPath('unscaled'),
-      JSON.stringify({ ...readResult('unscaled'), flatline: '0.6.0' }),
-    );
-    const { stdout } = await flatline(['compare', 'scaled', 'unscaled'], { cwd });
-    return stdout.replace(/\s+/g, ' ');
-  };
-  const corrected = await compareWith('0.5.0');
-  expect(corrected).toContain('now runs at that interval');
-  // The paused sender skips some of its 10 heartbeats per second.
-  expect(corrected).toContain('0.98 msg/s 9.7 msg/s ×9.9 computed differently');
-  expect(await compareWith('0.6.0')).toMatch(/9\.7 msg\/s ×9\.9 worse/i);
 });

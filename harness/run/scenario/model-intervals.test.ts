@@ -2,7 +2,6 @@ import { expect, test } from 'vitest';
 import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import { buildAllTrialPlans } from '../../base/model/trial-plan.ts';
 import { parseDetectorInputs } from '../../judge/candidates/resolve.ts';
-import { doesThresholdApplyToRow } from '../../judge/scoring/checks/checks.ts';
 import { LIVE_CAPABILITIES, SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import { loadScenario } from './load.ts';
 import type { ScenarioOverrides } from './overrides.ts';
@@ -109,17 +108,4 @@ test('scales a model in a live run that its interval would make last for hours',
   const live = await loadScenario(SCENARIO, LIVE_CAPABILITIES, overrides);
   expect(live.candidates).toMatchObject([{ overriddenInterval: 300_000 }]);
   expect((await load(['system:grpc:Time=5m'])).candidates).toMatchObject([{ interval: 300_000 }]);
-});
-
-test('a threshold can name a model by the label that it had while it was scaled', async () => {
-  const { candidates, checks } = await loadScenario(
-    {
-      ...SCENARIO,
-      detectors: ['system:keepalived', 'system:keepalived:advert_int=2'],
-      thresholds: { 'false_positives{detector:system:keepalived ×0.05 advert_int=2}': '< 5' },
-    },
-    SIMULATED_CAPABILITIES,
-  );
-  const judged = candidates.filter((candidate) => doesThresholdApplyToRow(checks.thresholds[0], candidate));
-  expect(judged.map(({ label }) => label)).toEqual(['system:keepalived advert_int=2']);
 });

@@ -271,11 +271,7 @@ describe("a user's fault with the name of a built-in fault", () => {
   const namesIn = async (...list) =>
     (await resolveCustomFaults({ faults: list }, '.')).value.faults.map(({ fault }) => fault);
 
-  test('keeps a name that was free in released versions', async () => {
-    expect(await namesIn(named('traffic'))).toEqual(['traffic']);
-  });
-
-  test('is renamed if the built-in fault was released, or is used beside it', async () => {
+  test('is renamed', async () => {
     expect(await namesIn(named('crash'))).toEqual(['crash-2']);
     expect(await namesIn(named('traffic'), { fault: 'traffic' })).toEqual(['traffic-2', 'traffic']);
     expect(await namesIn(named('traffic'), faults.traffic)).toEqual(['traffic-2', 'traffic']);

@@ -66,7 +66,7 @@ export function computeTraceInfo(stored: Trace, lastEventAt?: number): TraceInfo
   const trace = recording ?? { ...stored, trials: described };
   const { about, trials, unfinished } = trace;
   const toDate = (at: Ms): number => about.startedAt! + toWallClockTime(recording!.clock, at);
-  // A trace from an earlier version ends at its last heartbeat, so the watch may have run for longer.
+  // A trace without an activity log ends at its last heartbeat, so the watch may have run for longer.
   const unloggedTime =
     recording && lastEventAt !== undefined ? Math.max(0, lastEventAt - toDate(recording.end)) : 0;
   const hasEndedEarly = unloggedTime > about.interval;

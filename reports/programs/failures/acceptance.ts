@@ -30,7 +30,7 @@ export function listCombinedAcceptanceFacts(result: Result): LabelledValue[] {
 }
 
 /**
- * Includes the warnings with the same cause. A check whose cause has no entry, as in an old result, is accepted by
+ * Includes the warnings with the same cause. A check whose cause has no entry is accepted by
  * its name.
  */
 function listEntriesOfFailure({ scenarios }: Result, { level, checks }: Failure): string[] {

@@ -12,7 +12,7 @@ import { buildLossBlocks } from '../lost-writes.ts';
 import { collectRunLosses, describeTrialLoss } from '../system-losses.ts';
 import { renderFaultTimeline, type TimelineLane } from './fault-timeline.ts';
 
-/** Returns undefined if no writes were lost, or if an earlier version did not store where. */
+/** Returns undefined if no writes were lost, or if it was not measured where. */
 export async function renderLostWritesSection({ result }: RunPageContext): Promise<Html | undefined> {
   const losses = collectRunLosses(result);
   const [largest, ...others] = losses.map(describeTrialLoss);

@@ -17,7 +17,7 @@ test('a block has the detection time of its own scenario', () => {
     findings: ['crash', 'shutdown'].map((scenario) => ({
       kind: 'writes failed',
       scenario,
-      systems: [writes],
+      systems: [{ ...writes, after: [] }],
     })),
     scenarios: [scenarioWith('crash', 1500), scenarioWith('shutdown', 50)],
   } as never;

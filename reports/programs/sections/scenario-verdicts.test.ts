@@ -41,6 +41,7 @@ function buildScenario(title: string, ...checks: readonly Partial<CheckResult>[]
     faults: title.endsWith('idle') ? [] : [{ fault: 'partition', at: 0 }],
     title,
     cluster: 'real',
+    testsConnections: true,
     hint: `Look at ${title}.`,
     again: `flatline run ${title}`,
     rows: [row],

@@ -8,7 +8,7 @@ export interface ConnectionOutcomes {
   readonly checks: readonly (Pick<CheckResult, 'condition' | 'phase' | 'verdict'> & {
     readonly rule?: string;
   })[];
-  /** The names of the rules that held. Absent in baselines of flatline 0.4. */
+  /** The names of the rules that held. Absent if none did. */
   readonly heldRules?: readonly string[];
   readonly detections: readonly PartitionDetection[];
   readonly reconnects?: ReconnectTimes;
@@ -40,7 +40,7 @@ export function extractConnectionOutcomes(scenario: ScenarioResult, row: Row): C
   // The median of two watchers is the time of the faster one, so it would hide a change to the other.
   const detections = listDetectionsByWatcher(scenario, row);
   const { value: median = null, n: partitions = 0, low, high } = row.metrics['unreachable_time_p50'] ?? {};
-  // Before flatline stored `partitionsByTrial`, every trial struck at the same phase.
+  // Without `partitionsByTrial`, the trials may all have struck at the same phase.
   const isBounded = row.partitionsByTrial && typeof low === 'number' && typeof high === 'number';
   if (median !== null && (partitions > 1 || detections.length === 0))
     detections.push({ time: median, partitions, ...(isBounded && { bounds: { low, high } }) });

@@ -482,16 +482,16 @@ describe('stale-state', () => {
   const heard = client.receive(4000, 2);
   const dropSecond = client.fireAndDestroy(5000, 1, 2);
 
-  test.each<[string, LiteralEvents, string, string | undefined]>([
-    ['unanswered', [], 'stale-state', 'input-ignored'],
-    ['answered only in part', [client.read(3100)], 'stale-state', 'input-ignored'],
-    ['answered after its end', [client.receive(3600), client.read(3600)], 'stale-state', 'input-ignored'],
-    ['answered', [client.receive(3100), client.read(3100)], 'input-ignored', undefined],
-  ])('the last heartbeat of the old connection was %s', (_, answer, rule, formerRule) => {
+  test.each<[string, LiteralEvents, string]>([
+    ['unanswered', [], 'stale-state'],
+    ['answered only in part', [client.read(3100)], 'stale-state'],
+    ['answered after its end', [client.receive(3600), client.read(3600)], 'stale-state'],
+    ['answered', [client.receive(3100), client.read(3100)], 'input-ignored'],
+  ])('the last heartbeat of the old connection was %s', (_, answer, rule) => {
     const heartbeat = [client.setTimeout(2000, 7, 1000, { site: 1 }), ...client.fireAndSend(3000, 7)];
     const firstTick = [client.setTimeout(4000, 1, 1000), client.receive(4500, 2), ...dropSecond];
-    const { diagnosis, former } = diagnose([first, heartbeat, answer, second, firstTick], {}, 2);
-    expect([diagnosis.rule, former?.diagnosis.rule]).toEqual([rule, formerRule]);
+    const { diagnosis } = diagnose([first, heartbeat, answer, second, firstTick], {}, 2);
+    expect(diagnosis.rule).toBe(rule);
   });
 
   test('names the first check of the new connection', () => {

@@ -1,6 +1,5 @@
 /** Adds up the trade-off curves of a group's scenarios, as `summary.ts` does for their rows. */
 
-import { findFittedSetting } from '../../../base/fit.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { MarginCurvePoint, MeasuredMarginCurve, NoCurveReason } from '../../../base/result/curves.ts';
 import { findMax, findMin, partitionPoint, sumBy } from '../../../base/stats/arrays.ts';
@@ -41,7 +40,6 @@ export const poolCurves: (group: Configurations) => readonly PooledCurve[] = mem
     configurations.flatMap((configuration): PooledCurve | [] => {
       const { label, rows } = configuration;
       const parts = rows.map(({ scenario }) => scenario.curves?.find((curve) => curve.rows[0] === label));
-      if (parts.every((part) => part === undefined)) return readEarlierFitCurve(configuration) ?? [];
       if (!parts.every((part) => part?.kind === 'measured')) return [];
       const replaysTrace = rows.some(({ row }) => row.figures.replaysTrace);
       const points = poolPoints(parts, replaysTrace).sort((a, b) => a.mean - b.mean);
@@ -118,23 +116,6 @@ function interpolate(points: readonly MarginCurvePoint[], margin: number): Margi
   if (point.margin === margin || point.mean === null || other.mean === null) return point;
   const slope = (other.mean - point.mean) / (other.margin - point.margin);
   return { ...point, mean: point.mean + slope * (margin - point.margin) };
-}
-
-/**
- * Returns the curve that an earlier version stored for a fitted setting. Up to flatline 0.9.0, only a fit had
- * curves. They covered all tuned scenarios, and left out the fitted setting.
- */
-function readEarlierFitCurve(configuration: ConfigurationSummary): PooledCurve | undefined {
-  const { rows, label, mean, perHour } = configuration;
-  const { scenario } = rows[0]!;
-  const outcome = findFittedSetting(scenario, label)?.outcome;
-  const isAlike = scenario.cluster === 'simulated' && scenario.fit?.tuning?.scenarios === rows.length;
-  if (!outcome || outcome.kind === 'not fitted' || !isAlike || scenario.hasCurves) return undefined;
-  if (outcome.curve.length === 0 || mean === null) return undefined;
-  const points = [...outcome.curve, { margin: 'as fitted', mean, perHour }]
-    .map(({ margin, ...point }) => ({ ...point, setting: margin, worstProven: 0 }))
-    .sort((a, b) => a.mean - b.mean);
-  return { configurations: [configuration], param: '', points };
 }
 
 /** A curve with its fastest point that is proven to be within the budget. */

@@ -314,13 +314,12 @@ export function summarizeRealSystems(
   const systems = rows.filter(({ modelOf }) => modelOf === undefined);
   const withWrites = systems.flatMap(({ label, figures: { writes }, failovers = [], losses, metrics }) => {
     if (!writes) return [];
-    const acknowledged = metrics['writes_lost']?.n;
     return {
       candidate: label,
       ...computeMedianOutage(writes),
       ...writes,
       after: summarizeFailoversByKind(failovers),
-      ...(acknowledged && { acknowledged }),
+      acknowledged: metrics['writes_lost']?.n ?? 0,
       ...(losses && { losses }),
     };
   });

@@ -30,9 +30,9 @@ test.each([
 );
 
 test.each([
-  ['silent', {}, 'inconclusive'],
+  ['mine', { buildsOn: ['idle'] }, 'inconclusive'],
   ['silent', { buildsOn: [] }, 'pass'],
-  ['mine', {}, 'pass'],
+  ['silent', {}, 'pass'],
 ])('a file named %s with %j beside a failed idle: %s', (name, keys, verdict) => {
   const [, dependent] = voidDependentPasses([
     buildScenario('idle', { hasty: 'fail' }, { faults: [] }),

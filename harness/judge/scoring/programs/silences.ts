@@ -5,7 +5,7 @@ import { getPromise, requireConnectionSystem } from '../../../base/subject.ts';
 import type { TimeSpan } from '../../../trace/timeline.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 
-/** A trace of flatline 0.5 has no quiet periods, so all of its trial counts as one. */
+/** If a trace does not record quiet periods, all of its trial counts as one. */
 function listQuietPeriods({ product }: RecordedTrial, link: Link): TimeSpan[] {
   const periods = (product?.events ?? []).filter((event) => event.kind === 'quiet');
   if (periods.length === 0) return [{ from: -Infinity, until: Infinity }];

@@ -51,12 +51,12 @@ function findSilentPartitions(
       unnoticed: partitions.filter((time) => time === null).length,
     };
   }
-  // Earlier versions store only how many watchers missed a partition.
+  // Without the times of each trial, only the number of watchers that missed a partition is known.
   const crashes = metrics['unreachable_time_p50']?.n ?? 0;
   return { times, crashes, unnoticed: Math.min(crashes, sum(times.censored.counts)) };
 }
 
-/** Returns undefined for a result of an earlier version, which is then ranked by its means alone. */
+/** Returns undefined if the times of each trial were not measured. The row is then ranked by its means alone. */
 function listPartitionTrials({ trials, partitionsByTrial }: Row): PerTrialValues | undefined {
   return trials && partitionsByTrial && replaceCrashes(trials, partitionsByTrial);
 }

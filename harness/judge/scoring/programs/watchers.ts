@@ -60,7 +60,7 @@ export function findMonitoredSpans(trial: RecordedTrial, observation: Observatio
 
 /**
  * Counts the observer–peer pairs that monitored each other but are missing from the trace, averaged over the
- * trial. For real systems, flatline 0.3.0 and earlier left out the pairs whose opinion never changed.
+ * trial. A trace of a real system may leave out the pairs whose opinion never changed.
  */
 export function countUnrecordedMonitoringPairs(trial: RecordedTrial): number {
   const { quietPairs = 0, nodes, observations, end } = trial;

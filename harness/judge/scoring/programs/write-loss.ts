@@ -39,7 +39,7 @@ export function attributeLostWritesToFaults(
     const loss = addLossCause(measured, findCause(failover, measured), mitigations);
     return [{ trialNumber, acknowledged, lost: loss.lost, fault: { failover, loss } }];
   });
-  // Traces of earlier versions have no batches, so all their lost writes are unattributed.
+  // In a trace without batches, all lost writes are unattributed.
   const unattributed = total - sumBy(losses, ({ lost }) => lost);
   return unattributed > 0 ? [...losses, { trialNumber, acknowledged, lost: unattributed }] : losses;
 }

@@ -60,7 +60,7 @@ export function buildTimeoutAdvice(system: OutageSystem, detectedAfter: Ms, down
   return [createTextBlock(finding), ...hints.map((hint) => createTextBlock(hint, 'aside'))];
 }
 
-/** Earlier versions did not store where a value came from, so it is inferred from the flags. */
+/** Infers from the flags where a value came from, for a measurement that does not record it. */
 function mayHaveGivenValue(
   { flags = '', defaultsNotice }: OutageSystem,
   { name }: DetectionTimeSetting,

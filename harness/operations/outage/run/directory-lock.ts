@@ -86,7 +86,7 @@ function collectLiveLocks(folder: string, now: number): { name: string; owner: O
 }
 
 /**
- * A lock file names its owner, in the JSON that released versions read. The kernel locks a file beside it.
+ * A lock file names its owner, in JSON. The kernel locks a file beside it.
  */
 function toProcessLockPath(lockPath: string): string {
   return lockPath.replace(/\.lock$/, '.running');

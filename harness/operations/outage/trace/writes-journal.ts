@@ -84,8 +84,8 @@ function findChecksumProblem(
 const MAX_UNJOURNALED_MS: Ms = 1000;
 
 /**
- * Returns why the journal contradicts `tries.json`, or undefined if it does not. Measurements from flatline
- * 0.3.0 have no checksum, but describe their writes well enough to recognise the journal.
+ * Returns why the journal contradicts `tries.json`, or undefined if it does not. A measurement
+ * without a checksum describes its writes well enough to recognise the journal.
  */
 function findConsistencyProblem(
   journal: JournalReader,

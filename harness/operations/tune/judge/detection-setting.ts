@@ -18,8 +18,8 @@ export interface DetectionTimeSetting {
   readonly name: string;
   readonly value: number;
   /**
-   * Whether the value is the system's default, which flatline assumes because the user gave none. Absent in
-   * measurements of earlier versions, like `isUnitless` and `range`.
+   * Whether the value is the system's default, which flatline assumes because the user gave none. Absent if
+   * a measurement does not record it, like `isUnitless` and `range`.
    */
   readonly isAssumed?: boolean;
   /** Whether the value is a count or a threshold, and not a duration. */

@@ -13,7 +13,7 @@ import { acquireProcessLock, removeProcessLock } from '../../../base/platform/pr
 import { asDiskFullError, FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import { ensureFolder, fileSizeBytes } from '../../../base/util/files.ts';
 
-/** The file that names the watch that owns a directory. Released versions read its JSON too. */
+/** The file that names the watch that owns a directory. */
 export const WATCH_LOCK_FILE = 'watch.lock';
 const PROCESS_LOCK_FILE = 'watch.running';
 /** A running watch touches its lock file at least this often, for readers on other machines. */

@@ -48,15 +48,15 @@ export async function prepareChaosSearch(
   if (candidates.length === 0) return undefined;
   rejectIfNothingOffered(request, patterns);
 
-  const released: ChaosBounds[] = [];
+  const unlimited: ChaosBounds[] = [];
   for (const candidate of candidates)
-    released.push(await resolveChaosBounds(candidate, heartbeat.interval, chaos));
-  const bounds = candidates.map((candidate, i) => withRecoveryLimit(released[i]!, candidate, chaos));
+    unlimited.push(await resolveChaosBounds(candidate, heartbeat.interval, chaos));
+  const bounds = candidates.map((candidate, i) => withRecoveryLimit(unlimited[i]!, candidate, chaos));
   const longest = findLongestBounds(bounds);
   const withDuration = (limits: ChaosBounds): AdaptedScenario =>
     withSearchDuration(request, given, limits, patterns);
   const adapted = drawsFaults(chaos)
-    ? markAddedTime(withDuration(longest), withDuration(findLongestBounds(released)))
+    ? markAddedTime(withDuration(longest), withDuration(findLongestBounds(unlimited)))
     : given;
 
   const context = { request, adapted, patterns };
@@ -71,9 +71,9 @@ export async function prepareChaosSearch(
 }
 
 /** A baseline recognises the scenario by the duration that it has without the recovery limit. */
-function markAddedTime(limited: AdaptedScenario, released: AdaptedScenario): AdaptedScenario {
-  const scenario = { ...limited.scenario, ...describeAddedTime(released.scenario, limited.scenario.phases) };
-  return { ...limited, scenario, atOwnInterval: released.atOwnInterval };
+function markAddedTime(limited: AdaptedScenario, unlimited: AdaptedScenario): AdaptedScenario {
+  const scenario = { ...limited.scenario, ...describeAddedTime(unlimited.scenario, limited.scenario.phases) };
+  return { ...limited, scenario, atOwnInterval: unlimited.atOwnInterval };
 }
 
 function findLongestBounds(bounds: readonly ChaosBounds[]): ChaosBounds {

@@ -19,7 +19,6 @@ test('a system that lacks what a scenario needs is skipped, and its neighbour ru
     skippedRows: [{ row: 'page-without-heartbeat', reason: expect.stringContaining('tests the timeout') }],
     checks: [{ name: 'false_positives', verdict: 'pass' }],
     trialCount: { planned: 1, completed: 1 },
-    isPlannedApart: true,
   });
 });
 

@@ -25,10 +25,7 @@ import type { RunPageContext } from '../page.ts';
 interface PatternTraffic {
   readonly name: string;
   readonly rows: readonly RowInScenario[];
-  /**
-   * The protocol's total traffic. Undefined in results from flatline 0.3.0 and earlier, which store only the
-   * message count and payload bytes of each kind of message.
-   */
+  /** The protocol's total traffic. Undefined if its bytes on the wire were not measured. */
   readonly traffic: Traffic | undefined;
 }
 

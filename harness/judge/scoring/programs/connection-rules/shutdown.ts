@@ -181,7 +181,7 @@ function judgeExit(history: ConnectionHistory, node: NodeId, { from, effect }: I
   const wasKilled = until - from >= grace;
   const idleFrom = findLastClosing(history, node, { from, until });
   const isIdleTooLong = idleFrom !== undefined && until - idleFrom > GRACE_MS;
-  // Traces of 0.7.0 lack `page-closed` and `acted-after-close`, so their pages are judged as processes.
+  // A page is judged as a process if its trace lacks `page-closed` and `acted-after-close`.
   const isPage = history.list('page-closed', node).length > 0;
   if (isPage && !hasSocket(history, node, wasKilled ? from + grace - 1 : until))
     return judgePageEffects(history, node, { from, until });

@@ -115,11 +115,11 @@ const UNSUPPORTED_PARAMETERS: readonly UnsupportedParameter[] = [
 /** Matches the server settings of PostgreSQL 18 that resemble a parameter of libpq, but are not misspelt. */
 const LOOKALIKE_SERVER_SETTING = /^(?:tcp_keepalives_(?:count|idle|interval)|wal_compression)$/i;
 
-/** Matches options of the `postgres` library that released versions of flatline accepted in an address. */
+/** Matches options of the `postgres` library, which an address may have. */
 const LIBRARY_OPTION =
   /^(?:max|min|max_lifetime|max_pipeline|(?:idle|queue|query|cancel)_timeout|backoff|keep_alive|prepare|fetch_types|debug)$/;
 
-/** `ssl=true` keeps the meaning that it has in released versions of flatline. In libpq, it verifies nothing. */
+/** `ssl=true` verifies the server's certificate. In libpq, it verifies nothing. */
 const SSL_MODE_BY_BOOLEAN: ReadonlyMap<string, string> = new Map([
   ['true', 'verify-full'],
   ['false', 'disable'],
@@ -223,7 +223,7 @@ export class LibpqParameters {
     else this.#readServerSetting(name, value);
   }
 
-  /** libpq takes server settings only in `options`, but released versions of flatline took them here too. */
+  /** libpq takes server settings only in `options`, but flatline takes them here too. */
   #readServerSetting(name: string, value: string): void {
     rejectMisspeltParameter(name);
     this.serverSettings[name] = value;

@@ -1,0 +1,58 @@
+/** Decides what `flatline compare` does about the parts of the old side that it did not compare. */
+
+import { relative } from 'node:path';
+import { describeUncomparedPart, type UncomparedPolicy } from '../../../reports/sections/comparison-gaps.ts';
+import { quoteShellArgument } from '../../base/platform/quoting.ts';
+import { escapeForTerminal } from '../../base/util/escape.ts';
+import { resolveBaselinePath } from '../../judge/compare/baseline.ts';
+import type { CompareResult } from '../../judge/compare/result.ts';
+import { listUncomparedParts } from '../../judge/compare/uncompared.ts';
+import type { Terminal } from './terminal.ts';
+
+interface PolicyFlags {
+  readonly failOnUncompared?: true;
+  readonly failOnMissing?: true;
+  readonly updateBaseline?: string | true;
+}
+
+/**
+ * @param baselineFile the absolute path of the old side, if it is a baseline
+ * @param args the arguments of `flatline`, starting with `compare`
+ */
+export function buildUncomparedPolicy(
+  { failOnUncompared, failOnMissing, updateBaseline }: PolicyFlags,
+  baselineFile: string | undefined,
+  args: readonly string[],
+): UncomparedPolicy {
+  const isFailure: UncomparedPolicy['isFailure'] = ({ kind }) =>
+    failOnUncompared === true || (failOnMissing === true && kind === 'configurations');
+  if (baselineFile === undefined) return { isFailure };
+  // Saving the baseline again accepts what was not compared.
+  if (updateBaseline !== undefined && resolveBaselinePath(updateBaseline) === baselineFile)
+    return { isFailure: () => false, isAccepted: true };
+  const file = baselineFile === resolveBaselinePath(true) ? [] : [toPathArgument(baselineFile)];
+  const words = ['flatline', ...args, '--update-baseline', ...file];
+  return { isFailure, saveCommand: words.map(quoteShellArgument).join(' ') };
+}
+
+/** Without a dot or a slash, `--update-baseline` would take the path for a name. */
+function toPathArgument(file: string): string {
+  const path = relative('.', file);
+  return /[./\\]/.test(path) ? path : `./${path}`;
+}
+
+/** Says on stderr what was not compared, if stdout has the result in another format. */
+export function logUncomparedParts(
+  result: CompareResult,
+  policy: UncomparedPolicy,
+  terminal: Terminal,
+): void {
+  const parts = listUncomparedParts(result);
+  for (const part of parts) {
+    const text = describeUncomparedPart(part, result);
+    if (policy.isFailure(part)) terminal.log(escapeForTerminal(`FAIL  ${text}`));
+    else terminal.warn({ message: `not compared: ${text}`, where: result.a.what });
+  }
+  if (parts.length > 0 && policy.saveCommand !== undefined)
+    terminal.log(`save the baseline again: ${policy.saveCommand}`);
+}

@@ -1,3 +1,0 @@
-import { defineCompatibilityTest } from './replay.ts';
-
-defineCompatibilityTest(import.meta.filename);

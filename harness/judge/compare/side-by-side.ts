@@ -1,0 +1,27 @@
+/** Lists the values of two rows that were measured under unequal revisions, and judges none of them. */
+import { perCandidateMetrics } from '../scoring/metrics.ts';
+import type { UnjudgedComparison } from './measures.ts';
+import type { MatchedRowPair, ScenarioPair } from './pairs.ts';
+
+export function listValuesSideBySide(pair: ScenarioPair, row: MatchedRowPair): UnjudgedComparison[] {
+  const why = `flatline ${pair.a.flatline} and ${pair.b.flatline} measure differently`;
+  return perCandidateMetrics.flatMap(({ id, label, unit, better, compare }): UnjudgedComparison | [] => {
+    const a = row.a.metrics[id]?.value ?? null;
+    const b = row.b.metrics[id]?.value ?? null;
+    const isCompared = compare === undefined ? better !== 'neither' : compare !== false;
+    if (!isCompared || (a === null && b === null)) return [];
+    return {
+      metric: id,
+      label,
+      unit,
+      margin: 'rate',
+      a,
+      b,
+      test: null,
+      ratio: Number.NaN,
+      identical: false,
+      corrected: { metrics: [id], why },
+      evidence: 'not compared',
+    };
+  });
+}
