@@ -9,6 +9,11 @@ export function linkFolder(target: string, link: string): void {
   symlinkSync(target, link, 'junction');
 }
 
+/** Creates a symbolic link to a file or directory, which need not exist. */
+export function createLink(target: string, link: string): void {
+  symlinkSync(target, link);
+}
+
 export function isLink(path: string): boolean {
   try {
     return lstatSync(path).isSymbolicLink();

@@ -14,6 +14,7 @@ import { resolve } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import { getOperatingSystem } from './operating-system.ts';
 import { readProcFile } from './proc.ts';
+import { loadSqliteQuietly } from './sqlite.ts';
 
 /**
  * - `released`: the holder ran on this machine, and has ended or let go.
@@ -115,15 +116,4 @@ function openDatabase(path: string, options: { readonly readOnly: boolean }): Da
 
 function releaseAllLocks(): void {
   for (const path of heldLocks.keys()) releaseProcessLock(path);
-}
-
-/** Some versions of Node.js warn that the module is experimental, which a user can do nothing about. */
-function loadSqliteQuietly(): typeof import('node:sqlite') {
-  const { emitWarning } = process;
-  process.emitWarning = () => undefined;
-  try {
-    return process.getBuiltinModule('node:sqlite');
-  } finally {
-    process.emitWarning = emitWarning;
-  }
 }

@@ -8,6 +8,7 @@ import {
   REDACTED_THROW,
   THROW_SECRET,
 } from '../../dev/testing/planted-secrets.ts';
+import { createTestFolder, writeTestFiles } from '../../dev/testing/projects.ts';
 import { checkSandboxSupport } from '../../run/programs/real/sandbox-problem.ts';
 
 const THROWING_FORM = `async form() { ${THROW_SECRET} }`;
@@ -40,3 +41,15 @@ test('the last output of a simulated node', () =>
 test.skipIf(await checkSandboxSupport())('the last output of a live node', () =>
   expectNoSecretOfCluster(EXITING_NODE.run, [], EXITING_NODE.quote),
 );
+
+test.skipIf(await checkSandboxSupport())('a value of the .env beside the program of a live node', () => {
+  const folder = createTestFolder();
+  writeTestFiles(folder, {
+    '.env': `API_TOKEN=${PLANTED_SECRET}Dotenv`,
+    'node.mjs': `process.loadEnvFile(import.meta.dirname + '/.env');
+      console.error('got', process.env.API_TOKEN);
+      process.exit(3);`,
+  });
+  const run = `start: () => [{ command: ['node', '${folder}/node.mjs'], ready: /ready/ }]`;
+  return expectNoSecretOfCluster(run, [], 'got •••');
+});

@@ -91,6 +91,40 @@ test.each(MODES)('a $mode command that logs, reports and exits', ({ flags }) =>
   ),
 );
 
+/** Reads its files itself, as a program in another language does, and prints values without their names. */
+const ENV_FILE_PROGRAM = `
+import { readFileSync } from 'node:fs';
+const values = ['.env', 'app/.env.local'].map((file) => readFileSync(file, 'utf8').split('=')[1].trim());
+console.log('loaded', ...values, readFileSync('settings/prod', 'utf8').split('=')[1]);
+${COMMAND_PROGRAM}`;
+const ENV_FILES = {
+  '.env': `\ufeffAPI_TOKEN=${PLANTED_SECRET}Dotenv\r\n`,
+  '.env.venv/pyvenv.cfg': '',
+  'app/.env.local': `export SESSION_SECRET=${PLANTED_SECRET}Beside\n`,
+  'settings/prod': `DB_PASSWORD=${PLANTED_SECRET}Named`,
+};
+
+test.each(MODES)('a $mode command that logs the values of its .env files', ({ flags }) => {
+  const system = COMMAND_CLIENT.replace("'client.mjs'", "'app/client.mjs'").replace(
+    "'--token'",
+    "'--env-file=settings/prod', '--token'",
+  );
+  return expectNoSecret(
+    { ...ENV_FILES, 'it.mjs': system, 'app/client.mjs': ENV_FILE_PROGRAM },
+    [...SYSTEM, ...flags],
+    ['loaded ••• ••• •••'],
+  );
+});
+
+test('a build step that prints a value of .env', () => {
+  const client = `{ command: 'node it.mjs', up: /up/, down: /down/, build: 'echo got $(cut -d= -f2 .env); false' }`;
+  return expectNoSecret(
+    { ...ENV_FILES, 'it.mjs': `${SERVER}\nexport const client = ${client};` },
+    [...SYSTEM, '--simulate'],
+    ['got •••'],
+  );
+});
+
 test.each(MODES)('a $mode function that throws at its start', ({ flags }) =>
   expectNoSecret(
     { 'it.mjs': `${SERVER}\nexport function client() { ${THROW_SECRET} }` },

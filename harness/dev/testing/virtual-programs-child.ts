@@ -6,6 +6,7 @@ import { asFlatlineError, type ErrorDetails } from '../../base/util/errors.ts';
 import { EventQueue } from '../../run/cluster/simulated/event-queue.ts';
 import { VirtualNetwork } from '../../run/programs/virtual/network/network.ts';
 import { shouldReplaceChild } from '../../run/programs/virtual/runtime/health.ts';
+import { withPrivateFiles } from '../../run/programs/virtual/runtime/private-files.ts';
 import { VirtualProcess } from '../../run/programs/virtual/runtime/process.ts';
 import { ProcessScheduler } from '../../run/programs/virtual/runtime/scheduler.ts';
 import type { ProgramAction, ProgramSetup, ProgramSetupResult } from './virtual-programs-types.ts';
@@ -69,7 +70,9 @@ const simulations: Record<string, ProgramSetup> = JSON.parse(readFileSync('simul
 const results: Record<string, unknown> = {};
 for (const [name, simulation] of Object.entries(simulations)) {
   const directory = resolve(name);
-  const text = JSON.stringify(await simulate(directory, simulation));
+  const text = JSON.stringify(
+    await withPrivateFiles(resolve('.private'), undefined, () => simulate(directory, simulation)),
+  );
   results[name] = JSON.parse(text.replaceAll(`file://${directory}/`, '').replaceAll(directory + sep, ''));
 }
 writeFileSync('results.json', JSON.stringify(results));

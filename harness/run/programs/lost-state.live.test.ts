@@ -63,7 +63,6 @@ describe.for(['simulated', 'live'])('%s', (mode) => {
       jobs: 1,
     });
     expect(json.scenarios[0]!.invalid).toEqual([]);
-    expect(JSON.stringify(json.scenarios[0]!.warnings)).not.toContain('writes files');
     expect(json.skipped).toMatchObject([{ name: 'refusal', reason: expect.stringContaining('exit code 7') }]);
     const listStarts = (node: string): string[] | null =>
       readFileSync(globSync(join(folder, `out/**/*wipe*/**/${node}.log`))[0]!, 'utf8').match(/ready .*/g);

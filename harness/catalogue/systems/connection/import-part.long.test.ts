@@ -100,7 +100,7 @@ test('a run keeps its bundle in private, names missing variables, and leaves not
   expect([passed, seen.mode, existsSync(seen.folder)]).toEqual([true, 0o700, false]);
 });
 
-test('a file that Node.js loads itself gets its .env, and a run says if it is edited', async () => {
+test('a file that Node.js loads itself gets its .env, and an edit invalidates the run', async () => {
   const cwd = createTestFolder();
   const feed = createFeed(0).replace(
     /enum .*/,
@@ -120,8 +120,8 @@ test('a file that Node.js loads itself gets its .env, and a run says if it is ed
       simulate: true,
       onProgress,
     });
-    return [passed, json.scenarios[0].warnings.some(({ id }) => id === 'edited-files')];
+    return [passed, json.scenarios[0].invalid];
   };
-  expect(await runAndSave(feed)).toEqual([true, false]);
-  expect(await runAndSave(`${feed}\n`)).toEqual([true, true]);
+  expect(await runAndSave(feed)).toEqual([true, []]);
+  expect(await runAndSave(`${feed}\n`)).toEqual([false, [expect.stringContaining('feed.mjs changed')]]);
 });

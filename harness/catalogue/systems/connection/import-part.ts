@@ -1,5 +1,7 @@
 /** Imports the part of a connection system's file that one process needs. */
+import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { addEnvFileSecrets } from '../../../base/programs/env-files.ts';
 import { addProgramSecrets, selectSecretValues } from '../../../base/secrets/program-secrets.ts';
 import { type BundleRequest, OPTIONS_EXPORT, toWorkerRequest } from '../../../base/util/loading/bundle.ts';
 import {
@@ -14,7 +16,7 @@ import {
 import { inspectProjectSources } from '../../../base/util/loading/project-sources.ts';
 import { readUncompiledFiles, recordUncompiledFiles } from '../../../base/util/loading/uncompiled-files.ts';
 import { importUserModule, importUserModuleDirectly } from '../../../base/util/modules.ts';
-import { getConnectionExports } from './describe.ts';
+import { getConnectionExports, listCommands } from './describe.ts';
 
 /**
  * A file for Node.js is always imported `whole`. A file for a browser has two parts:
@@ -35,11 +37,14 @@ let pageFile: string | undefined;
 /** Without the compiler, `import.meta.env` has no values at all. */
 let uncompiledEnvReads: readonly string[] = [];
 
-export function importConnectionPart(
+export async function importConnectionPart(
   file: string,
   part: ConnectionFilePart,
 ): Promise<Readonly<Record<string, unknown>>> {
-  return collectSecrets(importPart(file, part));
+  const exports = await collectSecrets(importPart(file, part));
+  for (const command of [...listCommands(exports, 'command'), ...listCommands(exports, 'build')])
+    runAsLoader(() => addEnvFileSecrets(command, dirname(file)));
+  return exports;
 }
 
 /** Imports only the exports that a built-in peer uses, from any file, with Node.js builds. */

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaNode } from 'execa';
 import { expect, test } from 'vitest';
+import { withLoadingScope } from '../../../base/util/loading/loading-scope.ts';
 import { flatline } from '../../../dev/testing/cli.ts';
 import { findSurvivingProcesses, listDescendantProcesses } from '../../../dev/testing/processes.ts';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
@@ -142,7 +143,7 @@ test('runs the module in another process, which then ends', async () => {
     process.send('ready');
     setInterval(() => console.log('still here'), 10);`;
   const folder = writeSystem({}, preamble);
-  await loadSystem('./chat.mjs', folder);
+  await withLoadingScope(() => loadSystem('./chat.mjs', folder));
   const pid = Number(readFileSync(join(folder, 'pid'), 'utf8'));
   expect(pid).not.toBe(process.pid);
   expect(await findSurvivingProcesses([{ pid, command: 'reader' }])).toEqual([]);

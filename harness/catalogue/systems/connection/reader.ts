@@ -7,14 +7,14 @@ import { flushCompileCache } from 'node:module';
 import { Worker } from 'node:worker_threads';
 import { getKillOwnGroupSource, signalProcessGroup } from '../../../base/platform/signals.ts';
 import { listPeerExports } from '../../../base/programs/connection-setup.ts';
-import { STUB_ADVICE } from '../../../base/programs/side-effects.ts';
+import { ALLOW_HOST_ADVICE, STUB_ADVICE } from '../../../base/programs/side-effects.ts';
 import { watchProgramSecrets } from '../../../base/secrets/program-secrets.ts';
 import type { LoadingPurpose } from '../../../base/util/loading/loading-scope.ts';
 import { resolveOwnImportsDirectly } from '../../../base/util/own-imports.ts';
 import { watchConnectingImports } from './addresses/connecting-imports.ts';
 import { watchOutsideAddresses } from './addresses/outside.ts';
 import { isolateIfEndIsMissing, mayExport } from './addresses/reading.ts';
-import { refuseSideEffects } from './addresses/refusals.ts';
+import { containSideEffects } from './addresses/refusals.ts';
 import { compileBrowserParts } from './browser-parts.ts';
 import { type ConnectionFileDescription, describeConnectionFile, hasConnectionRole } from './describe.ts';
 import { assertEnvironmentDeclared, declaresBrowserEnvironment } from './environment.ts';
@@ -30,7 +30,6 @@ export interface ConnectionReaderOrder {
 export type ConnectionReaderAnswer = ReadingOutcome & {
   readonly secrets: readonly string[];
   readonly reachedAddresses: readonly string[];
-  readonly firstWrittenPath: string | undefined;
   /** The message of the first refusal. */
   readonly refusal: string | undefined;
 };
@@ -69,7 +68,6 @@ const reachedAddresses = new Set<string>();
 /** A page replaces the global. */
 const abortAfter = AbortSignal.timeout.bind(AbortSignal);
 let refusal: Error | undefined;
-let firstWrittenPath: string | undefined;
 let isImported = false;
 
 function answer(outcome: ReadingOutcome): void {
@@ -77,16 +75,15 @@ function answer(outcome: ReadingOutcome): void {
     ...outcome,
     secrets: takeNewSecrets(),
     reachedAddresses: [...reachedAddresses],
-    firstWrittenPath,
     refusal: refusal?.message,
   };
   process.send?.(message);
 }
 
 /** If the import survives a refusal, its exports are read, and the first trial meets the same refusal. */
-function noteRefusal(error: Error): void {
+function noteRefusal(error: Error, fix = STUB_ADVICE): void {
   if (refusal) return;
-  refusal = Object.assign(error, { fix: STUB_ADVICE });
+  refusal = Object.assign(error, { fix });
   process.on('exit', () => reportFailure(error));
   abortAfter(MAX_TIME_AFTER_REFUSAL_MS).addEventListener('abort', () => reportFailure(error));
 }
@@ -94,14 +91,13 @@ function noteRefusal(error: Error): void {
 function applySideEffectPolicy(purpose: LoadingPurpose): void {
   if (purpose === 'live')
     watchOutsideAddresses({
-      kind: 'report',
-      report: (address) => reachedAddresses.add(address),
-      getTestedPort: () => undefined,
+      kind: 'live',
+      onReached: (address) => reachedAddresses.add(address),
+      onRefused: (address) =>
+        noteRefusal(new Error(`it uses the address ${address} while it is imported`), ALLOW_HOST_ADVICE),
+      getTested: () => undefined,
     });
-  else
-    refuseSideEffects(noteRefusal, (path) => {
-      firstWrittenPath ??= path;
-    });
+  else containSideEffects(noteRefusal);
 }
 
 function reportFailure(failure: unknown): void {

@@ -1,6 +1,6 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -8,6 +8,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { withLoadingScope } from '../../../base/util/loading/loading-scope.ts';
 import { flatline } from '../../../dev/testing/cli.ts';
 import { createTestFolder, writeTestFiles } from '../../../dev/testing/projects.ts';
+import { writeClusterDefinition } from '../../../dev/testing/virtual-cluster/define.ts';
 import { buildAddressEnvironment } from '../../../run/programs/connection/command/address-channel.ts';
 import { loadSystem } from '../model/load.ts';
 
@@ -74,16 +75,14 @@ test.each([[['client']], [['client', 'server']]])(
   },
 );
 
-test('a simulation redacts variables, and warns of SQLite but not of the vm context of a web stream', async () => {
+test('a simulation redacts variables, and does not warn of the vm context of a web stream', async () => {
   const cwd = createTestFolder();
   writeTestFiles(cwd, {
     '.env': 'FEED_SECRET=madeup4711\nUSE_AUTH=enabled\nFEED_URL=wss://feed.example/v3/k3x9madeup7q2w5z\n',
-    'app.mjs': `import { DatabaseSync } from 'node:sqlite';
-      ${SETTINGS}
+    'app.mjs': `${SETTINGS}
       export const bundler = { env: { VITE_KEY: process.platform + '0815' } };
       export function client({ host, port }) {
         process.loadEnvFile(import.meta.dirname + '/.env');
-        new DatabaseSync(import.meta.dirname + '/app.db').close();
         new Response('a').body.pipeThrough(new TextDecoderStream()).getReader().read();
         const socket = new WebSocket('ws://' + host + ':' + port);
         socket.onopen = () => setInterval(() => {
@@ -93,8 +92,6 @@ test('a simulation redacts variables, and warns of SQLite but not of the vm cont
       }`,
   });
   const { stdout, stderr } = await flatline([...RUN, '--simulate', '--out', 'runs'], { cwd });
-  expect(stderr).toMatch(/warning: .* writes files \(.*app\.mjs:6\)/);
-  expect(stderr).not.toContain('its import writes');
   const stored = readdirSync(join(cwd, 'runs'), { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => readFileSync(join(entry.parentPath, entry.name), 'utf8'));
@@ -105,25 +102,62 @@ test('a simulation redacts variables, and warns of SQLite but not of the vm cont
   ]);
 });
 
-test.each([
-  ["writeFileSync(path, '');", '', /its import writes real files, such as .*app\.db/],
-  ['new DatabaseSync(path);', '', /its import writes real files, such as .*app\.db/],
-  ['', "writeFileSync(path, '');", /writes files \(.*app\.mjs:4\)/],
-])('--list warns of %j in the import and %j in the client', async (atImport, inClient, expected) => {
-  const cwd = createTestFolder();
-  writeTestFiles(cwd, {
-    'app.mjs': `import { DatabaseSync } from 'node:sqlite'; import { writeFileSync } from 'node:fs';
-      const path = import.meta.dirname + '/app.db'; ${atImport}
+/** Changes the files of `createUserFiles`, and throws unless it sees the changes. */
+function changeFiles(folder: string): string {
+  return `{
+    const fs = process.getBuiltinModule('node:fs');
+    const at = (name) => ${JSON.stringify(folder)} + '/' + name;
+    fs.appendFileSync(at('app.log'), ' and more');
+    fs.rmSync(at('outbox'), { recursive: true, force: true });
+    new (process.getBuiltinModule('node:sqlite').DatabaseSync)(at('app.db')).exec('PRAGMA user_version = 1');
+    const isSeen = fs.readFileSync(at('app.log'), 'utf8').startsWith('old and more');
+    if (!isSeen || fs.readdirSync(at('')).join() !== 'app.db,app.log') throw new Error('a change is lost');
+  }`;
+}
+
+function createUserFiles(): string {
+  const folder = createTestFolder();
+  writeTestFiles(folder, { 'app.log': 'old', 'outbox/1': 'unsent' });
+  return folder;
+}
+
+function expectUnchanged(folder: string): void {
+  expect(readdirSync(folder, { recursive: true }).toSorted()).toEqual(['app.log', 'outbox', 'outbox/1']);
+  expect(readFileSync(join(folder, 'app.log'), 'utf8')).toBe('old');
+}
+
+test.each(['--simulate', '--list'])(
+  'with %s, neither an import nor a client changes a file',
+  async (flag) => {
+    const cwd = createTestFolder();
+    const folder = createUserFiles();
+    writeTestFiles(cwd, {
+      'app.mjs': `${changeFiles(folder)}
       export function client({ host, port, up }) {
-        ${inClient}
+        ${changeFiles(folder)}
         const socket = new WebSocket('ws://' + host + ':' + port);
         socket.onopen = () => { up(socket); setInterval(() => socket.send('ping'), 5000); };
       }
-      ${SETTINGS}
-      ${atImport && 'export function server({ port, up }) { up(port); }'}`,
+      ${SETTINGS}`,
+    });
+    const { exitCode, stderr } = await flatline(['run', 'idle', '--system', './app.mjs', flag], { cwd });
+    expect(exitCode, stderr).toBe(0);
+    expectUnchanged(folder);
+  },
+);
+
+test('the definition of a simulated cluster changes no file', async () => {
+  const cwd = createTestFolder();
+  const folder = createUserFiles();
+  const run = `start(...node) { ${changeFiles(folder)} return [member(...node)]; }`;
+  const system = writeClusterDefinition({ transport: 'udp', run });
+  writeFileSync(system, changeFiles(folder), { flag: 'a' });
+  writeTestFiles(cwd, { 'it.yaml': 'duration: 10s\nfaults: [{ fault: crash, node: n3, at: 1s }]' });
+  const { exitCode, stderr } = await flatline(['run', './it.yaml', '--system', system, '--simulate'], {
+    cwd,
   });
-  const listed = await flatline([...RUN, '--list'], { cwd });
-  expect(listed).toMatchObject({ exitCode: 0, stderr: expect.stringMatching(expected) });
+  expect(exitCode, stderr).toBe(0);
+  expectUnchanged(folder);
 });
 
 test('a live command with rules for its addresses names those outside the test', async () => {
@@ -136,7 +170,10 @@ test('a live command with rules for its addresses names those outside the test',
     }),
   );
   const given = { host: '127.0.0.1', port: tested };
-  const env = buildAddressEnvironment({ part: 'bystander', given, isHardCoded: false, isIsolated: true });
+  const env = buildAddressEnvironment({
+    tested: given,
+    rules: { part: 'bystander', given, isHardCoded: false, isIsolated: true },
+  });
   const program = `for (const port of [${tested}, ${outside}]) require('node:net').connect(port, '127.0.0.1');`;
   const { stderr } = await execa(process.execPath, ['-e', program], { env });
   expect(stderr).toMatch(new RegExp(`outside-address.*:${outside}`));

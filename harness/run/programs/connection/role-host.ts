@@ -6,12 +6,15 @@ import { setImmediate as nextCheckPhase } from 'node:timers/promises';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { listDescendantsOutsideGroup, signalProcesses } from '../../../base/platform/process-tree.ts';
 import { signalProcessGroup } from '../../../base/platform/signals.ts';
-import { createOutsideAddressNotice } from '../../../base/programs/side-effects.ts';
+import { createOutsideAddressNotice, createRefusedHostNotice } from '../../../base/programs/side-effects.ts';
 import { watchProgramSecrets } from '../../../base/secrets/program-secrets.ts';
 import { getErrorMessage } from '../../../base/util/errors.ts';
 import type { ConnectionRole } from '../../../base/watching.ts';
 import { watchOutsideAddresses } from '../../../catalogue/systems/connection/addresses/outside.ts';
-import type { AddressRouting } from '../../../catalogue/systems/connection/addresses/rules.ts';
+import type {
+  AddressReporter,
+  AddressRouting,
+} from '../../../catalogue/systems/connection/addresses/rules.ts';
 import type { PageState } from '../../../catalogue/systems/connection/page/state.ts';
 import { readHostTime } from '../../cluster/host-time.ts';
 import { parseProgramCallSite } from '../event-log/call-stack.ts';
@@ -67,7 +70,11 @@ const runtime = new RoleRuntime({
   onFailure: reportFailure,
   runCommand(supervisor) {
     command = new CommandHost(role!, startOrder!);
-    command.run(supervisor, addressRouting).then(killAll, reportFailure);
+    const { host, port } = startOrder!.address;
+    const addresses = { tested: { host, port }, rules: addressRouting?.rules };
+    const report: AddressReporter = (reported) =>
+      reported.kind === 'notice' ? runtime.notify(reported.notice) : addressRouting?.report(reported);
+    command.run(supervisor, { addresses, report }).then(killAll, reportFailure);
   },
 });
 const { connections } = runtime;
@@ -231,9 +238,10 @@ async function carryOut({ id, order }: MessageToRole): Promise<void> {
 
 Error.stackTraceLimit = MAX_STACK_FRAMES;
 watchOutsideAddresses({
-  kind: 'report',
-  report: (address) => runtime.notify(createOutsideAddressNotice(address)),
-  getTestedPort: () => startOrder?.address.port,
+  kind: 'live',
+  onReached: (address) => runtime.notify(createOutsideAddressNotice(address)),
+  onRefused: (address) => runtime.notify(createRefusedHostNotice(address)),
+  getTested: () => startOrder?.address,
 });
 subscribe('net.client.socket', onSocket);
 subscribe('net.server.socket', onSocket);

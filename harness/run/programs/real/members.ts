@@ -6,6 +6,7 @@ import { env } from 'node:process';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Clock, Ms, NodeId } from '../../../base/model/cluster.ts';
+import { addEnvFileSecrets } from '../../../base/programs/env-files.ts';
 import { type FlatlineError, getErrorMessage } from '../../../base/util/errors.ts';
 import type { SettingValues, System } from '../../../catalogue/systems/model/define.ts';
 import type { Member, NodeProcessSpec } from '../../../catalogue/systems/run/shared/define.ts';
@@ -263,6 +264,7 @@ export class SystemNodeManager {
     });
     this.#processes.get(member.number)!.push({ child, process });
     const log = this.#journals.getLogPath(member);
+    addEnvFileSecrets(command, member.folder);
     this.#setup.observer?.recorder.hideSecretsOf(formatCommandWithVariables(process));
     const tail = new OutputTail();
     const { promise, resolve, reject } = Promise.withResolvers<void>();

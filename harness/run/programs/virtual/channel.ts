@@ -36,6 +36,8 @@ export interface MessageToChild {
   readonly cwd: string;
   /** The directory with the bundles of the run, which a child can outlive. */
   readonly bundleFolder: string | undefined;
+  /** The path of a directory to create for the files that programs change. */
+  readonly privateFolder: string;
 }
 
 export type MessageFromChild =

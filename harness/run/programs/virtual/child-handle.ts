@@ -1,6 +1,10 @@
 /** Starts and controls one child process that runs programs in virtual time. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { existsSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Duplex } from 'node:stream';
 import { isDeepStrictEqual } from 'node:util';
@@ -9,7 +13,7 @@ import { INDEPENDENT_CHILD_OPTIONS } from '../../../base/platform/signals.ts';
 import { cleanProgramOutput } from '../../../base/secrets/clean-text.ts';
 import { FlatlineError } from '../../../base/util/errors.ts';
 import { childProcessScriptPath } from '../../../base/util/host.ts';
-import type { ProcessWatcher } from '../../cluster/live/reaper.ts';
+import type { OrphanProcessReaper } from '../../cluster/live/reaper.ts';
 import {
   CHANNEL_DESCRIPTOR,
   type MessageFromChild,
@@ -32,6 +36,9 @@ const INHERITED_OPTION =
 /** The children keep all cores busy, so helper threads would only add to the cost of collecting garbage. */
 const SERIAL_GC_OPTION = '--single-threaded-gc';
 
+/** The part of a reaper that a child needs. */
+export type ChildWatcher = Omit<OrphanProcessReaper, 'close'>;
+
 /** The child sent nothing for too long, and was killed. */
 export class ChildStuckError extends Error {}
 
@@ -48,6 +55,8 @@ export class SimulationChild {
   /** The files that programs have loaded. */
   readonly loadedFiles: string[] = [];
   readonly #environment = { ...process.env };
+  /** The child deletes it after each trial, unless it is killed. */
+  readonly #privateFolder = join(tmpdir(), `flatline-files-${randomUUID()}`);
   readonly #child: ChildProcess;
   readonly #channel: Duplex;
   #onMessage: (message: MessageFromChild) => void = () => undefined;
@@ -55,7 +64,7 @@ export class SimulationChild {
   #exitReason = '';
   #errorOutput = '';
 
-  constructor(reaper: ProcessWatcher, preloads: PreloadMode, nodeOptions: readonly string[] = []) {
+  constructor(reaper: ChildWatcher, preloads: PreloadMode, nodeOptions: readonly string[] = []) {
     const inherited = process.execArgv.filter((option) => INHERITED_OPTION.test(option));
     const options = [...inherited, SERIAL_GC_OPTION, ...nodeOptions];
     const script = childProcessScriptPath('child', import.meta.url);
@@ -77,6 +86,7 @@ export class SimulationChild {
       throw new FlatlineError('host-unsuitable', 'cannot start a process for the simulation');
     // A child that is stuck in a program cannot see that flatline has died.
     reaper.watch(pid);
+    reaper.remove(this.#privateFolder);
 
     this.#channel = this.#child.stdio[CHANNEL_DESCRIPTOR] as Duplex;
     createInterface({ input: this.#channel })
@@ -91,6 +101,7 @@ export class SimulationChild {
         this.isSpent = true;
         this.#exitReason = signal ? `signal ${signal}` : `exit code ${code}`;
         reaper.forget(pid);
+        if (existsSync(this.#privateFolder)) rmSync(this.#privateFolder, { recursive: true });
         resolve();
       });
     });
@@ -113,7 +124,12 @@ export class SimulationChild {
     maxSilence: Ms,
     onProgress: (reached: Ms) => void,
   ): Promise<VirtualTrialOutcome> {
-    const message: MessageToChild = { order, cwd: process.cwd(), bundleFolder: this.bundleFolder };
+    const message: MessageToChild = {
+      order,
+      cwd: process.cwd(),
+      bundleFolder: this.bundleFolder,
+      privateFolder: this.#privateFolder,
+    };
     this.#channel.write(`${JSON.stringify(message)}\n`);
     const answer = await this.#waitForAnswer(maxSilence, onProgress);
     if (answer.kind !== 'ended') throw new Error(`unexpected message from the simulation: ${answer.kind}`);

@@ -3,8 +3,8 @@
  * trials. The children end when nobody holds the reserve any more.
  */
 import { statSync } from 'node:fs';
-import type { OrphanProcessReaper, ProcessWatcher } from '../../cluster/live/reaper.ts';
-import type { SimulationChild } from './child-handle.ts';
+import type { OrphanProcessReaper } from '../../cluster/live/reaper.ts';
+import type { ChildWatcher, SimulationChild } from './child-handle.ts';
 
 interface IdleChild {
   readonly child: SimulationChild;
@@ -37,14 +37,15 @@ export class ChildReserve {
    * reports the problem.
    * @param onReady called when the child has loaded, and no longer keeps a core busy
    */
-  static prestartChild(start: (watcher: ProcessWatcher) => SimulationChild, onReady: () => void): void {
+  static prestartChild(start: (watcher: ChildWatcher) => SimulationChild, onReady: () => void): void {
     const reserve = ChildReserve.#current;
     if (!reserve || reserve.#starting || reserve.#idle.length > 0) return;
     // The child need not wait for the reaper: until it runs a program, it ends with its pipe.
     const reaper = reserve.getReaper().catch(() => undefined);
-    const watcher: ProcessWatcher = {
+    const watcher: ChildWatcher = {
       watch: (pid) => void reaper.then((started) => started?.watch(pid)),
       forget: (pid) => void reaper.then((started) => started?.forget(pid)),
+      remove: (folder) => void reaper.then((started) => started?.remove(folder)),
     };
     const child = start(watcher);
     reserve.#starting = { child, settled: child.waitUntilReady().then(onReady, () => undefined) };

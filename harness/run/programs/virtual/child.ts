@@ -77,6 +77,7 @@ async function serve(): Promise<void> {
   const { getLastingChange, markChildSpent, shouldReplaceChild } = await import('./runtime/health.ts');
   const { takeLoadedFiles } = await import('./runtime/loaded-files.ts');
   const { setSharedBundleFolder } = await import('../../../base/util/loading/import-bundle.ts');
+  const { withPrivateFiles } = await import('./runtime/private-files.ts');
   const { runSelfTest } = await import('./runtime/self-test.ts');
   const { runVirtualTrial } = await import('./trial.ts');
   restoreResolution();
@@ -95,12 +96,12 @@ async function serve(): Promise<void> {
     changeDirectory(cwd);
     setSharedBundleFolder(message.bundleFolder);
     const { folder } = order;
-    const outcome = await runVirtualTrial(order, { onStep: reportProgress, exit: exitInTurn }).catch(
-      (error: unknown): VirtualTrialOutcome => {
-        markChildSpent();
-        return { how: 'failed', error: asFlatlineError(error, folder).details };
-      },
-    );
+    const outcome = await withPrivateFiles(message.privateFolder, folder, () =>
+      runVirtualTrial(order, { onStep: reportProgress, exit: exitInTurn }),
+    ).catch((error: unknown): VirtualTrialOutcome => {
+      markChildSpent();
+      return { how: 'failed', error: asFlatlineError(error, folder).details };
+    });
     tell({
       kind: 'ended',
       outcome,

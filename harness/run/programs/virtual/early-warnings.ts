@@ -1,4 +1,4 @@
-/** A user may want to stop a program that writes files, so the warnings of a trial cannot wait for the report. */
+/** A user may want to stop a run that differs from a live one, so the warnings of a trial come before the report. */
 import type { Ms } from '../../../base/model/cluster.ts';
 import { cleanProgramOutput } from '../../../base/secrets/clean-text.ts';
 import { escapeToSingleLine } from '../../../base/util/escape.ts';

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { planRun } from '../../../app/config/select.ts';
@@ -133,22 +133,27 @@ test('a preload that loads sockets is left out, with a warning', async () => {
 });
 
 test.skipIf(process.platform !== 'linux').each(['SIGINT', 'SIGKILL'] as const)(
-  'a child in an endless loop does not outlive %s',
+  'neither a child in an endless loop nor its files outlive %s',
   async (signal) => {
     const cwd = createTestFolder();
-    const pidFile = join(cwd, 'pid');
-    const writePid = `fs.symlinkSync(fs.realpathSync.native('/proc/self'), ${JSON.stringify(pidFile)});`;
+    const temporary = createTestFolder();
+    const writePid = `fs.writeFileSync('pid-' + fs.readlinkSync('/proc/self'), '');`;
     writeFileSync(
       join(cwd, 'stuck.mjs'),
       `import fs from 'node:fs';\n${runOnConnect(`${writePid} for (;;);`)}`,
     );
-    const running = spawnFlatline(['run', 'idle', '--system', './stuck.mjs', '--simulate'], { cwd });
-    await expect.poll(() => existsSync(pidFile), { timeout: 60_000 }).toBe(true);
-    const pid = Number.parseInt(readFileSync(join(pidFile, 'stat'), 'utf8'), 10);
+    const running = spawnFlatline(['run', 'idle', '--system', './stuck.mjs', '--simulate'], {
+      cwd,
+      env: { TMPDIR: temporary },
+    });
+    const findPidFile = () => globSync('**/pid-*', { cwd: temporary })[0];
+    await expect.poll(findPidFile, { timeout: 60_000 }).toBeDefined();
+    const pid = Number(findPidFile()!.split('-').at(-1));
     running.kill(signal);
     const { exitCode } = await running;
     expect(exitCode).toBe(signal === 'SIGINT' ? 130 : undefined);
     await expect.poll(() => isProcessRunning(pid), { timeout: 20_000 }).toBe(false);
+    await expect.poll(() => readdirSync(temporary), { timeout: 20_000 }).toEqual([]);
   },
 );
 

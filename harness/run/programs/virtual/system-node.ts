@@ -5,6 +5,7 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { env } from 'node:process';
 import type { Ms } from '../../../base/model/cluster.ts';
+import { addEnvFileSecrets } from '../../../base/programs/env-files.ts';
 import type { Rng } from '../../../base/stats/random.ts';
 import { ensureFolder } from '../../../base/util/files.ts';
 import type { Member, NodeProcessSpec } from '../../../catalogue/systems/run/shared/define.ts';
@@ -148,6 +149,7 @@ export class VirtualSystemNode implements VirtualNode {
     writeMissingFiles(member, spec);
     journals.noteGivenFiles(member, spec);
     const file = resolveMainFile(command, member.folder);
+    addEnvFileSecrets(spec.command, member.folder);
     simulation.observer.recorder.hideSecretsOf(formatCommandWithVariables(spec));
     const tail = new OutputTail();
     const ready = Promise.withResolvers<void>();
@@ -155,7 +157,6 @@ export class VirtualSystemNode implements VirtualNode {
       argv: [file, ...command.args],
       env: { ...env, ...command.environment },
       cwd: member.folder,
-      ownFolder: member.folder,
       onLine: (line) => {
         tail.add(line);
         writeSync(this.#log, `${line}\n`);

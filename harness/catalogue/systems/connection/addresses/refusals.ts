@@ -1,18 +1,20 @@
-/** Gives the process that reads a file's exports the refusals of a trial in virtual time. */
+/** Gives the process that reads a file's exports the refusals and private files of a trial in virtual time. */
 import childProcess from 'node:child_process';
+import { mkdtempSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import { setBundleHost } from '../../../../base/util/loading/import-bundle.ts';
-import { type FsBinding, watchDatabases, watchFileWrites } from './file-writes.ts';
+import net from 'node:net';
+import { join } from 'node:path';
+import { getSharedBundleFolder, setBundleHost } from '../../../../base/util/loading/import-bundle.ts';
+import { createTemporaryFolder } from '../../../../base/util/temporary.ts';
+import { installFileRedirection } from '../../files/install.ts';
+import { FileOverlay } from '../../files/overlay.ts';
 import { guardNameLookups } from './guards.ts';
-import { watchOutsideAddresses } from './outside.ts';
+import { readSocketOptions, watchOutsideAddresses } from './outside.ts';
 import { meansThisMachine } from './rules.ts';
 import { wrapMethod } from './wrap-method.ts';
 
-/**
- * @param onRefusal gets an error that says what the program has tried, even if the program catches it
- * @param onWrite gets each path that the program changes, which is allowed
- */
-export function refuseSideEffects(onRefusal: (error: Error) => void, onWrite: (path: string) => void): void {
+/** @param onRefusal gets an error that says what the program has tried, even if the program catches it */
+export function containSideEffects(onRefusal: (error: Error) => void): void {
   const refuse = (what: string): Error => {
     const error = new Error(`it uses ${what} while it is imported, which only a live run allows`);
     onRefusal(error);
@@ -28,16 +30,26 @@ export function refuseSideEffects(onRefusal: (error: Error) => void, onWrite: (p
   }));
   const isLoaderWorking = watchLoader();
   refuseChildProcesses(refuse, isLoaderWorking);
-  reportWrites((path) => {
-    if (!isLoaderWorking()) onWrite(path);
+  refuseSocketFiles(refuse);
+  // This process is killed, and the run deletes its directory.
+  const overlay = new FileOverlay(() =>
+    mkdtempSync(join(getSharedBundleFolder() ?? createTemporaryFolder(), 'files-')),
+  );
+  installFileRedirection({
+    findOverlay: () => (isLoaderWorking() ? undefined : overlay),
+    refuse(what) {
+      throw refuse(what);
+    },
   });
   syncBuiltinESMExports();
 }
 
-function reportWrites(onWrite: (path: string) => void): void {
-  watchFileWrites((process as unknown as { binding(name: 'fs'): FsBinding }).binding('fs'), onWrite);
-  const sqlite = process.getBuiltinModule('node:sqlite') as object | undefined;
-  if (sqlite) watchDatabases(sqlite, onWrite);
+function refuseSocketFiles(refuse: (what: string) => Error): void {
+  wrapMethod(net.Server.prototype, 'listen', (values, listen) => {
+    const { path } = readSocketOptions(values);
+    if (typeof path === 'string') throw refuse(`a Unix socket (${path})`);
+    return listen();
+  });
 }
 
 /** The loader starts the compiler and writes bundles. Returns a function that tells whether it is at work. */

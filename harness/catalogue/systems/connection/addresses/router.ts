@@ -61,7 +61,8 @@ export class AddressRouter {
       id: 'kept-on-machine',
       message: 'with a built-in peer nothing leaves the machine, so flatline refused',
       subject: attempt,
-      advice: 'if your code needs the network, export both a server and a client, and run them live',
+      advice:
+        'if your code needs the network, export both a server and a client, run them live, and list the host in FLATLINE_ALLOW_HOSTS',
     });
     return true;
   }

@@ -23,8 +23,12 @@ export function holdSocket(socket: Socket): void {
   Reflect.set(socket, 'connecting', true);
 }
 
-export function refuseSocket(socket: Socket, target: SocketTarget): void {
-  const message = `connect ECONNREFUSED ${formatSocketTarget(target)} (flatline lets nothing leave the machine)`;
+export function refuseSocket(
+  socket: Socket,
+  target: SocketTarget,
+  reason = 'flatline lets nothing leave the machine',
+): void {
+  const message = `connect ECONNREFUSED ${formatSocketTarget(target)} (${reason})`;
   const details = { code: 'ECONNREFUSED', address: target.host, port: target.port };
   holdSocket(socket);
   afterRoundTrip(socket, () => socket.destroy(Object.assign(new Error(message), details)));

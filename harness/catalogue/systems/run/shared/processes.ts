@@ -4,6 +4,7 @@
  */
 import { redactProgramError } from '../../../../base/secrets/hide.ts';
 import { FlatlineError } from '../../../../base/util/errors.ts';
+import { runDefinitionCode } from '../../files/definitions.ts';
 import { getDefaultSettingValues, type SettingValues, type System } from '../../model/define.ts';
 import { applySettingChanges } from '../../settings/write.ts';
 import type { Member, NodeProcessSpec, ProgramInstallSource } from './define.ts';
@@ -42,8 +43,9 @@ function callStart(
   nodes: readonly Member[],
   values: SettingValues,
 ): readonly NodeProcessSpec[] {
+  const start = (): readonly NodeProcessSpec[] => system.run!.start(node, nodes, values);
   try {
-    return system.run!.start(node, nodes, values);
+    return system.writtenPath === undefined ? start() : runDefinitionCode(start);
   } catch (error) {
     throw redactProgramError(error);
   }

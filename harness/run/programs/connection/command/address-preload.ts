@@ -1,13 +1,14 @@
 /** Node.js imports this before the program of a live command, to apply the rules for its addresses. */
 import { writeSync } from 'node:fs';
-import { createOutsideAddressNotice } from '../../../../base/programs/side-effects.ts';
+import type { RoleNotice } from '../../../../base/notice.ts';
+import {
+  createOutsideAddressNotice,
+  createRefusedHostNotice,
+} from '../../../../base/programs/side-effects.ts';
 import { applyAddressRules } from '../../../../catalogue/systems/connection/addresses/hooks.ts';
 import { watchOutsideAddresses } from '../../../../catalogue/systems/connection/addresses/outside.ts';
-import type {
-  AddressReport,
-  AddressRules,
-} from '../../../../catalogue/systems/connection/addresses/rules.ts';
-import { ADDRESS_RULES_VARIABLE, formatAddressReport } from './address-channel.ts';
+import type { AddressReport } from '../../../../catalogue/systems/connection/addresses/rules.ts';
+import { ADDRESS_RULES_VARIABLE, type CommandAddresses, formatAddressReport } from './address-channel.ts';
 
 const STDERR = 2;
 
@@ -21,15 +22,18 @@ function sendReport(report: AddressReport): void {
 
 const writtenRules = process.env[ADDRESS_RULES_VARIABLE];
 if (writtenRules !== undefined) {
-  const rules = JSON.parse(writtenRules) as AddressRules;
-  const reported = new Set<string>();
+  const { tested, rules } = JSON.parse(writtenRules) as CommandAddresses;
+  const reported = new Set<string | undefined>();
+  const notifyOnce = (notice: RoleNotice): void => {
+    if (!reported.has(notice.subject)) sendReport({ kind: 'notice', notice });
+    reported.add(notice.subject);
+  };
   watchOutsideAddresses({
-    kind: 'report',
-    report(address) {
-      if (!reported.has(address)) sendReport({ kind: 'notice', notice: createOutsideAddressNotice(address) });
-      reported.add(address);
-    },
-    getTestedPort: () => rules.given?.port,
+    kind: 'live',
+    // Without rules, a local address is more likely one of a launcher, such as the pipe of tsx.
+    onReached: (address) => rules && notifyOnce(createOutsideAddressNotice(address)),
+    onRefused: (address) => notifyOnce(createRefusedHostNotice(address)),
+    getTested: () => tested,
   });
-  applyAddressRules(rules, sendReport);
+  if (rules) applyAddressRules(rules, sendReport);
 }

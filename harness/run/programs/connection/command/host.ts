@@ -1,9 +1,9 @@
 /** What the process of a role does for a command: it runs it, measures it and injects its faults. */
 import type { Ms } from '../../../../base/model/cluster.ts';
 import type { ConnectionRole } from '../../../../base/watching.ts';
-import type { AddressRouting } from '../../../../catalogue/systems/connection/addresses/rules.ts';
 import type { TimeSpan } from '../../../../trace/timeline.ts';
 import type { RoleStart, RoleUsage } from '../role-messages.ts';
+import type { AddressChannel } from './address-channel.ts';
 import { LiveCommand } from './live.ts';
 import { CommandMeter } from './meter.ts';
 import type { CommandSupervisor } from './supervisor.ts';
@@ -32,12 +32,12 @@ export class CommandHost {
   }
 
   /** Resolves when the command has shut down. */
-  run(supervisor: CommandSupervisor, routing: AddressRouting | undefined): Promise<void> {
+  run(supervisor: CommandSupervisor, channel: AddressChannel): Promise<void> {
     this.#command = new LiveCommand(
       supervisor,
       this.#wallClock?.environment ?? {},
       this.#listeningPort,
-      routing,
+      channel,
     );
     return supervisor.run(this.#command);
   }

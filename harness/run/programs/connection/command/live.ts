@@ -9,9 +9,8 @@ import { listDescendants, listSocketInodes, type ProcessStatus } from '../../../
 import { listDescendantsOutsideGroup, signalProcesses } from '../../../../base/platform/process-tree.ts';
 import { signalProcessGroup } from '../../../../base/platform/signals.ts';
 import { Rng } from '../../../../base/stats/random.ts';
-import type { AddressRouting } from '../../../../catalogue/systems/connection/addresses/rules.ts';
 import { listNetworkSockets } from '../socket-table.ts';
-import { buildAddressEnvironment, parseAddressReport } from './address-channel.ts';
+import { type AddressChannel, buildAddressEnvironment, parseAddressReport } from './address-channel.ts';
 import { BackgroundProcessFinder } from './background.ts';
 import type { CommandExit, CommandLauncher, CommandSupervisor } from './supervisor.ts';
 
@@ -27,7 +26,7 @@ export class LiveCommand implements CommandLauncher {
   readonly #supervisor: CommandSupervisor;
   readonly #environment: Readonly<Record<string, string>>;
   readonly #background: BackgroundProcessFinder;
-  readonly #routing: AddressRouting | undefined;
+  readonly #channel: AddressChannel;
   readonly #random = new Rng(0, 'messages');
   #child: ChildProcess | undefined;
   /** The processes that the command has left behind, but that still have its output and its process group. */
@@ -44,11 +43,11 @@ export class LiveCommand implements CommandLauncher {
     supervisor: CommandSupervisor,
     environment: Readonly<Record<string, string>>,
     listeningPort: number | undefined,
-    routing?: AddressRouting,
+    channel: AddressChannel,
   ) {
     this.#supervisor = supervisor;
-    this.#routing = routing;
-    this.#environment = routing ? { ...environment, ...buildAddressEnvironment(routing.rules) } : environment;
+    this.#channel = channel;
+    this.#environment = { ...environment, ...buildAddressEnvironment(channel.addresses) };
     this.#background = new BackgroundProcessFinder(listeningPort);
     // The command gets the signal too, and this process must stay while the command shuts down.
     process.on('SIGTERM', () => {
@@ -78,8 +77,8 @@ export class LiveCommand implements CommandLauncher {
     // The check that traffic crosses the link reports a program that has closed its input.
     child.stdin?.on('error', () => undefined);
     const onLine = (line: string): void => {
-      const report = this.#routing && parseAddressReport(line);
-      if (report) this.#routing!.report(report);
+      const report = parseAddressReport(line);
+      if (report) this.#channel.report(report);
       else writeSync(STDOUT, `${readLine(line)}\n`);
     };
     for (const input of [child.stdout!, child.stderr!]) createInterface({ input }).on('line', onLine);

@@ -6,9 +6,13 @@ import { omitBrowserFrames } from '../../../../catalogue/systems/connection/page
 /** Deep enough to reach the program's frame below those of Node.js. */
 const MAX_STACK_FRAMES = 50;
 /** The directories and files whose code runs below a program's calls. A build changes the extensions. */
-const SIMULATOR_PATHS = ['./', '../network/', '../../delayed-acks.', '../../wall-clock.'].map((path) =>
-  fileURLToPath(new URL(path, import.meta.url)),
-);
+const SIMULATOR_PATHS = [
+  './',
+  '../network/',
+  '../../delayed-acks.',
+  '../../wall-clock.',
+  '../../../../catalogue/systems/files/',
+].map((path) => fileURLToPath(new URL(path, import.meta.url)));
 
 /** A stack trace, which is formatted only if it is read. */
 export interface CallSite {

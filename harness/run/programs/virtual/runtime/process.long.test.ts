@@ -165,10 +165,6 @@ const results = await simulatePrograms({
   afterPatches: alone(`console.log(JSON.parse('1'), [].last, globalThis.late);`),
   stored: alone(`setTimeout(() => { process[Symbol.for('registry')] = new Map(); }, 1);`),
   afterStored: alone(`console.log(process[Symbol.for('registry')]);`),
-  files: pair(`
-    import fs from 'node:fs';
-    fs.readFileSync(import.meta.filename);
-    if (process.env.NODE === 'b') fs.writeFileSync(import.meta.dirname + '/state', 'x');`),
   threadPool: alone(`
     import { pbkdf2 } from 'node:crypto';
     pbkdf2('a', 'b', 50_000, 8, 'sha256', () => console.log('slow'));
@@ -360,10 +356,6 @@ describe('what processes could share', () => {
   test('so does a value that is stored on `process`', () => {
     expect(results.stored.warnings).toEqual([expect.stringContaining('adds process[Symbol(registry)]')]);
     expect(results.afterStored).toMatchObject({ log: ['0 a: undefined', '0 a exits with 0'], warnings: [] });
-  });
-
-  test('writing a file causes a warning, and reading one does not', () => {
-    expect(results.files.warnings).toEqual([expect.stringContaining('b writes files (main.mjs:4)')]);
   });
 
   test('jobs of the thread pool end in the order in which they began', () => {

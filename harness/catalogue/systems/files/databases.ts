@@ -1,0 +1,41 @@
+/** SQLite opens its files in native code, past `node:fs`. */
+import { fileURLToPath } from 'node:url';
+import type { PathUse } from './calls.ts';
+import type { FileRedirection } from './redirection.ts';
+
+const TRANSIENT_DATABASE = /^$|^(?:file:)?:memory:|^file:.*[?&]mode=memory/;
+/** The endings of the files that SQLite keeps beside a database, even beside one that it only reads. */
+const COMPANION_ENDINGS = ['-journal', '-wal', '-shm'];
+const STRING_OR_COMMENT = /'(?::memory:)?'(?!')|('[^']*')|--.*|\/\*[\s\S]*?\*\//g;
+/** Matches after `STRING_OR_COMMENT` has left only the strings that can name a file, as `?`. */
+const OPENS_FILE = /(?:^|;)\s*(ATTACH\b(?!\s+(?:DATABASE\s+)?AS\b)|VACUUM\b[^;]*\bINTO\b)/i;
+
+const openDatabase: PathUse = (overlay, location) => {
+  if (TRANSIENT_DATABASE.test(location)) return location;
+  const [, uriPath, query = ''] = /^file:([^?]*)(.*)/.exec(location) ?? [];
+  const path = uriPath === undefined ? location : readUriPath(uriPath);
+  const changed = overlay.change(path, 'follow');
+  for (const ending of COMPANION_ENDINGS) overlay.change(overlay.toVisible(changed) + ending, 'keep');
+  return query === '' ? changed : `file:${encodeURI(changed)}${query}`;
+};
+
+/** Unlike a URL, a URI of SQLite can be relative. */
+function readUriPath(path: string): string {
+  return path.startsWith('/') ? fileURLToPath(`file:${path}`) : decodeURIComponent(path);
+}
+
+function describeIfOpensFile([sql]: unknown[]): string | undefined {
+  const code = String(sql).replace(STRING_OR_COMMENT, (_, name) => (name ? ' ? ' : ' '));
+  return OPENS_FILE.test(code) ? 'ATTACH or VACUUM INTO of SQLite' : undefined;
+}
+
+/** @param sqlite the module `node:sqlite` or its binding. Node.js 26 renames the class, and keeps an alias. */
+export function redirectDatabases(redirection: FileRedirection, sqlite: object): void {
+  const [name, ...aliases] = ['Database', 'DatabaseSync'].filter((known) => known in sqlite);
+  if (name === undefined) throw new Error('node:sqlite has no known class for databases');
+  redirection.redirect(sqlite, name, { paths: [openDatabase] });
+  const value = Reflect.get(sqlite, name) as { prototype: object };
+  for (const alias of aliases) Object.defineProperty(sqlite, alias, { value });
+  for (const method of ['exec', 'prepare']) redirection.guard(value.prototype, method, describeIfOpensFile);
+  redirection.redirect(sqlite, 'backup', { paths: [(_, source) => source, openDatabase] });
+}
