@@ -72,7 +72,15 @@ test.each<[string, Seen[], (string | undefined)[]]>([
     ['keep', 'fixed 1s'],
   ],
   [
-    'what fails one does not',
+    'what has not proven a check is neither kept nor replaced',
+    [
+      { time: 1000, verdict: 'inconclusive' },
+      { time: 3000, verdict: 'pass' },
+    ],
+    ['too little data', undefined],
+  ],
+  [
+    'what fails one is replaced',
     [
       { time: 1000, verdict: 'fail' },
       { time: 3000, verdict: 'pass' },

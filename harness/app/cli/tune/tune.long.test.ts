@@ -207,7 +207,11 @@ describe('flatline tune --target', () => {
     expect(existsSync(join(cwd, '.flatline', 'tune', 'tune.html'))).toBe(true);
   });
 
-  test('keeps a setting that meets the targets', async () => {
+  // The trace is long enough to bound the median, but not the p99.
+  test.each([
+    ['p(50)', 0, /^Keep system:celery/m],
+    ['p(99)', 2, /^Too little data .* needs 3 days/m],
+  ])('keeps a setting only if the trace proves its %s', async (quantile, expectedExitCode, headline) => {
     const cwd = createTestFolder();
     traceIn(cwd, 30_000);
     const { exitCode, stdout } = await flatline(
@@ -215,7 +219,7 @@ describe('flatline tune --target', () => {
         'tune',
         'small.fltrace',
         '--target',
-        'detection_time p(99) < 10m',
+        `detection_time ${quantile} < 10m`,
         'false_positive_rate < 1/h',
         '--from',
         'system:celery',
@@ -224,8 +228,8 @@ describe('flatline tune --target', () => {
       ],
       { cwd },
     );
-    expect(exitCode).toBe(0);
-    expect(stdout).toMatch(/^Keep system:celery/m);
+    expect(exitCode).toBe(expectedExitCode);
+    expect(stdout).toMatch(headline);
   });
 
   describe('--from system:akka', () => {

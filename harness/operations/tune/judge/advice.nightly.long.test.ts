@@ -115,9 +115,9 @@ describe('with targets', () => {
     expect(of(changes['spark.network.timeout']! / 1000)).toBeLessThan(of(30) / 2);
   });
 
-  test('keeps settings that meet them so far, and says how much data would prove it', async () => {
+  test('says how much data would prove settings that meet them so far', async () => {
     const found = await advice(recording(2 * DAY), 'akka', ['false_positive_rate < 1/30d']);
-    expect(found.decision).toBe('keep');
+    expect(found.decision).toBe('too little data');
     expect(found.needed! / DAY).toBeGreaterThan(30);
   });
 

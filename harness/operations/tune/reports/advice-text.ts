@@ -23,7 +23,6 @@ import {
   listVariedSettings,
 } from './options.ts';
 import {
-  describeTraceLengthToConfirm,
   describeTraceLengthToImprove,
   formatInconclusiveHeadline,
 } from './recording-length.ts';
@@ -68,7 +67,7 @@ export function formatRecommendationHeadline(
         return `Set a target to decide: ${formatValues(current)} causes ${currentCount} false positives, while ${formatValues(alternative)} causes only ${alternativeCount}.`;
       }
       const kept = listVariedSettings(options).map((name) => `${name} at ${formatValue(name, today[name]!)}`);
-      const targetsClause = `${kept.length > 1 ? 'they meet' : 'it meets'} the targets${needed === undefined ? '' : ' so far'}, with `;
+      const targetsClause = `${kept.length > 1 ? 'they meet' : 'it meets'} the targets, with `;
       const count = formatFalsePositiveCount(options.find(isCurrentOption)!.figures.falsePositives);
       const falsePositivesClause = `${pluralize(count === '0' ? 'no' : count, 'false positive')} in ${formatDurationCoarse(length)}`;
       return `Keep ${formatList(kept)}: ${targets.length > 0 ? targetsClause : ''}${falsePositivesClause}.`;
@@ -214,10 +213,7 @@ function describeNeighbouringValues(result: SystemRecommendationResult, system: 
   }
   if (targets.length === 0 && before > 0)
     lines.push('To set a false-positive budget, add --target "false_positive_rate < 1/d"');
-  if (needed !== undefined)
-    lines.push(
-      targets.length > 0 ? describeTraceLengthToConfirm(needed) : describeTraceLengthToImprove(needed),
-    );
+  if (needed !== undefined) lines.push(describeTraceLengthToImprove(needed));
   return lines;
 }
 

@@ -13,6 +13,9 @@ import { pluralize } from '../../../base/util/text.ts';
 import { DAY, HOUR } from '../../../base/util/units.ts';
 import type { SettingsAnalysisResult, SystemRecommendationResult } from '../../../judge/tuning/result.ts';
 
+/** The longest trace that a report suggests recording. A judgement call. */
+const MAX_SUGGESTED_DAYS = 90;
+
 function roundUpToDays(time: Ms): number {
   return Math.ceil(time / DAY - 0.05);
 }
@@ -81,6 +84,8 @@ export function buildLongerTraceInstructions(
   { about, log, scenarioCount }: HeartbeatOrigin,
 ): ReportBlock[] {
   if (needed === undefined) return [createTextBlock('A longer trace would not help.')];
+  if (scenarioCount === undefined && roundUpToDays(needed) > MAX_SUGGESTED_DAYS)
+    return [createTextBlock('That is too long to record, so loosen the target.')];
   if (log) return [createTextBlock(`If you still have older logs, pass them too, as in ${log.logs[0]}*.`)];
   if (scenarioCount !== undefined) {
     const hours = countHoursPerScenario(needed, scenarioCount);
@@ -119,19 +124,6 @@ export function buildRecordAndTuneInstructions(
     buildStep('then', `tune ${trace} --system ${quoteShellArgument(system)}${settings}`),
   ];
   return [{ kind: 'facts', facts }, createTextBlock(OPEN_PORT_WARNING)];
-}
-
-/**
- * If confirming a configuration would need a trace of more days than this, the report states the length but
- * does not suggest recording it. The value is a judgement call.
- */
-const MAX_SUGGESTED_DAYS = 90;
-
-/** Says how long a trace must be to confirm a configuration that meets the targets so far. */
-export function describeTraceLengthToConfirm(needed: Ms): string {
-  return roundUpToDays(needed) > MAX_SUGGESTED_DAYS
-    ? `Confirming this would take a trace of ${formatDays(needed)}.`
-    : `To confirm this, record ${formatDays(needed)}.`;
 }
 
 /**
