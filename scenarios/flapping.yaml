@@ -7,7 +7,8 @@ phases:
   - name: flapping
     for: 16s
     faults:
-      - { fault: flapping, kind: drop, down: 400ms, up: 1200ms }
+      # The cycle is the subject, so `at` keeps its exact times.
+      - { fault: flapping, at: 0s, kind: drop, down: 400ms, up: 1200ms }
   - name: crashes
     for: 5s
     faults:

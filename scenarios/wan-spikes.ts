@@ -14,7 +14,7 @@ export default defineScenario({
   warmup: '4s',
   phases: [
     { name: 'spikes', for: '13s', faults: spikes },
-    { name: 'ramp', for: '8s', faults: [{ fault: 'ramp', end: '400ms', for: '6s', every: '8s' }] },
+    { name: 'ramp', for: '8s', faults: [{ fault: 'ramp', end: '400ms', at: '0s', for: '6s', every: '8s' }] },
     { name: 'crashes', for: '4s', faults: [{ fault: 'crash', node: 'senders' }] },
   ],
 });

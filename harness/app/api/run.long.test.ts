@@ -68,13 +68,13 @@ test('a failed threshold of one pattern is explained by its own trials', async (
     patterns: ['swim', 'gossip'],
     simulate: '2m',
     seed: 7,
-    thresholds: { false_positives: '<= 1' },
+    thresholds: { false_positives: '<= 0' },
   });
   expect(checks.map(({ row, verdict }) => [row, verdict])).toEqual([
     ['swim', 'pass'],
     ['gossip', 'fail'],
   ]);
-  expect(checks[1]!.likely).toMatch(/^6 of 6 false positives/);
+  expect(checks[1]!.likely).toMatch(/^the only false positive followed a pause/);
 });
 
 test('a crash that nobody is left to notice counts as missed', async () => {

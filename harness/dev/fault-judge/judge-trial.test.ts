@@ -266,7 +266,7 @@ const RULES = [
   },
   {
     rule: 'flapping is down first',
-    faults: [{ fault: 'flapping', down: '400ms', up: '600ms' }],
+    faults: [{ fault: 'flapping', at: 0, down: '400ms', up: '600ms' }],
     before: [[500, 500]],
     sent: 1300,
     right: [LOST],
@@ -485,6 +485,19 @@ describe('the sender', () => {
     expect(countViolations(faults, withSilence, [traceFault('crash', 1060, 3060)])).toBe(0);
     expect(countViolations(faults, withSilence, [traceFault('crash', 1120, 3120)])).toBeGreaterThan(0);
   });
+});
+
+test.each([
+  { starts: [90, 4010, 8099], keys: {}, isRight: true },
+  { starts: [90, 4110, 8099], keys: {}, isRight: false },
+  { starts: [90, 8099], keys: {}, isRight: false },
+  { starts: [0, 4000, 8000], keys: { at: 0 }, isRight: true },
+  { starts: [90, 4010, 8099], keys: { at: 0 }, isRight: false },
+])('a periodic fault starts up to one interval late, unless it has `at`: %j', ({ starts, keys, isRight }) => {
+  const fault = { fault: 'partition', kind: 'drop', every: '4s', for: '1s', ...keys };
+  const faults = starts.map((from) => traceFault('partition', from, from + 1000));
+  const messages = starts.map((from) => [from + 995, LOST]);
+  expect(judge([fault], messages, { faults }).listViolations().length === 0).toBe(isRight);
 });
 
 describe('random draws', () => {

@@ -6,6 +6,7 @@ import {
   type FaultOnTarget,
   listTracedWithin,
   TRACE_RESOLUTION_MS,
+  takeStaggered,
 } from './occurrences.ts';
 import { parseWrittenPercentage } from './quantities.ts';
 import type { WrittenScenario, WrittenSpan } from './written-scenario.ts';
@@ -82,11 +83,12 @@ export const LINK_RULES: Readonly<Record<string, LinkRule>> = {
     const { text, parseDuration } = target.fault;
     const down = parseDuration(text['down']);
     const cycle = down + parseDuration(text['up']);
-    return Array.from({ length: Math.ceil((span.until - span.from) / cycle) }, (_, i) => ({
+    const cycles = Array.from({ length: Math.ceil((span.until - span.from) / cycle) }, (_, i) => ({
       from: span.from + i * cycle,
       until: Math.min(span.from + i * cycle + down, span.until),
-      cut: readPartitionKind(target, scenario),
     }));
+    const downs = text.every === undefined ? takeStaggered(target, cycles, cycle, span.until) : cycles;
+    return downs.map((period) => ({ ...period, cut: readPartitionKind(target, scenario) }));
   },
   'tcp-outage'(span, target, { hasPrograms }) {
     if (hasPrograms) return takeRetransmissionWait(span, target);

@@ -56,6 +56,7 @@ export function buildLinkTimeline(
         label: `${fault.name} on ${linkName(link)}`,
         traced: traced.filter(({ name }) => name === fault.name),
         interval: scenario.interval,
+        hasPrograms: onLinks.hasPrograms,
         judgement,
       };
       return listOccurrences(target).flatMap((span) => LINK_RULES[fault.name]!(span, target, onLinks));

@@ -46,6 +46,7 @@ export function buildNodeTimeline(
           label: `${fault.name} of ${node}`,
           traced: evidence.faults.filter((traced) => traced.name === fault.name && traced.node === node),
           interval: scenario.interval,
+          hasPrograms: evidence.sender === 'program',
           judgement,
         }),
       )

@@ -12,6 +12,7 @@ export interface FaultOnTarget {
   /** The periods that the trace has for faults of this name on this target, in order. */
   readonly traced: readonly TracedFault[];
   readonly interval: Ms;
+  readonly hasPrograms: boolean;
   readonly judgement: FaultJudgement;
 }
 
@@ -29,7 +30,39 @@ export function listOccurrences(target: FaultOnTarget): WrittenSpan[] {
   if (readMean(fault, 'every') !== undefined || readMean(fault, 'for') !== undefined)
     return takeRandomOccurrences(target);
   const written = listWrittenOccurrences(fault);
-  return getMaxShift(target) > 0 ? takeShiftedCrashes(target, written) : written;
+  if (getMaxShift(target) > 0) return takeShiftedCrashes(target, written);
+  if (fault.text.every === undefined) return written;
+  return takeStaggered(target, written, fault.parseDuration(fault.text.every), fault.phase.until);
+}
+
+/**
+ * Takes the start of each repetition from the trace, unless the text fixes it. A repetition may start up to
+ * one interval late, but within its period, and the gap before it may change by a tenth.
+ */
+export function takeStaggered(
+  target: FaultOnTarget,
+  written: WrittenSpan[],
+  period: Ms,
+  end: Ms,
+): WrittenSpan[] {
+  const { fault, label, interval, hasPrograms, judgement } = target;
+  const isFixed = ['at', 'times', 'staggered'].some((key) => fault.text[key] !== undefined);
+  if (isFixed || hasPrograms || isNodeCrash(fault)) return written;
+  const maxDelay = Math.min(interval, period);
+  let previousDelay: Ms | undefined;
+  return written.flatMap(({ from, until }) => {
+    const earliest = previousDelay === undefined ? 0 : previousDelay - (period - (until - from)) / 10;
+    const latest = previousDelay === undefined ? maxDelay : 2 * previousDelay - earliest;
+    const window = { from: from + Math.max(0, earliest), until: from + Math.min(maxDelay, latest) };
+    const [traced] = listTracedWithin(target, { ...window, until: window.until + 2 * TRACE_RESOLUTION_MS });
+    if (!traced) {
+      if (window.until < end)
+        judgement.addViolation(`${label}: does not start between ${window.from} and ${window.until} ms`);
+      return [];
+    }
+    previousDelay = traced.from - from;
+    return { from: traced.from, until: Math.min(until + previousDelay, end) };
+  });
 }
 
 /** Returns the traced periods that start within a span, and cuts them short at its end. */

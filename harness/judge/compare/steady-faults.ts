@@ -14,7 +14,7 @@ export function hashSteadyFaults({ name, faults }: ScenarioResult): string | und
 }
 
 function isSteady({ at, for: length, staggered, times }: FaultSpec): boolean {
-  return staggered ? times === undefined : at === 0 && length === undefined;
+  return staggered === true ? times === undefined : at === 0 && length === undefined;
 }
 
 interface Side {

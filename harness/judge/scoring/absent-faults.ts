@@ -66,7 +66,7 @@ export function limitChecksToOccurredFaults(
 
 function findMeanPeriod(spec: FaultSpec): Ms | undefined {
   if (typeof spec.every === 'object') return spec.every.mean;
-  if (spec.staggered) return spec.every;
+  if (spec.staggered === true) return spec.every;
   return spec.fault === 'burst-loss' ? Number(spec['good']) + Number(spec['bad']) : undefined;
 }
 
@@ -79,10 +79,10 @@ function listEventsIn(plan: TrialPlan, phase: string | undefined, { staggered }:
   const { faultEvents, phases, end } = plan;
   const span = phases.find(({ name }) => name === phase) ?? { from: 0, until: end };
   const start = Math.max(span.from, phases[0]!.from);
-  const lastUptime = staggered ? findLastSenderUptime(plan) : end;
+  const lastUptime = staggered === true ? findLastSenderUptime(plan) : end;
   return faultEvents.filter(({ from, until }) => {
     const fillsSpan = from <= span.from && until >= span.until;
-    const isAfterStart = staggered ? from >= start : until > start;
+    const isAfterStart = staggered === true ? from >= start : until > start;
     return from < Math.min(span.until, lastUptime) && isAfterStart && !fillsSpan;
   });
 }

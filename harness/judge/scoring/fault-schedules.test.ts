@@ -44,6 +44,7 @@ test.each([
 
 test('a brief fault whose fixed period is a multiple of the interval gets a warning', async () => {
   expect(warnOfFaultSchedules(await planPauses('for=500ms,every=1m,at=1s', 10_000))).toMatchObject([
-    { id: 'fault-in-step', advice: expect.stringContaining('staggered: true') },
+    { id: 'fault-in-step', advice: expect.stringContaining('remove its `at`') },
   ]);
+  expect(warnOfFaultSchedules(await planPauses('for=500ms,every=1m,staggered=false', 10_000))).toEqual([]);
 });

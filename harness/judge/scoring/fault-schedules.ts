@@ -2,7 +2,7 @@
 
 import type { Ms } from '../../base/model/cluster.ts';
 import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
-import { type FaultSpec, getMeanTime, getRandomFaultGap } from '../../base/model/scenario.ts';
+import { type FaultSpec, getFixedPeriod, getMeanTime, getRandomFaultGap } from '../../base/model/scenario.ts';
 import type { ResultWarning } from '../../base/result.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { CRASH_FAULTS } from './random-faults.ts';
@@ -35,22 +35,19 @@ export function warnOfFaultSchedules({
 }
 
 /**
- * Warns of a short periodic fault that is in step with the heartbeat, so that on each link it hits a
- * heartbeat every time or never.
+ * Warns if `at` or `times` keeps a short periodic fault in step with the heartbeat, so that on each link it
+ * hits a heartbeat every time or never.
  */
 function warnOfLockstep(spec: FaultSpec, interval: Ms, phaseLength: Ms): ResultWarning | undefined {
-  const isFlapping = spec.fault === 'flapping';
-  const length = isFlapping ? Number(spec['down']) : spec.for;
-  const period = isFlapping ? Number(spec['down']) + Number(spec['up']) : spec.every;
-  if (spec.staggered || typeof length !== 'number' || typeof period !== 'number') return undefined;
+  const length = spec.fault === 'flapping' ? spec['down'] : spec.for;
+  const period = getFixedPeriod(spec);
+  if (spec.staggered !== undefined || typeof length !== 'number' || period === undefined) return undefined;
   const isMultiple = Math.abs(period / interval - Math.round(period / interval)) < 1e-9;
   if (!isMultiple || length >= interval || spec.at + period >= phaseLength) return undefined;
   return {
     id: 'fault-in-step',
     message: `the fault ${spec.fault} is shorter than the heartbeat interval, and its period of ${formatDuration(period)} is a multiple of it, so in a trial it hits a link’s heartbeat every time or never`,
-    advice: isFlapping
-      ? 'write it as a `partition` with `every` and `staggered: true`'
-      : 'give it `staggered: true`',
+    advice: 'remove its `at` and `times`, or set `staggered: false` if that is intended',
   };
 }
 
@@ -63,7 +60,7 @@ function warnOfOverlap({ fault, every, for: length }: FaultSpec, gap: Ms): Resul
   return {
     id: 'sparse-fault',
     message: `the fault ${fault} comes about every ${formatDuration(actual)} instead of every ${formatDuration(written)}, because its occurrences never overlap`,
-    advice: 'for the written rate, give `every` and `for` fixed times, and set `staggered: true`',
+    advice: 'for the written rate, give `every` and `for` fixed times',
   };
 }
 

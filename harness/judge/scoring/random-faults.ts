@@ -15,7 +15,7 @@ const listRandomFaults = memoizeWeak(({ scenario }: TrialPlan): readonly FaultSp
   const scored = scenario.phases.filter(({ score }) => score);
   return [...scenario.background, ...scored.flatMap(({ faults }) => faults)].filter(
     ({ fault, every, staggered }) =>
-      (staggered || typeof every === 'object') && !CRASH_FAULTS.includes(fault),
+      (staggered === true || typeof every === 'object') && !CRASH_FAULTS.includes(fault),
   );
 });
 

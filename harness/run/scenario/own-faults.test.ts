@@ -53,10 +53,10 @@ describe('a composed fault has the same fault events as its parts in the scenari
 
   test('repeated, on nodes that crash, beside another fault', async () => {
     const pause: FaultInput = { fault: 'pause', node: 'observer', every: { mean: '5s' }, for: '200ms' };
-    const every = { node: 'senders', every: '10s' } as const;
+    const every = { node: 'senders', at: '0s', every: '10s' } as const;
     const parts: FaultInput[] = [
       { fault: 'stall', for: '1s', ...every },
-      { fault: 'crash', at: '1s', for: '2s', ...every },
+      { fault: 'crash', for: '2s', ...every, at: '1s' },
       pause,
     ];
     expect(await eventsOf([restart.with({ ...every, for: '3s' }), pause])).toEqual(await eventsOf(parts));

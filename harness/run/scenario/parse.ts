@@ -37,6 +37,8 @@ export interface ParsedScenario {
   readonly source: ScenarioFile & {
     readonly written: (path: ValidationProblem['path']) => ValidationProblem['path'];
   };
+  /** Whether the author wrote the key at a path in `body`, so that its value is not a default. */
+  readonly isWritten: (path: ValidationProblem['path']) => boolean;
   /** The faults that the user defined, by the name that the scenario uses. */
   readonly ownFaults: FaultDefinitionsByName;
   /** The places at which the author wrote a duration relative to the subject's settings. */
@@ -59,12 +61,14 @@ export async function parseScenario(given: GivenScenario, timing?: SubjectTiming
 
   const ownFaults = faults.own;
   const source = { written: (path: ValidationProblem['path']) => toWrittenPath(path, value), ...file };
+  const isWritten = (path: ValidationProblem['path']): boolean =>
+    toWrittenPath(path, value).reduce<unknown>((parent, key) => Object(parent)[key], value) !== undefined;
   const schema = scenarioSchemaWithCustomFaults(ownFaults);
   const parsed = schema.safeParse(value);
   if (parsed.success) {
     const unknown = await findUnknownPrerequisites(file.folder, parsed.data.buildsOn);
     if (unknown.length > 0) throw combineProblemsIntoError(file, unknown);
-    return { body: parsed.data, source, ownFaults, relative, problems: [] };
+    return { body: parsed.data, source, isWritten, ownFaults, relative, problems: [] };
   }
 
   // Continue with what the author probably meant, so that later steps can report their problems too.
@@ -75,7 +79,7 @@ export async function parseScenario(given: GivenScenario, timing?: SubjectTiming
     ? retry.data
     : schema.safeParse(replaceInvalidFaults(guess, retry.error.issues)).data;
   if (body === undefined) throw combineProblemsIntoError(file, problems);
-  return { body, source, ownFaults, relative, problems };
+  return { body, source, isWritten, ownFaults, relative, problems };
 }
 
 /**

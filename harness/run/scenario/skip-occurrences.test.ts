@@ -69,7 +69,7 @@ test('keeps a scheduled stall, and skips the random stalls during it', () => {
 });
 
 test.each<[string, FaultInput, FaultInput]>([
-  ['two fixed schedules', { ...RANDOM_STALLS, every: '1s' }, PERIODIC_CRASHES],
+  ['two fixed schedules', { ...RANDOM_STALLS, at: '0s', every: '1s' }, PERIODIC_CRASHES],
   ['a single pause and random crashes', { fault: 'pause', node: 'n1', at: '5s', for: '1s' }, RANDOM_CRASHES],
 ])('rejects a conflict between %s, and says how to fix it', async (_, stop, crash) => {
   const faults = withFaults(stop, crash);

@@ -53,7 +53,7 @@ export const BLOCKED_NODE_PARAMETERS = {
 function buildBlockingFaults(length: number, between: number): FaultInput[] {
   const every = `${length + between}s`;
   return [
-    { fault: 'partition', kind: 'hold', from: 'blocked', to: 'all', every, for: '1s' },
+    { fault: 'partition', kind: 'hold', from: 'blocked', to: 'all', at: '0s', every, for: '1s' },
     { fault: 'stall', node: 'blocked', at: '1s', every, for: `${length - 1}s` },
   ];
 }

@@ -22,10 +22,7 @@ import {
   isCurrentOption,
   listVariedSettings,
 } from './options.ts';
-import {
-  describeTraceLengthToImprove,
-  formatInconclusiveHeadline,
-} from './recording-length.ts';
+import { describeTraceLengthToImprove, formatInconclusiveHeadline } from './recording-length.ts';
 import { formatFalsePositiveCount } from './settings.ts';
 
 /**
