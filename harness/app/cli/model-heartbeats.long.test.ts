@@ -76,3 +76,20 @@ test('each of several systems has its own log directories', async () => {
     'scenario.2@healthy',
   ]);
 });
+
+test.each([
+  [{ fault: 'bandwidth', kilobytesPerSecond: 1 }, false],
+  [{ fault: 'latency', delay: '10ms' }, true],
+] as const)('under %j, a model without a stream runs beside its system: %s', async (fault, hasModel) => {
+  const lines: string[] = [];
+  const { json } = await run({
+    system: [writeClusterDefinition({ transport: 'udp' })],
+    simulate: true,
+    jobs: 1,
+    log: (line) => lines.push(line),
+    scenario: { warmup: '1s', stretch: false, duration: '4s', faults: [fault] },
+  });
+  const models = json.scenarios[0]!.rows.map(({ modelOf }) => modelOf);
+  expect(models).toEqual(hasModel ? [undefined, 'healthy'] : [undefined]);
+  expect(lines.some((line) => line.includes('runs without the model of healthy'))).toBe(!hasModel);
+});

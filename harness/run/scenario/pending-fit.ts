@@ -7,16 +7,15 @@ import type { FitCommandChanges, PendingFit, PlannedScenario } from '../../base/
 import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { flatlineCommandPrefix } from '../../base/util/host.ts';
 import { formatRateExact } from '../../base/util/rate.ts';
-import { faults as builtInFaults } from '../../catalogue/faults/index.ts';
 import { parseDetectorInputs, resolveCandidatesOrThrow } from '../../judge/candidates/resolve.ts';
 import { DEFAULT_BUDGET_PER_LINK_HOUR } from '../../judge/scoring/budget.ts';
 import { type ClusterCapabilities, SIMULATED_CAPABILITIES } from '../cluster/capabilities.ts';
 import type { AdaptedScenario } from './adapt.ts';
-import { expandScenarioFaults, type FaultDefinitionsByName, type ScheduledFault } from './fault-events.ts';
+import type { ScheduledFault } from './fault-events.ts';
 import { identifyScenario } from './identity.ts';
 import { hasJitter } from './less-jitter.ts';
 import type { ScenarioLoadRequest, ScenarioOverrides } from './overrides.ts';
-import { planPhases } from './plan.ts';
+import { listScenarioFaults } from './plan.ts';
 import { classifyRecurrence } from './rarer-faults.ts';
 
 /** Added to the run's seed for tuning and held-out trials. `--repeat-each` does not reach such high seeds. */
@@ -31,8 +30,7 @@ export async function preparePendingFit(
 ): Promise<PendingFit> {
   const { given, flags, context, overrides, parsed } = request;
   const { scenario, seed } = adapted;
-  const definitions = { ...builtInFaults, ...parsed.ownFaults } as FaultDefinitionsByName;
-  const { faults } = expandScenarioFaults(scenario, planPhases(scenario, []), definitions);
+  const faults = listScenarioFaults(scenario, parsed.ownFaults);
   const findMilder = (): MilderNetworks => {
     if (overrides.steadyState) return { kind: 'steady state' };
     return scenario.replaysTrace ? { kind: 'recording' } : deriveMilderNetworks(faults);
