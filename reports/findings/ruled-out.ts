@@ -22,6 +22,7 @@ export function listReasonPhrases(group: FindingGroup): Readonly<Record<Reason['
     'scaled model': 'met unscaled faults with scaled timeouts',
     'persistent suspicion': 'kept live peers suspected',
     'breaks on a milder network': 'exceeded the budget on a milder network',
+    'links over budget': 'exceeded the budget on some links',
     'trials too short': 'had trials too short to prove a rate',
     'short tolerated pause': 'tolerated too short a pause',
     'on a cliff': 'proved too sensitive to a small change in the timeout',

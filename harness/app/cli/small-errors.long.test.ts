@@ -83,7 +83,7 @@ test('validate shows the error of a shared file once, and ten of many files', as
 
 test('what 30 projects have in common is said once, with names', async () => {
   const project = { scenarios: ['./a.json'], cluster: 'simulated', detectors: ['fixed:timeout=1s'] };
-  const files = projects(30, { ...project, thresholds: { false_positive_rate: '< 1/h' } });
+  const files = projects(30, { ...project, thresholds: { query_accuracy: '> 99.99%' } });
   const { stdout, stderr } = await runIn({ ...files, 'a.json': SMALL_TEST_SCENARIO }, [
     'run',
     '--reporter',

@@ -42,7 +42,9 @@ const DAILY = ['--threshold', 'false_positive_rate < 1/day'];
 
 // A rate needs the time of 50 false positives, and a p99 twice the 368 crashes of its two-sided CI.
 test.each([
-  [DAILY, '', 400],
+  [[...DAILY, '-d', 'phi'], '', 400],
+  // The rate of a fixed timeout is calculated.
+  [DAILY, '', 8],
   [['--threshold', 'detection_time p(99) < 2m'], '', 245],
   [['--threshold', 'wavered < 1%'], '', 179],
   [['--threshold', 'query_accuracy > 99.9%'], '', 499],

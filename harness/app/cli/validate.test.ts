@@ -54,8 +54,8 @@ test('says how much observed time a threshold needs, as run does in its warnings
   const [{ ok, warnings }] = JSON.parse(json.stdout) as [{ ok: boolean; warnings: { where: string }[] }];
   expect(ok).toBe(true);
   expect(warnings.map(({ where }) => where)).toEqual(['mine.yaml:16:24', 'mine.yaml:18:37']);
+  // A simulation calculates the rate of a fixed timeout, so it needs no more time for that.
   expect(completed.stderr.match(/^warning: .*\n {2}at: .*/gm)).toEqual([
-    expect.stringMatching(/false_positive_rate < 100\/h needs .*\n {2}at: mine\.yaml:16:24$/),
     expect.stringMatching(/detection_time.* cannot be decided.*\n {2}at: mine\.yaml:18:37$/),
   ]);
 });

@@ -8,7 +8,7 @@ export type CalculatedFalsePositiveRate = { readonly low: number; readonly high:
       readonly kind: 'consistent';
       /** The longest outage of a link that alone causes no false positive. */
       readonly toleratedOutage: Ms;
-      /** The limits per cluster that the rate meets, the strictest first. */
+      /** The written limits that the rate meets, the strictest first. */
       readonly passes: readonly CalculatedPass[];
     }
 );

@@ -298,6 +298,7 @@ export interface RuledOutConfigurations {
     | 'scaled model'
     | 'persistent suspicion'
     | 'breaks on a milder network'
+    | 'links over budget'
     | 'trials too short'
     | 'short tolerated pause'
     | 'on a cliff'

@@ -74,9 +74,18 @@ function isClearlyFaster(row: Row, other: Row): boolean {
   return TIE_RATIO * row.figures.mean! < other.figures.mean! && (high ?? Infinity) < (low ?? 0);
 }
 
-function isProven({ label, figures }: Row, { checks, warnings }: ScenarioResult, budget: number): boolean {
+/** Returns the lowest upper bound of a row's false-positive rate, counted or calculated. */
+function findProvenRate({ figures, calculated }: Row): number {
+  return Math.min(
+    figures.perHour.high ?? Infinity,
+    calculated?.kind === 'consistent' ? calculated.high : Infinity,
+  );
+}
+
+function isProven(row: Row, { checks, warnings }: ScenarioResult, budget: number): boolean {
+  const { label } = row;
   return (
-    (figures.perHour.high ?? Infinity) <= budget &&
+    findProvenRate(row) <= budget &&
     checks.every(({ row, verdict }) => row !== label || verdict === 'pass') &&
     !warnings.some(({ id, candidate }) => id === 'cliff' && candidate === label)
   );
@@ -96,7 +105,7 @@ export async function checkWinner(random: Rng): Promise<void> {
     scenario.rows.filter((row) => isProven(row, scenario, choice.budget)),
   );
   for (const winner of listWinners(result)) {
-    expect(winner.figures.perHour.high, context).toBeLessThanOrEqual(choice.budget);
+    expect(findProvenRate(winner), context).toBeLessThanOrEqual(choice.budget);
     const faster = proven.filter((row) => isClearlyFaster(row, winner));
     expect(
       faster.map(({ label }) => label),

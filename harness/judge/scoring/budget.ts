@@ -29,11 +29,13 @@ export function resolveFalsePositiveBudget({
 
 /** Returns the budget by which planned scenarios will be ranked. */
 export function resolvePlannedBudget(scenarios: readonly PlannedScenario[]): number {
-  return chooseBudget(scenarios, ({ checks }) =>
-    checks.thresholds
-      .filter(({ metric, tags }) => metric === 'false_positive_rate' && Object.keys(tags).length === 0)
-      .flatMap(({ op, value }) => (op.startsWith('<') && value > 0 ? value : [])),
-  );
+  return chooseBudget(scenarios, listPlannedRateLimits);
+}
+
+function listPlannedRateLimits({ checks }: PlannedScenario): number[] {
+  return checks.thresholds
+    .filter(({ metric, tags }) => metric === 'false_positive_rate' && Object.keys(tags).length === 0)
+    .flatMap(({ op, value }) => (op.startsWith('<') && value > 0 ? value : []));
 }
 
 function chooseBudget<S extends ScenarioIdentity>(
@@ -48,6 +50,11 @@ function chooseBudget<S extends ScenarioIdentity>(
 const findRateLimits = memoizeWeak(({ checks }: ScenarioResult): readonly number[] => [
   ...new Set(checks.filter(isFalsePositiveBudgetCheck).map(({ measured }) => measured!.limit)),
 ]);
+
+/** Returns whether the user set a scenario's budget, directly or as a threshold. */
+export function hasWrittenBudget(planned: PlannedScenario): boolean {
+  return planned.budget !== undefined || listPlannedRateLimits(planned).length > 0;
+}
 
 /** Returns whether the user wrote a check as a threshold on false positives or query accuracy. */
 export function isFalsePositiveCheck({ metric = '' }: Pick<CheckResult, 'metric'>): boolean {

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
 import { planTestTrials } from '../../dev/testing/scenarios.ts';
 import { scoreSimulatedScenario } from '../../dev/testing/score-simulated.ts';
+import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { groupLinksByFaults } from './link-groups.ts';
+import { groupScenarios } from './summary.ts';
 
 test('links share a group if their faults differ only in crashes and start times', () => {
   const faults = [
@@ -18,16 +20,45 @@ test('links share a group if their faults differ only in crashes and start times
   expect(senders).toEqual([['n1', 'n2'], ['n3'], ['n4', 'n5']]);
 });
 
-test('names a lossy link that the average hides', async () => {
-  // Two losses in a row come 8.6 times an hour, and three 0.43 times.
-  const { warnings, rows } = await scoreSimulatedScenario({
-    heartbeat: { interval: '1s' },
-    topology: { shape: 'star', senders: 30 },
+/** Two losses in a row come 8.6 times an hour on the bad link, and four 0.02 times. */
+const LOSS = { fault: 'loss', from: 'n1', rate: '5%' } as const;
+const CLUSTER = {
+  heartbeat: { interval: '1s' },
+  topology: { shape: 'star', senders: 30 },
+  detectors: ['fixed:timeout=2500ms|4500ms'],
+} satisfies Partial<ScenarioInput>;
+
+test('a lossy link fails a limit per link that the average meets, but not one per cluster', async () => {
+  const { checks, rows, warnings } = await scoreSimulatedScenario({
+    ...CLUSTER,
     duration: '3h',
-    background: [{ fault: 'loss', from: 'n1', rate: '5%' }],
-    detectors: ['fixed:timeout=2500ms|3500ms'],
+    background: [LOSS],
+    thresholds: { false_positive_rate: ['< 1/h', '< 30/h per cluster'] },
   });
   expect(rows[0].figures.perHour.high).toBeLessThan(1);
-  const messages = warnings.filter(({ id }) => id === 'links-over-budget').map(({ message }) => message);
-  expect(messages).toEqual([expect.stringMatching(/n1\b.*2500ms \([^)]*\)$/)]);
+  expect(checks.map(({ verdict }) => verdict)).toEqual(['fail', 'pass', 'pass', 'pass']);
+  expect(checks[0].why).toMatch(/ on n1\b.*although all links average/);
+  expect(checks[0].measured.low).toBeGreaterThan(3);
+  expect(checks[0].measured.low).toBeLessThan(8.6);
+  expect(warnings.map(({ id }) => id)).not.toContain('links-over-budget');
+});
+
+test('a lossy link fails only the limit of the phase in which it is lossy', async () => {
+  const { checks } = await scoreSimulatedScenario({
+    ...CLUSTER,
+    detectors: ['fixed:timeout=2500ms'],
+    phases: [
+      { name: 'calm', for: '1h' },
+      { name: 'lossy', for: '2h', faults: [LOSS] },
+    ],
+    thresholds: { 'false_positive_rate{phase:calm}': '< 1/h', 'false_positive_rate{phase:lossy}': '< 1/h' },
+  });
+  expect(checks.map(({ verdict }) => verdict)).toEqual(['pass', 'fail']);
+});
+
+test('a configuration whose lossy link exceeds the budget is ruled out', async () => {
+  const scenario = await scoreSimulatedScenario({ ...CLUSTER, duration: '3h', background: [LOSS] });
+  const [group] = groupScenarios([scenario]);
+  expect(group.configurations.map(({ flaw }) => flaw)).toEqual(['links over budget', undefined]);
+  expect(scenario.warnings.find(({ id }) => id === 'links-over-budget').message).toMatch(/2500ms .* on n1\b/);
 });

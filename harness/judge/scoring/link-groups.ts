@@ -5,11 +5,12 @@ import type { Link, Ms, NodeId } from '../../base/model/cluster.ts';
 import { linkName } from '../../base/model/cluster.ts';
 import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import type { TrialPlan } from '../../base/model/trial-plan.ts';
+import type { CheckResult } from '../../base/result/checks.ts';
 import type { ResultWarning } from '../../base/result.ts';
 import { CI_TAIL_PROBABILITY, poissonBounds } from '../../base/stats/intervals.ts';
 import { memoizeWeak } from '../../base/stats/memoize.ts';
 import { computeHourlyRate } from '../../base/stats/mistakes.ts';
-import { formatRate } from '../../base/util/rate.ts';
+import { formatRate, type RateUnit } from '../../base/util/rate.ts';
 import { formatTruncatedList } from '../../base/util/text.ts';
 import { HOUR } from '../../base/util/units.ts';
 import type { FaultDefinition } from '../../catalogue/faults/define.ts';
@@ -75,39 +76,88 @@ export class LinkGroupTally {
   }
 }
 
-interface RowByLinkGroup {
-  readonly label: string;
+/** The false positives of one configuration in one period: on all links, and in each group. */
+export interface CountsByLinkGroup {
   readonly evidence: Evidence;
   readonly groups: readonly LinkGroupCounts[];
 }
 
-/** Names each group that is over the budget with 95% confidence, for rows whose average is not. */
-export function warnOfLinkGroups(
-  planned: PlannedScenario,
-  groups: readonly (readonly string[])[],
-  rows: readonly RowByLinkGroup[],
-): ResultWarning[] {
-  const budget = resolvePlannedBudget([planned]);
+interface GroupOverLimit {
+  readonly links: readonly string[];
+  /** The false positives per link-hour. */
+  readonly rate: number;
+  /** The lower confidence bound of `rate`. */
+  readonly low: number;
+}
+
+/** Returns the group that most clearly exceeds a limit per link-hour with this confidence, if any does. */
+function findGroupOverLimit(
+  names: readonly (readonly string[])[],
+  { evidence, groups }: CountsByLinkGroup,
+  limit: number,
+  confidence: number,
+): GroupOverLimit | undefined {
+  if (groups.length === 0) return undefined;
+  const { clustering } = estimateRatePerMs(evidence);
+  if (clustering === null) return undefined;
   // Each group is a test of its own (Bonferroni).
-  const confidence = 1 - CI_TAIL_PROBABILITY / groups.length;
-  const formatHourly = (perHour: number): string => formatRate(perHour, planned.rateUnit ?? 'hour');
-  return groups.flatMap((names, group) => {
-    const excesses = rows.flatMap(({ label, evidence, groups: counts }) => {
-      const { falsePositives = 0, observedTime = 0 } = counts[group] ?? {};
-      if (falsePositives === 0 || observedTime === 0) return [];
-      const { clustering, low } = estimateRatePerMs(evidence);
-      if (clustering === null || (low ?? 0) * HOUR > budget) return [];
-      const fewest = clustering * poissonBounds(falsePositives / clustering, confidence).low;
-      const atLeast = computeHourlyRate(fewest, observedTime);
-      if (atLeast <= budget) return [];
-      const rate = formatHourly(computeHourlyRate(falsePositives, observedTime));
-      return `${findWrittenLabel(planned, label)} (${rate}, at least ${formatHourly(atLeast)})`;
-    });
-    if (excesses.length === 0) return [];
-    return {
-      id: 'links-over-budget',
-      message: `the average hides that ${formatTruncatedList(names)} exceeded the budget with ${formatTruncatedList(excesses)}`,
-      advice: 'lengthen the timeout, or give these links a setting of their own',
-    };
+  const confidencePerGroup = 1 - (1 - confidence) / names.length;
+  const rates = groups.flatMap(({ falsePositives, observedTime }, group): GroupOverLimit | [] => {
+    if (falsePositives === 0 || observedTime === 0) return [];
+    const fewest = clustering * poissonBounds(falsePositives / clustering, confidencePerGroup).low;
+    const rate = computeHourlyRate(falsePositives, observedTime);
+    return { links: names[group]!, rate, low: computeHourlyRate(fewest, observedTime) };
   });
+  return rates.filter(({ low }) => low > limit).sort((a, b) => b.low - a.low)[0];
+}
+
+function describeGroup({ links, rate, low }: GroupOverLimit, unit: RateUnit = 'hour'): string {
+  return `${formatRate(rate, unit)} on ${formatTruncatedList(links)} (at least ${formatRate(low, unit)})`;
+}
+
+/** Fails a threshold on the rate per link if a group of links provably exceeds it, whatever the average. */
+export function failCheckOnLinkGroup(
+  check: CheckResult,
+  names: readonly (readonly string[])[],
+  getCounts: (phase: string | undefined) => CountsByLinkGroup,
+): CheckResult {
+  const { measured, metric, verdict, phase } = check;
+  if (metric !== 'false_positive_rate' || !measured || measured.clusterLinks || verdict === 'fail')
+    return check;
+  const group = findGroupOverLimit(names, getCounts(phase ?? undefined), measured.limit, measured.confidence);
+  if (!group) return check;
+  const { moreObservedTime: _, ...unhinted } = check;
+  // Drop the link to the row's metric, which holds the average over all links.
+  const { metric: _metric, ...limit } = measured;
+  const average = formatRate(measured.value ?? 0, measured.rateUnit ?? 'hour');
+  return {
+    ...unhinted,
+    verdict: 'fail',
+    why: `${describeGroup(group, measured.rateUnit)}, although all links average ${average}`,
+    measured: { ...limit, value: group.rate, low: group.low, high: null },
+  };
+}
+
+/** A configuration with this warning cannot be chosen as the best. */
+export const LINKS_OVER_BUDGET_WARNING = 'links-over-budget';
+
+/** Reports a configuration that is provably over a budget per link on a group of links, but not on average. */
+export function warnOfLinkGroupOverBudget(
+  planned: PlannedScenario,
+  names: readonly (readonly string[])[],
+  label: string,
+  counts: CountsByLinkGroup,
+): ResultWarning[] {
+  if (planned.clusterLinks || planned.repeats !== undefined) return [];
+  const budget = resolvePlannedBudget([planned]);
+  const group = findGroupOverLimit(names, counts, budget, 1 - CI_TAIL_PROBABILITY);
+  if (!group || (estimateRatePerMs(counts.evidence).low ?? 0) * HOUR > budget) return [];
+  return [
+    {
+      id: LINKS_OVER_BUDGET_WARNING,
+      candidate: label,
+      message: `${findWrittenLabel(planned, label)} exceeds the budget with ${describeGroup(group, planned.rateUnit)}`,
+      advice: 'lengthen the timeout, or give these links a setting of their own',
+    },
+  ];
 }

@@ -177,7 +177,9 @@ ${more}`;
   });
 
   test('fails a limit on the rate that the short ones keep', async () => {
-    const { exitCode, scenario, text } = await both('thresholds: { false_positive_rate: < 1000/h }');
+    const { exitCode, scenario, text } = await both(
+      'thresholds: { false_positive_rate: < 4000/h per cluster }',
+    );
     expect(exitCode).toBe(1);
     expect(text).toMatch(/FAIL test › grudge forgives=false: .* never ended/);
     expect(scenario().checks.map(({ verdict }) => verdict)).toEqual(['fail', 'pass']);

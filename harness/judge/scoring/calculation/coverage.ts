@@ -5,7 +5,7 @@ import type { Ms } from '../../../base/model/cluster.ts';
 import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
 import { getRandomFaultGap, type Scenario } from '../../../base/model/scenario.ts';
 import { memoizeWeak } from '../../../base/stats/memoize.ts';
-import { resolvePlannedBudget } from '../budget.ts';
+import { hasWrittenBudget, resolvePlannedBudget } from '../budget.ts';
 import { doesThresholdApplyToRow } from '../checks/checks.ts';
 import { calculateFixedRate } from './fixed-rate.ts';
 import { buildLinkModel, type LinkModel, type UncalculableCase } from './link-model.ts';
@@ -21,7 +21,7 @@ export interface CalculableTimeout {
 /** The parts of a planned scenario that decide whether a false-positive rate can be calculated. */
 export type RateCalculationInput = Pick<
   PlannedScenario,
-  'scenario' | 'cluster' | 'candidates' | 'sweep' | 'isTimedForDetector'
+  'scenario' | 'cluster' | 'candidates' | 'sweep' | 'isTimedForDetector' | 'fitting'
 >;
 
 const getLinksByInterval = memoizeWeak((_: Scenario) => new Map<Ms, LinkModel | UncalculableCase>());
@@ -76,7 +76,7 @@ export function listCandidatesNeedingCountForThreshold(
 ): Candidate[] {
   return planned.candidates
     .filter((candidate) => doesThresholdApplyToRow(threshold, candidate))
-    .filter((candidate) => !threshold.clusterLinks || needsCount(planned, candidate, threshold.value));
+    .filter((candidate) => needsCount(planned, candidate, threshold));
 }
 
 /**
@@ -84,10 +84,9 @@ export function listCandidatesNeedingCountForThreshold(
  * budget.
  */
 export function listCandidatesNeedingCountForBudget(planned: PlannedScenario): Candidate[] {
-  const budget = resolvePlannedBudget([planned]);
-  return planned.candidates.filter(
-    (candidate) => !planned.clusterLinks || needsCount(planned, candidate, budget),
-  );
+  if (!hasWrittenBudget(planned)) return [...planned.candidates];
+  const budget = { value: resolvePlannedBudget([planned]), clusterLinks: planned.clusterLinks };
+  return planned.candidates.filter((candidate) => needsCount(planned, candidate, budget));
 }
 
 /** Whether the calculated false-positive rates decide a threshold for all of its configurations. */
@@ -96,17 +95,34 @@ export function isThresholdDecidedByCalculation(
   threshold: Threshold,
 ): boolean {
   return (
-    threshold.clusterLinks !== undefined &&
+    threshold.metric === 'false_positive_rate' &&
     listCandidatesNeedingCountForThreshold(planned, threshold).length === 0
   );
 }
 
-/** Whether the calculated false-positive rates decide the budget for all configurations. */
+/**
+ * Whether the calculated false-positive rates decide the budget for all configurations, without waiting for
+ * their counts.
+ */
 export function isBudgetDecidedByCalculation(planned: PlannedScenario): boolean {
-  return planned.clusterLinks !== undefined && listCandidatesNeedingCountForBudget(planned).length === 0;
+  return !isBudgetCountedFirst(planned) && listCandidatesNeedingCountForBudget(planned).length === 0;
 }
 
-function needsCount(planned: RateCalculationInput, candidate: Candidate, limit: number): boolean {
+/**
+ * A budget per link that is no threshold only ranks detectors, most of which have no formula. All are
+ * therefore counted alike, and a calculation decides only what a count leaves open.
+ */
+export function isBudgetCountedFirst({ budget, clusterLinks }: PlannedScenario): boolean {
+  return budget !== undefined && clusterLinks === undefined;
+}
+
+function needsCount(
+  planned: RateCalculationInput,
+  candidate: Candidate,
+  { value: limit, clusterLinks }: { readonly value: number; readonly clusterLinks?: number | undefined },
+): boolean {
+  // A fit tunes every detector on counts, unless its limit is per cluster.
+  if (planned.fitting && !clusterLinks) return true;
   const coverage = prepareRateCalculation(planned, candidate);
   if (coverage.kind === 'uncovered') return true;
   return !doBoundsDecideLimit(calculateFixedRate(coverage.link, coverage.timeout), limit);

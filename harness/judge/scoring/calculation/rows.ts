@@ -1,5 +1,5 @@
 /**
- * Adds the calculated false-positive rate to the rows of a scenario about a whole cluster, and checks it
+ * Adds the calculated false-positive rate to the rows of a scenario that limits the rate, and checks it
  * against their counted false positives.
  */
 import type { Candidate } from '../../../base/model/candidate.ts';
@@ -12,11 +12,12 @@ import type { ConfidenceBounds, Interval } from '../../../base/stats/intervals.t
 import { pluralize } from '../../../base/util/text.ts';
 import { formatThreeDigits, HOUR } from '../../../base/util/units.ts';
 import type { Evidence } from '../aggregation/evidence.ts';
-import { resolvePlannedBudget } from '../budget.ts';
+import { hasWrittenBudget, resolvePlannedBudget } from '../budget.ts';
 import { doesThresholdApplyToRow } from '../checks/checks.ts';
-import { estimateFalsePositiveRateForThreshold } from '../estimates.ts';
-import { prepareRateCalculation } from './coverage.ts';
+import { estimateFalsePositiveRateForThreshold, estimateRatePerMs } from '../estimates.ts';
+import { isBudgetCountedFirst, prepareRateCalculation } from './coverage.ts';
 import { calculateFixedRate, calculateToleratedOutage, describeCalculatedPass } from './fixed-rate.ts';
+import { doBoundsDecideLimit } from './verdicts.ts';
 
 /**
  * A count of false positives contradicts the calculated rate if its bound at this confidence misses the rate
@@ -26,22 +27,29 @@ import { calculateFixedRate, calculateToleratedOutage, describeCalculatedPass } 
 const CONTRADICTION_CONFIDENCE = 0.999;
 const CONTRADICTION_TOLERANCE = 1.1;
 
-/** Whether a scenario has a limit per cluster, or simulates only a sample of its senders. */
-function isFleetQuestion({ clusterLinks, sample, checks }: PlannedScenario): boolean {
-  return Boolean(clusterLinks ?? sample) || checks.thresholds.some((threshold) => threshold.clusterLinks);
+/**
+ * Whether a configuration has a threshold on its rate, a budget per cluster, a budget that its count leaves
+ * open, or only a sample of its senders.
+ */
+function needsCalculation(planned: PlannedScenario, candidate: Candidate, evidence: Evidence): boolean {
+  if (planned.clusterLinks || planned.sample || listThresholdLimits(planned, candidate).length > 0)
+    return true;
+  if (!isBudgetCountedFirst(planned) || planned.fit) return false;
+  const { low, high } = estimateRatePerMs(evidence);
+  const counted = { low: (low ?? 0) * HOUR, high: (high ?? Infinity) * HOUR };
+  return !doBoundsDecideLimit(counted, planned.budget!);
 }
 
 /**
  * Calculates a configuration's false-positive rate, and says whether its count agrees. Returns undefined
- * unless the scenario has a limit per cluster or a sample of senders, and the calculation covers the
- * configuration.
+ * unless the scenario needs the calculation, and it covers the configuration.
  */
 export function calculateRowRate(
   planned: PlannedScenario,
   candidate: Candidate,
   evidence: Evidence | undefined,
 ): CalculatedFalsePositiveRate | undefined {
-  if (!evidence?.observedTime || !isFleetQuestion(planned)) return undefined;
+  if (!evidence?.observedTime || !needsCalculation(planned, candidate, evidence)) return undefined;
   const coverage = prepareRateCalculation(planned, candidate);
   if (coverage.kind === 'uncovered') return undefined;
   const { link, timeout } = coverage;
@@ -49,7 +57,7 @@ export function calculateRowRate(
   const counted = estimateFalsePositiveRateForThreshold(evidence, { confidence: CONTRADICTION_CONFIDENCE });
   if (!counted.bounds) return undefined;
   if (doesCountContradict(counted.bounds(1), rate)) return { kind: 'contradicted', ...rate };
-  const passes = listClusterLimits(planned, candidate)
+  const passes = listRateLimits(planned, candidate)
     .filter((limit) => rate.high < limit)
     .map((limit) => describeCalculatedPass(link, timeout, limit));
   return { kind: 'consistent', ...rate, toleratedOutage: calculateToleratedOutage(link, timeout), passes };
@@ -62,12 +70,16 @@ function doesCountContradict({ low, high }: ConfidenceBounds, calculated: Interv
   );
 }
 
-function listClusterLimits(planned: PlannedScenario, candidate: Candidate): number[] {
-  const ofThresholds = planned.checks.thresholds
-    .filter((threshold) => threshold.clusterLinks && doesThresholdApplyToRow(threshold, candidate))
+function listThresholdLimits({ checks }: PlannedScenario, candidate: Candidate): number[] {
+  return checks.thresholds
+    .filter(({ metric }) => metric === 'false_positive_rate')
+    .filter((threshold) => doesThresholdApplyToRow(threshold, candidate))
     .map(({ value }) => value);
-  const ofBudget = planned.clusterLinks ? [resolvePlannedBudget([planned])] : [];
-  return unique([...ofBudget, ...ofThresholds]).sort((a, b) => a - b);
+}
+
+function listRateLimits(planned: PlannedScenario, candidate: Candidate): number[] {
+  const ofBudget = hasWrittenBudget(planned) ? [resolvePlannedBudget([planned])] : [];
+  return unique([...ofBudget, ...listThresholdLimits(planned, candidate)]).sort((a, b) => a - b);
 }
 
 /** Returns a warning for each row whose counted false positives contradict its calculated rate. */
@@ -80,7 +92,7 @@ export function warnOfContradictedRates(rows: readonly Row[]): ResultWarning[] {
     return {
       id: 'contradicted-calculation',
       candidate: label,
-      message: `${label} had ${pluralize(figures.falsePositives, 'false positive')} where the calculation expects ${unique(expected).join(' to ')}, so neither decides a limit per cluster`,
+      message: `${label} had ${pluralize(figures.falsePositives, 'false positive')} where the calculation expects ${unique(expected).join(' to ')}, so neither decides a limit on the rate`,
       advice: 'run longer with another --seed, and report a bug if they still disagree',
     };
   });

@@ -6,6 +6,7 @@ import { decideCheckByCalculation } from './verdicts.ts';
 const perLink: CheckResult = {
   condition: 'false_positive_rate < 1/h',
   kind: 'threshold',
+  metric: 'false_positive_rate',
   where: 'here',
   level: 'fail',
   row: 'fixed',
@@ -28,7 +29,9 @@ test.each([
   [1.01, 5, 'fail'],
 ])('bounds of %d and %d times the limit give: %s', (low, high, verdict) => {
   expect(decideCheckByCalculation(perCluster, bound(low, high)).verdict).toBe(verdict);
-  expect(decideCheckByCalculation(perLink, bound(low, high))).toBe(perLink);
+  expect(decideCheckByCalculation(perLink, bound(low, high)).verdict).toBe(verdict);
+  const count = { ...perLink, metric: 'false_positives' };
+  expect(decideCheckByCalculation(count, bound(low, high))).toBe(count);
 });
 
 test('a pass states its conditions', () => {

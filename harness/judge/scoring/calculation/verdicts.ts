@@ -1,9 +1,9 @@
-/** Lets a calculated rate decide the limits per cluster: the budget, and the thresholds on the rate. */
+/** Lets a calculated rate decide the limits that the user wrote: the budget, and the thresholds on the rate. */
 import type { Ms } from '../../../base/model/cluster.ts';
-import type { ScenarioIdentity } from '../../../base/model/scenario-identity.ts';
 import type { CalculatedFalsePositiveRate, CalculatedPass } from '../../../base/result/calculation.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { Row } from '../../../base/result/row.ts';
+import type { ScenarioResult } from '../../../base/result.ts';
 import type { Estimate, Interval } from '../../../base/stats/intervals.ts';
 import { formatDurationCoarse, formatMeasuredSeconds } from '../../../base/util/format-time.ts';
 import {
@@ -13,6 +13,7 @@ import {
   toRateScale,
 } from '../../../base/util/rate.ts';
 import { formatThreeDigits, HOUR } from '../../../base/util/units.ts';
+import { isFalsePositiveBudgetCheck } from '../budget.ts';
 import { formatLinkCount } from '../prose.ts';
 import { isHighestSearchedLoss } from './fixed-rate.ts';
 
@@ -27,25 +28,29 @@ export function toCalculatedEstimate({ low, high }: Interval): Estimate {
 }
 
 /** Returns a row whose `figures.perHour` is the rate that decides the budget. Stored rows keep their count. */
-export function withBudgetDecidingRate(row: Row, { clusterLinks }: ScenarioIdentity, budget: number): Row {
+export function withBudgetDecidingRate(row: Row, scenario: ScenarioResult, budget: number): Row {
   const { calculated, figures } = row;
-  if (!calculated || !clusterLinks) return row;
+  if (!calculated) return row;
+  // The default budget is always counted.
+  if (scenario.budget === undefined && !scenario.checks.some(isFalsePositiveBudgetCheck)) return row;
   if (calculated.kind === 'contradicted')
     return { ...row, figures: { ...figures, perHour: { value: figures.perHour.value, low: 0, high: null } } };
   if (!doBoundsDecideLimit(calculated, budget)) return row;
   return { ...row, figures: { ...figures, perHour: toCalculatedEstimate(calculated) } };
 }
 
-/** Replaces the verdict of a count on a threshold per cluster. Other checks are returned unchanged. */
+/** Replaces the verdict of a count on a threshold on the rate. Other checks are returned unchanged. */
 export function decideCheckByCalculation(
   check: CheckResult,
   rate: CalculatedFalsePositiveRate | undefined,
 ): CheckResult {
   const { measured } = check;
-  if (!rate || !measured?.clusterLinks || measured.value === null || check.endless) return check;
+  if (!rate || !measured || check.metric !== 'false_positive_rate') return check;
+  if (measured.value === null || check.endless) return check;
   const { moreObservedTime: _, ...unhinted } = check;
   const scale = toRateScale(measured);
-  const figure = `${formatCalculatedRate(rate, scale)} per ${formatRateUnitName(scale)} (${formatLinkCount(measured.clusterLinks)})`;
+  const size = measured.clusterLinks ? ` (${formatLinkCount(measured.clusterLinks)})` : '';
+  const figure = `${formatCalculatedRate(rate, scale)} per ${formatRateUnitName(scale)}${size}`;
   if (rate.kind === 'contradicted') {
     const why = `the count contradicts the calculated ${figure}, so neither is trusted`;
     return { ...unhinted, verdict: 'inconclusive', why };

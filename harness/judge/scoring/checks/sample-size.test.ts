@@ -100,6 +100,9 @@ test('extrapolates from some of the trials if there are very many', () => {
 
 const DETECTOR = { label: 'fixed', detector: 'fixed', params: {} };
 
+/** A configuration whose false-positive rate has no formula, and must be counted. */
+const PHI = { label: 'phi', detector: 'phi', params: {} };
+
 function messagesFor(given: Partial<ScenarioInput>, candidates: readonly Candidate[] = []): string[] {
   const { plans } = planTestTrials(given);
   const source = parseYamlSource('test.yaml', JSON.stringify(given, undefined, 1));
@@ -137,7 +140,7 @@ test.each([
   ['false_positives', '<= 3', undefined],
   ['false_positive_rate', '< 500/h', undefined],
 ] as const)('10 s without faults: %s %s', (metric, limit, message) => {
-  const messages = messagesFor({ thresholds: { [metric]: limit } });
+  const messages = messagesFor({ thresholds: { [metric]: limit } }, [PHI]);
   expect(messages).toEqual(message ? [expect.stringMatching(message)] : []);
 });
 
@@ -224,7 +227,7 @@ test('points to the threshold in the file', () => {
   expect(
     findUndecidableChecks({
       ...toPlannedTrials(planTestTrials(given).plans),
-      candidates: [],
+      candidates: [PHI],
       cluster: 'simulated',
       checks,
     })[0]!.where,

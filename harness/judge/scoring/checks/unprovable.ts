@@ -106,10 +106,8 @@ function adviseOnCalculation(
 ): string[] {
   const coverages = counted.map((candidate) => prepareRateCalculation(planned, candidate));
   const uncovered = coverages.flatMap((coverage) => (coverage.kind === 'uncovered' ? coverage.subject : []));
-  if (typeof scale === 'string')
-    return uncovered.length < counted.length
-      ? ['For a fixed timeout, a limit `per cluster` is decided by calculation.']
-      : [];
+  // Per link, a longer run is the usual remedy.
+  if (typeof scale === 'string' && (uncovered.length > 0 || planned.fitting)) return [];
   return uncovered.length > 0
     ? [`The calculation does not cover ${formatList(unique(uncovered), 'or')}.`]
     : ['The limit lies between the calculated bounds, so try a longer timeout.'];
