@@ -1,4 +1,5 @@
 /** The parts of the ranked table that put a calculated rate beside its count and its conditions. */
+import { unique } from '../../harness/base/stats/arrays.ts';
 import type { Estimate } from '../../harness/base/stats/intervals.ts';
 import { formatMeasuredSeconds } from '../../harness/base/util/format-time.ts';
 import { formatCalculatedRate } from '../../harness/base/util/rate.ts';
@@ -43,17 +44,26 @@ export function definePassConditionColumn<Item>(
   );
 }
 
-/** Formats the counted false positives, followed by the most that a calculation expects, as in `3 (4.5)`. */
+/** Formats the counted false positives, followed by those that a calculation expects, as in `3 (4.5)`. */
 export function formatCountWithExpected(configuration: ConfigurationSummary): string {
   const count = configuration.falsePositives.toLocaleString('en');
+  const expected = formatExpectedCount(configuration);
+  return expected === undefined ? count : `${count} (${expected})`;
+}
+
+/** Formats the expected count or its range. Undefined without a calculation, or if it is only an upper bound. */
+export function formatExpectedCount(configuration: ConfigurationSummary): string | undefined {
   const rate = poolCalculatedRates(configuration);
-  if (!rate) return count;
-  const expected = (rate.high! * configuration.observedTime) / HOUR;
-  return `${count} (${expected < MIN_SHOWN_EXPECTED_COUNT ? 0 : formatRoundedNumber(expected)})`;
+  if (!rate) return undefined;
+  const low = (rate.low! * configuration.observedTime) / HOUR;
+  const high = (rate.high! * configuration.observedTime) / HOUR;
+  if (high < MIN_SHOWN_EXPECTED_COUNT) return '0';
+  if (low < MIN_SHOWN_EXPECTED_COUNT) return undefined;
+  return unique([low, high].map((count) => formatRoundedNumber(count))).join('–');
 }
 
 /** Returns the calculated rate over all scenarios of a configuration, or undefined if one of them has none. */
-export function poolCalculatedRates({ rows }: ConfigurationSummary): Estimate | undefined {
+function poolCalculatedRates({ rows }: ConfigurationSummary): Estimate | undefined {
   if (!rows.every(({ row }) => row.calculated)) return undefined;
   return poolFalsePositiveRates(
     rows.map(({ row }) => ({ ...row.figures, perHour: toCalculatedEstimate(row.calculated!) })),

@@ -21,7 +21,7 @@ import { hasRateDisagreement, type LiveRepeatConfiguration, predictLiveFalsePosi
 import {
   defineCalculatedColumns,
   formatCountWithExpected,
-  poolCalculatedRates,
+  formatExpectedCount,
 } from './calculated-columns.ts';
 import { provesFittedBudget } from './fit.ts';
 
@@ -37,7 +37,8 @@ export function defineFalsePositiveColumns(group: ScenarioGroup, findings: reado
   const size = links && otherSizes.length === 0 ? ` (${formatLinkCount(links).replace(' ', '\u00a0')})` : '';
   const isPerLink = typeof rateUnit === 'string';
   const hasCounted = group.configurations.some(({ perHour }) => !perHour.isCalculated);
-  const hasExpected = group.configurations.some(poolCalculatedRates);
+  const hasExpected = group.configurations.some(formatExpectedCount);
+  const hasCalculated = group.configurations.some(({ perHour }) => perHour.isCalculated);
   const subject = isPerLink
     ? 'of one node monitoring another'
     : `on all ${formatLinkCount(rateUnit.links)} together`;
@@ -53,7 +54,9 @@ export function defineFalsePositiveColumns(group: ScenarioGroup, findings: reado
       `Suspicions of a live peer per ${getRatePeriod(rateUnit)} ${subject}. If there were none, this is the 95% upper bound.`,
     ),
     // Keep the count in the main table if any rate is calculated, so that the reader can compare the two.
-    hasExpected ? count : markColumnSecondary({ ...count, minor: group.scenarios.some(({ fit }) => fit) }),
+    hasExpected || hasCalculated
+      ? count
+      : markColumnSecondary({ ...count, minor: group.scenarios.some(({ fit }) => fit) }),
     ...[
       defineNumberColumn(
         `in this cluster${size}`,

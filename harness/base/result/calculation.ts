@@ -2,7 +2,12 @@
 import type { Ms } from '../model/cluster.ts';
 
 /** Bounds on the false positives per link-hour, and whether the row's count agrees with them. */
-export type CalculatedFalsePositiveRate = { readonly low: number; readonly high: number } & (
+export type CalculatedFalsePositiveRate = {
+  readonly low: number;
+  readonly high: number;
+  /** Set if the timeout is too long to calculate. `low` is then 0, and `high` the rate at the end of the reach. */
+  readonly beyond?: CalculationReach;
+} & (
   | { readonly kind: 'contradicted' }
   | {
       readonly kind: 'consistent';
@@ -12,6 +17,12 @@ export type CalculatedFalsePositiveRate = { readonly low: number; readonly high:
       readonly passes: readonly CalculatedPass[];
     }
 );
+
+/** The longest timeout whose rate is calculated on a link, and what limits it. */
+export interface CalculationReach {
+  readonly timeout: Ms;
+  readonly limitedBy: 'intervals' | 'gap between pauses';
+}
 
 /** The conditions under which a calculated rate meets one limit. */
 export type CalculatedPass = {

@@ -17,6 +17,7 @@ import { doesThresholdApplyToRow } from '../checks/checks.ts';
 import { estimateFalsePositiveRateForThreshold, estimateRatePerMs } from '../estimates.ts';
 import { isBudgetCountedFirst, prepareRateCalculation } from './coverage.ts';
 import { calculateFixedRate, calculateToleratedOutage, describeCalculatedPass } from './fixed-rate.ts';
+import { findExceededReach } from './link-model.ts';
 import { doBoundsDecideLimit } from './verdicts.ts';
 
 /**
@@ -53,7 +54,8 @@ export function calculateRowRate(
   const coverage = prepareRateCalculation(planned, candidate);
   if (coverage.kind === 'uncovered') return undefined;
   const { link, timeout } = coverage;
-  const rate = calculateFixedRate(link, timeout);
+  const beyond = findExceededReach(link, timeout);
+  const rate = { ...calculateFixedRate(link, timeout), ...(beyond && { beyond }) };
   const counted = estimateFalsePositiveRateForThreshold(evidence, { confidence: CONTRADICTION_CONFIDENCE });
   if (!counted.bounds) return undefined;
   if (doesCountContradict(counted.bounds(1), rate)) return { kind: 'contradicted', ...rate };

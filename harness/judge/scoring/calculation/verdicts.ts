@@ -1,11 +1,19 @@
 /** Lets a calculated rate decide the limits that the user wrote: the budget, and the thresholds on the rate. */
 import type { Ms } from '../../../base/model/cluster.ts';
-import type { CalculatedFalsePositiveRate, CalculatedPass } from '../../../base/result/calculation.ts';
+import type {
+  CalculatedFalsePositiveRate,
+  CalculatedPass,
+  CalculationReach,
+} from '../../../base/result/calculation.ts';
 import type { CheckResult } from '../../../base/result/checks.ts';
 import type { Row } from '../../../base/result/row.ts';
 import type { ScenarioResult } from '../../../base/result.ts';
 import type { Estimate, Interval } from '../../../base/stats/intervals.ts';
-import { formatDurationCoarse, formatMeasuredSeconds } from '../../../base/util/format-time.ts';
+import {
+  formatDurationCoarse,
+  formatDurationSpaced,
+  formatMeasuredSeconds,
+} from '../../../base/util/format-time.ts';
 import {
   formatCalculatedRate,
   formatRateUnitName,
@@ -16,6 +24,7 @@ import { formatThreeDigits, HOUR } from '../../../base/util/units.ts';
 import { isFalsePositiveBudgetCheck } from '../budget.ts';
 import { formatLinkCount } from '../prose.ts';
 import { isHighestSearchedLoss } from './fixed-rate.ts';
+import { MAX_TIMEOUT_INTERVALS } from './link-model.ts';
 
 /** Whether both bounds of a calculated rate lie on one side of a limit. */
 export function doBoundsDecideLimit({ low, high }: Interval, limit: number): boolean {
@@ -55,8 +64,10 @@ export function decideCheckByCalculation(
     const why = `the count contradicts the calculated ${figure}, so neither is trusted`;
     return { ...unhinted, verdict: 'inconclusive', why };
   }
-  if (!doBoundsDecideLimit(rate, measured.limit))
-    return { ...check, why: `${check.why}. The calculated ${figure} cannot decide it` };
+  if (!doBoundsDecideLimit(rate, measured.limit)) {
+    const reason = rate.beyond ? describeReach(rate.beyond) : `The calculated ${figure} cannot decide it`;
+    return { ...check, why: `${check.why}. ${reason}` };
+  }
   const pass = rate.passes.find(({ limit }) => limit === measured.limit);
   const conditions = pass
     ? `, if these are the only faults. ${describePassConditions(pass, rate.toleratedOutage)}`
@@ -69,6 +80,15 @@ export function decideCheckByCalculation(
     why: `${figure} by calculation${conditions}`,
     measured: { ...limit, value: rate.high, low: rate.low, high: rate.high, isCalculated: true },
   };
+}
+
+/** Says why a timeout is not calculated, in a sentence without the final full stop. */
+export function describeReach({ timeout, limitedBy }: CalculationReach): string {
+  const reason =
+    limitedBy === 'intervals'
+      ? `which is ${MAX_TIMEOUT_INTERVALS} intervals`
+      : 'because a longer one can span two pauses';
+  return `The calculation reaches only to a timeout of ${formatDurationSpaced(timeout)}, ${reason}`;
 }
 
 /** Says which loss and outage would break a calculated limit, in two sentences without the final full stop. */

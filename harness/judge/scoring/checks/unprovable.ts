@@ -15,6 +15,8 @@ import {
   prepareRateCalculation,
   type RateCalculationInput,
 } from '../calculation/coverage.ts';
+import { findExceededReach } from '../calculation/link-model.ts';
+import { describeReach } from '../calculation/verdicts.ts';
 import { formatLinkTime } from '../prose.ts';
 import { resolveRateUnit } from '../rate-unit.ts';
 import { estimatePlannedSampleSize } from './planned-sample.ts';
@@ -108,7 +110,9 @@ function adviseOnCalculation(
   const uncovered = coverages.flatMap((coverage) => (coverage.kind === 'uncovered' ? coverage.subject : []));
   // Per link, a longer run is the usual remedy.
   if (typeof scale === 'string' && (uncovered.length > 0 || planned.fitting)) return [];
-  return uncovered.length > 0
-    ? [`The calculation does not cover ${formatList(unique(uncovered), 'or')}.`]
-    : ['The limit lies between the calculated bounds, so try a longer timeout.'];
+  if (uncovered.length > 0) return [`The calculation does not cover ${formatList(unique(uncovered), 'or')}.`];
+  const [reach] = coverages.flatMap(
+    (coverage) => (coverage.kind === 'covered' && findExceededReach(coverage.link, coverage.timeout)) || [],
+  );
+  return [reach ? `${describeReach(reach)}.` : 'The limit lies between the calculated bounds.'];
 }
