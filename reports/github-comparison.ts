@@ -1,5 +1,5 @@
 /** Reports a comparison to GitHub Actions. */
-import type { ComparedScenario, CompareResult } from '../harness/judge/compare/result.ts';
+import type { ComparedScenario, CompareResult, MetricComparison } from '../harness/judge/compare/result.ts';
 import { listUncomparedParts } from '../harness/judge/compare/uncompared.ts';
 import type { Reporter } from './define.ts';
 import { type Annotation, renderGitHubOutput } from './github-output.ts';
@@ -24,12 +24,23 @@ export function createGitHubComparisonReporter({ isFailure }: UncomparedPolicy):
 }
 
 function annotateRegressions(scenario: ComparedScenario): Annotation[] {
+  return [
+    ...annotate(scenario, 'WORSE', ({ verdict }) => verdict === 'worse'),
+    ...annotate(scenario, 'INCONCLUSIVE', ({ looksWorse }) => looksWorse === true),
+  ];
+}
+
+function annotate(
+  scenario: ComparedScenario,
+  title: string,
+  isSelected: (comparison: MetricComparison) => boolean,
+): Annotation[] {
   const lines = listComparisonLines(scenario)
-    .filter(({ comparison }) => comparison.verdict === 'worse')
+    .filter(({ comparison }) => isSelected(comparison))
     .map(({ row, comparison }) => {
       const values = [comparison.a, comparison.b].map((value) => formatComparedValue(comparison, value));
       return `${row}: ${comparison.label}: ${values.join(' → ')}`;
     });
   if (lines.length === 0) return [];
-  return [{ kind: 'error', title: `WORSE ${scenario.name}`, message: lines.join('\n') }];
+  return [{ kind: 'error', title: `${title} ${scenario.name}`, message: lines.join('\n') }];
 }

@@ -139,7 +139,8 @@ function buildColumns(confidence: number): ColumnDefinition<ComparisonTableLine>
   ];
 }
 
-function formatVerdict({ verdict, corrected, unjudged }: MetricComparison): string {
+function formatVerdict({ verdict, corrected, unjudged, looksWorse }: MetricComparison): string {
+  if (looksWorse) return 'looks worse';
   if (corrected) return 'computed differently';
   if (unjudged) return 'no verdict';
   return verdict === 'no difference' ? 'unchanged' : verdict;

@@ -82,18 +82,21 @@ test('never overwrites a scenario with a baseline', async () => {
   expect(existsSync(join(cwd, '.flatline'))).toBe(false);
 });
 
-test('names a configuration that the run has lost, and fails it only with --fail-on-missing', async () => {
+test('names a configuration that the run has lost, and fails it unless --pair leaves it out', async () => {
   const cwd = folderWithScenario();
-  const gate = ['compare', 'latest', '--baseline', '--fail-on-missing'];
+  const gate = ['compare', 'latest', '--baseline'];
   await flatline([...RUN, '-d', 'fixed', 'chen', '--update-baseline'], { cwd });
   await flatline([...RUN, '-d', 'fixed', 'chen', 'phi'], { cwd });
   expect((await flatline(gate, { cwd })).exitCode).toBe(0);
 
   await flatline([...RUN, '-d', 'fixed', 'phi'], { cwd });
-  const plain = await flatline(['compare', 'latest', '--baseline'], { cwd });
+  const plain = await flatline([...gate, '--no-fail-on-uncompared'], { cwd });
   expect([plain.exitCode, plain.stdout]).toEqual([0, expect.stringMatching(/^.*; missing in latest: chen/)]);
   const failed = await flatline(gate, { cwd });
   expect([failed.exitCode, failed.stdout]).toEqual([1, expect.stringContaining('latest lacks chen')]);
+  const paired = [...gate, '--pair', 'fixed=fixed'];
+  expect((await flatline(paired, { cwd })).exitCode).toBe(0);
+  expect((await flatline([...paired, '--fail-on-missing'], { cwd })).exitCode).toBe(1);
 
   await flatline([...RUN, '-d', 'phi'], { cwd });
   const disjoint = await flatline(gate, { cwd });
@@ -119,7 +122,7 @@ test('a baseline of another revision is not compared, and the printed command le
   const file = join(cwd, 'flatline-baseline-nightly.json');
   writeFileSync(file, readFileSync(file, 'utf8').replace(/"revision": \d+/g, '"revision": 1'));
   await flatline(RUN, { cwd });
-  const gate = ['compare', 'latest', '--baseline', 'nightly', '--fail-on-uncompared'];
+  const gate = ['compare', 'latest', '--baseline', 'nightly'];
   const refused = await flatline(gate, { cwd });
   expect([refused.exitCode, refused.stdout]).toEqual([1, expect.stringContaining('a: measured differently')]);
   await runPrintedCommand(refused, cwd);
@@ -148,24 +151,24 @@ test.for([
   },
 );
 
-test('annotates a lost scenario, and fails it only with --fail-on-uncompared', async () => {
+test('annotates a lost scenario, and fails it until the printed command accepts it', async () => {
   const cwd = folderWithScenario();
   writeTestFiles(cwd, { 'b.yaml': SMALL_TEST_SCENARIO });
   await flatline([...RUN, './b.yaml', '--update-baseline'], { cwd });
   await flatline(RUN, { cwd });
-  expect(await compareOnGitHub(cwd, '--fail-on-missing')).toMatchObject({
+  expect(await compareOnGitHub(cwd, '--no-fail-on-uncompared')).toMatchObject({
     exitCode: 0,
     stdout: expect.stringContaining('::warning title=NOT COMPARED b::'),
   });
-  expect(await compareOnGitHub(cwd, '--fail-on-uncompared')).toMatchObject({
+  expect(await compareOnGitHub(cwd)).toMatchObject({
     exitCode: 1,
     stdout: expect.stringContaining('::error title=NOT COMPARED b::'),
     summary: expect.stringMatching(/^# .*failed[\s\S]*❌ b: [\s\S]*--update-baseline/),
   });
 
-  const saved = await runPrintedCommand(await compareOnGitHub(cwd, '--fail-on-uncompared'), cwd);
+  const saved = await runPrintedCommand(await compareOnGitHub(cwd), cwd);
   expect([saved.exitCode, saved.stderr]).toEqual([0, expect.stringContaining('dropped b,')]);
-  expect(await compareOnGitHub(cwd, '--fail-on-uncompared')).toMatchObject({ exitCode: 0 });
+  expect(await compareOnGitHub(cwd)).toMatchObject({ exitCode: 0 });
 });
 
 test('puts a regression and an error into the job summary, but leaves --markdown to the workflow', async () => {
@@ -184,4 +187,15 @@ test('puts a regression and an error into the job summary, but leaves --markdown
     exitCode: 64,
     summary: expect.stringContaining('not-comparable'),
   });
+});
+
+test('exits 2 if a short simulation looks worse, but not for a harmless change', async () => {
+  const cwd = createTestFolder();
+  for (const timeout of ['550ms', '350ms', '360ms']) {
+    const flags = ['--simulate', '--trials', '1', '--reporter', 'json', '--name', timeout];
+    await flatline(['run', 'lossy-link', '-d', `fixed:${timeout}`, ...flags], { cwd });
+  }
+  const undecided = await flatline(['compare', '550ms', '350ms'], { cwd });
+  expect([undecided.exitCode, undecided.stdout]).toEqual([2, expect.stringContaining('looks worse')]);
+  expect((await flatline(['compare', '350ms', '360ms'], { cwd })).exitCode).toBe(0);
 });

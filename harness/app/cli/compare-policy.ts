@@ -10,8 +10,9 @@ import { listUncomparedParts } from '../../judge/compare/uncompared.ts';
 import type { Terminal } from './terminal.ts';
 
 interface PolicyFlags {
-  readonly failOnUncompared?: true;
-  readonly failOnMissing?: true;
+  readonly failOnUncompared?: boolean;
+  readonly pair?: readonly string[];
+  readonly failOnMissing?: boolean;
   readonly updateBaseline?: string | true;
 }
 
@@ -20,12 +21,13 @@ interface PolicyFlags {
  * @param args the arguments of `flatline`, starting with `compare`
  */
 export function buildUncomparedPolicy(
-  { failOnUncompared, failOnMissing, updateBaseline }: PolicyFlags,
+  { failOnUncompared = true, failOnMissing = false, pair, updateBaseline }: PolicyFlags,
   baselineFile: string | undefined,
   args: readonly string[],
 ): UncomparedPolicy {
   const isFailure: UncomparedPolicy['isFailure'] = ({ kind }) =>
-    failOnUncompared === true || (failOnMissing === true && kind === 'configurations');
+    // With `--pair`, the user has chosen the configurations to compare.
+    kind === 'configurations' ? failOnMissing || (failOnUncompared && !pair) : failOnUncompared;
   if (baselineFile === undefined) return { isFailure };
   // Saving the baseline again accepts what was not compared.
   if (updateBaseline !== undefined && resolveBaselinePath(updateBaseline) === baselineFile)

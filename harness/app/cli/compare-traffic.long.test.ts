@@ -69,7 +69,7 @@ test('a sweep is a reproducible baseline, and is compared at common intervals', 
 
   await run('other', '--interval', '100ms|500ms');
   const other = await compare('other', '--baseline');
-  expect(other.exitCode).toBe(0);
+  expect(other.exitCode, 'the old side has another interval too').toBe(1);
   expect(other.json()).toMatchObject({
     scenarios: [{ name: 'mine, every 100 ms', paired: false }],
     onlyA: ['mine, every 50 ms'],

@@ -185,7 +185,7 @@ test('--connection creates a heartbeat file, and a config file and a workflow th
   expect(jobs['run']!.steps.flatMap(({ run }) => run ?? [])).toEqual([
     'npm ci',
     'npx --no -- flatline run --grep-invert "^live › "',
-    expect.stringMatching(/--project "heartbeat,own" --update-baseline.*--fail-on-uncompared/s),
+    expect.stringMatching(/--project "heartbeat,own" --update-baseline.*compare latest --baseline/s),
     expect.stringContaining('run --project live'),
   ]);
 
@@ -217,7 +217,7 @@ test('the baseline of --connection fails a client that reconnects three times as
   const expectExitCode = async (ms, expected) => {
     writeFileSync(file, source.replace('DELAY_MS = 200', `DELAY_MS = ${ms}`));
     expect((await flatline(run, { cwd })).exitCode).toBe(0);
-    const { exitCode, stderr } = await flatline(['compare', 'latest', '--baseline', '--fail-on-uncompared'], {
+    const { exitCode, stderr } = await flatline(['compare', 'latest', '--baseline'], {
       cwd,
     });
     expect(exitCode, stderr).toBe(expected);

@@ -71,5 +71,5 @@ test('compare gives the traffic no verdict if the recovery limit has changed', a
     cwd,
   });
   expect(stdout.replace(/\s+/g, ' ')).toContain('the sides differ in their recovery limit');
-  expect(exitCode).toBe(0);
+  expect([exitCode, stdout]).toEqual([1, expect.stringContaining('0 worse')]);
 });

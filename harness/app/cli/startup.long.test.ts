@@ -15,9 +15,9 @@ test('--help loads no package except Commander, so that it is fast', async () =>
 });
 
 test.each([
-  ['run', ['zod']],
-  ['report', ['zod']],
-  ['compare', ['zod']],
+  ['run', ['fastest-levenshtein', 'zod']],
+  ['report', ['fastest-levenshtein', 'zod']],
+  ['compare', ['fastest-levenshtein', 'zod']],
   ['doctor', []],
 ])('%s --help does not load what only a run needs', async (name, others) => {
   const { exitCode, stderr } = await spawnFlatline([name, '--help'], {

@@ -141,7 +141,7 @@ export async function checkImprovement(random: Rng): Promise<void> {
     run([...scenario, '--interval', `${heartbeat}ms`, '-d', `fixed:${timeout}ms`, '--name', name], cwd);
   await runAs('old', interval, 11.5 * interval);
   await runAs('new', newInterval, pick(random, [3.5, 4.5]) * newInterval);
-  const { exitCode, stdout, stderr } = await flatline(['compare', 'old', 'new', '--fail-on-uncompared'], {
+  const { exitCode, stdout, stderr } = await flatline(['compare', 'old', 'new'], {
     cwd,
   });
   const context = `${scenario.join(' ')} at ${interval} and ${newInterval} ms\n${stdout}${stderr}`;

@@ -25,7 +25,9 @@ async function compareEdit(edits, scenarios) {
     const flags = ['--system', file, '--simulate', '--jobs', '1', '--name', name];
     await flatline(['run', ...scenarios, ...flags, ...JSON_REPORTER_ONLY_FLAGS], { cwd });
   }
-  const { exitCode, stdout } = await flatline(['compare', 'old', 'new', '--json'], { cwd });
+  // Whether a single trial exercises a rule depends on the phase of the heartbeat.
+  const args = ['compare', 'old', 'new', '--no-fail-on-uncompared', '--json'];
+  const { exitCode, stdout } = await flatline(args, { cwd });
   const worse = JSON.parse(stdout)
     .scenarios.flatMap(({ rows }) => rows[0].comparisons)
     .filter(({ verdict }) => verdict === 'worse');

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { buildComparisonSide, DEFAULT_TEST_COMPARE_OPTIONS } from '../../dev/testing/comparisons.ts';
 import { compareSides } from './compare.ts';
 import type { ComparisonSide, ComparisonSideRow } from './result.ts';
-import { listUncomparedParts } from './uncompared.ts';
+import { listPossibleRegressions, listUncomparedParts } from './uncompared.ts';
 
 const plain = buildComparisonSide({ fixed: {} });
 
@@ -76,4 +76,36 @@ test('an estimate is unchanged although a baseline has sorted its keys', () => {
   expect(compareSides(a, b, DEFAULT_TEST_COMPARE_OPTIONS).scenarios[0].rows[0].comparisons).toContainEqual(
     expect.objectContaining({ metric: 'unreachable_time_p50', verdict: 'no difference' }),
   );
+});
+
+test.for([
+  ['more false positives', [1, 0, 3], 'simulated', 42, ['false_positive_rate']],
+  ['as many', [0, 1, 0], 'simulated', 42, []],
+  ['fewer', [0, 0, 0], 'simulated', 42, []],
+  ['more in a live run', [1, 0, 3], 'live', 42, []],
+  ['more with another seed', [1, 0, 3], 'simulated', 7, []],
+])('an undecided comparison with %s', ([, counts, cluster, seed, expected]) => {
+  const side = (perTrial, fields) =>
+    buildComparisonSide(
+      { fixed: { falsePositives: perTrial.map((count) => [count]) } },
+      { cluster, ...fields },
+    );
+  const options = { ...DEFAULT_TEST_COMPARE_OPTIONS, unpaired: seed !== 42 };
+  const result = compareSides(side([1, 0, 0]), side(counts, { seed }), options);
+  expect(result.verdicts.worse).toBe(0);
+  expect(listPossibleRegressions(result).map(({ metric }) => metric)).toEqual(expected);
+});
+
+test('a metric that another interval makes incomparable is not lost', () => {
+  const side = (interval, scored, outcome) =>
+    buildComparisonSide(
+      { fixed: { detection: [[300], [300]], outcomes: ['m', outcome] } },
+      { interval, timing: { warmup: 0, rewarm: 0, scored } },
+    );
+  const [longer, shorter] = [side(200, 90_000, 'd'), side(100, 60_000, 'm')];
+  const { comparisons } = compareSides(longer, shorter, DEFAULT_TEST_COMPARE_OPTIONS).scenarios[0].rows[0];
+  expect(comparisons).toContainEqual(
+    expect.objectContaining({ metric: 'undetected', verdict: 'inconclusive' }),
+  );
+  expect(listParts(longer, shorter)).toEqual([]);
 });

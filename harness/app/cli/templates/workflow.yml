@@ -38,7 +38,7 @@ jobs:
             note="There is no baseline, so regressions that fail no check go unnoticed. Run \`$save\` and commit flatline-baseline.json."
             echo "::warning title=No baseline::$note"
             echo "$note" >> "$GITHUB_STEP_SUMMARY"
-          elif ! npx --no -- flatline compare latest --baseline --fail-on-uncompared; then
+          elif ! npx --no -- flatline compare latest --baseline; then
             note="If the change is intended, delete flatline-baseline.json, run \`$save\` and commit the new file."
             echo "::error title=Baseline::$note"
             echo "$note" >> "$GITHUB_STEP_SUMMARY"

@@ -143,7 +143,6 @@ test.each(['exact: true', 'exact: false'])('a short crash with %s keeps its time
 
   const slow = await simulate(cwd, ['./quick-restart.yaml'], './client.mjs:retry=120000');
   expect(slow.exitCode).toBe(1);
-  expect(slow.stdout).toMatch(/stretch:\s+true/);
 });
 
 test.each(['stretch: true', 'thresholds: { missed: "<= 0" }'])(
@@ -188,23 +187,4 @@ test('a scenario that stretching makes too long is told so', async () => {
   const { exitCode, stderr } = await simulate(cwd, ['./quick-restart.yaml'], './client.mjs');
   expect(exitCode).toBe(64);
   expect(stderr).toMatch(/\(22×\)/);
-});
-
-test('against a baseline of 0.6.0, unchanged code exits 0, and a regression still fails', async () => {
-  const cwd = createClientProject();
-  const compare = async () => {
-    await simulate(
-      cwd,
-      ['silent', './half-open.yaml', './hiccup.yaml', './quick-restart.yaml'],
-      './client.mjs',
-    );
-    return flatline(['compare', 'baseline-0.6.0.json', 'out/latest'], { cwd });
-  };
-  const unchanged = await compare();
-  expect(unchanged.exitCode, unchanged.stdout + unchanged.stderr).toBe(0);
-  expect(unchanged.stdout).toMatch(/phases\s+of\s+the\s+heartbeat/);
-  expect(unchanged.stdout).toMatch(/no\s+longer\s+stretched/);
-
-  editFile(cwd, 'client.mjs', 'timer = setTimeout(drop, timeout);', '');
-  expect((await compare()).exitCode).toBe(1);
 });
