@@ -19,7 +19,15 @@ const PROGRAM = `
   process.stdout.write(String(largest / 2 ** 20));`;
 
 async function measureYoungMegabytes(...options) {
-  const args = [...options, '--no-warnings', '--input-type=module', '--eval', PROGRAM];
+  // V8 postpones collections until its marking threads finish, which on a busy host overfills any size.
+  const args = [
+    ...options,
+    '--no-incremental-marking',
+    '--no-warnings',
+    '--input-type=module',
+    '--eval',
+    PROGRAM,
+  ];
   const { stdout, stderr } = await execa(process.execPath, args);
   // V8 prints an error for an option that it does not know.
   expect(stderr).toBe('');

@@ -5,8 +5,11 @@
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import type { Ms } from '../../base/model/cluster.ts';
 
-/** A larger one made `run crash --simulate 3h` no faster. */
-const MAX_YOUNG_GENERATION_BYTES = 30 * 2 ** 20;
+/**
+ * The young generation has two halves, which grow by doubling, so it stays within four times this size. A larger
+ * one made `run crash --simulate 3h` no faster.
+ */
+const MAX_GROWING_SEMI_SPACE_BYTES = 8 * 2 ** 20;
 const CHECK_PERIOD_MS: Ms = 50;
 /** How much garbage the old generation may gather, relative to its live size. A judgement call. */
 const MAX_OLD_GROWTH_PERCENT = 50;
@@ -21,7 +24,7 @@ export function limitHeapGrowth(): void {
   let wasFull = false;
   // The checks go on, because V8 shrinks the young generation during a pause, after which it must grow again.
   setInterval(() => {
-    const isFull = measureYoungGeneration() >= MAX_YOUNG_GENERATION_BYTES;
+    const isFull = measureSemiSpace() > MAX_GROWING_SEMI_SPACE_BYTES;
     if (isFull === wasFull) return;
     wasFull = isFull;
     // V8 reads its size limits only at the start of a process, but these options at each collection.
@@ -30,6 +33,8 @@ export function limitHeapGrowth(): void {
   }, CHECK_PERIOD_MS).unref();
 }
 
-function measureYoungGeneration(): number {
-  return getHeapSpaceStatistics().find((space) => space.space_name === 'new_space')?.space_size ?? 0;
+/** Returns the capacity of one half. `space_size` leaves out the other half whenever V8 has given it back. */
+function measureSemiSpace(): number {
+  const young = getHeapSpaceStatistics().find((space) => space.space_name === 'new_space');
+  return young ? young.space_used_size + young.space_available_size : 0;
 }
