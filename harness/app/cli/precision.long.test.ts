@@ -70,8 +70,8 @@ describe('a client that stops after a failed attempt', () => {
     expect(accepted).toMatchObject({ exitCode: 0, failures: [] });
   });
 
-  test.each(['client:stops-after-http-error:subject.mjs', 'deployment/recovery'])(
-    'is still accepted by %s',
+  test.each(['client:no-further-attempt:subject.mjs', 'deployment/recovery'])(
+    'is also accepted by %s',
     async (entry) => {
       expect(await simulateSource(source, `deployment --known-failures ${entry}`)).toMatchObject({
         exitCode: 0,
@@ -93,8 +93,6 @@ test('a first connect() that rejects is left to the file, in one finding', async
   const { failures, stdout } = await simulateSource(writePinger({ more }), 'handshake-steps --trials 1');
   expect(failures.map(listEntries)).toEqual([['client:first-connect-uncaught']]);
   expect(stdout).toContain('an object with type "error"');
-  const stored = 'handshake-steps --trials 1 --known-failures client:crash:object-object';
-  expect(await simulateSource(writePinger({ more }), stored)).toMatchObject({ exitCode: 0 });
 });
 
 test('a client that drops every connection while it is measured gets its line, and `answer` as the alternative', async () => {

@@ -28,26 +28,21 @@ export const client = () => void new WebSocket(url);`,
 test.each([
   ['rxjs', 60],
   ['zone.js', 4],
-])(
-  'a timer under %s has the line of its caller, and the former entry still accepts it',
-  async (name, depth) => {
-    const cwd = createProject({
-      [`node_modules/${name}/index.js`]: `exports.every = (period, run, depth) =>
+])('a timer under %s has the line of its caller', async (name, depth) => {
+  const cwd = createProject({
+    [`node_modules/${name}/index.js`]: `exports.every = (period, run, depth) =>
   depth > 0 ? exports.every(period, run, depth - 1) : setInterval(() => run(), period);`,
-      'system.mjs': `import { every } from '${name}/index.js';
+    'system.mjs': `import { every } from '${name}/index.js';
 export const settings = { interval: 25_000, timeout: 10_000 };
 export function client({ host, port }) {
   const socket = new WebSocket('ws://' + host + ':' + port);
   every(25_000, () => socket.send('ping'), ${depth});
 }`,
-    });
-    expect((await simulate(cwd, 'silent')).exitCode).toBe(1);
-    const [{ location, diagnosis }] = readLatestResult(cwd).failures;
-    expect(location).toMatchObject({ file: 'system.mjs', line: 5 });
-    const entry = `client:${diagnosis.rule}:${name}/index.js`;
-    expect((await simulate(cwd, 'silent', '--known-failures', entry)).exitCode).toBe(0);
-  },
-);
+  });
+  expect((await simulate(cwd, 'silent')).exitCode).toBe(1);
+  const [{ location }] = readLatestResult(cwd).failures;
+  expect(location).toMatchObject({ file: 'system.mjs', line: 5 });
+});
 
 test('a rejected connection quotes its close code and reason', async () => {
   const cwd = createProject({

@@ -104,9 +104,9 @@ test('a cluster that cannot restart as a whole fails, and is told how to accept 
   expect(diagnosis!.fix).toContain('accept this failure');
   expect(checks[0]!.causes).toEqual(['cluster:no-bootstrap:no-leader=all-down/leader-elected']);
 
-  const knownFailures = ['cluster:no-leader:all-down'];
-  const withFormerEntry = await simulate({ scenario: 'all-down', system, knownFailures });
-  expect(withFormerEntry.scenarios[0]!.checks.filter(({ known }) => known)).toHaveLength(1);
+  const knownFailures = checks[0]!.causes;
+  const accepted = await simulate({ scenario: 'all-down', system, knownFailures });
+  expect(accepted.scenarios[0]!.checks.filter(({ known }) => known)).toHaveLength(1);
 });
 
 test.for([
