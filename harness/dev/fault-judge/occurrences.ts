@@ -54,14 +54,17 @@ export function takeStaggered(
     const earliest = previousDelay === undefined ? 0 : previousDelay - (period - (until - from)) / 10;
     const latest = previousDelay === undefined ? maxDelay : 2 * previousDelay - earliest;
     const window = { from: from + Math.max(0, earliest), until: from + Math.min(maxDelay, latest) };
-    const [traced] = listTracedWithin(target, { ...window, until: window.until + 2 * TRACE_RESOLUTION_MS });
-    if (!traced) {
+    const [traced] = listTracedWithin(target, { from: window.from, until: end });
+    if (!traced || traced.from > window.until + TRACE_RESOLUTION_MS) {
       if (window.until < end)
         judgement.addViolation(`${label}: does not start between ${window.from} and ${window.until} ms`);
       return [];
     }
     previousDelay = traced.from - from;
-    return { from: traced.from, until: Math.min(until + previousDelay, end) };
+    const expectedEnd = Math.min(until + previousDelay, end);
+    // A trace rounds the start and the end separately.
+    const isRounded = Math.abs(traced.until - expectedEnd) < TRACE_RESOLUTION_MS;
+    return { from: traced.from, until: isRounded ? traced.until : expectedEnd };
   });
 }
 
