@@ -31,7 +31,7 @@ const BROKEN: Readonly<Record<PlantedBugSubjectKind, readonly BrokenSubject[]>> 
     ['always-suspects', 'first', NEVER_TRUSTING],
     ['grudge-after-partition', 'first', DISTRUSTFUL],
     ['grudge-after-false-positive', 'first', ['false_positive_rate']],
-    ['slow-to-forgive', 'first', ['query_accuracy']],
+    ['slow-to-forgive', 'first', DISTRUSTFUL],
     ['hesitates-after-heal', 'soak', ['false_positives']],
     ['blind-after-heal', 'soak', ['missed']],
     ['flaps-late', 'soak', ['false_positives']],
