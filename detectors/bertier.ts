@@ -40,6 +40,7 @@ export default defineDetector({
     window: arrivalWindowParam,
   },
   memory: ({ window, gamma }) => Math.max(window, Math.ceil(10 / gamma)),
+  needsFixedSchedule: ({ window }) => window > 1,
   grid: () => ({ phi: [1, 2, 4, 8, 16], gamma: [0.01, 0.05, 0.1, 0.2], beta: [0, 1] }),
   family: {
     param: 'phi',

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { createTestDetector } from '../harness/dev/testing/heartbeats.ts';
+import missedDetector from './missed.ts';
 
 function deadlines(params: Record<string, unknown>, arrivals: number[], phase = 0) {
   const missed = createTestDetector('missed', params, 100, phase);
@@ -31,4 +32,35 @@ test.each([
   expect(deadlines({ mode: 'slot', misses: 5, reset }, [1000, 1150, 1450, 1460, 1750])).toEqual(
     [1100, 1200, 1500, 1500, 1800].map((slotEnd, i) => slotEnd + (5 - kept[i]!) * 100),
   );
+});
+
+function createPingCounter(roundTrip: true | undefined) {
+  const params = missedDetector.params.parse({ mode: 'ping', misses: 2, grace: '30ms' });
+  return missedDetector.create(params, { interval: 100, roundTrip });
+}
+
+test('ping gives the second ping after a reply its timeout, however late that reply was', () => {
+  expect(createPingCounter(true).heartbeat(1040, 0, 1000)).toBe(1230);
+  expect(createPingCounter(true).heartbeat(1140, 0, 1000)).toBe(1330);
+});
+
+test('ping ignores the send time of a one-way heartbeat, which is on another clock', () => {
+  expect([1000, -7777].map((sentAt) => createPingCounter(undefined).heartbeat(1040, 0, sentAt))).toEqual([
+    1270, 1270,
+  ]);
+});
+
+test.each([
+  ['between two pings', 1050, 1090, 1230],
+  ['before the first unanswered ping', 1050, 5000, 5130],
+  ['before the second', 1150, 5000, 5030],
+  ['after the second, whose timeout runs on', 1210, 1290, 1230],
+])('ping counts no ping in a pause of the observer %s', (_, from, until, deadline) => {
+  const counter = createPingCounter(true);
+  counter.heartbeat(1040, 0, 1000);
+  expect(counter.stalled!(from, until)).toBe(deadline);
+});
+
+test('ping needs a timeout', () => {
+  expect(missedDetector.params.safeParse({ mode: 'ping' }).error?.issues[0]?.path).toEqual(['grace']);
 });

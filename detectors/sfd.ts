@@ -51,6 +51,7 @@ export default defineDetector({
   // The detector never forgets an outage. An outage can increase the margin, and the margin shrinks only if
   // detection is too slow.
   memory: () => Number.POSITIVE_INFINITY,
+  needsFixedSchedule: ({ window }) => window > 1,
   grid: ({ interval }) => ({
     detectWithin: [1.5, 2, 3, 5].map((beats) => beats * interval),
     step: [0.05, 0.1, 0.2].map((beats) => beats * interval),

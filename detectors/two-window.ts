@@ -25,6 +25,7 @@ export default defineDetector({
     ),
   },
   memory: ({ short, long }) => Math.max(short, long),
+  needsFixedSchedule: ({ short, long }) => Math.max(short, long) > 1,
   grid: ({ interval }) => ({ alpha: SAFETY_MARGIN_GRID.map((beats) => beats * interval), long: [100, 1000] }),
   family: {
     param: 'alpha',

@@ -1,4 +1,6 @@
 /** Builds the sentences that describe the best configuration of a run. */
+
+import { formatHeartbeatRhythm } from '../harness/base/model/exchange.ts';
 import { getReportedOrigin } from '../harness/base/model/scenario-identity.ts';
 import type { Finding } from '../harness/base/result/findings.ts';
 import { formatMeasuredSeconds } from '../harness/base/util/format-time.ts';
@@ -117,7 +119,7 @@ export function formatRunConditions(
     first.nodes !== undefined || scenarios.some(hasSeveralRowIntervals) || title.includes('every ');
   const parts = [
     ...(title.includes(cluster) ? [] : [cluster]),
-    ...(hasOwnInterval ? [] : [`heartbeat every ${formatHeartbeatInterval(first.interval)}`]),
+    ...(hasOwnInterval ? [] : [formatHeartbeatRhythm([first], formatHeartbeatInterval(first.interval))]),
   ];
   return parts.length > 0 ? ` (${parts.join(', ')})` : '';
 }

@@ -2,7 +2,9 @@
  * Describes who sends heartbeats to whom, and how often. A protocol can override both the interval and the
  * topology of its scenario.
  */
+
 import type { Ms } from '../harness/base/model/cluster.ts';
+import { formatHeartbeatRhythm } from '../harness/base/model/exchange.ts';
 import type { ScenarioResult } from '../harness/base/result.ts';
 import { unique } from '../harness/base/stats/arrays.ts';
 import { formatDurationSpaced } from '../harness/base/util/format-time.ts';
@@ -46,16 +48,20 @@ export function summarizeHeartbeatSetup(scenario: ScenarioResult): string {
   const { cluster, nodes, interval } = scenario;
   if (cluster === 'real') return 'the system’s own heartbeats';
   if (cluster === 'recorded') return `a heartbeat every ${formatIntervals([interval])}`;
-  if (nodes === undefined)
-    return `push every ${formatIntervalsInUse({ scenarios: [scenario] }) ?? formatIntervals([interval])}`;
-  return formatPatterns(listRows({ scenarios: [scenario] }));
+  if (nodes !== undefined) return formatPatterns(listRows({ scenarios: [scenario] }));
+  const intervals = formatIntervalsInUse({ scenarios: [scenario] }) ?? formatIntervals([interval]);
+  return formatHeartbeatRhythm([scenario], intervals, 'push');
 }
 
 function describeLinks(rows: readonly RowInScenario[], isBesidePatterns: boolean): string {
   const topologies = unique(rows.map(({ scenario }) => formatTopology(scenario)));
   const topology = topologies.length === 1 ? ` (${topologies[0]})` : '';
   const subject = isBesidePatterns ? 'Without a protocol, each link' : 'Each link';
-  return `${subject} carries a heartbeat every ${formatIntervalsInUse({ rows })}${topology}.`;
+  const rhythm = formatHeartbeatRhythm(
+    rows.map(({ scenario }) => scenario),
+    formatIntervalsInUse({ rows })!,
+  );
+  return `${subject} carries a ${rhythm}${topology}.`;
 }
 
 function describePatterns(rows: readonly RowInScenario[]): string {

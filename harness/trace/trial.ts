@@ -2,6 +2,7 @@
  * Derives what happened in a trial (when nodes were up, and when faults were active), and converts trials to
  * and from their description in a trace file.
  */
+
 import {
   changesClock,
   getCrashedNode,
@@ -12,6 +13,7 @@ import {
 } from '../base/effects.ts';
 import { applyPatternHeartbeat, selectClusterForPattern } from '../base/model/candidate.ts';
 import { type ClusterKind, linkName, type Ms, type NodeId } from '../base/model/cluster.ts';
+import { listLinksCrossing } from '../base/model/exchange.ts';
 import type { FaultEffect, FaultEvent } from '../base/model/fault.ts';
 import type { Scenario } from '../base/model/scenario.ts';
 import type { PlannedTrials, TrialPlan } from '../base/model/trial-plan.ts';
@@ -299,6 +301,7 @@ export function restoreTrial(
   const { phases = run.phases, end: length = run.length } = plan;
   const scenario =
     plan.scenario ?? applyPatternHeartbeat(withInterval(run.scenario, plan.interval), plan.pattern);
+  const logsMessages = plan.pattern !== undefined || scenario.heartbeat.roundTrip;
   const recorded: RecordedTrial = {
     ...rest,
     cluster: selectClusterForPattern(run.cluster, plan.pattern),
@@ -306,8 +309,8 @@ export function restoreTrial(
     end,
     nodes: plan.nodes.map(({ id }) => storedNodes.get(id) ?? createUneventfulHistory(id, end.end)),
     observations,
-    ...(plan.pattern && others.length > 0 && { messages: others }),
-    unheard: plan.pattern ? [] : others.map(({ link, lost }) => ({ link, ...lost })),
+    ...(logsMessages && others.length > 0 && { messages: others }),
+    unheard: logsMessages ? [] : others.map(({ link, lost }) => ({ link, ...lost })),
     truth: [],
     marks: [],
   };
@@ -356,7 +359,7 @@ export function getGroundTruth(trial: Trial): readonly GroundTruthEvent[] {
     ...stalls.map((stall): GroundTruthEvent => ({ cause: 'stall', node, ...stall })),
   ]);
   const partitions = faultRecords.flatMap(({ faultEvent, began, ended }) =>
-    getPartitionedLinks(plan.faultEvents[faultEvent]!.effect).map(
+    listLinksCrossing(plan, getPartitionedLinks(plan.faultEvents[faultEvent]!.effect)).map(
       (link): GroundTruthEvent => ({ cause: 'partition', link, from: began[0], until: ended[0] }),
     ),
   );

@@ -397,7 +397,7 @@ interface OpenObservation {
 }
 
 /**
- * Returns the rows that belong to no observation: a protocol's messages or, without a protocol, the
+ * Returns the rows that belong to no observation: the messages of a protocol or of round trips, or else the
  * heartbeats that no observer could receive.
  */
 function collectUnobservedRows({ messages = [], unheard }: RecordedTrial): LinkMessages[] {

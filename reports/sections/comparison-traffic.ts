@@ -4,6 +4,7 @@
  */
 
 import { formatDurationSpaced } from '../../harness/base/util/format-time.ts';
+import { formatPercentExact } from '../../harness/base/util/units.ts';
 import {
   type ComparedScenario,
   type CompareResult,
@@ -144,7 +145,7 @@ export function describeHeartbeatChanges(changes: HeartbeatChanges): string {
     values: { a: T; b: T } | undefined,
     format: (value: T) => string,
   ): string[] => (values ? [`${name} ${format(values.a)} → ${format(values.b)}`] : []);
-  const { interval, bytes, transport, pattern, warmup, rewarm, scoredTime } = changes;
+  const { interval, bytes, transport, roundTrip, jitter, pattern, warmup, rewarm, scoredTime } = changes;
   const isSizeKnown = bytes?.a !== null && bytes?.b !== null;
   const tuned = [
     ...formatChange('heartbeat interval', interval, formatHeartbeatInterval),
@@ -152,6 +153,8 @@ export function describeHeartbeatChanges(changes: HeartbeatChanges): string {
       ? formatChange('heartbeat size', bytes, (size) => formatByteSize(size!))
       : ['heartbeat settings']),
     ...formatChange('transport', transport, String),
+    ...formatChange('heartbeats', roundTrip, (isSet) => (isSet ? 'round trip' : 'one-way')),
+    ...formatChange('interval jitter', jitter, formatPercentExact),
     ...formatChange('protocol', pattern, String),
   ];
   const derived = [

@@ -1,5 +1,6 @@
 /** States what a comparison of configurations measured, for a reader who has not seen the scenario. */
 
+import { formatHeartbeatRhythm } from '../../harness/base/model/exchange.ts';
 import type { FaultSpec } from '../../harness/base/model/scenario.ts';
 import { getReportedOrigin } from '../../harness/base/model/scenario-identity.ts';
 import type { Result, ScenarioResult } from '../../harness/base/result.ts';
@@ -42,6 +43,12 @@ export function buildConditionBlocks(result: Result, length: ReportLength): Repo
     : [];
 }
 
+function describeUnsuited(scenarios: readonly ScenarioResult[]): string[] {
+  const names = unique(scenarios.flatMap(({ unsuited = [] }) => unsuited));
+  if (names.length === 0) return [];
+  return [`Not run: ${formatList(names)}, whose fixed schedule does not suit a random interval.`];
+}
+
 /** Says what was tested in about two lines. The parameters follow only if the table hides a value. */
 function summarizeConditions(result: Result): string[] {
   const groups = groupScenarios(result.scenarios);
@@ -50,7 +57,11 @@ function summarizeConditions(result: Result): string[] {
   const unfitted = groups
     .flatMap((group) => group.configurations)
     .filter(({ rows }) => !rows[0]!.scenario.fit);
-  const paragraph = [...describeNodes(scenarios), ...describeFaults(scenarios, 'brief')];
+  const paragraph = [
+    ...describeNodes(scenarios),
+    ...describeFaults(scenarios, 'brief'),
+    ...describeUnsuited(scenarios),
+  ];
   return [paragraph.join(' '), ...(unfitted.some(hidesValue) ? describeParameters(unfitted) : [])];
 }
 
@@ -65,7 +76,9 @@ function describeNodes(scenarios: readonly ScenarioResult[]): string[] {
     return [`${label}:`, ...describeHeartbeatSetup({ scenarios })];
   const topologies = unique(scenarios.map(formatTopology));
   const topology = topologies.length === 1 ? topologies[0] : `${topologies.length} topologies`;
-  return [`${label}: ${topology}, heartbeat every ${formatIntervalsInUse({ scenarios })}.`];
+  return [
+    `${label}: ${topology}, ${formatHeartbeatRhythm(scenarios, formatIntervalsInUse({ scenarios })!)}.`,
+  ];
 }
 
 /** Whether a short name leaves out a value, as `phi threshold=8` does for `phi minStd=10ms threshold=8`. */
@@ -92,6 +105,7 @@ export function describeRunConditions(result: Pick<Result, 'scenarios'>): string
   return [
     ...describeFaults(scenarios),
     ...describeTransports(scenarios),
+    ...describeUnsuited(scenarios),
     // The ranked table has the values of a fitted setting.
     ...describeParameters(configurations.filter(({ rows }) => !rows[0]!.scenario.fit)),
   ];

@@ -12,6 +12,7 @@ import { FlatlineError } from '../../base/util/errors.ts';
 import { withLoadingScope } from '../../base/util/loading/loading-scope.ts';
 import { createModuleSource } from '../../base/util/source-file.ts';
 import { createTemporaryFolder, removeTemporaryFolder } from '../../base/util/temporary.ts';
+import { intervalJitterSchema } from '../../base/util/unit-schemas.ts';
 import type { System } from '../../catalogue/systems/model/define.ts';
 import { normalizeRequestedSystems } from '../../judge/candidates/programs/real-systems.ts';
 import { type DetectorInput, parseDetectorInputs } from '../../judge/candidates/resolve.ts';
@@ -21,11 +22,13 @@ import { omitFailureFiles } from '../../run/failures/distinct.ts';
 import { withSharedChildren } from '../../run/programs/virtual/child-reserve.ts';
 import { runPlanned } from '../../run/run.ts';
 import { describeLengthenedTimes } from '../../run/scenario/at-interval.ts';
+import { formatScenarioFromFlags } from '../../run/scenario/from-flags/file.ts';
 import { collectSettingsWarnings } from '../../run/scenario/load.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
 import { checkRunName, markRunFinished, type RunFolder, releaseRunFolder } from '../../trace/run-folder.ts';
 import { fitPlannedRun } from '../config/fit.ts';
 import { inconclusivePolicySchema, runOptionDefinitions } from '../config/run-options.ts';
+import { readScenarioFlags } from '../config/scenario-flags.ts';
 import { planRun } from '../config/select.ts';
 import { anyValueSchema, parseApiOptions } from './options.ts';
 import { createProgressEmitter } from './progress.ts';
@@ -38,6 +41,22 @@ import { withRemoteWorkers } from './workers.ts';
 export interface RunOptions {
   /** One or more scenarios. Each is a built-in name, a path, or an object from `defineScenario()`. */
   readonly scenario?: string | ScenarioInput | readonly (string | ScenarioInput)[] | undefined;
+  /**
+   * Instead of a scenario: the faults to inject before the senders crash, written as for `--fault`, such as
+   * `['loss:2%', 'latency:40ms']`. The heartbeat interval then defaults to 1 s.
+   */
+  readonly faults?: readonly string[] | undefined;
+  /** Instead of a scenario: the number of senders (default: 3, or 10 with `patterns`). */
+  readonly nodes?: number | undefined;
+  /**
+   * Instead of a scenario: `'oneshot'` loses heartbeats as UDP does, and `'stream'` retransmits them on one TCP
+   * connection (default: `'oneshot'`).
+   */
+  readonly transport?: 'oneshot' | 'stream' | undefined;
+  /** Instead of a scenario: the observer pings, and each heartbeat is a reply (default: false). */
+  readonly roundTrip?: boolean | undefined;
+  /** Instead of a scenario: draw each interval uniformly, up to this much shorter or longer, such as `'25%'`. */
+  readonly intervalJitter?: string | undefined;
   /** Run every scenario of this suite, such as `'demo'`. */
   readonly suite?: string | undefined;
   /** Detectors to compare (default: the scenario's detectors). */
@@ -166,6 +185,11 @@ const sharedOptionSchemas = Object.fromEntries(
 export const runOptionsSchema = z
   .strictObject({
     scenario: anyValueSchema,
+    faults: z.array(z.string().min(1)).min(1),
+    nodes: z.int().min(1),
+    transport: z.enum(['oneshot', 'stream']),
+    roundTrip: z.boolean(),
+    intervalJitter: intervalJitterSchema,
     ...sharedOptionSchemas,
     thresholds: thresholdsSchema,
     inconclusive: inconclusivePolicySchema,
@@ -202,9 +226,20 @@ async function planAndRun(options: RunOptions): Promise<RunResult> {
     parsed.detectors && parseDetectorInputs(parsed.detectors, process.cwd(), 'run(), detectors');
   const systems = parsed.system === undefined ? undefined : await resolveSystemInputs([parsed.system].flat());
   const source = createModuleSource('run()', options, 'invalid-value');
-  const planned = await planRun(undefined, {
+  const named = Array.isArray(scenario) ? scenario : [scenario];
+  const imposed = thresholds && [{ thresholds, source, at: [] }];
+  const fromOptions = await readScenarioFlags(named, {
     ...parsed,
-    named: Array.isArray(scenario) ? scenario : [scenario],
+    fault: parsed.faults,
+    pattern: parsed.patterns,
+    detector: parsed.detectors?.filter((detector) => typeof detector === 'string'),
+    system: systems?.map(({ spec }) => spec),
+    simulate: simulate || undefined,
+    imposed,
+  });
+  const selection: Parameters<typeof planRun>[1] = {
+    ...parsed,
+    named: fromOptions ? [fromOptions] : named,
     detectors,
     systems: normalizeRequestedSystems({
       written: systems?.map(({ spec }) => spec),
@@ -213,11 +248,12 @@ async function planAndRun(options: RunOptions): Promise<RunResult> {
     }),
     cluster: simulate ? 'simulated' : 'live',
     observe: simulatedTime ?? parsed.observe,
-    imposed: thresholds && [{ thresholds, source, at: [] }],
-  });
+    imposed,
+  };
+  const planned = await planRun(undefined, selection);
 
   const say = log ?? (() => undefined);
-  for (const warning of planned.hiddenFileWarnings ?? []) say(warning);
+  for (const line of [...(fromOptions?.notices ?? []), ...(planned.hiddenFileWarnings ?? [])]) say(line);
   const selected = await fitPlannedRun(planned, { stop: signal ?? new AbortController().signal, log: say });
   for (const warning of collectSettingsWarnings(selected.scenarios)) log?.(warning);
   // The result itself names the user's own scenarios.
@@ -234,6 +270,9 @@ async function planAndRun(options: RunOptions): Promise<RunResult> {
       callbackFailure.abort(error);
     }
   };
+  // A file cannot name a detector that was passed as an object.
+  const canSaveScenario =
+    fromOptions && out !== undefined && !detectors?.uses.some(({ definition }) => definition);
   const folder = out ?? createTemporaryFolder();
   let saved: RunFolder | undefined;
   try {
@@ -242,6 +281,9 @@ async function planAndRun(options: RunOptions): Promise<RunResult> {
       (workers) =>
         runPlanned({
           ...selected,
+          scenarioText: canSaveScenario
+            ? formatScenarioFromFlags(fromOptions, selection, Boolean(simulate))
+            : undefined,
           workers,
           inconclusive,
           reporters: out === undefined ? [] : reporters,

@@ -1,11 +1,14 @@
 /** `flatline cliff`: finds the shortest pause or delay at which a configuration suspects a live node. */
+
 import { Argument, Command, Option } from '@commander-js/extra-typings';
 import type { Ms } from '../../base/model/cluster.ts';
+import { formatHeartbeatRhythm, pickExchange } from '../../base/model/exchange.ts';
 import { formatDuration, formatDurationExact } from '../../base/util/format-time.ts';
 import { pluralize } from '../../base/util/text.ts';
 import { formatPercent } from '../../base/util/units.ts';
 import type { TippingPoint } from '../api/cliff.ts';
 import { runOptionDefinitions } from '../config/run-options.ts';
+import { createIntervalJitterOption, createRoundTripOption } from './exchange-flags.ts';
 import { parseDurationFlag, wholeNumberParser } from './options.ts';
 import { runInterruptibly, type Terminal } from './terminal.ts';
 
@@ -27,6 +30,8 @@ export function cliffCommand(terminal: Terminal) {
     .addOption(new Option(...runOptionDefinitions.system.flag).conflicts(['detector', 'simulate']))
     .option('--simulate', 'simulate the trials instead of starting live processes')
     .addOption(durationOption('--interval <time>', 'heartbeat interval', 100).conflicts('system'))
+    .addOption(createRoundTripOption().conflicts('system'))
+    .addOption(createIntervalJitterOption().conflicts('system'))
     .addOption(durationOption('--step <time>', 'precision of the result', 100))
     .option(
       '--up-to <time>',
@@ -47,9 +52,12 @@ export function cliffCommand(terminal: Terminal) {
       const { chooseDefaultMaxFaultLength, findTippingPoints, usesToleratedPause } = await import(
         '../api/cliff.ts'
       );
+      const exchange = pickExchange({ roundTrip: flags.roundTrip, jitter: flags.intervalJitter });
       const { log } = terminal;
       await runInterruptibly({ env: terminal.env, log }, 'stopping', async (signal) => {
-        const upTo = flags.upTo ?? (await chooseDefaultMaxFaultLength({ system, detectors, interval }, step));
+        const upTo =
+          flags.upTo ??
+          (await chooseDefaultMaxFaultLength({ system, detectors, interval, ...exchange }, step));
         const trying = (length: number): void => log(`trying a ${what} of ${formatDurationExact(length)}`);
         const request = {
           what,
@@ -57,6 +65,7 @@ export function cliffCommand(terminal: Terminal) {
           system,
           simulate,
           interval,
+          ...exchange,
           step,
           upTo,
           trials,
@@ -66,13 +75,17 @@ export function cliffCommand(terminal: Terminal) {
         };
         const cliffs = await findTippingPoints({ ...request, ...(!simulate && { log }) });
         if (json) {
-          terminal.print(JSON.stringify({ what, ...(!system && { interval }), step, upTo, trials, cliffs }));
+          terminal.print(
+            JSON.stringify({ what, ...(!system && { interval }), ...exchange, step, upTo, trials, cliffs }),
+          );
           return;
         }
         const lines = cliffs.map(
           (cliff) => describeTippingPoint(what, step, cliff) + describeSettling(cliff),
         );
-        const heading = system ? [] : [`With a heartbeat every ${formatDuration(interval)} (--interval):`];
+        const heading = system
+          ? []
+          : [`With a ${formatHeartbeatRhythm([exchange], formatDuration(interval))} (--interval):`];
         const basis = usesToleratedPause(request)
           ? `A tolerated pause follows from the detector’s deadlines. False positives are counted in ${pluralize(trials, 'trial')}.`
           : describeConfidence(what, trials);

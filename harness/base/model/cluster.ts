@@ -26,6 +26,10 @@ export function linkName(link: Link): string {
   return `${link.from}-${link.to}`;
 }
 
+export function reverseLink({ from, to }: Link): Link {
+  return { from: to, to: from };
+}
+
 /** How heartbeats travel: `oneshot` opens a connection for each, and `stream` keeps one open per link. */
 export type Transport = 'oneshot' | 'stream';
 

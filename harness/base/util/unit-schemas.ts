@@ -39,6 +39,11 @@ export const percent: z.ZodType<number, string> = z
   })
   .meta({ unit: '%', examples: ['5%'] });
 
+/** How much a heartbeat interval varies in either direction. At 100%, an interval could be 0. */
+export const intervalJitterSchema: z.ZodType<number, string> = percent
+  .refine((fraction) => fraction < 1, { error: 'must be below 100%' })
+  .meta({ unit: '%', examples: ['25%'] });
+
 /** The length of a run: a duration, or `auto` for as long as its thresholds and its budget need. */
 export const observedTimeSchema = z.union([z.literal('auto'), positiveDuration], {
   error: 'expected a duration such as 10m, or auto',

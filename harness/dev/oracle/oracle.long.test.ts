@@ -64,3 +64,41 @@ test.each([
   };
   expect(await listDisagreements(question, WINDOWS)).toEqual([]);
 });
+
+const ROUND_TRIP = { roundTrip: true };
+const COUNTED_PINGS = 'missed:mode=ping,misses=2,grace=700ms';
+
+test.each([
+  ['loss in both directions', ROUND_TRIP, 'oneshot', 'loss:10% latency:200ms', `fixed:2.5s ${COUNTED_PINGS}`],
+  ['lost pings on a stream', ROUND_TRIP, 'stream', 'loss:30%,from=observer', `fixed:1.5s ${COUNTED_PINGS}`],
+  ['a paused peer', ROUND_TRIP, 'stream', 'pause:for=2.5s,every.mean=1m', `fixed:3.2s ${COUNTED_PINGS}`],
+  [
+    'a paused pinger',
+    ROUND_TRIP,
+    'oneshot',
+    'pause:for=2s,every.mean=1m,node=observer latency:200ms',
+    'fixed:2.5s',
+  ],
+  ['an outage of both directions', ROUND_TRIP, 'oneshot', 'loss:100%,for=2s,every.mean=1m', 'fixed:2.5s'],
+  ['a random interval', { jitter: 0.5 }, 'stream', 'loss:10% pause:for=1s,every.mean=1m', 'fixed:1.7s'],
+  [
+    'pings at random intervals',
+    { ...ROUND_TRIP, jitter: 0.25 },
+    'oneshot',
+    'loss:5% latency:100ms',
+    'fixed:2s',
+  ],
+] as const)(
+  'flatline agrees with the reference simulator on %s',
+  async (_, exchange, transport, faults, detectors) => {
+    const link = {
+      interval: 1000,
+      transport,
+      ...exchange,
+      faults: faults.split(' '),
+      detectors: detectors.split(' '),
+    };
+    const question = { ...link, nodes: 2, length: (HEARTBEATS * 1000) / 2, seed: 1 };
+    expect(await listDisagreements(question, WINDOWS)).toEqual([]);
+  },
+);

@@ -29,31 +29,60 @@ export interface RunQuestion extends LinkQuestion {
 }
 
 export function listRunArguments(question: RunQuestion): string[] {
-  const { interval, nodes, transport, faults, detectors, length, seed } = question;
+  const { interval, nodes, transport, roundTrip, jitter, faults, detectors, length, seed } = question;
   // Models must find their own interval.
   const hasOnlyModels = detectors.every((detector) => detector.startsWith('system:'));
   return [
     ...['run', ...(hasOnlyModels ? [] : ['--interval', formatTime(interval)])],
     ...['--nodes', String(nodes), '--transport', transport],
+    ...(roundTrip ? ['--round-trip'] : []),
+    ...(jitter ? ['--interval-jitter', `${100 * jitter}%`] : []),
     ...['--fault', ...faults, '-d', ...detectors, '--simulate', formatTime(length), '--seed', String(seed)],
   ];
 }
 
+type Exchange = Pick<LinkQuestion, 'roundTrip' | 'jitter'>;
+
+/** Odd seeds give round trips, a random interval, or both. */
 export function drawRunQuestion(seed: number): RunQuestion {
   const draw = new Drawer(createUniformRandom(seed));
-  const model = draw.chance(0.1) ? draw.pick(Object.keys(FIXED_TIMEOUT_MODELS)) : undefined;
+  const isPlain = seed % 2 === 0;
+  const exchange = isPlain ? {} : drawExchange(draw);
+  const model = isPlain && draw.chance(0.1) ? draw.pick(Object.keys(FIXED_TIMEOUT_MODELS)) : undefined;
   const interval = model ? FIXED_TIMEOUT_MODELS[model]!.interval : draw.pick(INTERVALS);
   const transport = draw.pick(['oneshot', 'stream'] as const);
-  const faults = drawFaults(draw, interval, transport);
+  const drawn = drawFaults(draw, interval, transport);
+  const faults = exchange.roundTrip ? drawn.map((fault) => drawDirection(draw, fault)) : drawn;
   const nodes = draw.pick([1, 2, 3, 3, 5]);
   const length = ROUND_TIMES.findLast((time) => time <= (HEARTBEATS_PER_QUESTION * interval) / nodes)!;
-  const timeouts = chooseTimeouts({ interval, transport, faults, detectors: [] }, draw);
+  const timeouts = chooseTimeouts({ interval, transport, ...exchange, faults, detectors: [] }, draw);
+  // The reference keeps its schedule after a pause of the observer, whereas a counting pinger restarts its timer.
+  const canCountPings =
+    exchange.roundTrip && !exchange.jitter && !faults.some((fault) => fault.endsWith('node=observer'));
   const detectors = [
     ...timeouts.map((timeout) => `fixed:${formatTime(timeout)}`),
-    ...(draw.chance(0.3) ? [`chen:alpha=${formatTime(draw.pick(timeouts) - interval)},window=100`] : []),
+    ...(!exchange.jitter && draw.chance(0.3)
+      ? [`chen:alpha=${formatTime(draw.pick(timeouts) - interval)},window=100`]
+      : []),
     ...(model ? [model] : []),
+    ...(canCountPings
+      ? [
+          `missed:mode=ping,misses=${draw.pick([1, 2, 3])},grace=${formatTime(draw.pick([0.7, 0.95]) * interval)}`,
+        ]
+      : []),
   ];
-  return { interval, transport, faults, detectors, nodes, length, seed: 1 + (seed % 1000) };
+  return { interval, transport, ...exchange, faults, detectors, nodes, length, seed: 1 + (seed % 1000) };
+}
+
+function drawExchange(draw: Drawer): Exchange {
+  const jitter = draw.pick([0.1, 0.25, 0.5]);
+  return draw.pick([{ roundTrip: true }, { roundTrip: true }, { jitter }, { roundTrip: true, jitter }]);
+}
+
+/** Sometimes restricts a link fault to the pings or to the replies. */
+function drawDirection(draw: Drawer, fault: string): string {
+  if (/^(pause|stall):/.test(fault) || !draw.chance(0.3)) return fault;
+  return `${fault},${draw.pick(['from', 'to'])}=observer,ways=one`;
 }
 
 /** A pilot has about a seventh of a question's heartbeats, so this many false positives promise well over 100. */

@@ -145,6 +145,7 @@ export function createLinkDetectorFactory(
   const { plan } = trial;
   const context = {
     interval: plan.scenario.heartbeat.interval,
+    roundTrip: plan.scenario.heartbeat.roundTrip,
     // The offset of periodic checks (`phase`) is computed on demand, because few detectors use it and seeding
     // a random generator is slow.
     get phase() {
@@ -153,7 +154,7 @@ export function createLinkDetectorFactory(
   };
   const { clocks } = getTrialLookups(trial);
   if (clocks.length === 0) return () => definition.create(params, context);
-  const withClocks = buildLinkClocks(clocks, link);
+  const withClocks = buildLinkClocks(clocks, link, context);
   return () => withClocks(definition.create(params, context));
 }
 

@@ -70,6 +70,8 @@ const scenario = z.object({
   seed: z.number(),
   interval: z.number(),
   transport: z.string(),
+  roundTrip: z.literal(true).optional(),
+  jitter: z.number().optional(),
   pattern: z.string(),
   topology: z.string(),
   truth: z.object({ paused: z.string(), partitioned: z.string() }),

@@ -15,6 +15,8 @@ export function findHeartbeatChanges(a: ComparisonSideScenario, b: ComparisonSid
   const changes: HeartbeatChanges = {
     ...recordIfChanged('interval', a.interval, b.interval),
     ...recordIfChanged('transport', a.transport, b.transport),
+    ...recordIfChanged('roundTrip', a.roundTrip ?? false, b.roundTrip ?? false),
+    ...recordIfChanged('jitter', a.jitter ?? 0, b.jitter ?? 0),
     ...recordIfChanged('pattern', a.pattern, b.pattern),
   };
   if (a.content['heartbeat'] !== b.content['heartbeat']) {
@@ -32,8 +34,9 @@ export function findHeartbeatChanges(a: ComparisonSideScenario, b: ComparisonSid
 }
 
 /** Returns whether any of the heartbeat changes can alter the network traffic. */
-export function canAffectTraffic({ interval, bytes, transport, pattern }: HeartbeatChanges = {}): boolean {
-  return [interval, bytes, transport, pattern].some((change) => change !== undefined);
+export function canAffectTraffic(changes: HeartbeatChanges = {}): boolean {
+  const { interval, bytes, transport, roundTrip, pattern } = changes;
+  return [interval, bytes, transport, roundTrip, pattern].some((change) => change !== undefined);
 }
 
 /**

@@ -34,7 +34,7 @@ export function replayEventWithConfiguration(
   const { kind, story, row } = event;
   const { name, isToday } = setting;
   const judge = (factor: number): ReplayedDeadlinesAndSuspicions =>
-    replayPeerIncarnation(stretchSilence(event, factor), story.adapt(setting.create(undefined, story.phase)));
+    replayPeerIncarnation(stretchSilence(event, factor), story.adapt(setting.create(undefined, story)));
   const judged = judge(1);
   const wait = Math.max(0, judged.deadlines[row]! - story.at[row]!);
   const suspects = ({ suspicions }: ReplayedDeadlinesAndSuspicions): boolean =>

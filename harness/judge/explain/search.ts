@@ -131,7 +131,7 @@ export class EventSearch {
     const { at, isImplied } = story;
     const judged = isImplied
       ? { deadlines: at.map(() => Number.POSITIVE_INFINITY), suspicions: [] }
-      : replayPeerIncarnation(story, story.adapt(this.#setting.create(undefined, story.phase)));
+      : replayPeerIncarnation(story, story.adapt(this.#setting.create(undefined, story)));
     const timeouts: Ms[] = [];
     const step = Math.max(1, Math.floor(at.length / TIMEOUT_SAMPLES_PER_LIFE));
     for (let row = at.length - 1; row >= 0; row -= step) {

@@ -90,7 +90,8 @@ function listGenericRemedies(
       {
         name: `${name} ${shown}`,
         isToday: false,
-        create: (_, phase = 0) => definition.create(parsed.data, { interval, phase }),
+        create: (_, { phase = 0, roundTrip } = {}) =>
+          definition.create(parsed.data, { interval, phase, roundTrip }),
       },
     ];
   };

@@ -35,7 +35,10 @@ export function groupLinksByFaults({ scenario, links }: TrialPlan): string[][] {
       settings: JSON.stringify(settings),
       senders: select(node ?? from),
       observers: select(to),
-      isBothWays: node !== undefined || (ways ? ways === 'both' : BUILT_IN_FAULTS[settings.fault]?.together),
+      isBothWays:
+        node !== undefined ||
+        scenario.heartbeat.roundTrip ||
+        (ways ? ways === 'both' : BUILT_IN_FAULTS[settings.fault]?.together),
     }));
   const describeFaults = ({ from, to }: Link): string =>
     faults

@@ -93,6 +93,7 @@ export class LongestFalsePositiveTally {
     const row = history.at.findLastIndex((arrival) => arrival <= falsePositive.at);
     const detector = this.#definition.create(this.#candidate.params, {
       interval,
+      roundTrip: history.roundTrip,
       ...(history.phase !== undefined && { phase: history.phase }),
     });
     const judged = replayPeerIncarnation(truncateHistory(history, row + 2), history.adapt(detector));

@@ -71,6 +71,8 @@ export interface ReplayablePeerHistory extends PeerIncarnationHistory {
    * random fraction of the period.
    */
   readonly phase?: number;
+  /** Set if the heartbeats are replies to pings. */
+  readonly roundTrip?: true;
   /** Wraps a detector so that it sees the local clocks that the two nodes had. */
   adapt(detector: Detector): Detector;
 }
@@ -103,13 +105,14 @@ export function buildPeerHistories(trial: RecordedTrial, pair: ObserverPeerPair)
         ...life,
         trial: plan.trialIndex,
         phase: derivePeriodicCheckPhase(plan, link),
+        ...(plan.scenario.heartbeat.roundTrip && { roundTrip: true }),
         met: disruptions,
         ...(isImplied && { isImplied }),
         ...(ownInterval !== undefined && { ownInterval }),
         ...(hasCrashed && { ending: 'gone' }),
         time: (at) => plan.trialIndex * plan.end + at,
         isScored: (from) => observedTime.some((span) => span.from < from && from < span.until),
-        adapt: buildLinkClocks(clocks, link),
+        adapt: buildLinkClocks(clocks, link, plan.scenario.heartbeat),
       };
     },
   );

@@ -30,6 +30,7 @@ interface ObserverContext {
   readonly clock: Clock;
   readonly journal: Pick<JournalWriter, 'write'>;
   readonly interval: Ms;
+  readonly roundTrip?: true | undefined;
   /**
    * Called before an expired deadline is handled, so that the node can first check whether it was stalled
    * itself.
@@ -99,11 +100,11 @@ class TimedMonitor {
     index: number,
     { index: peer, id, phase }: Peer,
   ) {
-    const { clock, journal, interval } = context;
+    const { clock, journal, interval, roundTrip } = context;
     this.#context = context;
     this.#failed = (error) => context.failed(candidate, id, error);
     this.#monitor = new PeerMonitor(
-      () => definition.create(candidate.params, { interval, phase }),
+      () => definition.create(candidate.params, { interval, phase, roundTrip }),
       (exact, opinion) => {
         const flag =
           opinion === 'trust'

@@ -1,5 +1,6 @@
 /** The line in the header of the run page that says what was run. */
 
+import { formatHeartbeatRhythm } from '../../../harness/base/model/exchange.ts';
 import { getReportedOrigin } from '../../../harness/base/model/scenario-identity.ts';
 import { unique } from '../../../harness/base/stats/arrays.ts';
 import { formatList, pluralize } from '../../../harness/base/util/text.ts';
@@ -23,7 +24,7 @@ export function describeRunScope({ result, groups, mainGroups }: RunPageContext)
   return [
     distinct.length === 1 ? distinct[0]!.name : pluralize(distinct.length, 'scenario'),
     origins.length > 0 && formatList(origins),
-    intervals !== undefined && `heartbeat every ${intervals}`,
+    intervals !== undefined && formatHeartbeatRhythm(measured, intervals),
     isObserved && formatObservedLinkTime(group.observedTime, group.rateUnit),
   ]
     .filter(Boolean)

@@ -23,14 +23,17 @@ export interface LinkMoment {
   observerPausedUntil: number;
 }
 
-/** Draws the times of all faults, and returns a function that gives the state at a moment. */
+/** Pings travel `out` of the observer, and heartbeats and replies `back` to it. */
+export type Direction = 'out' | 'back';
+
+/** Draws the times of all faults, and returns a function that gives the state of a direction at a moment. */
 export function drawFaults(
   faults: readonly WrittenSpec[],
   interval: number,
   random: UniformRandom,
-): (time: number) => LinkMoment {
+): (time: number, direction?: Direction) => LinkMoment {
   const schedules = faults.map((fault) => createSchedule(fault, interval, random));
-  return (time) => {
+  return (time, direction = 'back') => {
     const moment: LinkMoment = {
       passes: 1,
       delay: 0,
@@ -41,6 +44,8 @@ export function drawFaults(
       observerPausedUntil: 0,
     };
     faults.forEach((fault, i) => {
+      const { from: source, to: target } = fault.words;
+      if ((direction === 'back' ? source : target) === 'observer') return;
       const active = schedules[i]!(time);
       const { lossBad = 1, lossGood = 0 } = fault.numbers;
       if (fault.name === 'burst-loss') moment.passes *= 1 - (active ? lossBad : lossGood);

@@ -4,6 +4,10 @@
 export interface LinkQuestion {
   readonly interval: number;
   readonly transport: 'oneshot' | 'stream';
+  /** Whether the observer pings, and a heartbeat is the reply. */
+  readonly roundTrip?: boolean;
+  /** Each interval is drawn uniformly, up to this fraction shorter or longer. */
+  readonly jitter?: number;
   readonly faults: readonly string[];
   readonly detectors: readonly string[];
 }

@@ -5,7 +5,7 @@
  * It samples one endless, stationary run through many independent windows. In each window, the heartbeat and
  * every periodic fault have a new random phase, because real clocks are not in step. A crash ends the window.
  */
-import { listArrivals, type ReferenceArrival } from './arrivals.ts';
+import { type ReferenceArrival, simulateExchange } from './arrivals.ts';
 import { drawFaults, type LinkMoment } from './faults.ts';
 import {
   createUniformRandom,
@@ -64,7 +64,9 @@ export function simulateReference(question: LinkQuestion, seed: number, windows 
   const lengths = faults.map(
     ({ numbers: n }) => n['for'] ?? n['down'] ?? 3 * (n['for.mean'] ?? n['bad'] ?? 0),
   );
-  const memories = detectors.map(({ numbers: n }) => n['value'] ?? n['alpha']! + n['window']! * interval);
+  const memories = detectors.map(
+    ({ numbers: n }) => n['value'] ?? (n['alpha'] ?? n['grace'])! + (n['window'] ?? n['misses'])! * interval,
+  );
   const start = 10 * interval + 3 * Math.max(0, ...lengths) + Math.max(...memories);
   const crash = start + HEARTBEATS_PER_WINDOW * interval;
   const tallies = detectors.map(
@@ -73,11 +75,11 @@ export function simulateReference(question: LinkQuestion, seed: number, windows 
   const hasObserverFault = faults.some(({ words }) => words['node'] === 'observer');
   for (let i = 0; i < windows; i++) {
     const lookAt = drawFaults(faults, interval, random);
-    const arrivals = listArrivals(question, lookAt, crash, random);
+    const { arrivals, pings } = simulateExchange(question, lookAt, crash, random);
     const observer = hasObserverFault ? createPausingObserver(lookAt) : RUNNING_OBSERVER;
     const read = arrivals.map((arrival) => ({ ...arrival, at: observer.readsAt(arrival.at) }));
     for (const [d, spec] of detectors.entries())
-      scoreWindow(read, createDetector(spec, interval), { start, crash, observer }, tallies[d]!);
+      scoreWindow(read, createDetector(spec, interval, pings), { start, crash, observer }, tallies[d]!);
   }
   return tallies.map((tally) => summarize(tally, (crash - start) / HOUR));
 }
@@ -104,11 +106,20 @@ function createPausingObserver(lookAt: (time: number) => LinkMoment): Observer {
 
 /** Returns a function that takes a heartbeat, and returns the deadline for the next one. */
 function createDetector(
-  { name, numbers }: WrittenSpec,
+  { name, numbers, words }: WrittenSpec,
   interval: number,
+  pings: readonly number[],
 ): (arrival: ReferenceArrival) => number {
-  const { value: timeout = 0, alpha = 0, window = 0 } = numbers;
+  const { value: timeout = 0, alpha = 0, window = 0, misses = 0, grace = 0 } = numbers;
   if (name === 'fixed') return ({ at }) => at + timeout;
+  if (name === 'missed' && words['mode'] === 'ping') {
+    let sent = 0;
+    // A reply clears the count, so only later pings can stay unanswered.
+    return ({ at }) => {
+      while (pings[sent]! <= at) sent++;
+      return pings[sent + misses - 1]! + grace;
+    };
+  }
   if (name !== 'chen') throw new Error(`the reference does not model ${name}`);
   const offsets: number[] = [];
   let sum = 0;

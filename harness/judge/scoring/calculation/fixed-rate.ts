@@ -33,7 +33,9 @@ function roundForStorage(value: number): number {
 export function calculateToleratedOutage(link: LinkModel, timeout: Ms): Ms {
   const margin = timeout - link.interval - measureDelaySpread(link.delay);
   if (link.kind === 'stream') return Math.floor(maxOutageRecoveredBefore(margin, link.roundTrip));
-  return Math.max(0, Math.floor(margin / link.interval)) * link.interval;
+  // An outage also drops the reply to a ping that was sent just before it.
+  const pingDelay = Math.ceil(link.pings?.pingDelay ?? 0);
+  return Math.max(0, Math.floor(margin / link.interval) * link.interval - pingDelay);
 }
 
 /** A setting has reserve if its rate, and also the loss, could grow by this factor. A judgement call. */

@@ -6,7 +6,7 @@
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { Interval } from '../../../base/stats/intervals.ts';
 import { averageMonotoneOverDelays, discretizeDelayLaw, findDelayAtTailProbability } from './delay-law.ts';
-import type { BurstLoss, OneshotLinkModel } from './link-model.ts';
+import { type BurstLoss, getHeartbeatLoss, type OneshotLinkModel } from './link-model.ts';
 import type { PauseEndDistribution, PauseEndDistributionsByStart } from './pause-endings.ts';
 import {
   boundQueuedPauseProbability,
@@ -61,7 +61,8 @@ class SilenceWindow {
     this.#isHigh = bound === 'high';
     this.#lastSlot = Math.floor(deadline / link.interval);
     this.#burst = link.burst ?? NO_BURSTS;
-    const addSteadyLoss = (loss: number): number => loss + link.loss - loss * link.loss;
+    const steady = getHeartbeatLoss(link);
+    const addSteadyLoss = (loss: number): number => loss + steady - loss * steady;
     this.#losses = [addSteadyLoss(this.#burst.lossGood), addSteadyLoss(this.#burst.lossBad)];
     for (let slot = this.#lastSlot; slot >= 1; slot--)
       this.#withoutPause[slot] = this.#missOnTime(slot, this.#withoutPause[slot + 1]);

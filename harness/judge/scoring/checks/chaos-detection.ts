@@ -1,4 +1,5 @@
 /** The chaos rule on detection: an observer never trusts a dead peer for longer than the bound at a time. */
+
 import {
   excusesLateDetection,
   getMaxAddedDelay,
@@ -7,6 +8,7 @@ import {
   targetsNode,
 } from '../../../base/effects.ts';
 import type { Link, Ms } from '../../../base/model/cluster.ts';
+import { listLegs } from '../../../base/model/exchange.ts';
 import type { LinkImpairment } from '../../../base/model/fault.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { getSubjectTraits } from '../../../base/subject.ts';
@@ -73,7 +75,10 @@ function findDeadSpans(trial: RecordedTrial, { observation, truth }: JudgedPair)
       : [],
   );
   if (!isDirect) return crashes;
-  return mergeSpans([...crashes, ...truth.senderStalls, ...findCutSpans(trial, observation.link)]);
+  const cuts = listLegs(trial.plan.scenario.heartbeat, observation.link).flatMap((leg) =>
+    findCutSpans(trial, leg),
+  );
+  return mergeSpans([...crashes, ...truth.senderStalls, ...cuts]);
 }
 
 /** Returns the partitions of one direction of a link. */
@@ -106,7 +111,7 @@ function findExcusedSpans(trial: RecordedTrial, { observation }: JudgedPair): Ti
   const { pattern } = trial.plan;
   const excused = mergeSpans([
     ...findImpairedSpans(trial, link),
-    ...findReleases(trial, link),
+    ...listLegs(trial.plan.scenario.heartbeat, link).flatMap((leg) => findReleases(trial, leg)),
     ...findBackoffSpans(trial, link),
     ...findBacklogSpans(trial, link),
   ]);
@@ -149,7 +154,8 @@ function findImpairedSpans({ plan, faultRecords }: RecordedTrial, { to: observer
 
 /** Returns how long the last messages of a peer that dies at `time` are still under way. */
 function sumDelaysAt(trial: RecordedTrial, link: Link, time: Ms): Ms {
-  return sumBy(getTrialLookups(trial).impairment(link), ({ faultEvent, began, ended }) => {
+  const faults = listLegs(trial.plan.scenario.heartbeat, link).flatMap(getTrialLookups(trial).impairment);
+  return sumBy(faults, ({ faultEvent, began, ended }) => {
     const { effect } = trial.plan.faultEvents[faultEvent]!;
     if (!targetsLinks(effect) || effect.impairment.cut) return 0;
     const delay = getMaxAddedDelay(effect.impairment);

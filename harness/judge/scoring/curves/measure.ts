@@ -90,13 +90,13 @@ export class MarginCurveMeasurer {
   }
 
   #replay(plan: MeasurableCurvePlan, Finder: Finder, range: HeartbeatRange, tally: CurveTally): void {
-    const { life, checkPhase, clockFaults } = range;
+    const { life, checkPhase, exchange = {}, clockFaults } = range;
     plan.replay({
-      context: { interval: this.#request.interval, phase: checkPhase },
+      context: { interval: this.#request.interval, phase: checkPhase, roundTrip: exchange.roundTrip },
       replay: (given, lowest) => {
         const subject =
           given.kind === 'detector' && clockFaults.length > 0
-            ? { ...given, state: buildLinkClocks(clockFaults, life.link)(given.state) }
+            ? { ...given, state: buildLinkClocks(clockFaults, life.link, exchange)(given.state) }
             : given;
         const calls: closeCalls.CloseCallHeartbeat[] = [];
         const shortest = { margin: lowest, maxTimeout: Infinity, scale: 1 };
@@ -159,6 +159,7 @@ function sampleTrial(
         to: at.length,
         scenario: 0,
         checkPhase: derivePeriodicCheckPhase(plan, life.link),
+        exchange: plan.scenario.heartbeat,
         clockFaults: getTrialLookups(trial).clocks,
         observed,
         crashes: assumesCrashes

@@ -139,7 +139,7 @@ function planCurve(
   const toMargins = (values: readonly number[]): Float64Array =>
     Float64Array.from(values, (value) => family?.margin(withValue(value), { interval }) ?? value);
 
-  if (isPlain && family) {
+  if (isPlain && family && !family.reactsToPauses?.(params)) {
     const values = listFamilyValues(definition, family, first, written, interval);
     const margins = toMargins(values);
     return { ...shared, values, margins, replay: createFamilyReplay(family, params, margins) };

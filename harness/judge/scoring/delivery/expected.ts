@@ -2,8 +2,10 @@
  * Computes what network impairments should do to heartbeats, from the times at which the impairments really
  * took effect.
  */
+
 import { targetsHost, targetsLinks } from '../../../base/effects.ts';
 import type { Link, Ms, Transport } from '../../../base/model/cluster.ts';
+import { listCarryingLinks } from '../../../base/model/exchange.ts';
 import type { LinkImpairment } from '../../../base/model/fault.ts';
 import { findLastStartedSpanIndex, findMax, sumBy } from '../../../base/stats/arrays.ts';
 import { parseDistribution } from '../../../base/stats/distributions.ts';
@@ -251,7 +253,7 @@ export function getSimulatedBaseDelay({ cluster, plan }: RecordedTrial): BaseLin
 export function findBusyHostSpans(trial: RecordedTrial): TimeSpan[] {
   const { cluster, plan, faultRecords } = trial;
   if (cluster !== 'simulated') {
-    const observers = new Set(plan.links.map(({ to }) => to));
+    const observers = new Set(listCarryingLinks(plan.scenario.heartbeat, plan.links).map(({ to }) => to));
     const delays = listHostDelays(trial).filter(({ part }) => part !== 'fault');
     return mergeSpans(delays.filter((delay) => delay.part !== 'node' || observers.has(delay.node)));
   }

@@ -29,7 +29,10 @@ export function buildTraceRecording(input: ReplayInput): TuningRecording {
   return withAssumedCrashes({ interval, scenarios: [scenario], rounds: splitIntoRounds(ranges) });
 }
 
-function listRangesOfLife(life: ReplayableSenderLife, { window, seed }: ReplayInput): HeartbeatRange[] {
+function listRangesOfLife(
+  life: ReplayableSenderLife,
+  { window, seed, exchange }: ReplayInput,
+): HeartbeatRange[] {
   const segments = splitLifeIntoSegments(life, window);
   if (segments.every(({ block }) => block === undefined)) return [];
   const rows = new HeartbeatSlidingWindow(life);
@@ -37,7 +40,7 @@ function listRangesOfLife(life: ReplayableSenderLife, { window, seed }: ReplayIn
   return segments.map(({ from, to, block, observedTime }): HeartbeatRange => {
     const start = rows.arrival(from);
     const observed = block === undefined ? [] : [{ from: start, until: start + observedTime, block }];
-    return { life, from, to, scenario: 0, checkPhase, clockFaults: [], observed, crashes: [] };
+    return { life, from, to, scenario: 0, checkPhase, exchange, clockFaults: [], observed, crashes: [] };
   });
 }
 

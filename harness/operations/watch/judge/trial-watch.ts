@@ -2,12 +2,14 @@
  * Watches a live trial of `flatline run` by reading the journals that the observers write anyway. Watching
  * therefore adds no work to the observers, and does not affect the result.
  */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Detector } from '../../../base/detector.ts';
 import { getPartitionedLinks, getStalledNode } from '../../../base/effects.ts';
 import type { Candidate } from '../../../base/model/candidate.ts';
 import { type Link, linkName, type Ms, type NodeId } from '../../../base/model/cluster.ts';
+import { listLinksCrossing } from '../../../base/model/exchange.ts';
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { isScoredByReplay } from '../../../judge/candidates/kinds.ts';
 import { loadDetector } from '../../../judge/candidates/load.ts';
@@ -106,7 +108,10 @@ export class LiveTrialWatcher {
     const { partitioned, paused } = scenario.truth;
     spans = faultEvents.filter(
       ({ effect }) =>
-        (partitioned === 'suspect' && getPartitionedLinks(effect).some((link) => linkName(link) === name)) ||
+        (partitioned === 'suspect' &&
+          listLinksCrossing(this.#plan, getPartitionedLinks(effect)).some(
+            (link) => linkName(link) === name,
+          )) ||
         (paused === 'suspect' && getStalledNode(effect) === from),
     );
     this.#excusedSpans.set(name, spans);

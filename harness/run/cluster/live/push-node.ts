@@ -1,6 +1,6 @@
 /**
- * A live node that sends periodic heartbeats to its observers. If the node is an observer, it also runs all
- * detectors.
+ * A live node that sends periodic heartbeats to its observers, or answers their pings. If the node is an
+ * observer, it also runs all detectors.
  */
 import type { Candidate } from '../../../base/model/candidate.ts';
 import type { Ms, NodeId } from '../../../base/model/cluster.ts';
@@ -8,9 +8,16 @@ import { isScoredByReplay } from '../../../judge/candidates/kinds.ts';
 import { JournalWriter, RECORD_KIND } from '../../../trace/journal.ts';
 import { LagProbe, type LiveClock } from '../../../trace/live-clock.ts';
 import { LiveDetectorRunner, type LoadedCandidate } from '../observer.ts';
-import { type Heartbeat, PushHeartbeatScheduler, type PushSchedulerContext } from '../push.ts';
+import {
+  createHeartbeatScheduler,
+  type Heartbeat,
+  type HeartbeatScheduler,
+  type IntervalJitter,
+  type PushSchedulerContext,
+} from '../push.ts';
 import { encodeFrame, type MessageFrame } from './frames.ts';
 import type { PushNodeConfig } from './messages.ts';
+import { RoundTripEndpoint } from './round-trip.ts';
 import { createFrameSender, type FrameSender } from './transport.ts';
 
 export async function loadLiveDetectors({
@@ -38,10 +45,10 @@ export class LivePushNode {
   readonly #journal: JournalWriter;
   readonly #indexByNode: ReadonlyMap<NodeId, number>;
   readonly #senders = new Map<NodeId, FrameSender>();
-  readonly #scheduler: PushHeartbeatScheduler;
   readonly #observer: LiveDetectorRunner;
   readonly #lag: LagProbe;
-  #cancelWake: () => void = () => undefined;
+  /** Set once the node has started, if its heartbeats are round trips. */
+  #roundTrips: RoundTripEndpoint | undefined;
 
   /** @param failed Called when a detector throws. */
   constructor(
@@ -65,49 +72,60 @@ export class LivePushNode {
       phase,
     }));
     const { interval } = config;
+    const roundTrip = config.exchange.kind === 'round-trip' || undefined;
     this.#lag = new LagProbe(clock, this.#journal, interval, (from, until) =>
       this.#observer.stalled(from, until),
     );
     const awake = (): void => this.#lag.checkStall(clock.now());
     this.#observer = new LiveDetectorRunner(
-      { clock, journal: this.#journal, interval, awake, candidates, failed },
+      { clock, journal: this.#journal, interval, roundTrip, awake, candidates, failed },
       peers,
     );
-    this.#scheduler = new PushHeartbeatScheduler(this.#context());
   }
 
   start(): void {
     const now = this.#clock.now();
     this.#journal.write({ kind: RECORD_KIND.began, at: now });
-    // An observer may be idle for long, so it needs a periodic timer to detect its own stalls. Senders wake
+    // A node that listens may be idle for long, so it needs a periodic timer to detect its own stalls. Senders wake
     // up for each heartbeat anyway.
     if (this.#config.listen !== undefined) this.#lag.start();
     this.#lag.recordUsage();
-    this.#scheduler.start(now);
-  }
-
-  received({ from, message }: MessageFrame, at: Ms): void {
-    const sender = this.#config.nodes[from];
-    const isMonitored = this.#config.hears.some(({ from: id }) => id === sender);
-    if (sender !== undefined && isMonitored) this.#heard(sender, message, at);
-  }
-
-  #context(): PushSchedulerContext {
-    const { interval, offset } = this.#config;
-    return {
-      interval,
-      offset,
-      wake: (at) => {
-        this.#cancelWake();
-        this.#cancelWake = this.#clock.at(at, () => {
-          this.#lag.checkLag(at);
-          this.#scheduler.woken(this.#clock.now());
-        });
-      },
-      send: (seq) => {
+    const { exchange, offset } = this.#config;
+    if (exchange.kind === 'one-way') {
+      this.#startSchedule(now, offset, exchange.jitter, (seq) => {
         for (const to of this.#senders.keys()) this.#send(to, seq);
-      },
+      });
+      return;
+    }
+    const roundTrips = new RoundTripEndpoint(this.#config, this.#clock, this.#journal, this.#senders, now);
+    this.#roundTrips = roundTrips;
+    for (const { to, offset: first, jitter } of exchange.pings)
+      this.#startSchedule(now, first, jitter, (_, slot) => roundTrips.ping(to, slot));
+  }
+
+  received(frame: MessageFrame, at: Ms): void {
+    const { nodes, hears, exchange } = this.#config;
+    const sender = nodes[frame.from];
+    if (sender === undefined) return;
+    const heartbeat = exchange.kind === 'one-way' ? frame.message : this.#roundTrips?.receive(frame, at);
+    if (heartbeat && hears.some(({ from }) => from === sender)) this.#heard(sender, heartbeat, at);
+  }
+
+  #startSchedule(
+    now: Ms,
+    offset: Ms,
+    jitter: IntervalJitter | undefined,
+    send: PushSchedulerContext['send'],
+  ): void {
+    const wake = (at: Ms): void => {
+      this.#clock.at(at, () => {
+        this.#lag.checkLag(at);
+        scheduler.woken(this.#clock.now());
+      });
     };
+    const { interval } = this.#config;
+    const scheduler: HeartbeatScheduler = createHeartbeatScheduler({ interval, offset, wake, send }, jitter);
+    scheduler.start(now);
   }
 
   #heard(from: NodeId, message: Heartbeat, at: Ms): void {

@@ -1,4 +1,5 @@
 /** Opens the links of a live trial: a proxy for each, and behind it a delay line if the plan needs one. */
+
 import { causesRetransmissions, getCrashedNode } from '../../../base/effects.ts';
 import {
   type ClusterCapability,
@@ -7,6 +8,7 @@ import {
   type NodeId,
   type Transport,
 } from '../../../base/model/cluster.ts';
+import { listCarryingLinks } from '../../../base/model/exchange.ts';
 import type { TrialPlan } from '../../../base/model/trial-plan.ts';
 import { findSteadyInterval } from '../../../base/pattern-interval.ts';
 import { Rng } from '../../../base/stats/random.ts';
@@ -36,7 +38,7 @@ export interface NetworkResources {
 }
 
 export interface TrialNetwork {
-  /** The port that each observer listens on. */
+  /** The port that each observer, and each peer that is pinged, listens on. */
   readonly listens: ReadonlyMap<NodeId, number>;
   readonly links: readonly { link: Link; network: NetworkLink }[];
   /** Tells the delay lines when time 0 is, as a reading of `process.hrtime.bigint()`. */
@@ -47,7 +49,8 @@ export interface TrialNetwork {
 
 export async function openTrialNetwork(plan: TrialPlan, resources: NetworkResources): Promise<TrialNetwork> {
   const { engine, ports, getRelays } = resources;
-  const { links, faultEvents, scenario, seed, trialIndex } = plan;
+  const { faultEvents, scenario, seed, trialIndex } = plan;
+  const links = listCarryingLinks(scenario.heartbeat, plan.links);
   const { transport } = scenario.heartbeat;
   const impairmentsByLink = groupImpairmentsByLink(faultEvents);
   const crashedNodes = new Set(faultEvents.map(({ effect }) => getCrashedNode(effect)));

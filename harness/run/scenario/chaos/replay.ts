@@ -1,4 +1,6 @@
 /** Turns the faults of a chaos trial into an ordinary scenario. */
+
+import { toExchangeInput } from '../../../base/model/exchange.ts';
 import type { ChaosBounds } from '../../../base/model/rules.ts';
 import type { ChaosFault, TrialPlan } from '../../../base/model/trial-plan.ts';
 import { formatDurationExact } from '../../../base/util/format-time.ts';
@@ -37,6 +39,7 @@ export function buildReplayScenario(
         interval: formatDurationExact(heartbeat.interval),
         transport: heartbeat.transport,
         bytes: heartbeat.bytes,
+        ...toExchangeInput(heartbeat),
       },
     }),
     simulated,

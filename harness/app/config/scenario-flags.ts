@@ -1,9 +1,10 @@
-/** Reads `run --fault`, `--nodes` and `--transport`, which describe a scenario instead of naming one. */
+/** Reads the options of a run, such as `--fault` and `--nodes`, that describe a scenario instead of naming one. */
 
 import { FlatlineError } from '../../base/util/errors.ts';
 import type { Rate } from '../../base/util/rate.ts';
 import { isYamlOrJsonPath } from '../../base/util/source-file.ts';
 import { faults } from '../../catalogue/faults/index.ts';
+import type { SharedThresholds } from '../../judge/scoring/checks/checks.ts';
 import { readThresholds } from '../../judge/scoring/checks/thresholds.ts';
 import { formatCopyCommand } from '../../run/scenario/copy-command.ts';
 import {
@@ -19,15 +20,14 @@ import {
   listScenarioArguments,
   type ScenarioFlags,
 } from '../../run/scenario/from-flags/build.ts';
-import type { ScenarioFromFlags } from '../../run/scenario/given.ts';
-import { parseThresholdFlag } from './threshold-flag.ts';
+import type { GivenScenario, ScenarioFromFlags } from '../../run/scenario/given.ts';
 
 interface SelectionFlags extends ScenarioFlags {
   readonly simulate?: unknown;
   readonly observe?: unknown;
   readonly trials?: number | undefined;
   readonly budget?: Rate | undefined;
-  readonly threshold?: readonly string[] | undefined;
+  readonly imposed?: readonly SharedThresholds[] | undefined;
   readonly suite?: string | undefined;
   readonly project?: readonly string[] | undefined;
   readonly system?: readonly string[] | undefined;
@@ -35,7 +35,7 @@ interface SelectionFlags extends ScenarioFlags {
 
 /** Returns undefined if none of the flags is set. Throws if the command also names what to run. */
 export async function readScenarioFlags(
-  named: readonly string[],
+  named: readonly GivenScenario[],
   flags: SelectionFlags,
 ): Promise<ScenarioFromFlags | undefined> {
   const [flag] = listScenarioArguments(flags);
@@ -59,16 +59,15 @@ export async function readScenarioFlags(
   );
 }
 
-function hasClusterLimit({ budget, threshold = [] }: SelectionFlags): boolean {
-  const limits = threshold.flatMap(
-    (text) =>
-      readThresholds(parseThresholdFlag(text).thresholds, { phases: ['service', 'crashes'] }).thresholds,
+function hasClusterLimit({ budget, imposed = [] }: SelectionFlags): boolean {
+  const limits = imposed.flatMap(
+    ({ thresholds }) => readThresholds(thresholds, { phases: ['service', 'crashes'] }).thresholds,
   );
   return budget?.scope === 'cluster' || limits.some(({ clusterLinks }) => clusterLinks);
 }
 
 async function findConflict(
-  named: readonly string[],
+  named: readonly GivenScenario[],
   { fault = [], suite, project, system }: SelectionFlags,
 ): Promise<{ readonly name: string; readonly alternative: string } | undefined> {
   const builtIn = await listBuiltInScenarios();
@@ -77,7 +76,8 @@ async function findConflict(
     (text) => !Object.hasOwn(faults, text) && (builtIn.includes(text) || isYamlOrJsonPath(text)),
   );
   const name = named[0] ?? swallowed;
-  if (name !== undefined) return { name, alternative: await suggestEditing(name) };
+  if (typeof name === 'string') return { name, alternative: await suggestEditing(name) };
+  if (name) return { name: '`scenario`', alternative: 'edit its faults, `topology` and `heartbeat`' };
   if (suite !== undefined) {
     const first = await referToBuiltInScenario((await findSuite(suite)).scenarios[0]!);
     return { name: '--suite', alternative: await suggestEditing(first) };

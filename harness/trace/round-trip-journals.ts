@@ -1,0 +1,67 @@
+/** Reads the pings and replies in the journals of live nodes. */
+import { linkName, type Ms } from '../base/model/cluster.ts';
+import type { TrialPlan } from '../base/model/trial-plan.ts';
+import { RECORD_KIND, ROUND_TRIP_FLAG } from './journal.ts';
+import { MessageLog } from './message-log.ts';
+import type { NodeJournal } from './pattern-journals.ts';
+import type { LinkMessages, NodeHistory, RecordedTrial } from './trace.ts';
+
+/** A heartbeat that was sent, or a ping that asked for one. `incarnation` is that of the peer. */
+export interface SentHeartbeatRow {
+  readonly seq: number;
+  readonly sentAt: Ms;
+  readonly incarnation: number;
+}
+
+interface RoundTripRecord {
+  /** The pings that were sent while their peer was up, by the name of the monitored link. */
+  readonly pings: ReadonlyMap<string, readonly SentHeartbeatRow[]>;
+  readonly messages: readonly LinkMessages[];
+  readonly traffic: RecordedTrial['traffic'];
+}
+
+/**
+ * @param journals in chronological order for each node
+ * @param end the end of the trial; nodes run slightly longer, and their later records are ignored
+ */
+export function readRoundTripJournals(
+  journals: readonly NodeJournal[],
+  { links, scenario }: TrialPlan,
+  nodes: readonly NodeHistory[],
+  end: Ms,
+): RoundTripRecord {
+  const log = new MessageLog(nodes.length);
+  const pings = new Map(links.map((link) => [linkName(link), [] as SentHeartbeatRow[]]));
+  const counts = { ping: 0, reply: 0 };
+  for (const { node, journal } of journals) {
+    for (const i of journal.indexesOf(RECORD_KIND.sent)) {
+      const sentAt = journal.at(i);
+      if (sentAt > end) continue;
+      log.sent(node, journal.peer(i), journal.incarnation(i), sentAt);
+      if (journal.flag(i) === ROUND_TRIP_FLAG.reply) {
+        counts.reply++;
+        continue;
+      }
+      const peer = nodes[journal.peer(i)]!;
+      const life = peer.lives.find(({ from, until }) => from <= sentAt && sentAt <= until);
+      if (!life) continue;
+      counts.ping++;
+      const name = linkName({ from: peer.id, to: nodes[node]!.id });
+      pings.get(name)!.push({ seq: journal.seq(i), sentAt, incarnation: life.incarnation });
+    }
+  }
+  for (const { node, journal } of journals) {
+    for (const i of journal.indexesOf(RECORD_KIND.arrived))
+      if (journal.at(i) <= end)
+        log.arrived(journal.peer(i), node, journal.incarnation(i), journal.seq(i), journal.at(i));
+  }
+  const { bytes } = scenario.heartbeat;
+  return {
+    pings,
+    messages: log.messages(nodes.map(({ id }) => id)),
+    traffic: {
+      ping: { messages: counts.ping, bytes: counts.ping * bytes },
+      reply: { messages: counts.reply, bytes: counts.reply * bytes },
+    },
+  };
+}
