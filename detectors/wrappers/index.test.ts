@@ -4,7 +4,7 @@ import type { Detector } from '../../harness/base/detector.ts';
 import { SpyDetector, scriptedDetector } from '../testdata/inner-detectors.ts';
 import { detectorWrappers } from './index.ts';
 
-const VALUES: Record<string, unknown> = { samples: 'clamp:1s', health: 8 };
+const VALUES: Record<string, unknown> = { samples: 'clamp:1s', health: 8, randomDelay: '0s:1s' };
 const ADDS_PAUSES = ['health', 'pauseGuard'];
 
 describe.each(detectorWrappers)('$name', ({ name, cite, value, wrap }) => {

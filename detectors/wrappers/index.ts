@@ -8,6 +8,7 @@ import check from './check-interval.ts';
 import cutoff from './cutoff.ts';
 import health from './health.ts';
 import pauseGuard from './pause-guard.ts';
+import randomDelay from './random-delay.ts';
 import samples from './samples.ts';
 import { maxTimeoutWrapper, minTimeoutWrapper } from './timeout-bounds.ts';
 
@@ -18,6 +19,7 @@ export const detectorWrappers: readonly DetectorWrapper[] = [
   maxTimeoutWrapper,
   pauseGuard,
   check,
+  randomDelay,
   cutoff,
   answerTimeout,
 ];

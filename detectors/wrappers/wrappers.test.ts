@@ -24,6 +24,7 @@ test('detector.with() accepts the parameter of every wrapper', () => {
     answerTimeout: '1s',
     samples: 'keep',
     health: 8,
+    randomDelay: '0s:2s',
   };
   expect(Object.keys(all).sort()).toEqual(detectorWrappers.map(({ name }) => name).sort());
   for (const { name, value } of detectorWrappers)

@@ -10,11 +10,9 @@ import {
   type SettingValues,
   type System,
 } from '../../catalogue/systems/model/define.ts';
+import { predictFigures } from '../../catalogue/systems/model/figures.ts';
 import { loadSystemOrProblem } from '../../catalogue/systems/model/load.ts';
-import {
-  computeSystemToleratedSilence,
-  formatModelParams,
-} from '../../catalogue/systems/model/modelled-detector.ts';
+import { formatModelParams } from '../../catalogue/systems/model/modelled-detector.ts';
 import { parseSystemSpec } from '../../catalogue/systems/model/parse-spec.ts';
 import {
   chooseRecordingInterval,
@@ -71,7 +69,7 @@ export function collectSystemFacts({ written: name, system, values }: ResolvedSy
     settings,
     interval: model.interval,
     recording: chooseRecordingInterval(system, values),
-    silence: computeSystemToleratedSilence(system, values),
+    silence: predictFigures(system, values).worstDetection,
     detector: `${model.use}:${paramAssignments.join(',')}`,
     file: file?.name,
     program: system.run && listInstallSources(system)[0],

@@ -26,10 +26,11 @@ export default {
       ),
       'heartbeat-interval': millisecondsSetting('100ms', 'Interval between the leader’s heartbeats.'),
     },
-    // Each node waits for a random time between one and two election timeouts.
+    // A follower counts between one and two election timeouts in ticks. The first tick can come at once.
     model: (values) => {
-      const timeout = values['election-timeout'];
-      return { interval: values['heartbeat-interval'], use: 'fixed', with: { timeout, check: timeout } };
+      const tick = values['heartbeat-interval'];
+      const timeout = Math.max(2, Math.floor(values['election-timeout'] / tick)) * tick;
+      return { interval: tick, use: 'fixed', with: { timeout: timeout - tick, check: timeout } };
     },
     problem(values) {
       if (values['election-timeout'] > 50_000) return 'election-timeout must be at most 50000';

@@ -5,7 +5,7 @@ import { detectorWrappers } from '../../../detectors/wrappers/index.ts';
 import { parseDuration } from '../../base/util/units.ts';
 import { systems } from './index.ts';
 import { getDefaultSettingValues } from './model/define.ts';
-import { computeSystemToleratedSilence } from './model/modelled-detector.ts';
+import { predictFigures } from './model/figures.ts';
 
 /**
  * For each system, the longest time from the last heartbeat to a suspicion. The values are derived from the
@@ -38,7 +38,7 @@ const TOLERATED_SILENCE: Record<string, string> = {
   elasticsearch: '33s',
   'elasticsearch:leader-check': '33s',
   erlang: '75s',
-  etcd: '2s',
+  etcd: '1.9s',
   'etcd:grpc': '7220s',
   flink: '50s',
   frr: '900ms',
@@ -149,7 +149,7 @@ describe.each(Object.entries(systems))('%s', (name, system) => {
   const { interval, use, with: written, holder } = system.model(getDefaultSettingValues(system));
 
   test('tolerates the stated silence with its defaults', () => {
-    expect(computeSystemToleratedSilence(system) / parseDuration(TOLERATED_SILENCE[name]!)!).toBeCloseTo(
+    expect(predictFigures(system).worstDetection / parseDuration(TOLERATED_SILENCE[name]!)!).toBeCloseTo(
       1,
       2,
     );

@@ -7,12 +7,7 @@ import type { DetectorDefinition } from '../../../base/detector.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import { listDurationParams, toScenarioParamSyntax } from '../../../base/util/params.ts';
 import { parseDuration } from '../../../base/util/units.ts';
-import {
-  getDefaultSettingValues,
-  type ModelledDetectorSpec,
-  type SettingValues,
-  type System,
-} from './define.ts';
+import type { ModelledDetectorSpec } from './define.ts';
 
 export function getModelDetectorDefinition({ use }: ModelledDetectorSpec): DetectorDefinition {
   return getWrappedDetector(use);
@@ -68,35 +63,22 @@ function toDurationParam(ms: number): string {
  * Scales the durations in a string parameter. Custom systems may write them as in `2s` or `drop-above:2s`.
  */
 function scaleDurationsInText(text: string, factor: number): string {
-  return text
-    .split(':')
-    .map((part) => {
-      const ms = parseDuration(part);
-      return ms === undefined ? part : toDurationParam(ms * factor);
-    })
-    .join(':');
+  return text.replaceAll(/[^:@]+/g, (part) => {
+    const ms = parseDuration(part);
+    return ms === undefined ? part : toDurationParam(ms * factor);
+  });
 }
 
 /** The largest number of past heartbeats that the detector of any built-in system remembers. */
 export const MAX_WINDOW_HEARTBEATS = 1000;
 
-/** Returns the longest silence before the system suspects a peer whose heartbeats had been regular. */
-export function computeSystemToleratedSilence(
-  system: System,
-  values: SettingValues = getDefaultSettingValues(system),
-): Ms {
-  const model = system.model(values);
-  // A periodic check can run just before the deadline, and the next check is then a whole period later.
-  return computeSteadyStateTimeout(model) + getDeadlineCheckPeriod(model);
-}
-
 /**
- * Returns the longest timeout that the detector sets after regular heartbeats, without the delay of a
- * periodic check.
+ * Returns the longest timeout that the detector sets after regular heartbeats, without a periodic check or a
+ * random delay.
  */
 export function computeSteadyStateTimeout(model: ModelledDetectorSpec & { readonly interval: Ms }): Ms {
   const { interval } = model;
-  const { check: _, ...params } = parseModelParams(model);
+  const { check: _, randomDelay: __, ...params } = parseModelParams(model);
   const detector = getModelDetectorDefinition(model).create(params, { interval });
   let longest = 0;
   for (let seq = 0; seq < MAX_WINDOW_HEARTBEATS + 20; seq++) {

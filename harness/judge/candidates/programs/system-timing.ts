@@ -3,10 +3,8 @@ import type { Ms } from '../../../base/model/cluster.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import type { SettingValues, System } from '../../../catalogue/systems/model/define.ts';
 import { hasModel } from '../../../catalogue/systems/model/missing.ts';
-import {
-  createFaultTolerancePredictor,
-  maxOverRandomTiming,
-} from '../../../catalogue/systems/model/tolerance.ts';
+import { maxOverRandomTiming } from '../../../catalogue/systems/model/random-timing.ts';
+import { createFaultTolerancePredictor } from '../../../catalogue/systems/model/tolerance.ts';
 
 /** The interval of a system that has neither a model nor a duration setting. A judgement call. */
 const FALLBACK_INTERVAL_MS = 1000;

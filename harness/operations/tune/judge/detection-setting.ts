@@ -2,16 +2,16 @@
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { SettingValues, System } from '../../../catalogue/systems/model/define.ts';
 import {
+  maxOverRandomTiming,
+  medianOverRandomTiming,
+  minOverRandomTiming,
+} from '../../../catalogue/systems/model/random-timing.ts';
+import {
   applySettingChange,
   areValuesRecommendable,
   listTunableSettings,
 } from '../../../catalogue/systems/model/suggested-values.ts';
-import {
-  createFaultTolerancePredictor,
-  maxOverRandomTiming,
-  medianOverRandomTiming,
-  minOverRandomTiming,
-} from '../../../catalogue/systems/model/tolerance.ts';
+import { createFaultTolerancePredictor } from '../../../catalogue/systems/model/tolerance.ts';
 
 /** The setting that determines a system's detection time, with its current value. */
 export interface DetectionTimeSetting {

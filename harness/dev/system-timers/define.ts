@@ -1,0 +1,19 @@
+import type { Ms } from '../../base/model/cluster.ts';
+import type { SettingValues } from '../../catalogue/systems/model/define.ts';
+import type { World } from './world.ts';
+
+/** The timers of one or more built-in models, as their source code runs them. */
+export interface SystemTimers {
+  /** The models that have these timers, such as `nats:route`. */
+  readonly models: readonly string[];
+  /** For a state that the model does not assume: its `when`. */
+  readonly when?: string;
+  /** Other values for some settings, which must move the figures. Empty for a model without settings. */
+  readonly otherValues: SettingValues;
+  /** For a model that depends on the size of the cluster: another size. */
+  readonly otherNodes?: number;
+  /** The time until an adaptive detector has settled (default: twice the worst detection time). */
+  readonly warmup?: Ms;
+  /** Starts the timers. The values of durations are in milliseconds. */
+  start(world: World, values: SettingValues, nodes: number): void;
+}
