@@ -1,4 +1,5 @@
 /** Decodes the heartbeats and opinions in the sections of a trace file into observations. */
+
 import { zstdDecompressSync } from 'node:zlib';
 import type { Link, NodeId } from '../base/model/cluster.ts';
 import { sumBy } from '../base/stats/arrays.ts';
@@ -12,6 +13,7 @@ import {
   SECTION_KIND,
   STORED_OPINION_STATES,
 } from './format.ts';
+import { restorePingDelays, type StoredPingDelays } from './ping-delays.ts';
 import { dropUnusedIncarnationColumn, SharedColumnAllocator } from './rows.ts';
 import {
   allocateHeartbeatColumns,
@@ -119,7 +121,7 @@ export function decodeObservations(
   }
   return trials.map(({ observed, others: unobserved }, trial) => ({
     observations: observed.flatMap((builder, i) =>
-      builder.observation(descriptions[trial]!.stalls?.[i] ?? stalls),
+      builder.observation(descriptions[trial]!.stalls?.[i] ?? stalls, descriptions[trial]!.pingDelays?.[i]),
     ),
     others: unobserved.map((builder) => builder.messages()),
   }));
@@ -302,7 +304,7 @@ class ObservationBuilder {
     return { link, heard: dropUnusedIncarnationColumn(heard), lost };
   }
 
-  observation(stalls: Observation['stalls']): Observation {
+  observation(stalls: Observation['stalls'], pings: StoredPingDelays | undefined): Observation {
     const { link, life, from, packers } = this;
     const getRows = packers
       ? createUnpacker(packers.heard.finish(), packers.lost.finish())
@@ -310,7 +312,15 @@ class ObservationBuilder {
     const until = this.until < 0 ? Math.max(from, getRows().heard.at.at(-1) ?? from) : this.until;
     // A candidate without any opinion change leaves a hole in the array.
     const opinions = Array.from(this.opinions, (changes) => changes ?? []);
-    const metadata = { link, life, from, until, stalls, opinions };
+    const metadata = {
+      link,
+      life,
+      from,
+      until,
+      stalls,
+      opinions,
+      ...(pings && { pingDelays: restorePingDelays(pings) }),
+    };
     const rows = { heard: this.heardRows, lost: this.lostRows };
     return packers ? rowCache.observation({ ...metadata, rows }, getRows) : { ...metadata, ...getRows() };
   }

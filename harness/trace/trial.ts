@@ -18,6 +18,7 @@ import type { FaultEffect, FaultEvent } from '../base/model/fault.ts';
 import type { Scenario } from '../base/model/scenario.ts';
 import type { PlannedTrials, TrialPlan } from '../base/model/trial-plan.ts';
 import { isInVirtualTime, isRealSystem } from '../base/subject.ts';
+import { type StoredPingDelays, toStoredPingDelays } from './ping-delays.ts';
 import { restoreCandidate, type StoredCandidate, toStoredCandidate } from './stored-candidate.ts';
 import { type WithStoredPattern, withRestoredPattern, withStoredPattern } from './stored-pattern.ts';
 import type { TimeSpan } from './timeline.ts';
@@ -237,6 +238,8 @@ export interface StoredTrialDescription {
   readonly events?: Pick<Trial, 'truth' | 'marks'>;
   /** The observer's stalls, for each observation. Absent if there were none. */
   readonly stalls?: readonly (readonly TimeSpan[])[];
+  /** For each observation of round trips. */
+  readonly pingDelays?: readonly StoredPingDelays[];
 }
 
 export function toStoredTrialDescription(trial: Trial): StoredTrialDescription {
@@ -245,6 +248,9 @@ export function toStoredTrialDescription(trial: Trial): StoredTrialDescription {
     ...(isRecordedTrial(trial) ? { trial: describeRecorded(trial) } : { events: { truth, marks } }),
     ...(observations.some(({ stalls }) => stalls.length > 0) && {
       stalls: observations.map(({ stalls }) => stalls),
+    }),
+    ...(observations[0]?.pingDelays && {
+      pingDelays: observations.map(({ pingDelays }) => toStoredPingDelays(pingDelays!)),
     }),
   };
 }

@@ -22,7 +22,7 @@ export function describeMargins(
 ): string[] {
   const wanted = scenarios[0]?.minToleratedPause;
   const notes = [
-    shown.some(({ assumesCrashes }) => assumesCrashes) &&
+    shown.some(({ assumesCrashes, rows }) => assumesCrashes && !rows[0]!.row.trials?.assumedDetection) &&
       'The mean assumes crashes throughout the recording. All other detection times are those of the scripted crashes.',
     wanted !== undefined && `The best must tolerate a pause of ${formatDurationSpaced(wanted)}.`,
     shown.some(({ toleratedPause }) => toleratedPause?.isSettled === false) &&

@@ -118,6 +118,7 @@ const EMPTY_SCOPE: SimulatedLabTrial['scope'] = {
   views: [],
   planned: 0,
   unwatched: 0,
+  moments: undefined,
   blocks: [],
   cuts: [],
   maxPairsPerFault: 1,

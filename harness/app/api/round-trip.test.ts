@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
 import { run } from '../../index.ts';
 
-// A row has only the time of its ping, so a crash that is assumed from the rows would come 400 ms too early.
-// Round trips need real crashes.
+// A row has only the time of its ping, at which a crash would be assumed 400 ms too early.
 test('a peer that crashes while a ping is on its way does not answer it', async () => {
   const options = { faults: ['latency:400ms'], roundTrip: true, nodes: 32, detectors: ['fixed:3s'] };
   const result = await run({ ...options, simulate: true, trials: 1, jobs: 1 });

@@ -1,5 +1,5 @@
 /** `--round-trip` and `--interval-jitter`, from the command line and from `run()`. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { flatline, JSON_REPORTER_ONLY_FLAGS } from '../../dev/testing/cli.ts';
@@ -121,4 +121,29 @@ test('--fit counts pings, and times them from the ping', async () => {
   expect(rows[0].params.misses).toBe(4);
   // On average, the last answered ping left 500 ms + 200 ms before the crash, and 108 ms earlier with losses.
   expect(Math.abs(rows[0].figures.mean - (4950 - 808))).toBeLessThan(150);
+});
+
+// The last reply leaves on average 500 ms before the crash, and takes 100 ms. The delay of its ping adds nothing.
+const SLOW_PINGS = '--fault latency:400ms,from=observer latency:100ms,to=observer --round-trip --simulate 2h';
+
+test('a fit assumes crashes from the time of the reply', async () => {
+  const { rows } = await runCommand(
+    `${SLOW_PINGS} --fit --steady-state --threshold detection_time:avg<900ms -d fixed`,
+  );
+  const [{ params, figures }] = rows;
+  expect(figures.mean).toBeCloseTo(params.timeout - 400, -1);
+  expect(figures.mean).toBeLessThan(900);
+});
+
+test('a stored trace keeps the times of the replies, for report and tune', async () => {
+  const { rows, cwd } = await runCommand(`${SLOW_PINGS} -d fixed:3s`);
+  expect(rows[0].figures.mean).toBeCloseTo(2600, -1);
+  rmSync(join(cwd, '.flatline/latest/result.json'));
+  expect((await command('report --reporter json', cwd)).exitCode).toBe(0);
+  expect(readScenario(cwd).rows[0].metrics.detection_time_mean).toEqual(rows[0].metrics.detection_time_mean);
+  const { stdout } = await command(
+    'tune latest -d fixed --from fixed:3s --target false_positive_rate<1/h --json',
+    cwd,
+  );
+  expect(JSON.parse(stdout).chosenOn.today[0].detection).toBeCloseTo(2600, -1);
 });

@@ -10,8 +10,8 @@ export type SubjectKind = 'detector' | 'protocol' | 'connection' | 'cluster';
  * test of pinned figures demands it.
  */
 export const MEASUREMENT_REVISIONS: Readonly<Record<SubjectKind, number>> = {
-  detector: 10,
-  protocol: 10,
+  detector: 11,
+  protocol: 11,
   connection: 10,
   cluster: 10,
 };

@@ -38,7 +38,7 @@ describe('the error of a sum', () => {
   test('is t · √(n / (n − 1) · Σ residual²), from 8 blocks on', () => {
     const variance = (8 / 7) * 8 * 9;
     expect(estimateClusterRobustError([repeat(4, 3, -3)])).toEqual(
-      closeToSixDigits({ variance, half: T7 * Math.sqrt(variance), blocks: 8 }),
+      closeToSixDigits({ variance, half: T7 * Math.sqrt(variance), blocks: 8, eventSize: 0 }),
     );
     expect(estimateClusterRobustError([[3, -3, 3, -3, 3, -3, 0]])).toBeUndefined();
   });
@@ -47,22 +47,27 @@ describe('the error of a sum', () => {
     // Merging adjacent blocks gives 8 blocks, each with a residual of +2 or −2.
     const variance = (8 / 7) * 8 * 4;
     expect(estimateClusterRobustError([repeat(4, 1, 1, -1, -1)])).toEqual(
-      closeToSixDigits({ variance, half: T7 * Math.sqrt(variance), blocks: 8 }),
+      closeToSixDigits({ variance, half: T7 * Math.sqrt(variance), blocks: 8, eventSize: 0 }),
     );
   });
 
   test('comes from single blocks unless joined ones give a larger error', () => {
     const variance = (16 / 15) * 16;
     expect(estimateClusterRobustError([repeat(8, 1, -1)])).toEqual(
-      closeToSixDigits({ variance, half: T15 * Math.sqrt(variance), blocks: 16 }),
+      closeToSixDigits({ variance, half: T15 * Math.sqrt(variance), blocks: 16, eventSize: 0 }),
     );
-    expect(estimateClusterRobustError([repeat(16, 0)])).toEqual({ variance: 0, half: 0, blocks: 16 });
+    expect(estimateClusterRobustError([repeat(16, 0)])).toEqual({
+      variance: 0,
+      half: 0,
+      blocks: 16,
+      eventSize: 0,
+    });
   });
 
   test('joins blocks within each stretch until every stretch has only one', () => {
     const stretches = [[2], [1, 1], [1, 1], [1, 1], [-1, -1], [-1, -1], [-1, -1], [-2]];
     expect(estimateClusterRobustError(stretches)).toMatchObject(
-      closeToSixDigits({ variance: (8 / 7) * 8 * 4, blocks: 8 }),
+      closeToSixDigits({ variance: (8 / 7) * 8 * 4, blocks: 8, eventSize: 0 }),
     );
   });
 

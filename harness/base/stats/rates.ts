@@ -46,6 +46,11 @@ interface SumError {
   readonly half: number;
   readonly variance: number;
   /**
+   * The third moment of the residuals divided by the second. It is 0 if they are symmetric, and the size of
+   * one event if a few events cause all variation.
+   */
+  readonly eventSize: number;
+  /**
    * The number of time blocks from which the error was estimated. Several block lengths are tried, and the
    * length with the largest error is used.
    */
@@ -58,19 +63,28 @@ interface SumError {
  * @param stretches the residual of each block, grouped by uninterrupted period of time
  */
 export function estimateClusterRobustError(stretches: readonly (readonly number[])[]): SumError | undefined {
-  let worst: SumError | undefined;
+  return listSumErrors(stretches).sort((a, b) => b.half - a.half)[0];
+}
+
+/** Returns the error for each length of block that leaves enough blocks. */
+export function listSumErrors(stretches: readonly (readonly number[])[]): SumError[] {
+  const errors: SumError[] = [];
   for (let merged = stretches; ; merged = merged.map(sumAdjacentBlockPairs)) {
     let blocks = 0;
     let squares = 0;
+    let cubes = 0;
     for (const residuals of merged) {
       blocks += residuals.length;
-      for (const residual of residuals) squares += residual * residual;
+      for (const residual of residuals) {
+        squares += residual * residual;
+        cubes += residual * residual * residual;
+      }
     }
-    if (blocks < MIN_BLOCKS_FOR_CI) return worst;
+    if (blocks < MIN_BLOCKS_FOR_CI) return errors;
     const variance = (squares * blocks) / (blocks - 1);
     const half = studentQuantile(blocks - 1) * Math.sqrt(variance);
-    if (!worst || half > worst.half) worst = { half, variance, blocks };
-    if (merged.every(({ length }) => length < 2)) return worst;
+    errors.push({ half, variance, blocks, eventSize: squares > 0 ? cubes / squares : 0 });
+    if (merged.every(({ length }) => length < 2)) return errors;
   }
 }
 

@@ -37,6 +37,8 @@ export interface CrashOutcome {
    * results omit this field.
    */
   readonly share?: number;
+  /** Crashes of one trial with the same moment are one sample of the network. Absent if each crash is one. */
+  readonly moment?: number;
   /** Whether the observer already suspected the peer when it crashed, and kept suspecting it. */
   readonly already: boolean;
   /**

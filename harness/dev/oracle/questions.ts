@@ -147,7 +147,7 @@ function drawCalculableFaults(
   return faults;
 }
 
-class Drawer {
+export class Drawer {
   readonly #random: UniformRandom;
 
   constructor(random: UniformRandom) {

@@ -22,8 +22,6 @@ export interface DetectorExperiment {
    */
   readonly warmup?: number;
   readonly cases: readonly FormulaValidationCase[];
-  /** Set if the measured values are known to deviate from the formula. `description` gives the reason. */
-  readonly deviates?: true;
 }
 
 /** How an experiment produces its heartbeats and measures the detectors on them. */

@@ -130,11 +130,7 @@ describe('docs/evidence/validation.md', () => {
   const page = readFileSync(join(packageRoot(), 'docs', 'evidence/validation.md'), 'utf8');
 
   test('lists all settings in order (npm run validation)', () => {
-    const ordered = [
-      ...detectorExperiments.filter(({ deviates }) => deviates),
-      ...detectorExperiments.filter(({ deviates }) => !deviates),
-    ];
-    const ids = ordered.flatMap(({ cases }) => cases.map(({ id }) => id));
+    const ids = detectorExperiments.flatMap(({ cases }) => cases.map(({ id }) => id));
     const rows = page.matchAll(/^\| ([^|]+) \| (?:E\(T_\w+\), s|P_A|Pr\(false positive\)) \| [\d.]+ \|/gm);
     expect([...new Set([...rows].map(([, setting]) => setting))]).toEqual(ids);
     expect(new Set(ids).size).toBe(ids.length);

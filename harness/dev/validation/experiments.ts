@@ -227,18 +227,15 @@ const reordered: readonly DetectorExperiment[] = [
   },
 ];
 
-const deviations: readonly DetectorExperiment[] = [
-  {
-    id: 'restarts',
-    title: 'False positives are undercounted if senders restart often',
-    description:
-      'Scoring resumes a fixed time after the first heartbeat of a restarted sender. If every false positive begins at the same point of the heartbeat period, one always begins just before scoring resumes. This experiment uses the paper’s network, with a restart every 30 heartbeats.',
-    method: { kind: 'scored', scenario: buildCrashScenario(PAPER_NETWORK, 100, 120) },
-    interval: PAPER_NETWORK.interval,
-    cases: [buildNfdSCase('NFD-S restarts T_D^U=1.00', PAPER_NETWORK, 0, ['recurrence', 'duration'])],
-    deviates: true,
-  },
-];
+const restarts: DetectorExperiment = {
+  id: 'restarts',
+  title: 'NFD-S in the paper’s network: frequent restarts',
+  description:
+    'Every sender restarts once in 30 heartbeats. Each false positive begins at the same point of the heartbeat period, so the rate is right only if scoring resumes at every point of it.',
+  method: { kind: 'scored', scenario: buildCrashScenario(PAPER_NETWORK, 100, 120) },
+  interval: PAPER_NETWORK.interval,
+  cases: [buildNfdSCase('NFD-S restarts T_D^U=1.00', PAPER_NETWORK, 0, ['recurrence', 'duration'])],
+};
 
 const GAPS = { mean: 1000, sd: 100 } as const;
 const NORMAL_GAPS = {
@@ -411,5 +408,5 @@ export const detectorExperiments: readonly DetectorExperiment[] = [
   phiChances,
   phiDetection,
   phiScheduled,
-  ...deviations,
+  restarts,
 ];

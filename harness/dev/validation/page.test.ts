@@ -32,24 +32,15 @@ const compared = (measured: number): FormulaComparison => {
 
 const runOf = (seed: number, measured: number): CompletedValidationRun => ({
   seed,
-  completed: [
-    { experiment, result: { comparisons: [compared(measured)], heartbeats: 1e6 } },
-    {
-      experiment: { ...experiment, title: 'A deviation', deviates: true },
-      result: { comparisons: [compared(922)], heartbeats: 1e6 },
-    },
-  ],
+  completed: [{ experiment, result: { comparisons: [compared(measured)], heartbeats: 1e6 } }],
 });
 
-test('the first line counts the values that agree, and has the size of known deviations', () => {
+test('the first line counts the values that agree', () => {
   const text = renderDetectorValidationPage([runOf(1, 1001), runOf(2, 1100)], '0');
   expect(text).toContain('**1 of 2 simulated values agree');
-  expect(text).toContain('excludes 1 known deviation of up to 8%');
   expect(text).toContain('| 1 | 1 of 1 | 0 | 0 |\n| 2 | 0 of 1 | 1 | 1 |\n');
   expect(text).toContain('- With seed 2, E(T_MR) of s is 10.0 standard errors away.');
-  expect(text).toContain(
-    '| s | E(T_MR), s | 1.000 | 0.922 | 0.010 | -7.80 | 1,000 false positives | -7.8% |',
-  );
+  expect(text).toContain('| s | E(T_MR), s | 1.000 | 1.001 | 0.010 | 0.10 | 1,000 false positives | pass |');
 });
 
 test('a value is wrong if it does not agree with most seeds', () => {

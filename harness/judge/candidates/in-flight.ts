@@ -7,7 +7,10 @@ import type { Ms } from '../../base/model/cluster.ts';
 /** An overtaken heartbeat. Its times count from those of its *base*: the last older one that arrived in order. */
 export interface InFlightHeartbeat {
   readonly seq: number;
+  /** When it left the sender. */
   readonly sentAfter: Ms;
+  /** The `sentAt` that a detector gets. It differs from `sentAfter` only for a round trip. */
+  readonly stampedAfter: Ms;
   readonly arrivedAfter: Ms;
   /** The time until the next received heartbeat was sent. A crash in that time leaves this one the newest. */
   readonly length: Ms;

@@ -13,6 +13,7 @@ const metrics = z.record(
 );
 const cells = z.array(z.array(z.number()));
 const texts = z.array(z.string());
+const exposure = z.object({ observedTime: cells, crashes: z.array(texts), moments: cells.exactOptional() });
 
 const connection = z.object({
   checks: z.array(
@@ -56,7 +57,8 @@ const row = z.object({
       detection: cells,
       outcomes: texts,
       completed: z.array(z.array(z.number().nullable())).exactOptional(),
-      observed: z.object({ observedTime: cells, crashes: z.array(texts) }).exactOptional(),
+      assumedDetection: z.array(z.number()).exactOptional(),
+      observed: exposure.exactOptional(),
     })
     .optional(),
   interval: z.number().optional(),
@@ -77,7 +79,7 @@ const scenario = z.object({
   truth: z.object({ paused: z.string(), partitioned: z.string() }),
   trialCount: z.object({ planned: z.number(), completed: z.number() }),
   content: z.record(z.string(), z.string()),
-  trials: z.object({ observedTime: cells, crashes: z.array(texts) }),
+  trials: exposure,
   cluster: z.string(),
   virtualTime: z.literal(true).optional(),
   engine: z.string(),

@@ -69,9 +69,11 @@ function findVaryingParams(rows: readonly ComparisonSideRow[]): string[] {
 function buildCurve(side: ComparisonSideScenario, rows: readonly ComparisonSideRow[]): CurvePoint[] {
   return rows
     .flatMap((row): CurvePoint[] => {
-      const detectionTimes = [...decodeObservedCrashes(side, row).values()].flatMap(({ views }) =>
-        views.filter(({ kind }) => kind === 'detected').map(({ time }) => time),
-      );
+      const detectionTimes =
+        row.trials!.assumedDetection ??
+        [...decodeObservedCrashes(side, row).values()].flatMap(({ views }) =>
+          views.filter(({ kind }) => kind === 'detected').map(({ time }) => time),
+        );
       const { falsePositives } = row.trials!;
       const count = sum(falsePositives.flat());
       return detectionTimes.length === 0 || count === 0

@@ -12,7 +12,7 @@ import { findMax } from '../../base/stats/arrays.ts';
 import { formatDuration } from '../../base/util/format-time.ts';
 import { roundUpDuration } from '../../base/util/units.ts';
 import { faults } from '../../catalogue/faults/index.ts';
-import { CRASH_FAULTS } from './random-faults.ts';
+import { CRASH_FAULTS, findMeanPeriod } from './random-faults.ts';
 
 const ABSENT_FAULT_WARNING = 'absent-fault';
 
@@ -62,12 +62,6 @@ export function limitChecksToOccurredFaults(
     if (!warning || check.verdict !== 'pass') return check;
     return { ...check, verdict: 'inconclusive', why: `${warning.message}; ${warning.advice}` };
   });
-}
-
-function findMeanPeriod(spec: FaultSpec): Ms | undefined {
-  if (typeof spec.every === 'object') return spec.every.mean;
-  if (spec.staggered === true) return spec.every;
-  return spec.fault === 'burst-loss' ? Number(spec['good']) + Number(spec['bad']) : undefined;
 }
 
 /**

@@ -112,3 +112,19 @@ test('akka saturates where Pekko 1.1.3 does, at a timeout of 3,160 ms', async ()
   const timeouts = rows.map(({ figures }) => figures.toleratedPause.time + 1000);
   expect(timeouts).toEqual([expect.closeTo(3104, -1), expect.closeTo(3160, -1)]);
 });
+
+test('has an interval where it varies, which thresholds use', async () => {
+  const jittery = {
+    background: [{ fault: 'latency', delay: '200ms', jitter: '150ms' }],
+    duration: '1h',
+    trials: 2,
+  };
+  const { value, low, high } = (await score('phi:window=100', jittery)).rows[0].metrics['tolerated_pause'];
+  expect([low < value, value < high]).toEqual([true, true]);
+  const verdicts = [];
+  for (const limit of [0.99 * low, value, 1.01 * high]) {
+    const thresholds = { tolerated_pause: `>= ${limit.toFixed(3)}ms` };
+    verdicts.push((await score('phi:window=100', { ...jittery, thresholds })).checks[0].verdict);
+  }
+  expect(verdicts).toEqual(['pass', 'inconclusive', 'fail']);
+});

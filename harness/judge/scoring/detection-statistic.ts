@@ -1,6 +1,6 @@
 /** The statistic of detection time by which charts and tables compare configurations. */
 import { minSampleSizeForQuantile } from '../../base/stats/intervals.ts';
-import type { ScenarioGroup } from './summary.ts';
+import type { ConfigurationSummary, ScenarioGroup } from './summary.ts';
 
 export type DetectionStatistic = 'p50' | 'p99';
 
@@ -15,7 +15,9 @@ export function chooseDetectionStatistic({
 }: Pick<ScenarioGroup, 'cluster' | 'configurations'>): DetectionStatistic {
   if (cluster === 'recorded') return 'p99';
   const timed = configurations.filter(({ crashes }) => crashes > 0);
-  return timed.length > 0 && timed.every(({ crashes }) => crashes >= minSampleSizeForQuantile(0.99))
-    ? 'p99'
-    : 'p50';
+  return timed.length > 0 && timed.every(hasEnoughCrashesForP99) ? 'p99' : 'p50';
+}
+
+function hasEnoughCrashesForP99({ crashes, rows }: ConfigurationSummary): boolean {
+  return crashes >= minSampleSizeForQuantile(0.99) || rows.every(({ row }) => row.trials?.assumedDetection);
 }

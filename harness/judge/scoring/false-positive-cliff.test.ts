@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { planFirstTestTrial } from '../../dev/testing/scenarios.ts';
+import { scoreSimulatedScenario } from '../../dev/testing/score-simulated.ts';
 import { buildTestPlannedScenario, simulateTestTrial } from '../../dev/testing/simulated.ts';
 import {
   createInMemoryTrialSource,
@@ -7,9 +8,7 @@ import {
   scoreScriptedTrials,
 } from '../../dev/testing/trials.ts';
 import type { ScenarioInput } from '../../run/scenario/schema.ts';
-import { loadDetector } from '../candidates/load.ts';
-import { createOpinionSource } from '../candidates/opinions.ts';
-import { resolveCandidates } from '../candidates/resolve.ts';
+import { parseDetectorInputs, resolveCandidates } from '../candidates/resolve.ts';
 import { scoreScenario } from './score.ts';
 
 /**
@@ -51,11 +50,29 @@ test('warns if slightly earlier or later deadlines change the false positives se
   expect(others).toEqual([]);
 });
 
-test('replays a bounded sample of long trials', async () => {
-  const { warnings } = await scored(lossy(2, '30m'), '200ms', '250ms');
-  expect(warnings).toEqual([
-    expect.stringMatching(/ fixed timeout=200ms .* \(in a sample of 10000 heartbeats\)$/),
-  ]);
+/** A pause of 1.5 s and an interval of 500 ms make gaps of up to 2 s. The first 10,000 heartbeats have eight. */
+async function findCliffsUnderRarePauses(budget: number) {
+  const { warnings } = await scoreSimulatedScenario(
+    {
+      heartbeat: { interval: '500ms' },
+      trials: 4,
+      background: [{ fault: 'pause', node: 'senders', for: '1.5s', every: '10m', staggered: true }],
+      phases: [{ name: 'a', for: '4h' }],
+    },
+    {
+      detectors: parseDetectorInputs(['fixed:2s|2.2s'], '.'),
+      budget: { perHour: budget, unit: 'hour', scope: 'link' },
+    },
+  );
+  return warnings.filter(({ id }) => id === 'cliff').map(({ candidate }) => candidate);
+}
+
+test('sees the faults of the whole run', async () => {
+  expect(await findCliffsUnderRarePauses(0.1)).toEqual(['fixed timeout=2s']);
+});
+
+test('says nothing if the shorter timeout keeps the budget too', async () => {
+  expect(await findCliffsUnderRarePauses(2)).toEqual([]);
 });
 
 test('says nothing if there are too few false positives to tell', async () => {
@@ -64,7 +81,7 @@ test('says nothing if there are too few false positives to tell', async () => {
   expect(warnings).toEqual([]);
 });
 
-test('moves deadlines of live detectors too, but not opinions that no deadline decides', async () => {
+test('moves deadlines of live detectors too', async () => {
   // Every tenth heartbeat is lost, and the heartbeat after it arrives 1 ms late.
   const network = (_: unknown, at: number, seq: number) =>
     seq % 10 === 9 ? undefined : at + (seq % 10 === 0 ? 1 : 0);
@@ -73,15 +90,4 @@ test('moves deadlines of live detectors too, but not opinions that no deadline d
   expect(result.warnings).toMatchObject([
     { id: 'cliff', message: expect.stringMatching(/ 0 false positives instead of/) },
   ]);
-
-  const trialPlan = planFirstTestTrial(lossy(5, '30s'));
-  const trial = await simulateTestTrial(trialPlan);
-  const [candidate] = await candidatesOf('200ms');
-  const source = createOpinionSource(candidate!, await loadDetector(candidate!), 0);
-  const decided = await scoreScenario(
-    buildTestPlannedScenario([trialPlan], [candidate!]),
-    () => createInMemoryTrialSource([trial]),
-    [source],
-  );
-  expect(decided!.result.warnings).toEqual([]);
 });

@@ -2,15 +2,20 @@
  * Finds configurations that are on a cliff, which means that a slightly shorter or longer timeout changes
  * their false positives several-fold.
  */
-import type { Candidate } from '../../base/model/candidate.ts';
-import type { TrialPlan } from '../../base/model/trial-plan.ts';
-import { sum } from '../../base/stats/arrays.ts';
-import type { TimeBlockSeries } from '../../base/stats/blocks.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import { findLastStartedSpanIndex } from '../../base/stats/arrays.ts';
 import { isProportionSignificantlyBelow } from '../../base/stats/intervals.ts';
-import { estimateRateFromBlocks } from '../../base/stats/rates.ts';
+import { computeHourlyRate } from '../../base/stats/mistakes.ts';
+import { MIN_BLOCKS_FOR_CI } from '../../base/stats/rates.ts';
+import { CompositeTally } from '../../base/stats/tally.ts';
+import { TIME_EPSILON_MS } from '../../trace/timeline.ts';
+import type { DeadlineReader } from '../candidates/link-deadlines.ts';
+import type { Evidence } from './aggregation/evidence.ts';
+import { estimateRatePerMs } from './estimates.ts';
+import type { PairScoringContext } from './observation.ts';
 
 /**
- * To test how sensitive a configuration is, its heartbeats are replayed with timeouts that are shorter and
+ * To test how sensitive a configuration is, its gaps are compared with timeouts that are shorter and
  * longer by this fraction. The fraction is a judgement call: a larger one gives more configurations the
  * `cliff` warning.
  */
@@ -21,23 +26,6 @@ export const CLIFF_TIMEOUT_SHIFT_FRACTION = 0.03;
  * suite were on a cliff.
  */
 export const MIN_CLIFF_FACTOR = 3;
-/**
- * At most this many heartbeats of a scenario are replayed with shorter and longer timeouts. More would slow
- * the run noticeably.
- */
-const MAX_REPLAYED_HEARTBEATS = 10_000;
-
-/** The false positives of one candidate with unchanged, earlier and later deadlines. */
-export type ShiftedStretches = Readonly<Record<'asIs' | 'earlier' | 'later', readonly TimeBlockSeries[]>>;
-
-/** The replays of one trial with shorter and longer timeouts. */
-export interface CliffSample {
-  /** The number of heartbeats that were replayed. */
-  readonly heartbeats: number;
-  readonly isWholeTrial: boolean;
-  /** One entry for each candidate, in the order of the plan. Undefined if the candidate was not replayed. */
-  readonly candidates: readonly (ShiftedStretches | 'failed' | undefined)[];
-}
 
 /**
  * A configuration whose false positives change several-fold if its timeouts are slightly shorter or longer.
@@ -45,95 +33,101 @@ export interface CliffSample {
 export interface FalsePositiveCliff {
   readonly label: string;
   readonly falsePositives: number;
-  /** Whether the replay made the deadlines 3% earlier or later, and how many false positives it then had. */
+  /** Whether the deadlines came 3% earlier or later, and how many false positives there would then be. */
   readonly moved: { readonly deadlines: 'later' | 'earlier'; readonly falsePositives: number };
-  /** The number of heartbeats that were replayed, or undefined if all heartbeats were replayed. */
-  readonly sample: number | undefined;
+}
+
+/** Counts of the gaps between heartbeats that end within 3% of their timeout. */
+export interface CloseGapCounts {
+  /** The gaps that a shorter timeout would turn into false positives. */
+  readonly justInTime: number;
+  /** The sum of the squared sizes of their clusters: one fault can cause such a gap on every link. */
+  readonly squares: number;
+  /** The false positives that a longer timeout would avoid. */
+  readonly justTooLate: number;
+}
+
+/** Finds the close gaps of one detector in one trial, while it is replayed. */
+export class CloseGapFinder {
+  /** The deadline of each gap that ended just in time. */
+  readonly #justInTime: Ms[] = [];
+  #justTooLate = 0;
+
+  createReader(view: PairScoringContext): DeadlineReader {
+    return new CloseGapReader(this, view);
+  }
+
+  /** @param next the arrival of the heartbeat that ends the gap */
+  add({ time }: PairScoringContext, deadline: Ms, next: Ms): void {
+    const start = Math.min(deadline, next);
+    const span = time!.observedTime[findLastStartedSpanIndex(time!.observedTime, start)];
+    if (!span || start >= span.until) return;
+    if (deadline > next - TIME_EPSILON_MS) this.#justInTime.push(deadline);
+    else this.#justTooLate++;
+  }
+
+  /** @param interval gaps are a cluster if they follow its first within this time */
+  count(interval: Ms): CloseGapCounts {
+    const deadlines = new Float64Array(this.#justInTime).sort();
+    let squares = 0;
+    for (let first = 0, end = 0; first < deadlines.length; first = end) {
+      while (end < deadlines.length && deadlines[end]! <= deadlines[first]! + interval) end++;
+      squares += (end - first) ** 2;
+    }
+    return { justInTime: deadlines.length, squares, justTooLate: this.#justTooLate };
+  }
+}
+
+class CloseGapReader implements DeadlineReader {
+  readonly #finder: CloseGapFinder;
+  readonly #view: PairScoringContext;
+
+  constructor(finder: CloseGapFinder, view: PairScoringContext) {
+    this.#finder = finder;
+    this.#view = view;
+  }
+
+  read(deadlines: Float64Array, first: number, end: number): void {
+    const { at } = this.#view.fresh;
+    const last = Math.min(end, at.length - 1);
+    const shift = CLIFF_TIMEOUT_SHIFT_FRACTION;
+    for (let row = first; row < last; row++) {
+      const deadline = deadlines[row - first]!;
+      const next = at[row + 1]!;
+      if (!(Math.abs(next - deadline) < shift * (deadline - at[row]!))) continue;
+      // A heartbeat that arrives after its own deadline is a false positive with any of the timeouts.
+      if (row + 1 < end && deadlines[row + 1 - first]! <= next) continue;
+      this.#finder.add(this.#view, deadline, next);
+    }
+  }
+}
+
+export class CloseGapTally extends CompositeTally<CloseGapCounts> {
+  constructor() {
+    super({ justInTime: 0, squares: 0, justTooLate: 0 });
+  }
 }
 
 /**
- * Finds the configurations whose false positives change several-fold if their timeout changes by 3%, from the
- * replays of a scenario's first trials.
+ * Returns undefined unless the configuration is on a cliff.
+ * @param budget in false positives per link-hour. A cliff whose top is within the budget does no harm.
  */
-export class CliffSearch {
-  readonly #candidates: readonly Candidate[];
-  /** The replays of each trial, for each candidate. */
-  readonly #trials: CliffSample['candidates'][] = [];
-  #heartbeats = 0;
-  #complete = true;
-
-  constructor(candidates: readonly Candidate[]) {
-    this.#candidates = candidates;
-  }
-
-  /**
-   * Records that some trials were not replayed with changed timeouts, so that warnings say that they are
-   * based on a sample.
-   */
-  leaveOut(): void {
-    this.#complete = false;
-  }
-
-  add({ heartbeats, isWholeTrial, candidates }: CliffSample): void {
-    this.#heartbeats += heartbeats;
-    this.#complete &&= isWholeTrial;
-    if (candidates.length > 0) this.#trials.push(candidates);
-  }
-
-  cliffs(): FalsePositiveCliff[] {
-    const sample = this.#complete ? undefined : this.#heartbeats;
-    return this.#candidates.flatMap(({ label }, i) => {
-      const replays = this.#trials.flatMap((candidates) => candidates[i] ?? []);
-      const cliff = replays.every((replay) => replay !== 'failed') && findCliff(replays);
-      return cliff ? { label, ...cliff, sample } : [];
-    });
-  }
-}
-
-/**
- * Returns how many heartbeats of a trial may be replayed with shorter and longer timeouts. The first trials
- * of a scenario use up the limit, and later trials get 0. The result depends only on the plan, so trials can
- * be scored in any order.
- */
-export function countCliffReplayHeartbeats({ trialIndex, links, end, scenario }: TrialPlan): number {
-  const planned = (links.length * end) / scenario.heartbeat.interval;
-  return Math.max(0, Math.floor(MAX_REPLAYED_HEARTBEATS - trialIndex * planned));
-}
-
-function findCliff(
-  replays: readonly ShiftedStretches[],
-): Omit<FalsePositiveCliff, 'label' | 'sample'> | undefined {
-  const asIs = replays.flatMap((replay) => replay.asIs);
-  const earlier = replays.flatMap((replay) => replay.earlier);
-  const later = replays.flatMap((replay) => replay.later);
-  const falsePositives = sumBlockFalsePositives(asIs);
-  if (isCliff(asIs, later))
-    return { falsePositives, moved: { deadlines: 'later', falsePositives: sumBlockFalsePositives(later) } };
-  if (isCliff(earlier, asIs))
-    return {
-      falsePositives,
-      moved: { deadlines: 'earlier', falsePositives: sumBlockFalsePositives(earlier) },
-    };
+export function findCliff(
+  { justInTime, squares, justTooLate }: CloseGapCounts,
+  evidence: Evidence,
+  budget: number,
+): Omit<FalsePositiveCliff, 'label'> | undefined {
+  const { count: falsePositives, clustering } = estimateRatePerMs(evidence);
+  if (clustering === null || evidence.blocks < MIN_BLOCKS_FOR_CI) return undefined;
+  const isCliff = (more: number, fewer: number, clusterSize: number): boolean =>
+    more > MIN_CLIFF_FACTOR * fewer &&
+    computeHourlyRate(more, evidence.observedTime) > budget &&
+    isProportionSignificantlyBelow(1 / MIN_CLIFF_FACTOR, fewer / more, more / clusterSize);
+  const later = Math.max(0, falsePositives - justTooLate);
+  if (isCliff(falsePositives, later, clustering))
+    return { falsePositives, moved: { deadlines: 'later', falsePositives: later } };
+  const earlier = falsePositives + justInTime;
+  if (isCliff(earlier, falsePositives, squares / justInTime))
+    return { falsePositives, moved: { deadlines: 'earlier', falsePositives: earlier } };
   return undefined;
-}
-
-export function sumBlockFalsePositives(stretches: readonly TimeBlockSeries[]): number {
-  return sum(stretches.map(({ count }) => sum(count)));
-}
-
-/**
- * Returns whether slightly longer timeouts remove most false positives. The fraction that remains must be
- * significantly below one third (1 / `MIN_CLIFF_FACTOR`).
- * @param more the false positives of the replay with the shorter timeouts
- * @param fewer the false positives of the replay with the longer timeouts
- */
-function isCliff(more: readonly TimeBlockSeries[], fewer: readonly TimeBlockSeries[]): boolean {
-  const count = sumBlockFalsePositives(more);
-  const remaining = sumBlockFalsePositives(fewer);
-  if (count <= MIN_CLIFF_FACTOR * remaining) return false;
-  const { clustering } = estimateRateFromBlocks(more);
-  return (
-    clustering !== null &&
-    isProportionSignificantlyBelow(1 / MIN_CLIFF_FACTOR, remaining / count, count / clustering)
-  );
 }

@@ -3,7 +3,6 @@ import { planTestTrials } from '../../dev/testing/scenarios.ts';
 import { buildTestPlannedScenario, simulateTestTrial } from '../../dev/testing/simulated.ts';
 import { runSimulationTask } from '../../run/cluster/simulated/task.ts';
 import { resolveCandidates } from '../candidates/resolve.ts';
-import { CliffSampler } from './cliff-sampler.ts';
 import { createScoringFollowUp } from './follow-up.ts';
 import { buildScoringPlan, TrialScorer } from './trial.ts';
 
@@ -25,14 +24,7 @@ test('a thread that simulates a trial can score it too, with the same result', a
   const outcomes = await runSimulationTask({ plans, followUp, place: 0, memory: [], shared });
   const scorer = await TrialScorer.create(buildScoringPlan(scenario));
   const expected = [];
-  const sampler = new CliffSampler(candidates, scorer.definitions);
-  for (const plan of plans) {
-    const trial = await simulateTestTrial(plan);
-    // Without a score, the sampler also replays the unchanged timeouts, which the thread takes from its score.
-    const cliffSample = sampler.sample(trial, () => scorer.opinionsIn(trial));
-    expected.push({ ...scorer.score(trial), cliffSample });
-  }
-  expect(expected[0]!.cliffSample.isWholeTrial).toBe(true);
+  for (const plan of plans) expected.push(scorer.score(await simulateTestTrial(plan)));
   expect(expected[0]!.candidates[0]!.whole.observedTime).toBeGreaterThan(0);
   expect(outcomes.map((outcome) => 'trial' in outcome && outcome.followedUp)).toEqual(expected);
 });

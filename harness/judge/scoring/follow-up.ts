@@ -6,8 +6,7 @@ import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import type { TrialFollowUp, TrialFollowUpFactory, TrialGroupAccumulator } from '../../trace/follow-up.ts';
 import type { ScenarioScoringInput } from './aggregation/candidate-tally.ts';
 import { dropIndividualCrashes, ScenarioTally } from './aggregation/scenario-tally.ts';
-import { CliffSampler, type SampledTrialScore } from './cliff-sampler.ts';
-import { buildScoringPlan, type ScoringPlan, TrialScorer } from './trial.ts';
+import { buildScoringPlan, type ScoringPlan, type TrialScore, TrialScorer } from './trial.ts';
 
 /**
  * Returns the instructions with which worker threads score each trial of a scenario as soon as they have
@@ -25,13 +24,9 @@ export function createFollowUpFromScoringPlan(plan: ScoringPlan): TrialFollowUp 
  * Creates the function with which a worker thread scores each trial that it has simulated. Worker threads
  * look this export up by name.
  */
-export const followUp: TrialFollowUpFactory<ScoringPlan, SampledTrialScore> = async (plan) => {
+export const followUp: TrialFollowUpFactory<ScoringPlan, TrialScore> = async (plan) => {
   const scorer = await TrialScorer.create(plan);
-  const sampler = new CliffSampler(plan.candidates, scorer.definitions);
-  return (trial) => {
-    const score = scorer.score(trial);
-    return { ...score, cliffSample: sampler.sample(trial, () => scorer.opinionsIn(trial), score) };
-  };
+  return (trial) => scorer.score(trial);
 };
 
 /** Everything that a remote worker needs to score and aggregate trials itself, as serialisable data. */

@@ -14,6 +14,8 @@ export const MIN_TRIALS_FOR_PER_TRIAL_TEST = 20;
 /** The outcome of one crash at each observer, for one candidate. */
 export interface ObservedCrash {
   readonly trial: number;
+  /** Crashes with the same value are one sample of the network. */
+  readonly sample: string;
   readonly views: PerObserver<ObserverOutcome>;
 }
 
@@ -27,8 +29,8 @@ export function decodeObservedCrashes(
   { trials: scenarioTrials }: Pick<ScenarioResult, 'trials'>,
   { trials: rowTrials }: Pick<Row, 'trials'>,
 ): Map<string, ObservedCrash> {
-  const { crashes } = rowTrials?.observed ?? scenarioTrials;
-  const crashesByKey = new Map<string, { trial: number; views: ObserverOutcome[] }>();
+  const { crashes, moments } = rowTrials?.observed ?? scenarioTrials;
+  const crashesByKey = new Map<string, ObservedCrash & { views: ObserverOutcome[] }>();
   for (const [trial, keys] of buildCrashKeys(crashes).entries()) {
     for (const [i, key] of keys.entries()) {
       const letter = rowTrials!.outcomes[trial]![i] as keyof typeof KINDS_BY_LETTER;
@@ -40,7 +42,12 @@ export function decodeObservedCrashes(
         completed === null ? observed : { kind: 'detected', time: completed, observed };
       const crash = crashesByKey.get(key);
       if (crash) crash.views.push(view);
-      else crashesByKey.set(key, { trial, views: [view] });
+      else
+        crashesByKey.set(key, {
+          trial,
+          sample: moments ? `${trial} ${moments[trial]![i]}` : key,
+          views: [view],
+        });
     }
   }
   return crashesByKey;
@@ -57,7 +64,7 @@ const buildCrashKeys = memoizeWeak((crashes: ScenarioResult['trials']['crashes']
 /**
  * Pairs the detection times that two candidates had for the same crashes. A crash is included only if every
  * observer detected it with both candidates. `amounts` holds the samples for a paired test: one sum per trial
- * if there are enough trials, or else one time per crash.
+ * if there are enough trials, or else one per crash or shared moment.
  */
 export function pairDetectionTimes(
   a: ReadonlyMap<string, ObservedCrash>,
@@ -65,23 +72,31 @@ export function pairDetectionTimes(
   trials: number,
 ): { amounts: ComparisonSamples; times: readonly (readonly [number, number])[] } {
   const times: [number, number][] = [];
-  const byTrial = new Map<number, { a: number; b: number }>();
+  const byUnit = new Map<number | string, { a: number; b: number }>();
   for (const [key, crash] of a) {
     const timeA = averageDetectionTime(crash);
     const timeB = averageDetectionTime(b.get(key));
     if (timeA === undefined || timeB === undefined) continue;
     times.push([timeA, timeB]);
-    const trialSums = byTrial.get(crash.trial);
-    if (trialSums) {
-      trialSums.a += timeA;
-      trialSums.b += timeB;
-    } else byTrial.set(crash.trial, { a: timeA, b: timeB });
+    const unit = trials >= MIN_TRIALS_FOR_PER_TRIAL_TEST ? crash.trial : crash.sample;
+    const sums = byUnit.get(unit);
+    if (sums) {
+      sums.a += timeA;
+      sums.b += timeB;
+    } else byUnit.set(unit, { a: timeA, b: timeB });
   }
-  const units =
-    trials >= MIN_TRIALS_FOR_PER_TRIAL_TEST
-      ? [...byTrial.values()]
-      : times.map(([crashTimeA, crashTimeB]) => ({ a: crashTimeA, b: crashTimeB }));
+  const units = [...byUnit.values()];
   return { amounts: { a: units.map((unit) => unit.a), b: units.map((unit) => unit.b), paired: true }, times };
+}
+
+/** Pairs the blocks of time of two rows. Returns undefined unless both assumed the same crashes. */
+export function pairAssumedDetectionTimes(
+  { trials: ofA }: Pick<Row, 'trials'>,
+  { trials: ofB }: Pick<Row, 'trials'>,
+): ComparisonSamples | undefined {
+  const a = ofA?.assumedDetection;
+  const b = ofB?.assumedDetection;
+  return a && b && a.length === b.length ? { a, b, paired: true } : undefined;
 }
 
 /**

@@ -113,6 +113,8 @@ export function buildPairScoringInput(
     uncounted: plan.uncounted,
     policy: plan.scenario.truth,
     rewarm: getRewarmDuration(trial),
+    // The heartbeats of a real system are not recorded, so its rewarm period is not tied to them.
+    variesRewarm: !isRealSystem(plan.pattern),
     interval: plan.scenario.heartbeat.interval,
     end: end.end,
     stopped: end.how !== 'complete',

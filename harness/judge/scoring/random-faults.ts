@@ -4,7 +4,7 @@
  */
 
 import type { Ms, NodeId } from '../../base/model/cluster.ts';
-import { type FaultSpec, getMeanTime } from '../../base/model/scenario.ts';
+import { type FaultSpec, getMeanTime, type Scenario } from '../../base/model/scenario.ts';
 import type { TrialPlan } from '../../base/model/trial-plan.ts';
 import { memoizeWeak } from '../../base/stats/memoize.ts';
 
@@ -35,11 +35,9 @@ export function countMaxPairsAffectedByUnfiredFaults(plan: TrialPlan): number {
   return Math.max(0, ...absent.map((spec) => countAffectedPairs(spec, plan)));
 }
 
-function countAffectedPairs({ node, from, to }: FaultSpec, { nodes, links }: TrialPlan): number {
-  const isNode = (name: string): boolean => nodes.some(({ id }) => id === name);
-  // A name that is not a node ID is a group, which could contain any node.
-  const isTargeted = (names: string | string[] | undefined, id: NodeId): boolean =>
-    names === undefined || [names].flat().some((name) => name === id || !isNode(name));
+function countAffectedPairs({ node, from, to }: FaultSpec, plan: TrialPlan): number {
+  const { nodes, links } = plan;
+  const isTargeted = (names: FaultSpec['node'], id: NodeId): boolean => isFaultTarget(names, id, plan);
   if (node === undefined)
     return links.filter((link) => isTargeted(from, link.from) && isTargeted(to, link.to)).length;
   const targeted = nodes.filter(({ id }) => isTargeted(node, id));
@@ -47,4 +45,56 @@ function countAffectedPairs({ node, from, to }: FaultSpec, { nodes, links }: Tri
     0,
     ...targeted.map(({ id }) => links.filter((link) => link.from === id || link.to === id).length),
   );
+}
+
+/** A name that is not a node ID is a group, which could contain any node. */
+export function isFaultTarget(names: FaultSpec['node'], id: NodeId, { nodes }: TrialPlan): boolean {
+  const isNode = (name: string): boolean => nodes.some((node) => node.id === name);
+  return names === undefined || [names].flat().some((name) => name === id || !isNode(name));
+}
+
+/** Returns the faults whose state at the time of a crash depends on the seed. */
+export const listChanceFaults = memoizeWeak((scenario: Scenario): readonly FaultSpec[] =>
+  [...scenario.background, ...scenario.phases.flatMap(({ faults }) => faults)].filter((spec) => {
+    if (CRASH_FAULTS.includes(spec.fault)) return false;
+    // A shift of under one interval matters only to a crash that meets the fault.
+    if (spec.staggered === 'together' && isActiveAtCrashes(spec, scenario)) return true;
+    return findMeanPeriod(spec) !== undefined || typeof spec.for === 'object';
+  }),
+);
+
+function isActiveAtCrashes(spec: FaultSpec, { background, phases }: Scenario): boolean {
+  const hasCrashes = (faults: readonly FaultSpec[]): boolean =>
+    faults.some(({ fault }) => CRASH_FAULTS.includes(fault));
+  return (
+    background.includes(spec) || phases.some(({ faults }) => faults.includes(spec) && hasCrashes(faults))
+  );
+}
+
+export function getMeanFaultDuration(spec: FaultSpec): Ms {
+  return spec.fault === 'burst-loss' && spec.for === undefined ? Number(spec['bad']) : getMeanTime(spec.for);
+}
+
+/** A fault that may hold back the last heartbeats of a crashed sender, or pause their observer. */
+export interface DelayingFault {
+  readonly duration: Ms;
+  /** The share of the time in which it is active. */
+  readonly share: number;
+}
+
+/** Returns the faults that a scenario's crashes meet only by chance. */
+export function listDelayingFaults(scenario: Scenario): DelayingFault[] {
+  return listChanceFaults(scenario).flatMap((spec) => {
+    const period = findMeanPeriod(spec);
+    if (period === undefined || spec.node === 'senders' || !isActiveAtCrashes(spec, scenario)) return [];
+    const duration = getMeanFaultDuration(spec);
+    return { duration, share: duration / period };
+  });
+}
+
+/** Returns the mean period of a fault that starts at random times, and undefined for any other. */
+export function findMeanPeriod(spec: FaultSpec): Ms | undefined {
+  if (typeof spec.every === 'object') return spec.every.mean;
+  if (spec.staggered === true) return spec.every;
+  return spec.fault === 'burst-loss' ? Number(spec['good']) + Number(spec['bad']) : undefined;
 }

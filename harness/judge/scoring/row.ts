@@ -12,7 +12,8 @@ import {
   type EventDetectionStats,
   getDetectionCurve,
 } from './aggregation/events.ts';
-import type { Evidence } from './aggregation/evidence.ts';
+import { type Evidence, selectTimedCrashes } from './aggregation/evidence.ts';
+import { listBlockMeans } from './assumed-crashes/estimate.ts';
 import type { ClusterEvidence } from './cluster.ts';
 import type { TraceReplayMeasurements } from './metric.ts';
 import { perCandidateMetrics } from './metrics.ts';
@@ -32,7 +33,7 @@ export function buildRowWithoutFigures(
   evidence: Evidence,
   phases: Row['phases'] = [],
 ): RowWithoutFigures {
-  const { crashes, columns, cluster, persistent, longestPersistent } = evidence;
+  const { crashes, columns, cluster, persistent, longestPersistent, assumedCrashes } = evidence;
   return {
     label,
     detector,
@@ -40,10 +41,12 @@ export function buildRowWithoutFigures(
     params,
     phases,
     metrics: computeRowMetrics(evidence, perCandidateMetrics),
-    detection: keepVisibleSteps(getDetectionCurve(crashes)),
+    detection: keepVisibleSteps(getDetectionCurve(selectTimedCrashes(evidence))),
     crashes: crashes.count,
     views: crashes.views,
-    ...(columns && { trials: columns.own }),
+    ...(columns && {
+      trials: { ...columns.own, ...(assumedCrashes && { assumedDetection: listBlockMeans(assumedCrashes) }) },
+    }),
     ...(persistent.count > 0 && {
       persistent: { ...persistent, longest: roundToMicroseconds(longestPersistent) },
     }),
@@ -84,18 +87,20 @@ export function buildTraceReplayRow(
 /**
  * Completes a result row with its detection times, and with the summary values that headlines and charts use.
  * @param crashes omit for a replayed trace, which has no individual crashes
+ * @param timed the crashes that give `detection_time`
  */
 export function addFiguresToRow(
   row: RowWithoutFigures,
   crashes?: CrashDetectionStats,
   outages?: EventDetectionStats,
+  timed: EventDetectionStats | undefined = crashes,
 ): Row {
-  if (!crashes) return { ...row, figures: computeFigures(undefined, row) };
+  if (!timed) return { ...row, figures: computeFigures(undefined, undefined, row) };
   const writes = summarizeWrites(row, outages);
   return {
     ...row,
-    figures: { ...computeFigures(crashes, row), ...(writes && { writes }) },
-    detectionTimes: roundTimesForStorage(crashes.times),
+    figures: { ...computeFigures(crashes, timed, row), ...(writes && { writes }) },
+    detectionTimes: roundTimesForStorage(timed.times),
   };
 }
 
@@ -124,6 +129,7 @@ function expandFrequencies({ times, counts }: DurationFrequencyTable): Ms[] {
 
 function computeFigures(
   crashes: CrashDetectionStats | undefined,
+  timed: EventDetectionStats | undefined,
   { metrics, phases, ...row }: RowWithoutFigures,
 ): Figures {
   const getValue = (id: string): number | null => metrics[id]?.value ?? null;
@@ -131,7 +137,7 @@ function computeFigures(
   const getCount = (id: string): number => getValue(id) ?? 0;
   const traffic = getValue('bytes_sent');
   const metricFigures = extractFiguresFromMetrics(metrics);
-  const longest = roundNullableTime(crashes?.times.detected.times.at(-1) ?? null);
+  const longest = roundNullableTime(timed?.times.detected.times.at(-1) ?? null);
   // A detection time of 0 means that the peer was already suspected when it crashed. If that is the longest
   // time, and too few crashes were detected for a median, report no longest detection time.
   const slowest = metricFigures.typical === null && longest === 0 ? null : longest;

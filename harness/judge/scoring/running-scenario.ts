@@ -17,7 +17,6 @@ import type { ScoredScenario } from './aggregation/pool.ts';
 import type { SerializedScenarioTally } from './aggregation/scenario-tally.ts';
 import { hasLiveChecks } from './busy-host/review.ts';
 import { createEarlyStopCheck } from './checks/early-stop.ts';
-import { countCliffReplayHeartbeats } from './false-positive-cliff.ts';
 import { buildTrialAggregationPlan, createScoringFollowUp } from './follow-up.ts';
 import { extractTrialFailovers, hasFailedToFailOver } from './programs/failovers.ts';
 import { saveScenarioScore } from './saved.ts';
@@ -101,7 +100,8 @@ export class RunningScenario {
       ...(canAggregateOnWorkers && {
         groups: {
           plan: buildTrialAggregationPlan(this.#planned),
-          needsTrials: (index: number) => countCliffReplayHeartbeats(this.#planned.planOf(index)) > 0,
+          // The timeline charts draw the first trial.
+          needsTrials: (index: number) => index === this.#planned.trials[0],
           isEarly: () => !this.#scorer!.hasFirst,
           record: (group: RecordedTrialGroup) => void this.#record(group, undefined),
         },

@@ -4,8 +4,10 @@
  * the curve differ only in the margin. The arithmetic matches the detector's own, so each point equals a
  * separate replay of that configuration.
  */
+
 import type { FamilyState } from '../../base/detector.ts';
 import type { Ms } from '../../base/model/cluster.ts';
+import { getDeparture } from '../../trace/ping-delays.ts';
 import { TIME_EPSILON_MS } from '../../trace/timeline.ts';
 import type { InFlightCrashes, InFlightHeartbeat } from '../candidates/in-flight.ts';
 import { findInFlightDetection } from '../candidates/in-flight.ts';
@@ -125,10 +127,16 @@ export class TradeoffCurveAccumulator {
       const early = centre + lowest * spread;
       const restored = early > arrival ? 0 : this.#firstRestoredMargin(centre, spread, arrival, seq[k]!);
       if (k < last) {
-        const sent = sentAt[k]!;
+        const sent = getDeparture(life, k);
         const late = this.#inFlight?.byBase.get(first + k);
         if (restored > 0) this.#findUnrestoredDetections(arrival, restored);
-        this.#addCrashes(centre, spread, sent, late ? late[0]!.sentAfter : sentAt[k + 1]! - sent, restored);
+        this.#addCrashes(
+          centre,
+          spread,
+          sent,
+          late ? late[0]!.sentAfter : getDeparture(life, k + 1) - sent,
+          restored,
+        );
         if (late) this.#addInFlightCrashes(late, state, arrival, sent);
       }
       // If several heartbeats arrive at the same instant, only the last of them counts.

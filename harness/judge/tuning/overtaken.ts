@@ -9,7 +9,8 @@ import { memoizeWeak } from '../../base/stats/memoize.ts';
 import type { DeadlineShift, InFlightCrashes, InFlightHeartbeat } from '../candidates/in-flight.ts';
 import type { IncarnationHeartbeats } from '../candidates/replay.ts';
 import type { ReplayableSenderLife } from '../scoring/margins/heartbeats.ts';
-import { HeartbeatSlidingWindow, iterateHeartbeatChunks } from '../scoring/margins/heartbeats.ts';
+import { HeartbeatSlidingWindow } from '../scoring/margins/heartbeats.ts';
+import { groupOvertakenByBase } from '../scoring/margins/overtaken.ts';
 
 /** Keeps the p99 within 1% of that of a replay of every crash, as overtaken.test.ts checks. */
 const MAX_REPLAYED_CRASHES = 500;
@@ -65,7 +66,7 @@ function measureShift(
   let newest = -1;
   for (const late of inFlight.toSorted((a, b) => a.arrivedAfter - b.arrivedAfter)) {
     const arrival = at.at(-1)! + late.arrivedAfter;
-    const sent = sentAt.at(-1)! + late.sentAfter;
+    const sent = sentAt.at(-1)! + late.stampedAfter;
     if (late.seq > newest) probe.heartbeat(arrival, late.seq, sent);
     else probe.overtaken?.(arrival, late.seq, sent);
     if (late === inFlight.at(-1)) break;
@@ -81,7 +82,9 @@ function measureShift(
 
 /** Groups the overtaken heartbeats by their delay. The groups are smallest for the longest, which decide the p99. */
 const sampleOvertaken = memoizeWeak((lives: readonly ReplayableSenderLife[]) => {
-  const byLife = new Map(lives.filter(({ overtaken }) => overtaken).map((life) => [life, groupByBase(life)]));
+  const byLife = new Map(
+    lives.filter(({ overtaken }) => overtaken).map((life) => [life, groupOvertakenByBase(life)]),
+  );
   const getDelay = ({ heartbeat }: OvertakenInLife): Ms => heartbeat.arrivedAfter - heartbeat.sentAfter;
   const slowestFirst = [...byLife]
     .flatMap(([life, byBase]) =>
@@ -98,53 +101,6 @@ const sampleOvertaken = memoizeWeak((lives: readonly ReplayableSenderLife[]) => 
   }
   return { byLife, samples };
 });
-
-function groupByBase(life: ReplayableSenderLife): Map<number, InFlightHeartbeat[]> {
-  const overtaken = listOvertaken(life);
-  const byBase = new Map<number, InFlightHeartbeat[]>();
-  let next = 0;
-  for (const { first, at, seq, sentAt } of iterateHeartbeatChunks(life)) {
-    for (let row = 0; row + 1 < at.length; row++) {
-      const from = next;
-      while (next < overtaken.length && overtaken[next]!.seq < seq[row + 1]!) next++;
-      if (next === from) continue;
-      const between = overtaken
-        .slice(from, next)
-        .filter(
-          (late) => seq[row]! < late.seq && sentAt[row]! < late.sentAt && late.sentAt < sentAt[row + 1]!,
-        );
-      const group: InFlightHeartbeat[] = [];
-      for (const [i, late] of between.entries()) {
-        const arrivedAfter = late.at - at[row]!;
-        let previous = group.at(-1);
-        while (previous && previous.arrivedAfter > arrivedAfter) previous = previous.previous;
-        const length = (between[i + 1]?.sentAt ?? sentAt[row + 1]!) - late.sentAt;
-        group.push({
-          seq: late.seq,
-          sentAfter: late.sentAt - sentAt[row]!,
-          arrivedAfter,
-          length,
-          previous,
-          sample: 0,
-        });
-      }
-      if (group.length > 0) byBase.set(first + row, group);
-    }
-  }
-  return byBase;
-}
-
-/** Returns the overtaken heartbeats of an incarnation in send order, without duplicates. */
-function listOvertaken(life: ReplayableSenderLife): { seq: number; at: Ms; sentAt: Ms }[] {
-  const { before, seq, arrivedEarlier, sentEarlier } = life.overtaken!;
-  const window = new HeartbeatSlidingWindow(life);
-  return Array.from(before, (row, i) => {
-    const { at, sentAt } = window.moveTo(row, row);
-    return { seq: seq[i]!, at: at[0]! - arrivedEarlier[i]!, sentAt: sentAt[0]! - sentEarlier[i]! };
-  })
-    .sort((a, b) => a.seq - b.seq)
-    .filter((late, i, all) => late.seq !== all[i - 1]?.seq);
-}
 
 /**
  * Wraps the state of a detector's `family`, so that its latest deadline can be read as a centre and a spread.

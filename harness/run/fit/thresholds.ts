@@ -8,6 +8,7 @@ import type { PlannedScenario } from '../../base/model/planned-scenario.ts';
 import { sum } from '../../base/stats/arrays.ts';
 import { poissonBounds } from '../../base/stats/intervals.ts';
 import { HOUR } from '../../base/util/units.ts';
+import { isJudgedOnAssumedCrashes } from '../../judge/scoring/assumed-crashes/scenarios.ts';
 import { doesThresholdApplyToRow } from '../../judge/scoring/checks/checks.ts';
 import type { TuningRecording } from '../../judge/scoring/margins/recording.ts';
 import type { CountedSuspicions, FitLimit, LimitedQuantity } from '../../judge/tuning/search/limits.ts';
@@ -55,12 +56,13 @@ export function buildFitLimits(
         observedTime[observed.block]! += until - from;
     const quantity = findLimitedQuantity(threshold, (sum(observedTime) * planned.scenario.trials) / trials);
     if (!quantity) return [];
+    const usesAssumedCrashes = !hasScriptedCrashes || isJudgedOnAssumedCrashes(planned, threshold);
     const crashes = ranges
       .flatMap((range) =>
         range.crashes.map(
-          ({ at, isAssumed }) =>
+          ({ at, isAssumed = false }) =>
             range.scenario === index &&
-            !(isAssumed && hasScriptedCrashes) &&
+            isAssumed === usesAssumedCrashes &&
             span.from <= at &&
             at < span.until,
         ),

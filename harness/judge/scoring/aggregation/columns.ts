@@ -36,6 +36,9 @@ export function buildPerTrialColumns(
     observedTime: cells('sharedTime'),
     ...(time.trialsPerEntry > 1 && { trialsPerEntry: time.trialsPerEntry }),
     crashes: trials.map(({ crashes }) => crashes.map(({ crash }) => crash)),
+    ...(trials.some(({ crashes }) => crashes[0]?.moment !== undefined) && {
+      moments: trials.map(({ crashes }) => crashes.map(({ moment }) => moment!)),
+    }),
   };
   const completed = trials.map(({ crashes }) =>
     crashes.map(({ kind, time, observed }) =>

@@ -2,7 +2,7 @@
  * Accumulates detection times for crashes and partitions. Several observers can see the same event, and each
  * observer's outcome is called a *view*.
  */
-import { sum } from '../../../base/stats/arrays.ts';
+import { sum, sumBy } from '../../../base/stats/arrays.ts';
 import {
   type CrashOutcome,
   type DetectionCurveStep,
@@ -23,8 +23,10 @@ export interface EventDetectionStats {
    * times.
    */
   readonly views: number;
+  /** The number of independent samples, if crashes that share a moment count as one (default: `count`). */
+  readonly samples?: number;
   /**
-   * The sum over all events of the squared number of observers. It is needed for the effective sample size.
+   * The sum over all samples of the squared number of views. It is needed for the effective sample size.
    */
   readonly squares: number;
   /** The detection time of every observer. */
@@ -61,7 +63,8 @@ export function getDetectionCurve(
   by: 'times' | 'first' | 'last' = 'times',
 ): readonly DetectionCurveStep[] {
   const times = events[by];
-  const weight = by === 'times' ? computeEffectiveSampleSize(events) / events.views : 1;
+  const weight =
+    by === 'times' ? computeEffectiveSampleSize(events) / events.views : countSamples(events) / events.count;
   if (latestCurve?.times !== times || latestCurve.weight !== weight)
     latestCurve = { times, weight, steps: kaplanMeierFromFrequencies(times, weight) };
   return latestCurve.steps;
@@ -82,6 +85,10 @@ let latestCurve: CachedCurve | undefined;
  */
 export function computeEffectiveSampleSize({ views, squares }: EventDetectionStats): number {
   return views ** 2 / squares;
+}
+
+export function countSamples({ count, samples = count }: EventDetectionStats): number {
+  return samples;
 }
 
 const emptyEventTotals = () => ({
@@ -146,6 +153,8 @@ function findLastDetection(views: PerObserver<DetectionOutcome>): DetectionOutco
 
 const emptyCrashTotals = () => ({
   events: new EventDetectionTally(),
+  samples: 0,
+  squares: 0,
   already: 0,
   wavered: 0,
   outlived: 0,
@@ -160,7 +169,14 @@ export class CrashDetectionTally extends CompositeTally<ReturnType<typeof emptyC
     super(emptyCrashTotals());
   }
 
-  add(views: PerObserver<CrashOutcome>): void {
+  /** Adds one sample of the network: a crash, or the crashes that share a moment. */
+  add(...crashes: readonly PerObserver<CrashOutcome>[]): void {
+    this.all.samples++;
+    this.all.squares += sumBy(crashes, ({ length }) => length) ** 2;
+    for (const views of crashes) this.#addCrash(views);
+  }
+
+  #addCrash(views: PerObserver<CrashOutcome>): void {
     const { all } = this;
     // An observer that crashed too can no longer detect anything.
     const lasting = views.filter(({ observerEnded }) => !observerEnded);

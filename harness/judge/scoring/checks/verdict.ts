@@ -48,7 +48,7 @@ export interface ThresholdEstimate extends Estimate {
    * measured.
    */
   readonly settled?: PredeterminedVerdict;
-  /** Set if an exact value may be too good. It then fails as usual, but is inconclusive instead of passing. */
+  /** Set if the value may be too good. It then fails as usual, but is inconclusive instead of passing. */
   readonly whyNoPass?: string;
 }
 
@@ -107,9 +107,9 @@ export function judgeThreshold(limit: ThresholdCondition, estimate: ThresholdEst
     const { needsAllTrials: _, ...verdict } = settled;
     return { ...verdict, low: estimate.low ?? null, high: estimate.high ?? null };
   }
+  if (value !== null && estimate.whyNoPass !== undefined && meetsLimit(limit, value))
+    return { verdict: 'inconclusive', low: null, high: null, why: estimate.whyNoPass };
   if (value !== null && isExact(estimate)) {
-    if (estimate.whyNoPass !== undefined && meetsLimit(limit, value))
-      return { verdict: 'inconclusive', low: null, high: null, why: estimate.whyNoPass };
     const why = estimate.basis ?? `${formatValueNearLimit(value, limit)} in this run`;
     return { verdict: meetsLimit(limit, value) ? 'pass' : 'fail', low: value, high: value, why };
   }

@@ -48,14 +48,14 @@ export class MarginCurveAccumulator {
     const chain: SuspectedGap[] = [];
     let spanIndex = 0;
     for (const call of calls) {
-      const { at, next, crash, range } = call;
+      const { at, next, crashes, range } = call;
       const previous = chain[chain.length - 1];
       const continuing =
         previous?.call.next === at
           ? Math.min(previous.suspecting, this.#countDeadlinesBefore(call, at + TIME_EPSILON_MS))
           : 0;
       const gap = { call, continuing, suspecting: this.#countDeadlinesBefore(call, next - TIME_EPSILON_MS) };
-      if (crash) this.#addCrash(continuing > 0 ? [...chain, gap] : [gap], crash.at);
+      for (const crash of crashes) this.#addCrash(continuing > 0 ? [...chain, gap] : [gap], crash.at);
       // If several heartbeats arrive at the same instant, only the last one's deadline counts.
       if (next === at) continue;
       if (continuing === 0) while (chain.length > 0) chain.pop();

@@ -10,16 +10,12 @@ import { getTrialLookups } from '../../../trace/lookups.ts';
 import type { RecordedTrial } from '../../../trace/trace.ts';
 import { splitByIncarnation } from '../../candidates/fresh.ts';
 import { derivePeriodicCheckPhase } from '../../candidates/monitor.ts';
-import type { IncarnationHeartbeats } from '../../candidates/replay.ts';
+import { drawTrialCrashTimes, placeCrashesInLife } from '../assumed-crashes/draw.ts';
+import { addCrashesToRange } from '../assumed-crashes/ranges.ts';
 import { resolvePlannedBudget } from '../budget.ts';
 import type * as closeCalls from '../margins/close-calls.ts';
-import { HeartbeatSlidingWindow } from '../margins/heartbeats.ts';
-import {
-  type HeartbeatRange,
-  isGapObserved,
-  type ObservedSpan,
-  type TuningCrash,
-} from '../margins/recording.ts';
+import { HeartbeatSlidingWindow, viewAsReplayableLife } from '../margins/heartbeats.ts';
+import type { HeartbeatRange, ObservedSpan } from '../margins/recording.ts';
 import { listCrashesEndingIncarnation, splitSpansIntoTimeBlocks } from '../margins/trial-ranges.ts';
 import type { ObserverPeerPair } from '../pairs.ts';
 import type { TrialScoringScope } from '../scope.ts';
@@ -148,40 +144,24 @@ function sampleTrial(
   const observedByPair = sampled.map((_, i) =>
     splitSpansIntoTimeBlocks(views[i]!.time!.observedTime, plan, position, trialCount),
   );
+  const crashTimes = assumesCrashes && sampled.length > 0 ? drawTrialCrashTimes(plan, views) : undefined;
   const ranges = sampled.flatMap(({ observation, fresh }, i) => {
-    const observed = observedByPair[i]!;
     const end = Math.min(trial.end.end, observation.until);
-    return splitByIncarnation(observation.link, fresh, end).map((life): HeartbeatRange => {
-      const { at, seq, sentAt, ...rest } = life;
-      return {
-        life: { ...rest, start: 0, heartbeats: { count: at.length, columns: { at, seq, sentAt } } },
+    return splitByIncarnation(observation.link, fresh, end).flatMap((heartbeats): HeartbeatRange[] => {
+      const life = viewAsReplayableLife(heartbeats);
+      const range = {
+        life,
         from: 0,
-        to: at.length,
+        to: life.heartbeats.count,
         scenario: 0,
         checkPhase: derivePeriodicCheckPhase(plan, life.link),
         exchange: plan.scenario.heartbeat,
         clockFaults: getTrialLookups(trial).clocks,
-        observed,
-        crashes: assumesCrashes
-          ? assumeCrashes(life, observed)
-          : listCrashesEndingIncarnation(life, views[i]!, false),
+        observed: observedByPair[i]!,
+        crashes: crashTimes ? [] : listCrashesEndingIncarnation(heartbeats, views[i]!, false),
       };
+      return crashTimes ? addCrashesToRange(range, placeCrashesInLife(life, crashTimes[i]!)) : [range];
     });
   });
   return { ranges, observed: observedByPair.flat() };
-}
-
-/** The number of heartbeats per assumed crash, if detection times come from assumed crashes. */
-const ASSUMED_CRASH_STRIDE = 16;
-
-function assumeCrashes(
-  { at, sentAt }: IncarnationHeartbeats,
-  observed: readonly ObservedSpan[],
-): TuningCrash[] {
-  const crashes: TuningCrash[] = [];
-  for (let row = 0; row + 1 < at.length; row += ASSUMED_CRASH_STRIDE) {
-    if (!isGapObserved(observed, { row, at: at[row]!, next: at[row + 1]! })) continue;
-    crashes.push({ row, at: (sentAt[row]! + sentAt[row + 1]!) / 2, horizon: Number.MAX_VALUE });
-  }
-  return crashes;
 }

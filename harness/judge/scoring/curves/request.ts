@@ -4,6 +4,7 @@ import { changesClock, getWallClockStep } from '../../../base/effects.ts';
 import { isReferenceSetting } from '../../../base/fit.ts';
 import type { Ms } from '../../../base/model/cluster.ts';
 import type { PlannedScenario } from '../../../base/model/planned-scenario.ts';
+import { isRankedByAssumedCrashes } from '../assumed-crashes/scenarios.ts';
 
 /** These reporters draw no chart, and print no conclusion from a curve. */
 const REPORTERS_WITHOUT_CURVES: readonly unknown[] = ['json', 'jsonl', 'csv', 'junit'];
@@ -47,6 +48,7 @@ export function buildCurveRequest({
   trials,
   planOf,
   fit,
+  cluster,
 }: PlannedScenario): CurveRequest {
   const { links, end, faultEvents } = planOf(trials[0]!);
   const interval =
@@ -59,6 +61,6 @@ export function buildCurveRequest({
     hasClockFaults: faultEvents.some(({ effect }) => changesClock(effect) || getWallClockStep(effect)),
     isFitted: fit !== undefined,
     references: (fit?.settings ?? []).filter(isReferenceSetting).map(({ label }) => label),
-    assumesCrashes: fit?.assumesCrashes === true,
+    assumesCrashes: isRankedByAssumedCrashes({ scenario, cluster, fit }),
   };
 }

@@ -51,11 +51,12 @@ export function scoreCloseCalls(
   let ignoredCount = 0;
   let firstIgnoredAt: Ms = 0;
   for (const call of calls) {
-    const { range, at, next, crash } = call;
+    const { range, at, next, crashes } = call;
     const deadline = computeScaledDeadline(at, call.centre, call.spread, rule);
     const continues = deadline <= at && suspected?.next === at && suspected.range.life === range.life;
     const start = continues ? suspectedSince : Math.max(at, deadline);
-    if (crash) detectionTimes.push(start < crash.horizon ? Math.max(0, start - crash.at) : Infinity);
+    for (const crash of crashes)
+      detectionTimes.push(start < crash.horizon ? Math.max(0, start - crash.at) : Infinity);
     // If several heartbeats arrive at the same instant, only the last one's deadline counts.
     if (deadline > next - TIME_EPSILON_MS || next === at) continue;
     suspected = call;

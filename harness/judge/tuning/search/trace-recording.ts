@@ -3,13 +3,13 @@ import { linkName } from '../../../base/model/cluster.ts';
 import { sumBy } from '../../../base/stats/arrays.ts';
 import { Rng } from '../../../base/stats/random.ts';
 import { defaultDetectorAllowance } from '../../scoring/allowance.ts';
+import { withAssumedCrashes } from '../../scoring/assumed-crashes/ranges.ts';
 import { HeartbeatSlidingWindow, type ReplayableSenderLife } from '../../scoring/margins/heartbeats.ts';
 import {
   countScoredHeartbeats,
   type HeartbeatRange,
   sumObservedTimeByBlock,
   type TuningRecording,
-  withAssumedCrashes,
 } from '../../scoring/margins/recording.ts';
 import { type ReplayInput, splitLifeIntoSegments } from '../replay-input.ts';
 

@@ -17,7 +17,7 @@ import type { ScenarioInput } from '../../scenario/schema.ts';
  */
 const GOLDEN = {
   heartbeats: '62427f5aacc7ddc2',
-  metrics: '17ed4ff3f4a898e5',
+  metrics: '0ae7d6449eb34b07',
 };
 
 /** A scenario that uses all distributions, and all faults that change timing. */

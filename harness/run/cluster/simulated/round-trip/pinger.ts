@@ -2,8 +2,10 @@
  * Simulates heartbeats that are replies to pings. The trace gets one row for each round trip: `sentAt` is when
  * the observer sent the ping, and `at` is when it handled the reply.
  */
+
 import type { Link, Ms, NodeId } from '../../../../base/model/cluster.ts';
 import type { MessageLog } from '../../../../trace/message-log.ts';
+import { PingDelayRecorder } from '../../../../trace/ping-delays.ts';
 import { mergeSpans, type TimeSpan } from '../../../../trace/timeline.ts';
 import type { TrialRecorder } from '../../../../trace/trial-recorder.ts';
 import { createHeartbeatScheduler, type HeartbeatScheduler } from '../../push.ts';
@@ -122,6 +124,7 @@ export class Pinger extends QueuedEvent implements NodeTimer {
   readonly #options: PingerOptions;
   #scheduler!: HeartbeatScheduler;
   #observation = -1;
+  #delays!: PingDelayRecorder;
   /** Sequence numbers continue across the restarts of both nodes. */
   #nextSeq = 0;
   /** The latest arrival of a ping that its link predicted, but that is answered by an event. */
@@ -137,6 +140,7 @@ export class Pinger extends QueuedEvent implements NodeTimer {
     const { link, observer, queue, recorder, interval, offset } = this.#options;
     const firstSeq = this.#nextSeq;
     this.#observation = recorder.startObservation(link, observer.since);
+    this.#delays = new PingDelayRecorder(firstSeq);
     this.#scheduler = createHeartbeatScheduler(
       {
         interval,
@@ -155,7 +159,7 @@ export class Pinger extends QueuedEvent implements NodeTimer {
   /** @param stalls the pauses that the observer has detected in its own process */
   stop(now: Ms, stalls: readonly TimeSpan[]): void {
     this.#options.queue.cancel(this);
-    this.#options.recorder.ended(this.#observation, now, stalls);
+    this.#options.recorder.ended(this.#observation, now, stalls, this.#delays.finish());
   }
 
   happen(): void {
@@ -177,6 +181,7 @@ export class Pinger extends QueuedEvent implements NodeTimer {
         recorder.heard(this.#observation, ping.seq, ping.sentAt, now, incarnation);
     } else if (!isDuplicate) {
       this.replies++;
+      if (ping.sentAt >= observer.since) this.#delays.add(ping.seq, now - ping.sentAt);
       const number = back.logSent(peer.incarnation, now);
       back.carry(new RoundTripMessage(this, back, ping, number, now, peer.incarnation));
     }
@@ -224,6 +229,7 @@ export class Pinger extends QueuedEvent implements NodeTimer {
     const at = back.predictArrival(answeredAt, slot);
     if (at > queue.certainUntil) return false;
     this.replies++;
+    this.#delays.add(seq, answeredAt - sentAt);
     back.logArrived(peer.incarnation, back.logSent(peer.incarnation, answeredAt), at);
     recorder.heard(this.#observation, seq, sentAt, at, peer.incarnation);
     return true;

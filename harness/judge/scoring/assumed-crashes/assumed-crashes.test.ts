@@ -1,0 +1,105 @@
+/** Detection times of assumed crashes, against arithmetic and against real crashes. */
+import { expect, test } from 'vitest';
+import { defineDetector } from '../../../base/detector.ts';
+import { scoreSimulatedScenario } from '../../../dev/testing/score-simulated.ts';
+import type { ScenarioInput } from '../../../run/scenario/schema.ts';
+import { parseDetectorInputs } from '../../candidates/resolve.ts';
+
+const HOLD = { fault: 'partition', kind: 'hold', for: '10s', every: '100s', staggered: true } as const;
+
+function score(detectors: Parameters<typeof parseDetectorInputs>[0], scenario: Partial<ScenarioInput> = {}) {
+  return scoreSimulatedScenario(
+    {
+      heartbeat: { interval: '1s' },
+      topology: { shape: 'star', senders: 2 },
+      warmup: '30s',
+      phases: [
+        { name: 'service', for: '30m' },
+        { name: 'crashes', for: '1m', faults: [{ fault: 'crash', node: 'senders' }] },
+      ],
+      assumeCrashes: true,
+      ...scenario,
+    },
+    { detectors: parseDetectorInputs(detectors, '.') },
+    { hasCurves: true },
+  );
+}
+
+test('on a calm link, detection takes the timeout less a uniform part of the interval', async () => {
+  const thresholds = { detection_time: ['p(99) < 2.6s', { limit: 'avg < 1.9s', level: 'warn' as const }] };
+  const { rows, checks } = await score(['fixed:2.5s'], { thresholds });
+  const { metrics, figures } = rows[0]!;
+  expect(metrics['detection_time_mean']).toMatchObject({
+    value: expect.closeTo(2000, -0.7),
+    low: expect.closeTo(2000, -1.3),
+    high: expect.closeTo(2000, -1.3),
+    n: expect.closeTo(16_384, -1.5),
+    note: expect.stringContaining('2 real crashes'),
+  });
+  expect(figures).toMatchObject({ p99: expect.closeTo(2490, -0.7), crashes: 2, assumesCrashes: true });
+  expect(checks.map(({ verdict }) => verdict)).toEqual(['pass', 'fail']);
+});
+
+test.each(['oneshot', 'stream'] as const)(
+  'a hold on %s delays the crashes in it, in rows and curves',
+  async (transport) => {
+    const heartbeat = { interval: '1s', transport };
+    const thresholds = { detection_time: 'p(99) < 5s' };
+    const { rows, curves, checks } = await score(['fixed:2.5s'], {
+      heartbeat,
+      background: [HOLD],
+      thresholds,
+    });
+    // A crash x s after the first held heartbeat takes 12 − x s instead of 2 s, for about 9.5 s in 100 s.
+    const { mean } = rows[0]!.figures;
+    expect(mean).toBeCloseTo(2500, -2);
+    expect(checks[0]!.verdict).toBe('fail');
+    expect(curves).toMatchObject([
+      {
+        points: expect.arrayContaining([
+          expect.objectContaining({ margin: 2500, mean: expect.closeTo(mean!, 1) }),
+        ]),
+      },
+    ]);
+  },
+);
+
+test('a scenario without the key keeps its crashes, and so does a phase', async () => {
+  const scripted = await score(['fixed:2.5s'], { assumeCrashes: false });
+  expect(scripted.rows[0]!.metrics['detection_time_mean']!.n).toBe(2);
+  expect((await score(['fixed:2.5s'])).rows[0]!.phases).toEqual(scripted.rows[0]!.phases);
+});
+
+test('a detector is told of the observer’s pauses after the crash', async () => {
+  const patient = defineDetector({
+    name: 'patient',
+    params: {},
+    memory: () => 0,
+    create: () => {
+      let deadline = 0;
+      return {
+        heartbeat: (at) => (deadline = at + 10_000),
+        stalled: (from, until) => (deadline += until - from),
+      };
+    },
+  });
+  const background = [{ fault: 'pause', node: 'observer', for: '2s', every: '5s', staggered: true }] as const;
+  const { rows } = await score([patient, 'fixed:10s'], { background: [...background] });
+  // The observer runs for 3 s in 5 s, so 10 s of its time take over 16 s.
+  expect(rows.map(({ figures }) => Math.round(figures.mean! / 1000))).toEqual([16, 10]);
+});
+
+test('a timeout beyond the ceiling detects no crash, and fails a threshold', async () => {
+  const { rows, checks } = await score(['fixed:1h'], { thresholds: { detection_time: 'p(50) < 2h' } });
+  expect(rows[0]!.metrics['detection_time_p50']).toMatchObject({ value: null, low: 220_000, high: null });
+  expect(checks[0]!.verdict).toBe('fail');
+});
+
+test('a fault that never occurred leaves no upper bound', async () => {
+  const background = [{ ...HOLD, every: { mean: '10000h' }, staggered: false }];
+  const { rows } = await score(['fixed:2.5s'], { background });
+  expect(rows[0]!.metrics['detection_time_mean']).toMatchObject({
+    value: expect.closeTo(2000, -1),
+    high: null,
+  });
+});
