@@ -109,7 +109,9 @@ describe('explain', () => {
 
   test('a system: its settings, the silence that it tolerates, and its source', async () => {
     const { stdout } = await flatline(['explain', 'system:cassandra']);
-    expect(stdout).toMatch(/suspected within 19\.4s\. Heartbeats are sent every 1s/);
+    expect(stdout).toMatch(
+      /tolerated pause 17\.4s, mean detection 18\.4s, worst 19\.4s\.[\s\S]*heartbeat every 1s, stream/,
+    );
     expect(stdout).toMatch(/phi_convict_threshold +8 +Suspicion level/);
     expect(stdout).toMatch(/cassandra\.yaml[\s\S]*FailureDetector\.java/);
     const changed = await flatline(['explain', 'kafka:broker:broker.session.timeout.ms=12000', '--json']);

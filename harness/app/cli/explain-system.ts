@@ -1,10 +1,12 @@
 /** `flatline explain <system>`: describes a system's failure detection and its settings. */
 import { detectors } from '../../../detectors/index.ts';
+import { formatHeartbeatRhythm, pickExchange } from '../../base/model/exchange.ts';
 import { quoteShellArgument } from '../../base/platform/quoting.ts';
 import { formatDuration, formatDurationExact } from '../../base/util/format-time.ts';
 import { OPEN_PORT_WARNING } from '../../base/util/host.ts';
 import { wrapText } from '../../base/util/text.ts';
 import { systems } from '../../catalogue/systems/index.ts';
+import { describeAssumptions, formatModelFigures } from '../../catalogue/systems/model/assumptions.ts';
 import {
   getDefaultSettingValues,
   type SettingValues,
@@ -56,6 +58,7 @@ export function collectSystemFacts({ written: name, system, values }: ResolvedSy
     tune: definition.values.map((value) => formatSettingValue(definition, value)),
   }));
   const paramAssignments = Object.entries(formatModelParams(model)).map((entry) => entry.join('='));
+  const figures = predictFigures(system, values);
   const [family = ''] = name.split(':');
   return {
     name,
@@ -68,8 +71,13 @@ export function collectSystemFacts({ written: name, system, values }: ResolvedSy
     falsePositive,
     settings,
     interval: model.interval,
+    ...pickExchange(model),
+    transport: system.transport,
     recording: chooseRecordingInterval(system, values),
-    silence: predictFigures(system, values).worstDetection,
+    toleratedPause: figures.toleratedPause,
+    meanDetection: figures.meanDetection,
+    silence: figures.worstDetection,
+    assumptions: describeAssumptions(name, system, values),
     detector: `${model.use}:${paramAssignments.join(',')}`,
     file: file?.name,
     program: system.run && listInstallSources(system)[0],
@@ -87,7 +95,9 @@ const VERIFICATION_NOTES: Readonly<Record<System['verified'], string>> = {
 
 export function formatSystemFacts(about: ReturnType<typeof collectSystemFacts>): string[] {
   const { name, title, settings, note, falsePositive, others } = about;
-  const { interval, silence, file, detector, program, protocol } = about;
+  const { interval, silence, file, detector, program, protocol, transport } = about;
+  const rhythm = formatHeartbeatRhythm([about], formatDuration(interval));
+  const isPlain = protocol === 'heartbeat' || protocol === 'probe';
   const columnWidth = (key: 'name' | 'value'): number =>
     Math.max(0, ...settings.map((setting) => setting[key].length));
   const nameWidth = columnWidth('name');
@@ -95,7 +105,8 @@ export function formatSystemFacts(about: ReturnType<typeof collectSystemFacts>):
   const source = [about.version, about.source].filter(Boolean).join('; ');
   return [
     name === title ? name : `${name}: ${title}`,
-    `  On a calm link, a silent peer is suspected within ${formatDuration(silence)}. Heartbeats are sent every ${formatDuration(interval)}.`,
+    `  On a calm link: ${formatModelFigures({ ...about, worstDetection: silence })}.`,
+    ...about.assumptions.map((sentence) => `  ${sentence}`),
     ...(falsePositive ? [`  A false positive means that ${falsePositive}.`] : []),
     ...(note ? [`  ${note}`] : []),
     '',
@@ -109,9 +120,7 @@ export function formatSystemFacts(about: ReturnType<typeof collectSystemFacts>):
     `  file      ${file ?? 'no settings file defined'}`,
     `  detector  ${detector}`,
     ...(program ? [`  program   ${program.program} ${program.version}`] : []),
-    ...(protocol === 'heartbeat'
-      ? []
-      : [`  protocol  ${protocol}, modelled as heartbeats at the interval above`]),
+    `  exchange  ${[rhythm, transport].filter(Boolean).join(', ')}${isPlain ? '' : `, for its ${protocol}`}`,
     ...(source ? [`  source    ${source}${VERIFICATION_NOTES[about.verified]}`] : []),
     ...(others.length > 0 ? [`  see also  ${others.join(', ')}`] : []),
     '',

@@ -8,6 +8,7 @@ import { renderDetectorsPage } from './detectors.ts';
 import { renderErrorCodesPage } from './errors.ts';
 import { renderFaultsPage } from './faults.ts';
 import { renderMetricsPage } from './metrics.ts';
+import { renderModelEvidencePage } from './model-evidence.ts';
 import { renderReferenceIndexPage } from './overview.ts';
 import { renderProtocolsPage } from './protocols.ts';
 import { renderReportersPage } from './reporters.ts';
@@ -22,6 +23,7 @@ export async function generateReferenceFiles(): Promise<Record<string, string>> 
   return {
     'docs/reference.md': renderReferenceIndexPage(pages),
     ...Object.fromEntries(Object.entries(pages).map(([name, text]) => [`docs/reference/${name}`, text])),
+    'docs/evidence/models.md': renderModelEvidencePage(),
     'docs/failovers.md': renderFailoversPage(),
     'scenarios/schema.json': `${JSON.stringify(scenarioJsonSchema(), null, 2)}\n`,
   };

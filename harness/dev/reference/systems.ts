@@ -7,11 +7,13 @@ import { inlineCode, renderBulletList, renderMarkdownTable, renderReferencePage 
 export function renderSystemsPage(): string {
   const systems = getCatalogueItems('systems');
   return renderReferencePage('Systems', [
-    'The built-in models of systems that rely on heartbeats, with their default timing and their sources.',
+    'The built-in models of systems that rely on heartbeats, with their default timing.',
     'Use `system:<name>` wherever you can name a detector. `flatline explain system:<name>` lists the settings of a system. The [systems guide](../systems.md) shows how to run a real system.',
     renderBulletList([
       'If a scenario sends heartbeats 20 times as often as the real system, flatline makes the durations in the model, such as its timeout, 20 times shorter. Other ratios scale likewise. With `--fault` and no `--interval`, nothing is scaled. Set `scale=1` to keep the original durations.',
-      '*Worst detection* is the longest time from a crash until the peer is suspected, if all earlier heartbeats were on time. The tolerated pause is shorter.',
+      '*Tolerated pause* is the longest pause that never causes a false positive, and *worst detection* the longest time from a crash until the peer is suspected. Both assume that all earlier heartbeats were on time.',
+      'A model that names a number of nodes has a variant for every size, such as `memberlist:100-nodes`.',
+      'The [evidence](../evidence/models.md) says how each model was verified.',
       '*Program* is what `flatline run --system` starts. If the program is missing, flatline installs the listed version.',
     ]),
     renderMarkdownTable(
@@ -19,12 +21,11 @@ export function renderSystemsPage(): string {
         'name',
         'system',
         'heartbeat',
+        'tolerated pause',
         'worst detection',
         'settings file',
         'program',
         'protocol',
-        'verified',
-        'source',
         'note',
       ],
       systems.map(renderSystemRow),
@@ -38,18 +39,17 @@ export function renderSystemsPage(): string {
   ]);
 }
 
-function renderSystemRow({ name, cite, facts }: CatalogueItem): string[] {
-  const { title, heartbeat, tolerates, file, starts = '', protocol, verified, note = '' } = facts!;
+function renderSystemRow({ name, facts }: CatalogueItem): string[] {
+  const { title, heartbeat, pause, tolerates, file, starts = '', protocol, note = '' } = facts!;
   return [
     inlineCode(name),
     title!,
     heartbeat!,
+    pause!,
     tolerates!,
     file ? inlineCode(file) : '',
     starts,
     protocol!,
-    verified!,
-    cite!,
     note,
   ];
 }

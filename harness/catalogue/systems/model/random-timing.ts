@@ -56,9 +56,15 @@ export function maxOverRandomTiming(time: (random: RandomSource) => Ms): Ms {
 
 /** Returns the median of a predicted time over evenly spread random numbers. */
 export function medianOverRandomTiming(time: (random: RandomSource) => Ms): Ms {
-  return evenSamples.map((draws) => time(replayNumbers(draws))).sort((a, b) => a - b)[
-    evenSamples.length / 2
-  ]!;
+  return quantileOverRandomTiming(time, 0.5);
+}
+
+export function quantileOverRandomTiming(time: (random: RandomSource) => Ms, quantile: number): Ms {
+  return sortOverRandomTiming(time)[Math.floor(quantile * evenSamples.length)]!;
+}
+
+function sortOverRandomTiming(time: (random: RandomSource) => Ms): Float64Array {
+  return Float64Array.from(evenSamples, (draws) => time(replayNumbers(draws))).sort();
 }
 
 /** Returns the mean of a predicted value over evenly spread random numbers. */
@@ -74,7 +80,7 @@ const TABULATED_QUANTILES = [0.02, 0.1, 0.25, 0.5, 0.75, 0.9, 0.96, 0.99, 0.998]
  * and maximum must lie where each number is 0 or 1.
  */
 export function tabulateDelay(delay: (random: RandomSource) => Ms): string {
-  const sorted = Float64Array.from(evenSamples, (draws) => delay(replayNumbers(draws))).sort();
+  const sorted = sortOverRandomTiming(delay);
   return formatDelayDistribution([
     { quantile: 0, delay: Math.min(minOverRandomTiming(delay), sorted[0]!) },
     ...TABULATED_QUANTILES.map((quantile) => ({

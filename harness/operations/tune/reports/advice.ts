@@ -92,7 +92,7 @@ export function buildSystemRecommendationReport(
           ...buildList([
             ...describeAlternativeSettings(result, system),
             ...(system.falsePositive ? [`A false positive means that ${system.falsePositive}.`] : []),
-            ...describeOtherFactors(system, result.today),
+            ...describeOtherFactors(result, system),
             ...describeIntolerableGaps(result),
             ...explainHighP99DetectionTime(result, system),
             ...(decision === 'no setting' ? describeUnevaluatedValues(result, system) : []),

@@ -68,7 +68,7 @@ export function buildSettingsToleranceReport(
             ? [buildToleranceFacts(result.survives, system), ...buildSlowResponseNote(result, system)]
             : []),
           ...buildRegionLatencyBlocks(result, system),
-          ...describeOtherFactors(system, result.today).map((line) => createTextBlock(line)),
+          ...describeOtherFactors(result, system).map((line) => createTextBlock(line)),
           ...buildWarnings(result, system),
           ...(result.survives ? buildAlternativesBlocks(result, system) : buildRedeliveryBlocks(system)),
           ...(result.settingsFile?.notes ?? []).map((note) => createTextBlock(note, 'warning')),

@@ -3,6 +3,7 @@
 import { formatDurationCoarse } from '../../../base/util/format-time.ts';
 import { nounForCount, pluralize } from '../../../base/util/text.ts';
 import { systems } from '../../../catalogue/systems/index.ts';
+import { describeAssumptions } from '../../../catalogue/systems/model/assumptions.ts';
 import {
   getDefaultSettingValues,
   type SettingValues,
@@ -108,11 +109,16 @@ function affectsDetection(system: System, today: SettingValues, name: string): b
   );
 }
 
-/**
- * Returns the system's note on what else affects detection, apart from the evaluated settings. If the note
- * names a setting that is a duration, its current value is inserted.
- */
-export function describeOtherFactors(system: System, today: SettingValues): string[] {
+/** Returns what else affects detection, apart from the evaluated settings. */
+export function describeOtherFactors(
+  { system: name, today }: Pick<SettingsAnalysisResult, 'system' | 'today'>,
+  system: System,
+): string[] {
+  return [...describeAssumptions(name, system, today), ...describeOtherSetting(system, today)];
+}
+
+/** Returns the system's note on another setting. If that is a duration, its current value is inserted. */
+function describeOtherSetting(system: System, today: SettingValues): string[] {
   const { settings } = system;
   const besides = typeof system.besides === 'function' ? system.besides(today) : system.besides;
   if (besides === undefined) return [];

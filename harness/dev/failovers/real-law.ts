@@ -1,0 +1,88 @@
+/** Pauses and crashes a real system for lengths that its model chooses, and checks that it reacts as predicted. */
+import type { Ms } from '../../base/model/cluster.ts';
+import type { Failover } from '../../base/result/failovers.ts';
+import type { SettingValues, System } from '../../catalogue/systems/model/define.ts';
+import { type ModelFigures, predictFigures } from '../../catalogue/systems/model/figures.ts';
+import { quantileOverRandomTiming } from '../../catalogue/systems/model/random-timing.ts';
+import { createFaultTolerancePredictor } from '../../catalogue/systems/model/tolerance.ts';
+import type { ScenarioInput } from '../../run/scenario/schema.ts';
+import { findExemption, findSideOfRange } from './model-range.ts';
+
+/** The share of the *likely* pauses that the model suspects. A right model misses all eight once in 4,400 runs. */
+const LIKELY_SHARE = 0.65;
+/** The time for a cluster to take a node back, besides its worst detection time. A judgement call. */
+const RECOVERY_MS: Ms = 4000;
+
+type ProbeKind = 'short' | 'likely' | 'long' | 'crash';
+
+export interface Probe {
+  readonly kind: ProbeKind;
+  readonly at: Ms;
+  readonly length: Ms;
+}
+
+export interface ProbeOutcome extends Probe {
+  /** The time until the first suspicion, if there was one. */
+  readonly noticed: Ms | undefined;
+}
+
+/** Returns the faults in order. Those that disturb a cluster most come last. */
+export function planProbes(system: System, values: SettingValues): Probe[] {
+  const { toleratedPause, worstDetection } = predictFigures(system, values);
+  const { survives } = createFaultTolerancePredictor(system, values);
+  const likely = quantileOverRandomTiming((random) => survives('pause', random), LIKELY_SHARE);
+  const long = 1.25 * worstDetection + (system.run?.slower ?? 0);
+  const groups: [ProbeKind, count: number, length: Ms][] = [
+    ['short', 4, 0.7 * toleratedPause],
+    ['likely', 8, likely],
+    ['long', 3, long],
+    ['crash', 1, long],
+  ];
+  let next: Ms = 1000;
+  return groups.flatMap(([kind, count, length]) =>
+    Array.from({ length: count }, (_, index) => {
+      const probe = { kind, at: Math.round(next), length: Math.round(length) };
+      // The last term moves each fault to another phase of the system's timers.
+      next += length + RECOVERY_MS + worstDetection * (1 + ((index * 0.618) % 1));
+      return probe;
+    }),
+  );
+}
+
+export function buildProbeScenario(probes: readonly Probe[]): ScenarioInput {
+  const last = probes.at(-1)!;
+  return {
+    name: 'probes',
+    stretch: false,
+    trials: 1,
+    warmup: '5s',
+    duration: `${last.at + last.length + 1000}ms`,
+    faults: probes.map(({ kind, at, length }) => ({
+      ...(kind === 'crash' ? { fault: 'crash', sockets: 'silent' } : { fault: 'pause' }),
+      node: 'leader',
+      at: `${at}ms`,
+      for: `${length}ms`,
+    })),
+  } as ScenarioInput;
+}
+
+/** Returns each way in which a real system contradicted its model. */
+export function listContradictions(
+  name: string,
+  figures: ModelFigures,
+  outcomes: readonly ProbeOutcome[],
+): string[] {
+  const isSuspected = ({ noticed }: ProbeOutcome): boolean => noticed !== undefined;
+  const contradictions = outcomes.flatMap((outcome) => {
+    const { kind, length, noticed } = outcome;
+    const fault = kind === 'crash' ? 'a host failure' : `a pause of ${length} ms`;
+    if (!isSuspected(outcome))
+      return kind === 'long' || kind === 'crash' ? [`${fault} was not suspected`] : [];
+    const side = findSideOfRange(noticed, figures);
+    const faultKind: Failover['kind'] = kind === 'crash' ? 'silent' : 'paused';
+    const isExpected = kind !== 'short' && (side === 'within' || findExemption(name, faultKind, side));
+    return isExpected ? [] : [`${fault} was suspected after ${Math.round(noticed!)} ms`];
+  });
+  const isLikelyMissed = !outcomes.filter(({ kind }) => kind === 'likely').some(isSuspected);
+  return isLikelyMissed ? [...contradictions, 'no likely pause was suspected'] : contradictions;
+}
