@@ -1,7 +1,9 @@
 import * as z from 'zod';
 import { defineWrapper, withAdjustedDeadline } from '../../harness/base/detector.ts';
 import { type DelayDistribution, delayAt, parseDelayDistribution } from '../../harness/base/stats/delays.ts';
-import { GOLDEN_RATIO_CONJUGATE } from '../../harness/base/stats/random.ts';
+
+/** Its multiples spread evenly over [0, 1). Scoring samples heartbeats by the golden ratio, so this differs. */
+const QUANTILE_STEP = Math.SQRT2 - 1;
 
 /**
  * Models systems whose timeout is random, or that learn of it at a random time. Successive delays follow a
@@ -29,7 +31,7 @@ export default defineWrapper<DelayDistribution>({
   wrap: (inner, distribution, { phase = 0 }) => {
     let quantile = phase;
     return withAdjustedDeadline(inner, (deadline) => {
-      quantile = (quantile + GOLDEN_RATIO_CONJUGATE) % 1;
+      quantile = (quantile + QUANTILE_STEP) % 1;
       return deadline + delayAt(distribution, quantile);
     });
   },
