@@ -3,7 +3,7 @@ import { logLines } from './logs/lines.ts';
 import { defineSystem, numberSetting, type System, secondsSetting } from './model/define.ts';
 import { unmodelledKey } from './model/unmodelled.ts';
 
-const VERSION = 'apache/airflow 3';
+const VERSION = 'apache-airflow-core 3.4.1, apache-airflow-task-sdk 1.4.1';
 const file = { name: 'airflow.cfg', format: 'properties', own: /^(?:dags_folder|executor)\s*=/m } as const;
 
 /**
@@ -15,18 +15,22 @@ const schedulerKey = (name: string, formerName?: string) => ({
   ...(formerName !== undefined && { formerly: [formerName] }),
 });
 
+/** The default of `execution_api_timeout`, after which an unanswered heartbeat fails. */
+const REQUEST_TIMEOUT_MS = 5000;
+
 /**
- * Returns the shortest and the longest time until a task terminates itself because its heartbeats fail.
- * Airflow tries each heartbeat five times. A try takes 5 s if nothing responds, and the random pauses between
- * the tries total 4 to 15 s. A failed heartbeat therefore takes 29 to 40 s. The next one follows immediately
- * or after one interval.
+ * Returns the shortest and the longest time from the last heartbeat until a task terminates itself because the
+ * API server does not respond. After a failure, the supervisor waits for one interval, but the task's output
+ * wakes it as soon as an interval has passed since the previous attempt began.
  */
 function timeToSelfTermination(
   failures: number,
   interval: Ms,
 ): { readonly shortest: Ms; readonly longest: Ms } {
-  const shortest = interval + failures * 29_000;
-  return { shortest, longest: shortest + failures * 11_000 + (failures - 1) * interval };
+  return {
+    shortest: interval + (failures - 1) * Math.max(interval, REQUEST_TIMEOUT_MS) + REQUEST_TIMEOUT_MS,
+    longest: failures * (interval + REQUEST_TIMEOUT_MS),
+  };
 }
 
 export default {
@@ -35,9 +39,9 @@ export default {
     version: VERSION,
     source:
       'config_templates/config.yml; scheduler_job_runner.py; task-sdk execution_time/supervisor.py, api/client.py',
-    verified: 'partly',
+    verified: 'source',
     protocol: 'heartbeat',
-    // A failed request is retried on a new connection.
+    // A heartbeat that fails is not retried, and the next one uses a new connection.
     transport: 'oneshot',
     crash: { who: 'a worker', next: 'its tasks fail and are retried' },
     settings: {
@@ -50,10 +54,10 @@ export default {
         },
       ),
       max_failed_heartbeats: numberSetting(
-        3,
+        30,
         'Number of consecutive failed heartbeats before a task terminates itself.',
         {
-          tune: [2, 3, 5, 8, 10],
+          tune: [10, 20, 30, 60, 120],
           path: 'workers.max_failed_heartbeats',
         },
       ),
@@ -69,19 +73,9 @@ export default {
     },
     unmodelled: [
       unmodelledKey(
-        ['execution_api_retries', 'execution_api_timeout'],
+        'execution_api_timeout',
         'It sets how long a failed heartbeat takes, and so when a task terminates itself',
         { unless: ['5'] },
-      ),
-      unmodelledKey(
-        'execution_api_retry_wait_min',
-        'It sets how long a failed heartbeat takes, and so when a task terminates itself',
-        { unless: ['1'] },
-      ),
-      unmodelledKey(
-        'execution_api_retry_wait_max',
-        'It sets how long a failed heartbeat takes, and so when a task terminates itself',
-        { unless: ['90'] },
       ),
     ],
     model(values) {
@@ -107,7 +101,7 @@ export default {
         : undefined,
     falsePositive: 'a task fails and is retried from the beginning',
     besides:
-      'If the API server refuses connections, as during a restart, heartbeats fail within 4 to 15 s instead of 30 s, so tasks terminate themselves sooner. Allow for this in max_failed_heartbeats.',
+      'Airflow 3.0 to 3.3 default to a max_failed_heartbeats of 3 and try each heartbeat five times, so a task terminates itself after about 90 s without a response, and sooner if the API server refuses connections.',
     note: 'A separate process sends the heartbeats, so a long task does not miss any. Heartbeats are missed when memory runs out, the host is overloaded or the API server is slow. Before Airflow 3, tasks did not terminate themselves this early (see airflow:2).',
     file,
     log: logLines({
@@ -123,9 +117,9 @@ export default {
   variants: {
     '2': defineSystem({
       title: 'Airflow 2 tasks',
-      version: 'apache/airflow 2',
+      version: 'apache-airflow 2.11.0',
       source: 'config_templates/config.yml; local_task_job_runner.py; scheduler_job_runner.py',
-      verified: 'partly',
+      verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
       crash: { who: 'a worker', next: 'its tasks fail and are retried' },
@@ -145,6 +139,13 @@ export default {
         ),
         job_heartbeat_sec: secondsSetting('5s', 'Heartbeat interval.', schedulerKey('job_heartbeat_sec')),
       },
+      unmodelled: [
+        unmodelledKey(
+          'local_task_job_heartbeat_sec',
+          'A task terminates itself when its heartbeats have failed for this long',
+          { unless: ['0'] },
+        ),
+      ],
       model: (values) => ({
         interval: values.job_heartbeat_sec,
         use: 'fixed',
@@ -161,8 +162,9 @@ export default {
     schedulers: defineSystem({
       title: 'Airflow schedulers',
       version: VERSION,
-      source: 'config_templates/config.yml; scheduler_job_runner.py adopt_or_reset_orphaned_tasks',
-      verified: 'partly',
+      source:
+        'config_templates/config.yml; jobs/job.py; scheduler_job_runner.py adopt_or_reset_orphaned_tasks',
+      verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
       crash: { who: 'a scheduler', next: 'other schedulers adopt its tasks' },
@@ -198,6 +200,7 @@ export default {
         values.scheduler_heartbeat_sec >= values.scheduler_health_check_threshold
           ? 'scheduler_heartbeat_sec is not shorter than scheduler_health_check_threshold, so healthy schedulers time out between heartbeats'
           : undefined,
+      note: 'The model covers one surviving scheduler. Each checks on its own timer, so several adopt the tasks sooner on average.',
       file,
     }),
   },

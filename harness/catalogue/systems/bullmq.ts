@@ -1,4 +1,15 @@
-import { defineSystem, millisecondsSetting, numberSetting, type System } from './model/define.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import {
+  defineSystem,
+  type ModelledCluster,
+  millisecondsSetting,
+  numberSetting,
+  type SettingValues,
+  type System,
+  type SystemConditions,
+  type SystemDetectorModel,
+} from './model/define.ts';
+import { tabulateDelay } from './model/random-timing.ts';
 import { ENABLED, unmodelledKey } from './model/unmodelled.ts';
 
 const defineWorkerSettings = (renewals: number) => ({
@@ -22,12 +33,59 @@ const defineWorkerSettings = (renewals: number) => ({
   maxStalledCount: numberSetting(1, 'Number of times a job can stall without being marked as failed.'),
 });
 
+const getRenewTime = (values: SettingValues): Ms => values['lockRenewTime'] || values['lockDuration']! / 2;
+
+/**
+ * The first check for stalled jobs after a renewal marks the job, and a later one requeues it once its lock has
+ * expired. Redis admits one check per stalledInterval, so the same worker keeps running them. If that worker
+ * crashes, the checks stop until the timer of another one fires.
+ */
+function modelRenewals(
+  schedule: Pick<SystemDetectorModel, 'interval' | 'jitter'>,
+  values: SettingValues,
+  { nodes }: ModelledCluster,
+): SystemDetectorModel {
+  const lock = values['lockDuration']!;
+  const period = values['stalledInterval']!;
+  const workers = Math.max(2, nodes);
+  const timeout = Math.max(lock, period);
+  const randomDelay = tabulateDelay((random) => {
+    const nextCheck = random() * period;
+    const ranChecks = random() > 1 - 1 / workers;
+    // The earliest of the other workers' timers, each at a uniform phase.
+    const handover = ranChecks ? period * (1 - (1 - random()) ** (1 / (workers - 1))) : 0;
+    const markedAt = nextCheck + handover;
+    return markedAt + period * Math.max(1, Math.ceil((lock - markedAt) / period)) - timeout;
+  });
+  return {
+    ...schedule,
+    use: 'fixed',
+    with: { timeout, randomDelay },
+    holder: { interval: schedule.interval, use: 'fixed', with: { timeout: lock }, final: true },
+  };
+}
+
+/**
+ * BullMQ's timer skips a job that is younger than one period, so the first renewal comes after one to two
+ * periods.
+ */
+const conditions: SystemConditions = {
+  assumed: 'the job’s lock has been renewed before',
+  others: [
+    {
+      when: 'the job has just started',
+      model: (values, cluster) =>
+        modelRenewals({ interval: 0.75 * getRenewTime(values), jitter: 1 / 3 }, values, cluster),
+    },
+  ],
+};
+
 /**
  * Defines the model of BullMQ or Bull workers.
  * @param renewals the number of lock renewals per `lockRenewTime`
  */
 function defineWorkers(
-  about: Pick<System, 'title' | 'version' | 'source' | 'call' | 'note'>,
+  about: Pick<System, 'title' | 'version' | 'source' | 'call' | 'note' | 'conditions'>,
   renewals: number,
 ): System {
   return defineSystem({
@@ -47,17 +105,8 @@ function defineWorkers(
         when: ENABLED,
       }),
     ],
-    model({ lockDuration: lock, lockRenewTime: renewTime, stalledInterval: check }) {
-      const interval = (renewTime || lock / 2) / renewals;
-      return {
-        interval,
-        use: 'fixed',
-        // A job is requeued only if two consecutive checks for stalled jobs see no lock renewal in between.
-        // The effective timeout is therefore at least one check period.
-        with: { timeout: Math.max(lock, check), check },
-        holder: { interval, use: 'fixed', with: { timeout: lock }, final: true },
-      };
-    },
+    defaultNodes: 3,
+    model: (values, cluster) => modelRenewals({ interval: getRenewTime(values) / renewals }, values, cluster),
     problem: ({ stalledInterval, maxStalledCount }) =>
       stalledInterval > 0 && maxStalledCount >= 0
         ? undefined
@@ -79,9 +128,10 @@ export default {
   ...defineWorkers(
     {
       title: 'BullMQ workers',
-      version: 'taskforcesh/bullmq@352d3c7',
-      source: 'classes/worker.ts l.245–289; classes/lock-manager.ts; commands/moveStalledJobsToWait-9.lua',
+      version: 'bullmq 6.9.0',
+      source: 'classes/worker.js, lock-manager.js; commands/moveStalledJobsToWait-9.lua, extendLocks-1.lua',
       call: 'new Worker',
+      conditions,
       note: 'Jobs usually stall because they block the worker’s event loop, not because of the network. The settings are options of `new Worker()`.',
     },
     2,
@@ -91,8 +141,8 @@ export default {
       ...defineWorkers(
         {
           title: 'Bull queues',
-          version: 'OptimalBits/bull@18004a0',
-          source: 'lib/queue.js l.227–240, 1143–1160',
+          version: 'bull 4.16.5',
+          source: 'lib/queue.js; lib/commands/moveStalledJobsToWait-7.lua, extendLock-2.lua',
           call: 'new Queue',
           note: 'Jobs usually stall because they block the event loop, not because of the network. Set these values in the `settings` option of `new Queue()`.',
         },

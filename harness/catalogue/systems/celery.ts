@@ -1,18 +1,41 @@
+import type { Ms } from '../../base/model/cluster.ts';
 import { logLines } from './logs/lines.ts';
-import { defineSystem, durationSetting, type System, secondsSetting } from './model/define.ts';
+import {
+  defineSystem,
+  durationSetting,
+  numberSetting,
+  type SettingValues,
+  type System,
+  secondsSetting,
+} from './model/define.ts';
 import { unmodelledKey, unmodelledStatement } from './model/unmodelled.ts';
+import { modelAmqpHeartbeats } from './rabbitmq.ts';
 
 const file = { name: 'celeryconfig.py', format: 'properties', own: /^broker_url\s*=/m } as const;
 
 const HEARTBEATS_OFF =
   'heartbeats are disabled, so RabbitMQ cannot use them to detect an unresponsive worker';
 
+/** The shorter of Celery's and RabbitMQ's timeouts applies, unless RabbitMQ's is 0 (amqp, connection.py). */
+function negotiateTimeout({ broker_heartbeat: requested, heartbeat: offered }: SettingValues): Ms {
+  return offered === 0 ? requested! : Math.min(requested!, offered!);
+}
+
+/**
+ * A worker's timer fires `broker_heartbeat_checkrate` times per timeout. It takes its own heartbeat for
+ * traffic, so an idle worker sends one at every second tick.
+ */
+function getIdleInterval(values: SettingValues): Ms {
+  return (2 * negotiateTimeout(values)) / values['broker_heartbeat_checkrate']!;
+}
+
 export default {
   ...defineSystem({
     title: 'Celery workers with RabbitMQ',
-    version: 'celery/celery@5dc781f, celery/kombu@9ee8595',
-    source: 'docs/userguide/configuration.rst, broker_heartbeat',
-    verified: 'partly',
+    version: 'celery 5.7.0, amqp 5.4.2, rabbitmq/rabbitmq-server@5b09e55',
+    source:
+      'celery/app/defaults.py, worker/loops.py; amqp/connection.py heartbeat_tick; rabbit_heartbeat.erl',
+    verified: 'source',
     protocol: 'heartbeat',
     transport: 'stream',
     crash: { who: 'a worker', next: 'its unacknowledged tasks are redelivered' },
@@ -33,22 +56,31 @@ export default {
         '60s',
         'Heartbeat timeout configured in RabbitMQ. The shorter of the two applies, unless this value is 0.',
       ),
+      broker_heartbeat_checkrate: numberSetting(
+        3,
+        'Number of times per timeout that a worker checks its connection. An idle worker sends a heartbeat at every second check.',
+      ),
     },
-    unmodelled: [
-      unmodelledKey('broker_heartbeat_checkrate', 'It sets how often a worker sends and checks heartbeats', {
-        unless: ['2', '3'],
-      }),
-    ],
-    model({ broker_heartbeat: requested, heartbeat: offered }) {
-      // The shorter of Celery's and RabbitMQ's timeouts applies, unless RabbitMQ's is 0 (amqp 5.4.2,
-      // connection.py l.436).
-      const period = offered === 0 ? requested : Math.min(requested, offered);
-      return { interval: period / 2, use: 'missed', with: { mode: 'slot', misses: 2, period, grace: 0 } };
+    model: (values) => modelAmqpHeartbeats(negotiateTimeout(values), getIdleInterval(values)),
+    conditions: {
+      assumed: 'the worker acknowledges no tasks',
+      others: [
+        {
+          when: 'the worker acknowledges a task every second',
+          model: (values) =>
+            modelAmqpHeartbeats(negotiateTimeout(values), Math.min(1000, getIdleInterval(values))),
+        },
+      ],
     },
-    warning: ({ broker_heartbeat: requested, heartbeat: offered }) =>
-      offered > 0 && requested > offered
+    problem: ({ broker_heartbeat_checkrate: rate }) =>
+      rate > 0 ? undefined : 'broker_heartbeat_checkrate must be above 0',
+    warning({ broker_heartbeat: requested, heartbeat: offered, broker_heartbeat_checkrate: rate }) {
+      if (rate <= 1)
+        return 'broker_heartbeat_checkrate is not above 1, so RabbitMQ can disconnect an idle worker between heartbeats';
+      return offered > 0 && requested > offered
         ? 'broker_heartbeat is longer than RabbitMQ’s heartbeat, so RabbitMQ’s value applies'
-        : undefined,
+        : undefined;
+    },
     falsePositive:
       'unacknowledged tasks run twice: they are redelivered while the first worker is still running them',
     note: 'Without acks_late, a task is acknowledged before it starts, so it never runs twice but is lost if its worker crashes.',
@@ -57,8 +89,9 @@ export default {
   variants: {
     gossip: defineSystem({
       title: 'Celery workers among themselves',
-      version: 'celery/celery@0865131',
-      source: 'celery/events/state.py HEARTBEAT_EXPIRE_WINDOW; celery/worker/consumer/gossip.py',
+      version: 'celery 5.7.0',
+      source:
+        'celery/events/state.py HEARTBEAT_EXPIRE_WINDOW; celery/worker/heartbeat.py, consumer/gossip.py',
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
@@ -101,8 +134,8 @@ export default {
     }),
     redis: defineSystem({
       title: 'Celery tasks with Redis',
-      version: 'celery/kombu@9ee8595',
-      source: 'kombu/transport/redis.py l.440–447, 719–726',
+      version: 'kombu 5.7.0',
+      source: 'kombu/transport/redis.py restore_visible, register_with_event_loop',
       verified: 'source',
       protocol: 'lease',
       transport: 'stream',
@@ -124,6 +157,13 @@ export default {
           'Duration of your longest task, including its countdown. This is a model input, not a Celery setting.',
         ),
       },
+      unmodelled: [
+        unmodelledKey(
+          ['unacked_restore_interval', 'unacked_restore_throttle'],
+          'It sets how often a worker looks for tasks to redeliver',
+          { unless: ['10'] },
+        ),
+      ],
       // A worker never extends the visibility timeout. The model therefore treats the end of a task as the
       // worker's only heartbeat.
       model: ({ visibility_timeout: timeout, 'longest-task': task }) => ({

@@ -1,37 +1,84 @@
-import { defineSystem, durationSetting } from './model/define.ts';
-
-/** Dask's heartbeat interval in clusters of up to ten workers. */
-const HEARTBEAT_INTERVAL_MS = 500;
+import type { Ms } from '../../base/model/cluster.ts';
+import {
+  defineSystem,
+  durationSetting,
+  type ModelledCluster,
+  type SettingValues,
+  type SystemDetectorModel,
+} from './model/define.ts';
 
 const TTL = 'distributed.scheduler.worker-ttl';
+const TCP_TIMEOUT = 'distributed.comm.timeouts.tcp';
+
+/** The scheduler waits for at least this many heartbeat intervals. */
+const MIN_INTERVALS = 10;
+const KEEPALIVE_PROBES = 10;
+
+/** Returns the heartbeat interval that the scheduler asks for (scheduler.py, heartbeat_interval). */
+function getHeartbeatInterval(workers: number): Ms {
+  if (workers <= 10) return 500;
+  if (workers < 50) return 1000;
+  if (workers < 200) return 2000;
+  return 1000 * (workers / 200 + 1);
+}
+
+/** The scheduler checks for expired workers once per worker-ttl. */
+function modelHeartbeats(values: SettingValues, { nodes }: ModelledCluster): SystemDetectorModel {
+  const interval = getHeartbeatInterval(nodes);
+  const ttl = values[TTL]!;
+  return { interval, use: 'fixed', with: { timeout: Math.max(ttl, MIN_INTERVALS * interval), check: ttl } };
+}
+
+/**
+ * The scheduler removes a worker whose connection fails. Dask sets TCP keepalive so that the idle time and all
+ * probes add up to the TCP timeout (comm/tcp.py). A worker-ttl that expires sooner on average applies instead.
+ */
+function modelUnreachableHost(values: SettingValues, cluster: ModelledCluster): SystemDetectorModel {
+  const timeout = values[TCP_TIMEOUT]!;
+  const seconds = Math.floor(timeout / 1000);
+  const probeGap = Math.max(
+    1,
+    Math.floor((seconds - Math.max(2, Math.floor(seconds / 4))) / KEEPALIVE_PROBES),
+  );
+  const idle = 1000 * (seconds - KEEPALIVE_PROBES * probeGap);
+  const heartbeats = modelHeartbeats(values, cluster);
+  const meanExpiry = Number(heartbeats.with['timeout']) + values[TTL]! / 2;
+  if (meanExpiry < timeout - idle / 2) return heartbeats;
+  return { interval: idle, roundTrip: true, use: 'fixed', with: { timeout } };
+}
 
 export default defineSystem({
   title: 'Dask workers',
-  version: 'dask/distributed@40fcd99',
-  source: 'distributed.yaml l.30; scheduler.py l.4230, 8632, 9203',
+  version: 'distributed 2026.11.0',
+  source: 'distributed.yaml; scheduler.py check_worker_ttl, heartbeat_interval; worker.py; comm/tcp.py',
   verified: 'source',
   protocol: 'heartbeat',
   transport: 'stream',
-  crash: { who: 'a worker', next: 'its tasks are rescheduled' },
+  crash: { who: 'a worker', after: 'a hang', next: 'its tasks are rescheduled' },
   settings: {
     [TTL]: durationSetting('5m', 'Time without a heartbeat before a worker is restarted or removed.', {
       tune: ['30s', '60s', '2m', '5m', '10m', '20m'],
       path: TTL,
       off: { none: 'a dead worker is never detected', null: 'a dead worker is never detected' },
     }),
+    [TCP_TIMEOUT]: durationSetting('30s', 'Time before a connection to an unreachable host is closed.', {
+      path: TCP_TIMEOUT,
+    }),
   },
-  // The scheduler checks for expired workers once per worker-ttl.
-  model: (values) => ({
-    interval: HEARTBEAT_INTERVAL_MS,
-    use: 'fixed',
-    with: { timeout: Math.max(values[TTL], 10 * HEARTBEAT_INTERVAL_MS), check: values[TTL] },
-  }),
+  defaultNodes: 3,
+  model: modelHeartbeats,
+  conditions: {
+    assumed: 'the worker hangs, but its host responds',
+    others: [{ when: 'the worker’s host is unreachable', model: modelUnreachableHost }],
+  },
+  problem: (values) =>
+    values[TCP_TIMEOUT] < 1000 * (KEEPALIVE_PROBES + 1) ? `${TCP_TIMEOUT} must be at least 11 s` : undefined,
   warning: (values) =>
-    values[TTL] < 10 * HEARTBEAT_INTERVAL_MS
-      ? 'Dask always waits for at least ten heartbeat intervals (5 s)'
+    values[TTL] < MIN_INTERVALS * getHeartbeatInterval(1)
+      ? 'Dask always waits for at least ten heartbeat intervals (5 s or more)'
       : undefined,
+  besides: `A network outage that lasts as long as ${TCP_TIMEOUT} closes the connection and removes the worker, whatever worker-ttl is.`,
   falsePositive: 'work is duplicated: the worker’s results are lost, and its tasks are rescheduled',
-  maxPeers: 10,
-  note: 'The model holds for up to ten workers. Larger clusters use a longer heartbeat interval. A task that holds Python’s GIL blocks its worker’s heartbeats.',
+  note: 'Above ten workers, the heartbeat interval grows with the cluster. A task that holds Python’s GIL blocks its worker’s heartbeats.',
   file: { name: 'distributed.yaml', format: 'yaml', own: /^distributed:/m },
 });

@@ -1,11 +1,30 @@
+import type { Ms } from '../../base/model/cluster.ts';
 import { logLines } from './logs/lines.ts';
-import { defineSystem, numberSetting, secondsSetting } from './model/define.ts';
+import { defineSystem, numberSetting, type SystemDetectorModel, secondsSetting } from './model/define.ts';
+
+/**
+ * A node looks at a connection once per tick, and counts the ticks at which it has read nothing.
+ * @param trafficInterval the time between the peer's other messages, which replace its ticks
+ */
+export function modelTicks(
+  tickTime: Ms,
+  intensity: number,
+  trafficInterval: Ms = Number.POSITIVE_INFINITY,
+): SystemDetectorModel {
+  const misses = Math.min(1000, Math.max(4, intensity));
+  const period = tickTime / misses;
+  return {
+    interval: Math.min(period, trafficInterval),
+    use: 'missed',
+    with: { mode: 'slot', misses, period, grace: 0 },
+  };
+}
 
 export default defineSystem({
   title: 'Erlang/OTP',
-  version: 'documentation of the kernel application',
-  source: 'net_ticktime, net_tickintensity',
-  verified: 'second-hand',
+  version: 'Erlang/OTP 25.2.3',
+  source: 'lib/kernel/src/net_kernel.erl; dist_util.erl send_tick',
+  verified: 'source',
   protocol: 'heartbeat',
   transport: 'stream',
   crash: { who: 'a node', next: 'its peers mark it down' },
@@ -20,13 +39,15 @@ export default defineSystem({
     ),
     net_tickintensity: numberSetting(4, 'Number of ticks per net_ticktime, from 4 to 1000.'),
   },
-  model({ net_ticktime: total, net_tickintensity: ticks }) {
-    const interval = total / ticks;
-    return {
-      interval,
-      use: 'missed',
-      with: { mode: 'slot', misses: ticks, period: interval, grace: 0 },
-    };
+  model: (values) => modelTicks(values.net_ticktime, values.net_tickintensity),
+  conditions: {
+    assumed: 'the connection is idle',
+    others: [
+      {
+        when: 'the node sends a message every second',
+        model: (values) => modelTicks(values.net_ticktime, values.net_tickintensity, 1000),
+      },
+    ],
   },
   warning: ({ net_tickintensity: ticks }) =>
     ticks < 4 || ticks > 1000

@@ -1,5 +1,6 @@
 import { logLines } from './logs/lines.ts';
 import { defineSystem, type SettingValues, secondsSetting } from './model/define.ts';
+import { tabulateDelay } from './model/random-timing.ts';
 import { ENABLED, unmodelledKey } from './model/unmodelled.ts';
 import { realPatroniSystem } from './run/patroni.ts';
 
@@ -23,10 +24,16 @@ function effectiveValues(values: SettingValues): { ttl: number; wait: number; re
   return { ttl, retry, wait: Math.min(wait, ttl - 2 * retry) };
 }
 
+/** How often etcd revokes expired leases (lease/lessor.go). */
+const ETCD_EXPIRY_CHECK_MS = 500;
+/** The defaults of etcd. */
+const ETCD_HEARTBEAT_MS = 100;
+const ETCD_ELECTION_MS = 1000;
+
 export default defineSystem({
   title: 'Patroni (PostgreSQL)',
-  version: 'patroni/patroni@de6b22c',
-  source: 'patroni/config.py l.100, 285–331; docs/dynamic_configuration.rst',
+  version: 'patroni 4.1.6, etcd 3.7.5',
+  source: 'patroni/config.py, __main__.py, ha.py, dcs/etcd3.py; etcd’s lease/lessor.go',
   verified: 'source',
   protocol: 'lease',
   transport: 'stream',
@@ -62,7 +69,7 @@ export default defineSystem({
     }),
     primary_race_backoff: secondsSetting(
       '0s',
-      'Extra delay before the leader race while replicas are still receiving WAL from the primary.',
+      'Extra delay before the leader race while replicas are still receiving WAL from the primary. Patroni 4.1 does not have it.',
       { path: settingPaths('primary_race_backoff') },
     ),
     primary_start_timeout: secondsSetting(
@@ -91,7 +98,7 @@ export default defineSystem({
     return {
       interval: wait,
       use: 'fixed',
-      with: { timeout: ttl },
+      with: { timeout: ttl, check: ETCD_EXPIRY_CHECK_MS },
       // Once a renewal is due, the leader keeps retrying it for retry_timeout.
       holder: {
         interval: 1000,
@@ -100,6 +107,25 @@ export default defineSystem({
         renewals: { interval: wait, use: 'fixed', with: { timeout: wait + retry } },
       },
     };
+  },
+  conditions: {
+    assumed: 'etcd keeps its leader',
+    others: [
+      {
+        when: 'the primary’s host also leads etcd',
+        // The first of two followers to time out becomes the leader, and gives each lease its full ttl plus one
+        // election timeout.
+        model: (values) => ({
+          interval: ETCD_HEARTBEAT_MS,
+          use: 'fixed',
+          with: {
+            timeout: ETCD_ELECTION_MS + effectiveValues(values).ttl + ETCD_ELECTION_MS,
+            randomDelay: tabulateDelay((random) => ETCD_ELECTION_MS * Math.min(random(), random())),
+            check: ETCD_EXPIRY_CHECK_MS,
+          },
+        }),
+      },
+    ],
   },
   warning(values) {
     const { ttl, wait, retry } = effectiveValues(values);
@@ -111,8 +137,8 @@ export default defineSystem({
       : undefined;
   },
   besides:
-    'If PostgreSQL crashes but Patroni keeps running, primary_start_timeout applies instead. If the failed host was also the etcd leader, replicas wait another full ttl.',
-  note: 'A leader that cannot renew its lock stops accepting writes before a replica is promoted. With failsafe_mode, it keeps accepting writes as long as all other members respond.',
+    'If PostgreSQL crashes but Patroni keeps running, primary_start_timeout applies instead. If the failed host was also the etcd leader, the ttl starts again after etcd’s election.',
+  note: 'A leader that cannot renew its lock stops accepting writes before a replica is promoted. With failsafe_mode, it keeps accepting writes as long as all other members respond. If a watchdog is available, it resets a stalled leader 5 s before the lock expires.',
   file: {
     name: 'patroni.yml',
     format: 'yaml',

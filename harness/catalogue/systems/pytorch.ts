@@ -7,18 +7,22 @@ import {
 } from './model/define.ts';
 import { unmodelledKey } from './model/unmodelled.ts';
 
-const falsePositive = 'work is repeated: training restarts from the last checkpoint';
+/** An agent reads the state of the rendezvous whenever its cache has expired (dynamic_rendezvous.py, sync). */
+const STATE_CACHE_MS = 1000;
+
+/** The default of `quorum_tick_ms`, at which torchft's lighthouse looks for a quorum. */
+const QUORUM_TICK_MS = 100;
 
 export default {
   ...defineSystem({
     title: 'PyTorch elastic agent (torchrun)',
-    version: 'pytorch/pytorch@0140b62',
+    version: 'torch 2.16.0',
     source:
-      'torch/distributed/elastic/rendezvous/dynamic_rendezvous.py, registry.py; torch/distributed/run.py',
+      'torch/distributed/elastic/rendezvous/dynamic_rendezvous.py, registry.py; elastic/agent/server/api.py; torch/distributed/run.py',
     verified: 'source',
     protocol: 'heartbeat',
     transport: 'stream',
-    crash: { who: 'a node', next: 'the other nodes restart without it' },
+    crash: { who: 'a node', next: 'it is removed from the rendezvous' },
     settings: {
       keep_alive_max_attempt: numberSetting(3, 'Number of missed heartbeats before a node is removed.', {
         tune: [2, 3, 4, 6, 10, 20],
@@ -27,32 +31,29 @@ export default {
     },
     unmodelled: [
       unmodelledKey('rdzv-backend', 'This backend sends no heartbeats', { when: ['static'] }),
-      unmodelledKey(
-        'last_call_timeout',
-        'The remaining nodes wait this long for more nodes before they restart',
-        { unless: ['30'] },
-      ),
+      unmodelledKey('monitor-interval', 'Above 1 s, it sets how often an agent looks for expired nodes', {
+        unless: ['0.1'],
+      }),
     ],
-    // Each node checks the other nodes whenever it sends its own heartbeat.
     model: ({ keep_alive_max_attempt: misses, keep_alive_interval: interval }) => ({
       interval,
       use: 'fixed',
-      with: { timeout: misses * interval, check: interval },
+      with: { timeout: misses * interval, check: Math.min(interval, STATE_CACHE_MS) },
     }),
     warning: ({ keep_alive_max_attempt: misses }) =>
       misses < 2
         ? 'keep_alive_max_attempt is below 2, so healthy nodes are removed between heartbeats'
         : undefined,
-    falsePositive,
+    falsePositive: 'a node loses its place in the rendezvous, although its workers keep running',
     besides:
-      'This assumes --rdzv-backend=c10d or etcd-v2. By default, torchrun sends no heartbeats, and neither setting has any effect.',
-    note: 'Both settings are keys of --rdzv-conf. Processes that are blocked on a dead node detect the failure only when their collective operation times out, usually after 10 minutes.',
+      'Removing a node restarts nobody: workers restart only when one of them fails or a new node waits to join. The default backend for several nodes, static, sends no heartbeats.',
+    note: 'Both settings are keys of --rdzv-conf, and need --rdzv-backend=c10d or etcd-v2. Processes that are blocked on a dead node detect the failure only when their collective operation times out, by default after 10 minutes with NCCL.',
   }),
   variants: {
     torchft: defineSystem({
       title: 'torchft replicas',
       version: 'meta-pytorch/torchft@7eb7087',
-      source: 'src/lighthouse.rs l.126–150; torchft/manager.py l.181',
+      source: 'src/lighthouse.rs, manager.rs; torchft/manager.py',
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
@@ -70,7 +71,7 @@ export default {
       model: ({ heartbeat_timeout_ms: timeout, heartbeat_interval: interval }) => ({
         interval,
         use: 'fixed',
-        with: { timeout },
+        with: { timeout, check: QUORUM_TICK_MS },
       }),
       warning: ({ heartbeat_timeout_ms: timeout, heartbeat_interval: interval }) =>
         interval >= timeout

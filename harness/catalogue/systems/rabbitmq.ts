@@ -1,5 +1,7 @@
-import erlang from './erlang.ts';
+import type { Ms } from '../../base/model/cluster.ts';
+import erlang, { modelTicks } from './erlang.ts';
 import { logLines } from './logs/lines.ts';
+import { recoveryByElection } from './model/crash-effect.ts';
 import {
   defineSystem,
   millisecondsSetting,
@@ -7,12 +9,27 @@ import {
   type SettingValues,
   type System,
   type SystemClientLibrary,
+  type SystemDetectorModel,
   secondsSetting,
 } from './model/define.ts';
 import { unmodelledKey } from './model/unmodelled.ts';
 import { realRabbitmqSystem } from './run/rabbitmq.ts';
 
 const ATEN = 'raft.adaptive_failure_detector';
+
+/** By default, aten sends a heartbeat to every connected node this often (aten_emitter.erl). */
+const ATEN_INTERVAL_MS = 100;
+
+/** The random part of the election timeout that follows a suspicion by aten (ra_server_proc.erl). */
+const ELECTION_SPREAD_MS = 1000;
+
+/**
+ * The broker looks at a connection once per timeout, and closes it when it has twice in a row received nothing.
+ * @param interval the time between the client's frames
+ */
+export function modelAmqpHeartbeats(timeout: Ms, interval: Ms): SystemDetectorModel {
+  return { interval, use: 'missed', with: { mode: 'slot', misses: 2, period: timeout, grace: 0 } };
+}
 
 const file = {
   name: 'rabbitmq.conf',
@@ -71,8 +88,8 @@ const clients: readonly SystemClientLibrary[] = [
 export default {
   ...defineSystem({
     title: 'RabbitMQ clients (AMQP)',
-    version: 'rabbitmq/rabbitmq-server@5b09e55',
-    source: 'deps/rabbit/Makefile l.28; rabbit_heartbeat.erl; rabbit_reader.erl l.1321',
+    version: 'rabbitmq/rabbitmq-server@5b09e55, pika 1.5.2',
+    source: 'deps/rabbit/Makefile l.28; rabbit_heartbeat.erl; rabbit_reader.erl; pika/heartbeat.py',
     verified: 'source',
     protocol: 'heartbeat',
     transport: 'stream',
@@ -88,11 +105,16 @@ export default {
         },
       ),
     },
-    model: ({ heartbeat }) => ({
-      interval: heartbeat / 2,
-      use: 'missed',
-      with: { mode: 'slot', misses: 2, period: heartbeat, grace: 0 },
-    }),
+    model: ({ heartbeat }) => modelAmqpHeartbeats(heartbeat, heartbeat / 2),
+    conditions: {
+      assumed: 'the client is idle',
+      others: [
+        {
+          when: 'the client sends a message every second',
+          model: ({ heartbeat }) => modelAmqpHeartbeats(heartbeat, Math.min(1000, heartbeat / 2)),
+        },
+      ],
+    },
     limits: 'none',
     note: 'With a value of 60, the broker closes an unresponsive connection after 120 to 180 s. Clients can request a shorter timeout. Stream clients use stream.heartbeat instead, and cluster nodes use net_ticktime (see erlang).',
     file,
@@ -110,8 +132,8 @@ export default {
   variants: {
     nodes: defineSystem({
       title: 'RabbitMQ nodes',
-      version: erlang.version,
-      source: erlang.source,
+      version: `${erlang.version}, rabbitmq/aten@d1c1ea8`,
+      source: `${erlang.source}; aten_emitter.erl`,
       verified: erlang.verified,
       protocol: 'heartbeat',
       transport: 'stream',
@@ -124,9 +146,10 @@ export default {
           { unless: ['4'] },
         ),
       ],
-      model: ({ net_ticktime }) => erlang.model({ net_ticktime, net_tickintensity: 4 }),
+      // The heartbeats of aten keep every connection between nodes busy.
+      model: ({ net_ticktime }) => modelTicks(net_ticktime, 4, ATEN_INTERVAL_MS),
       limits: 'none',
-      note: 'If the connection closes, the node is marked as down immediately.',
+      note: 'If the connection closes, the node is marked as down immediately. RabbitMQ nodes send each other ten heartbeats a second. For a trace with fewer, use erlang, which assumes an idle connection.',
       file,
       log: logLines({
         suspicion: 'node … down: net_tick_timeout',
@@ -137,17 +160,22 @@ export default {
     }),
     'quorum-queues': defineSystem({
       title: 'RabbitMQ quorum queues',
-      version: 'rabbitmq/rabbitmq-server@5b09e55, rabbitmq/aten@d1c1ea8',
-      source: 'rabbit_prelaunch_conf.erl l.107–114; rabbit.schema l.2508–2558; aten_detector.erl',
+      version: 'rabbitmq/rabbitmq-server@5b09e55, rabbitmq/aten@d1c1ea8, rabbitmq/ra@78c4ec8',
+      source:
+        'rabbit_prelaunch_conf.erl l.107–114; rabbit.schema l.2508–2558; aten_detector.erl; ra_server_proc.erl',
       verified: 'source',
       protocol: 'heartbeat',
       transport: 'stream',
-      crash: { who: 'a node', next: 'its queues elect new leaders' },
+      crash: { ...recoveryByElection('a node'), next: 'its queues elect new leaders' },
       settings: {
-        [`${ATEN}.poll_interval`]: millisecondsSetting('5s', 'How often nodes are checked.', {
-          tune: ['500ms', '1s', '2s', '3s', '5s', '10s'],
-          ...atenKey('poll_interval'),
-        }),
+        [`${ATEN}.poll_interval`]: millisecondsSetting(
+          '5s',
+          'How often nodes are checked. An election starts if two checks in a row suspect the leader’s node.',
+          {
+            tune: ['500ms', '1s', '2s', '3s', '5s', '10s'],
+            ...atenKey('poll_interval'),
+          },
+        ),
         [`${ATEN}.scaling_factor`]: numberSetting(1.5, 'Factor applied to the sampled heartbeat gaps.', {
           tune: [1.2, 1.5, 2, 3, 5, 10],
           ...atenKey('scaling_factor'),
@@ -163,16 +191,21 @@ export default {
           atenKey('heartbeat_interval'),
         ),
       },
-      model: (values) => ({
-        interval: values[`${ATEN}.heartbeat_interval`]!,
-        use: 'aten',
-        with: {
-          scale: values[`${ATEN}.scaling_factor`]!,
-          theta: values[`${ATEN}.detection_threshold`]!,
-          window: 1000,
-          check: values[`${ATEN}.poll_interval`]!,
-        },
-      }),
+      model(values) {
+        const poll = values[`${ATEN}.poll_interval`]!;
+        return {
+          interval: values[`${ATEN}.heartbeat_interval`]!,
+          use: 'aten',
+          with: {
+            scale: values[`${ATEN}.scaling_factor`]!,
+            theta: values[`${ATEN}.detection_threshold`]!,
+            window: 1000,
+            check: poll,
+            // A follower's election timeout outlasts the next poll, which cancels it if the node is back.
+            randomDelay: `${poll}ms:${poll + ELECTION_SPREAD_MS}ms`,
+          },
+        };
+      },
       limits: 'none',
       note: 'rabbitmq.conf supports these settings since 3.12, and heartbeat_interval and detection_threshold since 4.3. In advanced.config, set them under aten.',
       file,

@@ -5,8 +5,8 @@ import { defineRealSentinelSystem } from './run/redis-sentinel.ts';
 
 const redis = defineSystem({
   title: 'Redis Sentinel',
-  version: 'redis@4f8cdc2, 2024-10',
-  source: 'src/sentinel.c l.62–76, sentinelCheckSubjectivelyDown; server.c l.1509',
+  version: 'redis/redis@4f8cdc2',
+  source: 'src/sentinel.c sentinelSendPeriodicCommands, sentinelCheckSubjectivelyDown, sentinelTimer',
   verified: 'source',
   protocol: 'probe',
   transport: 'stream',
@@ -37,7 +37,7 @@ const redis = defineSystem({
   model: (values) => {
     const downAfter = values['down-after-milliseconds'];
     const interval = Math.min(1000, downAfter);
-    return { interval, use: 'fixed', with: { timeout: downAfter + interval, check: 100 } };
+    return { interval, roundTrip: true, use: 'fixed', with: { timeout: downAfter + interval, check: 100 } };
   },
   limits: 'none',
   // Sentinel parses the timeout with `atoi` (sentinel.c), so `5s` means 5 ms.
@@ -85,6 +85,7 @@ export default {
       redis,
       {
         title: 'Valkey Sentinel',
+        version: 'valkey-io/valkey@55bbbe0',
         run: defineRealSentinelSystem('valkey-server', {
           version: '9.1.0',
           oldest: '7.2',

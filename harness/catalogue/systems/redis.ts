@@ -1,8 +1,16 @@
+import type { Ms } from '../../base/model/cluster.ts';
 import { logLines } from './logs/lines.ts';
-import { defineSystem, millisecondsSetting, type System, secondsSetting } from './model/define.ts';
+import {
+  defineSystem,
+  millisecondsSetting,
+  type System,
+  type SystemDetectorModel,
+  secondsSetting,
+} from './model/define.ts';
+import { tabulateDelay } from './model/random-timing.ts';
 import { ENABLED, unmodelledKey } from './model/unmodelled.ts';
 
-const VERSION = 'redis@4f8cdc2, 2024-10';
+const VERSION = 'redis/redis@4f8cdc2';
 const slow = { 'waited for its disk': [/AOF fsync is taking too long/] };
 const file = {
   name: 'redis.conf',
@@ -10,11 +18,35 @@ const file = {
   own: /^(?:port 6379|append(?:only|fsync)|dbfilename|cluster-enabled|protected-mode|replicaof)\b/m,
 } as const;
 
+/** A replica checks once a second, and compares whole seconds, which adds up to one more. */
+function modelReplication(timeout: Ms, interval: Ms): SystemDetectorModel {
+  return { interval, use: 'fixed', with: { timeout, randomDelay: '0s:1s', check: 1000 } };
+}
+
+/** In each round, a cluster node draws this many nodes, and pings the one with the oldest pong. */
+const NODES_DRAWN = 5;
+const PING_ROUND_MS = 1000;
+
+/**
+ * The timeout starts with a ping. One ping per round gives each peer its turn, which is put off in each round
+ * that does not draw it. A peer is also pinged when its last pong is half a timeout old.
+ */
+function modelClusterPings(timeout: Ms, nodes: number): SystemDetectorModel {
+  const size = Math.max(2, nodes);
+  const interval = Math.min((size - 1) * PING_ROUND_MS, timeout / 2);
+  const chanceNotDrawn = (1 - 1 / size) ** NODES_DRAWN;
+  const randomDelay = tabulateDelay((random) => {
+    const roundsMissed = Math.floor(Math.log(1 - random()) / Math.log(chanceNotDrawn));
+    return Math.min(roundsMissed * PING_ROUND_MS, timeout / 2 - interval);
+  });
+  return { interval, roundTrip: true, use: 'fixed', with: { timeout: interval + timeout, randomDelay } };
+}
+
 export default {
   ...defineSystem({
     title: 'Redis replication',
     version: VERSION,
-    source: 'config.c l.3179–3180; replication.c l.3740–3829; redis.conf l.682',
+    source: 'src/config.c; replication.c replicationCron',
     verified: 'source',
     protocol: 'heartbeat',
     transport: 'stream',
@@ -36,11 +68,16 @@ export default {
         },
       ),
     },
-    model: (values) => ({
-      interval: values['repl-ping-replica-period'],
-      use: 'fixed',
-      with: { timeout: values['repl-timeout'] },
-    }),
+    model: (values) => modelReplication(values['repl-timeout'], values['repl-ping-replica-period']),
+    conditions: {
+      assumed: 'the master gets no writes',
+      others: [
+        {
+          when: 'the master gets a write every second',
+          model: (values) => modelReplication(values['repl-timeout'], 1000),
+        },
+      ],
+    },
     warning: (values) =>
       values['repl-timeout'] <= values['repl-ping-replica-period']
         ? 'repl-timeout is not longer than repl-ping-replica-period, so replicas disconnect from their master whenever traffic is low'
@@ -65,7 +102,7 @@ export default {
     cluster: defineSystem({
       title: 'Redis Cluster',
       version: VERSION,
-      source: 'src/cluster_legacy.c clusterCron; config.c l.3209',
+      source: 'src/cluster_legacy.c clusterCron, clusterSendPing; config.c',
       verified: 'source',
       protocol: 'gossip',
       transport: 'stream',
@@ -89,15 +126,11 @@ export default {
           unless: ['0'],
         }),
       ],
-      // A node is pinged after it has been silent for half of the timeout, and the timeout starts only with
-      // that ping.
-      model: ({ 'cluster-node-timeout': timeout }) => ({
-        interval: timeout / 2,
-        use: 'fixed',
-        with: { timeout: 1.5 * timeout },
-      }),
+      // Three masters with one replica each.
+      defaultNodes: 6,
+      model: (values, { nodes }) => modelClusterPings(values['cluster-node-timeout'], nodes),
       limits: 'none',
-      note: 'The model gives the worst-case time until one node flags another as PFAIL. Small clusters take one timeout plus a few seconds, because each node also pings one of five random peers every second. A node is marked as FAIL when a majority of masters agree. cluster-replica-validity-factor then determines which replicas can be promoted.',
+      note: 'The model covers the time until one node flags another as PFAIL. A node is marked as FAIL when a majority of masters agree. cluster-replica-validity-factor then determines which replicas can be promoted.',
       file,
       log: logLines({
         suspicion: 'Marking node … as failing',

@@ -3,13 +3,13 @@ import { defineSystem } from './model/define.ts';
 export default defineSystem({
   title: 'Sidekiq processes',
   version: 'sidekiq/sidekiq@1bb4aa0',
-  source: 'lib/sidekiq/launcher.rb l.87, 164, 185',
+  source: 'lib/sidekiq/launcher.rb start_heartbeat',
   verified: 'source',
   protocol: 'heartbeat',
   transport: 'stream',
   crash: { who: 'a process', next: 'it is considered dead' },
   besides:
-    'With super_fetch (Sidekiq Pro), a starting process requeues the jobs of dead processes, at most once an hour. Without super_fetch, those jobs are lost.',
+    'With super_fetch (Sidekiq Pro), a later check for orphaned jobs requeues the jobs of dead processes. Without super_fetch, those jobs are lost.',
   settings: {},
   model: () => ({ interval: 10_000, use: 'fixed', with: { timeout: 60_000 } }),
   limits: 'none',

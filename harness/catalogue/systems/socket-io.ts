@@ -1,6 +1,6 @@
 import { defineSystem, millisecondsSetting } from './model/define.ts';
 
-const ABOUT = { version: 'socketio/engine.io@0898a49', source: 'packages/engine.io/lib/server.ts l.184–185' };
+const ABOUT = { version: 'engine.io 6.6.13', source: 'server.js; socket.js schedulePing, resetPingTimeout' };
 
 /**
  * The message that explains why the ping options have no effect in a Socket.IO client. Sources: `onHandshake`
@@ -42,6 +42,7 @@ export default defineSystem({
   },
   model: ({ pingInterval, pingTimeout }) => ({
     interval: pingInterval,
+    roundTrip: true,
     use: 'fixed',
     with: { timeout: pingInterval + pingTimeout, answerTimeout: pingTimeout },
   }),

@@ -1,0 +1,84 @@
+/**
+ * A worker of BullMQ or Bull renews the lock of its job. Every worker also tries to check for stalled jobs, but
+ * a key in Redis admits one check per interval. A check requeues a job without a lock if the previous check
+ * marked it, and a renewal removes the mark (lock-manager.ts, extendLocks.lua, moveStalledJobsToWait.lua).
+ */
+import type { Ms } from '../../../base/model/cluster.ts';
+import type { SettingValues } from '../../../catalogue/systems/model/define.ts';
+import type { SystemTimers } from '../define.ts';
+import type { World } from '../world.ts';
+
+/** The time that a call to Redis takes. The next timer starts after it. */
+const CALL_MS = 1;
+
+/** Starts the checks of all workers, and returns the function with which the peer takes or renews its lock. */
+function startQueue(world: World, values: SettingValues, workers: number): () => void {
+  const { observer, peer, now, suspect } = world;
+  const stalledInterval = values['stalledInterval']!;
+  let lockedUntil = Number.POSITIVE_INFINITY;
+  let checkedUntil = 0;
+  let isMarked = false;
+  const check = (): void => {
+    if (now() < checkedUntil) return;
+    checkedUntil = now() + stalledInterval;
+    if (isMarked && now() > lockedUntil) suspect();
+    isMarked = true;
+  };
+  // The worst case needs extreme phases, which are not drawn at time 0.
+  observer.after(CALL_MS, () => {
+    peer.every(stalledInterval + CALL_MS, check);
+    for (let other = 1; other < workers; other++) observer.every(stalledInterval + CALL_MS, check);
+  });
+  return () => {
+    // The worker cannot renew an expired lock, nor finish its job.
+    if (now() > lockedUntil) suspect();
+    lockedUntil = now() + values['lockDuration']!;
+    isMarked = false;
+  };
+}
+
+const getRenewTime = (values: SettingValues): Ms => values['lockRenewTime'] || values['lockDuration']! / 2;
+
+const otherValues = { lockDuration: 60_000, stalledInterval: 10_000 };
+
+export default [
+  {
+    models: ['bullmq'],
+    otherValues,
+    otherNodes: 2,
+    start(world, values, workers) {
+      world.peer.every(getRenewTime(values) / 2 + CALL_MS, startQueue(world, values, workers));
+    },
+  },
+  {
+    // The timer belongs to the worker, and skips a job that is younger than one period. Each job here ends at its
+    // first renewal, and the next one starts at another phase of the timer.
+    models: ['bullmq'],
+    when: 'the job has just started',
+    otherValues,
+    otherNodes: 2,
+    start(world, values, workers) {
+      const lock = startQueue(world, values, workers);
+      const period = getRenewTime(values) / 2;
+      const startJob = (): void => {
+        lock();
+        const startedAt = world.now();
+        const timer = world.peer.every(period, () => {
+          if (startedAt + period >= world.now()) return;
+          timer.cancel();
+          startJob();
+        });
+      };
+      startJob();
+    },
+  },
+  {
+    // Bull has one timer for each job (lib/queue.js, processJob).
+    models: ['bullmq:bull'],
+    otherValues,
+    otherNodes: 2,
+    start(world, values, workers) {
+      world.peer.every(getRenewTime(values) + CALL_MS, startQueue(world, values, workers));
+    },
+  },
+] satisfies SystemTimers[];

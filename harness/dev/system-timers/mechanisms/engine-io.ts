@@ -1,0 +1,22 @@
+/**
+ * An Engine.IO server pings one interval after the last pong, and waits for the next pong (engine.io, socket.ts,
+ * schedulePing and resetPingTimeout).
+ */
+import type { SystemTimers } from '../define.ts';
+
+export default [
+  {
+    models: ['socket-io'],
+    otherValues: { pingInterval: 2000, pingTimeout: 5000 },
+    start({ observer, peer, between, suspect }, { pingInterval, pingTimeout }) {
+      const ping = (): void => {
+        const timeout = observer.after(pingTimeout!, suspect);
+        peer.receive(() => {
+          timeout.cancel();
+          observer.after(pingInterval!, ping);
+        });
+      };
+      observer.after(between(0, pingInterval!), ping);
+    },
+  },
+] satisfies SystemTimers[];

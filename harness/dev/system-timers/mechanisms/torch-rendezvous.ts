@@ -1,0 +1,34 @@
+/**
+ * A torchrun agent writes its heartbeat into a shared state. Ten times a second, each agent asks for that state,
+ * which it caches for a second. Whenever it reads the state, it drops the nodes with an old heartbeat, even
+ * itself (dynamic_rendezvous.py, sync and _sanitize; agent/server/api.py, _invoke_run).
+ */
+import type { SystemTimers } from '../define.ts';
+
+export default [
+  {
+    models: ['pytorch'],
+    otherValues: { keep_alive_interval: 2000, keep_alive_max_attempt: 2 },
+    start({ observer, peer, now, suspect }, values) {
+      const interval = values['keep_alive_interval']!;
+      let heartbeatAt = 0;
+      let syncedAt = Number.NEGATIVE_INFINITY;
+      const dropExpired = (): void => {
+        if (heartbeatAt < now() - interval * values['keep_alive_max_attempt']!) suspect();
+      };
+      const sync = (): void => {
+        syncedAt = now();
+        dropExpired();
+      };
+      peer.every(interval, () => {
+        dropExpired();
+        heartbeatAt = now();
+      });
+      // Writing its own heartbeat also refreshes the observer's cache.
+      observer.every(interval, sync);
+      observer.every(100, () => {
+        if (syncedAt < now() - 1000) sync();
+      });
+    },
+  },
+] satisfies SystemTimers[];
