@@ -145,5 +145,5 @@ test('a stored trace keeps the times of the replies, for report and tune', async
     'tune latest -d fixed --from fixed:3s --target false_positive_rate<1/h --json',
     cwd,
   );
-  expect(JSON.parse(stdout).chosenOn.today[0].detection).toBeCloseTo(2600, -1);
+  expect(JSON.parse(stdout).chosenOn.today[0].detection.mean).toBeCloseTo(2600, -1);
 });
